@@ -71,6 +71,17 @@ const nodeBuiltins = {
 };
 const realTime = { regex: '/real-time\\.js$', message: 'Time comes in with the input.' };
 
+/** The formatter cannot break these up, so they would fill lines that nobody can read. A swap is no declaration. */
+const compressingIdioms = [
+  { selector: 'ObjectExpression > SpreadElement > ObjectExpression', message: 'Write its fields themselves.' },
+  { selector: 'JSXSpreadAttribute > ObjectExpression', message: 'Write its attributes themselves.' },
+  { selector: 'ArrayExpression > SpreadElement > ArrayExpression', message: 'Write its elements themselves.' },
+  {
+    selector: 'VariableDeclarator[id.type="ArrayPattern"] > ArrayExpression.init:not(:has(> SpreadElement))',
+    message: 'Declare each by itself.',
+  },
+];
+
 export default defineConfig({
   // The recipe for NestJS is a project of its own, whose packages are not installed here.
   ignorePatterns: ['dist/', 'test/recipes/nestjs/'],
@@ -92,6 +103,12 @@ export default defineConfig({
     'max-params': ['error', { max: 4 }],
     // A switch over a union counts as one: flat dispatch is the shape of every role and shell.
     complexity: ['error', { max: 12, variant: 'modified' }],
+    'eslint-js/no-restricted-syntax': ['error', ...compressingIdioms],
+    // The formatter wraps only code, and a message must stay whole so that a search finds it.
+    'eslint-js/max-len': [
+      'error',
+      { code: 120, ignoreStrings: true, ignoreTemplateLiterals: true, ignoreRegExpLiterals: true },
+    ],
     eqeqeq: 'error',
     'no-duplicate-case': 'error',
     'no-self-compare': 'error',
@@ -140,6 +157,7 @@ export default defineConfig({
       rules: {
         'eslint-js/no-restricted-syntax': [
           'error',
+          ...compressingIdioms,
           {
             selector: 'ExportDefaultDeclaration',
             message: 'Only actors and user state machines have a default export.',
@@ -221,6 +239,7 @@ export default defineConfig({
         ],
         'eslint-js/no-restricted-syntax': [
           'error',
+          ...compressingIdioms,
           { selector: 'CallExpression[callee.property.name="only"]', message: 'It switches off all other tests.' },
           {
             selector:

@@ -1,6 +1,6 @@
 /**
- * The thread of one Raft node: receives messages on its ports, steps the pure core (`src/consensus/raft`) once a turn, and
- * performs the turn's effects in the order that `performTurn` yields. It makes no protocol decisions.
+ * The thread of one Raft node: receives messages on its ports, steps the pure core (`src/consensus/raft`) once a turn,
+ * and performs the turn's effects in the order that `performTurn` yields. It makes no protocol decisions.
  */
 import type { MessagePort } from 'node:worker_threads';
 import { must, unreachable } from '../src/assert.js';

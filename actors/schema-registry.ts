@@ -1,4 +1,6 @@
-/** The thread of the schema registry: its HTTP server, and its ports to the brokers. `src/registry` contains the logic. */
+/**
+ * The thread of the schema registry: its HTTP server, and its ports to the brokers. `src/registry` contains the logic.
+ */
 import { createServer, type Server } from 'node:http';
 import { setTimeout } from 'node:timers/promises';
 import type { MessagePort } from 'node:worker_threads';

@@ -1,6 +1,7 @@
 /**
- * The thread of one transport link: passes what arrives on its two ports to the pure policy (`src/consensus/transport`), posts
- * the resulting messages, and wakes the policy on time. It makes no decisions about connections or messages.
+ * The thread of one transport link: passes what arrives on its two ports to the pure policy
+ * (`src/consensus/transport`), posts the resulting messages, and wakes the policy on time. It makes no decisions about
+ * connections or messages.
  */
 import type { MessagePort } from 'node:worker_threads';
 import { flatten, unflatten, type FlatFrame } from '../src/consensus/transport/flat-frames.js';

@@ -77,7 +77,8 @@ function measureRound(machine: MetadataMachine, apply: Apply): Record<keyof Cost
     setStatus('alive');
   });
   apply(...held.map(({ topic, partition, isr }) => ({ type: 'update_isr', data: { topic, partition, isr } })));
-  let [search, balance] = [0, 0];
+  let search = 0;
+  let balance = 0;
   let passes = 0;
   for (; ; passes += 1) {
     let found = balanceLeaders(machine.image());

@@ -49,9 +49,15 @@ export async function startFloor(): Promise<Floor> {
 
 /** Three nodes, three stores, a link for each pair; node 1 leads and its store answers the host. */
 function roles(proposals: MessagePort, answers: MessagePort): FloorRole[] {
-  const [leaderLink2, leaderLink3, link23] = [new MessageChannel(), new MessageChannel(), new MessageChannel()];
-  const [linkNode2, linkNode3, link32] = [new MessageChannel(), new MessageChannel(), new MessageChannel()];
-  const [store1, store2, store3] = [new MessageChannel(), new MessageChannel(), new MessageChannel()];
+  const leaderLink2 = new MessageChannel();
+  const leaderLink3 = new MessageChannel();
+  const link23 = new MessageChannel();
+  const linkNode2 = new MessageChannel();
+  const linkNode3 = new MessageChannel();
+  const link32 = new MessageChannel();
+  const store1 = new MessageChannel();
+  const store2 = new MessageChannel();
+  const store3 = new MessageChannel();
   return [
     { kind: 'leader', host: proposals, links: [leaderLink2.port1, leaderLink3.port1], store: store1.port1 },
     { kind: 'link', ends: [leaderLink2.port2, linkNode2.port1] },

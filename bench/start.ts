@@ -19,7 +19,8 @@ export async function measureStart({ quick }: { readonly quick: boolean }): Prom
   const clusterMs: number[] = [];
   const rounds = quick ? 5 : 15;
   for (let round = 0; round <= rounds; round += 1) {
-    const [threads, cluster] = [await startThreads(), await startNodes()];
+    const threads = await startThreads();
+    const cluster = await startNodes();
     if (round === 0) continue; // the first of each also loads and compiles code
     threadsMs.push(threads);
     clusterMs.push(cluster);

@@ -33,7 +33,9 @@ export function writeJson(value: unknown): string {
   }
 }
 
-/** Writes a value that was decoded with a schema. Bytes become Base64, and numbers that JSON lacks become their names. */
+/**
+ * Writes a value that was decoded with a schema. Bytes become Base64, and numbers that JSON lacks become their names.
+ */
 export function decodedJson(value: unknown): string {
   const json = JSON.stringify(value, (_, member: unknown) => {
     if (types.isUint8Array(member)) return Buffer.from(member).toString('base64');
@@ -74,8 +76,8 @@ function findLost(value: unknown, original: unknown): string | null {
 }
 
 /**
- * Parses JSON that contains messages. Their `value`, unless it is a string or null, becomes its own JSON without blanks,
- * so that its numbers keep their digits.
+ * Parses JSON that contains messages. Their `value`, unless it is a string or null, becomes its own JSON without
+ * blanks, so that its numbers keep their digits.
  */
 export function parseMessages(text: string): unknown {
   JSON.parse(text);

@@ -17,7 +17,8 @@ import { startKafka } from './server.js';
 
 const STEPS = ['create', 'write', 'read', 'close', 'delete'];
 const MESSAGES = 10;
-const [KAFKA, EAGER] = ['Apache Kafka', 'Conclave, eager'];
+const KAFKA = 'Apache Kafka';
+const EAGER = 'Conclave, eager';
 
 interface Client {
   readonly name: string;
@@ -39,7 +40,9 @@ export async function measureCycle(settings: Settings): Promise<Figure[]> {
   using java = startJava(jars, 'Cycle.java');
   const sides = { [KAFKA]: kafka.addresses, Conclave: plain.bootstrapServers, [EAGER]: eager.bootstrapServers };
   const inJava = (protocol: string, goal: number): Client => ({
-    ...{ name: `Java client, ${protocol} protocol`, goal, rounds: settings.quick ? 3 : 36 },
+    name: `Java client, ${protocol} protocol`,
+    goal,
+    rounds: settings.quick ? 3 : 36,
     async run(servers, topic) {
       java.write(`${servers.join()} ${topic} ${MESSAGES} ${protocol}`);
       return JSON.parse(await java.read()) as number[];
@@ -58,7 +61,8 @@ export async function measureCycle(settings: Settings): Promise<Figure[]> {
 }
 
 async function inKafkajs(kafka: Kafka, topic: string, createPartitioner: ICustomPartitioner): Promise<number[]> {
-  const [admin, consumer] = [kafka.admin(), kafka.consumer({ groupId: topic })];
+  const admin = kafka.admin();
+  const consumer = kafka.consumer({ groupId: topic });
   const producer = kafka.producer({ createPartitioner });
   const messages = Array.from({ length: MESSAGES }, (_, number) => ({ key: `k${number}`, value: 'v' }));
   const write = async (): Promise<void> => {
@@ -102,7 +106,8 @@ async function measure(client: Client, sides: Readonly<Record<string, readonly s
     }
   }
   const figures = new Map([...cycles].map(([name, all]) => [name, figureOf(`${client.name}: ${name}`, all)]));
-  const [ofKafka, ofEager] = [must(figures.get(KAFKA), KAFKA), must(figures.get(EAGER), EAGER)];
+  const ofKafka = must(figures.get(KAFKA), KAFKA);
+  const ofEager = must(figures.get(EAGER), EAGER);
   const ratio = { value: ofKafka.value / ofEager.value, unit: 'x', goal: { atLeast: client.goal }, note: '' } as const;
   return [...figures.values(), { name: `${ofEager.name}, times the speed of Apache Kafka`, ...ratio }];
 }

@@ -1,4 +1,7 @@
-/** Runs programs with Kafka's Java client. For the loads of `Loads.java`, it measures the CPU time that the brokers take meanwhile. */
+/**
+ * Runs programs with Kafka's Java client. For the loads of `Loads.java`, it measures the CPU time that the brokers take
+ * meanwhile.
+ */
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
@@ -64,9 +67,11 @@ export function startJavaClient(jars: string, { runMs, messages }: RoundSize): J
     async run(method, brokers, topic) {
       java.write(`${method} ${brokers.addresses.join()} ${topic} ${runMs} ${messages}`);
       await java.read();
-      const [cpuBefore, sleepsBefore] = [brokers.cpuMs(), sleepsOf(brokers)];
+      const cpuBefore = brokers.cpuMs();
+      const sleepsBefore = sleepsOf(brokers);
       const [, count, rate] = (await java.read()).split(' ');
-      const [cpuMs, sleeps] = [brokers.cpuMs() - cpuBefore, sleepsOf(brokers) - sleepsBefore];
+      const cpuMs = brokers.cpuMs() - cpuBefore;
+      const sleeps = sleepsOf(brokers) - sleepsBefore;
       await java.read();
       return { rate: Number(rate), cpuUs: (1_000 * cpuMs) / Number(count), wakeUps: sleeps / Number(count) };
     },

@@ -58,9 +58,11 @@ async function run(
   input: string | null,
 ): Promise<Run> {
   const all = ['-q', '-b', brokers.addresses.join(','), '-t', topic, ...words];
-  const [startedAt, cpuBefore] = [performance.now(), brokers.cpuMs()];
+  const startedAt = performance.now();
+  const cpuBefore = brokers.cpuMs();
   await Promise.all(Array.from({ length: clients }, () => runKcat(brokers.name, [kcat, ...all], input)));
-  const [tookMs, cpuMs] = [performance.now() - startedAt, brokers.cpuMs() - cpuBefore];
+  const tookMs = performance.now() - startedAt;
+  const cpuMs = brokers.cpuMs() - cpuBefore;
   const bytes = clients * count * messageBytes;
   return { megabytesPerSecond: bytes / 1e3 / tookMs, cpuMsPerGigabyte: (cpuMs / bytes) * 1e9 };
 }

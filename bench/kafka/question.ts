@@ -1,6 +1,7 @@
 /**
- * Conclave's brokers beside those of an Apache Kafka that has just started, as in a test: three of each, in turns within
- * one run. Without the jars of Apache Kafka, Conclave is measured alone, and the goals that are ratios are left out.
+ * Conclave's brokers beside those of an Apache Kafka that has just started, as in a test: three of each, in turns
+ * within one run. Without the jars of Apache Kafka, Conclave is measured alone, and the goals that are ratios are left
+ * out.
  */
 import type { Figure } from '../report/figure.js';
 import { findProgram, notInstalled } from '../peers/availability.js';

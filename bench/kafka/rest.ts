@@ -56,7 +56,8 @@ export async function measureRest(kafka: ServerProcesses | null): Promise<Figure
 
 /** Kafka's brokers have settled while Conclave was measured. */
 async function kafkaAtRest(kafka: ServerProcesses): Promise<AtRest> {
-  const [before, startedAt] = [kafka.cpuMs() ?? Number.NaN, performance.now()];
+  const before = kafka.cpuMs() ?? Number.NaN;
+  const startedAt = performance.now();
   await sleep(REST_MS);
   const coreShare = ((kafka.cpuMs() ?? Number.NaN) - before) / (performance.now() - startedAt);
   return { residentBytes: kafka.residentBytes() ?? Number.NaN, coreShare };

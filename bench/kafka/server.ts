@@ -31,7 +31,9 @@ export interface KafkaServersOptions {
   readonly count: number;
   /** Flags of the JVM. */
   readonly flags: readonly string[];
-  /** Of the topics for offsets, transactions and share groups. By default there is one, so that they are ready sooner. */
+  /**
+   * Of the topics for offsets, transactions and share groups. By default there is one, so that they are ready sooner.
+   */
   readonly internalPartitions?: number;
 }
 
@@ -41,7 +43,8 @@ interface Ports {
 }
 
 function settingsOf(id: number, folder: string, { clients, controllers }: Ports, internalPartitions: number): string {
-  const [port, controllerPort] = [clients[id - 1], controllers[id - 1]];
+  const port = clients[id - 1];
+  const controllerPort = controllers[id - 1];
   const replicas = clients.length;
   return Object.entries({
     'process.roles': 'broker,controller',

@@ -13,7 +13,8 @@ export async function measureBrokerStart(rounds: number, kafkaMs: number | null)
   const nodesMs: number[] = [];
   const brokersMs: number[] = [];
   for (let round = 0; round <= rounds; round += 1) {
-    const [nodes, brokers] = [await timeStart(0), await timeStart(3)];
+    const nodes = await timeStart(0);
+    const brokers = await timeStart(3);
     if (round === 0) continue; // the first of each also loads and compiles code
     nodesMs.push(nodes);
     brokersMs.push(brokers);

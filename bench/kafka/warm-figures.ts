@@ -43,7 +43,9 @@ const warmOf = ({ rounds }: Side, member: keyof Round = 'rate'): number =>
 const coldOf = ({ rounds }: Side): number => must(rounds[0], 'the first round').rate;
 const kafkaOf = ({ sides }: Measured): Side => must(sides[0], 'Apache Kafka');
 
-/** `series`: the rounds of each load of one side. Single loads are too noisy to tell, so the mean of their rises counts. */
+/**
+ * `series`: the rounds of each load of one side. Single loads are too noisy to tell, so the mean of their rises counts.
+ */
 export function isWarm(series: readonly (readonly Pick<Round, 'rate'>[])[]): boolean {
   const rises = series.map((rounds) => {
     const rates = rounds.map(({ rate }) => rate);
@@ -78,7 +80,8 @@ function rateOf({ work, topic }: Load, side: Side): Figure {
 }
 
 function ratioOf(measured: Measured, side: Side, limit: Side | undefined): Figure {
-  const [{ work, goal }, kafka] = [measured.load, kafkaOf(measured)];
+  const { work, goal } = measured.load;
+  const kafka = kafkaOf(measured);
   const bar = { chart: 'kafka-warm', group: work, series: side.name } as const;
   const ratio: Figure = {
     name: `Java client, ${work}: ${side.name}, times a warm Apache Kafka`,

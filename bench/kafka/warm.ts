@@ -1,4 +1,6 @@
-/** How fast are the brokers with Kafka's Java client, in their first round and once their figures have stopped rising? */
+/**
+ * How fast are the brokers with Kafka's Java client, in their first round and once their figures have stopped rising?
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Figure } from '../report/figure.js';
 import { notInstalled } from '../peers/availability.js';

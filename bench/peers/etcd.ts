@@ -175,7 +175,8 @@ function readyFigures(ofEtcd: readonly Ready[], ofConclave: readonly Ready[], ve
     const repeats = starts.map(({ readyMs }) => readyMs);
     return { value: median(repeats), unit: 'ms', repeats };
   };
-  const [etcd, conclave] = [of(ofEtcd), of(ofConclave)];
+  const etcd = of(ofEtcd);
+  const conclave = of(ofConclave);
   return [
     { name: `${work}: etcd`, ...etcd, note: `etcd ${version}; at times it needs a second election` },
     { name: `${work}: Conclave`, ...conclave, note: '' },

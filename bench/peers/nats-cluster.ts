@@ -61,7 +61,8 @@ export async function startNats({ program, library }: InstalledNats): Promise<Na
 /** Returns the addresses for clients by server name. */
 function startMembers(processes: ServerProcesses, program: string, ports: readonly number[]): Map<string, string> {
   const addresses = ports.map((port) => `127.0.0.1:${port}`);
-  const [clientAddresses, clusterAddresses] = [addresses.slice(0, members), addresses.slice(members)];
+  const clientAddresses = addresses.slice(0, members);
+  const clusterAddresses = addresses.slice(members);
   const routes = clusterAddresses.map((address) => `nats://${address}`);
   const servers = new Map<string, string>();
   for (const [index, address] of clientAddresses.entries()) {

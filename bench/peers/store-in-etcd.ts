@@ -32,7 +32,8 @@ export async function measureStoreInEtcd({ quick }: { readonly quick: boolean })
   const alone = { transaction: contender(transactions(etcd)), store: contender(write) };
   const ofOne = await inTurns(alone, 1, turns);
   const { timesPuts, timesTransaction } = goals;
-  const [ofPuts, ofWrites] = [`puts, ${countText(manyClients)}`, `update leader, ${countText(manyClients)}`];
+  const ofPuts = `puts, ${countText(manyClients)}`;
+  const ofWrites = `update leader, ${countText(manyClients)}`;
   return [
     rateFigure(`${ofPuts}: etcd`, ofMany.put, { note: `etcd ${etcd.version}, three processes` }),
     rateFigure(`${ofWrites}: Conclave on etcd`, ofMany.store),

@@ -35,7 +35,8 @@ export function compareAnswers(before: readonly Answer[], now: readonly Answer[]
 
 function changeOf(before: Answer | undefined, answer: Answer, thresholdPercent: number): Change {
   const { question, name, unit } = answer;
-  const [was, is] = [valueOf(before), valueOf(answer)];
+  const was = valueOf(before);
+  const is = valueOf(answer);
   const changePercent = was === null || is === null || was === 0 ? null : (is / was - 1) * 100;
   const verdict = changePercent === null ? '' : judge(changePercent * sign(answer), thresholdPercent);
   return { question, name, unit, before: was, now: is, changePercent, verdict };

@@ -62,7 +62,8 @@ export function verdictText(figure: Figure): string {
 
 /** Spread, latency and note. */
 export function detailText({ repeats = [], latency, unit, note }: Figure): string {
-  const [least, most] = [Math.min(...repeats), Math.max(...repeats)];
+  const least = Math.min(...repeats);
+  const most = Math.max(...repeats);
   const spread = `${quantity(least, unit)} to ${quantity(most, unit)} in ${repeats.length}`;
   const parts = [repeats.length > 1 ? spread : '', latency === undefined ? '' : latencyText(latency), note];
   return parts.filter((part) => part !== '').join('; ');

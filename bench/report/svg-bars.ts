@@ -32,7 +32,8 @@ const spare = 1.35;
 export function drawBars({ title, horizontal, groups }: BarChart): string {
   const series = [...new Set(groups.flatMap(({ bars }) => bars.map((bar) => bar.series)))];
   const values = groups.flatMap(({ bars, goal = 1 }) => [1, goal, ...bars.map(({ value }) => value)]);
-  const [least, most] = [Math.min(...values) / spare, Math.max(...values) * spare];
+  const least = Math.min(...values) / spare;
+  const most = Math.max(...values) * spare;
   const toX = scale([least, most], area.left, width - area.right);
   const tops = [area.top];
   for (const { bars } of groups) tops.push((tops.at(-1) ?? 0) + Math.max(minRows, bars.length) * rowHeight + gap);

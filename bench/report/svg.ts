@@ -1,6 +1,7 @@
 /**
- * What all charts share: the frame of the picture, colours, scales, legend and text. It is light or dark by the reader's own
- * setting. Pure. Every library that can draw a chart without a browser's document is larger than these files.
+ * What all charts share: the frame of the picture, colours, scales, legend and text. It is light or dark by the
+ * reader's own setting. Pure. Every library that can draw a chart without a browser's document is larger than these
+ * files.
  */
 
 export const width = 760;
@@ -43,7 +44,8 @@ export function text(x: number, y: number, content: string, attributes: string):
 /** Maps the range of the ticks to the range from `from` to `to`. */
 export function scale(ticks: readonly number[], from: number, to: number, isLinear = false): (value: number) => number {
   const spread = isLinear ? Number : Math.log;
-  const [least, most] = [spread(Math.min(...ticks)), spread(Math.max(...ticks))];
+  const least = spread(Math.min(...ticks));
+  const most = spread(Math.max(...ticks));
   if (least === most) return () => round((from + to) / 2);
   return (value) => round(from + ((spread(value) - least) / (most - least)) * (to - from));
 }

@@ -194,7 +194,8 @@ export class Broker {
 
   /** `index`: the image contains everything up to this index. */
   learn(image: ViewImage, index: number): void {
-    const [before, isFirst] = [this.#image, this.#imageIndex === -1];
+    const before = this.#image;
+    const isFirst = this.#imageIndex === -1;
     this.#image = this.offsetsTopic.within(image);
     this.#imageIndex = index;
     const hasNewSettings = isFirst || !this.settings.isCurrent(image);

@@ -99,7 +99,10 @@ export function mergeClient(one: ClientInfo, other: ClientInfo): ClientInfo {
     connectedAt: Math.min(...(connected.length > 0 ? connected : both).map(({ connectedAt }) => connectedAt)),
     leftAt: connected.length > 0 ? null : Math.max(...both.map(({ leftAt }) => leftAt ?? 0)),
     lastRequest: (one.lastRequest?.at ?? 0) > (other.lastRequest?.at ?? 0) ? one.lastRequest : other.lastRequest,
-    ...{ writes: names('writes'), reads: names('reads'), groups: names('groups'), errors: errors.list() },
+    writes: names('writes'),
+    reads: names('reads'),
+    groups: names('groups'),
+    errors: errors.list(),
     roles: [...new Set([...one.roles, ...other.roles])].sort(compareCodeUnits),
   };
 }

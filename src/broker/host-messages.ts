@@ -233,7 +233,9 @@ export interface DeliveredRange extends NamedPartition {
 }
 
 export interface LogEnd extends NamedPartition {
-  /** `start`: the oldest message that is kept. `written`: the end of all. Default: the end of the committed messages. */
+  /**
+   * `start`: the oldest message that is kept. `written`: the end of all. Default: the end of the committed messages.
+   */
   readonly side?: 'start' | 'written';
   /** Only the leader of this epoch answers. */
   readonly leaderEpoch?: number;
@@ -296,7 +298,10 @@ export interface Membership {
   readonly groupId: string;
   readonly memberId: string;
   readonly clientId: string;
-  /** `misplaced`: it was accepted, but the coordinator has moved since. `disconnected`: it was, and the client has closed. */
+  /**
+   * `misplaced`: it was accepted, but the coordinator has moved since. `disconnected`: it was, and the client has
+   * closed.
+   */
   readonly state: 'joining' | 'accepted' | 'refused' | 'misplaced' | 'disconnected';
   readonly at: number;
 }

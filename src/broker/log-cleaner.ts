@@ -92,7 +92,11 @@ function plan(replica: Replica, { unixMs, producerExpiryMs }: Moment, forced: Fo
   const options: CompactionOptions = {
     ...state.compaction,
     ...(forced?.ignoresRatio === true && { minDirtyRatio: 0 }),
-    ...{ unixMs, producerExpiryMs, stableEnd, cleanedTo: log.compactedTo, agedMs: (offset) => log.agedMs(offset) },
+    unixMs,
+    producerExpiryMs,
+    stableEnd,
+    cleanedTo: log.compactedTo,
+    agedMs: (offset) => log.agedMs(offset),
   };
   const end = compactionEnd(log.closedSegments, options) ?? (forced === null ? 0 : log.compactedTo);
   if (end === 0) return null;

@@ -214,7 +214,9 @@ export class LogFolder {
   }
 
   expire(replicas: Iterable<Replica>, turn: RetentionTurn = 'frequent'): void {
-    const [unixMs, isFull, before] = [this.#shell.unixMs(), this.#isFull, this.#bytes];
+    const unixMs = this.#shell.unixMs();
+    const isFull = this.#isFull;
+    const before = this.#bytes;
     if (this.#failure !== null && this.#shell.now() - this.#failure.at > FAILURE_LASTS_MS) this.#failure = null;
     this.#bytes = 0;
     for (const replica of replicas) {

@@ -159,7 +159,8 @@ export class OffsetsTopic {
     const written = this.#written;
     const byPartition = this.#sort(news);
     const counts = byPartition.map(({ length }, partition) => {
-      const [start = 0, end = 0] = [news.starts[partition], news.ends[partition]];
+      const start = news.starts[partition] ?? 0;
+      const end = news.ends[partition] ?? 0;
       const isShort = written === null ? length > 0 || end > start : (written.next[partition] ?? 0) + length > end;
       return isShort ? length + SPARE_OFFSETS : 0;
     });

@@ -14,7 +14,9 @@ import { bundleLibrary, bundleThreads, withSlashes } from './bundles.js';
 /** A change of these changes every part. */
 const commonSources = () => [
   ...filesBelow('src/build').filter((path) => /\.js(on)?$/.test(path)),
-  ...['tsconfig.json', 'package.json', 'package-lock.json'],
+  'tsconfig.json',
+  'package.json',
+  'package-lock.json',
 ];
 
 const isPage = (path) => /^(dist\/)?src\/page\//.test(path);

@@ -16,8 +16,8 @@ function run(line) {
 
 /**
  * In a global install from git, npm by mistake replaces the package's folder, with the dependencies in it, by a link to
- * its temporary clone. It would unpack the package through that link, and then delete the clone. Just before it unpacks,
- * it names the clone as `resolved`.
+ * its temporary clone. It would unpack the package through that link, and then delete the clone. Just before it
+ * unpacks, it names the clone as `resolved`.
  */
 function replaceLinkToClone() {
   if (!basename(resolved ?? '').startsWith('git-clone')) return;

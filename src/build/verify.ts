@@ -1,4 +1,6 @@
-/** `npm run verify`: every check but the tests. All steps run, two at a time, and the failed ones are named at the end. */
+/**
+ * `npm run verify`: every check but the tests. All steps run, two at a time, and the failed ones are named at the end.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 

@@ -26,7 +26,8 @@ export async function main(): Promise<number> {
     });
     if (!request) return ExitCode.ok;
     const { env } = process;
-    const [stdout, stderr] = [screenOf(process.stdout, env), screenOf(process.stderr, env)];
+    const stdout = screenOf(process.stdout, env);
+    const stderr = screenOf(process.stderr, env);
     const terminal = { stdout, stderr, environment: env, interrupt: interrupts.signal };
     return await answer(request, terminal, interrupts);
   } catch (error) {

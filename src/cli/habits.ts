@@ -2,8 +2,8 @@
 import type { Command, Option } from 'commander';
 
 /**
- * By a pattern for the command's words after `conclave`, and then by the words of other tools, with blanks between them.
- * The first advice that fits a word counts.
+ * By a pattern for the command's words after `conclave`, and then by the words of other tools, with blanks between
+ * them. The first advice that fits a word counts.
  */
 const HABITS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   '^$': {

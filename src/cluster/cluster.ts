@@ -31,7 +31,9 @@ import type {
 import type { ClusterStatus, LinkStatus, NodeStatus } from './status.js';
 
 export interface ResetOptions {
-  /** How long to wait at most until the groups that were reading have joined again and have their positions. Default: 0. */
+  /**
+   * How long to wait at most until the groups that were reading have joined again and have their positions. Default: 0.
+   */
   rejoinTimeoutMs?: number;
 }
 
@@ -148,8 +150,8 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
    */
   findings(): Finding[];
   /**
-   * The Kafka clients that are connected, sorted by client id, and then the last 200 that have left, each with its recent
-   * errors. A dead or paused broker contributes nothing. `reset()` forgets everything but the open connections.
+   * The Kafka clients that are connected, sorted by client id, and then the last 200 that have left, each with its
+   * recent errors. A dead or paused broker contributes nothing. `reset()` forgets everything but the open connections.
    */
   clients(): Promise<ClientInfo[]>;
   /** Whether a Kafka client has ever connected, even before a reset or to a broker that has died since. */
@@ -167,7 +169,8 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
   moveLeader(topicPartition: { topic: string; partition: number }, brokerId?: number): Promise<number>;
   /**
    * Removes a member from its group, as the end of its session would, and resolves with its member id. `member`: a
-   * member id, an instance id or a client id. Default: the first member. Rejects with `GroupNotFound` or `UnknownMember`.
+   * member id, an instance id or a client id. Default: the first member. Rejects with `GroupNotFound` or
+   * `UnknownMember`.
    */
   evictMember(groupId: string, member?: string): Promise<string>;
   /**
@@ -176,8 +179,8 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
    */
   rebalanceGroup(groupId: string, options?: Wait): Promise<void>;
   /**
-   * Aborts the open transaction and fences its producer, as `transaction.timeout.ms` would. Resolves once its partitions
-   * have the outcome. Rejects with `InvalidArgument` if none is open.
+   * Aborts the open transaction and fences its producer, as `transaction.timeout.ms` would. Resolves once its
+   * partitions have the outcome. Rejects with `InvalidArgument` if none is open.
    */
   expireTransaction(transactionalId: string): Promise<void>;
   /** Keeps a record of what Kafka clients ask, and of the answers. */
@@ -205,8 +208,9 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
    */
   clear(options?: ClearOptions): Promise<Cleared>;
   /**
-   * Resolves once all connected consumers have taken every message, no transaction or rebalance is open, and nothing was
-   * written for `quietMs`. It needs no commit. No broker sees what a service still does with messages that it has fetched.
+   * Resolves once all connected consumers have taken every message, no transaction or rebalance is open, and nothing
+   * was written for `quietMs`. It needs no commit. No broker sees what a service still does with messages that it has
+   * fetched.
    */
   waitForIdle(options?: IdleWait): Promise<void>;
   /** Marks the beginning of a test, and costs next to nothing. Ask the result for a report if the test fails. */
@@ -336,8 +340,8 @@ export interface TopicHandle extends TopicHelpers {
   trace(message: string | Uint8Array | NewMessage, options?: SendOptions): Promise<TracedMessage>;
   /**
    * Deletes all messages, also those of a compacted topic. The topic, its settings and the offsets of groups stay, and
-   * the next message of each partition gets the next offset. With `partition` it deletes only those of that one, and with
-   * `before` only those before this offset, as retention does. Rejects with `TopicNotFound`.
+   * the next message of each partition gets the next offset. With `partition` it deletes only those of that one, and
+   * with `before` only those before this offset, as retention does. Rejects with `TopicNotFound`.
    */
   empty(options?: Wait & { partition?: number; before?: number }): Promise<void>;
   /**

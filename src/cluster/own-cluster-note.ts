@@ -1,4 +1,7 @@
-/** A drill sees only its own cluster. So that it can say why a test has passed it by, it asks for a note of other starts. */
+/**
+ * A drill sees only its own cluster. So that it can say why a test has passed it by, it asks for a note of other
+ * starts.
+ */
 import { writeFileSync } from 'node:fs';
 
 /** The path of an empty file that a start creates. Only `conclave drill` sets it. */

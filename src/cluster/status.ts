@@ -52,8 +52,8 @@ export interface ClusterStatus {
    */
   metadata: MetadataHealth | null;
   /**
-   * One readable line for each broker that has ended, with the cause, and for each failure, damage or loss in a broker's
-   * storage. They do not make the cluster unhealthy. Absent if there are none.
+   * One readable line for each broker that has ended, with the cause, and for each failure, damage or loss in a
+   * broker's storage. They do not make the cluster unhealthy. Absent if there are none.
    */
   brokerProblems?: string[];
   /**

@@ -68,7 +68,10 @@ interface AgedPartition {
   readonly ms: number;
 }
 
-/** Without an end from the present leader, all earlier epochs are meant. A leader that was elected meanwhile has its own. */
+/**
+ * Without an end from the present leader, all earlier epochs are meant. A leader that was elected meanwhile has its
+ * own.
+ */
 function markMessages(draft: ImageDraft, name: string, { info, log, ms }: AgedPartition): void {
   const epoch = epochOf(info);
   const isCurrent = log.end > 0 && log.leaderEpoch === epoch;

@@ -1,6 +1,7 @@
 /**
  * What `cluster.age()` has made older. No stored time changes. Each call leaves a mark instead, and what lies before
- * the mark counts as older: offsets, transactions and logins by their time. `message-ages.ts` has the marks of messages.
+ * the mark counts as older: offsets, transactions and logins by their time. `message-ages.ts` has the marks of
+ * messages.
  */
 import { settingsKey, type ResourceSettings } from './model.js';
 import type { Image, ReadableImage } from './image.js';

@@ -1,4 +1,7 @@
-/** The topics and settings that `reset_metadata` and `clear_metadata` put back: how they are taken from an image, read and restored. */
+/**
+ * The topics and settings that `reset_metadata` and `clear_metadata` put back: how they are taken from an image, read
+ * and restored.
+ */
 import { beginOn } from './broker-states.js';
 import { addTopic, replaceTopic } from './image-draft.js';
 import { collisionKey, findCollision, findPartition, listBrokers, listTopicRecords } from './image.js';

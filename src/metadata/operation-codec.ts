@@ -22,7 +22,10 @@ const MEMBERS_OF: ReadonlyMap<unknown, readonly string[]> = new Map(Object.entri
 const MEMBERS_BESIDE_DATA = 2;
 
 const LEADER_CHANGE = new TextEncoder().encode('["update_leader","');
-const [QUOTE, COMMA, ZERO, CLOSING] = [0x22, 0x2c, 0x30, 0x5d];
+const QUOTE = 0x22;
+const COMMA = 0x2c;
+const ZERO = 0x30;
+const CLOSING = 0x5d;
 const EXACT_DIGITS = 15;
 
 const decoder = new TextDecoder('utf-8', { fatal: true });
@@ -52,7 +55,9 @@ export function decodeOperation(bytes: Uint8Array): unknown {
   return Array.isArray(json) ? operationOf(json) : json;
 }
 
-/** The bytes of the last change of a leader up to its first number, and its topic. Most follow one of the same topic. */
+/**
+ * The bytes of the last change of a leader up to its first number, and its topic. Most follow one of the same topic.
+ */
 let known: { readonly head: Uint8Array; readonly topic: string } | null = null;
 
 /** Spares the most frequent operation `JSON.parse`. Undefined: the bytes are not such a list of plain whole numbers. */

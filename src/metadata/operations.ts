@@ -195,7 +195,9 @@ export interface AlterIsr {
    * registered again since then is not in sync (KIP-903): IneligibleReplica.
    */
   isrEpochs?: readonly number[];
-  /** A member of `isr` that leads in a new epoch, since its log is the best. The present leader may then leave `isr`. */
+  /**
+   * A member of `isr` that leads in a new epoch, since its log is the best. The present leader may then leave `isr`.
+   */
   successor?: number;
 }
 /**
@@ -228,7 +230,10 @@ export interface AlterReassignments {
   }[];
 }
 
-/** Answer: null. Groups with members stay, and so do the topics of the baseline that still have its number of partitions. */
+/**
+ * Answer: null. Groups with members stay, and so do the topics of the baseline that still have its number of
+ * partitions.
+ */
 export interface ClearMetadata {
   baseline?: MetadataBaseline;
   /** These stay too. */
@@ -240,8 +245,8 @@ export interface ClearMetadata {
 }
 
 /**
- * Answer: null. Raises the offsets of a group to these, even while it has members. A share group only gets those that it
- * lacks, since its leaders own the others. Missing groups and partitions are skipped.
+ * Answer: null. Raises the offsets of a group to these, even while it has members. A share group only gets those that
+ * it lacks, since its leaders own the others. Missing groups and partitions are skipped.
  */
 export interface AdvanceOffsets {
   groupId: string;

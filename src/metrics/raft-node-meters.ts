@@ -66,7 +66,13 @@ export class RaftNodeMeters {
 
   read({ role, voter, term, leader, commitIndex, lastLogIndex, snapshotIndex }: RaftStatus): RaftNodeMetrics {
     return {
-      ...{ role, voter, term, leader, commitIndex, lastLogIndex, snapshotIndex },
+      role,
+      voter,
+      term,
+      leader,
+      commitIndex,
+      lastLogIndex,
+      snapshotIndex,
       leaderChanges: this.#leaderChanges,
       committedEntries: commitIndex - this.#firstCommitIndex,
       mailboxDepth: this.#mailboxDepth.read(),

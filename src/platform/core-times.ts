@@ -1,4 +1,7 @@
-/** How long this process has run, and how long it has waited for a core. Linux reports both. Elsewhere the wait is estimated. */
+/**
+ * How long this process has run, and how long it has waited for a core. Linux reports both. Elsewhere the wait is
+ * estimated.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { onLinux } from './system.js';

@@ -1,6 +1,6 @@
 /**
- * Finds and ends the processes that a command has started on Linux or macOS, also those in a process group or session of
- * their own. An orphan is recognised by its session, or by a mark that it has inherited in its environment.
+ * Finds and ends the processes that a command has started on Linux or macOS, also those in a process group or session
+ * of their own. An orphan is recognised by its session, or by a mark that it has inherited in its environment.
  */
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';

@@ -23,7 +23,9 @@ export function userFolder(): { readonly folder: string; readonly isPrivate: boo
   return { folder, isPrivate: found.isDirectory() && found.uid === user && (found.mode & 0o022) === 0 };
 }
 
-/** The address of the socket that belongs to a path in that folder. Windows has named pipes instead, outside any folder. */
+/**
+ * The address of the socket that belongs to a path in that folder. Windows has named pipes instead, outside any folder.
+ */
 export function socketAt(path: string): string {
   return onWindows ? `\\\\.\\pipe\\conclave-${basename(path)}` : `${path}.sock`;
 }

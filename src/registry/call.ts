@@ -40,7 +40,9 @@ export function respond(body: unknown, changes: readonly Change[] = []): Outcome
   return { json: JSON.stringify(body), changes };
 }
 
-/** Call this for what Confluent's registry refuses. Returns whether this one does too. `deed` follows "the registry". */
+/**
+ * Call this for what Confluent's registry refuses. Returns whether this one does too. `deed` follows "the registry".
+ */
 export function refusesLikeConfluent({ report, subject }: Call, rule: string, deed: string): boolean {
   report?.({ rule, subject, message: `for subject ${subject}, the schema registry ${deed}` });
   return report === null;
@@ -68,7 +70,8 @@ export function isSet({ query }: Call, flag: string): boolean {
 
 /** Applies `offset` and `limit`. */
 export function pageOf<Item>({ query }: Call, items: readonly Item[]): Item[] {
-  const [offset, limit] = [Number(query.get('offset') ?? 0), Number(query.get('limit') ?? -1)];
+  const offset = Number(query.get('offset') ?? 0);
+  const limit = Number(query.get('limit') ?? -1);
   if (!isNumber(offset) || !Number.isInteger(limit)) {
     throw new RegistryError('BAD_REQUEST', 'offset and limit must be whole numbers.');
   }

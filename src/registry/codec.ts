@@ -128,7 +128,8 @@ export class SchemaCodec {
 
 /** Its references are in the context of its subject, unless they name another. */
 function readText(described: Members): SchemaText | string {
-  const [text, { subject }] = [readContent(described), described];
+  const text = readContent(described);
+  const { subject } = described;
   return typeof text === 'string' ? text : withFullReferences(text, typeof subject === 'string' ? subject : '');
 }
 

@@ -1,6 +1,6 @@
 /**
- * A context has its own subjects and ids. The subject `:.team:orders` is `orders` in the context `.team`, and one without
- * such a prefix is in the default context. `:.team:` alone names the context, for its settings.
+ * A context has its own subjects and ids. The subject `:.team:orders` is `orders` in the context `.team`, and one
+ * without such a prefix is in the default context. `:.team:` alone names the context, for its settings.
  */
 
 export const DEFAULT_CONTEXT = '.';
@@ -20,7 +20,10 @@ export function inContext(context: string, name = ''): string {
   return context === DEFAULT_CONTEXT ? name : `:${context}:${name}`;
 }
 
-/** The name under which it is stored. Without a prefix it is in the context of `neighbour`, as references and aliases are. */
+/**
+ * The name under which it is stored. Without a prefix it is in the context of `neighbour`, as references and aliases
+ * are.
+ */
 export function fullSubject(subject: string, neighbour = ''): string {
   const { context, name } = splitSubject(subject);
   return inContext(name === subject ? contextOf(neighbour) : context, name);

@@ -1,6 +1,6 @@
 /**
- * The metadata and the rules that come with a schema. Clients act on them. The registry merges them with the settings of
- * a subject, and counts them as a part of the schema's identity.
+ * The metadata and the rules that come with a schema. Clients act on them. The registry merges them with the settings
+ * of a subject, and counts them as a part of the schema's identity.
  */
 import { isObject } from '../objects.js';
 
@@ -88,10 +88,17 @@ export function identityOf(contract: Contract): string {
     ...sortedTexts(metadata?.['sensitive']),
   ];
   const ofRules = rulesOf(contract).flatMap((rule) => [
-    ...[rule['name'], rule['doc'], rule['kind'] ?? 'TRANSFORM', rule['mode'] ?? 'WRITEREAD', rule['type']],
+    rule['name'],
+    rule['doc'],
+    rule['kind'] ?? 'TRANSFORM',
+    rule['mode'] ?? 'WRITEREAD',
+    rule['type'],
     ...sortedTexts(rule['tags']),
     ...pairs(rule['params']),
-    ...[rule['expr'], rule['onSuccess'], rule['onFailure'], rule['disabled'] === true ? '\x01' : ''],
+    rule['expr'],
+    rule['onSuccess'],
+    rule['onFailure'],
+    rule['disabled'] === true ? '\x01' : '',
   ]);
   const part = (isGiven: unknown, texts: readonly unknown[]): string =>
     isGiven ? `\x01${texts.map((each) => textOf(each ?? '')).join('')}` : '';

@@ -1,4 +1,7 @@
-/** Deletes contexts, subjects and versions. A soft deletion hides them, and only a permanent one after it ends their ids. */
+/**
+ * Deletes contexts, subjects and versions. A soft deletion hides them, and only a permanent one after it ends their
+ * ids.
+ */
 import { checkSubject, isSet, respond, versionOf, versionsOf, type Call, type Outcome } from './call.js';
 import { contextOf } from './contexts.js';
 import { RegistryError } from './errors.js';

@@ -76,7 +76,8 @@ function inOrder(one: Reference, other: Reference): number {
  */
 export function completed(call: Call, posted: Posted, version?: { number: number; isWished: boolean }): Posted {
   if (isImporting(call)) return posted;
-  const [latest, config] = [call.state.latest(call.subject), configOf(call)];
+  const latest = call.state.latest(call.subject);
+  const config = configOf(call);
   const contract: Contract = {
     metadata: mergeMetadata([
       config['defaultMetadata'],

@@ -58,7 +58,8 @@ function prefixTest({ query }: Call, usual: string): (subject: string) => boolea
 }
 
 export function listVersions(call: Call): Outcome {
-  const [isDeletedOnly, isSigned] = [isSet(call, 'deletedOnly'), isSet(call, 'deletedAsNegative')];
+  const isDeletedOnly = isSet(call, 'deletedOnly');
+  const isSigned = isSet(call, 'deletedAsNegative');
   const versions = versionsOf(call, isDeletedOnly || isSigned || isSet(call, 'deleted'));
   const listed = versions.filter(({ deleted }) => deleted || isSigned || !isDeletedOnly);
   return respond(pageOf(call, listed).map(({ version, deleted }) => (deleted && isSigned ? -version : version)));
@@ -80,7 +81,8 @@ export function listReferrers(call: Call): Outcome {
 
 /** The newest version whose metadata has all properties of the query. */
 export function findByMetadata(call: Call): Outcome {
-  const [keys, values] = [call.query.getAll('key'), call.query.getAll('value')];
+  const keys = call.query.getAll('key');
+  const values = call.query.getAll('value');
   const found = versionsOf(call, isSet(call, 'deleted')).findLast((version) =>
     keys.every((key, index) => propertyOf(version, key) === values[index]),
   );

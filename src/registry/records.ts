@@ -27,7 +27,10 @@ export interface Version extends SchemaContent {
   readonly ts?: number | undefined;
 }
 
-/** `subject`: null is the default context, and in `CONTEXT` it is the name of one. A `value` of null removes what has that key. */
+/**
+ * `subject`: null is the default context, and in `CONTEXT` it is the name of one. A `value` of null removes what has
+ * that key.
+ */
 export type Change =
   | { readonly keytype: 'SCHEMA'; readonly subject: string; readonly version: number; readonly value: Version | null }
   | {
@@ -75,7 +78,8 @@ export function describeVersion(version: Version): Members {
 
 /** Null: it changes nothing here, or is not a record of a registry. */
 export function readRecord(keyBytes: Uint8Array | null, valueBytes: Uint8Array | null): Change | null {
-  const [key, value] = [readObject(keyBytes), readObject(valueBytes)];
+  const key = readObject(keyBytes);
+  const value = readObject(valueBytes);
   if (key === null || (value === null && valueBytes !== null)) return null;
   const { keytype, context = null, subject = context, version } = key;
   if (subject !== null && typeof subject !== 'string') return null;
@@ -106,8 +110,11 @@ function settingsIn({ subject: _subject, offset: _offset, ts: _ts, ...settings }
 
 /** Reads the members that a record and a request share. Returns a text if one of them is malformed. */
 export function readContent(given: Members): SchemaContent | string {
-  const [schema, schemaType] = [given['schema'] ?? '', given['schemaType'] || 'AVRO'];
-  const [references, metadata, ruleSet] = [given['references'] ?? [], given['metadata'], given['ruleSet']];
+  const schema = given['schema'] ?? '';
+  const schemaType = given['schemaType'] || 'AVRO';
+  const references = given['references'] ?? [];
+  const metadata = given['metadata'];
+  const ruleSet = given['ruleSet'];
   if (typeof schema !== 'string' || typeof schemaType !== 'string') return 'schema and schemaType must be strings';
   const read = Array.isArray(references) ? references.map(readReference) : [null];
   if (!read.every((each) => each !== null))

@@ -7,7 +7,10 @@ import { decide, type RegistryRequest } from './routes.js';
 import { RegistryState } from './state.js';
 import { SchemasTopic } from './topic.js';
 
-/** A request waits this long for what others have written to the topic. Then it gets what the registry knows, if that is whole. */
+/**
+ * A request waits this long for what others have written to the topic. Then it gets what the registry knows, if that is
+ * whole.
+ */
 const REFRESH_MS = 250;
 /** What it does not find may be in the topic, so slow brokers then get this long. */
 const SEARCH_MS = 5_000;
@@ -74,7 +77,8 @@ export class Registry {
   /** Reads what is new for up to this time, and then for as long as a read that has begun gets further. */
   async #whenWhole<Result>(patienceMs: number, look: () => Result): Promise<Result> {
     const shell = this.#shell;
-    let [revision, endsAt] = [-1, 0];
+    let revision = -1;
+    let endsAt = 0;
     for (let waitMs = patienceMs; ; waitMs = REFRESH_MS) {
       this.#refresh ??= this.#inTurn(REFRESH_MS, (client) => {
         this.#refresh = null;
@@ -82,8 +86,10 @@ export class Registry {
       }).catch(() => shell.sleep(RETRY_MS));
       this.#isCurrent = await Promise.race([this.#refresh.then(() => true), shell.sleep(waitMs).then(() => false)]);
       if (!this.#topic.isHalfRead) return look();
-      if (revision !== this.#state.revision) [revision, endsAt] = [this.#state.revision, shell.now() + shell.timeoutMs];
-      else if (shell.now() > endsAt)
+      if (revision !== this.#state.revision) {
+        revision = this.#state.revision;
+        endsAt = shell.now() + shell.timeoutMs;
+      } else if (shell.now() > endsAt)
         throw new RegistryError('TIMEOUT', `The registry has not read all of the topic ${SCHEMAS_TOPIC} yet.`);
     }
   }

@@ -26,8 +26,15 @@ const ruleSet: Reader = (given, call) => checkRules(call, given);
 
 const READERS = new Map<string, Reader>(
   Object.entries({
-    ...{ alias: text, compatibilityGroup: text, normalize: flag, validateFields: flag, validateNewSchemas: flag },
-    ...{ defaultMetadata: metadata, overrideMetadata: metadata, defaultRuleSet: ruleSet, overrideRuleSet: ruleSet },
+    alias: text,
+    compatibilityGroup: text,
+    normalize: flag,
+    validateFields: flag,
+    validateNewSchemas: flag,
+    defaultMetadata: metadata,
+    overrideMetadata: metadata,
+    defaultRuleSet: ruleSet,
+    overrideRuleSet: ruleSet,
     compatibility: (given) => oneOf(LEVELS, given, 'INVALID_LEVEL'),
     compatibilityPolicy: (given) => (String(given).toUpperCase() === 'STRICT' ? 'STRICT' : undefined),
   } satisfies Record<string, Reader>),
@@ -38,7 +45,9 @@ function ownOf({ settings }: RegistryState, kind: Kind, subject: string): Member
   return settings[kind].get(subject || null);
 }
 
-/** As in Confluent's registry, a subject with a configuration inherits no metadata or rules, and none inherits an alias. */
+/**
+ * As in Confluent's registry, a subject with a configuration inherits no metadata or rules, and none inherits an alias.
+ */
 function inScope(state: RegistryState, kind: Kind, subject: string): Members {
   const own = ownOf(state, kind, subject);
   const outer = { ...ownOf(state, kind, EVERYWHERE), ...ownOf(state, kind, inContext(contextOf(subject))) };
@@ -84,7 +93,8 @@ export function checkRules(call: Call, given: unknown): Members | undefined {
 
 /** Its own settings, with the level or the mode that is in force. Undefined: it has none. */
 function describe(kind: Kind, { state, subject }: Call): Members | undefined {
-  const [own, all] = [ownOf(state, kind, subject), inScope(state, kind, subject)];
+  const own = ownOf(state, kind, subject);
+  const all = inScope(state, kind, subject);
   if (subject === '' || subject === EVERYWHERE) return all;
   return own && { ...Object.fromEntries(Object.keys(DEFAULTS[kind]).map((name) => [name, all[name]])), ...own };
 }
@@ -101,7 +111,8 @@ export function readSettings(kind: Kind, call: Call): Outcome {
 /** With `recursive`, the modes of a context's subjects go with its own. */
 export function deleteSettings(kind: Kind, call: Call): Outcome {
   const { state, subject } = call;
-  const [before, isRecursive] = [describe(kind, call), kind === 'MODE' && isSet(call, 'recursive')];
+  const before = describe(kind, call);
+  const isRecursive = kind === 'MODE' && isSet(call, 'recursive');
   if (before === undefined && !isRecursive) throw subjectNotFound(subject);
   if (kind === 'CONFIG') checkWritable(call);
   const others = isRecursive ? [...state.settings.MODE.keys()].filter((each) => each && isWithin(each, subject)) : [];

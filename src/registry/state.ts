@@ -14,8 +14,8 @@ import {
 } from './records.js';
 
 /**
- * The schemas from before a reset are the soft-deleted versions of this subject in each context, each with its id as its
- * version. No list shows it.
+ * The schemas from before a reset are the soft-deleted versions of this subject in each context, each with its id as
+ * its version. No list shows it.
  */
 export const RETIRED = '_conclave_before_reset';
 

@@ -27,9 +27,11 @@ import { freeMemory } from './free-memory.js';
  * continues with the first age that no run has reached.
  */
 const SAVING_AGES_MS = [30, 120, 500, 2_000];
-const [OPENING, CLOSING] = ['(function (exports, require, module, __filename, __dirname) {', '\n})'];
+const OPENING = '(function (exports, require, module, __filename, __dirname) {';
+const CLOSING = '\n})';
 /** A file begins with its checksum and its age. V8 copies code that does not begin at a multiple of eight bytes. */
-const [AGE_AT, CODE_AT] = [4, 8];
+const AGE_AT = 4;
+const CODE_AT = 8;
 
 interface Module {
   exports: unknown;

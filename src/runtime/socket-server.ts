@@ -95,7 +95,10 @@ export function certificateOf(socket: Socket): Buffer | null {
   return isVerified ? ((socket as TLSSocket).getPeerX509Certificate()?.raw ?? null) : null;
 }
 
-/** Calls `taken` once the socket has room for more, or has closed. The chunks are given away: large ones are freed once sent. */
+/**
+ * Calls `taken` once the socket has room for more, or has closed. The chunks are given away: large ones are freed once
+ * sent.
+ */
 export function writeChunks(socket: Socket, chunks: readonly Uint8Array[], taken: () => void): void {
   if (socket.writable) write(socket, chunks);
   const done = (): void => {

@@ -31,7 +31,10 @@ export interface GroupOffset extends Omit<CommittedOffset, 'committedAt'> {
   endOffset: number | null;
   /** Messages that the group has not read yet. */
   lag: number | null;
-  /** The id of the member that reads the partition, or of one of them in a share group. Absent if no member is known to read it. */
+  /**
+   * The id of the member that reads the partition, or of one of them in a share group. Absent if no member is known to
+   * read it.
+   */
   member?: string;
 }
 
@@ -142,7 +145,8 @@ function withLag({ group, committed, uncommitted }: FoundGroup, { ends, starts }
     topicPartition: TopicPartition,
     from: number | null,
   ): Pick<GroupOffset, 'endOffset' | 'lag' | 'member'> => {
-    const [endOffset, member] = [ends.get(idOf(topicPartition)) ?? null, readers.get(idOf(topicPartition))];
+    const endOffset = ends.get(idOf(topicPartition)) ?? null;
+    const member = readers.get(idOf(topicPartition));
     const lag = endOffset === null || from === null || from < 0 ? null : Math.max(0, endOffset - from);
     return { endOffset, lag, ...(member === undefined ? {} : { member }) };
   };

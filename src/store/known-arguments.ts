@@ -166,10 +166,29 @@ const CONSUMER_HEARTBEAT = {
   owned: shape<TopicPartitions>({ topicId: null, partitions: null }),
 };
 const STREAMS_HEARTBEAT = {
-  ...{ claims, client, groupId: null, memberId: null, memberEpoch: null, instanceId: null, clientId: null },
-  ...{ rackId: null, sessionTimeoutMs: null, rebalanceTimeoutMs: null, topology: null, tasks: null, processId: null },
-  ...{ userEndpoint: null, clientTags: null, taskOffsets: null, taskEndOffsets: null, takesAll: null },
-  ...{ endpointEpoch: null, shutsDown: null, standbyReplicas: null, firstDelayMs: null, requiredTags: null },
+  claims,
+  client,
+  groupId: null,
+  memberId: null,
+  memberEpoch: null,
+  instanceId: null,
+  clientId: null,
+  rackId: null,
+  sessionTimeoutMs: null,
+  rebalanceTimeoutMs: null,
+  topology: null,
+  tasks: null,
+  processId: null,
+  userEndpoint: null,
+  clientTags: null,
+  taskOffsets: null,
+  taskEndOffsets: null,
+  takesAll: null,
+  endpointEpoch: null,
+  shutsDown: null,
+  standbyReplicas: null,
+  firstDelayMs: null,
+  requiredTags: null,
 };
 const MEMBERSHIP = { groupId: null, memberId: null, generation: null };
 const JOIN = shape<OperationData['join_group']>(
@@ -343,8 +362,15 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
   }),
   write_share_state: shape<OperationData['write_share_state']>({
     writes: shape<OperationData['write_share_state']['writes'][number]>({
-      ...{ groupId: null, topic: null, topicId: null, partition: null },
-      ...{ leaderEpoch: null, offset: null, sequence: null, claim: null, runs: null },
+      groupId: null,
+      topic: null,
+      topicId: null,
+      partition: null,
+      leaderEpoch: null,
+      offset: null,
+      sequence: null,
+      claim: null,
+      runs: null,
     }),
   }),
   alter_share_offsets: shape<OperationData['alter_share_offsets']>({

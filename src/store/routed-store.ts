@@ -43,7 +43,9 @@ export function createMetadataStore(router: Router, options: { readonly node?: n
   return new RoutedStore(router, options.node ?? null);
 }
 
-/** For the host's own operations. The log refuses a malformed one, so a start need not load the code that applies them. */
+/**
+ * For the host's own operations. The log refuses a malformed one, so a start need not load the code that applies them.
+ */
 export function createHostStore(router: Router): MetadataStore {
   return new RoutedStore(router, null, { ...router.options, refuseMalformed: null });
 }

@@ -41,7 +41,8 @@ test('larger values are higher and further right, and each power of ten is the s
     { x: 100, y: 10_000 },
   ];
   const svg = drawLines({ title: 't', horizontal: 'h', vertical: 'v', lines: [{ name: 'l', points }] });
-  const [[x0 = 0, x1 = 0, x2 = 0], [y0 = 0, y1 = 0, y2 = 0]] = [numbers(svg, 'cx'), numbers(svg, 'cy')];
+  const [x0 = 0, x1 = 0, x2 = 0] = numbers(svg, 'cx');
+  const [y0 = 0, y1 = 0, y2 = 0] = numbers(svg, 'cy');
   assert.ok(x0 < x1 && x1 < x2 && y0 > y1 && y1 > y2);
   assert.ok(Math.abs(x1 - x0 - (x2 - x1)) < 0.2 && Math.abs(y0 - y1 - (y1 - y2)) < 0.2);
 });

@@ -49,7 +49,8 @@ function entriesOfMajority(folder: string): number | undefined {
 
 test('an acknowledged batch is in the files of all brokers, and reaches waiting and later consumers', async () => {
   await withLimit(async (open, folder) => {
-    const [producer, consumer] = [await open(), await open()];
+    const producer = await open();
+    const consumer = await open();
     const batch = batchOf(['a', 'b']);
     assert.is((await read(consumer, 0)).length, 0);
     const waiting = read(consumer, 0, 1);

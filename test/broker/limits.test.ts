@@ -38,7 +38,8 @@ test('the quota of a user counts before that of a client id, and its clients sha
   ] as const) {
     draft.take({ kind: 'settings', info: { ...resourceOf(entity), values: { producer_byte_rate: rate } } });
   }
-  const [image, quotas] = [draft.finish(), new ClientQuotas()];
+  const image = draft.finish();
+  const quotas = new ClientQuotas();
   const write = (user: string, clientId: string): number =>
     quotas.charge(image, 'producer_byte_rate', { user, clientId, bytes: 6_000, now: 0 });
   const pauses = [write('alice', 'one'), write('alice', 'two'), write('alice', 'fast'), write('bob', 'one')];

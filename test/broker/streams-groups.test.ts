@@ -18,15 +18,24 @@ async function startMember(cluster: Cluster, replicationFactor = 0) {
   await cluster.store().createTopic('lines', { partitions: 2, replicationFactor: 1 });
   const topicConfigs = [{ key: 'cleanup.policy', value: 'compact' }];
   const subtopology = {
-    ...{ subtopologyId: '0', sourceTopics: ['lines'], sourceTopicRegex: [], copartitionGroups: [] },
-    ...{ repartitionSinkTopics: [], repartitionSourceTopics: [] },
+    subtopologyId: '0',
+    sourceTopics: ['lines'],
+    sourceTopicRegex: [],
+    copartitionGroups: [],
+    repartitionSinkTopics: [],
+    repartitionSourceTopics: [],
     stateChangelogTopics: [{ name: 'log', partitions: 0, replicationFactor, topicConfigs }],
   };
   const first = { rebalanceTimeoutMs: 60_000, topology: { epoch: 0, subtopologies: [subtopology] } };
   let memberEpoch = 0;
   return async () => {
     const request = {
-      ...{ groupId, memberId: 'one', memberEpoch, activeTasks: [], standbyTasks: [], warmupTasks: [] },
+      groupId,
+      memberId: 'one',
+      memberEpoch,
+      activeTasks: [],
+      standbyTasks: [],
+      warmupTasks: [],
       ...(memberEpoch === 0 ? first : {}),
     };
     const response = await ask(cluster.bootstrapServers[0], streamsGroupHeartbeat, request);

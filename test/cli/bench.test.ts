@@ -41,7 +41,8 @@ test('an invalid file to compare with is refused before anything is measured', a
 });
 
 test('a run prints its figures, the changes, and last the goals, and writes all of it to a file', async () => {
-  const [before, now] = [join(folder, 'before.json'), join(folder, 'now.json')];
+  const before = join(folder, 'before.json');
+  const now = join(folder, 'now.json');
   const threadsBefore = { question: 'start', name: 'nine bare threads up', value: 0.001, unit: 'ms', note: '' };
   await writeFile(
     before,

@@ -43,7 +43,8 @@ test("Apache Kafka's consumers share a topic without losing or repeating a messa
         return startLines(kafkaTool(jars, 'consumer.ConsoleConsumer', ...from, ...protocol, ...more));
       };
       const idle = ['--timeout-ms', String(IDLE_MS)];
-      const [first, ...others] = [consume('--max-messages', String(FIRST_READS)), consume(...idle), consume(...idle)];
+      const first = consume('--max-messages', String(FIRST_READS));
+      const others = [consume(...idle), consume(...idle)] as const;
 
       const producer = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING }).producer();
       await producer.connect();

@@ -320,7 +320,8 @@ async function moves(source: Cluster, url: string): Promise<void> {
   await source.store().createTopic('prices', { partitions: 1, replicationFactor: 1, config });
   await changePrices(source, 1);
   await using kafka = await startTarget();
-  const [here, there] = [clientOf(source.bootstrapServers), clientOf(kafka.addresses)];
+  const here = clientOf(source.bootstrapServers);
+  const there = clientOf(kafka.addresses);
   const words = ['migrate', '--to', 'kafka', '--bootstrap', kafka.addresses.join(','), '--url', url, '-o', 'json'];
   await killInTheMiddle(words, source, there);
   const second = await runCommand(words);

@@ -1,5 +1,6 @@
 /**
- * Kafka's clients as their users run them, with TLS and a password or a token, which they take from a file with settings.
+ * Kafka's clients as their users run them, with TLS and a password or a token, which they take from a file with
+ * settings.
  * @long It starts a dozen programs, and fetches those that are missing.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -43,7 +44,8 @@ const TOKEN_SETTINGS: Readonly<Record<string, string>> = {
 for (const [name, find] of Object.entries(CONFIGURED_CLIENTS)) {
   test(name, async () => {
     const folder = mkdtempSync(join(tmpdir(), 'conclave-client-settings-'));
-    const [caFile, settingsFile] = [join(folder, 'ca.pem'), join(folder, 'client.properties')];
+    const caFile = join(folder, 'ca.pem');
+    const settingsFile = join(folder, 'client.properties');
     const brokers = { tls: true, sasl: { users: { alice: 'secret' } } };
     const tryWithSettings = async (cluster: Cluster): Promise<void> => {
       writeFileSync(caFile, must(cluster.caCertificate, 'a certificate'));

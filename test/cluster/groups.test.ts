@@ -74,7 +74,8 @@ test('a member id made from the longest protocol type works, even after a restar
 
 test('members join, are assigned, commit, and leave, each through a store of its own', () =>
   withCluster('protocol', { nodes: 1 }, async (cluster) => {
-    const [one, other] = [cluster.store(), cluster.store()];
+    const one = cluster.store();
+    const other = cluster.store();
     await createOrders(one);
     const first = await one.groups.join(joining);
     assert.equal([first.generation, first.leader, first.protocol], [1, first.memberId, 'range']);
@@ -180,7 +181,8 @@ test('a silent member is removed, and the others are asked to join again', () =>
 
 /** All live nodes hold what the members wait for, so a new leader asks no member to start over. */
 async function joinAcross(cluster: Cluster, change: () => Promise<unknown>): Promise<void> {
-  const [one, other] = [cluster.store(), cluster.store()];
+  const one = cluster.store();
+  const other = cluster.store();
   const first = await one.groups.join(joining);
   const second = other.groups.join(joining, { timeoutMs: 20_000 });
   await reaches(one, 'PreparingRebalance 1');

@@ -39,7 +39,8 @@ test('an entry that a new leader will overwrite is seen beside its successor', (
         const logs = (await ask(service, 'GET /v1/log')).body as readonly NodeLog[];
         const at = (node: number): LogEntry | undefined =>
           logs.find((log) => log.node === node)?.entries?.find((entry) => entry.index === index);
-        const [old, next] = [at(leader), at(followers[0] ?? 0)];
+        const old = at(leader);
+        const next = at(followers[0] ?? 0);
         return old?.term === term && !old.committed && next !== undefined && next.term > term && next.committed;
       }, 'both entries');
       await cluster.node(leader).kill();

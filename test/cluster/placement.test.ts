@@ -21,7 +21,9 @@ async function layout(seed: number, nodes: number): Promise<string> {
 }
 
 test('the seed of a cluster determines the placement of topics', async () => {
-  const [one, same, other] = [await layout(7, 1), await layout(7, 3), await layout(8, 1)];
+  const one = await layout(7, 1);
+  const same = await layout(7, 3);
+  const other = await layout(8, 1);
   assert.is(same, one);
   assert.is.not(other, one);
 });

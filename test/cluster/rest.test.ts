@@ -17,12 +17,14 @@ async function heartbeats(cluster: Cluster): Promise<number> {
 
 /** The two followers together hear 20 heartbeats a second from a busy leader, and 2.5 from one at rest. */
 async function untilPace(cluster: Cluster, pace: 'rest' | 'busy'): Promise<void> {
-  let [since, before] = [performance.now(), await heartbeats(cluster)];
+  let since = performance.now();
+  let before = await heartbeats(cluster);
   const hasPace = async (): Promise<boolean> => {
     if (performance.now() - since < 1_000) return false;
     const now = await heartbeats(cluster);
     const perSecond = (1_000 * (now - before)) / (performance.now() - since);
-    [since, before] = [performance.now(), now];
+    since = performance.now();
+    before = now;
     return pace === 'rest' ? perSecond <= 4 : perSecond > 6;
   };
   await eventually(hasPace, `the pace '${pace}'`);

@@ -109,7 +109,8 @@ test('a large image arrives during writes, and unchanged records stay the same o
     await writesGoOn(writers);
     const view = await store.view();
     const { image } = view;
-    const [first, brokers] = [view.getPartition('large', 7), view.listBrokers()];
+    const first = view.getPartition('large', 7);
+    const brokers = view.listBrokers();
     assert.ok(first !== undefined && Object.isFrozen(first) && Object.isFrozen(first.isr));
     assert.is(view.listPartitions('large').length, 5_000);
     await writesGoOn(writers);

@@ -26,7 +26,9 @@ const CHANGES_METADATA = /^(Create|Alter|IncrementalAlter|Elect|DeleteTopics|Del
 export interface Route<Response = never> {
   /** Default: 1. */
   readonly broker?: number;
-  /** `admin`, who may do everything, `%alice` or `%bob`. Null: the connection does not authenticate. Default: `admin`. */
+  /**
+   * `admin`, who may do everything, `%alice` or `%bob`. Null: the connection does not authenticate. Default: `admin`.
+   */
   readonly user?: string | null;
   /** The client id. Each has connections of its own. Default: `client`. */
   readonly client?: string;
@@ -172,7 +174,8 @@ export class Clients {
    */
   async settle(through = 1): Promise<void> {
     this.#marks += 1;
-    const [entityType, entityName] = ['client-id', `${this.names.hidden}${this.#marks}`];
+    const entityType = 'client-id';
+    const entityName = `${this.names.hidden}${this.#marks}`;
     const filter = { components: [{ entityType, matchType: 0, match: entityName }], strict: true };
     for (const remove of [false, true]) {
       const entries = [
@@ -272,7 +275,8 @@ const CLIENT_ID_AT = 12;
 
 /** Returns the frame without its length. */
 function withClientId(chunks: readonly Uint8Array[], clientId: string): Uint8Array {
-  const [frame, id] = [Buffer.concat(chunks), Buffer.from(clientId)];
+  const frame = Buffer.concat(chunks);
+  const id = Buffer.from(clientId);
   frame.writeInt16BE(id.length, CLIENT_ID_AT);
   return Buffer.concat([frame.subarray(4, CLIENT_ID_AT + 2), id, frame.subarray(CLIENT_ID_AT + 2)]);
 }

@@ -1,4 +1,7 @@
-/** A deliberate departure from Apache Kafka. The files in `departures` list them, and the manual's table is made from those. */
+/**
+ * A deliberate departure from Apache Kafka. The files in `departures` list them, and the manual's table is made from
+ * those.
+ */
 import { readdirSync } from 'node:fs';
 import type { Json } from './normaliser.js';
 

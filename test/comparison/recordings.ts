@@ -1,6 +1,7 @@
 /**
- * The files in `recordings`. `NAME.jsonl` has the kept scripts of a scenario, which once showed a difference or a new error.
- * `NAME.json.br` has these and the first seeds with the responses of Apache Kafka. `3.6/NAME.json.br` has those of that release.
+ * The files in `recordings`. `NAME.jsonl` has the kept scripts of a scenario, which once showed a difference or a new
+ * error. `NAME.json.br` has these and the first seeds with the responses of Apache Kafka. `3.6/NAME.json.br` has those
+ * of that release.
  */
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';

@@ -88,7 +88,8 @@ async function explore(search: Search): Promise<Map<string, Compared & { readonl
     seed: options.seed + place,
   }));
   const found = new Map<string, Compared & { readonly seed: number }>();
-  const [reach, recorded] = [new Reach(), new Reach()];
+  const reach = new Reach();
+  const recorded = new Reach();
   if (options.keep) for (const { responses } of all.flatMap((each) => readRecordings(each))) recorded.add(responses);
   const counts = { done: 0, differing: 0, cutShort: 0, unrepeatable: [] as string[] };
   await inLanes(items, options.lanes, async ({ scenario, seed }, lane) => {

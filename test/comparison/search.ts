@@ -5,7 +5,9 @@ import type { Step } from './scenario.js';
 import { runSequence, signatureOf, type Sequence } from './sequence.js';
 import { Transcript, type FoundDifference, type Observation } from './transcript.js';
 
-/** Kafka gets more time to respond when a difference is checked again. Some of its races are even, hence so many runs. */
+/**
+ * Kafka gets more time to respond when a difference is checked again. Some of its races are even, hence so many runs.
+ */
 const PATIENCE_MS = [200, 600, 1_500, 200, 200, 200, 200, 200] as const;
 const MAX_SHRINK_ATTEMPTS = 60;
 
@@ -61,7 +63,8 @@ export class Search {
   async record(sequence: Sequence, lane: number): Promise<Observation[] | null> {
     const one = await this.#onKafka(sequence, lane, PATIENCE_MS[0]);
     const other = await this.#onKafka(sequence, lane, PATIENCE_MS[1]);
-    const [first, second] = [one.observations, other.observations];
+    const first = one.observations;
+    const second = other.observations;
     if (!isDeepStrictEqual(first.map(withoutMessages), second.map(withoutMessages))) return null;
     return first.map(([label, response, messages = []], place) => [
       label,

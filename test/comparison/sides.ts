@@ -79,7 +79,8 @@ export async function startKafka(
 ): Promise<Side & { readonly plainAddresses: readonly string[] }> {
   const processes = new ServerProcesses('kafka');
   const [controller, ...others] = (await findFreePorts(7)).map((port) => `127.0.0.1:${port}`);
-  const [addresses, plainAddresses] = [others.slice(0, 3), others.slice(3)];
+  const addresses = others.slice(0, 3);
+  const plainAddresses = others.slice(3);
   const hasZooKeeper = releaseOf({ kafkaVersion: release }).isBefore('3.3');
   const quorum: Settings = hasZooKeeper
     ? { 'zookeeper.connect': controller ?? '', 'authorizer.class.name': 'kafka.security.authorizer.AclAuthorizer' }

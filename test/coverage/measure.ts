@@ -81,7 +81,8 @@ function added(a: Counts, b: Counts): Counts {
 
 function judged(folder: string, sum: { readonly lines: Counts; readonly branches: Counts }): FolderCoverage {
   const percent = ({ total, covered }: Counts): number => (total === 0 ? 100 : (100 * covered) / total);
-  const [lines, branches] = [percent(sum.lines), percent(sum.branches)];
+  const lines = percent(sum.lines);
+  const branches = percent(sum.branches);
   const limits = folder === CORE ? CORE_LIMITS : LIMITS;
   return { folder, lines, branches, passed: lines >= limits.lines && branches >= limits.branches };
 }

@@ -18,7 +18,8 @@ test('connects with TLS and each mechanism, and says what is wrong with them', (
     'secured',
     { nodes: 1, brokers: { count: 1, tls: true, sasl: { users: { alice: 'secret' } } } },
     async (cluster) => {
-      const [tls, sasl] = [{ ca: cluster.caCertificate }, { username: 'alice', password: 'secret' }];
+      const tls = { ca: cluster.caCertificate };
+      const sasl = { username: 'alice', password: 'secret' };
       const options = { bootstrapServers: cluster.bootstrapServers, tls, sasl, timeoutMs: 120_000 };
       for (const mechanism of ['PLAIN', 'scram-sha-256', 'SCRAM-SHA-512'] as const) {
         await using kafka = await connectKafka({ ...options, sasl: { ...sasl, mechanism } });

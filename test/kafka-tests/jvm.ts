@@ -21,15 +21,13 @@ export interface Jvm<Question> extends Disposable {
 
 const SILENCE_MS = 420_000;
 const FLAGS = [
-  ...[
-    '-Xmx2g',
-    '-Xms256m',
-    '-XX:TieredStopAtLevel=1',
-    '-XX:+UseSerialGC',
-    '-Xlog:disable',
-    '-ea',
-    '-XX:+DisplayVMOutputToStderr',
-  ],
+  '-Xmx2g',
+  '-Xms256m',
+  '-XX:TieredStopAtLevel=1',
+  '-XX:+UseSerialGC',
+  '-Xlog:disable',
+  '-ea',
+  '-XX:+DisplayVMOutputToStderr',
   '-Djunit.jupiter.execution.timeout.default=300s',
   '-Djunit.jupiter.extensions.autodetection.enabled=true',
 ];
@@ -42,7 +40,8 @@ export function startJvm<Question>({ classPath, scratch, log }: JvmPlace, words:
     stdio: ['pipe', 'pipe', output],
   });
   closeSync(output);
-  const [input, questions] = [must(child.stdin, 'a pipe'), must(child.stdout, 'a pipe')];
+  const input = must(child.stdin, 'a pipe');
+  const questions = must(child.stdout, 'a pipe');
   // A JVM that has ended is noticed by the next read.
   input.on('error', () => {});
   const lines: AsyncIterator<string> = createInterface(questions)[Symbol.asyncIterator]();

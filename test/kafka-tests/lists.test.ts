@@ -21,12 +21,17 @@ test('each expected failure has an allowed reason, and a departure quotes the ma
 test('a failure that is not listed is unexpected, and a listed test that passes is outdated', () => {
   const expected = parseList('wording: Ours differs.\n  tools/A.one#2\n  tools/A.two\n  tools/B\n');
   const result = (method: string, run: number, failure: string): Result => ({
-    ...{ owner: 'tools/A', ms: 0 },
-    ...{ method, run, failure },
+    owner: 'tools/A',
+    ms: 0,
+    method,
+    run,
+    failure,
   });
   const unexpected = [result('one', 1, 'no'), result('one', 21, 'no'), result('twoMore', 1, 'no')];
   assert.equal(judge([...unexpected, result('one', 2, 'no'), result('two', 1, '')], expected), {
-    ...{ passed: 1, excused: { wording: 1 }, unexpected },
+    passed: 1,
+    excused: { wording: 1 },
+    unexpected,
     outdated: [{ pattern: 'tools/A.two', reason: 'wording: Ours differs.' }],
   });
 });

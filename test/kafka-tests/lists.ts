@@ -44,7 +44,8 @@ export function methodsToRun(owner: string, wanted: readonly string[], notRun: r
       const [classes = '', methods = '*'] = pattern.split(/[.#]/);
       return covers(classes, owner) ? [methods] : [];
     });
-  const [included, excluded] = [methodsOf(wanted), methodsOf(notRun.map(({ pattern }) => pattern))];
+  const included = methodsOf(wanted);
+  const excluded = methodsOf(notRun.map(({ pattern }) => pattern));
   if (included.length === 0 || excluded.includes('*')) return null;
   return `(?!(${excluded.map(sourceOf).join('|')})$)(${included.map(sourceOf).join('|')})`;
 }

@@ -24,8 +24,14 @@ export interface Suite {
 }
 
 const WITH_FIXTURES = [
-  ...['kafka-clients', 'kafka-server', 'kafka-server-common', 'kafka-storage'],
-  ...['kafka-metadata', 'kafka-group-coordinator', 'kafka-streams', 'connect-runtime'],
+  'kafka-clients',
+  'kafka-server',
+  'kafka-server-common',
+  'kafka-storage',
+  'kafka-metadata',
+  'kafka-group-coordinator',
+  'kafka-streams',
+  'connect-runtime',
 ];
 
 export const CURRENT: Release = {
@@ -34,7 +40,9 @@ export const CURRENT: Release = {
   modules: [
     ...['kafka_2.13', 'kafka-server', 'kafka-tools', 'connect-runtime'].flatMap((name) => [name, `${name}:test`]),
     ...WITH_FIXTURES.map((name) => `${name}:test-fixtures`),
-    ...['kafka-streams', 'kafka-test-common-runtime', 'kafka-test-common-internal-api'],
+    'kafka-streams',
+    'kafka-test-common-runtime',
+    'kafka-test-common-internal-api',
   ],
 };
 
@@ -47,7 +55,8 @@ const STREAMS: Release = {
       name,
       `${name}:test`,
     ]),
-    ...['kafka-tools', 'kafka-streams-test-utils'],
+    'kafka-tools',
+    'kafka-streams-test-utils',
   ],
 };
 

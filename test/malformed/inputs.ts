@@ -14,8 +14,21 @@ import { dataFolders, logs, marks, records } from './storage-targets.js';
 import type { Target } from './target.js';
 
 export const TARGETS: readonly Target[] = [
-  ...[operations, queries, envelopes, requestIds, batches, proposals],
-  ...[records, logs, marks, dataFolders, contents, files, topicFiles, kcatFiles, reassignmentFiles],
+  operations,
+  queries,
+  envelopes,
+  requestIds,
+  batches,
+  proposals,
+  records,
+  logs,
+  marks,
+  dataFolders,
+  contents,
+  files,
+  topicFiles,
+  kcatFiles,
+  reassignmentFiles,
 ];
 
 export const GROUP = 256;

@@ -1,4 +1,6 @@
-/** Generates Kafka requests from the tables of their fields: plausible ones, ones with extreme values, and huge ones. */
+/**
+ * Generates Kafka requests from the tables of their fields: plausible ones, ones with extreme values, and huge ones.
+ */
 import { gzipSync } from 'node:zlib';
 import type { Api } from '../../src/kafka/protocol/api.js';
 import { NO_UUID, type Field, type Fields, type ScalarType } from '../../src/kafka/protocol/fields.js';
@@ -119,7 +121,8 @@ export class RequestGenerator {
     const isOutermost = path.split('.').length === 2;
     const length = isOutermost ? Math.min(this.#flood, MAX_REQUEST_ENTRIES) : this.#flood;
     // Long strings in every item would only exceed the size of a frame.
-    [this.#flood, this.#extremeRate] = [0, 0];
+    this.#flood = 0;
+    this.#extremeRate = 0;
     const first = item();
     const isRepeated = drawChance(this.#random, 0.5);
     return Array.from({ length }, (_, place) => (isRepeated ? first : numbered(first, place)));

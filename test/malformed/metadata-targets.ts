@@ -41,8 +41,13 @@ const HISTORY = [
 /** Operations that the state machine accepts after `HISTORY`. */
 const NEXT = [
   operation('alter_isr', {
-    ...{ topic: 'orders', partition: 0, isr: [1] },
-    ...{ brokerId: 1, brokerEpoch: 1, leaderEpoch: 1, partitionEpoch: 0 },
+    topic: 'orders',
+    partition: 0,
+    isr: [1],
+    brokerId: 1,
+    brokerEpoch: 1,
+    leaderEpoch: 1,
+    partitionEpoch: 0,
   }),
   operation('elect_leaders', { kind: 'unclean', partitions: [{ topic: 'orders', partition: 1 }] }),
   operation('add_partitions', {

@@ -137,7 +137,8 @@ export const logs: Target = {
     return (random) => {
       const options = logFiles(disk);
       const paths = [...disk.files.keys()];
-      const [path, other] = [pick(random, paths), pick(random, paths)];
+      const path = pick(random, paths);
+      const other = pick(random, paths);
       const bytes = mutatedSegment(random, disk.files.get(path) ?? encoder.encode(''), disk.files.get(other) ?? seal);
       if (drawChance(random, 0.8)) {
         if (path.endsWith('synced')) sealMark(bytes, 0);

@@ -47,7 +47,9 @@ test('each operation reports exactly the records that it changed', () => {
     [() => tester.accept('update_broker', { id: 4, change: { rack: 'r' } }), 'broker 4 changed'],
     [
       () => tester.accept('create_topic', { name: 't', partitions: 2, replicationFactor: 2, strategy: 'roundRobin' }),
-      ...['topic t new', 'partition t:0 new', 'partition t:1 new'],
+      'topic t new',
+      'partition t:0 new',
+      'partition t:1 new',
     ],
     [() => tester.accept('update_topic', { name: 't', config: { retentionMs: 1 } }), 'topic t changed'],
     [() => tester.accept('update_leader', { ...P1, leader: 3, leaderEpoch: 2 }), 'partition t:1 changed'],
@@ -64,19 +66,20 @@ test('each operation reports exactly the records that it changed', () => {
         const partitions = [1, 0].map((partition) => ({ topic: 'u', partition, replicas: [1] }));
         return tester.accept('batch_create_partitions', { partitions });
       },
-      ...['partition u:1 new', 'partition u:0 new'],
+      'partition u:1 new',
+      'partition u:0 new',
     ],
-    [
-      () => tester.accept('delete_topic', { name: 't' }),
-      ...['partition t:0 gone', 'partition t:1 gone', 'topic t gone'],
-    ],
+    [() => tester.accept('delete_topic', { name: 't' }), 'partition t:0 gone', 'partition t:1 gone', 'topic t gone'],
     [() => tester.accept('unregister_broker', { id: 4 }), 'broker 4 gone'],
     [
       () => {
         const shape = { partitions: 1, replicationFactor: 1 };
         return tester.accept('create_topics', { topics: ['v', 'u', 'w'].map((name) => ({ name, ...shape })) });
       },
-      ...['topic v new', 'partition v:0 new', 'topic w new', 'partition w:0 new'],
+      'topic v new',
+      'partition v:0 new',
+      'topic w new',
+      'partition w:0 new',
     ],
     [
       () => tester.accept('alter_topic_configs', { name: 'v', changes: [{ key: 'flush.ms', op: 'set', value: '1' }] }),

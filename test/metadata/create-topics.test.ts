@@ -27,7 +27,8 @@ const codes = (results: readonly Result[]): string[] => results.map(({ error }) 
 const names = (tester: MetadataTester): string[] => tester.ask('list_topics', {}).map(({ name }) => name);
 
 test('each topic is the same as from create_topic, and the version grows by one', () => {
-  const [together, alone] = [createTester(3), createTester(3)];
+  const together = createTester(3);
+  const alone = createTester(3);
   const topics = [
     { name: 'b', partitions: 4, replicationFactor: 2, config: { retentionMs: 5, extra: { 'flush.ms': '1' } } },
     { name: 'a', partitions: 2, replicationFactor: 1, assignment: [[3], [1]] },
@@ -57,8 +58,17 @@ test('a refused topic does not keep the others from being created', () => {
     ...small('last'),
   ]);
   assert.equal(codes(results), [
-    ...['TopicExists', 'created', 'InvalidArgument', 'InvalidArgument', 'NotEnoughBrokers', 'InvalidArgument'],
-    ...['InvalidArgument', 'InvalidArgument', 'InvalidArgument', 'InvalidAssignment', 'created'],
+    'TopicExists',
+    'created',
+    'InvalidArgument',
+    'InvalidArgument',
+    'NotEnoughBrokers',
+    'InvalidArgument',
+    'InvalidArgument',
+    'InvalidArgument',
+    'InvalidArgument',
+    'InvalidAssignment',
+    'created',
   ]);
   assert.equal(names(tester), ['first', 'last', 'old']);
   assert.match(results[6]?.error?.message ?? '', /^partitions must be a whole number from 1 to 100000, not absent$/);

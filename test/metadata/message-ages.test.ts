@@ -20,7 +20,9 @@ test('over 10,000 calls, a partition keeps only the marks of the messages that i
 
 test('marks that pile up fit into a setting, and make no message older than it is', () => {
   let ages: MessageAges = [];
-  const [offset, epoch, ms] = [2 ** 52, 2 ** 31 - 2_000, 2 ** 44];
+  const offset = 2 ** 52;
+  const epoch = 2 ** 31 - 2_000;
+  const ms = 2 ** 44;
   for (let call = 1; call <= 1_000; call += 1) ages = withMessageMark(ages, [offset + call, epoch + call, ms], 0);
   assert.ok(JSON.stringify(ages).length < MAX_SETTING_LENGTH);
   assert.is(messageAgedMs(ages, offset, epoch), 1_000 * ms);

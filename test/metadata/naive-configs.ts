@@ -95,7 +95,8 @@ export function requireSoundConfig(config: TopicConfig, before?: TopicConfig): v
   require(number('min.compaction.lag.ms') <= number('max.compaction.lag.ms'), 'InvalidArgument');
   if (isRemote(config)) {
     require(!(config.extra['cleanup.policy'] ?? '').includes('compact'), 'InvalidArgument');
-    const [whole, local] = [number('retention.ms'), number('local.retention.ms')];
+    const whole = number('retention.ms');
+    const local = number('local.retention.ms');
     require(whole === -1 || local === -2 || (local !== -1 && local <= whole), 'InvalidArgument');
   } else {
     require(before === undefined || !isRemote(before), 'InvalidArgument');

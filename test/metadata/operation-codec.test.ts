@@ -40,7 +40,8 @@ test('the most frequent changes are written as lists, and read as they were', ()
 });
 
 test('a log of objects, as earlier versions wrote it, gives the same state as one of lists', () => {
-  const [objects, lists] = [createTester(3), createTester(3)];
+  const objects = createTester(3);
+  const lists = createTester(3);
   for (const tester of [objects, lists]) {
     tester.accept('create_topic', {
       name: 'orders',
@@ -114,7 +115,8 @@ test('the fingerprint of an operation depends on every member except its time', 
 
 test('a placement without a seed gets one that is not part of the fingerprint', () => {
   const operation = { type: 'create_topic', data: { name: 'orders', partitions: 1, replicationFactor: 1 } };
-  const [one, other] = [createRandom(7), createRandom(7)];
+  const one = createRandom(7);
+  const other = createRandom(7);
   const sent = encodeAt(TIME, operation, one);
   const seedIn = ({ bytes }: EncodedCommand): unknown =>
     (decodeOperation(bytes) as { placementSeed?: unknown }).placementSeed;
@@ -162,7 +164,8 @@ test('the quick reader of leader changes agrees with the reader of JSON', () => 
 });
 
 test('a change of a leader is read without JSON.parse if it follows one of the same topic', () => {
-  const [text, parse] = ['["update_leader","orders",1,2,3,4]', JSON.parse.bind(JSON)];
+  const text = '["update_leader","orders",1,2,3,4]';
+  const parse = JSON.parse.bind(JSON);
   const expected = decodeText(text);
   JSON.parse = () => null;
   try {

@@ -259,7 +259,9 @@ test('if one described partition is impossible, the whole topic is refused', () 
   });
   assert.equal(codes, [
     ...Array.from({ length: 6 }, () => 'InvalidAssignment'),
-    ...['IneligibleReplica', 'InvalidArgument', 'InvalidArgument'],
+    'IneligibleReplica',
+    'InvalidArgument',
+    'InvalidArgument',
   ]);
 });
 

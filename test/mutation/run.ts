@@ -1,7 +1,7 @@
 /**
  * Mutation testing of the core: `npm run mutate -- [--sample N] [--seed S] [--files PART]`. Prints the score and every
- * mutant that no suite of `test/consensus/raft` notices. `survivors.txt` lists these mutants, each with its reason or as open.
- * The exit code is 1 when one is not listed.
+ * mutant that no suite of `test/consensus/raft` notices. `survivors.txt` lists these mutants, each with its reason or
+ * as open. The exit code is 1 when one is not listed.
  */
 import { parseArgs } from 'node:util';
 import { createRandom } from '../../src/random.js';

@@ -1,21 +1,26 @@
 /**
- * Runs tests on other versions of Node than the present one: `node dist/test/nodes/run.js [VERSION]...`. Only those parts
- * of the suite run that depend on the engine: threads, files, brokers, the command, the package, the simulator.
+ * Runs tests on other versions of Node than the present one: `node dist/test/nodes/run.js [VERSION]...`. Only those
+ * parts of the suite run that depend on the engine: threads, files, brokers, the command, the package, the simulator.
  */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { installNode, NODE_VERSIONS } from '../support/downloads.js';
 
 const CHOSEN = [
-  ...['test/consensus/raft/turn', 'test/consensus/storage/', 'test/metadata/snapshot', 'test/simulation/parts'],
-  ...['test/runtime/actor-system', 'test/cluster/user-state-machine', 'test/cluster/metrics/logs'],
-  ...[
-    'test/kafka/protocol/',
-    'test/cluster/brokers/brokers',
-    'test/cluster/options/broker-security',
-    'test/cluster/helpers/topic',
-  ],
-  ...['test/cli/command-line', 'test/cli/remote/remote-verbs', 'test/project/installed-package'],
+  'test/consensus/raft/turn',
+  'test/consensus/storage/',
+  'test/metadata/snapshot',
+  'test/simulation/parts',
+  'test/runtime/actor-system',
+  'test/cluster/user-state-machine',
+  'test/cluster/metrics/logs',
+  'test/kafka/protocol/',
+  'test/cluster/brokers/brokers',
+  'test/cluster/options/broker-security',
+  'test/cluster/helpers/topic',
+  'test/cli/command-line',
+  'test/cli/remote/remote-verbs',
+  'test/project/installed-package',
 ];
 
 const runner = fileURLToPath(new URL('../run.js', import.meta.url));

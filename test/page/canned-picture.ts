@@ -15,8 +15,18 @@ export function direction(from: number, to: number, changes: Partial<DirectionRe
 
 export function picture(changes: Partial<Picture> = {}): Picture {
   return {
-    ...{ at: 1_000, version: '1.2.3', readOnly: false, upMs: 10, engine: null, leader: 1, term: 2, healthy: true },
-    ...{ reasons: [], metadata: null, bootstrapServers: [], schemaRegistryUrl: null },
+    at: 1_000,
+    version: '1.2.3',
+    readOnly: false,
+    upMs: 10,
+    engine: null,
+    leader: 1,
+    term: 2,
+    healthy: true,
+    reasons: [],
+    metadata: null,
+    bootstrapServers: [],
+    schemaRegistryUrl: null,
     nodes: [node(1, { role: 'leader' }), node(2), node(3)],
     links: [
       { ends: [1, 2], state: 'connected', reconnects: 0, directions: [direction(1, 2), direction(2, 1)] },
@@ -26,8 +36,12 @@ export function picture(changes: Partial<Picture> = {}): Picture {
     brokers: [],
     faults: { total: 0, texts: [] },
     client: {
-      ...{ writesPending: 0, readsPending: 0, writesAnswered: 0, readsAnswered: 0 },
-      ...{ writeLatency: null, readLatency: null },
+      writesPending: 0,
+      readsPending: 0,
+      writesAnswered: 0,
+      readsAnswered: 0,
+      writeLatency: null,
+      readLatency: null,
     },
     ...changes,
   };

@@ -43,7 +43,8 @@ async function leaderShown(page: Page): Promise<number> {
 inBrowser('names that others chose stay within their cells', async () => {
   await onCluster(async (page) => {
     const store = cluster.store();
-    const [long, stacked] = ['w'.repeat(200), `a${'\u0301'.repeat(60)}`];
+    const long = 'w'.repeat(200);
+    const stacked = `a${'\u0301'.repeat(60)}`;
     await store.updateBroker(3, { rack: long });
     await page.getByText(long).waitFor();
     await store.updateBroker(1, { rack: 'a\u202eb' });

@@ -201,7 +201,8 @@ inBrowser('each view has a URL that survives a reload, and back and forward work
   });
 });
 
-const [LONG_TOPIC, LONG_GROUP] = ['W'.repeat(249), `\u202e\u0007${'W'.repeat(200)}`];
+const LONG_TOPIC = 'W'.repeat(249);
+const LONG_GROUP = `\u202e\u0007${'W'.repeat(200)}`;
 const VIEWS = [
   ['', 'groups'],
   ['topics', 'topics'],

@@ -33,8 +33,10 @@ test('nodes and their labels fit into the box, with the first at the top', () =>
 
 test('the two directions of a link run beside each other', () => {
   const places = placeNodes([1, 2, 3]);
-  const [one, two] = [must(places.get(1), 'node 1'), must(places.get(2), 'node 2')];
-  const [there, back] = [directionLine(one, two), directionLine(two, one)];
+  const one = must(places.get(1), 'node 1');
+  const two = must(places.get(2), 'node 2');
+  const there = directionLine(one, two);
+  const back = directionLine(two, one);
   const apart = Math.hypot(there.start.x - back.end.x, there.start.y - back.end.y);
   assert.ok(Math.abs(apart - 7) < 0.001, `${apart} apart`);
 });

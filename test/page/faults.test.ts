@@ -122,9 +122,13 @@ inBrowser('shows the ACLs, and the settings of each broker with their sources bu
   const { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } = kafkajs;
   const client = admin().admin();
   const acl = {
-    ...{ resourceType: AclResourceTypes.TRANSACTIONAL_ID, resourceName: '<i>pay', host: '127.0.0.1' },
-    ...{ resourcePatternType: ResourcePatternTypes.PREFIXED, principal: 'User:bob' },
-    ...{ operation: AclOperationTypes.DESCRIBE, permissionType: AclPermissionTypes.DENY },
+    resourceType: AclResourceTypes.TRANSACTIONAL_ID,
+    resourceName: '<i>pay',
+    host: '127.0.0.1',
+    resourcePatternType: ResourcePatternTypes.PREFIXED,
+    principal: 'User:bob',
+    operation: AclOperationTypes.DESCRIBE,
+    permissionType: AclPermissionTypes.DENY,
   };
   await client.createAcls({ acl: [acl] }).finally(() => client.disconnect());
   await cluster.broker(2).kill();

@@ -89,8 +89,10 @@ inBrowser('finds messages by text, offset, time, partition and key, also after a
   await cluster.store().createTopic('numbers', { partitions: 2, replicationFactor: 1 });
   const noon = new Date(2020, 0, 1, 12).getTime();
   const messages = Array.from({ length: 70 }, (_, number) => ({
-    ...{ key: number % 2 === 0 ? 'even' : 'odd', value: `number ${number}` },
-    ...{ partition: number === 0 ? 1 : 0, timestamp: noon + number * 1_000 },
+    key: number % 2 === 0 ? 'even' : 'odd',
+    value: `number ${number}`,
+    partition: number === 0 ? 1 : 0,
+    timestamp: noon + number * 1_000,
   }));
   await cluster.topic('numbers').send(messages);
   await onTopic('numbers', async (page) => {
@@ -185,7 +187,8 @@ inBrowser('writes a message for a subject, decodes it, and says why another one 
 inBrowser(
   'registers a schema and its next version, and shows the difference and the reasons of a refusal',
   async () => {
-    const [grams, text] = [{ name: 'grams', type: 'int' }, 'Text of the schema'];
+    const grams = { name: 'grams', type: 'int' };
+    const text = 'Text of the schema';
     await onPage({ hash: '#/schemas', expected: /status of 400/ }, async (page) => {
       await press(page, 'Register a schema');
       await page.getByLabel('Subject', { exact: true }).fill('parcels-value');
@@ -228,7 +231,8 @@ inBrowser('encodes keys and values for the subjects of the topic, and marks thos
 });
 
 inBrowser('lists subjects, and shows the versions, references and compatibility level of one', async () => {
-  const [common, money] = ['common/money?.avsc', { name: 'price', type: 'Money' }];
+  const common = 'common/money?.avsc';
+  const money = { name: 'price', type: 'Money' };
   const references = [{ name: 'Money', subject: common, version: 1 }];
   await register(common, { schema: record('Money', { name: 'cents', type: 'long' }) });
   await register('offers-value', { schema: record('Offer', money), references });
@@ -253,7 +257,8 @@ inBrowser('lists subjects, and shows the versions, references and compatibility 
 });
 
 inBrowser('shows keys, headers and values that are no text as hex', async () => {
-  const [key, value] = [Uint8Array.of(0xff, 0x3c, 0), Uint8Array.of(0xfe, 0x41)];
+  const key = Uint8Array.of(0xff, 0x3c, 0);
+  const value = Uint8Array.of(0xfe, 0x41);
   const headers = { constructor: 'x', trace: ['1', value], ['__proto__']: key };
   await cluster.store().createTopic('bytes', { partitions: 1, replicationFactor: 1 });
   await cluster.topic('bytes').send([
@@ -282,7 +287,8 @@ inBrowser('shows keys, headers and values that are no text as hex', async () => 
 const CUT_HEX = `[...document.querySelectorAll('.preview')].filter((box) => box.scrollWidth > box.clientWidth).length`;
 
 inBrowser('shows numbers and UUIDs as hex up to their last byte, even if they are valid UTF-8', async () => {
-  const [long, uuid] = ['00 00 00 00 00 00 00 2a', '12 3e 45 67 e8 9b 12 d3 a4 56 42 66 14 17 40 01'];
+  const long = '00 00 00 00 00 00 00 2a';
+  const uuid = '12 3e 45 67 e8 9b 12 d3 a4 56 42 66 14 17 40 01';
   const bytes = (hex: string): Buffer => Buffer.from(hex.replaceAll(' ', ''), 'hex');
   await cluster.store().createTopic('longs', { partitions: 1, replicationFactor: 1 });
   await cluster.topic('longs').send([

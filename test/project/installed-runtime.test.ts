@@ -24,7 +24,9 @@ const RUNTIME = 'conclave/runtime_files/';
 const test = suite('the runtime in the wheel and the jar');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-runtime-'));
 const main = join(folder, 'dist/src/cli/main.js');
-let [wheel, jar, runtime]: [Unzipped, Unzipped, Unzipped] = [{}, {}, {}];
+let wheel: Unzipped = {};
+let jar: Unzipped = {};
+let runtime: Unzipped = {};
 
 const textIn = (files: Unzipped, path: string): string => Buffer.from(must(files[path], path)).toString();
 const sha256 = (bytes: Uint8Array): Buffer => createHash('sha256').update(bytes).digest();
@@ -32,7 +34,8 @@ const conclave = (...words: string[]): Promise<Output> => runProgram(folder, pro
 
 test.before(async () => {
   const paths = await packages();
-  [wheel, jar] = [unzipSync(readFileSync(paths.wheel)), unzipSync(readFileSync(paths.jar))];
+  wheel = unzipSync(readFileSync(paths.wheel));
+  jar = unzipSync(readFileSync(paths.jar));
   runtime = unzipSync(must(jar['conclave/runtime.zip'], 'the jar has the runtime'));
   for (const [path, bytes] of Object.entries(runtime)) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });

@@ -101,7 +101,8 @@ runner('files that wait get company, up to three for each core, but not on a bus
     [1, 1],
     [0, 3],
   ] as const) {
-    let [started, samples] = [0, 0];
+    let started = 0;
+    let samples = 0;
     let release = (): void => undefined;
     const released = new Promise<void>((resolve) => (release = resolve));
     const job = (): Promise<void> => (started++, released);
@@ -121,7 +122,8 @@ runner('a file that runs nothing is a failure', async () => {
 });
 
 runner('among files that share a process, none hides the failure of another', async () => {
-  const [passing, early] = [`sample('a', () => {}); sample.run();`, 'it ended before its last test'];
+  const passing = `sample('a', () => {}); sample.run();`;
+  const early = 'it ended before its last test';
   for (const [code, passed, problem] of [
     [`sample('a', () => { throw new Error('no'); }); sample.run();`, 2, undefined],
     [`sample('a', () => {});`, 1, early],
@@ -160,7 +162,8 @@ runner('a test that never settles is a failure', async () => {
 });
 
 runner('a file that does not end is killed with all that it started, and named as a leak', async () => {
-  const [done, watchdog] = [join(folder, 'done'), new AbortController()];
+  const done = join(folder, 'done');
+  const watchdog = new AbortController();
   const running = runSample(
     `import { spawn } from 'node:child_process';
      import { writeFileSync } from 'node:fs';
@@ -188,7 +191,8 @@ async function failureOf(program: string, ...words: string[]): Promise<string> {
 }
 
 runner('what was left out is named at the end, and fails the run in CI', async () => {
-  const [tests, built] = [join(folder, 'test'), join(folder, 'dist/test')];
+  const tests = join(folder, 'test');
+  const built = join(folder, 'dist/test');
   for (const path of [tests, built]) mkdirSync(path, { recursive: true });
   const compiled = new URL('../', import.meta.url);
   for (const name of ['run.js', 'test-files.js']) copyFileSync(new URL(name, compiled), join(built, name));

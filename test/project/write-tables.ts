@@ -1,4 +1,6 @@
-/** Rewrites the generated tables of the compatibility page: `npm run build && node dist/test/project/write-tables.js`. */
+/**
+ * Rewrites the generated tables of the compatibility page: `npm run build && node dist/test/project/write-tables.js`.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { COMPATIBILITY_PAGE, withCurrentTables } from './generated-tables.js';
 

@@ -1,4 +1,6 @@
-/** D1 to D4: `conclave drill` fails each service with a bug and passes its fix, its replays fail again, and it is quick. */
+/**
+ * D1 to D4: `conclave drill` fails each service with a bug and passes its fix, its replays fail again, and it is quick.
+ */
 import { execFile } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import type { DrillResult } from '../../src/index.js';
@@ -36,7 +38,8 @@ const hasBroken = ({ outcome }: DrillResult): boolean => outcome === 'failed' ||
 /** A fix counts only if it has passed the faults that expose its bugs, and has not merely missed them. */
 async function drill({ name, find, bugs }: Service, bug: string | null, { tell }: GateOptions): Promise<Drilled> {
   const { ok, results, durationMs } = await drillService(name, [...(await find(name)), ...(bug === null ? [] : [bug])]);
-  const [title, seconds] = [`${name} ${bug ?? 'fixed'}`, Math.round(durationMs / 1000)];
+  const title = `${name} ${bug ?? 'fixed'}`;
+  const seconds = Math.round(durationMs / 1000);
   const passed = results.filter(({ outcome }) => outcome === 'passed').map(({ fault }) => fault);
   const broken = results.filter(hasBroken);
   const replay = broken.find(({ fault }) => fault === bugs[bug ?? ''])?.replay ?? null;
@@ -56,7 +59,8 @@ function failsAgain(replay: string): Promise<boolean> {
 }
 
 async function inLanes<Result>(jobs: readonly (() => Promise<Result>)[]): Promise<Result[]> {
-  const [queue, results] = [jobs.values(), [] as Result[]];
+  const queue = jobs.values();
+  const results = [] as Result[];
   const work = async (): Promise<void> => {
     for (const job of queue) results.push(await job());
   };
@@ -92,7 +96,8 @@ export const gate: Gate = async (options) => {
       [null, ...Object.keys(service.bugs)].map((bug) => () => drill(service, bug, options)),
     ),
   );
-  const [fixes, faulty] = [drilled.filter(({ isFix }) => isFix), drilled.filter(({ isFix }) => !isFix)];
+  const fixes = drilled.filter(({ isFix }) => isFix);
+  const faulty = drilled.filter(({ isFix }) => !isFix);
   let fewest = REPLAYS;
   for (const each of faulty) fewest = Math.min(fewest, await countFailedReplays(each, options));
   let fewestRight = REPLAYS;

@@ -1,4 +1,7 @@
-/** The tests that take too long for CI: a current etcd, Node 22, clients on eager brokers, and each file that is marked for the proof. */
+/**
+ * The tests that take too long for CI: a current etcd, Node 22, clients on eager brokers, and each file that is marked
+ * for the proof.
+ */
 import { delimiter, dirname } from 'node:path';
 import { EAGER } from '../support/clusters.js';
 import { buildWithGo } from '../support/downloads.js';

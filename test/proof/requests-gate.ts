@@ -4,7 +4,9 @@ import type { Gate } from './gate.js';
 
 export const gate: Gate = async ({ long, progress, tell }) => {
   const seeds = long ? 200 : 4;
-  let [answered, refused, failures] = [0, 0, 0];
+  let answered = 0;
+  let refused = 0;
+  let failures = 0;
   for (let seed = 1; seed <= seeds; seed += 1) {
     progress(`seed ${seed} of ${seeds}`);
     const report = await fuzzBroker(seed, 20, 10);

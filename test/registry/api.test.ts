@@ -56,7 +56,8 @@ test('one schema has one id in every layout and subject, and the next gets the n
 
 test('the order of properties makes another id only without normalize', () => {
   const api = new Api();
-  const [one, other] = ['{"type":"int","a":1,"b":2}', '{"type":"int","b":2,"a":1}'];
+  const one = '{"type":"int","a":1,"b":2}';
+  const other = '{"type":"int","b":2,"a":1}';
   assert.equal([api.register('x', one), api.register('y', other)], [1, 2]);
   api.ask('PUT /config', { normalize: true });
   assert.is(api.register('z', other), 1);
@@ -237,7 +238,8 @@ test('its records rebuild the state, also after compaction', () => {
   api.ask('PUT /mode', { mode: 'READONLY' });
   const look = (): unknown[] =>
     ['GET /schemas?deleted=true', 'GET /config/c', 'GET /mode'].map((call) => api.ask(call));
-  const [expected, { records }] = [look(), api];
+  const expected = look();
+  const { records } = api;
   api.load(records);
   assert.equal(look(), expected);
   api.load(records.filter(({ key }, at) => records.findLastIndex((each) => each.key === key) === at));

@@ -71,10 +71,8 @@ class Maker {
 
   #named(place: string, type: string, depth: number): object {
     const base = `T${place.replace(/\W/g, '_')}`;
-    const [space, name] = [
-      this.#pick(`${place} space`, ['a', 'a', 'a.b']),
-      this.#pick(`${place} name`, [base, base, `${base}x`]),
-    ];
+    const space = this.#pick(`${place} space`, ['a', 'a', 'a.b']);
+    const name = this.#pick(`${place} name`, [base, base, `${base}x`]);
     const named = {
       ...this.#pick(`${place} full`, [
         { name: `${space}.${name}`, namespace: 'ignored' },
@@ -165,10 +163,8 @@ test('they agree on generated pairs', async () => {
   if (jars === null) return;
   const pairs = Array.from({ length: PAIRS }, (_, seed) => pairOf(seed + 1));
   const { stdout } = await withDataDir((folder) => {
-    const [source, input] = [
-      fileURLToPath(new URL('test/registry/AvroPairs.java', repositoryRoot)),
-      join(folder, 'pairs'),
-    ];
+    const source = fileURLToPath(new URL('test/registry/AvroPairs.java', repositoryRoot));
+    const input = join(folder, 'pairs');
     writeFileSync(input, pairs.map((pair) => `${pair.join('\t')}\n`).join(''));
     return runProgram(folder, 'java', javaArguments(jars, SHORT_RUN, [source, input]));
   });

@@ -83,10 +83,8 @@ test('two texts are the same, only alike, or different', () => {
     one.sameness() === other.sameness(),
     one.likeness() === other.likeness(),
   ];
-  const [first, second] = [
-    { p: { a: 1, b: 2 }, aliases: ['X', 'Y'] },
-    { aliases: ['Y', 'X'], p: { b: 2, a: 1 } },
-  ];
+  const first = { p: { a: 1, b: 2 }, aliases: ['X', 'Y'] };
+  const second = { aliases: ['Y', 'X'], p: { b: 2, a: 1 } };
   assert.equal(relate(parse(record('R', [], first)), parse(record('R', [], second))), [true, true]);
   assert.equal(relate(parse(record('n.R', [])), parse(record('R', [], { namespace: 'n' }))), [true, true]);
   assert.equal(relate(parse(['A'], record('A', [])), parse([record('A', [])])), [true, true]);

@@ -31,7 +31,8 @@ test('its bytes are those of avsc, for random values of every type', () => {
     },
     map: { type: 'map', values: { type: 'fixed', name: 'F', size: 3 } },
   });
-  const [ours, theirs] = [parse(schema), avsc.Type.forSchema(schema as avsc.Schema)];
+  const ours = parse(schema);
+  const theirs = avsc.Type.forSchema(schema as avsc.Schema);
   for (let round = 0; round < 200; round += 1) {
     const bytes = theirs.toBuffer(theirs.random());
     const decoded = ours.decode(bytes);

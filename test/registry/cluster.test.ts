@@ -120,7 +120,8 @@ test('a write ends in time if its topic has no partition', async () => {
     'unplaced',
     { ...OPTIONS, brokers: 1, proposalTimeoutMs: 2_000 },
     async (cluster) => {
-      const [store, wait] = [cluster.store(), { timeoutMs: 60_000 }];
+      const store = cluster.store();
+      const wait = { timeoutMs: 60_000 };
       await store.deleteTopic('_schemas', wait);
       await store.createTopic('_schemas', { partitions: 1, replicationFactor: 1, assignment: 'none' }, wait);
       assert.match(await register(cluster, 'a', fixed(1)).then(String, String), '50002');
@@ -215,7 +216,8 @@ test('no request sees a part of a dump, and a reset fits small messages', async 
   await withCluster('dump', { ...OPTIONS, brokers }, async (cluster) => {
     const count = 3_000;
     const records = Array.from({ length: count }, (_, at) => {
-      const [subject, schema] = [`s${at}`, JSON.stringify(fixed(at))];
+      const subject = `s${at}`;
+      const schema = JSON.stringify(fixed(at));
       const key = JSON.stringify({ keytype: 'SCHEMA', subject, version: 1, magic: 1 });
       return { key, value: JSON.stringify({ subject, version: 1, id: at + 1, schema }) };
     });

@@ -1,5 +1,6 @@
 /**
- * Which changes of a JSON Schema are compatible, as Confluent's registry judges them. A `?` marks what only `strict` refuses.
+ * Which changes of a JSON Schema are compatible, as Confluent's registry judges them. A `?` marks what only `strict`
+ * refuses.
  * @long It parses and compares many schemas.
  */
 import { suite } from 'uvu';
@@ -9,7 +10,10 @@ import { parseJsonSchema } from '../../src/registry/formats/json/parse.js';
 import { assertRefused, sourceOf } from './format-checks.js';
 
 const test = suite('JSON Schema compatibility');
-const [STRING, NUMBER, INTEGER, NULL] = [{ type: 'string' }, { type: 'number' }, { type: 'integer' }, { type: 'null' }];
+const STRING = { type: 'string' };
+const NUMBER = { type: 'number' };
+const INTEGER = { type: 'integer' };
+const NULL = { type: 'null' };
 const DRAFT_2020 = { $schema: 'https://json-schema.org/draft/2020-12/schema' };
 
 const parse = (schema: unknown, other: unknown = {}): ParsedSchema =>
@@ -142,7 +146,8 @@ test('references are followed, in circles and into other schemas', () => {
 });
 
 test('a pair that passed by relying on a failed one is compared again', () => {
-  const [a, b] = [{ $ref: '#/$defs/a' }, { $ref: '#/$defs/b' }];
+  const a = { $ref: '#/$defs/a' };
+  const b = { $ref: '#/$defs/b' };
   const schema = (value: object, first: object[]): object =>
     open({ first: { anyOf: first }, second: b }, { $defs: { a: open({ b, value }), b: open({ a }) } });
   assert.is(errorTypes(schema(NUMBER, [a]), schema(INTEGER, [a, { type: 'object' }])), 'TYPE_NARROWED');

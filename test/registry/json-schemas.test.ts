@@ -67,7 +67,8 @@ test('a $ref finds pointers, anchors, ids and references', () => {
 test('numbers are stored as Java writes decimals, and what follows the schema is dropped', () => {
   const schema = parse('{"a":[1e2,1.50,15e-1,0.0000001,-0.0,NaN],"b":"\\u001f"} and more');
   assert.is(schema.canonical, '{"a":[1E+2,1.50,1.5,1E-7,0.0,"NaN"],"b":"\\u001F"}');
-  const [one, other] = [parse({ a: 1, b: 2 }), parse({ b: 2, a: 1 })];
+  const one = parse({ a: 1, b: 2 });
+  const other = parse({ b: 2, a: 1 });
   assert.equal([one.sameness() === other.sameness(), one.likeness() === other.likeness()], [false, true]);
 });
 

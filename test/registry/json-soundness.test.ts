@@ -1,7 +1,8 @@
 /**
- * Where a change between two generated JSON Schemas counts as harmless, the reader accepts every generated value that the writer accepts.
- * The validator judges that from the original schemas. Confluent is lenient in two rules, which are left out here: a
- * newly required property with a `default`, and a value that fits several branches of the reader's `oneOf`.
+ * Where a change between two generated JSON Schemas counts as harmless, the reader accepts every generated value that
+ * the writer accepts. The validator judges that from the original schemas. Confluent is lenient in two rules, which are
+ * left out here: a newly required property with a `default`, and a value that fits several branches of the reader's
+ * `oneOf`.
  * @long It tries many generated cases.
  */
 import { Validator, type Schema } from '@cfworker/json-schema';
@@ -96,14 +97,16 @@ test('a compatible reader accepts what the writer accepts', () => {
   const changes = fc.tuple(schemaOf(2), schemaOf(1), fc.tuple(fc.nat(50), fc.nat(11)));
   let compatible = 0;
   for (const [schema, donor, choices] of fc.sample(changes, { seed: 1, numRuns: PAIRS })) {
-    const [first, second] = [textOf(schema), textOf(mutate(schema, donor, choices))];
+    const first = textOf(schema);
+    const second = textOf(mutate(schema, donor, choices));
     for (const [writer, reader] of [
       [first, second],
       [second, first],
     ] as const) {
       if (writer === reader || !isCompatible(writer, reader)) continue;
       compatible += 1;
-      const [writes, reads] = [validatorOf(writer), validatorOf(reader)];
+      const writes = validatorOf(writer);
+      const reads = validatorOf(reader);
       const lost = values.filter((value) => !reads.validate(value).valid && writes.validate(value).valid);
       assert.equal(lost, [], `${writer}\n${reader}`);
     }

@@ -98,7 +98,8 @@ test("what only Confluent's registry refuses is a finding, and under strict a re
       api.register('z', '"long"', { ruleSet: { migrationRules: [{ name: 'a', type: 'CEL', mode: 'READ' }] } }),
     ];
   };
-  const [lenient, strict] = [new Api(), Object.assign(new Api(), { report: null })];
+  const lenient = new Api();
+  const strict = Object.assign(new Api(), { report: null });
   assert.equal(
     [outcomes(lenient), outcomes(strict)],
     [
@@ -111,7 +112,8 @@ test("what only Confluent's registry refuses is a finding, and under strict a re
 
 test('a stored version keeps its GUID, and is found again', () => {
   const api = new Api();
-  const [guid, content] = ['00000000-0000-0000-0000-000000000001', { schema: '"int"', metadata: owner('a') }];
+  const guid = '00000000-0000-0000-0000-000000000001';
+  const content = { schema: '"int"', metadata: owner('a') };
   api.load([
     { key: '{"keytype":"SCHEMA","subject":"x","version":1}', value: JSON.stringify({ id: 5, guid, ...content }) },
   ]);

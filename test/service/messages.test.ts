@@ -36,7 +36,13 @@ test('writes messages, and finds them by partition, offset, time and key', async
     assert.equal(
       { ...first, timestamp: 0 },
       {
-        ...{ partition: 0, offset: 0, timestamp: 0, key: 'a', headers: { trace: '1' }, value: 'ünö', valueBytes: 5 },
+        partition: 0,
+        offset: 0,
+        timestamp: 0,
+        key: 'a',
+        headers: { trace: '1' },
+        value: 'ünö',
+        valueBytes: 5,
       },
     );
     assert.equal([last?.value, last?.valueBytes], [null, 0]);

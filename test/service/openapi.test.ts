@@ -86,13 +86,18 @@ test('every call of the launchers gets a response of the described form', async 
   await (await producer.transaction()).send({ topic: 'a', messages: [{ value: 'open' }] });
   await consumer.run({ eachMessage: () => Promise.resolve() });
   for (const route of [
-    ...['POST /v1/transactions/:id=t/expire', 'POST /v1/disturbances/:id=1/wait', 'GET /v1/disturbances/:id=1'],
+    'POST /v1/transactions/:id=t/expire',
+    'POST /v1/disturbances/:id=1/wait',
+    'GET /v1/disturbances/:id=1',
     ...['wait-for-consumers', 'wait', 'rebalance'].map((deed) => `POST /v1/groups/:id=g/${deed}`),
     ...['groups', 'groups/:id=g/rebalances', 'clients', 'findings', 'requests', 'acls'].map((of) => `GET /v1/${of}`),
     ...['topics', 'partitions', 'topics/:name=a/offsets', 'brokers/:id=1'].map((of) => `GET /v1/${of}`),
-    ...['GET /v1/brokers/:id=1/configs', 'POST /v1/topics/:name=a/read', 'POST /v1/groups/:id=g/evict'],
+    'GET /v1/brokers/:id=1/configs',
+    'POST /v1/topics/:name=a/read',
+    'POST /v1/groups/:id=g/evict',
     ...['status', 'brokers', 'topics/:name=a', 'groups/:id=g'].map((of) => `GET /v1/${of}`),
-    ...['DELETE /v1/disturbances/:id=1', 'DELETE /v1/requests'],
+    'DELETE /v1/disturbances/:id=1',
+    'DELETE /v1/requests',
   ]) {
     await call(route);
   }
@@ -117,8 +122,15 @@ test('every call of the launchers gets a response of the described form', async 
     ...['cut', 'faults', 'heal'].map((deed) => `links/:a=1/:b=2/${deed}`),
     ...['cut', 'heal'].map((deed) => `broker-links/:a=1/:b=2/${deed}`),
     ...deeds.flatMap((deed) => [`nodes/:id=2/${deed}`]),
-    ...['heal', 'health/wait', 'brokers/add', ...deeds.map((deed) => `brokers/:id=3/${deed}`)],
-    ...['topics/:name=a/empty', 'baseline', 'idle/wait', 'clear', 'reset'],
+    'heal',
+    'health/wait',
+    'brokers/add',
+    ...deeds.map((deed) => `brokers/:id=3/${deed}`),
+    'topics/:name=a/empty',
+    'baseline',
+    'idle/wait',
+    'clear',
+    'reset',
   ]) {
     await call(`POST /v1/${route}`);
   }

@@ -62,7 +62,8 @@ test('a picture shows which brokers run, and how many partitions they lead', asy
 
 test('pictures are sent only on request', async () => {
   await withService(cluster, {}, async (service) => {
-    const [plain, page] = [await Events.open(service), await Events.open(service, '?include=picture')];
+    const plain = await Events.open(service);
+    const page = await Events.open(service, '?include=picture');
     await eventually(() => page.of('picture').length >= 3, 'pictures');
     assert.equal(plain.of('picture'), []);
     assert.equal(

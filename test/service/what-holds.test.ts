@@ -1,4 +1,6 @@
-/** HTTP and the command show what holds on the brokers: settings, unread messages, assignments and the ends of lists. */
+/**
+ * HTTP and the command show what holds on the brokers: settings, unread messages, assignments and the ends of lists.
+ */
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -15,7 +17,8 @@ import { eventually } from '../support/deadline.js';
 import { ask } from '../support/service.js';
 
 const test = suite('what is shown holds');
-const [version, timeoutMs] = ['1.2.3', 60_000];
+const version = '1.2.3';
+const timeoutMs = 60_000;
 
 let cluster: Cluster;
 let service: Service;

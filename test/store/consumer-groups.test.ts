@@ -78,11 +78,21 @@ test('the lag of selected groups, without unknown ones', async () => {
 test('who reads a partition, under both protocols', async () => {
   const member = { sessionTimeoutMs: 1, rebalanceTimeoutMs: 1, metadata: '', assignment: '' };
   const consumer = {
-    ...{ clientId: '', topics: ['orders'], memberEpoch: 1, previousMemberEpoch: 0, revoking: {}, target: {} },
+    clientId: '',
+    topics: ['orders'],
+    memberEpoch: 1,
+    previousMemberEpoch: 0,
+    revoking: {},
+    target: {},
     assigned: { 'id-of-orders': [1] },
   };
   const group: GroupDescription = {
-    ...{ groupId: 'billing', state: 'Stable', protocolType: 'consumer', generation: 1, leader: '', protocol: '' },
+    groupId: 'billing',
+    state: 'Stable',
+    protocolType: 'consumer',
+    generation: 1,
+    leader: '',
+    protocol: '',
     members: [
       { ...member, memberId: 'classic', assignment: '{"partitions":{"orders":[0]}}' },
       { ...member, memberId: 'modern', consumer },

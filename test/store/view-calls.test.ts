@@ -14,7 +14,8 @@ test(
   'a call settles once the view is as new as its answer',
   withBench(async (bench) => {
     const node = await leading(bench, 1);
-    const [store, blind] = [bench.store(), bench.store()];
+    const store = bench.store();
+    const blind = bench.store();
     const view = await viewOf(node, store);
     const call = register(store);
     await node.receives(1);

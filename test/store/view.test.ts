@@ -43,7 +43,8 @@ test(
 test(
   'after a change of leader or the end of its node, a view continues elsewhere with only what it lacks',
   withBench(async (bench) => {
-    const [first, second] = [await leading(bench, 1), begun(bench, 2)];
+    const first = await leading(bench, 1);
+    const second = begun(bench, 2);
     const view = await viewOf(first, bench.store());
     first.replica.apply(leaderChange('t', 0, 2));
     await view.waitForIndex(3);
@@ -118,7 +119,8 @@ test(
   'closing the store, and a stop, end all views, even those that are still loading',
   withBench(async (bench) => {
     const node = await leading(bench, 1);
-    const [store, other] = [bench.store(), bench.store()];
+    const store = bench.store();
+    const other = bench.store();
     const view = await viewOf(node, store);
     const last = await viewOf(node, other);
     const opening = store.view();

@@ -31,7 +31,8 @@ test(
 test(
   'Compacted: another node is asked first, and the error is that of the last one',
   withBench(async (bench) => {
-    const [first, second] = [await leading(bench, 1), begun(bench, 2)];
+    const first = await leading(bench, 1);
+    const second = begun(bench, 2);
     change(first, watchLimits.maxKeptChanges);
     const served = iteratorOf(bench.store().watch({ fromIndex: 1 }));
     assert.equal(await read(served, 1), [2]);

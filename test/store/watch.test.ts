@@ -64,7 +64,8 @@ test(
 test(
   'after a change of leader the watch continues there, from where it was',
   withBench(async (bench) => {
-    const [first, second] = [await leading(bench, 1), begun(bench, 2)];
+    const first = await leading(bench, 1);
+    const second = begun(bench, 2);
     const [items] = await watchNow(first, bench.store());
     if (items === undefined) return;
     change(first, 5);
@@ -82,7 +83,8 @@ test(
 test(
   'if its node ends, the changes received count, and the next node sends the rest',
   withBench(async (bench) => {
-    const [first, second] = [await leading(bench, 1), begun(bench, 2)];
+    const first = await leading(bench, 1);
+    const second = begun(bench, 2);
     const [items] = await watchNow(first, bench.store());
     if (items === undefined) return;
     change(first, 5);
@@ -128,7 +130,8 @@ test(
 test(
   'a store bound to a node receives changes only from that node, and waits for its next life',
   withBench(async (bench) => {
-    const [first, second] = [await leading(bench, 1), begun(bench, 2)];
+    const first = await leading(bench, 1);
+    const second = begun(bench, 2);
     const items = iteratorOf(bench.store({ node: 2 }).watch({ fromIndex: 2 }));
     await second.receivesSubscription();
     change(second, 1);

@@ -22,7 +22,9 @@ const SOURCES = {
 /** The latest version of each supported line except the oldest, on which everything else runs. */
 export const NODE_VERSIONS: Readonly<Record<string, string>> = { 22: '22.23.3', 24: '24.21.0' };
 
-/** Returns the folder `name` of the cache. If it is missing, `fill` gets an empty folder, which then takes that name. */
+/**
+ * Returns the folder `name` of the cache. If it is missing, `fill` gets an empty folder, which then takes that name.
+ */
 export async function makeOnce(name: string, fill: (folder: string) => Promise<void>): Promise<string> {
   const folder = join(CACHE, name);
   if (existsSync(folder)) return folder;

@@ -57,12 +57,13 @@ export async function runProgram(
 }
 
 /**
- * Resolves to the path of a package that `npm run package` has written. Whichever test file asks first packs it, and the
- * others of the same run wait for that.
+ * Resolves to the path of a package that `npm run package` has written. Whichever test file asks first packs it, and
+ * the others of the same run wait for that.
  */
 export async function packed(name: string): Promise<string> {
   const folder = join((process.env[PACKAGES] ??= makePackagesFolder()), name);
-  const [written, failed] = [`${folder}.written`, `${folder}.failed`];
+  const written = `${folder}.written`;
+  const failed = `${folder}.failed`;
   const isFirst = await mkdir(folder).then(
     () => true,
     () => false,

@@ -1,6 +1,7 @@
 /**
- * Runs the test files that its arguments name, one after the other, and prints its CPU time at the end. Source maps stay
- * off: with them, no thread of a cluster uses the code cache. The runner translates the stack traces of a failure instead.
+ * Runs the test files that its arguments name, one after the other, and prints its CPU time at the end. Source maps
+ * stay off: with them, no thread of a cluster uses the code cache. The runner translates the stack traces of a failure
+ * instead.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';

@@ -18,10 +18,13 @@ export function clientOf(address: string, options: ClientOptions = {}): Kafka {
   });
 }
 
-/** Writes messages and reads them in a group. Returns the sorted addresses that the client used or brokers advertised. */
+/**
+ * Writes messages and reads them in a group. Returns the sorted addresses that the client used or brokers advertised.
+ */
 export async function roundTrip(address: string, topic: string, options: ClientOptions = {}): Promise<string[]> {
   const kafka = clientOf(address, options);
-  const [admin, consumer] = [kafka.admin(), kafka.consumer({ groupId: topic, maxWaitTimeInMs: 50 })];
+  const admin = kafka.admin();
+  const consumer = kafka.consumer({ groupId: topic, maxWaitTimeInMs: 50 });
   const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
   const used = new Set<string>();
   const note = ({ payload }: { payload: { broker: string } }): void => void used.add(payload.broker);

@@ -77,7 +77,8 @@ export class MockRegistries {
   }
 
   #npmPackage(): object {
-    const [name, version] = ['conclave-kafka', this.npmVersion];
+    const name = 'conclave-kafka';
+    const version = this.npmVersion;
     const maintainers = [{ name: this.npmOwner, email: 'mail@example.com' }];
     return { name, maintainers, 'dist-tags': { latest: version }, versions: { [version]: { name, version } } };
   }

@@ -20,7 +20,10 @@ export class PartitionClient {
     return new PartitionClient(await kafka.Connection.open(cluster.broker(brokerId).address), topic);
   }
 
-  /** Resolves with the name of the error, or with each batch as `FIRST OFFSET+COUNT`, and `..LAST OFFSET` after a compaction. */
+  /**
+   * Resolves with the name of the error, or with each batch as `FIRST OFFSET+COUNT`, and `..LAST OFFSET` after a
+   * compaction.
+   */
   async fetch(fetchOffset: number, { maxWaitMs = 0, isolationLevel = 0, topicId = kafka.NO_UUID } = {}) {
     const partitions = [{ partition: 0, fetchOffset, partitionMaxBytes: 100_000 }];
     const topics = [{ topic: this.#topic, topicId, partitions }];

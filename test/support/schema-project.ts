@@ -13,10 +13,8 @@ export function folderOf(root: string, files: Readonly<Record<string, string | B
 
 export const record = (name: string, ...fields: object[]): string =>
   JSON.stringify({ type: 'record', name, fields }, null, 1);
-export const [price, note] = [
-  { name: 'price', type: 'shop.Money' },
-  { name: 'note', type: 'string' },
-];
+export const price = { name: 'price', type: 'shop.Money' };
+export const note = { name: 'note', type: 'string' };
 export const PROJECT = {
   'avro/orders-value.avsc': `\ufeff${record('shop.Order', price).replaceAll('\n', '\r\n')}`,
   'avro/types/money.avsc': Buffer.from(`\ufeff${record('shop.Money', { name: 'cents', type: 'long' })}`, 'utf16le'),

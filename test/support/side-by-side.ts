@@ -1,6 +1,6 @@
 /**
- * Runs jobs side by side so that no core idles: one for each core, and more while those mostly wait. A busy machine gets
- * no additional job, since the jobs would only slow each other down and miss their deadlines.
+ * Runs jobs side by side so that no core idles: one for each core, and more while those mostly wait. A busy machine
+ * gets no additional job, since the jobs would only slow each other down and miss their deadlines.
  */
 import { availableParallelism, cpus } from 'node:os';
 import { within } from './pause.js';

@@ -26,6 +26,7 @@ async function measure(act: () => unknown): Promise<{ steps: number; bytes: numb
 
 /** Asserts that `large` takes less than `factor` times the work of `small`. */
 export async function assertGrowth(small: () => unknown, large: () => unknown, factor: number): Promise<void> {
-  const [few, many] = [await measure(small), await measure(large)];
+  const few = await measure(small);
+  const many = await measure(large);
   assert.ok(many.steps < factor * few.steps && many.bytes < factor * few.bytes, JSON.stringify({ few, many }));
 }

@@ -1,4 +1,7 @@
-/** The data folders with three brokers that released commits wrote open whole. `write-broker-folder.ts` shows their content. */
+/**
+ * The data folders with three brokers that released commits wrote open whole. `write-broker-folder.ts` shows their
+ * content.
+ */
 import fs from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { suite } from 'uvu';

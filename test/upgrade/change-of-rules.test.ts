@@ -107,8 +107,12 @@ test('a topic can be created with described partitions from the entry that intro
     return { type: 'create_topic', data: { name, partitions: 1, replicationFactor: 1, assignment } };
   };
   const answers = apply(state, [
-    ...[write(broker('first'), 1), sealRules(6), write(described('early'), 2)],
-    ...[sealRules(7), write(described('early'), 2), write(described('late'), 3)],
+    write(broker('first'), 1),
+    sealRules(6),
+    write(described('early'), 2),
+    sealRules(7),
+    write(described('early'), 2),
+    write(described('late'), 3),
   ]);
   assert.equal(answers.map(codeOf), ['', 'InvalidArgument', 'InvalidArgument', '']);
 });

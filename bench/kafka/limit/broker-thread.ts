@@ -116,7 +116,8 @@ function takeBatches(request: Request, client: Client): void {
   });
   const append = (): void => {
     for (const { index, records } of partitionData) {
-      const [log, batch] = [logs.of(topicId, index), must(records, 'a batch')];
+      const log = logs.of(topicId, index);
+      const batch = must(records, 'a batch');
       log.place(batch);
       turn.batches.set(log, [...(turn.batches.get(log) ?? []), batch]);
     }
@@ -155,7 +156,9 @@ function endTransaction(request: Request, client: Client): void {
 }
 
 function serve(socket: Socket, setup: Setup): void {
-  const [frames, client, session] = [new FrameAssembler(), new Client(socket), new FetchSession(logs)];
+  const frames = new FrameAssembler();
+  const client = new Client(socket);
+  const session = new FetchSession(logs);
   const handle = (request: Request): void => {
     const { key } = request.api;
     if (key === produce.key) takeBatches(request, client);

@@ -1,6 +1,6 @@
 /**
- * AddPartitionsToTxn: adds all listed partitions to a transaction, or none. The client must be allowed to write to each,
- * or from version 4 on to act as a broker.
+ * AddPartitionsToTxn: adds all listed partitions to a transaction, or none. The client must be allowed to write to
+ * each, or from version 4 on to act as a broker.
  */
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';

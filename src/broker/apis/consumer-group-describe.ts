@@ -75,7 +75,11 @@ function hideForbidden(exchange: RequestContext, group: DescribedGroup): Describ
 function describe(broker: Broker, group: GroupDescription): DescribedGroup {
   const { groupId, generation, assignmentEpoch = generation, protocol, members } = group;
   return {
-    ...{ errorCode: ErrorCode.NONE, groupId, groupState: stateOf(group), groupEpoch: generation, assignmentEpoch },
+    errorCode: ErrorCode.NONE,
+    groupId,
+    groupState: stateOf(group),
+    groupEpoch: generation,
+    assignmentEpoch,
     assignorName: protocol === '' ? (ASSIGNOR_NAMES[0] ?? '') : protocol,
     members: members.flatMap((member) =>
       member.consumer === undefined ? [] : [describeMember(broker, member, member.consumer)],
@@ -90,7 +94,10 @@ function describeMember(
 ): DescribedMember {
   const { id: clientId, host: clientHost } = clientOf(member);
   return {
-    ...{ memberId: member.memberId, memberEpoch, clientId, clientHost },
+    memberId: member.memberId,
+    memberEpoch,
+    clientId,
+    clientHost,
     instanceId: member.instanceId ?? null,
     rackId: rackId ?? null,
     subscribedTopicNames: topics,

@@ -64,7 +64,9 @@ export const consumerGroupHeartbeatHandler = defineHandler({
         else {
           const { memberEpoch, assignment } = result;
           const response = {
-            ...{ errorCode, memberId, memberEpoch },
+            errorCode,
+            memberId,
+            memberEpoch,
             heartbeatIntervalMs:
               memberEpoch < 0 ? 0 : broker.waits.heartbeatMs(exchange, 'consumer', assignment !== null),
             assignment: assignment === null ? null : { topicPartitions: assignment },
@@ -168,7 +170,11 @@ function heartbeatOf(exchange: Exchange<typeof consumerGroupHeartbeat>, memberId
   const client = senderOf(exchange);
   const assignor = request.serverAssignor ?? (memberEpoch === 0 ? preferredAssignor(broker.settings) : null);
   return {
-    ...{ groupId, memberId, memberEpoch, client, clientId: client.id },
+    groupId,
+    memberId,
+    memberEpoch,
+    client,
+    clientId: client.id,
     sessionTimeoutMs: Math.max(MIN_SESSION_TIMEOUT_MS, groupSetting(broker, groupId, 'consumer.session.timeout.ms')),
     ...(instanceId === null ? {} : { instanceId }),
     ...(memberEpoch === 0 ? { claims: { isFirst: instanceId !== null, findsAgreement: true } } : {}),

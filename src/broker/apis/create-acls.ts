@@ -33,10 +33,8 @@ export const createAclsHandler = defineHandler({
       const problem = broker.options.authorization === null ? ACLS_DISABLED : problemOf(creation);
       const rule = { ...creation, patternType: creation.resourcePatternType };
       const { host } = creation;
-      const [isHost, wrongHost] = [
-        host.includes('/') ? isRange(host) : host !== '',
-        'a host is empty, or not a valid range',
-      ];
+      const isHost = host.includes('/') ? isRange(host) : host !== '';
+      const wrongHost = 'a host is empty, or not a valid range';
       if (failsAll) done({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: wildcard });
       else if (problem !== null) done(problem);
       else if (!isHost && refuses(wrongHost))

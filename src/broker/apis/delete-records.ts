@@ -84,7 +84,8 @@ function awaitFollowers(
   deadline: number,
   done: (deleted: Deleted) => void,
 ): void {
-  const [keys, { startOffset }] = [[replica.state.key], replica.log];
+  const keys = [replica.state.key];
+  const { startOffset } = replica.log;
   const isRunning = (id: number): boolean =>
     broker.runningIds.has(id) && broker.image.brokers.get(id)?.status === 'alive';
   const poll = (isDue = false): boolean => {

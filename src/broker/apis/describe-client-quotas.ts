@@ -11,7 +11,9 @@ import { invalidRequest, type Outcome } from './shared/outcome.js';
 type Component = RequestOf<typeof describeClientQuotas>['components'][number];
 
 /** Kafka's numbers for what a filter matches. */
-const [NAMED, DEFAULT, ANY] = [0, 1, 2];
+const NAMED = 0;
+const DEFAULT = 1;
+const ANY = 2;
 
 export const describeClientQuotasHandler = defineHandler({
   api: describeClientQuotas,

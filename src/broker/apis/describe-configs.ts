@@ -25,7 +25,8 @@ type Described = ResponseOf<typeof describeConfigs>['results'][number];
 type RequestedResource = RequestOf<typeof describeConfigs>['resources'][number];
 
 /** Version 0 has no sources. It calls every value that a topic does not set itself a default. */
-const [TOPIC_SOURCE, DEFAULT_SOURCE] = [1, 5];
+const TOPIC_SOURCE = 1;
+const DEFAULT_SOURCE = 5;
 
 export const describeConfigsHandler = defineHandler({
   api: describeConfigs,

@@ -51,7 +51,8 @@ export const electLeadersHandler = defineHandler({
     const partitions = [...new Set(known)].map(({ topic, partition }) => ({ topic, partition }));
     broker.shell.callStore('electLeaders', [kind, partitions, { timeoutMs: Math.max(1, timeoutMs) }], (reply) => {
       const elected = 'error' in reply ? [] : reply.value;
-      const [findKnown, findElected] = [indexByPartition(known), indexByPartition(elected)];
+      const findKnown = indexByPartition(known);
+      const findElected = indexByPartition(elected);
       const outcomeOf = (topic: string, partition: number): Outcome => {
         const before = findKnown(topic, partition);
         if (before === undefined) {

@@ -188,7 +188,8 @@ function plan<Wanted extends WantedPartition>(
   wanted: readonly Wanted[],
 ): PlannedRead<Wanted>[] {
   const isCommitted = exchange.request.isolationLevel === READ_COMMITTED;
-  let [maxBytes, isFirst] = [maxBytesOf(exchange), true];
+  let maxBytes = maxBytesOf(exchange);
+  let isFirst = true;
   const reads = wanted.map((partition) => {
     const read = planRead(exchange, partition, { maxBytes, isFirst, isCommitted });
     if (!isEarlyError(read)) maxBytes = Math.max(0, maxBytes - read.bytes);

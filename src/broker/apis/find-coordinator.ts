@@ -7,7 +7,9 @@ import { addressOf } from './shared/brokers.js';
 import { defineHandler } from './shared/handler.js';
 import { standardError } from './shared/kafka-messages.js';
 
-/** The key types for coordinators of transactions, and of the state of share groups, which only Kafka's brokers ask for. */
+/**
+ * The key types for coordinators of transactions, and of the state of share groups, which only Kafka's brokers ask for.
+ */
 const TRANSACTION_KEY = 1;
 const SHARE_KEY = 2;
 const KNOWS_SEVERAL_KEYS = 4;

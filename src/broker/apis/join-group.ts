@@ -127,14 +127,22 @@ function callOf(exchange: Exchange<typeof joinGroup>, memberId: string): JoinGro
   const { groupId, sessionTimeoutMs, protocolType, protocols } = request;
   const unnamedMs = header.version === 0 ? sessionTimeoutMs : DEFAULT_REBALANCE_MS;
   return {
-    ...{ groupId, memberId, isNew: request.memberId === '', ...instanceOf(request), claims: instanceOf(request) },
-    ...{ client: senderOf(exchange), sessionTimeoutMs, protocolType },
+    groupId,
+    memberId,
+    isNew: request.memberId === '',
+    ...instanceOf(request),
+    claims: instanceOf(request),
+    client: senderOf(exchange),
+    sessionTimeoutMs,
+    protocolType,
     rebalanceTimeoutMs: request.rebalanceTimeoutMs > 0 ? request.rebalanceTimeoutMs : unnamedMs,
     protocols: protocols.map(({ name, metadata }) => ({ name, metadata: bytesToText(metadata) })),
   };
 }
 
-/** A leader that has only restarted must not assign. An older client cannot be told so, and takes itself for a follower. */
+/**
+ * A leader that has only restarted must not assign. An older client cannot be told so, and takes itself for a follower.
+ */
 function responseOf(joined: JoinedGroup, version: number): Omit<ResponseOf<typeof joinGroup>, 'errorCode'> {
   const { memberId, generation: generationId, protocol: protocolName, leader, formerLeader } = joined;
   const common = { memberId, generationId, protocolName };
@@ -149,7 +157,9 @@ function responseOf(joined: JoinedGroup, version: number): Omit<ResponseOf<typeo
   return { ...common, leader, members, skipAssignment: formerLeader !== undefined };
 }
 
-/** The member has brought its group back to the classic protocol, which now rebalances. Its SyncGroup will tell it so. */
+/**
+ * The member has brought its group back to the classic protocol, which now rebalances. Its SyncGroup will tell it so.
+ */
 function withoutGeneration({ memberId, protocols }: JoinGroup): JoinedGroup {
   return { memberId, generation: 0, protocol: protocols[0]?.name ?? '', leader: '', members: [] };
 }

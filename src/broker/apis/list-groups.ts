@@ -9,10 +9,8 @@ export const listGroupsHandler = defineHandler({
   authorize: allowEveryone,
   errorResponse: topLevelError,
   handle({ broker, access, request, respond }) {
-    const [hasState, hasType] = [
-      filterOf(request.statesFilter.map((state) => state.trim())),
-      filterOf(request.typesFilter),
-    ];
+    const hasState = filterOf(request.statesFilter.map((state) => state.trim()));
+    const hasType = filterOf(request.typesFilter);
     callGroups(broker, 'list', [], (errorCode, found) => {
       const groups = (found ?? [])
         .filter(({ groupId }) => isListedBy(broker, groupId, 'group'))

@@ -131,8 +131,8 @@ function errorOfUnknownEnd({ request, header }: ListExchange, { leadership }: Re
 }
 
 /**
- * Kafka reads a compressed batch up to the record that it finds. It then checks the lengths of the records, which it has
- * not done on their arrival, and applies the present `max.decompressed.message.bytes`.
+ * Kafka reads a compressed batch up to the record that it finds. It then checks the lengths of the records, which it
+ * has not done on their arrival, and applies the present `max.decompressed.message.bytes`.
  */
 function isUnreadable({ broker }: ListExchange, { log, state }: Replica, found: TimedOffset): boolean {
   if (!broker.options.strict) return false;

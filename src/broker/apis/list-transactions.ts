@@ -29,7 +29,8 @@ export const listTransactionsHandler = defineHandler({
       return;
     }
     const named = pattern === '' ? null : topicPattern(pattern);
-    const [states, producers] = [new Set(stateFilters), new Set(producerIdFilters)];
+    const states = new Set(stateFilters);
+    const producers = new Set(producerIdFilters);
     const unknownStateFilters = [...states].filter((state) => !STATES.has(state));
     readTransactions(broker, (errorCode, found) => {
       const now = broker.shell.unixMs();

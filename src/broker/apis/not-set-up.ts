@@ -71,9 +71,16 @@ export const createDelegationTokenHandler = defineHandler({
     }
     const time = noTime(errorCode);
     respond({
-      ...{ errorCode, principalType, principalName, tokenId: '', hmac: new Uint8Array(0) },
-      ...{ tokenRequesterPrincipalType: 'User', tokenRequesterPrincipalName: access.user },
-      ...{ issueTimestampMs: time, expiryTimestampMs: time, maxTimestampMs: time },
+      errorCode,
+      principalType,
+      principalName,
+      tokenId: '',
+      hmac: new Uint8Array(0),
+      tokenRequesterPrincipalType: 'User',
+      tokenRequesterPrincipalName: access.user,
+      issueTimestampMs: time,
+      expiryTimestampMs: time,
+      maxTimestampMs: time,
     });
   },
 });

@@ -126,7 +126,8 @@ function markUnstable(topics: FetchedTopic[], pending: readonly TransactionParti
 
 function refusedTopics(topics: RequestOf<typeof offsetFetch>['topics'], errorCode: number): FetchedTopic[] {
   return mergeTopics(topics ?? []).map(({ name, partitionIndexes }) => ({
-    ...{ name, topicId: NO_UUID },
+    name,
+    topicId: NO_UUID,
     partitions: partitionIndexes.map((partitionIndex) => refused({ partitionIndex }, errorCode)),
   }));
 }

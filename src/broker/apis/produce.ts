@@ -229,7 +229,10 @@ export function wantsResponse({ api, message }: Request): boolean {
   return api.key !== produce.key || (message as RequestOf<typeof produce>).acks !== NO_ACKS;
 }
 
-/** Whether its handler has done all but wait for the followers when it returns. A transaction may ask the metadata first. */
+/**
+ * Whether its handler has done all but wait for the followers when it returns. A transaction may ask the metadata
+ * first.
+ */
 export function isWrittenAtOnce({ api, message }: Request): boolean {
   return api.key === produce.key && (message as RequestOf<typeof produce>).transactionalId === null;
 }

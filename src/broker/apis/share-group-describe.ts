@@ -45,8 +45,13 @@ function describe({ broker, access }: RequestContext, group: GroupDescription): 
     const { rackId = null, memberEpoch, topics, assigned } = member.consumer ?? NEW_CONSUMER;
     const { id: clientId, host: clientHost } = clientOf(member);
     return {
-      ...{ memberId: member.memberId, rackId, memberEpoch, clientId, clientHost },
-      ...{ subscribedTopicNames: topics, assignment: namedAssignment(broker, assigned) },
+      memberId: member.memberId,
+      rackId,
+      memberEpoch,
+      clientId,
+      clientHost,
+      subscribedTopicNames: topics,
+      assignment: namedAssignment(broker, assigned),
     };
   });
   const topics = members.flatMap(({ assignment }) => assignment.topicPartitions.map(({ topicName }) => topicName));

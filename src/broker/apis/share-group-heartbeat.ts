@@ -34,7 +34,9 @@ export const shareGroupHeartbeatHandler = defineHandler({
         }
         const { memberId, memberEpoch, assignment } = result;
         respond({
-          ...{ errorCode, memberId, memberEpoch },
+          errorCode,
+          memberId,
+          memberEpoch,
           heartbeatIntervalMs: memberEpoch < 0 ? 0 : broker.waits.heartbeatMs(exchange, 'share', assignment !== null),
           assignment: assignment === null ? null : { topicPartitions: assignment },
         });
@@ -64,7 +66,12 @@ function heartbeatOf(exchange: Exchange<typeof shareGroupHeartbeat>): ConsumerHe
   const { groupId, memberId, memberEpoch, rackId, subscribedTopicNames: topics } = request;
   const client = senderOf(exchange);
   return {
-    ...{ groupType: 'share', groupId, memberId, memberEpoch, client, clientId: client.id },
+    groupType: 'share',
+    groupId,
+    memberId,
+    memberEpoch,
+    client,
+    clientId: client.id,
     sessionTimeoutMs: Math.max(MIN_SESSION_TIMEOUT_MS, groupSetting(broker, groupId, 'share.session.timeout.ms')),
     ...(broker.options.strict && { isDelayed: true }),
     ...(rackId !== null && { rackId }),

@@ -59,7 +59,11 @@ function describe(
   if (errorCode !== ErrorCode.NONE)
     return { groupId, errorCode, errorMessage: 'the group has topics that this client may not describe', members: [] };
   return {
-    ...{ errorCode, groupId, groupState: stateOf(group), groupEpoch: generation, assignmentEpoch },
+    errorCode,
+    groupId,
+    groupState: stateOf(group),
+    groupEpoch: generation,
+    assignmentEpoch,
     topology: describeTopology(broker, streams),
     members: members.flatMap(describeMember),
     topologyDescriptionStatus: request.includeTopologyDescription ? NOT_STORED : NOT_REQUESTED,

@@ -79,7 +79,10 @@ function createInternalTopics(
     return;
   }
   const topics = missing.map(({ name, partitions, replicationFactor, topicConfigs }) => ({
-    ...{ name, numPartitions: partitions, replicationFactor: replicationFactor || -1, assignments: [] },
+    name,
+    numPartitions: partitions,
+    replicationFactor: replicationFactor || -1,
+    assignments: [],
     configs: topicConfigs.map(({ key, value }) => ({ name: key, value })),
   }));
   const harmless: readonly number[] = [ErrorCode.NONE, ErrorCode.TOPIC_ALREADY_EXISTS] satisfies ErrorNumber[];
@@ -101,8 +104,13 @@ function heartbeatOf(exchange: Heartbeat): StreamsHeartbeat {
   const client = senderOf(exchange);
   const tags = groupSetting(broker, groupId, 'streams.rack.aware.assignment.tags');
   return {
-    ...{ groupId, memberId, memberEpoch, client, clientId: client.id },
-    ...{ endpointEpoch: request.endpointInformationEpoch, shutsDown: request.shutdownApplication },
+    groupId,
+    memberId,
+    memberEpoch,
+    client,
+    clientId: client.id,
+    endpointEpoch: request.endpointInformationEpoch,
+    shutsDown: request.shutdownApplication,
     sessionTimeoutMs: Math.max(MIN_SESSION_TIMEOUT_MS, groupSetting(broker, groupId, 'streams.session.timeout.ms')),
     standbyReplicas: groupSetting(broker, groupId, 'streams.num.standby.replicas'),
     firstDelayMs: memberEpoch === 0 ? firstDelayMs(broker, groupId) : 0,
@@ -154,7 +162,10 @@ function responseOf(
   const always = { errorCode: ErrorCode.NONE, memberId, memberEpoch, status };
   if (memberEpoch < 0) return always;
   return {
-    ...{ ...always, ...tasks, endpointInformationEpoch: endpointEpoch, partitionsByUserEndpoint: hosts },
+    ...always,
+    ...tasks,
+    endpointInformationEpoch: endpointEpoch,
+    partitionsByUserEndpoint: hosts,
     heartbeatIntervalMs: intervalMs(exchange, status, tasks !== null),
     taskOffsetIntervalMs: groupSetting(broker, groupId, 'streams.task.offset.interval.ms'),
     acceptableRecoveryLag: groupSetting(broker, groupId, 'streams.acceptable.recovery.lag'),

@@ -183,11 +183,17 @@ class WatchedConnection {
     const principal = user === null ? this.#principal : `User:${user}`;
     return {
       clientId: this.#clientId === null ? null : keptText(this.#clientId),
-      ...{ host, listener: entrance.listener, principal: principal && keptText(principal), software: this.#software },
+      host,
+      listener: entrance.listener,
+      principal: principal && keptText(principal),
+      software: this.#software,
       connections: [{ broker: this.#broker.options.id, count: 1 }],
-      ...{ connectedAt: this.#connectedAt, leftAt: null },
+      connectedAt: this.#connectedAt,
+      leftAt: null,
       lastRequest: this.#lastApi === null ? null : { api: this.#lastApi, at: this.#lastAt },
-      ...{ writes: this.#writes.list(), reads: this.#reads.list(), groups: this.#groups.list() },
+      writes: this.#writes.list(),
+      reads: this.#reads.list(),
+      groups: this.#groups.list(),
       errors: this.#errors?.list() ?? [],
       roles: [...this.#roles].sort(compareCodeUnits),
     };

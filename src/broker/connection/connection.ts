@@ -1,8 +1,8 @@
 /**
  * The requests of one client and their responses, independent of the transport. As in Kafka, a request begins only once
- * the client has taken the previous response. So responses come in order, and a client that asks for much and reads nothing
- * uses only the memory of one response. Writes that are already waiting together are the exception: they begin together,
- * in their order, and share one round of replication.
+ * the client has taken the previous response. So responses come in order, and a client that asks for much and reads
+ * nothing uses only the memory of one response. Writes that are already waiting together are the exception: they begin
+ * together, in their order, and share one round of replication.
  */
 import { MalformedMessage } from '../../kafka/protocol/bytes.js';
 import { FrameAssembler } from '../../kafka/protocol/frame-assembler.js';

@@ -1,6 +1,6 @@
 /**
- * The Fetch requests and the latest SyncGroup of each connection. A consumer that fetches a partition after it has received
- * its assignment has taken its position there, and the offset of its fetch shows how much it has taken.
+ * The Fetch requests and the latest SyncGroup of each connection. A consumer that fetches a partition after it has
+ * received its assignment has taken its position there, and the offset of its fetch shows how much it has taken.
  */
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { syncGroup } from '../../kafka/protocol/schemas/groups.js';
@@ -184,7 +184,10 @@ export class ConsumerRequests implements ConnectionObserver {
     });
   }
 
-  /** As in Kafka, a follower serves a newer consumer that names no outdated epoch, which then never looks for the leader. */
+  /**
+   * As in Kafka, a follower serves a newer consumer that names no outdated epoch, which then never looks for the
+   * leader.
+   */
   #serves({ version }: Fetcher, { topic, partition }: NamedPartition, epoch: number | undefined): boolean {
     const info = this.#broker.image.findTopic(topic)?.info;
     const replica = info && this.#broker.replicaOf(info, partition);

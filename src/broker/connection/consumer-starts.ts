@@ -1,6 +1,6 @@
 /**
- * The consumers that have looked up the end of a partition and begun to read there. That outlasts the connection, since a
- * test has usually closed its consumers when it reports its failure.
+ * The consumers that have looked up the end of a partition and begun to read there. That outlasts the connection, since
+ * a test has usually closed its consumers when it reports its failure.
  */
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import type { Request } from '../../kafka/protocol/frames.js';

@@ -1,6 +1,7 @@
 /**
- * Puts the lists of a strict broker's responses into Kafka's order, where Kafka's code fixes one. It mostly follows from
- * which entries Kafka refuses before it handles the rest. Lists that Kafka takes from a hash table stay as they are.
+ * Puts the lists of a strict broker's responses into Kafka's order, where Kafka's code fixes one. It mostly follows
+ * from which entries Kafka refuses before it handles the rest. Lists that Kafka takes from a hash table stay as they
+ * are.
  */
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { CLUSTER_METADATA_TOPIC } from '../../metadata/model.js';

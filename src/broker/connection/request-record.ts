@@ -78,7 +78,8 @@ export class RequestLog implements ConnectionObserver<Call> {
     const { request } = call;
     const answer = wantsResponse(request) ? response : null;
     const received = closed ? null : answer;
-    const [answered, done] = [this.#byPartition(request, received), this.#byPartition(request, call.outcome)];
+    const answered = this.#byPartition(request, received);
+    const done = this.#byPartition(request, call.outcome);
     const commits = request.api.name.endsWith('OffsetCommit')
       ? entriesIn(broker, request.message ?? {}, requestPath(request))
       : [];

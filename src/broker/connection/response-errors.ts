@@ -1,4 +1,6 @@
-/** Finds the errors in a response that a user should know about, with the topic, partition or group that each concerns. */
+/**
+ * Finds the errors in a response that a user should know about, with the topic, partition or group that each concerns.
+ */
 import { ErrorCode, errorName } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
 import type { Request } from '../../kafka/protocol/frames.js';

@@ -1,7 +1,7 @@
 /**
  * The authentication of one connection. Before it is complete, a client may only ask for the versions of the APIs, name
- * a mechanism, and exchange tokens. Anything else ends the connection, as in Kafka. A login ends with its token, or after
- * `connections.max.reauth.ms`. The client must authenticate again before then (KIP-368).
+ * a mechanism, and exchange tokens. Anything else ends the connection, as in Kafka. A login ends with its token, or
+ * after `connections.max.reauth.ms`. The client must authenticate again before then (KIP-368).
  */
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ByteReader, MalformedMessage } from '../../kafka/protocol/bytes.js';

@@ -70,7 +70,10 @@ export class ServedConnection implements Connection {
     const { broker } = serving;
     const { id, incarnationId, config = {} } = broker.options;
     this.id = `${id}-${incarnationId.slice(0, LIFE_DIGITS)}-${(serving.connections += 1)}`;
-    [this.#serving, this.#socket, this.host, this.entrance] = [serving, socket, socket.host, socket.entrance];
+    this.#serving = serving;
+    this.#socket = socket;
+    this.host = socket.host;
+    this.entrance = socket.entrance;
     const refuses: Refuses = (header, ...rule) => refusesLikeKafka({ broker, header }, ...rule);
     const frames = { read: (frame: Uint8Array) => readOffered(broker, frame), handleApiVersions: this.#handleFrame };
     this.session = users && new SaslSession(users, frames, refuses, this.#handleLogin);

@@ -17,7 +17,9 @@ export type UseNotice = { readonly connection: string } & (
   | { readonly kind: 'closed'; readonly by: 'client' | 'idleClient' | 'broker' }
 );
 
-/** franz-go and kafka-go close a connection that has been idle for 20 to 30 seconds, and open another when they need it. */
+/**
+ * franz-go and kafka-go close a connection that has been idle for 20 to 30 seconds, and open another when they need it.
+ */
 const IDLE_MS = 15_000;
 const MAX_NAMES_PER_CONNECTION = 100_000;
 const GROUP_APIS: readonly string[] = ['ShareFetch', 'OffsetCommit', 'TxnOffsetCommit', 'AddOffsetsToTxn'];

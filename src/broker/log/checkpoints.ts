@@ -110,7 +110,8 @@ export class Checkpoints {
     this.#file = this.#disk.open(`${this.#path}.new`, 'create');
     this.#file.write([whole], 0);
     this.#disk.rename(this.#file.path, this.#path);
-    [this.#bytes, this.#rewriteAt] = [whole.length, 2 * whole.length + SPARE_BYTES];
+    this.#bytes = whole.length;
+    this.#rewriteAt = 2 * whole.length + SPARE_BYTES;
   }
 }
 

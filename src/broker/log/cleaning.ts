@@ -73,13 +73,16 @@ function* readAll(segment: Segment): Generator<Uint8Array, void, void> {
 }
 
 function* splitIntoSteps(batches: Uint8Array): Generator<Uint8Array, void, void> {
-  let [start, end, messages] = [0, 0, 0];
+  let start = 0;
+  let end = 0;
+  let messages = 0;
   for (const batch of batchesIn(batches)) {
     end += batch.length;
     messages += countRecords(batch);
     if (messages < STEP_MESSAGES) continue;
     yield batches.subarray(start, end);
-    [start, messages] = [end, 0];
+    start = end;
+    messages = 0;
   }
   if (end > start) yield batches.subarray(start, end);
 }

@@ -40,7 +40,10 @@ export interface CompactionOptions extends CompactionSettings {
 /** Returns the end of the segments that a compaction includes. Null: it is not due yet. */
 export function compactionEnd(closed: readonly Segment[], options: CompactionOptions): number | null {
   const { unixMs, stableEnd, cleanedTo, minLagMs, maxLagMs, minDirtyRatio, agedMs = () => 0 } = options;
-  let [cleanBytes, dirtyBytes, end, isLate] = [0, 0, cleanedTo, false];
+  let cleanBytes = 0;
+  let dirtyBytes = 0;
+  let end = cleanedTo;
+  let isLate = false;
   for (const segment of closed) {
     const isDirty = segment.endOffset > cleanedTo;
     const isYoung = minLagMs > 0 && segment.maxTimestamp - agedMs(segment.endOffset - 1) > unixMs - minLagMs;
@@ -105,7 +108,8 @@ export class Compaction {
     const scan = openValidRecords(batch);
     // Records that are damaged, or compressed in an unknown way, stay as they are.
     if (scan === null) return batch;
-    let [count, hasTombstone] = [0, false];
+    let count = 0;
+    let hasTombstone = false;
     for (const { value } of this.#kept(scan(), header)) {
       count += 1;
       hasTombstone ||= value === null;

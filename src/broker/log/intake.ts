@@ -123,7 +123,8 @@ class Intake {
   // ------------------------------------------------------------ without reading the records
 
   #takeUnread(): Uint8Array | Refusal {
-    const [batch, { compaction }] = [this.#batch, this.#state];
+    const batch = this.#batch;
+    const { compaction } = this.#state;
     const { release } = this.#options;
     const unkeyed = compaction === null ? [] : findUnkeyed(batch);
     if (unkeyed === null) return { errorCode: ErrorCode.INVALID_RECORD };
@@ -178,7 +179,8 @@ class Intake {
   }
 
   #takeRecords(records: Uint8Array): Uint8Array | Refusal {
-    const [header, { intake, compaction }] = [this.#header, this.#state];
+    const header = this.#header;
+    const { intake, compaction } = this.#state;
     const { release } = this.#options;
     const isCompressed = header.compression !== UNCOMPRESSED;
     const target = intake.compression ?? header.compression;

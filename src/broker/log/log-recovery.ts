@@ -115,11 +115,9 @@ function countReadable(
     let touchesAt = segment.baseOffset <= left.endOffset ? 0 : -1;
     for (const { baseOffset, lastOffset, leaderEpoch, position, bytes } of readable) {
       if (position !== touchesAt) left.holes += Math.max(0, baseOffset - left.endOffset);
-      [left.endOffset, left.lastEpoch, touchesAt] = [
-        Math.max(startOffset, lastOffset + 1),
-        leaderEpoch,
-        position + bytes,
-      ];
+      left.endOffset = Math.max(startOffset, lastOffset + 1);
+      left.lastEpoch = leaderEpoch;
+      touchesAt = position + bytes;
     }
   }
   return left;

@@ -100,7 +100,8 @@ export class LogTransactions {
 
   /** Between `from` and `to`, the log no longer has these markers, nor any message of their transactions. */
   forgetMarkers(offsets: ReadonlySet<number>, from: number, to: number): void {
-    const [start, end] = [endedBefore(this.#aborted, from), endedBefore(this.#aborted, to)];
+    const start = endedBefore(this.#aborted, from);
+    const end = endedBefore(this.#aborted, to);
     const kept = this.#aborted.slice(start, end).filter(({ lastOffset }) => !offsets.has(lastOffset));
     for (const [index, aborted] of kept.entries()) this.#aborted[start + index] = aborted;
     this.#aborted.splice(start + kept.length, end - start - kept.length);

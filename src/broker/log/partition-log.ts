@@ -107,7 +107,9 @@ export class PartitionLog {
     else this.deleteBefore(start);
   }
 
-  /** What was found when the log was opened. Until `discardDamage` or `rescue`, it counts as empty and stays untouched. */
+  /**
+   * What was found when the log was opened. Until `discardDamage` or `rescue`, it counts as empty and stays untouched.
+   */
   get damage(): Damage | null {
     return this.#damage;
   }
@@ -267,7 +269,8 @@ export class PartitionLog {
   /** Returns where an epoch ends in this log, for followers whose log may have diverged (KIP-101). */
   endOf(epoch: number): EpochEnd {
     const after = countBefore(this.#epochs, (each) => each.epoch <= epoch);
-    const [own, next] = [this.#epochs[after - 1], this.#epochs[after]];
+    const own = this.#epochs[after - 1];
+    const next = this.#epochs[after];
     return { epoch: own?.epoch ?? -1, endOffset: next?.startOffset ?? this.#endOffset };
   }
 
@@ -313,7 +316,9 @@ export class PartitionLog {
       this.compactedTo = 0;
       while (this.#segments.length > 0) this.#dropLast();
       this.#forgetAll();
-      [this.#startOffset, this.#endOffset, this.#bytes] = [offset, offset, 0];
+      this.#startOffset = offset;
+      this.#endOffset = offset;
+      this.#bytes = 0;
       this.#setMark('start', offset === 0 ? null : offset);
     });
   }

@@ -26,7 +26,8 @@ export function missingKey({ topic, partition }: PartitionState, release: Releas
 /** As in Kafka, the end of a range without a limit overflows. */
 export function timestampOutOfRange(offset: number, timestamp: number, unixMs: number, limits: IntakeSettings): string {
   const long = (ms: number): bigint => (ms >= Number(MAX_LONG) ? MAX_LONG : BigInt(Math.floor(ms)));
-  const [from, to] = [long(unixMs) - long(limits.beforeMaxMs), long(unixMs) + long(limits.afterMaxMs)];
+  const from = long(unixMs) - long(limits.beforeMaxMs);
+  const to = long(unixMs) + long(limits.afterMaxMs);
   const range = `[${from}, ${BigInt.asIntN(64, to)}]`;
   return `Timestamp ${timestamp} of message with offset ${offset} is out of range. The timestamp should be within ${range}`;
 }

@@ -17,8 +17,8 @@ export interface RetentionCheck {
 }
 
 /**
- * `frequent`: one of this broker's own checks, which spare old timestamps. `scheduled`: a check at the interval that the
- * user has set, which spares nothing, as in Kafka. `between`: the time between two of those.
+ * `frequent`: one of this broker's own checks, which spare old timestamps. `scheduled`: a check at the interval that
+ * the user has set, which spares nothing, as in Kafka. `between`: the time between two of those.
  */
 export type RetentionTurn = 'frequent' | 'scheduled' | 'between';
 
@@ -64,8 +64,9 @@ export function expire(log: PartitionLog, retention: Retention, check: Retention
 function endOfExpired(log: PartitionLog, retention: Retention, check: RetentionCheck): number {
   const { segments } = log;
   let start = 0;
-  for (let [index, excess] = [0, excessOf(log, retention)]; index < segments.length; index += 1) {
-    const [segment, next] = [segments[index] as Segment, segments[index + 1]];
+  for (let index = 0, excess = excessOf(log, retention); index < segments.length; index += 1) {
+    const segment = segments[index] as Segment;
+    const next = segments[index + 1];
     const agedMs = log.agedMs(segment.endOffset - 1);
     const then = agedMs === 0 ? check : { ...check, unixMs: check.unixMs + agedMs };
     const isExcess = segment.bytes <= excess && (next !== undefined || mayDeleteNewest(segment, then));

@@ -45,7 +45,9 @@ export function baseOffsetIn(name: string): number | null {
   return digits === undefined ? null : Number(digits);
 }
 
-/** The checksum covers neither the offset nor the epoch of a batch, so only their order shows that they have changed. */
+/**
+ * The checksum covers neither the offset nor the epoch of a batch, so only their order shows that they have changed.
+ */
 export function mayFollow(
   batch: BatchHeader,
   { endOffset, lastEpoch }: Pick<Segment, 'endOffset' | 'lastEpoch'>,
@@ -269,7 +271,9 @@ export class Segment {
   /** Ends at the first incomplete batch, and with `verify` also at a damaged one. */
   *#scan(from: number, to: number, verify: boolean): Generator<StoredBatch, void, void> {
     let chunk: Uint8Array = new Uint8Array(0);
-    let [start, position, length] = [from, from, FIRST_SCAN_BYTES];
+    let start = from;
+    let position = from;
+    let length = FIRST_SCAN_BYTES;
     while (to - position >= HEADER_BYTES) {
       const header = readHeader(chunk, position - start);
       const end = position + (header?.bytes ?? HEADER_BYTES);

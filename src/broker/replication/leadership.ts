@@ -57,7 +57,9 @@ interface Follower {
   goalAt: number;
   /** It is not in the ISR, but keeps up. The commit waits for it, or steady writes would keep it out for ever. */
   isJoining: boolean;
-  /** It has left the ISR for its lag, and has not asked since. The commit may stand still, so it may be level with it. */
+  /**
+   * It has left the ISR for its lag, and has not asked since. The commit may stand still, so it may be level with it.
+   */
   isSilent: boolean;
 }
 

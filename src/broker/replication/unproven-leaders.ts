@@ -86,7 +86,8 @@ export class UnprovenLeaders {
   }
 
   #handOver(unproven: Unproven, { id: successor }: Candidate, isr: readonly Candidate[]): void {
-    [unproven.needsNewEpoch, unproven.nextAt] = [true, Infinity];
+    unproven.needsNewEpoch = true;
+    unproven.nextAt = Infinity;
     const change = { successor, isr: isr.map(({ id }) => id), isrEpochs: isr.map(({ epoch }) => epoch) };
     this.#broker.alterIsr(unproven.replica.state, change, () => {
       unproven.nextAt = this.#broker.shell.now() + RETRY_AFTER_MS;

@@ -19,7 +19,8 @@ export function isRange(host: string): boolean {
 
 /** Java and Node write IPv6 addresses differently, so their bits are compared. */
 export function includesAddress(host: string, address: string): boolean {
-  const [prefix, bits] = [prefixOf(host), bitsOf(address)];
+  const prefix = prefixOf(host);
+  const bits = bitsOf(address);
   return prefix !== null && prefix.of === bits?.length && bits.startsWith(prefix.bits);
 }
 

@@ -15,7 +15,9 @@ const KEYWORDS: Readonly<Partial<Record<string, string>>> = {
   '0.9.2342.19200300.100.1.1': 'UID',
   '0.9.2342.19200300.100.1.25': 'DC',
 };
-const [UTF8_STRING, BMP_STRING, VERSION] = [0x0c, 0x1e, 0xa0];
+const UTF8_STRING = 0x0c;
+const BMP_STRING = 0x1e;
+const VERSION = 0xa0;
 
 interface Element {
   readonly tag: number;

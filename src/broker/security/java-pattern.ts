@@ -1,6 +1,7 @@
 /**
- * Turns a regular expression of Java into one of JavaScript. The two differ in escapes, classes, flags inside the pattern
- * and possessive quantifiers. What has no counterpart here is refused, so that no pattern silently means something else.
+ * Turns a regular expression of Java into one of JavaScript. The two differ in escapes, classes, flags inside the
+ * pattern and possessive quantifiers. What has no counterpart here is refused, so that no pattern silently means
+ * something else.
  */
 
 export interface JavaPattern {

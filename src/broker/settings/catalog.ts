@@ -1,6 +1,7 @@
 /**
  * The settings of Kafka's brokers, from 2.x to 4.4, and what each does here. A new setting needs one row. Those without
- * a row have no effect: `ignored-settings.ts` says what follows from that. `other-settings.ts` has what a row leaves out.
+ * a row have no effect: `ignored-settings.ts` says what follows from that. `other-settings.ts` has what a row leaves
+ * out.
  */
 import { must } from '../../assert.js';
 import { MAX_OFFSETS_PARTITIONS } from '../../metadata/limits.js';

@@ -79,7 +79,10 @@ export class SettingsInForce {
   }
 
   constructor(given: Given, id: string, own: Values, cluster: Values) {
-    [this.#given, this.#id, this.#own, this.#cluster] = [given, id, own, cluster];
+    this.#given = given;
+    this.#id = id;
+    this.#own = own;
+    this.#cluster = cluster;
     const started = { ...OWN_DEFAULTS, ...given.givenTexts, ...valuesOf(Object.entries(given.config ?? {})) };
     this.release = releaseOf(given);
     const minIsr = given.topicDefaults?.[SET_FOR_CLUSTER] ?? '1';

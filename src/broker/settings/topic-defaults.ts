@@ -39,7 +39,9 @@ export class TopicDefaults {
   }
 }
 
-/** Before Kafka 4.0, one setting limits timestamps on each side that has no limit of its own. By default there is none. */
+/**
+ * Before Kafka 4.0, one setting limits timestamps on each side that has no limit of its own. By default there is none.
+ */
 function putTimestampLimits(extra: Record<string, string>): void {
   for (const name of ['message.timestamp.before.max.ms', 'message.timestamp.after.max.ms']) {
     if ((extra[name] ?? UNLIMITED) === UNLIMITED) extra[name] = extra[BOTH_LIMITS] ?? UNLIMITED;

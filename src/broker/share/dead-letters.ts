@@ -65,10 +65,13 @@ function lettersOf(
   const originals = isCopied ? host.logs.attempt(replica, () => readOriginals(replica, firstOffset, end)) : undefined;
   const isExhausted = deliveryCount >= groupSetting(host, groupId, 'share.delivery.count.limit');
   const letters: KeyedMessage[] = [];
-  for (let [offset, bytes] = [firstOffset, 0]; offset < end && bytes < BATCH_BYTES; offset += 1) {
+  for (let offset = firstOffset, bytes = 0; offset < end && bytes < BATCH_BYTES; offset += 1) {
     const { key, value } = originals?.get(offset) ?? NO_CONTENT;
     const facts = {
-      ...{ topic: replica.state.topic, partition: replica.state.partition, offset, group: groupId },
+      topic: replica.state.topic,
+      partition: replica.state.partition,
+      offset,
+      group: groupId,
       'delivery.count': deliveryCount,
       message: isExhausted
         ? 'The message has reached the limit of deliveries.'

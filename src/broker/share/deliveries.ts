@@ -108,7 +108,8 @@ export class Deliveries {
 
   /** `batches`: of the log, from the offset of `nextRead` on. */
   acquire(batches: readonly LogBatch[], wanted: Wanted, rules: ShareRules): Acquired[] {
-    const [first, last] = [batches[0], batches.at(-1)];
+    const first = batches[0];
+    const last = batches.at(-1);
     if (first === undefined || last === undefined) return [];
     this.#skipRemoved(first.baseOffset);
     const room = rules.maxLocks - (this.#end - this.#start);
@@ -133,7 +134,9 @@ export class Deliveries {
     this.#advance();
   }
 
-  /** Returns false if nothing else may be in the same response. Messages that keep failing come in ever smaller numbers. */
+  /**
+   * Returns false if nothing else may be in the same response. Messages that keep failing come in ever smaller numbers.
+   */
   #takeReleased(taken: Run[], wanted: Wanted, batches: readonly LogBatch[], { maxDeliveries }: ShareRules): boolean {
     const slowFrom = Math.max(2, Math.ceil(maxDeliveries / 2));
     for (const [unit, runs] of this.#availableUpTo(batches.at(-1)?.lastOffset ?? -1)) {
@@ -159,7 +162,7 @@ export class Deliveries {
   /** The last delivery of a message has no other. */
   #takeFrom(runs: readonly Run[], most: number, maxDeliveries: number): Run[] {
     const taken: Run[] = [];
-    for (let [index, left] = [0, most]; left > 0 && index < runs.length; index += 1) {
+    for (let index = 0, left = most; left > 0 && index < runs.length; index += 1) {
       const run = runs[index] as Run;
       const isLast = maxDeliveries > 2 && run.count >= maxDeliveries - 1;
       if (isLast && taken.length > 0) break;

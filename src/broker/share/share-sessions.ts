@@ -1,4 +1,6 @@
-/** The share sessions of one broker. Each belongs to a member and its connection, and has the partitions that it reads. */
+/**
+ * The share sessions of one broker. Each belongs to a member and its connection, and has the partitions that it reads.
+ */
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import type { ShareHost } from './host.js';
 import type { SharePartitions } from './share-partitions.js';
@@ -31,7 +33,9 @@ export class ShareSession implements ShareMember {
   isOpen = true;
 
   constructor({ groupId, memberId }: ShareMember, connection: object | undefined) {
-    [this.groupId, this.memberId, this.connection] = [groupId, memberId, connection];
+    this.groupId = groupId;
+    this.memberId = memberId;
+    this.connection = connection;
   }
 
   /** Each request begins with another one, so that none starves. */

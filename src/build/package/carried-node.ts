@@ -32,7 +32,8 @@ export async function readNode(): Promise<CarriedNode> {
   const licence = LICENCES.map((path) => join(dirname(execPath), path)).find((path) => existsSync(path));
   if (licence === undefined) throw refusal('its licence is not installed with it');
   const bytes = readFileSync(execPath);
-  const [system, machine] = [await findOldestSystem(bytes), MACHINES[platform]];
+  const system = await findOldestSystem(bytes);
+  const machine = MACHINES[platform];
   if (system === null || machine === undefined) throw refusal('it is not for Linux with glibc, macOS or Windows');
   const name = basename(execPath).endsWith('.exe') ? 'node.exe' : 'node';
   return {

@@ -21,7 +21,8 @@ export interface Package {
   readonly bytes: Buffer;
 }
 
-const [DEFLATE, UNIX] = [8, 3];
+const DEFLATE = 8;
+const UNIX = 3;
 /** With one date for all files, the same sources give the same bytes. */
 const MODIFIED = new Date(2000, 0, 1);
 const deflated = new WeakMap<Content, Promise<Buffer>>();

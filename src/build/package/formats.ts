@@ -34,7 +34,8 @@ export async function tarball(manifest = readManifest(), replaced: Files = {}): 
 
 export async function wheel(runtime: Files, wheelPlatform = 'any'): Promise<Package> {
   const { version } = readManifest();
-  const [release, tag] = [`conclave_kafka-${version}`, `py3-none-${wheelPlatform}`];
+  const release = `conclave_kafka-${version}`;
+  const tag = `py3-none-${wheelPlatform}`;
   const sources = readFolder('src/launchers/python/conclave', (path) => /\.(pyi?|typed)$/.test(path));
   const files = {
     ...below('conclave', { ...sources, ...below('runtime_files', runtime) }),

@@ -43,10 +43,8 @@ interface Report {
 /** Returns the exit code. */
 export async function migrateToKafka(request: MigrateToKafkaRequest, terminal: Terminal): Promise<number> {
   const { stderr, environment, interrupt } = terminal;
-  const [theirs, ours] = [
-    await readClientSecurity(request.commandConfig),
-    await readClientSecurity(request.sourceConfig),
-  ];
+  const theirs = await readClientSecurity(request.commandConfig);
+  const ours = await readClientSecurity(request.sourceConfig);
   const progress = createProgress(stderr, coloursFor(stderr, environment));
   const target = connectTo(request.bootstrap, theirs, interrupt);
   try {

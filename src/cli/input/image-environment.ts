@@ -99,7 +99,8 @@ function rankOf(variable: string, isBitnami: boolean): number {
 function chooseSecrets(settings: Settings): void {
   const prefersFiles = settings.get('advertised.listeners')?.includes('SSL://') === true;
   for (const store of ['keystore', 'truststore']) {
-    const [file, location] = [take(settings, `ssl.${store}.filename`), `ssl.${store}.location`];
+    const file = take(settings, `ssl.${store}.filename`);
+    const location = `ssl.${store}.location`;
     if (file !== undefined && (prefersFiles || !settings.has(location))) settings.set(location, `${SECRETS}/${file}`);
   }
   for (const secret of prefersFiles ? [] : STORE_SECRETS) {
@@ -139,7 +140,8 @@ function addListeners(settings: Settings, environment: NodeJS.ProcessEnv): void 
 
 async function addPasswords(settings: Settings, { environment, typed }: Completion): Promise<void> {
   for (const secret of STORE_SECRETS) {
-    const [file, password] = [take(settings, `ssl.${secret}.credentials`), `ssl.${secret}.password`];
+    const file = take(settings, `ssl.${secret}.credentials`);
+    const password = `ssl.${secret}.password`;
     if (file === undefined || typed.has(password)) continue;
     // The images read this file only if they ask clients for certificates.
     if (secret === 'truststore' && !existsSync(`${SECRETS}/${file}`)) continue;

@@ -32,13 +32,15 @@ export function loginsOfBitnami(
   const textOf = (variable: string): string => environment[`KAFKA_${variable}`]?.trim() ?? '';
   const listOf = (older: string, newer: string): string[] =>
     (textOf(older) || textOf(newer)).split(/[,;\s]+/).filter(Boolean);
-  const [named, passwords] = [listOf('BROKER_USER', 'CLIENT_USERS'), listOf('BROKER_PASSWORD', 'CLIENT_PASSWORDS')];
+  const named = listOf('BROKER_USER', 'CLIENT_USERS');
+  const passwords = listOf('BROKER_PASSWORD', 'CLIENT_PASSWORDS');
   const users = named.length === 0 && passwords.length > 0 ? ['user'] : named;
   if (users.length !== passwords.length) {
     throw usageError('KAFKA_CLIENT_PASSWORDS must have a password for each of KAFKA_CLIENT_USERS');
   }
   const loginOf = (role: string, defaultUser: string): string => {
-    const [user, password] = [textOf(`${role}_USER`), textOf(`${role}_PASSWORD`)];
+    const user = textOf(`${role}_USER`);
+    const password = textOf(`${role}_PASSWORD`);
     if (password !== '') return optionOf(user || defaultUser, password);
     if (user !== '') warn(`KAFKA_${role}_USER cannot log in without KAFKA_${role}_PASSWORD, which has no default here`);
     return '';

@@ -72,9 +72,11 @@ function usersInJaas(text: string, path: string): Record<string, string> {
 function entriesInJson(text: string, { refuse }: Report): Entry[] {
   const member = new RegExp(`(?:^\\s*\\{|\\s*,)\\s*(${JSON_TEXT})\\s*:\\s*(${JSON_TEXT})`, 'guy');
   const entries: Entry[] = [];
-  let [line, end] = [1, 0];
+  let line = 1;
+  let end = 0;
   for (const [whole, name = '', password = ''] of text.matchAll(member)) {
-    [line, end] = [line + whole.split('\n').length - 1, end + whole.length];
+    line = line + whole.split('\n').length - 1;
+    end = end + whole.length;
     entries.push([JSON.parse(name) as string, JSON.parse(password) as string, line]);
   }
   if (text.slice(end).trim() === '}') return entries;
@@ -88,7 +90,8 @@ function entriesInLines(lines: readonly string[], report: Report): Entry[] {
     if (text === '') return [];
     const line = index + 1;
     const end = text.search(form === 'properties' ? /[:=]/ : /:/);
-    const [name, rest] = [text.slice(0, Math.max(0, end)), text.slice(end + 1)];
+    const name = text.slice(0, Math.max(0, end));
+    const rest = text.slice(end + 1);
     if (/^(?:[-!]\s|export\s|\/\/|[;{[])/.test(name)) {
       report.refuse(line, 'must be NAME:PASSWORD with nothing before it, or a comment that begins with #');
     }

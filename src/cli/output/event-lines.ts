@@ -131,7 +131,8 @@ function shownFields(record: Fields): Fields {
 }
 
 function differencesText(recordBefore: Fields, recordAfter: Fields): string {
-  const [before, after] = [shownFields(recordBefore), shownFields(recordAfter)];
+  const before = shownFields(recordBefore);
+  const after = shownFields(recordAfter);
   // Only the names of settings have dots.
   const textOf = (fields: Fields, name: string): string =>
     shown(fields[name] ?? (name.includes('.') ? 'default' : null));

@@ -12,14 +12,29 @@ import { readingVerb, parseWholeNumber, verb, type AskRemote, type ParsedRemoteO
 const WAIT_MS = 60_000;
 /** The members of a fault that have a flag of the same name. */
 const PASSED = [
-  ...(['broker', 'clientId', 'group', 'transactionalId', 'topic', 'partition', 'offset'] as const),
-  ...(['disconnect', 'afterEffect', 'endFetchAt', 'count'] as const),
-];
+  'broker',
+  'clientId',
+  'group',
+  'transactionalId',
+  'topic',
+  'partition',
+  'offset',
+  'disconnect',
+  'afterEffect',
+  'endFetchAt',
+  'count',
+] as const;
 /** The members without a column of their own. */
 const OTHERS = [
-  ...(['clientId', 'group', 'transactionalId', 'offset'] as const),
-  ...(['disconnect', 'afterEffect', 'endFetchAt', 'durationMs'] as const),
-];
+  'clientId',
+  'group',
+  'transactionalId',
+  'offset',
+  'disconnect',
+  'afterEffect',
+  'endFetchAt',
+  'durationMs',
+] as const;
 
 type Count = number | 'all';
 type Disturbance = Omit<RequestFault, 'count'> & { id: number; left: Count };

@@ -1,4 +1,6 @@
-/** The options of `up` that give the brokers Kafka's own settings, and the short ones for ports, topics and the release. */
+/**
+ * The options of `up` that give the brokers Kafka's own settings, and the short ones for ports, topics and the release.
+ */
 import { InvalidArgumentError, type Command } from 'commander';
 import { findRelease, RELEASE_FORM } from '../../kafka/protocol/releases.js';
 import { expandHome } from '../options.js';

@@ -1,4 +1,6 @@
-/** The listener that `run` and `drill` add for the user's service, so that its requests differ from those of the test. */
+/**
+ * The listener that `run` and `drill` add for the user's service, so that its requests differ from those of the test.
+ */
 import { SERVICE_LISTENER } from '../../drill/service.js';
 import type { Security } from './broker-security.js';
 import type { ClusterRequest } from './up-command.js';

@@ -232,7 +232,9 @@ export function clusterRequest(options: ParsedClusterOptions): ClusterRequest {
   if (schemas === '') throw usageError('--schemas needs the path of a folder');
   if (data === null && options.durability !== undefined) throw usageError('--durability requires --data');
   if (data === null && wipe.length > 0) throw usageError('--wipe requires --data');
-  const [strict, advice, security] = [options.strict === true, options.advice === true, securityFiles(options)];
+  const strict = options.strict === true;
+  const advice = options.advice === true;
+  const security = securityFiles(options);
   return {
     ...work,
     nodes,

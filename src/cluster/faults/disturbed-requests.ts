@@ -50,7 +50,8 @@ export interface DisturbedRequests {
   readonly hits: number;
   /**
    * Resolves with the first request that the fault hits: when it arrives, or with `afterEffect` once it has taken
-   * effect. The default timeout is 30 s. Rejects with `Aborted` if the fault ends before, and with what a callback threw.
+   * effect. The default timeout is 30 s. Rejects with `Aborted` if the fault ends before, and with what a callback
+   * threw.
    */
   fired(options?: Wait): Promise<CaughtRequest>;
   /** The same, but only once that request has been answered, or its connection is closed. */
@@ -60,7 +61,9 @@ export interface DisturbedRequests {
 }
 
 export interface RequestRecord {
-  /** The requests that were answered or lost their connection since the recording began, in the order of their arrival. */
+  /**
+   * The requests that were answered or lost their connection since the recording began, in the order of their arrival.
+   */
   requests(api?: string): Promise<ClientRequest[]>;
   /** The calls of the helpers since then: sends, reads, waits, resets and clears. */
   calls(): HelperCall[];

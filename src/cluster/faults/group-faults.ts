@@ -80,16 +80,22 @@ async function visitClassicGroup(rebalance: Rebalance, group: GroupDescription, 
   const metadata = isCooperative ? writeSubscription([...subscriptionOf(group)]) : (members[0]?.metadata ?? '');
   const memberId = addGuest(guests);
   const data = {
-    ...{ groupId, memberId, isNew: true, client: GUEST, protocolType, protocols: [{ name: protocol, metadata }] },
-    ...{ sessionTimeoutMs: GUEST_SESSION_MS, rebalanceTimeoutMs: 1 },
+    groupId,
+    memberId,
+    isNew: true,
+    client: GUEST,
+    protocolType,
+    protocols: [{ name: protocol, metadata }],
+    sessionTimeoutMs: GUEST_SESSION_MS,
+    rebalanceTimeoutMs: 1,
   };
   await rebalance.store.propose({ type: 'join_group', data });
   if (isCooperative) await waitFor(rebalance, (now) => isSettled(now) || now.leader === memberId);
 }
 
 /**
- * Members of the consumer protocol give up only what others shall get. The assignor `range` serves static members first,
- * in the order of their instance ids. So enough static guests that vote for it get all partitions.
+ * Members of the consumer protocol give up only what others shall get. The assignor `range` serves static members
+ * first, in the order of their instance ids. So enough static guests that vote for it get all partitions.
  */
 async function visitConsumerGroup(rebalance: Rebalance, group: GroupDescription, guests: string[]): Promise<void> {
   const { groupId, members, subscribed = [] } = group;

@@ -1,4 +1,6 @@
-/** `cluster.moveLeader()`: gives a partition to another in-sync replica, and waits until the running brokers know it. */
+/**
+ * `cluster.moveLeader()`: gives a partition to another in-sync replica, and waits until the running brokers know it.
+ */
 import { ClusterError, invalid } from '../../errors.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import type { RunningBrokers } from '../hosts/running-brokers.js';

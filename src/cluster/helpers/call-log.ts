@@ -1,4 +1,7 @@
-/** Notes the calls of the test helpers while a record of requests is open, so that a trace can show them beside the requests. */
+/**
+ * Notes the calls of the test helpers while a record of requests is open, so that a trace can show them beside the
+ * requests.
+ */
 import { messageOf } from '../../errors.js';
 import { Date } from '../../real-time.js';
 

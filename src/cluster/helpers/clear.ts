@@ -103,7 +103,9 @@ async function findUsedTopics(
   return names.filter((name) => byConnections.has(name) || subscribed.has(name) || isInternal(name));
 }
 
-/** The next test may kill any broker, so it needs the replicas and leaders of the first. Returns whether any had moved. */
+/**
+ * The next test may kill any broker, so it needs the replicas and leaders of the first. Returns whether any had moved.
+ */
 async function restorePlacement(clearing: Clearing): Promise<boolean> {
   const { store, brokers, baseline, deadline } = clearing;
   let lacking = '';
@@ -195,7 +197,9 @@ async function readEnds(clearing: Clearing, metadata: ClusterMetadata): Promise<
   );
 }
 
-/** A consumer without a committed offset would begin at the end after a rebalance, and miss messages of the next test. */
+/**
+ * A consumer without a committed offset would begin at the end after a rebalance, and miss messages of the next test.
+ */
 async function advanceOffsets({ store }: Clearing, groupId: string, ends: readonly End[]): Promise<void> {
   const [group, committed] = await Promise.all([store.groups.describe(groupId), store.groups.fetchOffsets(groupId)]);
   const topics = new Set([...(group ? subscriptionOf(group) : []), ...committed.map(({ topic }) => topic)]);

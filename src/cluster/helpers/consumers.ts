@@ -37,7 +37,10 @@ export class Consumers {
     return group.members.filter((member) => isKafkaClient(member) && !this.#isGone(group, member));
   }
 
-  /** The members whose client has disconnected without leaving. They would hold their partitions until their session ends. */
+  /**
+   * The members whose client has disconnected without leaving. They would hold their partitions until their session
+   * ends.
+   */
   goneFrom(group: GroupDescription): GroupMemberDescription[] {
     return group.members.filter((member) => isKafkaClient(member) && this.#isGone(group, member));
   }

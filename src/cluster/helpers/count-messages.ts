@@ -32,7 +32,8 @@ export async function countMessages(
 function sumOf(offsets: readonly (number | null)[]): number | null {
   let sum = 0;
   for (let at = 0; at < offsets.length; at += 2) {
-    const [start = null, end = null] = [offsets[at], offsets[at + 1]];
+    const start = offsets[at] ?? null;
+    const end = offsets[at + 1] ?? null;
     if (start === null || end === null) return null;
     sum += Math.max(0, end - start);
   }

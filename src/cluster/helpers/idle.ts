@@ -1,4 +1,6 @@
-/** `cluster.waitForIdle()`: looks at consumers, groups and transactions until all are quiet. Loaded by the first call. */
+/**
+ * `cluster.waitForIdle()`: looks at consumers, groups and transactions until all are quiet. Loaded by the first call.
+ */
 import { ClusterError } from '../../errors.js';
 import { partitionId } from '../../metadata/model.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';

@@ -142,7 +142,9 @@ function factsOf(state: string, members: readonly Member[]): GroupFacts {
   };
 }
 
-/** A committed offset fixes where a consumer begins. Without one, this waits until it has probably found its position. */
+/**
+ * A committed offset fixes where a consumer begins. Without one, this waits until it has probably found its position.
+ */
 function watchAssignments(groupId: string): PositionWatch {
   let seen = { readers: '', atMs: 0 };
   return async (client, group, partitions) => {

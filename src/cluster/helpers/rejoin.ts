@@ -1,4 +1,7 @@
-/** The option `rejoinTimeoutMs` of `cluster.reset()`: waits for the consumers that were reading. Loaded by the first call. */
+/**
+ * The option `rejoinTimeoutMs` of `cluster.reset()`: waits for the consumers that were reading. Loaded by the first
+ * call.
+ */
 import { clientOf } from '../../broker/apis/shared/member-ids.js';
 import { subscriptionOf } from '../../metadata/groups/readers.js';
 import { partitionId } from '../../metadata/model.js';

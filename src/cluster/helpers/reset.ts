@@ -1,4 +1,7 @@
-/** `cluster.reset()`: brings back links, nodes and brokers, in this order, and empties the cluster. `clear()` begins alike. */
+/**
+ * `cluster.reset()`: brings back links, nodes and brokers, in this order, and empties the cluster. `clear()` begins
+ * alike.
+ */
 import { deadlineIn, remainingMs, type Deadline } from '../../store/waiting.js';
 import { ClusterError } from '../../errors.js';
 import type { ClusterHost } from '../hosts/cluster-host.js';

@@ -1,4 +1,6 @@
-/** Messages whose keys and values have schemas in a registry. Loaded on first use, with the libraries of the formats. */
+/**
+ * Messages whose keys and values have schemas in a registry. Loaded on first use, with the libraries of the formats.
+ */
 import { invalid } from '../../errors.js';
 import { decodedJson } from '../../exact-json.js';
 import type { ReadMessage } from '../../kafka/client/reading.js';
@@ -63,7 +65,8 @@ export class SchemaMessages {
     for (const [at, { plain, ...message }] of messages.entries()) {
       checkDeadline(this.#deadline);
       for (const part of ['key', 'value'] as const) {
-        const [encoding, given] = [encodings[part], plain?.[part] ?? null];
+        const encoding = encodings[part];
+        const given = plain?.[part] ?? null;
         if (encoding === null || given === null) continue;
         const bytes = await this.#codec.encode(given, encoding);
         const which = messages.length === 1 ? '' : ` of message ${at + 1}`;

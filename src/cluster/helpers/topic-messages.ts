@@ -217,7 +217,10 @@ export function shownMessage<Value>(message: ReadMessage, as: 'text' | 'json' | 
   }
   const notText = [...headers].filter(([, values]) => !values.every((bytes) => bytes !== null && isUtf8(bytes)));
   return {
-    ...{ partition, offset, timestamp, key: key === null ? null : textOf(key) },
+    partition,
+    offset,
+    timestamp,
+    key: key === null ? null : textOf(key),
     value: decode(message, value, as) as Value,
     headers: byName(headers, (bytes) => (bytes === null ? '' : textOf(bytes))),
     ...(key === null || isUtf8(key) ? {} : { rawKey: Uint8Array.from(key) }),

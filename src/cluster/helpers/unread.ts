@@ -66,7 +66,9 @@ export function findUnread(facts: ReadFacts): string[] {
   return ofGroups.length > 0 ? ofGroups : findUnreadWithoutGroup(facts);
 }
 
-/** The ids of the groups with a partition that its member has not asked of the right broker since this time in Unix ms. */
+/**
+ * The ids of the groups with a partition that its member has not asked of the right broker since this time in Unix ms.
+ */
 export function findStrayGroups(consumers: Consumers, since: number): string[] {
   const { groups, activity } = consumers.facts;
   const asked = activity.fetches.flatMap(({ clientId, positions }) =>

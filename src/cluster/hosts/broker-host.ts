@@ -228,7 +228,8 @@ export class BrokerHost {
   async register(limitMs: number): Promise<void> {
     const { store, rack } = this.#options;
     const { id, address: addr } = this;
-    const [incarnationId, logsId] = [this.#incarnationId, this.#logsId];
+    const incarnationId = this.#incarnationId;
+    const logsId = this.#logsId;
     const actor = this.#running();
     const ended = async (): Promise<never> => {
       throw endError(`broker ${id}`, await actor.ended);

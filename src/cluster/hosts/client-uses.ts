@@ -1,6 +1,6 @@
 /**
- * What the connected clients use, so that `cluster.clear()` can keep it. Kafka's protocol has no identity of a client, and
- * many clients share a default id. So a use belongs to its connection, and ends when the client closes that.
+ * What the connected clients use, so that `cluster.clear()` can keep it. Kafka's protocol has no identity of a client,
+ * and many clients share a default id. So a use belongs to its connection, and ends when the client closes that.
  */
 import type { Disconnection } from '../../broker/connection/member-requests.js';
 import type { UseKind, UseNotice } from '../../broker/connection/use-watch.js';

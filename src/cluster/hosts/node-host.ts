@@ -188,7 +188,8 @@ export class NodeHost {
   /** Returns the ports for this life of a broker. Null: the node is down. */
   attachBroker(broker: number): NodePorts | null {
     if (this.#life === null) return null;
-    const [node, store] = [new MessageChannel(), new MessageChannel()];
+    const node = new MessageChannel();
+    const store = new MessageChannel();
     const message: HostToNode = { kind: 'attachBroker', broker, nodePort: node.port2, storePort: store.port2 };
     this.#life.port.postMessage(message, [node.port2, store.port2]);
     return { id: this.id, life: this.#life.hello.life, nodePort: node.port1, storePort: store.port1 };

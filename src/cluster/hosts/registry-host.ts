@@ -47,7 +47,10 @@ export class RegistryHost {
     this.#brokers = brokers;
   }
 
-  /** Starts the thread. Call the result once brokers serve: the registry then reads its topic and its folder, and listens. */
+  /**
+   * Starts the thread. Call the result once brokers serve: the registry then reads its topic and its folder, and
+   * listens.
+   */
   spawn({ host, port, schemas }: Required<SchemaRegistryOptions>): (onProgress?: () => void) => Promise<string> {
     if (this.#actor !== null) throw invalid('a schema registry runs already');
     const config: RegistryConfig = {
@@ -109,7 +112,9 @@ export class RegistryHost {
     return port2;
   }
 
-  /** `deleteTopics` also deletes its topic. It gets the baseline first, so that no client misses one of those schemas. */
+  /**
+   * `deleteTopics` also deletes its topic. It gets the baseline first, so that no client misses one of those schemas.
+   */
   async resetWith(deleteTopics: () => Promise<void>, given: readonly Change[]): Promise<void> {
     // A baseline with schemas was taken after the folder was loaded.
     const baseline = given.length > 0 ? given : this.#loaded;

@@ -261,7 +261,8 @@ function sharedOptions(
     if (typeof value !== 'boolean') throw invalid(`brokers: ${name} must be true or false`);
     return value;
   };
-  const [creates, clusterId] = ['auto.create.topics.enable', given.text('cluster.id')];
+  const creates = 'auto.create.topics.enable';
+  const clusterId = given.text('cluster.id');
   if (clusterId !== undefined && !/^[!-~]{1,255}$/.test(clusterId))
     throw wrongSetting('cluster.id', 'must be one word');
   const byDefault = findSetting(creates)?.default === 'true';
@@ -319,7 +320,9 @@ function differenceOf(configs: readonly SettingReader[]): Error {
   return wrongSetting(differing ?? 'config', 'must be the same for all brokers');
 }
 
-/** The first folder of `log.dirs` is the data folder of the whole cluster, unless the option `dataDir` names another. */
+/**
+ * The first folder of `log.dirs` is the data folder of the whole cluster, unless the option `dataDir` names another.
+ */
 function folderOf(settings: SettingReader, dataDir: unknown): string | undefined {
   const name = settings.texts.has('log.dirs') ? 'log.dirs' : 'log.dir';
   const [folder] = listIn(settings.texts.get(name));

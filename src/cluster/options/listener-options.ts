@@ -86,7 +86,8 @@ function parseListener(setting: string, text: string): [name: string, Address] {
 
 /** Before Kafka 3.0, a single listener could be given by `host.name` and `port`. */
 function formerListeners(settings: SettingReader, { protocol }: DefaultListener): Map<string, Address> | null {
-  const [host, port] = [formerHost(settings, 'host.name'), settings.integer('port', [0, MAX_PORT])];
+  const host = formerHost(settings, 'host.name');
+  const port = settings.integer('port', [0, MAX_PORT]);
   if (host === undefined && port === undefined) return null;
   return new Map([[protocol, { host: host ?? '127.0.0.1', port: port ?? DEFAULT_PORT }]]);
 }
@@ -96,10 +97,8 @@ function formerAdvertised(
   listed: ReadonlyMap<string, Address> | null,
   { protocol }: DefaultListener,
 ): Map<string, Address> {
-  const [host, port] = [
-    formerHost(settings, 'advertised.host.name'),
-    settings.integer('advertised.port', [0, MAX_PORT]),
-  ];
+  const host = formerHost(settings, 'advertised.host.name');
+  const port = settings.integer('advertised.port', [0, MAX_PORT]);
   if (host === undefined && port === undefined) return new Map();
   const own = listed?.get(protocol) ?? { host: '127.0.0.1', port: DEFAULT_PORT };
   return new Map([[protocol, { host: host ?? own.host, port: port ?? own.port }]]);
@@ -155,7 +154,8 @@ function withMain(endpoints: readonly PlannedEndpoint[], betweenBrokers: string 
 /** Adds `offset` to every port that is named. `port`: replaces that of the main listener. */
 export function withPorts<Given extends PlannedEndpoint>(endpoint: Given, offset: number, port?: number): Given {
   const moved = (address: Address): Address => ({ ...address, port: address.port === 0 ? 0 : address.port + offset });
-  const [bound, advertised] = [moved(endpoint.bound), moved(endpoint.advertised)];
+  const bound = moved(endpoint.bound);
+  const advertised = moved(endpoint.advertised);
   if (Math.max(bound.port, advertised.port) > MAX_PORT) {
     throw wrongSetting('listeners', `leaves no port for ${endpoint.name} of the next broker`);
   }

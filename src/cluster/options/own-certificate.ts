@@ -13,7 +13,8 @@ export interface MadeCertificate {
 }
 
 /** As long as the format can express, since the authority is gone when the cluster ends. */
-const [VALID_FROM, VALID_UNTIL] = ['000101000000Z', '491231235959Z'];
+const VALID_FROM = '000101000000Z';
+const VALID_UNTIL = '491231235959Z';
 
 /** Clients can connect to these hosts and to this machine. */
 export function makeCertificate(hosts: readonly string[]): MadeCertificate {
@@ -128,7 +129,8 @@ function addressBytes(address: string): Buffer {
   if (!isIPv6(address)) return Buffer.from(address.split('.').map(Number));
   const [start = '', end = ''] = new URL(`http://[${address}]`).hostname.slice(1, -1).split('::');
   const groups = (text: string): string[] => (text === '' ? [] : text.split(':'));
-  const [before, after] = [groups(start), groups(end)];
+  const before = groups(start);
+  const after = groups(end);
   const zeros = Array.from({ length: 8 - before.length - after.length }, () => '0');
   return Buffer.from([...before, ...zeros, ...after].map((group) => group.padStart(4, '0')).join(''), 'hex');
 }

@@ -11,7 +11,8 @@ export interface SchemaRegistryOptions {
   port?: number;
   /**
    * A folder whose .avsc, .proto and JSON Schema files are registered at the start, and are there after each reset.
-   * `orders-value.avsc` becomes the subject `orders-value`. Without `-value` or `-key`, it is the Avro name or the path.
+   * `orders-value.avsc` becomes the subject `orders-value`. Without `-value` or `-key`, it is the Avro name or the
+   * path.
    */
   schemas?: string | undefined;
 }

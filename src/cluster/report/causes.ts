@@ -66,7 +66,8 @@ function findRefusals({ clients }: Seen): string[] {
 
 function findHiddenWrites({ written, openTransactions }: Seen): string[] {
   return [...new Set(written.map(({ topic }) => topic))].flatMap((topic) => {
-    const [undecided, aborted] = [sumOf(written, topic, 'undecided'), sumOf(written, topic, 'aborted')];
+    const undecided = sumOf(written, topic, 'undecided');
+    const aborted = sumOf(written, topic, 'aborted');
     const open = `the transaction of ${listed(openTransactions)} is not committed`;
     if (undecided > 0) return `${open}, so readers do not see its ${counted(undecided, 'message')} in topic ${topic}`;
     const isAll = aborted > 0 && sumOf(written, topic, 'messages') === 0;

@@ -1,4 +1,6 @@
-/** Keeps what a report needs to know of the present test: its beginning, and its waits. That is cheap while tests pass. */
+/**
+ * Keeps what a report needs to know of the present test: its beginning, and its waits. That is cheap while tests pass.
+ */
 import { ClusterError } from '../../errors.js';
 import { printable } from '../../printable.js';
 import { Date } from '../../real-time.js';
@@ -41,7 +43,8 @@ export class TestReports {
 
   /** Settles as `waiting` does, but adds the likely cause to a timeout. */
   async explain<Result>(awaited: WaitedFor, waiting: Promise<Result>): Promise<Result> {
-    const [wait, waits] = [{ awaited, isOpen: true }, this.#waits];
+    const wait = { awaited, isOpen: true };
+    const waits = this.#waits;
     waits.add(wait);
     try {
       return await waiting;

@@ -214,7 +214,10 @@ class SegmentScan {
   }
 }
 
-/** The offset after the last non-zero byte. Searches in blocks of falling size, since most of a segment is usually still empty. */
+/**
+ * The offset after the last non-zero byte. Searches in blocks of falling size, since most of a segment is usually still
+ * empty.
+ */
 function endOfContent(bytes: Uint8Array): number {
   let end = bytes.length;
   for (let length = ZEROS.length; length >= 1; length >>= 1) {

@@ -186,7 +186,8 @@ class SharedDisk implements Disk {
    * is, since a page takes memory once it is written.
    */
   #reserve(record: FileRecord, size: number, zerosTo: number): void {
-    const [end, freshAt] = [this.sizeOf(record), this.#freshBlock * BLOCK_BYTES];
+    const end = this.sizeOf(record);
+    const freshAt = this.#freshBlock * BLOCK_BYTES;
     const missing = Math.ceil(size / BLOCK_BYTES) - record.blocks.length;
     if (missing > 0) {
       // A long file grows by several blocks at a time, since each change writes all of them to the table.

@@ -34,7 +34,8 @@ export interface SnapshotWriter {
   write(bytes: Uint8Array): void;
   /**
    * When this returns, the snapshot is on the disk under its name, and older ones are deleted. `deleted`: the path of
-   * one that was deleted before but is still open. Windows may list it until it is closed, and refuses a second deletion.
+   * one that was deleted before but is still open. Windows may list it until it is closed, and refuses a second
+   * deletion.
    */
   finish(deleted?: string): void;
   /** Removes everything written so far. */

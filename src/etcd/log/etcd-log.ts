@@ -1,7 +1,7 @@
 /**
- * The log in etcd as seen by one process. Like the core of Raft (`src/consensus/raft`), it is pure: it turns inputs into effects,
- * reads no clock and does no I/O. `actors/etcd-log.ts` performs the effects. This file connects the parts, each of
- * which has a file of its own.
+ * The log in etcd as seen by one process. Like the core of Raft (`src/consensus/raft`), it is pure: it turns inputs
+ * into effects, reads no clock and does no I/O. `actors/etcd-log.ts` performs the effects. This file connects the
+ * parts, each of which has a file of its own.
  *
  * It has two states. While it is joining, it reads what it does not know yet and accepts no writes. Once it has joined,
  * it follows a watch, appends entries and confirms reads. After any problem (no answer, a gap in the watch, a compacted
@@ -79,7 +79,9 @@ export class EtcdLog {
       backlog: this.#delivery,
       joined: (log) => this.#join(log),
     });
-    const [controller, calls, upkeep] = [this.#controller, this.#calls, this.#upkeep];
+    const controller = this.#controller;
+    const calls = this.#calls;
+    const upkeep = this.#upkeep;
     this.#following = new Following({ writer, outbox, tail, controller, calls, upkeep, failed });
     this.#joining.begin();
   }

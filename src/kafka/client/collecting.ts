@@ -140,7 +140,8 @@ class TopicReader {
 
   #createReader(partition: number): Reader {
     const { limit, last, offset, looksAhead } = this.#selection;
-    const [bound, ahead] = [this.#bounds.get(partition), looksAhead === true ? 1 : 0];
+    const bound = this.#bounds.get(partition);
+    const ahead = looksAhead === true ? 1 : 0;
     const range =
       last === null
         ? { offset: Math.max(offset ?? 0, bound ?? 0), limit: limit === null ? null : limit + ahead, before: Infinity }
@@ -193,7 +194,10 @@ class Reader {
       return;
     }
     // The end goes back if the partition has lost its log. New messages then take offsets that were read.
-    if (end < this.#end) [this.messages, this.#next] = [[], null];
+    if (end < this.#end) {
+      this.messages = [];
+      this.#next = null;
+    }
     this.#end = end;
     this.#next ??= await this.#findFirst(end);
     for await (const messages of readPartition(this.#client, this.#topicPartition, this.#next, end)) {

@@ -108,13 +108,15 @@ class Copier {
   }
 
   async flush(): Promise<void> {
-    const [joined, isCompressed] = [this.#joined, this.#isCompressed];
+    const joined = this.#joined;
+    const isCompressed = this.#isCompressed;
     this.#joined = [];
     this.#joinedBytes = 0;
     this.#unpackedBytes = 0;
     this.#isCompressed = false;
     for (const messages of inBatches(joined)) {
-      const [first, last] = [messages[0], messages.at(-1)];
+      const first = messages[0];
+      const last = messages.at(-1);
       if (first === undefined || last === undefined) return;
       const batch = encode(messages, first.timestamp, isCompressed);
       await this.#send(messages.length, batch.length, last.offset, (sender) => resentBatch(batch, sender));

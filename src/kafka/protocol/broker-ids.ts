@@ -28,8 +28,15 @@ function ofSetting(value: string, by: number, { name }: Values): string {
 
 const ONE = ['nodeId', 'brokerId', 'controllerId', 'leaderId', 'replicaId', 'voterId', 'preferredReadReplica'];
 const SEVERAL = [
-  ...['brokerIds', 'replicas', 'replicaNodes', 'isrNodes', 'offlineReplicas', 'addingReplicas', 'removingReplicas'],
-  ...['eligibleLeaderReplicas', 'lastKnownElr'],
+  'brokerIds',
+  'replicas',
+  'replicaNodes',
+  'isrNodes',
+  'offlineReplicas',
+  'addingReplicas',
+  'removingReplicas',
+  'eligibleLeaderReplicas',
+  'lastKnownElr',
 ];
 
 const SHIFTS = new Map<string, Shift>([

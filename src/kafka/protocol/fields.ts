@@ -1,6 +1,6 @@
 /**
- * The fields of Kafka's messages: the type of each, and the versions that have it. From tables of such fields (`schemas/`)
- * follow the types of the messages and, through `codec.ts`, their encoding in both directions.
+ * The fields of Kafka's messages: the type of each, and the versions that have it. From tables of such fields
+ * (`schemas/`) follow the types of the messages and, through `codec.ts`, their encoding in both directions.
  */
 
 export type ScalarType =

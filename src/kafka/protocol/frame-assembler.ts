@@ -37,7 +37,8 @@ export class FrameAssembler {
 
   /** The first field of the next request. Null: it has not arrived, or is split between chunks. */
   nextApiKey(): number | null {
-    const [high, low] = [this.#chunks[0]?.[LENGTH_BYTES], this.#chunks[0]?.[LENGTH_BYTES + 1]];
+    const high = this.#chunks[0]?.[LENGTH_BYTES];
+    const low = this.#chunks[0]?.[LENGTH_BYTES + 1];
     return high === undefined || low === undefined ? null : (high << 8) | low;
   }
 
@@ -64,7 +65,8 @@ export class FrameAssembler {
 
   #join(bytes: number): Uint8Array {
     const whole = this.#memoryFor(bytes);
-    let [at, index] = [0, 0];
+    let at = 0;
+    let index = 0;
     for (; at < bytes; index += 1) {
       const chunk = this.#chunks[index] as Uint8Array;
       const part = chunk.subarray(0, bytes - at);

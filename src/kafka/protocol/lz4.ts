@@ -54,10 +54,12 @@ interface Descriptor {
 export function readLz4Descriptor(from: ByteReader, likeKafka: boolean): Descriptor {
   if (from.littleEndian(4) !== MAGIC) throw new MalformedMessage('the compressed data is not LZ4');
   const start = from.rest();
-  const [flags, blockSize] = [from.uint8(), from.uint8()];
+  const flags = from.uint8();
+  const blockSize = from.uint8();
   if ((flags & HAS_DICTIONARY) !== 0) throw new MalformedMessage('LZ4 with a dictionary is not supported');
   if ((flags & HAS_CONTENT_SIZE) !== 0) from.skip(8);
-  const [descriptor, checksum] = [start.subarray(0, start.length - from.left), from.uint8()];
+  const descriptor = start.subarray(0, start.length - from.left);
+  const checksum = from.uint8();
   if (!likeKafka) return { flags, maxBlockBytes: Infinity };
   const size = BLOCK_SIZES.findIndex((each) => each === blockSize);
   if ((flags & ~FREE_FLAGS) !== DEFAULT_FLAGS || size === -1) {
@@ -76,7 +78,8 @@ function checksumOf(descriptor: Uint8Array): number {
 function readFrame(from: ByteReader, to: DecompressedBytes, likeKafka: boolean): void {
   const { flags, maxBlockBytes } = readLz4Descriptor(from, likeKafka);
   for (let size = from.littleEndian(4); size % IS_STORED !== 0; size = from.littleEndian(4)) {
-    const [block, start] = [from.bytes(size % IS_STORED), to.length];
+    const block = from.bytes(size % IS_STORED);
+    const start = to.length;
     if (size >= IS_STORED) to.append(block);
     else readBlock(new ByteReader(block), to);
     if (Math.max(block.length, to.length - start) > maxBlockBytes) {

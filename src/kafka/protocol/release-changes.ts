@@ -1,13 +1,16 @@
 /**
- * The rules that differ between the releases of Apache Kafka, apart from their APIs. They come from the releases' sources
- * and jars, and the comparison checks them on 2.8, 3.6 and 4.4.
+ * The rules that differ between the releases of Apache Kafka, apart from their APIs. They come from the releases'
+ * sources and jars, and the comparison checks them on 2.8, 3.6 and 4.4.
  */
 
 /** The first release with each rule. */
 export const CHANGES = {
   /** The error of a batch lists the first records that are to blame. */
   listsRecordErrors: '3.2',
-  /** KRaft checks topics and their settings, with other messages than a broker with ZooKeeper. Version 0 of OffsetCommit and OffsetFetch is gone. */
+  /**
+   * KRaft checks topics and their settings, with other messages than a broker with ZooKeeper. Version 0 of OffsetCommit
+   * and OffsetFetch is gone.
+   */
   kraft: '3.3',
   /** The message about a missing key has no full stop. */
   recordErrorsWithoutStop: '3.5',

@@ -1,7 +1,7 @@
 /**
  * What each release of Apache Kafka offers to clients. The numbers are those of franz-go's `kversion` and of the
- * releases' own message definitions. Until 3.2 they describe a broker with ZooKeeper. From 3.3 on they describe one with
- * KRaft, together with the APIs that only ZooKeeper had then.
+ * releases' own message definitions. Until 3.2 they describe a broker with ZooKeeper. From 3.3 on they describe one
+ * with KRaft, together with the APIs that only ZooKeeper had then.
  */
 import type { Api } from './api.js';
 import { CHANGES, SETTING_CHANGES } from './release-changes.js';

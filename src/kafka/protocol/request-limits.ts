@@ -45,7 +45,8 @@ export function checkEntries(request: object): void {
 
 export function checkBatches({ topicData }: RequestOf<typeof produce>): void {
   const seen = new Map<string, Set<number>>();
-  let [repeated, total] = [0, 0];
+  let repeated = 0;
+  let total = 0;
   for (const { name, topicId, partitionData } of topicData) {
     const partitions = seen.get(name || topicId) ?? new Set();
     seen.set(name || topicId, partitions);

@@ -208,7 +208,8 @@ function exactTimeOf({ timestamp, exactTimestamp }: StoredRecord): bigint {
 }
 
 function writeRecords(records: Iterable<StoredRecord>, baseTimestamp: bigint): { count: number; bytes: Uint8Array } {
-  const [writer, base] = [new ByteWriter(), Number(baseTimestamp)];
+  const writer = new ByteWriter();
+  const base = Number(baseTimestamp);
   let count = 0;
   for (const record of records) {
     const { timestamp, content } = record;

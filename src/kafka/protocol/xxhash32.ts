@@ -1,13 +1,24 @@
 /** The checksum of LZ4 frames: XXH32 with the seed 0. */
-const [PRIME_1, PRIME_2, PRIME_3, PRIME_4, PRIME_5] = [0x9e3779b1, 0x85ebca77, 0xc2b2ae3d, 0x27d4eb2f, 0x165667b1];
+const PRIME_1 = 0x9e3779b1;
+const PRIME_2 = 0x85ebca77;
+const PRIME_3 = 0xc2b2ae3d;
+const PRIME_4 = 0x27d4eb2f;
+const PRIME_5 = 0x165667b1;
 const STRIPE_BYTES = 16;
 
 export function xxhash32(bytes: Uint8Array): number {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   const round = (lane: number, at: number): number => mix(lane + Math.imul(view.getInt32(at, true), PRIME_2), 13);
-  let [a, b, c, d, at] = [PRIME_1 + PRIME_2, PRIME_2, 0, -PRIME_1, 0];
+  let a = PRIME_1 + PRIME_2;
+  let b = PRIME_2;
+  let c = 0;
+  let d = -PRIME_1;
+  let at = 0;
   for (; at + STRIPE_BYTES <= bytes.length; at += STRIPE_BYTES) {
-    [a, b, c, d] = [round(a, at), round(b, at + 4), round(c, at + 8), round(d, at + 12)];
+    a = round(a, at);
+    b = round(b, at + 4);
+    c = round(c, at + 8);
+    d = round(d, at + 12);
   }
   let hash = bytes.length + (at === 0 ? PRIME_5 : rotate(a, 1) + rotate(b, 7) + rotate(c, 12) + rotate(d, 18));
   for (; at + 4 <= bytes.length; at += 4) hash = mix(hash + Math.imul(view.getInt32(at, true), PRIME_3), 17, PRIME_4);

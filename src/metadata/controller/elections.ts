@@ -31,7 +31,8 @@ export class PeriodicElections implements ControllerPart {
   }
 
   lead({ now }: Moment): void {
-    [this.#passedAt, this.#hasMore] = [now, false];
+    this.#passedAt = now;
+    this.#hasMore = false;
     this.#last = null;
   }
 
@@ -40,7 +41,8 @@ export class PeriodicElections implements ControllerPart {
     this.#intervalMs = Math.max(MIN_INTERVAL_MS, this.#intervalOf(image));
     if (now < this.nextDueAt() && !hasShown) return [];
     const { operations, hasMore } = this.#pass(image);
-    [this.#passedAt, this.#hasMore] = [now, hasMore];
+    this.#passedAt = now;
+    this.#hasMore = hasMore;
     this.#last = hasMore ? lastOf(image, operations) : null;
     return [...operations];
   }

@@ -161,7 +161,8 @@ function resourcesIn(document: Document): Resource[] {
 function parametersOf(given: unknown): Map<string, string> {
   const parameters = new Map<string, string>();
   for (const parameter of Array.isArray(given) ? given : []) {
-    const [name, value] = [memberOf(parameter, 'name'), memberOf(parameter, 'value')];
+    const name = memberOf(parameter, 'name');
+    const value = memberOf(parameter, 'value');
     if (typeof name === 'string' && isSingleValue(value)) parameters.set(name, String(value));
   }
   return parameters;

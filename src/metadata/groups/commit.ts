@@ -159,7 +159,9 @@ function readCommitter(image: ReadableImage, input: InputReader): Committer {
   };
 }
 
-/** Invalid if the input has a problem. Negative offsets mean something to clients: kafkajs commits -2 for "earliest". */
+/**
+ * Invalid if the input has a problem. Negative offsets mean something to clients: kafkajs commits -2 for "earliest".
+ */
 export function readOffset(
   input: InputReader,
   rules = NEWEST_RULES,

@@ -52,7 +52,9 @@ export interface Group {
   readonly assignmentEpoch?: number;
   /** Only in streams groups. */
   readonly streams?: StreamsState;
-  /** Only once Kafka clients have changed during a generation of the classic protocol: the topics that it began with. */
+  /**
+   * Only once Kafka clients have changed during a generation of the classic protocol: the topics that it began with.
+   */
   readonly generationTopics?: readonly string[];
   /** The ids with which Kafka clients are about to join (KIP-394). `until` is in Unix ms. */
   readonly reserved?: readonly { readonly memberId: string; readonly until: number }[];
@@ -85,7 +87,9 @@ export function emptyGroup(groupId: string, timestamp: number): Group {
   });
 }
 
-/** In all types but the classic one, the server assigns, and each member follows by heartbeats at an epoch of its own. */
+/**
+ * In all types but the classic one, the server assigns, and each member follows by heartbeats at an epoch of its own.
+ */
 export function hasEpochs(group: Group): group is Group & Required<Pick<Group, 'subscribed'>> {
   return group.type !== 'classic';
 }
@@ -102,7 +106,9 @@ export function withoutReserved(group: Group, memberIds: readonly string[]): Gro
   return Object.freeze(kept.length === 0 ? rest : { ...rest, reserved: kept });
 }
 
-/** With a plain list of members, as it is stored and shown. The first two types are told apart by `subscribed` there. */
+/**
+ * With a plain list of members, as it is stored and shown. The first two types are told apart by `subscribed` there.
+ */
 export type PlainGroup = Omit<Group, 'members' | 'type'> & {
   readonly type?: GroupType;
   readonly members: readonly GroupMember[];

@@ -1,6 +1,7 @@
 /**
- * Removes members: on request (`leave_group`, `remove_members`), after a whole session of silence (`expire_group_members`), or because
- * they delayed a rebalance for too long (`complete_rebalance`). The controller proposes the last two.
+ * Removes members: on request (`leave_group`, `remove_members`), after a whole session of silence
+ * (`expire_group_members`), or because they delayed a rebalance for too long (`complete_rebalance`). The controller
+ * proposes the last two.
  */
 import { has } from '../../rules.js';
 import type { OperationAnswer } from '../answer.js';
@@ -72,8 +73,8 @@ export function expireGroupMembers(draft: ImageDraft, input: InputReader, contex
 }
 
 /**
- * Phase 'join': the generation begins without the dynamic members that have not joined. 'sync': members that have not synced
- * are removed.
+ * Phase 'join': the generation begins without the dynamic members that have not joined. 'sync': members that have not
+ * synced are removed.
  */
 export function completeRebalance(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
   const phase = input.choice('phase', ['join', 'sync']);

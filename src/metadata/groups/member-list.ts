@@ -96,10 +96,12 @@ export class MemberList implements Iterable<GroupMember> {
     const gone: string[] = [];
     const changed: GroupMember[] = [];
     for (let position = 0; position < Math.max(this.#chunks.length, before.#chunks.length); position += 1) {
-      const [chunk = [], known = []] = [this.#chunks[position], before.#chunks[position]];
+      const chunk = this.#chunks[position] ?? [];
+      const known = before.#chunks[position] ?? [];
       if (chunk === known) continue;
       for (let index = 0; index < Math.max(chunk.length, known.length); index += 1) {
-        const [member, former] = [chunk[index] ?? null, known[index] ?? null];
+        const member = chunk[index] ?? null;
+        const former = known[index] ?? null;
         if (member === former) continue;
         if (member !== null) changed.push(member);
         if (former !== null && this.find(former.memberId) === undefined) gone.push(former.memberId);

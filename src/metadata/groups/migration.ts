@@ -22,7 +22,8 @@ import { findReadTopic } from '../offsets-topic/state.js';
 export const CONSUMER_TYPE = 'consumer';
 
 /**
- * Every member keeps its partitions and its generation. Null: its members are no consumers, or have data that cannot be read.
+ * Every member keeps its partitions and its generation. Null: its members are no consumers, or have data that cannot be
+ * read.
  */
 export function toConsumerGroup(image: ReadableImage, { reserved: _, ...group }: Group): Group | null {
   if (group.protocolType !== CONSUMER_TYPE) return null;
@@ -69,7 +70,9 @@ export function whyNotMovable(image: ReadableImage, { protocolType, members }: G
   return `${cause}; stop all its members first, or switch them to one of Kafka's own assignors`;
 }
 
-/** All remaining members use the classic protocol. The result is Stable, and the caller begins a rebalance if needed. */
+/**
+ * All remaining members use the classic protocol. The result is Stable, and the caller begins a rebalance if needed.
+ */
 export function toClassicGroup(group: Group, members: MemberList, rules: number): Group {
   const { groupId, stateSince, generation, subscribed = [] } = group;
   const classic = members.map(({ consumer, ...member }) => {

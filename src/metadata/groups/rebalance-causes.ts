@@ -70,7 +70,8 @@ export function findOtherCause(step: GroupStep, sizes: TopicSizes | null): Rebal
   const nobody = { at, memberId: null, instanceId: null, clientId: null };
   if (known === undefined || member === undefined)
     return { kind: 'member-rejoined', message: 'A member joined again.', ...nobody };
-  const [old, now] = [subscriptionOf(before, known), subscriptionOf(before, member)];
+  const old = subscriptionOf(before, known);
+  const now = subscriptionOf(before, member);
   if (old.join() !== now.join()) {
     return causeOf(step, member, [
       'subscription-changed',
@@ -109,7 +110,8 @@ export function topicSizesOf(image: ReadableImage, group: Group, protocol = grou
 
 function describeChanges(before: TopicSizes, after: TopicSizes): string[] {
   return [...new Set([...before.keys(), ...after.keys()])].flatMap((name) => {
-    const [old, now] = [before.get(name), after.get(name)];
+    const old = before.get(name);
+    const now = after.get(name);
     if (old === now) return [];
     if (old === undefined || now === undefined) return `${name} was ${old === undefined ? 'created' : 'deleted'}`;
     return `${name} went from ${old} to ${now} partitions`;

@@ -41,7 +41,8 @@ export class RebalanceHistory {
   follow(draft: ImageDraft, command: Uint8Array): void {
     for (const change of draft.changes) {
       if (change.kind !== 'group') continue;
-      const [known, after] = [change.before?.group, change.after?.group];
+      const known = change.before?.group;
+      const after = change.after?.group;
       if (after === undefined) this.#groups.delete(must(known, 'a side of the change').groupId);
       // A commit of offsets leaves the group itself as it is.
       else if (after !== known) {
@@ -75,9 +76,13 @@ export class RebalanceHistory {
     setNewest(this.#groups, after.groupId, history, MAX_GROUPS);
     const [first = findOtherCause(step, history.sizes), ...others] = findMemberCauses(step, MAX_CAUSES);
     history.rebalances.unshift({
-      ...{ at, durationMs: null, protocol: after.type },
+      at,
+      durationMs: null,
+      protocol: after.type,
       generation: after.state === 'PreparingRebalance' ? (after.generation % MAX_GENERATION) + 1 : after.generation,
-      ...{ members: 0, memberIds: [], causes: [first, ...others] },
+      members: 0,
+      memberIds: [],
+      causes: [first, ...others],
     });
     history.rebalances.splice(MAX_REBALANCES);
     return history;

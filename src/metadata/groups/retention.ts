@@ -68,8 +68,8 @@ export function expiry(
 }
 
 /**
- * When the retention time of an offset begins. Null: no offset expires, and the group stays. Kafka counts from the time when the group
- * became empty, even for offsets committed later, which the next check could then delete at once.
+ * When the retention time of an offset begins. Null: no offset expires, and the group stays. Kafka counts from the time
+ * when the group became empty, even for offsets committed later, which the next check could then delete at once.
  */
 function retentionBase({ group }: GroupRecord, rules: number): ((offset: CommittedOffset) => number) | null {
   if (group.type === 'share') return null;

@@ -213,7 +213,8 @@ function readSubscribed(input: InputReader, member = 'subscribed'): SubscribedTo
 
 function readConsumer(input: InputReader, isKey: IsKey): ConsumerMember {
   return {
-    ...{ clientId: '', topics: [] },
+    clientId: '',
+    topics: [],
     ...readChanges(input),
     memberEpoch: input.integer('memberEpoch', LEAVES_FOR_A_MOMENT, MAX_GENERATION),
     previousMemberEpoch: input.integer('previousMemberEpoch', LEAVES_FOR_A_MOMENT, MAX_GENERATION),

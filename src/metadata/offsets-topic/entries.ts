@@ -12,7 +12,9 @@ import { topicIdOf } from '../topic-id.js';
 import { findReadTopic } from './state.js';
 
 /** Kafka's numbers for the states of a member. */
-const [STABLE, UNREVOKED_PARTITIONS, UNRELEASED_PARTITIONS] = [0, 1, 2];
+const STABLE = 0;
+const UNREVOKED_PARTITIONS = 1;
+const UNRELEASED_PARTITIONS = 2;
 
 export function idOfEntry({ type, key }: GroupEntry): string {
   return JSON.stringify([type, ...Object.values(key)]);

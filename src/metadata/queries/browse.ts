@@ -175,7 +175,13 @@ class Found {
 function rowOf(info: PartitionInfo, problems: PartitionReason[]): BrowsedPartition {
   const { topic, partition, leader, leaderEpoch, replicas, isr, addingReplicas, removingReplicas } = info;
   return {
-    ...{ topic, partition, leader, leaderEpoch, replicas, isr, problems },
+    topic,
+    partition,
+    leader,
+    leaderEpoch,
+    replicas,
+    isr,
+    problems,
     ...(addingReplicas === undefined ? {} : { addingReplicas }),
     ...(removingReplicas === undefined ? {} : { removingReplicas }),
   };

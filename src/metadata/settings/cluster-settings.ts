@@ -1,6 +1,7 @@
 /**
  * The settings of Kafka's brokers on which operations and the controller depend. Every node must see the same values,
- * so those that the brokers were started with are in the metadata too. What a client has set for all brokers counts first.
+ * so those that the brokers were started with are in the metadata too. What a client has set for all brokers counts
+ * first.
  */
 import { has } from '../../rules.js';
 import type { ReadableImage } from '../image.js';
@@ -98,7 +99,10 @@ export function mayMigrate(image: ReadableImage, direction: 'upgrade' | 'downgra
   return ['bidirectional', direction].includes(clusterSetting(image, 'group.consumer.migration.policy'));
 }
 
-/** How often to look for what has expired. A short lifetime is checked sooner than Kafka would, so that tests need not wait. */
+/**
+ * How often to look for what has expired. A short lifetime is checked sooner than Kafka would, so that tests need not
+ * wait.
+ */
 export function checkIntervalMs(givenMs: number, lifetimeMs: number): number {
   return Math.max(MIN_CHECK_INTERVAL_MS, Math.min(givenMs, lifetimeMs / CHECKS_PER_LIFETIME));
 }

@@ -49,7 +49,8 @@ function compactedConflict(config: Readonly<TopicConfig>): string | undefined {
 
 /** Data kept on the broker is part of all the data kept. */
 function retentionConflict(config: Readonly<TopicConfig>, name: Retention): string | undefined {
-  const [whole, local] = [amountOf(config, name), amountOf(config, `local.${name}`)];
+  const whole = amountOf(config, name);
+  const local = amountOf(config, `local.${name}`);
   if (whole <= UNLIMITED || local === AS_THE_TOPIC) return undefined;
   if (local !== UNLIMITED && local <= whole) return undefined;
   return `local.${name} (${local}) must not be above ${name} (${whole})`;
@@ -57,7 +58,8 @@ function retentionConflict(config: Readonly<TopicConfig>, name: Retention): stri
 
 /** Data that was not copied yet must still be on the broker. */
 function lagConflict(config: Readonly<TopicConfig>, name: Retention, lagName: string): string | undefined {
-  const [local, lag] = [amountOf(config, `local.${name}`), amountOf(config, lagName)];
+  const local = amountOf(config, `local.${name}`);
+  const lag = amountOf(config, lagName);
   const kept = local === AS_THE_TOPIC ? amountOf(config, name) : local;
   if (lag <= 0 || kept < 0 || lag <= kept) return undefined;
   return `${lagName} (${lag}) must not be above what local.${name} keeps (${kept})`;
@@ -66,7 +68,8 @@ function lagConflict(config: Readonly<TopicConfig>, name: Retention, lagName: st
 /** Data that is no longer copied exists only on the broker. */
 function copyConflict(config: Readonly<TopicConfig>, name: Retention): string | undefined {
   if (!isSet(config, 'remote.log.copy.disable')) return undefined;
-  const [whole, local] = [amountOf(config, name), amountOf(config, `local.${name}`)];
+  const whole = amountOf(config, name);
+  const local = amountOf(config, `local.${name}`);
   if (local === AS_THE_TOPIC || local === whole) return undefined;
   return `local.${name} (${local}) must be ${name} (${whole}) while remote.log.copy.disable is true`;
 }

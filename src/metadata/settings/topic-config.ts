@@ -79,7 +79,8 @@ function putExactValues(config: TopicConfig, input: InputReader): void {
   const texts = input.has('exactValues') ? input.nested('exactValues') : null;
   for (const [name, field] of TYPED_FIELDS) {
     if (!input.has(field)) continue;
-    const [rule, text] = [TOPIC_SETTINGS.get(name)?.rule, texts?.value(field)];
+    const rule = TOPIC_SETTINGS.get(name)?.rule;
+    const text = texts?.value(field);
     const canonical = rule !== undefined && typeof text === 'string' ? canonicalText(rule, text) : undefined;
     keepExact(config, field, canonical);
   }
@@ -221,7 +222,9 @@ function alterSetting(config: TopicConfig, key: string, change: InputReader, rul
   if (asWritten) keepExact(config, key, text);
 }
 
-/** Those of the list and those of `value`, as Kafka splits them: with their spaces, and without empty ones at the end. */
+/**
+ * Those of the list and those of `value`, as Kafka splits them: with their spaces, and without empty ones at the end.
+ */
 function writtenElements(config: Readonly<TopicConfig>, key: string, value: string): [string[], string[]] {
   const current = (config.exactValues?.[key] ?? settingText(config, key))
     .split(',')
@@ -243,7 +246,8 @@ function keepsRepeats({ type }: ValueRule, rules: number): boolean {
 
 /** As in Kafka, only a missing element is appended, and only its first occurrence is subtracted. */
 function withElements(current: readonly string[], isAppended: boolean, elements: readonly string[]): string {
-  const [next, known] = [[...current], new Set(current)];
+  const next = [...current];
+  const known = new Set(current);
   if (isAppended) return [...next, ...new Set(elements.filter((element) => !known.has(element)))].join(',');
   for (const element of elements) if (next.includes(element)) next.splice(next.indexOf(element), 1);
   return next.join(',');

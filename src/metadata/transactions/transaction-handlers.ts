@@ -312,8 +312,8 @@ function unknownProducer(transactionalId: string): NonNullable<Refusal> {
 }
 
 /**
- * Aborted under the next epoch, so that its producer cannot write any more. Since rules 11 that producer may ask for the
- * new epoch, until another one has begun.
+ * Aborted under the next epoch, so that its producer cannot write any more. Since rules 11 that producer may ask for
+ * the new epoch, until another one has begun.
  */
 function fenced({ rules }: ImageDraft, transaction: Transaction, timestamp: number): Transaction {
   const producerEpoch = transaction.producerEpoch + 1;

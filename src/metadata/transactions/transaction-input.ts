@@ -32,7 +32,9 @@ export function readProducerEpoch(input: InputReader): ProducerEpoch {
   };
 }
 
-/** The identity that a client names. Since rules 11, one that no producer can have is refused like any other wrong one. */
+/**
+ * The identity that a client names. Since rules 11, one that no producer can have is refused like any other wrong one.
+ */
 export function readClaim(input: InputReader, rules: number): ProducerEpoch {
   if (!has(rules, 'kafkaTransactionLimits')) return readProducerEpoch(input);
   return {

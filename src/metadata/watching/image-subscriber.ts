@@ -12,7 +12,9 @@ import { packSteps } from './posted-image.js';
 import type { Published, Subscribe, Subscriber } from './subscriber.js';
 import { TouchedRecords } from './touched-records.js';
 
-/** Keeps the index of an unchanged image among the changes that every store keeps, so that it can continue at another. */
+/**
+ * Keeps the index of an unchanged image among the changes that every store keeps, so that it can continue at another.
+ */
 const MAX_UNTOLD_ENTRIES = 256;
 
 /** An image that is being sent slice by slice. It does not change in the meantime. */

@@ -3,13 +3,17 @@ import { useEffect, useState } from 'preact/hooks';
 import { asFailure, read, type ApiFailure, type Reading } from '../api.js';
 
 const AGAIN_MS = 1_000;
-/** The least pause after an answer, as a multiple of the time that it took. So a search does not keep the cluster busy. */
+/**
+ * The least pause after an answer, as a multiple of the time that it took. So a search does not keep the cluster busy.
+ */
 const REST = 4;
 /** Most failures that take long are timeouts, whose cause may soon be gone. */
 const LONGEST_AFTER_FAILURE_MS = 5_000;
 
 export interface Polled<Value> {
-  /** Null before the first answer. After a change of the request, the former answer stays until the next one is there. */
+  /**
+   * Null before the first answer. After a change of the request, the former answer stays until the next one is there.
+   */
   readonly value: Value | null;
   /** The error of the last request. */
   readonly failure: ApiFailure | null;

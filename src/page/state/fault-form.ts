@@ -2,9 +2,21 @@
 
 /** Each member but `effect` is the member of the body with that name, as it was typed. Empty ones are left out. */
 export const FIRST_FORM = {
-  ...{ effect: 'error', error: 'NOT_ENOUGH_REPLICAS', endFetchAt: '', delayMs: '', afterEffect: '' },
-  ...{ api: 'Produce', broker: '', clientId: '', topic: '', partition: '', offset: '', group: '', transactionalId: '' },
-  ...{ count: '', durationMs: '' },
+  effect: 'error',
+  error: 'NOT_ENOUGH_REPLICAS',
+  endFetchAt: '',
+  delayMs: '',
+  afterEffect: '',
+  api: 'Produce',
+  broker: '',
+  clientId: '',
+  topic: '',
+  partition: '',
+  offset: '',
+  group: '',
+  transactionalId: '',
+  count: '',
+  durationMs: '',
 };
 
 export type FaultForm = Readonly<typeof FIRST_FORM>;

@@ -14,12 +14,14 @@ const CONTEXT_LINES = 8;
 /** Keeps a longest common subsequence. A comma at the end does not count, since JSON gets one when a member follows. */
 export function compareLines(older: readonly string[], newer: readonly string[]): Line[] {
   const [before = [], after = []] = [older, newer].map((lines) => lines.map((line) => line.replace(/,$/, '')));
-  let [start, end] = [0, 0];
+  let start = 0;
+  let end = 0;
   const most = Math.min(before.length, after.length);
   while (start < most && before[start] === after[start]) start += 1;
   while (start + end < most && before.at(-1 - end) === after.at(-1 - end)) end += 1;
   const signs = signsOf(before.slice(start, before.length - end), after.slice(start, after.length - end));
-  let [inOlder, inNewer] = [0, 0];
+  let inOlder = 0;
+  let inNewer = 0;
   return Array.from(' '.repeat(start) + signs + ' '.repeat(end), (sign) => {
     const text = sign === '-' ? older[inOlder] : newer[inNewer];
     inOlder += Number(sign !== '+');
@@ -39,7 +41,9 @@ function signsOf(before: readonly string[], after: readonly string[]): string {
       lengths[row * width + column] = before[row] === after[column] ? common(row + 1, column + 1) + 1 : skipping;
     }
   }
-  let [signs, row, column] = ['', 0, 0];
+  let signs = '';
+  let row = 0;
+  let column = 0;
   while (row < before.length && column < after.length) {
     const sign = before[row] === after[column] ? ' ' : common(row + 1, column) >= common(row, column + 1) ? '-' : '+';
     signs += sign;

@@ -99,7 +99,9 @@ function bytesOf({ value, base64 }: Value): Uint8Array {
   return Uint8Array.from(atob(base64), (each) => each.charCodeAt(0));
 }
 
-/** At most `most` bytes. The middle of more is left out, since keys often differ in their ends, unless that is missing. */
+/**
+ * At most `most` bytes. The middle of more is left out, since keys often differ in their ends, unless that is missing.
+ */
 export function hexOf(base64: string, most: number, isCut = false): string {
   const bytes = bytesOf({ value: null, base64 });
   if (bytes.length <= most) return pairs(bytes);

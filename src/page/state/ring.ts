@@ -31,10 +31,13 @@ export interface Line {
 
 /** One direction of a link. It runs beside the line between the two nodes, from edge to edge. */
 export function directionLine(from: Point, to: Point): Line {
-  const [dx, dy] = [to.x - from.x, to.y - from.y];
+  const dx = to.x - from.x;
+  const dy = to.y - from.y;
   const length = Math.hypot(dx, dy) || 1;
-  const [ux, uy] = [dx / length, dy / length];
-  const [ox, oy] = [-uy * SIDE, ux * SIDE];
+  const ux = dx / length;
+  const uy = dy / length;
+  const ox = -uy * SIDE;
+  const oy = ux * SIDE;
   const inset = RING.nodeRadius + 5;
   return {
     start: { x: from.x + ux * inset + ox, y: from.y + uy * inset + oy },
@@ -51,7 +54,8 @@ export function pointOn({ start, end }: Line, share: number): Point {
 /** The position of that direction's label, on its own side of the line. */
 export function besideLine(line: Line, share: number): Point {
   const { x, y } = pointOn(line, share);
-  const [dx, dy] = [line.end.x - line.start.x, line.end.y - line.start.y];
+  const dx = line.end.x - line.start.x;
+  const dy = line.end.y - line.start.y;
   const length = Math.hypot(dx, dy) || 1;
   return { x: x - (dy / length) * LABEL_OFFSET, y: y + (dx / length) * LABEL_OFFSET };
 }

@@ -118,7 +118,10 @@ function shareOut(counts: ReadonlyMap<Shape, number>, limit: number): Map<Shape,
     let mostEach = 1;
     for (const [shape, dots] of shares) {
       const each = (counts.get(shape) ?? 0) / (dots + 1);
-      if (each >= mostEach) [most, mostEach] = [shape, each];
+      if (each >= mostEach) {
+        most = shape;
+        mostEach = each;
+      }
     }
     if (most === null) break;
     shares.set(most, (shares.get(most) ?? 0) + 1);

@@ -1,4 +1,6 @@
-/** Draws the events of one client. Each kind has its own height in the lane, so that colour is not all there is to see. */
+/**
+ * Draws the events of one client. Each kind has its own height in the lane, so that colour is not all there is to see.
+ */
 import type { JSX } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { EventKind, TraceEvent } from '../../drill/trace/model.js';
@@ -33,7 +35,8 @@ export function LaneCanvas({
   const [look, setLook] = useState({});
   useEffect(() => {
     const redraw = (): void => setLook({});
-    const [size, colours] = [new ResizeObserver(redraw), matchMedia('(prefers-color-scheme: dark)')];
+    const size = new ResizeObserver(redraw);
+    const colours = matchMedia('(prefers-color-scheme: dark)');
     size.observe(canvas.current as HTMLCanvasElement);
     colours.addEventListener('change', redraw);
     return () => {
@@ -54,17 +57,21 @@ function draw(
   tracks: readonly { kind: EventKind; events: TraceEvent[] }[],
   span: Span,
 ): void {
-  const [width, style] = [canvas.clientWidth, getComputedStyle(canvas)];
-  [canvas.width, canvas.height] = [width * devicePixelRatio, LANE_HEIGHT * devicePixelRatio];
+  const width = canvas.clientWidth;
+  const style = getComputedStyle(canvas);
+  canvas.width = width * devicePixelRatio;
+  canvas.height = LANE_HEIGHT * devicePixelRatio;
   const pen = canvas.getContext('2d') as CanvasRenderingContext2D;
   pen.scale(devicePixelRatio, devicePixelRatio);
   const scale = width / (span.to - span.from);
   for (const { kind, events } of tracks) {
     const { top, height } = KINDS[kind];
-    const [marks, waits]: [number[], number[]] = [[], []];
+    const marks: number[] = [];
+    const waits: number[] = [];
     for (const { at, ms, api } of events) {
       if (at > span.to) break;
-      const [x, end] = [(at - span.from) * scale, (at + ms - span.from) * scale];
+      const x = (at - span.from) * scale;
+      const end = (at + ms - span.from) * scale;
       if (x >= 0) cover(marks, Math.round(x) - 1, Math.round(x) - 1 + MARK_WIDTH);
       if (end > 0 && !/^(Share)?Fetch$/.test(api)) cover(waits, Math.max(0, x), Math.min(width, end));
     }
@@ -74,7 +81,9 @@ function draw(
   }
 }
 
-/** `edges` has the left and the right one of each bar. Bars that touch become one, so there are never more than pixels. */
+/**
+ * `edges` has the left and the right one of each bar. Bars that touch become one, so there are never more than pixels.
+ */
 function cover(edges: number[], left: number, right: number): void {
   const last = edges[edges.length - 1] ?? -Infinity;
   if (left > last + 1) edges.push(left, right);
@@ -95,12 +104,16 @@ export function eventAt(
   box: DOMRect,
   point: MouseEvent,
 ): TraceEvent | undefined {
-  let [best, least] = [undefined as TraceEvent | undefined, Infinity];
+  let best = undefined as TraceEvent | undefined;
+  let least = Infinity;
   for (const event of events) {
     const { top, height } = KINDS[event.kind];
     const across = Math.abs(box.left + shareOf(span, event.at) * box.width - point.clientX);
     const distance = across + Math.max(0, Math.abs(box.top + top + height / 2 - point.clientY) - height / 2);
-    if (across <= REACH && distance < least) [best, least] = [event, distance];
+    if (across <= REACH && distance < least) {
+      best = event;
+      least = distance;
+    }
   }
   return best;
 }

@@ -17,7 +17,8 @@ export function Rows<Row>({ rows, rowHeight, most, current, show, ...attributes 
   const [top, setTop] = useState(0);
   useLayoutEffect(() => {
     const element = box.current as HTMLDivElement;
-    const [y, room] = [current * rowHeight, element.clientHeight - rowHeight];
+    const y = current * rowHeight;
+    const room = element.clientHeight - rowHeight;
     const beyond = y - Math.max(element.scrollTop, Math.min(y, element.scrollTop + room));
     if (current >= 0)
       element.scrollTop =

@@ -81,7 +81,9 @@ export function Timeline(props: TimelineProps): JSX.Element {
         aria-label="Lanes"
         rowHeight={LANE_HEIGHT}
         most={8}
-        {...{ rows, current, show }}
+        rows={rows}
+        current={current}
+        show={show}
       />
     </div>
   );

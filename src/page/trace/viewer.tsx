@@ -46,7 +46,8 @@ export function Viewer({ trace }: { readonly trace: Trace }): JSX.Element {
   };
   const keys = keysOf({ listed, selected, select, whole, setSpan });
   const onKeyDown = (event: KeyboardEvent): void => press(event, keys);
-  const [isDrill, hasQuiet] = [trace.difference !== null, wantsQuiet || isQuiet];
+  const isDrill = trace.difference !== null;
+  const hasQuiet = wantsQuiet || isQuiet;
   const other = isDrill && (
     <button type="button" class="link" onClick={switchRun}>
       {isQuiet ? 'Show the run with the fault' : 'Show the quiet run'}
@@ -62,13 +63,22 @@ export function Viewer({ trace }: { readonly trace: Trace }): JSX.Element {
           <ZoomButtons keys={keys} />
         </div>
         <div onKeyDown={onKeyDown}>
-          <Timeline {...{ trace, events, hasQuiet, selected, span, whole }} onSpan={setSpan} onSelect={select} />
+          <Timeline
+            trace={trace}
+            events={events}
+            hasQuiet={hasQuiet}
+            selected={selected}
+            span={span}
+            whole={whole}
+            onSpan={setSpan}
+            onSelect={select}
+          />
         </div>
         <p class="note wide-only">{trace.lanes.length === 0 ? 'No Kafka client has sent a request.' : HINT}</p>
       </section>
       <div class="halves">
         <Panel title={isQuiet ? 'Events of the quiet run' : 'Events'} aside={other}>
-          <EventList {...{ trace, listed, selected, select, onKeyDown }} />
+          <EventList trace={trace} listed={listed} selected={selected} select={select} onKeyDown={onKeyDown} />
           <p class="note">{counts}</p>
         </Panel>
         <Details trace={trace} event={selected} />
@@ -158,12 +168,20 @@ function keysOf({
     setSpan((now) => zoomed(now, factor, at >= now.from && at <= now.to ? at : (now.from + now.to) / 2, whole));
   const pan = (share: number) => (): void => setSpan((now) => moved(now, share * (now.to - now.from), whole));
   return {
-    ...{ ArrowUp: () => step(listed, -1), ArrowDown: () => step(listed, 1) },
-    ...{ PageUp: () => step(listed, -LIST.most), PageDown: () => step(listed, LIST.most) },
-    ...{ Home: () => select(listed[0]), End: () => select(listed.at(-1)) },
-    ...{ ArrowLeft: () => step(inLane(), -1), ArrowRight: () => step(inLane(), 1) },
-    ...{ 'Shift+ArrowLeft': pan(-0.2), 'Shift+ArrowRight': pan(0.2) },
-    ...{ '+': zoom(0.5), '=': zoom(0.5), '-': zoom(2), '0': () => setSpan(() => whole) },
+    ArrowUp: () => step(listed, -1),
+    ArrowDown: () => step(listed, 1),
+    PageUp: () => step(listed, -LIST.most),
+    PageDown: () => step(listed, LIST.most),
+    Home: () => select(listed[0]),
+    End: () => select(listed.at(-1)),
+    ArrowLeft: () => step(inLane(), -1),
+    ArrowRight: () => step(inLane(), 1),
+    'Shift+ArrowLeft': pan(-0.2),
+    'Shift+ArrowRight': pan(0.2),
+    '+': zoom(0.5),
+    '=': zoom(0.5),
+    '-': zoom(2),
+    '0': () => setSpan(() => whole),
   };
 }
 
@@ -219,5 +237,7 @@ function EventList({
     </div>
   );
   const roles = { role: 'listbox', 'aria-label': 'Events', 'aria-activedescendant': `event-${current}` } as const;
-  return <Rows class="event-list" rows={listed} {...{ ...LIST, ...roles, current, show, onKeyDown }} />;
+  return (
+    <Rows class="event-list" rows={listed} {...LIST} {...roles} current={current} show={show} onKeyDown={onKeyDown} />
+  );
 }

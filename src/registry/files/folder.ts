@@ -135,7 +135,8 @@ function refusal(folder: string, reason: string): ClusterError {
 
 /** Follows links, but enters no folder twice. */
 async function findFiles(folder: string, onProgress?: () => void): Promise<string[]> {
-  const [paths, entered] = [[] as string[], new Set<string>()];
+  const paths = [] as string[];
+  const entered = new Set<string>();
   let entries = 0;
   let candidates = 0;
   const note = (path: string): void => {

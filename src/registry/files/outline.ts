@@ -42,12 +42,16 @@ export function recognize(text: string): SchemaType | undefined {
   return type === 'object' && isObject(properties) ? 'JSON' : undefined;
 }
 
-/** For a text that `recognize` does not know, such as `"string"`, the usual schema of a key. In a folder it may be data. */
+/**
+ * For a text that `recognize` does not know, such as `"string"`, the usual schema of a key. In a folder it may be data.
+ */
 export function isAvroPrimitive(text: string): boolean {
   return PRIMITIVES.includes(readJson(text) as string);
 }
 
-/** For a text that `recognize` does not know, such as `{"type":"string"}`: it has nothing but keywords of JSON Schema. */
+/**
+ * For a text that `recognize` does not know, such as `{"type":"string"}`: it has nothing but keywords of JSON Schema.
+ */
 export function mayBeJsonSchema(text: string): boolean {
   const json = readJson(text);
   if (!isObject(json) || !Object.keys(json).every((key) => RULE_KEYWORD.test(key) || OTHER_KEYWORD.test(key)))

@@ -1,4 +1,6 @@
-/** Decides which files of a folder are schemas, what their subjects and references are, and in which order they go in. */
+/**
+ * Decides which files of a folder are schemas, what their subjects and references are, and in which order they go in.
+ */
 import { posix } from 'node:path';
 import { unescape } from 'node:querystring';
 import { ClusterError, invalid } from '../../errors.js';
@@ -124,7 +126,8 @@ function targetsOf(source: Source, sources: readonly Source[], folder: string): 
   for (const [name, wanted] of source.needs) {
     // An Avro file brings all its types, which must not be defined twice.
     if (source.schemaType === 'AVRO' && [...targets.values()].some(({ defines }) => defines.has(wanted))) continue;
-    const [beside, ending] = [pathFrom(source, name), posix.join('/', name)];
+    const beside = pathFrom(source, name);
+    const ending = posix.join('/', name);
     const tests: ((each: Source) => boolean)[] = [
       (each) => each.name === wanted,
       (each) => each.defines.has(wanted),
@@ -147,7 +150,8 @@ function nearest({ path }: Source, candidates: readonly Source[]): Source | unde
 }
 
 function inOrder(sources: readonly Source[], links: Links, subjects: ReadonlyMap<Source, string>): Source[] {
-  const [begun, ordered] = [new Set<Source>(), new Set<Source>()];
+  const begun = new Set<Source>();
+  const ordered = new Set<Source>();
   const bySubject = new Map<string | undefined, Source[]>();
   for (const source of sources.filter((each) => links.has(each)))
     bySubject.set(subjects.get(source), [...(bySubject.get(subjects.get(source)) ?? []), source]);
@@ -163,7 +167,9 @@ function inOrder(sources: readonly Source[], links: Links, subjects: ReadonlyMap
   return [...ordered];
 }
 
-/** The registry keeps one schema for each name among all that a schema reaches, so it would silently take the wrong one. */
+/**
+ * The registry keeps one schema for each name among all that a schema reaches, so it would silently take the wrong one.
+ */
 function checkNames(root: Source, links: Links): void {
   const reached = new Map<string, Source>();
   const visit = (source: Source): void => {

@@ -36,7 +36,8 @@ export async function findConflicts(send: SendToRegistry, subject: string, text:
   if (isCompatible) return [];
   const detail = (name: string): string | undefined =>
     messages.map((message) => new RegExp(`^\\{(?:.*, )?${name}: '?(\\w+)'?\\}$`).exec(message)?.[1]).findLast(Boolean);
-  const [version, level] = [detail('oldSchemaVersion'), detail('compatibility')];
+  const version = detail('oldSchemaVersion');
+  const level = detail('compatibility');
   const reasons = messages
     .filter((message) => !/^\{(?!errorType)/.test(message))
     .map((message) => /description:["'](.*?)["'](?:, additionalInfo:.*)?\}$/s.exec(message)?.[1] ?? message);
@@ -46,8 +47,8 @@ export async function findConflicts(send: SendToRegistry, subject: string, text:
 }
 
 /**
- * Adds a reference for each name that the schema needs and that has none: to the latest version of the subject which the
- * previous version used for it, or else of the subject with that name.
+ * Adds a reference for each name that the schema needs and that has none: to the latest version of the subject which
+ * the previous version used for it, or else of the subject with that name.
  */
 export async function withReferences(send: SendToRegistry, subject: string, text: SchemaText): Promise<SchemaText> {
   const context = /^:\.[^:]*:/.exec(subject)?.[0] ?? '';

@@ -35,12 +35,17 @@ export interface ParsedSchema {
   fieldNames(): string[];
   /** The bytes that follow the id in a message. `messageType`: which one of a Protobuf file. Throws `UnfitData`. */
   encode(value: unknown, messageType?: string): Uint8Array;
-  /** Returns plain data: what JSON has, `Uint8Array`, and `bigint` where a number would be rounded. Throws `UnfitData`. */
+  /**
+   * Returns plain data: what JSON has, `Uint8Array`, and `bigint` where a number would be rounded. Throws `UnfitData`.
+   */
   decode(bytes: Uint8Array): unknown;
 }
 
 export interface Flaw {
-  /** `validation`: unless `validateNewSchemas` is off. `fields`: with `validateFields`. `strict`: without that option it is only a finding. */
+  /**
+   * `validation`: unless `validateNewSchemas` is off. `fields`: with `validateFields`. `strict`: without that option it
+   * is only a finding.
+   */
   readonly refused: 'always' | 'validation' | 'fields' | 'strict';
   /** It follows "Invalid schema: ". */
   readonly reason: string;
@@ -51,7 +56,9 @@ export interface Incompatibility {
   readonly errorType: string;
   /** A sentence that names the place. It says "the reader" and "the writer", since either may be the new schema. */
   readonly description: string;
-  /** The reader can read all data, but Confluent's registry forbids the change. Without `strict` it is only a finding. */
+  /**
+   * The reader can read all data, but Confluent's registry forbids the change. Without `strict` it is only a finding.
+   */
   readonly isStrict?: true;
 }
 

@@ -1,6 +1,6 @@
 /**
- * JSON as Jackson reads and writes it, the library behind Confluent's texts. `JSON.parse` would round long numbers, take
- * `1.0` for `1`, and move the keys that look like numbers to the front.
+ * JSON as Jackson reads and writes it, the library behind Confluent's texts. `JSON.parse` would round long numbers,
+ * take `1.0` for `1`, and move the keys that look like numbers to the front.
  */
 import { InvalidSchema } from './format.js';
 import { MAX_DECODED_VALUES, MAX_DEPTH } from './limits.js';
@@ -33,7 +33,9 @@ export function isInt(value: unknown): value is Numeral {
 
 /** Returns the limit that the text exceeds, if any. It does not build the values, so it can run before a parser. */
 export function findExcess(text: string): string | undefined {
-  let [depth, values, isInString] = [0, 1, false];
+  let depth = 0;
+  let values = 1;
+  let isInString = false;
   for (let index = 0; index < text.length; index += 1) {
     const character = text.charAt(index);
     if (character === '\\') index += 1;
@@ -58,7 +60,8 @@ const NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?(e[-+]?\d+)?$/i;
  */
 export function readJson(text: string, allowed: 'comments' | 'NaN'): { readonly value: Json; readonly rest: string } {
   const gap = allowed === 'comments' ? BLANK_OR_COMMENT : BLANK;
-  let [at, token] = [0, ''];
+  let at = 0;
+  let token = '';
   const next = (): string => {
     for (gap.lastIndex = at; gap.test(text);) at = gap.lastIndex;
     TOKEN.lastIndex = at;

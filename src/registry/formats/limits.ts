@@ -21,7 +21,9 @@ export const MAX_PATTERN_TIME_MS = 2_000;
 export const MAX_COMPARISON_DEPTH = 400;
 /** The characters of an `$id` or a `$ref` without its fragment, once it is resolved against the ids around it. */
 export const MAX_URL_LENGTH = 2_000;
-/** The characters of one name in the path of a subschema. Paths appear in messages, which a huge name must not inflate. */
+/**
+ * The characters of one name in the path of a subschema. Paths appear in messages, which a huge name must not inflate.
+ */
 export const MAX_STEP_LENGTH = 200;
 /** The reasons that are given for two incompatible JSON Schemas. */
 export const MAX_FINDINGS = 20;

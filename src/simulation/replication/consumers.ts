@@ -50,7 +50,11 @@ function act(world: BrokerWorld, consumer: Consumer, { random }: Action): void {
   if (last !== null && askedAtMs !== null && !isOver(world, last, askedAtMs)) return;
   const next = connect(world, random, target, last);
   if (next === null) return;
-  if (next.topicId !== last?.topicId) [consumer.offset, consumer.latest, consumer.epoch] = [0, 0, -1];
+  if (next.topicId !== last?.topicId) {
+    consumer.offset = 0;
+    consumer.latest = 0;
+    consumer.epoch = -1;
+  }
   consumer.connection = next;
   consumer.askedAtMs = world.queue.nowMs;
   if (last !== null && next.leaderEpoch > last.leaderEpoch) validate(world, consumer, next, last.leaderEpoch);

@@ -1,7 +1,7 @@
 /**
- * One seed in which a test calls `age()`, `compact()` and `clear()` while brokers are killed, wiped and elected uncleanly.
- * Those faults lose messages and use their offsets again, so this run has no ledger. It checks that the helpers take only
- * what they may, and nothing that was written after them.
+ * One seed in which a test calls `age()`, `compact()` and `clear()` while brokers are killed, wiped and elected
+ * uncleanly. Those faults lose messages and use their offsets again, so this run has no ledger. It checks that the
+ * helpers take only what they may, and nothing that was written after them.
  */
 import { agedTopics, endsToAsk } from '../../broker/aged-ends.js';
 import { findLogEnd } from '../../broker/apis/list-offsets.js';

@@ -54,7 +54,10 @@ export class Ledger {
     return known?.length === batch.length && known.every((byte, position) => byte === batch[position]);
   }
 
-  /** Whether compaction may have made this batch from the one that was committed at its offset, and emptied those after it. */
+  /**
+   * Whether compaction may have made this batch from the one that was committed at its offset, and emptied those after
+   * it.
+   */
   hasMore({ baseOffset, lastOffset, isControl, batch }: PlacedBatch): boolean {
     const known = this.#batches.get(baseOffset);
     if (known === undefined || lastOffset < known.lastOffset || lastOffset >= this.endOffset) return false;

@@ -57,7 +57,8 @@ export function startLife(world: BrokerWorld, seat: Seat): void {
   for (const other of world.seats) if (other !== seat && other.life !== null) linkLives(world, life, other.life);
   publishTo(world, life);
   const { id } = seat;
-  const [addr, incarnationId] = [`broker-${id}:9092`, String(life.number)];
+  const addr = `broker-${id}:9092`;
+  const incarnationId = String(life.number);
   world.metadata.apply('register_broker', { id, addr, incarnationId, logsId: broker.logsId, takesOver: true });
   const brokerEpoch = world.metadata.index;
   deliver(world, life, () => broker.register(brokerEpoch, () => undefined));

@@ -160,7 +160,8 @@ export class ShareGroup {
     const { queue } = this.#world;
     const epochNow = (): number =>
       session.connection.life.broker.image.findPartition(topic, partition)?.leaderEpoch ?? -1;
-    const [sentAtMs, firstEpoch] = [queue.nowMs, epochNow()];
+    const sentAtMs = queue.nowMs;
+    const firstEpoch = epochNow();
     session.askedAtMs = sentAtMs;
     session.epoch += 1;
     return () => {

@@ -119,8 +119,12 @@ function watch(world: BrokerWorld, life: Life, replica: Replica): void {
 function inspect(log: PartitionLog): Seen {
   const { startOffset, endOffset } = log;
   const seen = seenOf.get(log) ?? {
-    ...{ endOffset: startOffset, lastEpoch: -1, highWatermark: startOffset },
-    ...{ agreesTo: 0, bytes: 0, tombstones: new Set<number>() },
+    endOffset: startOffset,
+    lastEpoch: -1,
+    highWatermark: startOffset,
+    agreesTo: 0,
+    bytes: 0,
+    tombstones: new Set<number>(),
   };
   seenOf.set(log, seen);
   if (endOffset < seen.endOffset) {

@@ -11,7 +11,9 @@ import { encode, PAST, type GivenBatch } from '../../comparison/scenarios/shared
 import { BrokerNetwork } from '../broker-network.js';
 
 const test = suite('produce');
-const [GZIP, LZ4, ZSTD] = [1, 3, 4];
+const GZIP = 1;
+const LZ4 = 3;
+const ZSTD = 4;
 
 function batch(changes: Partial<GivenBatch> = {}, size = 5): Buffer {
   return encode({ messages: [{ key: 'k', size, time: 0 }], timestamp: 1_000, codec: 0, flaw: null, ...changes });

@@ -43,8 +43,15 @@ const REFUSALS: readonly number[] = [
 ];
 /** Everybody may send these. Some of them tell only what the client may know. */
 const FREE: ReadonlySet<unknown> = new Set([
-  ...[apiVersions, saslHandshake, saslAuthenticate, describeCluster, listGroups, listTransactions],
-  ...[renewDelegationToken, expireDelegationToken, describeDelegationToken],
+  apiVersions,
+  saslHandshake,
+  saslAuthenticate,
+  describeCluster,
+  listGroups,
+  listTransactions,
+  renewDelegationToken,
+  expireDelegationToken,
+  describeDelegationToken,
 ]);
 
 function errorsIn(value: unknown): number[] {
@@ -100,8 +107,13 @@ function createScene() {
   network.settle();
   const allow = (operation: number, resourceName: string): void => {
     const rule = {
-      ...{ resourceType: ResourceType.Topic, resourceName, resourcePatternType: PatternType.Literal },
-      ...{ principal: 'User:alice', host: '*', operation, permissionType: Permission.Allow },
+      resourceType: ResourceType.Topic,
+      resourceName,
+      resourcePatternType: PatternType.Literal,
+      principal: 'User:alice',
+      host: '*',
+      operation,
+      permissionType: Permission.Allow,
     };
     const { results } = network.ask(1, createAcls, { creations: [rule] }, { client: admin });
     assert.is(results[0]?.errorCode, ErrorCode.NONE);
@@ -154,8 +166,11 @@ test('rules are listed and deleted by filters', () => {
   allow(Operation.Write, 'orders');
   allow(Operation.Write, 'orders');
   const filter = {
-    ...{ resourceTypeFilter: ResourceType.Any, patternTypeFilter: PatternType.Any, resourceNameFilter: 'orders' },
-    ...{ operation: Operation.Any, permissionType: Permission.Any },
+    resourceTypeFilter: ResourceType.Any,
+    patternTypeFilter: PatternType.Any,
+    resourceNameFilter: 'orders',
+    operation: Operation.Any,
+    permissionType: Permission.Any,
   };
   const list = (): number[] =>
     network

@@ -48,7 +48,10 @@ function createScene(givenTexts: Texts) {
 
 test('a client waits until another leaves or the limit rises, and a lower limit closes the idlest', () => {
   const { limits, connect, change, shown } = createScene({ 'max.connections': '2' });
-  const [first, second] = [connect(), connect(), connect(), connect()];
+  const [first, second] = Array.from({ length: 4 }, () => connect()) as [
+    ReturnType<typeof connect>,
+    ReturnType<typeof connect>,
+  ];
   assert.is(shown(), 'open open waits waits');
   first.close('');
   assert.is(shown(), 'closed open open waits');

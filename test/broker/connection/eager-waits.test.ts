@@ -153,8 +153,10 @@ test('a fetch ends the one before it, but two that take turns do not spin', () =
 
 test('a client that leaves its group at another broker ends the fetches with its id', () => {
   const started = start();
-  const [member, other] = [join(started), join(started, { groupId: 'other', clientId: 'another' })];
-  const [inside, outside] = [connect(started), connect(started)];
+  const member = join(started);
+  const other = join(started, { groupId: 'other', clientId: 'another' });
+  const inside = connect(started);
+  const outside = connect(started);
   const leave = ({ respond }: typeof member, errorCode: number): number => {
     respond(leaveGroup, { errorCode });
     return inside.turn();
@@ -191,7 +193,8 @@ test('a member has one connection for a partition, however many have its client 
   const early = connect(started);
   assert.is(early.waitOf(), MAX_WAIT_MS);
   join(started);
-  const [first, second] = [connect(started), connect(started)];
+  const first = connect(started);
+  const second = connect(started);
   assert.equal([early.waitOf(), first.waitOf(), second.waitOf()], [MAX_WAIT_MS, 10, MAX_WAIT_MS]);
   first.close();
   assert.equal([second.waitOf(), connect(started).waitOf()], [MAX_WAIT_MS, 10]);

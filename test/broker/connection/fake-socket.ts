@@ -6,7 +6,11 @@ import type { Serving, Transport } from '../../../src/broker/connection/served-c
 
 export function servingOf(broker: Broker, observers: Serving['observers'], report: (error: unknown) => void): Serving {
   return {
-    ...{ broker, observers, flushSoon: () => undefined, resets: 0, connections: 0 },
+    broker,
+    observers,
+    flushSoon: () => undefined,
+    resets: 0,
+    connections: 0,
     guard: new ExceptionGuard(report),
     faults: new DisturbedClients(broker, () => undefined),
   };
@@ -14,8 +18,13 @@ export function servingOf(broker: Broker, observers: Serving['observers'], repor
 
 export function transportOf(note: (event: string) => void, idleTimers = new Map<number, () => void>()): Transport {
   return {
-    ...{ host: 'client', entrance: { listener: 'MAIN', localHost: 'broker' }, certificate: null },
-    ...{ isClosed: () => false, pause: () => undefined, resume: () => undefined, logClosed: () => undefined },
+    host: 'client',
+    entrance: { listener: 'MAIN', localHost: 'broker' },
+    certificate: null,
+    isClosed: () => false,
+    pause: () => undefined,
+    resume: () => undefined,
+    logClosed: () => undefined,
     send(chunks, taken) {
       if (chunks.length > 0) note('sent');
       taken();

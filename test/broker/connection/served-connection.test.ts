@@ -61,7 +61,9 @@ function connect({ users = null, strict = false, config = {} }: Options = {}) {
   const idleTimers = new Map<number, () => void>();
   const connection = new ServedConnection(serving, transportOf(note, idleTimers), users);
   return {
-    ...{ connection, serving, idleTimers },
+    connection,
+    serving,
+    idleTimers,
     /** Each of these returns the events since the last one. */
     send: (...frames: readonly Buffer[]): string[] => {
       connection.onData(Buffer.concat(frames));
@@ -93,7 +95,9 @@ test('waiting writes begin together, unless the broker is strict or records requ
 });
 
 test('a client that has not logged in after ten seconds is disconnected, and no other', () => {
-  const [silent, known, gone] = [connect({ users: USERS }), connect({ users: USERS }), connect({ users: USERS })];
+  const silent = connect({ users: USERS });
+  const known = connect({ users: USERS });
+  const gone = connect({ users: USERS });
   assert.equal(silent.pass(9_999), ['opened']);
   assert.equal(silent.pass(1), ['refused: the client has not authenticated in time', 'ended']);
   assert.equal(known.send(...login('pencil')).slice(-2), ['responded SaslAuthenticate', 'sent']);

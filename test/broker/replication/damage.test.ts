@@ -42,7 +42,7 @@ class Partition extends BrokerNetwork {
   /** Reads as a consumer does, which tries again after an error. */
   read(): string {
     let contents = '';
-    for (let [round, fetchOffset] = [0, 0]; round < 6; round += 1) {
+    for (let round = 0, fetchOffset = 0; round < 6; round += 1) {
       const leader = this.leaderOf('t');
       fetchOffset = Math.max(fetchOffset, this.replica(leader, 't')?.log.startOffset ?? 0);
       const topics = [
@@ -55,7 +55,8 @@ class Partition extends BrokerNetwork {
         { version: 12 },
       );
       for (const { batch, lastOffset } of splitBatches(must(responses[0]?.partitions[0]?.records, 'records'))) {
-        [contents, fetchOffset] = [contents + contentOf(batch), lastOffset + 1];
+        contents = contents + contentOf(batch);
+        fetchOffset = lastOffset + 1;
       }
     }
     return contents;

@@ -21,8 +21,13 @@ const open = { superUsers: [], isOpen: true };
 
 function allow(operation: number, resourceName = 'orders', rest: Partial<AccessRule> = {}): AccessRule {
   return {
-    ...{ resourceType: ResourceType.Topic, resourceName, patternType: PatternType.Literal },
-    ...{ principal: 'User:alice', host: '*', operation, permissionType: Permission.Allow },
+    resourceType: ResourceType.Topic,
+    resourceName,
+    patternType: PatternType.Literal,
+    principal: 'User:alice',
+    host: '*',
+    operation,
+    permissionType: Permission.Allow,
     ...rest,
   };
 }
@@ -98,8 +103,13 @@ test('a producer that names no topic needs one that it may write', () => {
 
 test('a filter finds rules by their parts, or by a resource that they concern', () => {
   const any = {
-    ...{ resourceTypeFilter: ResourceType.Any, resourceNameFilter: null, patternTypeFilter: PatternType.Any },
-    ...{ principalFilter: null, hostFilter: null, operation: Operation.Any, permissionType: Permission.Any },
+    resourceTypeFilter: ResourceType.Any,
+    resourceNameFilter: null,
+    patternTypeFilter: PatternType.Any,
+    principalFilter: null,
+    hostFilter: null,
+    operation: Operation.Any,
+    permissionType: Permission.Any,
   };
   const rules = [allow(Read), allow(Read, 'ord', prefixed), allow(Read, '*'), deny(Write, 'other')];
   const found = (filter: Partial<typeof any> | object): string[] =>

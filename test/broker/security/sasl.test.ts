@@ -270,7 +270,8 @@ test('connections.max.reauth.ms ends a login with a password, and shortens one w
   const withToken = (seconds: number): number =>
     logIn(createScene(false, limited), 'OAUTHBEARER', bearer({ sub: 'eve', exp: now / 1_000 + seconds }));
   assert.equal([withToken(60), withToken(10)], [30_000, 10_000]);
-  const [renewed, silent] = [createScene(false, limited), createScene(false, limited)];
+  const renewed = createScene(false, limited);
+  const silent = createScene(false, limited);
   assert.equal([logIn(renewed), logIn(silent)], [5_000, 5_000]);
   now += 4_000;
   assert.is(logIn(renewed), 5_000);

@@ -102,7 +102,8 @@ test('no message is held twice, none that was accepted comes again, and none is 
   const rules = { ...RULES, maxDeliveries: 1_000, maxLocks: 24 };
   const property = fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
     let deliveries = new Deliveries(0);
-    const [held, accepted] = [new Map<number, string>(), new Set<number>()];
+    const held = new Map<number, string>();
+    const accepted = new Set<number>();
     const take = (given: Fetch & { memberId: string }): void => {
       for (const { firstOffset, lastOffset } of fetch(deliveries, 8, { ...rules, ...given })) {
         for (let offset = firstOffset; offset <= lastOffset; offset += 1) {

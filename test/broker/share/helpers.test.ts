@@ -12,7 +12,9 @@ import * as kafka from '../../support/kafka-client.js';
 
 const { ErrorCode } = kafka;
 const test = suite('helpers for share groups');
-const [groupId, memberId, ACCEPT] = ['workers', 'one', 1];
+const groupId = 'workers';
+const memberId = 'one';
+const ACCEPT = 1;
 const OPTIONS = { nodes: 1, brokers: 1, proposalTimeoutMs: 60_000 };
 const SHORTLY = { timeoutMs: 50 };
 
@@ -20,7 +22,8 @@ async function join(cluster: Cluster) {
   await cluster.store().createTopic('jobs', { partitions: 1, replicationFactor: 1 });
   const topicId = (await cluster.store().getTopic('jobs'))?.id ?? '';
   const connection = await kafka.Connection.open(cluster.bootstrapServers[0] ?? '');
-  let [memberEpoch, sessionEpoch] = [0, 0];
+  let memberEpoch = 0;
+  let sessionEpoch = 0;
   const beat = async (): Promise<number> => {
     const request = { groupId, memberId, memberEpoch, subscribedTopicNames: ['jobs'] };
     const response = await connection.ask(kafka.shareGroupHeartbeat, request);

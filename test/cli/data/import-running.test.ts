@@ -21,7 +21,8 @@ async function inAndOut(cluster: Cluster, url: string, folder: string): Promise<
     await writeFile(path, text);
     return path;
   };
-  const [kcat, yaml] = [await file('runs.json', KCAT), await file('runs.yaml', topic('made', '{replicas: 2}'))];
+  const kcat = await file('runs.json', KCAT);
+  const yaml = await file('runs.yaml', topic('made', '{replicas: 2}'));
   const there = ['--url', url, '--token', 'secret'];
   const bringIn = ['import', kcat, '--broker-offset', '1', ...there];
   const filled = '3 brokers registered, 1 fenced\n1 topic created\n';

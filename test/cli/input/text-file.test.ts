@@ -27,7 +27,8 @@ function file(name: string, content: string | Uint8Array): string {
 }
 
 test('a pipe gives the same text under each of its names, at once and later', async () => {
-  const [pipe, link] = [join(folder, 'pipe'), join(folder, 'link')];
+  const pipe = join(folder, 'pipe');
+  const link = join(folder, 'link');
   execFileSync('mkfifo', [pipe]);
   symlinkSync(pipe, link);
   const reading = Promise.all([pipe, link, pipe].map(readTextFile));
@@ -44,7 +45,8 @@ test('a file of topics that changes later keeps its first content', async () => 
 });
 
 test('the library gets the certificates of etcd that the command has read', async () => {
-  const [both, passwordFile] = [file('both.pem', 'first'), file('password', Buffer.from('é\rmore', 'latin1'))];
+  const both = file('both.pem', 'first');
+  const passwordFile = file('password', Buffer.from('é\rmore', 'latin1'));
   const place = { endpoints: ['https://127.0.0.1:1'], prefix: '/a', caFile: both, certFile: both, keyFile: both };
   const location = await readLocation({ location: { ...place, username: 'alice' }, passwordFile });
   rmSync(both);

@@ -9,7 +9,8 @@ const KEYED = { keyDelimiter: Buffer.from(':'), tombstone: true } as const;
 
 /** Returns the key and the value of each message, and the warnings. */
 async function read(input: string | Buffer, form: Partial<LineForm>): Promise<[unknown[], string[]]> {
-  const [messages, warnings]: [unknown[], string[]] = [[], []];
+  const messages: unknown[] = [];
+  const warnings: string[] = [];
   const bytes = Buffer.from(input);
   const chunks = Readable.from([bytes.subarray(0, 5), bytes.subarray(5)]);
   const textOf = (base64: unknown): string | null =>

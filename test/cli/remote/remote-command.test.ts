@@ -177,7 +177,8 @@ test('watch: events as lines, to the end of the stream', async () => {
   const json = await runCommand(['watch', '-o', 'json', '--include', 'cluster'], at(service));
   const [first, second] = json.stdout.split('\n');
   assert.equal(JSON.parse(first ?? ''), {
-    ...{ event: 'cluster', id: 7 },
+    event: 'cluster',
+    id: 7,
     data: { at: 0, kind: 'leader', leader: 2, term: 3 },
   });
   assert.is((JSON.parse(second ?? '') as { id: number }).id, 8);

@@ -10,13 +10,23 @@ const test = suite('remote requests');
 test('address, format and time-out come from the arguments, with defaults', () => {
   const { options } = parseVerb('topic list');
   assert.equal(options, {
-    ...{ url: 'http://127.0.0.1:7400', token: null, output: 'table', headers: true },
-    ...{ timeoutMs: null, watch: false, untilWell: false },
+    url: 'http://127.0.0.1:7400',
+    token: null,
+    output: 'table',
+    headers: true,
+    timeoutMs: null,
+    watch: false,
+    untilWell: false,
   });
   const all = parseVerb('topic list --url localhost:7500/ --token t -o wide --no-headers --timeout 5 --watch');
   assert.equal(all.options, {
-    ...{ url: 'http://localhost:7500', token: 't', output: 'wide', headers: false },
-    ...{ timeoutMs: 5_000, watch: true, untilWell: false },
+    url: 'http://localhost:7500',
+    token: 't',
+    output: 'wide',
+    headers: false,
+    timeoutMs: 5_000,
+    watch: true,
+    untilWell: false,
   });
   assert.equal(parseVerb('health --exit-when-healthy').options.untilWell, true);
   for (const url of ['ftp://x', 'http://', 'http://u:p@x', 'http://x/?a=b', ':']) {
@@ -34,7 +44,9 @@ const asked: readonly (readonly [words: string, ...sent: unknown[]])[] = [
     'topic create orders --partitions 12 --replication-factor 3 --config retention.ms=5 --config preallocate=true',
     'POST /topics',
     {
-      ...{ name: 'orders', partitions: 12, replicationFactor: 3 },
+      name: 'orders',
+      partitions: 12,
+      replicationFactor: 3,
       config: { retentionMs: 5, extra: { preallocate: 'true' } },
     },
   ],

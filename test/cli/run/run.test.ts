@@ -72,8 +72,13 @@ test('a template gets all addresses, or the address, host or port of the first b
   ];
   const { variables } = parse(`run --schema-registry --env ${templates.join(' --env ')} -- go`);
   assert.equal(fillVariables(variables, { bootstrapServers: ['[::1]:1', '[::1]:2'], schemaRegistryUrl: 'http://r' }), {
-    ...{ A: 'kafka://[::1]:1', B: 'kafka://[::1]:1', C: '::1,1=$&', D: '{"servers":"[::1]:1,[::1]:2"}' },
-    ...{ E: 'http://r', F: '', G: '[::1]:1,[::1]:2' },
+    A: 'kafka://[::1]:1',
+    B: 'kafka://[::1]:1',
+    C: '::1,1=$&',
+    D: '{"servers":"[::1]:1,[::1]:2"}',
+    E: 'http://r',
+    F: '',
+    G: '[::1]:1,[::1]:2',
   });
 });
 

@@ -41,7 +41,8 @@ async function showsRefusals(url: string, refused: readonly string[]): Promise<v
 }
 
 async function askedAs(etcd: EtcdCluster, { caFile, certFile, keyFile }: Certificates, folder: string): Promise<void> {
-  const [right, wrong] = [`${folder}/password`, `${folder}/wrong`];
+  const right = `${folder}/password`;
+  const wrong = `${folder}/wrong`;
   writeFileSync(right, `${user.password}\n`);
   writeFileSync(wrong, 'another\n');
   const place = ['--endpoints', etcd.secureEndpoints.join(), '--prefix', user.prefix];

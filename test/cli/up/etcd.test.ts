@@ -197,7 +197,8 @@ async function countsAfter(etcd: EtcdCluster, ...words: string[]): Promise<numbe
 
 withEtcd('existing brokers and topics are kept, and others are added only on request', (etcd) =>
   withDataDir(async (folder) => {
-    const [file, another] = [`${folder}/topics.yaml`, `${folder}/more.yaml`];
+    const file = `${folder}/topics.yaml`;
+    const another = `${folder}/more.yaml`;
     writeFileSync(file, topicFile('orders', 2));
     writeFileSync(another, topicFile('payments', 2));
     assert.equal(await countsAfter(etcd, '--brokers', '3', '--topics', file), [3, 1]);

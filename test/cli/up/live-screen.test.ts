@@ -25,7 +25,11 @@ const link = { state: 'connected', delivered: 1, dropped: 0, reconnects: 0 } as 
 
 function status(changes: Partial<ClusterStatus> = {}): ClusterStatus {
   return {
-    ...{ leader: 1, term: 2, healthy: true, problems: [], reasons: [] },
+    leader: 1,
+    term: 2,
+    healthy: true,
+    problems: [],
+    reasons: [],
     metadata: { brokers: 6, topics: 12, partitions: 228, problems: [] },
     nodes: [node(1, { role: 'leader' }), node(2), node(3)],
     links: [
@@ -38,14 +42,18 @@ function status(changes: Partial<ClusterStatus> = {}): ClusterStatus {
 
 function ill(): ClusterStatus {
   return status({
-    ...{ leader: null, healthy: false, problems: ['no leader', 'link 1-3 is cut'] },
+    leader: null,
+    healthy: false,
+    problems: ['no leader', 'link 1-3 is cut'],
     nodes: [node(1, { role: 'stopped', stopReason: 'killed' }), node(2), node(3)],
     links: [
       { ...link, ends: [1, 2] },
       { ...link, ends: [1, 3], state: 'cut' },
     ],
     metadata: {
-      ...{ brokers: 6, topics: 1, partitions: 228 },
+      brokers: 6,
+      topics: 1,
+      partitions: 228,
       problems: [
         { reason: 'fencedBrokers', count: 1, names: ['4'], detail: '1 broker is fenced: 4' },
         { reason: 'underReplicatedPartitions', count: 7, names: [], detail: '7 partitions are under-replicated: a' },
@@ -95,18 +103,18 @@ test('80x24: health, nodes, figures, events, and how to continue', () => {
 });
 
 const BROKERS: LiveState['brokers'] = [1, 2, 3].map((id) => ({
-  ...{ broker: id, address: `127.0.0.1:${9091 + id}`, state: id === 3 ? 'killed' : 'running' },
+  broker: id,
+  address: `127.0.0.1:${9091 + id}`,
+  state: id === 3 ? 'killed' : 'running',
   counts: id === 3 ? null : cannedCounts,
 }));
 const GROUPS: LiveState['groups'] = Array.from({ length: 7 }, (_, lag) => ({
-  ...{
-    groupId: `group-${lag}`,
-    state: 'Stable',
-    protocolType: 'consumer',
-    members: 2,
-    lag,
-    waiting: lag === 0 ? 40 : 0,
-  },
+  groupId: `group-${lag}`,
+  state: 'Stable',
+  protocolType: 'consumer',
+  members: 2,
+  lag,
+  waiting: lag === 0 ? 40 : 0,
 }));
 
 test('running brokers and the groups with the most lag have tables if there is room', () => {

@@ -1,6 +1,7 @@
 /**
  * One service for each client, on the client's default settings. It reads `orders` in the group `billing`, and writes
- * each message to `bills`. It prints a line that begins with `assigned` or `error` for each that its client hands to it.
+ * each message to `bills`. It prints a line that begins with `assigned` or `error` for each that its client hands to
+ * it.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

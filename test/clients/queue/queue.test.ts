@@ -1,5 +1,6 @@
 /**
- * Two workers of each client share a queue, while each broker in turn is killed. They release every seventh message once.
+ * Two workers of each client share a queue, while each broker in turn is killed. They release every seventh message
+ * once.
  * @proof It starts JVMs, and downloads the clients once.
  */
 import { readFileSync } from 'node:fs';

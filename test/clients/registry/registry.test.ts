@@ -21,7 +21,8 @@ const FORMATS = ['AVRO', 'PROTOBUF', 'JSON'];
 const pathOf = (name: string): string => fileURLToPath(new URL(`test/clients/registry/${name}`, repositoryRoot));
 
 async function inNode(library: string, installed: string): Promise<Words> {
-  const [folder, node] = [await installWithNpm(installed, 'kafkajs@2.2.4'), await installNode('24')];
+  const folder = await installWithNpm(installed, 'kafkajs@2.2.4');
+  const node = await installNode('24');
   return ['sh', '-c', 'cd "$0" && exec "$@"', folder, node, pathOf('node.js'), library];
 }
 

@@ -6,8 +6,12 @@ import * as kafka from '../../support/kafka-client.js';
 
 const test = suite('the order of lists');
 const { ask, NO_UUID } = kafka;
-const [TOPIC, GROUP, TRANSACTIONAL_ID] = [2, 3, 5];
-const [LITERAL, ALL, DENY] = [3, 2, 2];
+const TOPIC = 2;
+const GROUP = 3;
+const TRANSACTIONAL_ID = 5;
+const LITERAL = 3;
+const ALL = 2;
+const DENY = 2;
 const UNKNOWN_ID = 'dW5rbm93bi10b3BpYy1pZA';
 const namesOf = (entries: readonly { readonly name: string | null }[]): string =>
   entries.map(({ name }) => name).join();
@@ -19,8 +23,13 @@ function withBroker(body: (address: string | undefined) => Promise<void>): Promi
     const [address] = cluster.bootstrapServers;
     for (const name of ['a', 'b']) await cluster.topic(name).send('one');
     const creations = [TOPIC, GROUP, TRANSACTIONAL_ID].map((resourceType) => ({
-      ...{ resourceType, resourceName: 'secret', resourcePatternType: LITERAL },
-      ...{ principal: 'User:*', host: '*', operation: ALL, permissionType: DENY },
+      resourceType,
+      resourceName: 'secret',
+      resourcePatternType: LITERAL,
+      principal: 'User:*',
+      host: '*',
+      operation: ALL,
+      permissionType: DENY,
     }));
     await ask(address, kafka.createAcls, { creations });
     await body(address);
@@ -30,7 +39,9 @@ function withBroker(body: (address: string | undefined) => Promise<void>): Promi
 test('refused offsets come first when they are changed, and last when they are read', () =>
   withBroker(async (address) => {
     const topics = ['a', 'secret', 'b', 'missing'].map((name) => ({
-      ...{ name, topicId: NO_UUID, partitionIndexes: [0] },
+      name,
+      topicId: NO_UUID,
+      partitionIndexes: [0],
       partitions: (name === 'b' ? [0, 9] : [0]).map((partitionIndex) => ({ partitionIndex, committedOffset: 1 })),
     }));
     const committed = await ask(address, kafka.offsetCommit, { groupId: 'g', topics }, 9);

@@ -18,8 +18,10 @@ const SMALL = { nodes: 1, brokers: { count: 1, config: { 'offsets.topic.num.part
 
 /** Written by hand from Kafka's message definitions, so that it shares nothing with the encoder. */
 function describe(key: Uint8Array, value: Uint8Array | null): string {
-  const [named, held] = [Buffer.from(key), value && Buffer.from(value)];
-  const [type, end] = [named.readInt16BE(0), 4 + named.readInt16BE(2)];
+  const named = Buffer.from(key);
+  const held = value && Buffer.from(value);
+  const type = named.readInt16BE(0);
+  const end = 4 + named.readInt16BE(2);
   const group = named.toString('utf8', 4, end);
   if (type !== 1) return `${group} type ${type} ${held === null ? 'gone' : 'set'}`;
   const place = `${named.toString('utf8', end + 2, named.length - 4)}-${named.readInt32BE(named.length - 4)}`;

@@ -12,7 +12,9 @@ import * as kafka from '../../support/kafka-client.js';
 
 const { ErrorCode } = kafka;
 const test = suite('share partitions');
-const [ACCEPT, RELEASE, REJECT] = [1, 2, 3];
+const ACCEPT = 1;
+const RELEASE = 2;
+const REJECT = 3;
 const OPTIONS = { nodes: 1, brokers: 2, proposalTimeoutMs: 60_000 };
 
 type Part = readonly [firstOffset: number, lastOffset: number, type: number];
@@ -25,7 +27,9 @@ class Sharer {
   #epoch = 0;
 
   constructor(connection: kafka.Connection, topicId: string, memberId: string) {
-    [this.#connection, this.#topicId, this.#memberId] = [connection, topicId, memberId];
+    this.#connection = connection;
+    this.#topicId = topicId;
+    this.#memberId = memberId;
   }
 
   static async open(cluster: Cluster, brokerId: number, memberId: string): Promise<Sharer> {

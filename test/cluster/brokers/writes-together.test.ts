@@ -25,11 +25,13 @@ async function writeThree(cluster: Cluster): Promise<number> {
   await cluster.store().createTopic('t', { partitions: 1, replicationFactor: 2 });
   await cluster.topic('t').send('first');
   const id = (await cluster.store().getPartition('t', 0))?.leader ?? 0;
-  const [leader, follower] = [cluster.broker(id), cluster.broker(3 - id)];
+  const leader = cluster.broker(id);
+  const follower = cluster.broker(3 - id);
   const [host, port] = leader.address.split(':');
   const socket = connect(Number(port), host).on('error', () => undefined);
   await once(socket, 'connect');
-  const [frames, offsets] = [new FrameAssembler(), [] as (number | undefined)[]];
+  const frames = new FrameAssembler();
+  const offsets = [] as (number | undefined)[];
   socket.on('data', (chunk: Buffer) => {
     frames.add(chunk);
     for (let frame = frames.take(); frame !== null; frame = frames.take())

@@ -75,11 +75,13 @@ test('a member of the consumer protocol gives up all partitions in a rebalance, 
     await store.createTopic('orders', { partitions: 3, replicationFactor: 1 });
     const member = { groupId: 'billing', memberId: 'one' };
     const joined = await store.groups.consumerHeartbeat({ ...member, topics: ['orders'] });
-    let [memberEpoch, owned] = [joined.memberEpoch, joined.assignment ?? []];
+    let memberEpoch = joined.memberEpoch;
+    let owned = joined.assignment ?? [];
     const sizes: number[] = [];
     const beat = async (): Promise<void> => {
       const answer = await store.groups.consumerHeartbeat({ ...member, memberEpoch, owned });
-      [memberEpoch, owned] = [answer.memberEpoch, answer.assignment ?? owned];
+      memberEpoch = answer.memberEpoch;
+      owned = answer.assignment ?? owned;
       sizes.push(owned.flatMap(({ partitions }) => partitions).length);
     };
     const rebalance = { isOver: false };

@@ -12,7 +12,8 @@ import { eventually } from '../../support/deadline.js';
 import { PartitionClient } from '../../support/partition-client.js';
 
 const test = suite('cluster: ageing');
-const [HOUR, DAY] = [3_600_000, 86_400_000];
+const HOUR = 3_600_000;
+const DAY = 86_400_000;
 const COMPACT = { extra: { 'cleanup.policy': 'compact' } };
 
 function shared(name: string, body: (cluster: Cluster) => Promise<void>): void {

@@ -93,8 +93,13 @@ shared('an earlier baseline and none take effect at the next reset', async (clus
 shared('during resets no client misses a topic, an ACL or a schema, and a removed ACL comes back', async (cluster) => {
   const admin = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING }).admin();
   const acl = {
-    ...{ resourceType: AclResourceTypes.GROUP, resourceName: 'g', resourcePatternType: ResourcePatternTypes.LITERAL },
-    ...{ principal: 'User:a', host: '*', operation: AclOperationTypes.READ, permissionType: AclPermissionTypes.ALLOW },
+    resourceType: AclResourceTypes.GROUP,
+    resourceName: 'g',
+    resourcePatternType: ResourcePatternTypes.LITERAL,
+    principal: 'User:a',
+    host: '*',
+    operation: AclOperationTypes.READ,
+    permissionType: AclPermissionTypes.ALLOW,
   };
   await admin.connect();
   await admin.createAcls({ acl: [acl] });
@@ -109,7 +114,8 @@ shared('during resets no client misses a topic, an ACL or a schema, and a remove
     async () => `${(await cluster.acls()).acls.length} ACL`,
     async () => String(await askRegistry(cluster, 'GET /subjects')),
   ];
-  const [seen, state] = [new Set<string>(), { resets: 0 }];
+  const seen = new Set<string>();
+  const state = { resets: 0 };
   const looking = looks.map(async (look) => {
     while (state.resets < 10) seen.add(await look());
   });

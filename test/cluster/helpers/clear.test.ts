@@ -62,7 +62,9 @@ withOrders(
   async (cluster, open) => {
     for (const name of ['written', 'read', 'left', 'unused']) await create(cluster, name);
     await cluster.topic('orders').send(['a', 'b']);
-    const [writer, reader, leaver] = [await open('written'), await open('read'), await open('left')];
+    const writer = await open('written');
+    const reader = await open('read');
+    const leaver = await open('left');
     await Promise.all([writer.produce(kafka.batchOf(['a'])), reader.fetch(0), leaver.produce(kafka.batchOf(['a']))]);
     await disconnect(cluster, leaver);
     const { orders, written, read } = await topicsOf(cluster);
@@ -101,7 +103,8 @@ withOrders(
   async (cluster, open) => {
     const { groups } = cluster.store();
     await cluster.topic('orders').send(['a', 'b']);
-    const [living, vanished] = [await open(), await open()];
+    const living = await open();
+    const vanished = await open();
     const beat = await living.join('living', 'one');
     await vanished.join('vanished', 'two');
     await groups.commitOffsets({ groupId: 'ended', offsets: [{ topic: 'orders', partition: 0, offset: 1 }] });
@@ -139,7 +142,8 @@ withOrders(
       await write(0);
       return { client, producer, write };
     };
-    const [living, ended] = [await begin('living'), await begin('ended')];
+    const living = await begin('living');
+    const ended = await begin('ended');
     await disconnect(cluster, ended.client);
     await cluster.clear();
     assert.equal(await transactionsOf(cluster), ['living Ongoing']);
@@ -174,7 +178,8 @@ withOrders(
 withOrders('faults end, and brokers, replicas, leaders and settings return', async (cluster, open) => {
   const store = cluster.store();
   const observe = async (): Promise<unknown> => {
-    const [info, [partition]] = [await store.getTopic('orders'), await store.listPartitions('orders')];
+    const info = await store.getTopic('orders');
+    const [partition] = await store.listPartitions('orders');
     const { leader, replicas, isr = [] } = partition ?? {};
     const brokers = (await store.listBrokers()).map(({ id, status }) => `${id} ${status}`);
     return { id: info?.id, config: info?.config, leader, replicas, inSync: isr.length, brokers };
@@ -232,7 +237,8 @@ withOrders('a reset gives a waiting fetch an error from which librdkafka recover
 withOrders(
   'after a reset, a consumer at its old position is out of range instead of skipping messages',
   async (cluster, open) => {
-    const [stale, seeking] = [await open(), await open()];
+    const stale = await open();
+    const seeking = await open();
     await cluster.topic('orders').send(['a', 'b']);
     const waiting = [stale, seeking].map((client) => client.fetch(2, { maxWaitMs: 1 }));
     await Promise.all(waiting);

@@ -53,7 +53,8 @@ test('helpers and connections without a request are not clients', async () => {
 test('a client has its connections, topics, groups and errors, until a reset, and stays after it has left', async () => {
   await cluster.store().createTopic('orders', { partitions: 2, replicationFactor: 2 });
   const kafka = kafkaOf(cluster, { clientId: 'shop', retry: { initialRetryTime: 5 } });
-  const [producer, consumer] = [kafka.producer(), kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 50 })];
+  const producer = kafka.producer();
+  const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 50 });
   try {
     await Promise.all([producer.connect(), consumer.connect()]);
     await consumer.subscribe({ topic: 'orders', fromBeginning: true });

@@ -41,7 +41,8 @@ test('messages are sent, read back, selected and waited for', () =>
 test('keys and headers that are no text keep their bytes, also when they are sent again', () =>
   withSharedCluster('bytes', { nodes: 1, brokers: 1 }, async (cluster) => {
     const topic = cluster.topic('orders');
-    const [key, other] = [Uint8Array.of(0xff, 0xfe, 0), Uint8Array.of(0xfd)];
+    const key = Uint8Array.of(0xff, 0xfe, 0);
+    const other = Uint8Array.of(0xfd);
     const headers = { constructor: 'x', trace: other, ['__proto__']: ['é', key] };
     await topic.send([
       { key, value: '1', headers },

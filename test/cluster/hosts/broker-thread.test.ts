@@ -74,7 +74,8 @@ test('requests outlive their connection, and a failed write with acks=0 closes i
 
 test('helpers avoid a broker that is paused, dead or starting, and clients wait for its start', () =>
   withCluster('starting', { ...SMALL, brokers: 2 }, async (cluster) => {
-    const [first, topic] = [cluster.broker(1), cluster.topic('orders')];
+    const first = cluster.broker(1);
+    const topic = cluster.topic('orders');
     await cluster.store().createTopic('orders', { partitions: 1, replicationFactor: 1, assignment: [[2]] });
     await first.pause();
     await topic.send('paused');

@@ -62,7 +62,8 @@ const cases: readonly (readonly [string, string, string, RegExp])[] = [
 const entry = new URL('../../../src/index.js', import.meta.url).href;
 for (const [name, hook, call, expected] of cases) {
   test(name, async () => {
-    const [hookFile, program] = [join(folder, 'hook.cjs'), join(folder, 'start.mjs')];
+    const hookFile = join(folder, 'hook.cjs');
+    const program = join(folder, 'start.mjs');
     writeFileSync(hookFile, hook);
     writeFileSync(
       program,

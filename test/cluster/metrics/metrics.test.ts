@@ -87,7 +87,11 @@ test('after a kill of the leader the others count a new one, and the dead node i
     const before = await leaderChanges(cluster, one);
     await cluster.node(leader).kill();
     assert.equal(nodeOf(await cluster.metrics(), leader), {
-      ...{ node: leader, up: false, paused: false, raft: null, store: null },
+      node: leader,
+      up: false,
+      paused: false,
+      raft: null,
+      store: null,
     });
     await eventually(async () => (await leaderChanges(cluster, one)) > before, 'another leader is seen');
     await cluster.node(leader).restart();
@@ -108,7 +112,7 @@ test('paused nodes, even the leader, report nothing and delay no one', () =>
     await Promise.all([cluster.node(leader).pause(), cluster.node(one).pause()]);
     const metrics = await cluster.metrics();
     for (const id of [leader, one]) {
-      assert.equal(nodeOf(metrics, id), { ...{ node: id, up: true, paused: true, raft: null, store: null } });
+      assert.equal(nodeOf(metrics, id), { node: id, up: true, paused: true, raft: null, store: null });
     }
     assert.is(nodeOf(metrics, other).raft === null, false);
     assert.match(prometheusText(metrics), new RegExp(`^conclave_server_paused\\{node="${leader}"\\} 1$`, 'm'));

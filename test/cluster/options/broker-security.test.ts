@@ -120,14 +120,16 @@ test('a client without TLS on a port with TLS, and the reverse, are disconnected
 
 test('a client that stops during the handshake or the authentication is disconnected after a time', () =>
   withCluster('silent', { nodes: 1, brokers: { count: 1, tls: true, sasl: { users } } }, async (cluster) => {
-    const [nothing, withTls] = [new Uint8Array(0), true];
+    const nothing = new Uint8Array(0);
+    const withTls = true;
     await Promise.all([closedByBroker(cluster, nothing), closedByBroker(cluster, nothing, withTls)]);
   }));
 
 test('with requestCert, only clients with a certificate of the authority can connect', async () => {
   const openssl = opensslProgram('certificates of clients');
   if (openssl === null) return;
-  const [own, other] = [makeCertificates(openssl), makeCertificates(openssl)];
+  const own = makeCertificates(openssl);
+  const other = makeCertificates(openssl);
   try {
     const [ca, cert, key] = [own.caFile, own.certFile, own.keyFile].map((file) => readFileSync(file)) as [
       Buffer,

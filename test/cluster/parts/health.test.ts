@@ -112,7 +112,8 @@ test('an outdated status is not sent', async () => {
   const feed = new EventFeed(() => undefined);
   const monitor = new HealthMonitor(feed, () => Promise.resolve());
   const listener = listen(feed);
-  const [slow, quick] = [monitor.begin(), monitor.begin()];
+  const slow = monitor.begin();
+  const quick = monitor.begin();
   quick(statusOf('fencedBrokers'));
   slow(statusOf());
   await listener.end();

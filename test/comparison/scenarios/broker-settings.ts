@@ -1,4 +1,6 @@
-/** The settings of brokers change while the cluster runs, and topics follow. Their types and defaults are compared too. */
+/**
+ * The settings of brokers change while the cluster runs, and topics follow. Their types and defaults are compared too.
+ */
 import fc from 'fast-check';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
 import {
@@ -12,7 +14,9 @@ import { defineScenario, mostly, operation, versionOf } from '../scenario.js';
 import { encode } from './shared/batches.js';
 import { createTopic, TIMEOUT_MS } from './shared/topics.js';
 
-const [TOPIC, BROKER, DEFAULT_SOURCE] = [2, 4, 5];
+const TOPIC = 2;
+const BROKER = 4;
+const DEFAULT_SOURCE = 5;
 const MIN_ISR = 'min.insync.replicas';
 
 /** None of them harms the internal topics, or locks the clients out. */

@@ -1,4 +1,6 @@
-/** The mistakes that programs commonly make, one by one, so that each release shows its code and its message for them. */
+/**
+ * The mistakes that programs commonly make, one by one, so that each release shows its code and its message for them.
+ */
 import fc from 'fast-check';
 import { Operation, PatternType, Permission, ResourceType } from '../../../src/broker/security/access-rules.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
@@ -25,7 +27,8 @@ import { createTopic, TIMEOUT_MS, UNKNOWN_ID } from './shared/topics.js';
 
 type Lists = readonly (readonly number[])[];
 
-const [TOPIC, BROKER] = [2, 4];
+const TOPIC = 2;
+const BROKER = 4;
 const DAY_MS = 86_400_000;
 const BAD_NAMES = ['', '.', '..', '@a b', `@${'x'.repeat(250)}`];
 const BAD_LISTS: readonly Lists[] = [[[]], [[1, 1]], [[9]], [[-1]], [[1], [1, 2]]];

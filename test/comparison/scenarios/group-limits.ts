@@ -24,7 +24,8 @@ import {
 import { createTopic } from './shared/topics.js';
 
 const GROUP_RESOURCE = 32;
-const [SESSION, INTERVAL] = ['consumer.session.timeout.ms', 'consumer.heartbeat.interval.ms'];
+const SESSION = 'consumer.session.timeout.ms';
+const INTERVAL = 'consumer.heartbeat.interval.ms';
 
 type State = GroupState & { groups: number };
 
@@ -56,7 +57,10 @@ const joinLarge = operation(
       );
     const { group } = nextGroup(state, sized('groupId', ''));
     const member: Member = {
-      ...{ client: sized('client', 'c'), id: isClassic ? '' : sized('memberId', '~'), epoch: 0, owned: {} },
+      client: sized('client', 'c'),
+      id: isClassic ? '' : sized('memberId', '~'),
+      epoch: 0,
+      owned: {},
       instanceId: part === 'instanceId' ? sized(part, 'i') : null,
       topics: ['@a', text === 'ü' ? 't' : sized('topic', 't'), ...many('topics', count)],
     };
@@ -96,39 +100,49 @@ const commitWithoutId = operation(1, fc.nat(100), async (clients, committedOffse
 });
 
 const PIECES = [
-  ...[
-    'a',
-    'b',
-    'A',
-    '.',
-    '.*',
-    '[ab]',
-    '[^a]',
-    '\\w',
-    '\\D',
-    '(a|b)',
-    '(?i)',
-    '(?U)',
-    '(?P<n>a)',
-    '(?<m>b)',
-    '$',
-    '\\b',
-    '\\B',
-  ],
-  ...[
-    '[[:alpha:]]',
-    '[^[:space:]]',
-    '[[:^digit:]]',
-    '\\pL',
-    '\\p{Lu}',
-    '\\PN',
-    '\\141',
-    '\\x61',
-    '\\Qa\\E',
-    '\\z',
-    '\\Z',
-  ],
-  ...['*', '+', '?', '*+', '{1}', '{0,2}', '{1001}', '{2,1}', '(', ')', '[', '(?=a)', '\\1', '\\é', '(a{1,40}){1,40}'],
+  'a',
+  'b',
+  'A',
+  '.',
+  '.*',
+  '[ab]',
+  '[^a]',
+  '\\w',
+  '\\D',
+  '(a|b)',
+  '(?i)',
+  '(?U)',
+  '(?P<n>a)',
+  '(?<m>b)',
+  '$',
+  '\\b',
+  '\\B',
+  '[[:alpha:]]',
+  '[^[:space:]]',
+  '[[:^digit:]]',
+  '\\pL',
+  '\\p{Lu}',
+  '\\PN',
+  '\\141',
+  '\\x61',
+  '\\Qa\\E',
+  '\\z',
+  '\\Z',
+  '*',
+  '+',
+  '?',
+  '*+',
+  '{1}',
+  '{0,2}',
+  '{1001}',
+  '{2,1}',
+  '(',
+  ')',
+  '[',
+  '(?=a)',
+  '\\1',
+  '\\é',
+  '(a{1,40}){1,40}',
 ];
 
 /** Kafka resolves an expression after its response. The topic `z` always matches, and shows when it has done so. */

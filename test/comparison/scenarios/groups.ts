@@ -9,7 +9,8 @@ import { administration } from './shared/group-administration.js';
 import { createTopics, groupState, type GroupState } from './shared/group-members.js';
 import { findCoordinators } from './shared/group-lookups.js';
 
-const [LITERAL, ALLOW] = [3, 3];
+const LITERAL = 3;
+const ALLOW = 3;
 const common = { state: groupState, opening: ['createTopics'], closing: ['readAll'], recordedSeeds: 12 } as const;
 
 const permissions = fc.subarray(

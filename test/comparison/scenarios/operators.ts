@@ -1,4 +1,7 @@
-/** The APIs for what Conclave does not set up, and the versions of AddPartitionsToTxn for brokers. Nothing here changes Kafka. */
+/**
+ * The APIs for what Conclave does not set up, and the versions of AddPartitionsToTxn for brokers. Nothing here changes
+ * Kafka.
+ */
 import fc from 'fast-check';
 import { must } from '../../../src/assert.js';
 import { oldestInKafka } from '../../../src/broker/apis/shared/old-versions.js';

@@ -39,7 +39,9 @@ function attempt<Request extends Fields>(api: Api<Request>, request: (terms: Ter
   return { api, request, to } as unknown as Attempt;
 }
 
-const [groupId, consumerGroup, transactionalId] = ['@g', '@gc', '@x'];
+const groupId = '@g';
+const consumerGroup = '@gc';
+const transactionalId = '@x';
 /** No member and no producer has these, so that a request that is allowed changes nothing. */
 const member = { groupId, memberId: 'unknown', generationId: 7 };
 const producer = { transactionalId, producerId: 2 ** 50, producerEpoch: 0 };
@@ -200,7 +202,10 @@ const ATTEMPTS: readonly Attempt[] = [
   }),
 ];
 
-/** Other scenarios compare these fields. Here it only matters whether a client learns anything of them. Conclave has no internal topics. */
+/**
+ * Other scenarios compare these fields. Here it only matters whether a client learns anything of them. Conclave has no
+ * internal topics.
+ */
 const DETAILS = /^(configs|nodeId|members|currentVoters|observers|nodes|partitionSize|groupEpoch|assignmentEpoch)$/;
 
 function withoutDetails(value: unknown, name = ''): unknown {

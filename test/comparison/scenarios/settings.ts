@@ -14,7 +14,10 @@ import { BROKER_IDS } from '../clients.js';
 import { defineScenario, mostly, operation, versionOf } from '../scenario.js';
 import { createTopic, TIMEOUT_MS } from './shared/topics.js';
 
-const [TOPIC, BROKER, BROKER_LOGGER, CLIENT_METRICS] = [2, 4, 8, 16];
+const TOPIC = 2;
+const BROKER = 4;
+const BROKER_LOGGER = 8;
+const CLIENT_METRICS = 16;
 const BROKER_KEYS = [
   'num.partitions',
   'auto.create.topics.enable',

@@ -22,7 +22,8 @@ import {
 } from './shared/group-members.js';
 
 const GROUP_RESOURCE = 32;
-const [LITERAL, ALLOW] = [3, 3];
+const LITERAL = 3;
+const ALLOW = 3;
 
 interface State extends GroupState {
   /** The topics whose partitions the group can assign. */
@@ -58,7 +59,10 @@ interface Beat {
 function heartbeatOf(state: State, member: Member, given: Beat) {
   const { flaw = null, topics = null, rackId = null, leaves = false } = given;
   return {
-    ...{ groupId: state.groupId, memberId: member.id, memberEpoch: leaves ? -1 : member.epoch, rackId },
+    groupId: state.groupId,
+    memberId: member.id,
+    memberEpoch: leaves ? -1 : member.epoch,
+    rackId,
     subscribedTopicNames: topics ?? (member.epoch === 0 ? member.topics : null),
     ...(flaw === null ? {} : FLAWS[flaw](member)),
   };
@@ -140,7 +144,8 @@ const describe = operation(
 );
 
 type Sent = Awaited<ReturnType<typeof routeOf>>;
-const [groupId, memberId] = ['@g', '~0'];
+const groupId = '@g';
+const memberId = '~0';
 const offsets = [{ name: '@a', partitions: [{ partitionIndex: 0, committedOffset: 1, committedMetadata: '' }] }];
 
 /** Only those that make no group of another type. */
@@ -308,7 +313,16 @@ export const scenarios = [
     name: 'share-groups',
     state: () => ({ ...groupState(), prepared: new Set(), wasShared: false }),
     operations: {
-      ...{ createTopics, spread, describe, look, commit, join, joinAsConsumer, remove, joinOtherType, allow },
+      createTopics,
+      spread,
+      describe,
+      look,
+      commit,
+      join,
+      joinAsConsumer,
+      remove,
+      joinOtherType,
+      allow,
       begin: operation(0, fc.constant(null), (clients, _, state: State) =>
         beat(clients, state, memberAt(state, 0), {}),
       ),

@@ -12,7 +12,11 @@ import { encode } from './shared/batches.js';
 import { createTopic, TIMEOUT_MS } from './shared/topics.js';
 
 const GROUP_RESOURCE = 32;
-const [GAP, ACCEPT, RELEASE, REJECT, RENEW] = [0, 1, 2, 3, 4];
+const GAP = 0;
+const ACCEPT = 1;
+const RELEASE = 2;
+const REJECT = 3;
+const RENEW = 4;
 const groupId = '@g';
 
 interface Session {
@@ -76,8 +80,11 @@ const fetch = operation(6, fetchPlan, async (clients, { at, version, limits, typ
   const session = sessionAt(state, at);
   const request = {
     ...requestOf(state, session, session.held.splice(0, types.length), types),
-    ...{ ...limits, shareAcquireMode: version < 2 ? 0 : limits.shareAcquireMode },
-    ...{ maxWaitMs: 20_000, minBytes: 1, forgottenTopicsData: [] },
+    ...limits,
+    shareAcquireMode: version < 2 ? 0 : limits.shareAcquireMode,
+    maxWaitMs: 20_000,
+    minBytes: 1,
+    forgottenTopicsData: [],
   };
   const response = await clients.ask(apis.shareFetch, version, request, { client: session.memberId });
   session.epoch += 1;
@@ -104,8 +111,10 @@ const acknowledge = operation(7, acknowledgePlan, async (clients, { at, version,
   const request = { ...requestOf(state, session, held, types), shareSessionEpoch, isRenewAck };
   const response = await clients.ask(apis.shareAcknowledge, version, request, { client: session.memberId });
   if (response?.errorCode !== 0) return;
-  if (flaw === 'closes') [session.epoch, session.held] = [0, []];
-  else session.epoch += 1;
+  if (flaw === 'closes') {
+    session.epoch = 0;
+    session.held = [];
+  } else session.epoch += 1;
 });
 
 /** Kafka's start offset may trail once messages are acknowledged, so it is read before that. */

@@ -34,12 +34,19 @@ const GROUP_RESOURCE = 32;
 const NO_TASKS: Tasks = { activeTasks: [], standbyTasks: [], warmupTasks: [] };
 
 const internal = (name: string, partitions = 0): Subtopology['stateChangelogTopics'][number] => ({
-  ...{ name, partitions, replicationFactor: 1 },
+  name,
+  partitions,
+  replicationFactor: 1,
   topicConfigs: [{ key: 'cleanup.policy', value: 'compact' }],
 });
 const part = (subtopologyId: string, given: Partial<Subtopology>): Subtopology => ({
-  ...{ subtopologyId, sourceTopics: [], sourceTopicRegex: [], repartitionSinkTopics: [], repartitionSourceTopics: [] },
-  ...{ stateChangelogTopics: [internal(`@log${subtopologyId}`)], copartitionGroups: [] },
+  subtopologyId,
+  sourceTopics: [],
+  sourceTopicRegex: [],
+  repartitionSinkTopics: [],
+  repartitionSourceTopics: [],
+  stateChangelogTopics: [internal(`@log${subtopologyId}`)],
+  copartitionGroups: [],
   ...given,
 });
 const joining = (sourceTopics: number[], repartitionSourceTopics: number[]): Partial<Subtopology> => ({
@@ -117,15 +124,20 @@ async function beat(
   const identity = identityOf(state, member, flaw === 'unknownId' && member.epoch === 0 ? null : flaw);
   const { groupId, memberId, groupInstanceId: instanceId, generationId: memberEpoch } = identity;
   const first = {
-    ...{ ...NO_TASKS, rebalanceTimeoutMs: LONG_MS, processId: `process${place}`, clientTags: [] },
-    ...{
-      topology: { epoch: 1, subtopologies: TOPOLOGIES[state.topology] },
-      // With a host, Kafka fails as long as a topic does not fit.
-      userEndpoint: /^(stateless|counting)$/.test(state.topology) ? { host: `h${place}`, port: 1 } : null,
-    },
+    ...NO_TASKS,
+    rebalanceTimeoutMs: LONG_MS,
+    processId: `process${place}`,
+    clientTags: [],
+    topology: { epoch: 1, subtopologies: TOPOLOGIES[state.topology] },
+    // With a host, Kafka fails as long as a topic does not fit.
+    userEndpoint: /^(stateless|counting)$/.test(state.topology) ? { host: `h${place}`, port: 1 } : null,
   };
   const request = {
-    ...{ groupId, memberId, memberEpoch, instanceId, endpointInformationEpoch: state.endpointEpochs[place] ?? 0 },
+    groupId,
+    memberId,
+    memberEpoch,
+    instanceId,
+    endpointInformationEpoch: state.endpointEpochs[place] ?? 0,
     ...(memberEpoch === 0 ? first : state.tasks[place]),
     ...changes,
   };
@@ -192,7 +204,9 @@ export const scenarios = [
     name: 'streams-groups',
     state: () => ({ ...groupState(), topology: 'stateless', tasks: [], endpointEpochs: [], joined: new Set() }),
     operations: {
-      ...{ ...others, createTopics, describeStreams },
+      ...others,
+      createTopics,
+      describeStreams,
       prepare: operation(0, topologyGiven, (clients, topology, state: State) => {
         state.topology = topology;
         const times = { 'streams.initial.rebalance.delay.ms': 0, 'streams.assignment.interval.ms': 0 };

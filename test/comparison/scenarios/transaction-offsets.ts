@@ -50,7 +50,8 @@ interface State extends Producing {
   readonly members: readonly Member[];
 }
 
-const [name, groupId] = ['@t', '@g'];
+const name = '@t';
+const groupId = '@g';
 const SUBSCRIPTION = Uint8Array.of(0, 0, 0, 0, 0, 0, 255, 255, 255, 255);
 const member = fc.constantFrom(0, 0, 1);
 const partition = fc.constantFrom(0, 0, 1);

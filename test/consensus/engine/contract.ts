@@ -1,6 +1,6 @@
 /**
- * The contract of `src/consensus/engine.ts`, which every engine must keep. It runs on real threads, with the test as both
- * neighbours, and does not know which engine it tests.
+ * The contract of `src/consensus/engine.ts`, which every engine must keep. It runs on real threads, with the test as
+ * both neighbours, and does not know which engine it tests.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

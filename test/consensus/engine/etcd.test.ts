@@ -27,7 +27,8 @@ class EtcdGround implements Ground {
   }
 
   another(): Promise<RunningEngine> {
-    const [host, store] = [new MessageChannel(), new MessageChannel()];
+    const host = new MessageChannel();
+    const store = new MessageChannel();
     const log = { writer: randomUUID(), controllerTimeoutMs: CONTROLLER_TIMEOUT_MS, trailingEntries: TRAILING_ENTRIES };
     const nobody = { username: null, password: null, caFile: null, certFile: null, keyFile: null };
     const access = { endpoints: this.#cluster.endpoints, prefix: this.#prefix, ...nobody };

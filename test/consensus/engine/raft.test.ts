@@ -73,7 +73,8 @@ class RaftGround implements Ground {
   #start(id: number, bootstrap: (hello: Hello) => Configuration): Node {
     const member = { id, incarnation: randomUUID() };
     const hello = { clusterId: this.#clusterId, protocolVersion: PROTOCOL_VERSION, member, life: nextLife() };
-    const [host, store] = [new MessageChannel(), new MessageChannel()];
+    const host = new MessageChannel();
+    const store = new MessageChannel();
     const actor = this.#system.spawn<RaftNodeControl>({
       kind: 'raft-node',
       life: hello.life,

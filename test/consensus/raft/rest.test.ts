@@ -93,7 +93,9 @@ test('a follower that cannot hear the leader does not end the rest of the others
 // ------------------------------------------------------------ what counts as quiet
 
 const usual = { electionTimeoutMs: 300, heartbeatIntervalMs: 100 };
-const [self, leader, other] = [memberOf(1), memberOf(2), memberOf(3)];
+const self = memberOf(1);
+const leader = memberOf(2);
+const other = memberOf(3);
 const LEADER_BEAT: Input = { kind: 'timer', timer: 'heartbeat' };
 const fromLeader = (kind: RaftMessage['kind']): Input =>
   ({ kind: 'message', message: { kind, from: leader, to: self, term: 1 } }) as Input;

@@ -230,7 +230,8 @@ test('nodes can be permuted by giving them other names', () => {
 });
 
 test('an answered round counts only as the present one or as an older one', () => {
-  const [first, second] = [fullState(), fullState()];
+  const first = fullState();
+  const second = fullState();
   first.peers.forEach((peer) => (peer.ackedRound = 0));
   second.peers.forEach((peer, position) => (peer.ackedRound = position === 0 ? 1 : 0));
   assert.is(canonicalState(first), canonicalState(second));

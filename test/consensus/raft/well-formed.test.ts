@@ -96,7 +96,8 @@ test('a malformed append or proposal counts as lost: there is no answer and no c
   const network = createNetwork([1, 2, 3]);
   elect(network, 1);
   const broken = { ...textPayloads('a', 'b'), count: 9 };
-  const [leader, follower] = [stateOf(network, 1), stateOf(network, 2)];
+  const leader = stateOf(network, 1);
+  const follower = stateOf(network, 2);
   const append: AppendEntries = {
     kind: 'appendEntries',
     to: memberOf(2),
@@ -107,7 +108,8 @@ test('a malformed append or proposal counts as lost: there is no answer and no c
     runs: [{ firstIndex: 2, term: 1, ...broken }],
     commitIndex: 1,
   };
-  const [before, leaderBefore] = [copyState(follower), copyState(leader)];
+  const before = copyState(follower);
+  const leaderBefore = copyState(leader);
   assert.equal(turn(network, 2, { kind: 'message', message: append }), []);
   assert.is(canonicalState(follower), canonicalState(before));
   assert.equal(turn(network, 1, { kind: 'propose', admission: leader.admission ?? 0, payloads: broken }), []);

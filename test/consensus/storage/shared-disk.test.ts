@@ -72,7 +72,8 @@ test('blocks are reused, filled with zeros, but not while a removed file is stil
 
 test('a disk takes thousands of files, and another thread follows each change', () => {
   const memory = createSharedMemory();
-  const [disk, reader] = [createSharedDisk(memory), createSharedDisk(memory)];
+  const disk = createSharedDisk(memory);
+  const reader = createSharedDisk(memory);
   const expected = new Set<string>();
   const random = createRandom(1);
   for (let number = 0; number < 3_000; number += 1) {

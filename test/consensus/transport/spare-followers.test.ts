@@ -1,4 +1,6 @@
-/** What a busy leader saves by collecting the messages for followers that a commit does not need, and when it does not. */
+/**
+ * What a busy leader saves by collecting the messages for followers that a commit does not need, and when it does not.
+ */
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

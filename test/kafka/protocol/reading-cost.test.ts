@@ -54,7 +54,8 @@ test('one message is read without unpacking those after it', async () => {
 });
 
 test('a search by time stops at the first match', async () => {
-  const [small, large] = [batchWith(10), batchWith(10_000)];
+  const small = batchWith(10);
+  const large = batchWith(10_000);
   await assertGrowth(
     repeated(repeated(() => findTimeIn(small, 0, 3))),
     repeated(repeated(() => findTimeIn(large, 0, 3))),

@@ -1,4 +1,7 @@
-/** Keystores and truststores as Java and OpenSSL write them, and whom brokers and clients then trust. `make-stores.sh` writes them. */
+/**
+ * Keystores and truststores as Java and OpenSSL write them, and whom brokers and clients then trust. `make-stores.sh`
+ * writes them.
+ */
 import { X509Certificate } from 'node:crypto';
 import { readFileSync, rmSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +20,8 @@ const test = suite('keystores and truststores');
 const pathOf = (name: string): string =>
   fileURLToPath(new URL(`../../../../test/kafka/stores/${name}`, import.meta.url));
 const file = (name: string): Buffer => readFileSync(pathOf(name));
-const [ofStore, ofKey] = ['store-secret', 'key-secret'];
+const ofStore = 'store-secret';
+const ofKey = 'key-secret';
 
 function namesIn(pem: string): string {
   return pem

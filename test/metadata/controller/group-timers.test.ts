@@ -76,7 +76,8 @@ sessions('each member has its own session', () => {
   const protocols = [{ name: 'text', metadata: '' }];
   const join = (sessionTimeoutMs: number) =>
     (metadata.accept('join_group', { ...data, protocols, sessionTimeoutMs }) as { memberId: string }).memberId;
-  const [short, long] = [join(100), join(1_000)];
+  const short = join(100);
+  const long = join(1_000);
   group.join(short);
   group.sync(short, 2, {});
   group.sync(long, 2);

@@ -89,7 +89,8 @@ test('formats are distinguished even if the text has errors further on', () => {
 test('a byte-order mark, and all that --generate prints, with the proposed assignment', () => {
   const json = (broker: number): string =>
     `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[${broker}]}]}`;
-  const [current, proposed] = ['Current partition replica assignment', 'Proposed partition reassignment configuration'];
+  const current = 'Current partition replica assignment';
+  const proposed = 'Proposed partition reassignment configuration';
   const printed = `${current}\r\n${json(1)}\r\n\r\n${proposed}\r\n${json(2)}\r\n`;
   assert.is(detectFormat(printed), 'reassignment');
   assert.equal(readReassignment(printed), [{ topic: 't', partition: 0, replicas: [2] }]);

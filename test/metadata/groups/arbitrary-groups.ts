@@ -86,8 +86,13 @@ const DATA = {
 
 const WEEK_AND_MORE_MS = 700_000_000;
 const WEIGHTS: Partial<Record<keyof typeof DATA, number>> = {
-  ...{ join_group: 14, sync_group: 14, commit_offsets: 6, leave_group: 2, complete_rebalance: 2 },
-  ...{ expire_group_members: 2, delete_topic: 1 },
+  join_group: 14,
+  sync_group: 14,
+  commit_offsets: 6,
+  leave_group: 2,
+  complete_rebalance: 2,
+  expire_group_members: 2,
+  delete_topic: 1,
 };
 
 const anyOperation = fc.oneof(

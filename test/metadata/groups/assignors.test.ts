@@ -202,7 +202,8 @@ const subscription = (...topics: string[]) => JSON.stringify({ topics });
 server('a leader that gives no assignments leaves them to the protocol of the group', () => {
   const group = createGroupTester();
   const both = ['range', 'uniform'].map((name) => ({ name, metadata: subscription('orders', 'payments', 'nothing') }));
-  const [first, second] = [group.join('', both), group.join('', both)];
+  const first = group.join('', both);
+  const second = group.join('', both);
   group.join(first, both);
   group.sync(first, 2);
   assert.equal(

@@ -24,7 +24,10 @@ export class Member {
     const first = this.epoch === 0 ? { rebalanceTimeoutMs: 60_000, ...this.#first } : {};
     const { instanceId } = this.#first;
     const request = {
-      ...{ groupId: GROUP, memberId: this.id, memberEpoch: this.epoch, owned: this.owned ?? [] },
+      groupId: GROUP,
+      memberId: this.id,
+      memberEpoch: this.epoch,
+      owned: this.owned ?? [],
       ...(instanceId === undefined ? {} : { instanceId }),
       ...first,
       ...more,

@@ -82,7 +82,8 @@ test('classic members are replaced one by one, and back', () => {
 
 test('a member whose silence ends its session also takes the group back', () => {
   const metadata = prepared();
-  const [first, next] = [new Member(metadata, 'one'), new ClassicMember(metadata)];
+  const first = new Member(metadata, 'one');
+  const next = new ClassicMember(metadata);
   settle([first, next]);
   const members = [{ memberId: 'one', memberEpoch: first.epoch }];
   assert.equal(metadata.accept('fence_consumers', { groupId: GROUP, members }), ['one']);
@@ -91,7 +92,8 @@ test('a member whose silence ends its session also takes the group back', () => 
 
 test('a static member changes the protocol, and keeps its partitions', () => {
   const metadata = prepared();
-  const [before, other] = [new ClassicMember(metadata, 'instance'), new ClassicMember(metadata)];
+  const before = new ClassicMember(metadata, 'instance');
+  const other = new ClassicMember(metadata);
   settle([before, other]);
   const had = before.reads();
   const after = new Member(metadata, 'one', { instanceId: 'instance' });

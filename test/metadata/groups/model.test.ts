@@ -117,9 +117,14 @@ test('each operation answers and changes what Kafka would', () => {
     ...['GroupNotFound', 'UnknownMember', 'IllegalGeneration'].map((code) => `commit_offsets ${code}`),
     ...['RebalanceInProgress', 'TopicNotFound', 'PartitionNotFound'].map((code) => `commit_offsets ${code}`),
     'a place taken by another',
-    ...['Empty', 'PreparingRebalance', 'CompletingRebalance', 'Stable'],
-    ...['delete_offsets GroupNotEmpty', 'delete_group GroupNotEmpty'],
-    ...['complete_rebalance IllegalGeneration', 'leave_group UnknownMember'],
+    'Empty',
+    'PreparingRebalance',
+    'CompletingRebalance',
+    'Stable',
+    'delete_offsets GroupNotEmpty',
+    'delete_group GroupNotEmpty',
+    'complete_rebalance IllegalGeneration',
+    'leave_group UnknownMember',
   ];
   assert.equal(
     expected.filter((what) => (seen.get(what) ?? 0) < 5),

@@ -39,7 +39,8 @@ for (const [rules, code] of [
       answers.map(({ result }) => (result as { error?: { code: string } }).error?.code),
       [code, code],
     );
-    const [captured, copy] = [state.capture(), createReplicatedState(createMetadataMachine(), BOOTSTRAP)];
+    const captured = state.capture();
+    const copy = createReplicatedState(createMetadataMachine(), BOOTSTRAP);
     assert.ok(copy.restore(joinBytes(captured.serialize()), captured.description));
     assert.is(copy.digest(), state.digest());
   });

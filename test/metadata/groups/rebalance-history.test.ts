@@ -90,8 +90,12 @@ test('each epoch of the consumer protocol has its cause', () => {
   fence(two);
   one.follow({ memberEpoch: -1 });
   assert.equal(historyOf(metadata, CONSUMERS), [
-    ...['2 1 joined', '3 1 subscription-changed', '4 1 topics-changed'],
-    ...['5 2 joined', '6 1 session-timeout', '7 0 left'],
+    '2 1 joined',
+    '3 1 subscription-changed',
+    '4 1 topics-changed',
+    '5 2 joined',
+    '6 1 session-timeout',
+    '7 0 left',
   ]);
 });
 

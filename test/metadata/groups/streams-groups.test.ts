@@ -23,8 +23,13 @@ const NO_TASKS: Tasks = { activeTasks: [], standbyTasks: [], warmupTasks: [] };
 
 const internal = (name: string, partitions = 0) => ({ name, partitions, replicationFactor: 0, topicConfigs: [] });
 const part = (subtopologyId: string, given: Partial<Subtopology>): Subtopology => ({
-  ...{ subtopologyId, sourceTopics: [], repartitionSinkTopics: [], repartitionSourceTopics: [] },
-  ...{ stateChangelogTopics: [], copartitioned: [], ...given },
+  subtopologyId,
+  sourceTopics: [],
+  repartitionSinkTopics: [],
+  repartitionSourceTopics: [],
+  stateChangelogTopics: [],
+  copartitioned: [],
+  ...given,
 });
 const writer = part('0', { sourceTopics: ['lines'], repartitionSinkTopics: ['words'] });
 const counter = part('1', { repartitionSourceTopics: [internal('words')], stateChangelogTopics: [internal('log')] });
@@ -45,7 +50,9 @@ class Thread {
   tasks = NO_TASKS;
 
   constructor(metadata: MetadataTester, id: string, own: Partial<StreamsHeartbeat> = {}) {
-    [this.#metadata, this.id, this.own] = [metadata, id, { processId: id, ...own }];
+    this.#metadata = metadata;
+    this.id = id;
+    this.own = { processId: id, ...own };
   }
 
   request(more: Partial<StreamsHeartbeat> = {}): StreamsHeartbeat {
@@ -185,7 +192,8 @@ test('a heartbeat without news changes nothing, and brings the hosts only to a m
   const metadata = prepared();
   const threads = ['a', 'b'].map((id) => new Thread(metadata, id, { userEndpoint: { host: id, port: 80 } }));
   settle(threads);
-  const [one, { groups }] = [must(threads[0], 'a thread'), metadata.machine.image()];
+  const one = must(threads[0], 'a thread');
+  const { groups } = metadata.machine.image();
   const { hosts, endpointEpoch, tasks } = one.beat();
   const counts = hosts?.map((each) => [
     each.userEndpoint.host,
@@ -207,7 +215,8 @@ test('a heartbeat without news changes nothing, and brings the hosts only to a m
 
 test('a demand to shut down reaches all members, and ends with the last', () => {
   const metadata = prepared();
-  const [one, other] = [new Thread(metadata, 'one'), new Thread(metadata, 'other')];
+  const one = new Thread(metadata, 'one');
+  const other = new Thread(metadata, 'other');
   settle([one, other]);
   one.beat({ memberEpoch: -1, shutsDown: true });
   assert.equal(codesOf(other.beat()), [Status.SHUTDOWN_APPLICATION]);
@@ -218,7 +227,8 @@ test('a demand to shut down reaches all members, and ends with the last', () => 
 test('a static member gets its tasks back without a new generation', () => {
   const metadata = prepared();
   const own = { instanceId: 'pod', processId: 'pod' };
-  const [first, next] = [new Thread(metadata, 'first', own), new Thread(metadata, 'next', own)];
+  const first = new Thread(metadata, 'first', own);
+  const next = new Thread(metadata, 'next', own);
   settle([first, new Thread(metadata, 'other')]);
   const { tasks, epoch } = first;
   assert.is(metadata.reject('streams_group_heartbeat', next.request()), 'MemberExists');
@@ -249,8 +259,12 @@ test('an empty group changes between classic and streams with its offsets, and k
   metadata.accept('commit_offsets', { groupId, offsets: [{ topic: 'lines', partition: 0, offset: 7 }] });
   const one = new Thread(metadata, 'one');
   const join = {
-    ...{ groupId, memberId: '', protocolType: 'consumer', protocols: [{ name: 'stream', metadata: '' }] },
-    ...{ sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 10_000 },
+    groupId,
+    memberId: '',
+    protocolType: 'consumer',
+    protocols: [{ name: 'stream', metadata: '' }],
+    sessionTimeoutMs: 10_000,
+    rebalanceTimeoutMs: 10_000,
   };
   one.beat();
   assert.is(metadata.reject('join_group', join), 'GroupNotFound');
@@ -266,7 +280,9 @@ test('an empty group changes between classic and streams with its offsets, and k
 test('a snapshot contains everything', () => {
   const metadata = prepared();
   const own = {
-    ...{ standbyReplicas: 1, userEndpoint: { host: 'h', port: 1 }, clientTags: [{ key: 'zone', value: 'a' }] },
+    standbyReplicas: 1,
+    userEndpoint: { host: 'h', port: 1 },
+    clientTags: [{ key: 'zone', value: 'a' }],
     taskOffsets: [{ subtopologyId: '1', partition: 0, offset: 4 }],
   };
   const threads = ['a', 'b'].map((id) => new Thread(metadata, id, own));

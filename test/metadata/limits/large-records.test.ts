@@ -21,7 +21,8 @@ import { machineWithGroup } from './large-group.js';
 const test = suite('metadata: large records');
 
 test('a group with a lot of member metadata is written as several records', () => {
-  const [members, length] = [600, 65_536];
+  const members = 600;
+  const length = 65_536;
   const protocols = [{ name: 'x', metadata: 'm'.repeat(length) }];
   const times = { sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 10_000 };
   // An id of digits comes before all other keys in an object.

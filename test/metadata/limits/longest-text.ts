@@ -44,7 +44,17 @@ const FORMS: readonly ((length: number) => string)[] = [
 /** Values of settings: every default and choice, and the largest value of each type. */
 export const SETTING_TEXTS: readonly string[] = [
   ...new Set([...TOPIC_SETTINGS.values()].flatMap(({ rule, default: usual }) => [usual, ...choicesOf(rule)])),
-  ...[String(MAX_LONG), '-2', '-1', '-0', '1', '+007', '1e-300', '0.0000001', ' TRUE ', '*', 'compact , delete'],
+  String(MAX_LONG),
+  '-2',
+  '-1',
+  '-0',
+  '1',
+  '+007',
+  '1e-300',
+  '0.0000001',
+  ' TRUE ',
+  '*',
+  'compact , delete',
   longestList(),
 ];
 

@@ -9,7 +9,8 @@ import { reassigned, reverted, withIsr } from '../../../src/metadata/partitions/
 
 const test = suite('metadata: change and elect');
 
-const [CREATED, NOW] = [1_000, 2_000];
+const CREATED = 1_000;
+const NOW = 2_000;
 const PARTITION: PartitionInfo = {
   topic: 't',
   partition: 0,

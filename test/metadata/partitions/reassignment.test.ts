@@ -6,10 +6,8 @@ import { completed, isReassigning, reassigned, reverted } from '../../../src/met
 
 const test = suite('metadata: reassignment');
 
-const [adding, removing] = [
-  [4, 5],
-  [2, 3],
-];
+const adding = [4, 5];
+const removing = [2, 3];
 
 function settled(replicas: number[], isr = replicas): Assignment {
   return { replicas, isr };

@@ -65,7 +65,10 @@ test('only problems: partitions out of sync or without a leader, and their topic
     total: 1,
     rows: [
       {
-        ...{ name: 'c', partitions: 2, replicationFactor: 2, minInsyncReplicas: 1 },
+        name: 'c',
+        partitions: 2,
+        replicationFactor: 2,
+        minInsyncReplicas: 1,
         problems: { underReplicatedPartitions: 2 },
       },
     ],

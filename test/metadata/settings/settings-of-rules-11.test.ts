@@ -45,7 +45,8 @@ function restored(rules: number, operations: readonly (readonly [string, object]
   state.applyRuns([
     { firstIndex: 1, term: 1, ...packPayloads([sealOpening(session, 0), sealRules(rules), ...sealed]) },
   ]);
-  const [captured, machine] = [state.capture(), createMetadataMachine()];
+  const captured = state.capture();
+  const machine = createMetadataMachine();
   const copy = createReplicatedState(machine, BOOTSTRAP);
   assert.ok(copy.restore(joinBytes(captured.serialize()), captured.description));
   assert.is(copy.digest(), state.digest());

@@ -57,12 +57,14 @@ function recordsOf(image: ViewImage): Records {
 
 /** Equal values must be the same objects: records, lists, and the image itself. */
 function checkIdentities(before: ViewImage, after: ViewImage): void {
-  const [old, next] = [recordsOf(before), recordsOf(after)];
+  const old = recordsOf(before);
+  const next = recordsOf(after);
   let changed = 0;
   for (const kind of ['brokers', 'topics', 'partitions'] as const) {
     const [olds, nexts] = [old, next].map((records) => new Map<string, unknown>(Object.entries(records[kind])));
     for (const key of new Set([...(olds?.keys() ?? []), ...(nexts?.keys() ?? [])])) {
-      const [a, b] = [olds?.get(key), nexts?.get(key)];
+      const a = olds?.get(key);
+      const b = nexts?.get(key);
       if (JSON.stringify(a) === JSON.stringify(b)) assert.is(a, b, `${key} is the same object`);
       else changed += 1;
     }
@@ -85,7 +87,8 @@ test('however the updates are split, the image at each index equals the replayed
   fc.assert(
     fc.property(anyHistory, cuts, (history, stream) => {
       // The second replica receives the same changes as the first, but one batch later.
-      const [asked, other] = [new Replica(), new Replica()];
+      const asked = new Replica();
+      const other = new Replica();
       const viewer = new Viewer();
       const dumps = new Map([[0, dumped(asked)]]);
       let at: Replica = asked;
@@ -193,12 +196,10 @@ test('a list is created again only if its elements changed', () => {
   replica.subscribe('image', null);
   replica.takenOf('image').forEach((message) => viewer.take(message));
   const { image } = viewer;
-  const [brokers, topics, t, u] = [
-    image.listBrokers(),
-    image.listTopics(),
-    image.listPartitions('t'),
-    image.listPartitions('u'),
-  ];
+  const brokers = image.listBrokers();
+  const topics = image.listTopics();
+  const t = image.listPartitions('t');
+  const u = image.listPartitions('u');
   replica.apply(leaderChange('t', 0, 2));
   replica.takenOf('image').forEach((message) => viewer.take(message));
   assert.is(viewer.image.listBrokers(), brokers);

@@ -33,7 +33,12 @@ function partition(number: number, changes: Partial<PartitionInfo> = {}): Partit
   const replicas = [1, 2, 3];
   const { leader, isr, offlineReplicas } = { leader: 1, isr: replicas, offlineReplicas: [] };
   return {
-    ...{ topic: 'orders', partition: number, leader, replicas, isr, offlineReplicas },
+    topic: 'orders',
+    partition: number,
+    leader,
+    replicas,
+    isr,
+    offlineReplicas,
     ...epochs,
     ...times,
     ...changes,
@@ -51,8 +56,14 @@ function broker(id: number, changes: Partial<BrokerInfo> = {}): BrokerInfo {
     memoryUsedBytes: 0,
   };
   return {
-    ...{ id, addr: `127.0.0.1:${9091 + id}`, status: 'alive', resources, rack: 'rack-1' },
-    ...{ registeredAt: CREATED_AT, lastHeartbeat: CREATED_AT, brokerEpoch: id },
+    id,
+    addr: `127.0.0.1:${9091 + id}`,
+    status: 'alive',
+    resources,
+    rack: 'rack-1',
+    registeredAt: CREATED_AT,
+    lastHeartbeat: CREATED_AT,
+    brokerEpoch: id,
     ...changes,
   };
 }
@@ -70,8 +81,12 @@ const topics = [
 const partitions = [partition(0), partition(1, { leader: 0, isr: [2], offlineReplicas: [1, 3], leaderEpoch: 4 })];
 const brokers = [broker(1), broker(2, { status: 'draining', rack: '' }), broker(3, { status: 'unreachable' })];
 export const cannedCounts: BrokerCounts = {
-  ...{ messagesIn: 1_200, bytesIn: 90_000, messagesInPerSecond: 119.6 },
-  ...{ messagesOut: 2_400, bytesOut: 180_000, messagesOutPerSecond: 240.2 },
+  messagesIn: 1_200,
+  bytesIn: 90_000,
+  messagesInPerSecond: 119.6,
+  messagesOut: 2_400,
+  bytesOut: 180_000,
+  messagesOutPerSecond: 240.2,
   partitionsLed: 1,
   thread: { activeSeconds: 1, idleSeconds: 9, heapUsedBytes: 1, heapTotalBytes: 1, externalBytes: 1 },
 };
@@ -89,11 +104,19 @@ const listedGroups: Omit<ConsumerGroup, 'offsets' | 'partitions'>[] = [
   { groupId: 'new', state: 'Empty', protocolType: '', members: 0, lag: null, waiting: 0 },
 ];
 const group: GroupDescription = {
-  ...{ groupId: 'billing', state: 'Stable', protocolType: 'consumer', generation: 3, leader: 'm-1', protocol: 'range' },
+  groupId: 'billing',
+  state: 'Stable',
+  protocolType: 'consumer',
+  generation: 3,
+  leader: 'm-1',
+  protocol: 'range',
   members: [
     {
-      ...{ memberId: 'm-1', sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 60_000 },
-      ...{ metadata: '{"topics":["orders"]}', assignment: '{"partitions":{"orders":[0,1]}}' },
+      memberId: 'm-1',
+      sessionTimeoutMs: 10_000,
+      rebalanceTimeoutMs: 60_000,
+      metadata: '{"topics":["orders"]}',
+      assignment: '{"partitions":{"orders":[0,1]}}',
     },
   ],
 };
@@ -107,16 +130,26 @@ const balance: BalanceReport = {
   examples: [],
 };
 const metadata = {
-  ...{ brokers: 3, topics: 2, partitions: 2 },
+  brokers: 3,
+  topics: 2,
+  partitions: 2,
   problems: [
     {
       reason: 'offlinePartitions' as const,
-      ...{ count: 1, names: ['orders:1'], detail: '1 partition has no leader: orders:1' },
+      count: 1,
+      names: ['orders:1'],
+      detail: '1 partition has no leader: orders:1',
     },
   ],
 };
 const status: ClusterStatus = {
-  ...{ leader: 1, term: 2, healthy: false, problems: ['link 2-3 is cut'], metadata, nodes, links },
+  leader: 1,
+  term: 2,
+  healthy: false,
+  problems: ['link 2-3 is cut'],
+  metadata,
+  nodes,
+  links,
   reasons: [{ reason: 'unconnectedLinks', count: 1, names: ['2-3'], detail: 'link 2-3 is cut' }],
 };
 

@@ -1,4 +1,6 @@
-/** Runs in Node for Windows, and plays the scene that its argument names in the current folder. It throws if that fails. */
+/**
+ * Runs in Node for Windows, and plays the scene that its argument names in the current folder. It throws if that fails.
+ */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import fs from 'node:fs';

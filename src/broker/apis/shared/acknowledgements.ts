@@ -1,4 +1,6 @@
-/** What ShareFetch and ShareAcknowledge have in common: the member, its acknowledgements, and the form of the response. */
+/**
+ * What ShareFetch and ShareAcknowledge have in common: the member, its acknowledgements, and the form of the response.
+ */
 import type { RequestOf } from '../../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
 import type { shareAcknowledge } from '../../../kafka/protocol/schemas/share-records.js';

@@ -25,8 +25,12 @@ export function noteWrite(exchange: RequestContext, acks: number, state: Partiti
   if (clientId === null) return;
   const partitions = broker.findTopicById(state.topicId)?.info.numPartitions ?? 1;
   broker.sightings.wrote({
-    ...{ clientId, unixMs: broker.shell.unixMs(), connection: access.entrance },
-    ...{ batch, state, partitions },
+    clientId,
+    unixMs: broker.shell.unixMs(),
+    connection: access.entrance,
+    batch,
+    state,
+    partitions,
   });
 }
 
@@ -60,7 +64,11 @@ function noteGeneration(
   const subscriptions = members.map(subscriptionOf).filter((names) => names.length > 0);
   const [one = '', other] = new Set(subscriptions.map((names) => names.join(', ')));
   broker.sightings.rebalanced({
-    ...{ clientId, unixMs: broker.shell.unixMs(), groupId, generation, members: members.length },
+    clientId,
+    unixMs: broker.shell.unixMs(),
+    groupId,
+    generation,
+    members: members.length,
     scope: partitions ?? new Set(subscriptions.flat()).size,
     mixed: other === undefined ? null : [shortened(one), shortened(other)],
   });

@@ -50,7 +50,8 @@ export function changeBrokerSettings(context: RequestContext, wanted: Wanted, do
 
 function valueAfter({ key, op, value = '' }: ConfigChange, stored: Readonly<Record<string, string>>): string | null {
   if (op === 'set' || op === 'delete') return op === 'set' ? value : null;
-  const [before, given] = [elementsOf(stored[key] ?? findSetting(key)?.default ?? ''), elementsOf(value)];
+  const before = elementsOf(stored[key] ?? findSetting(key)?.default ?? '');
+  const given = elementsOf(value);
   return (
     op === 'append' ? [...new Set([...before, ...given])] : before.filter((each) => !given.includes(each))
   ).join();
@@ -68,10 +69,8 @@ function problemOf(context: RequestContext, name: string, changes: readonly Chan
     }
     return Object.fromEntries(all);
   };
-  const [before, after] = [
-    SettingsInForce.of(options, image, id),
-    new SettingsInForce(options, id, changed(id), changed('')),
-  ];
+  const before = SettingsInForce.of(options, image, id);
+  const after = new SettingsInForce(options, id, changed(id), changed(''));
   for (const { setting, value } of changes) {
     if (value === null) continue;
     const problem = problemOfValue(context, setting, value);
@@ -114,7 +113,8 @@ function isForOneBroker(name: string): boolean {
 
 /** For what would work here. */
 function reasonOfKafka(name: string, before: SettingsInForce, after: SettingsInForce): string | null {
-  const [old, value] = [before.number(name), after.number(name)];
+  const old = before.number(name);
+  const value = after.number(name);
   const isLeap = THREADS.test(name) && (value < Math.floor(old / 2) || value > old * 2);
   return isLeap ? `can at most be halved or doubled, and is ${old}` : null;
 }

@@ -104,7 +104,8 @@ function synonymsOf(settings: SettingsInForce, name: string, only?: number): Syn
 
 /** The first synonym is in force. `asWritten`: Kafka does not parse the settings for all brokers. */
 function describe(name: string, found: readonly Synonym[], asWritten = false): DescribedBrokerSetting {
-  const [setting, isSensitive] = [findBaseSetting(name), isSecret(name)];
+  const setting = findBaseSetting(name);
+  const isSensitive = isSecret(name);
   const synonyms = isSensitive ? found.map((each) => ({ ...each, value: null })) : found;
   const { value: text = null, source: configSource = Source.default } = synonyms[0] ?? {};
   const value = text === null || setting === undefined || asWritten ? text : parsed(setting, text);

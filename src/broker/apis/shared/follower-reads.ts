@@ -1,4 +1,6 @@
-/** Which replica serves a consumer (KIP-392): any that it asks, unless the leader sends it to a follower in its rack. */
+/**
+ * Which replica serves a consumer (KIP-392): any that it asks, unless the leader sends it to a follower in its rack.
+ */
 import type { RequestOf } from '../../../kafka/protocol/api.js';
 import type { fetch } from '../../../kafka/protocol/schemas/records.js';
 import type { Broker } from '../../broker.js';

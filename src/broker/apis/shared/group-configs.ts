@@ -46,7 +46,8 @@ function refuseTimes(broker: Broker, { name, changes }: AlterSettings): string |
   };
   const timeOf = (setting: string): number => Number(ownOf(setting) ?? usualText(broker, setting));
   for (const type of ['consumer', 'share', 'streams']) {
-    const [session, interval] = [`${type}.session.timeout.ms`, `${type}.heartbeat.interval.ms`];
+    const session = `${type}.session.timeout.ms`;
+    const interval = `${type}.heartbeat.interval.ms`;
     if ((ownOf(session) ?? ownOf(interval)) !== undefined && timeOf(session) <= timeOf(interval))
       return `${session} must be greater than ${interval}`;
   }
@@ -66,8 +67,13 @@ export function settingsOfGroup(broker: Broker, name: string): (DescribedSetting
         : [{ name: isInternal ? synonymOf(setting) : setting, value: usual, source: Source.default }];
     const synonyms = [...own, ...defaults];
     return {
-      ...{ name: setting, value: value ?? usualText(broker, setting), configType: TYPES[type] },
-      ...{ configSource: synonyms[0]?.source ?? Source.default, readOnly: false, isSensitive: false, synonyms },
+      name: setting,
+      value: value ?? usualText(broker, setting),
+      configType: TYPES[type],
+      configSource: synonyms[0]?.source ?? Source.default,
+      readOnly: false,
+      isSensitive: false,
+      synonyms,
     };
   });
 }

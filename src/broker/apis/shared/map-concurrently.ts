@@ -10,7 +10,9 @@ export function mapConcurrently<Entry, Result>(
   done: (results: readonly Result[]) => void,
 ): void {
   const results: Result[] = [];
-  let [begun, finished, isCalling] = [0, 0, false];
+  let begun = 0;
+  let finished = 0;
+  let isCalling = false;
   const callMore = (): void => {
     // An immediate result returns to the loop below, so that the stack does not grow.
     if (isCalling) return;

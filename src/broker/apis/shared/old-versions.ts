@@ -1,4 +1,6 @@
-/** The versions that Kafka 4 has removed (KIP-896). Older clients still send them, so only strict brokers refuse them. */
+/**
+ * The versions that Kafka 4 has removed (KIP-896). Older clients still send them, so only strict brokers refuse them.
+ */
 import type { Api } from '../../../kafka/protocol/api.js';
 import type { Release } from '../../../kafka/protocol/releases.js';
 import { refusesLikeKafka } from '../../findings.js';
@@ -36,7 +38,9 @@ export function oldestListedByKafka(api: Api, release: Release): number {
   return api.name === 'Produce' ? 0 : oldestInKafka(api, release);
 }
 
-/** Version 0 of OffsetCommit and OffsetFetch means offsets in ZooKeeper. Some releases list it, but have no ZooKeeper. */
+/**
+ * Version 0 of OffsetCommit and OffsetFetch means offsets in ZooKeeper. Some releases list it, but have no ZooKeeper.
+ */
 export function refusesOffsetsInZooKeeper(context: RequestContext): boolean {
   const { release } = context.broker.settings;
   if (context.header.version > 0 || !release.has('kraft') || !release.isBefore('4.0')) return false;

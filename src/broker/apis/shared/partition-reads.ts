@@ -1,4 +1,7 @@
-/** What one partition adds to the response to a Fetch. It is planned from the index, and read only when the response is due. */
+/**
+ * What one partition adds to the response to a Fetch. It is planned from the index, and read only when the response is
+ * due.
+ */
 import { must } from '../../../assert.js';
 import type { ResponseOf } from '../../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
@@ -205,7 +208,9 @@ export function carryOut(context: RequestContext, read: PlannedRead, isCommitted
   };
 }
 
-/** A consumer that must reach the end, as Kafka Streams does when it restores a store, passes a gap by an empty batch. */
+/**
+ * A consumer that must reach the end, as Kafka Streams does when it restores a store, passes a gap by an empty batch.
+ */
 function withoutMessages(read: PlannedRead, { state }: Replica): Uint8Array {
   const { skipsTo, extent } = read;
   const isAtEnd = skipsTo !== undefined && extent === undefined && !sendsElsewhere(read);
@@ -258,7 +263,8 @@ export function countRead(
   { broker, header, access }: RequestContext,
   partitions: readonly Pick<PartitionResponse, 'records'>[],
 ): number {
-  let [messages, bytes] = [0, 0];
+  let messages = 0;
+  let bytes = 0;
   for (const { records } of partitions) {
     messages += records ? countRecords(records) : 0;
     bytes += records?.length ?? 0;

@@ -11,7 +11,11 @@ export function noteReason(
   { groupId, memberId, groupInstanceId, reason }: NamedMember & { readonly reason: string | null },
 ): void {
   shell.sendReason?.({
-    ...{ kind: 'reason', request, groupId: keptText(groupId), member: keptText(groupInstanceId ?? memberId) },
-    ...{ text: reason ? keptText(reason) : null, unixMs: shell.unixMs() },
+    kind: 'reason',
+    request,
+    groupId: keptText(groupId),
+    member: keptText(groupInstanceId ?? memberId),
+    text: reason ? keptText(reason) : null,
+    unixMs: shell.unixMs(),
   });
 }

@@ -1,4 +1,7 @@
-/** Checks the settings that a client gives a topic: by the rules of the metadata, and then by the narrower ones of the release. */
+/**
+ * Checks the settings that a client gives a topic: by the rules of the metadata, and then by the narrower ones of the
+ * release.
+ */
 import { ErrorCode } from '../../../kafka/protocol/error-codes.js';
 import type { Release } from '../../../kafka/protocol/releases.js';
 import { InputReader } from '../../../metadata/input-reader.js';

@@ -76,7 +76,8 @@ function sourceOfDefault(name: string, { topicDefaults, topicSources }: Defaults
 /** Kafka prints a ratio as Java prints a double: `1.0`, and `1.0E-4` below a thousandth or from ten million on. */
 export function asInJava(rule: ValueRule, text: string): string {
   if (rule.type !== 'double') return text;
-  const [value, size] = [Number(text), Math.abs(Number(text))];
+  const value = Number(text);
+  const size = Math.abs(Number(text));
   const digits = size === 0 || (size >= 1e-3 && size < 1e7) ? text : value.toExponential().replace(/e\+?/, 'E');
   return digits.replace(/^-?\d+(?=E|$)/, '$&.0');
 }

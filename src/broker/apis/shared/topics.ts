@@ -74,7 +74,9 @@ export const TOPIC_NAME = /^(?!\.{1,2}$)[A-Za-z0-9._-]{1,249}$/;
 /** Kafka keeps groups and transactions in these topics. They are never created automatically. */
 export const INTERNAL_TOPICS = new Set([OFFSETS_TOPIC, '__transaction_state', '__share_group_state']);
 
-/** For lists of all topics. Programs that count theirs do not expect `__consumer_offsets`, unless they ask for `strict`. */
+/**
+ * For lists of all topics. Programs that count theirs do not expect `__consumer_offsets`, unless they ask for `strict`.
+ */
 export function listedTopics({ image, options, offsetsTopic }: Broker): TopicRecord[] {
   const stored = image.topics.flatMap((bucket) => [...bucket.values()]);
   const isListed = options.strict && image.settings.has(OFFSETS_TOPIC_USE_KEY);

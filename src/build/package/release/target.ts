@@ -12,7 +12,9 @@ export interface Release {
 export interface Upload {
   /** What `publish` does, as an order: "publish x on npm". */
   readonly summary: string;
-  /** Asks the registry whether it would take the upload. Makes nothing public. Resolves to false if it has it already. */
+  /**
+   * Asks the registry whether it would take the upload. Makes nothing public. Resolves to false if it has it already.
+   */
   check(): Promise<boolean>;
   publish(): Promise<void>;
 }

@@ -19,13 +19,15 @@ export function readJks(file: Buffer, password: string | undefined): Store {
     if (namesTypes) skipText();
     return new X509Certificate(from.bytes(from.int32()));
   };
-  const [keys, trusted]: [StoredKey[], X509Certificate[]] = [[], []];
+  const keys: StoredKey[] = [];
+  const trusted: X509Certificate[] = [];
   for (let entries = from.int32(); entries > 0; entries -= 1) {
     const isKey = from.int32() === KEY_ENTRY;
     skipText(); // the alias
     from.bytes(8); // the time
     if (isKey) {
-      const [locked, chain]: [Buffer, X509Certificate[]] = [Buffer.from(from.bytes(from.int32())), []];
+      const locked: Buffer = Buffer.from(from.bytes(from.int32()));
+      const chain: X509Certificate[] = [];
       for (let left = from.int32(); left > 0; left -= 1) chain.push(readCertificate());
       keys.push({ chain, open: (given) => unlock(bytesOf(at(parse(locked), 1)), given) });
     } else trusted.push(readCertificate());

@@ -1,4 +1,6 @@
-/** APIs for what only the operators of a real cluster set up: tokens, disks, features, and the members of the cluster. */
+/**
+ * APIs for what only the operators of a real cluster set up: tokens, disks, features, and the members of the cluster.
+ */
 import { api } from '../api.js';
 import {
   bool,
@@ -161,7 +163,9 @@ function shareStateApi(name: readonly [number, string], versions: string, asked:
   );
 }
 
-const [stateEpoch, leaderEpoch, startOffset] = [int32(), int32(), int64()];
+const stateEpoch = int32();
+const leaderEpoch = int32();
+const startOffset = int64();
 const deliveryCompleteCount = int32('1+', -1);
 const stateBatches = list({ firstOffset: int64(), lastOffset: int64(), deliveryState: int8(), deliveryCount: int16() });
 const summary = { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount };

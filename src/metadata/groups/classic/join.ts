@@ -59,7 +59,9 @@ export function joinGroup(draft: ImageDraft, input: InputReader, context: Operat
   return { value: { memberId, ...formerLeaderOf(draft, group, joined.value) } };
 }
 
-/** A static member has replaced the leader, and the assignments stay. Or it has replaced the last consumer of KIP-848. */
+/**
+ * A static member has replaced the leader, and the assignments stay. Or it has replaced the last consumer of KIP-848.
+ */
 function formerLeaderOf({ rules }: ImageDraft, before: Group, after: Group): { formerLeader?: string } {
   const isReplaced =
     has(rules, 'kafkaProtocolChanges') &&
@@ -87,7 +89,8 @@ export function reserveMember(draft: ImageDraft, input: InputReader, { timestamp
 
 /** Kafka looks for the group before it refuses a join without protocols, and a new member creates it. */
 function openGroup(draft: ImageDraft, input: InputReader, timestamp: number): OperationAnswer {
-  const [groupId, memberId] = [readGroupId(input, { isJoined: true }), readMemberId(input)];
+  const groupId = readGroupId(input, { isJoined: true });
+  const memberId = readMemberId(input);
   if (input.problem !== undefined) return malformed(input.problem);
   const group = findGroup(draft, groupId)?.group;
   if (group !== undefined && !isTakenOver(group)) return { value: null };
@@ -146,7 +149,11 @@ function joinedMember(
   const instanceId = before === undefined ? request.instanceId : before.instanceId;
   const { client = before?.client } = request;
   return {
-    ...{ memberId, sessionTimeoutMs, rebalanceTimeoutMs, protocols, assignment: before?.assignment ?? '' },
+    memberId,
+    sessionTimeoutMs,
+    rebalanceTimeoutMs,
+    protocols,
+    assignment: before?.assignment ?? '',
     ...(instanceId === undefined ? {} : { instanceId }),
     ...(client === undefined ? {} : { client }),
   };

@@ -23,8 +23,13 @@ export type Consumer = GroupMember & { readonly consumer: ConsumerMember };
 
 /** A member that has nothing yet. */
 export const NEW_CONSUMER: ConsumerMember = {
-  ...{ clientId: '', topics: [], memberEpoch: 0, previousMemberEpoch: 0 },
-  ...{ assigned: NO_PARTITIONS, revoking: NO_PARTITIONS, target: NO_PARTITIONS },
+  clientId: '',
+  topics: [],
+  memberEpoch: 0,
+  previousMemberEpoch: 0,
+  assigned: NO_PARTITIONS,
+  revoking: NO_PARTITIONS,
+  target: NO_PARTITIONS,
 };
 
 /** As in Kafka 4.4, the first member is at epoch 2. */

@@ -81,7 +81,9 @@ function receivedAfter(
   { received = [], assigned: before }: ConsumerMember,
   step: Step,
 ): NonNullable<ConsumerMember['received']> {
-  const [had, holds, isRevoking] = [lookUpIn(before), lookUpIn(step.assigned), lookUpIn(step.revoking)];
+  const had = lookUpIn(before);
+  const holds = lookUpIn(step.assigned);
+  const isRevoking = lookUpIn(step.revoking);
   const stays: Holds = (topic, partition) =>
     isRevoking(topic, partition) || (holds(topic, partition) && had(topic, partition));
   const gained = selectFrom(step.assigned, (topic, partition) => !had(topic, partition));

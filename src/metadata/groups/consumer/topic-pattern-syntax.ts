@@ -61,7 +61,10 @@ const COUNT_OF_KAFKA = /[*+?]|\{(0|[1-9]\d*)(?:(,)(0|[1-9]\d*|))?\}/y;
 const FLAGS = /\?([imsU]*)(?:-([imsU]+))?([:)])/y;
 const ONLY_FLAGS = /\((?=\?[imsU]*(?:-[imsU]+)?\))/y;
 
-/** Throws a SyntaxError. Without `isExact`, the text is read as before rules 11, when some of Kafka's syntax was missing. */
+/**
+ * Throws a SyntaxError. Without `isExact`, the text is read as before rules 11, when some of Kafka's syntax was
+ * missing.
+ */
 export function parsePattern(text: string, isExact: boolean): Expression {
   return new Parser(text, isExact).parse();
 }
@@ -201,7 +204,8 @@ class Parser {
     const first = this.#escaped() ?? single(this.#next());
     if (this.#match(/-(?!\])/y) === null) return first;
     const last = this.#escaped() ?? single(this.#next());
-    const [from, to] = [first.indexOf(true), last.indexOf(true)];
+    const from = first.indexOf(true);
+    const to = last.indexOf(true);
     const isRange = [first, last].every((characters) => characters.filter(Boolean).length === 1) && from <= to;
     if (!isRange) throw new SyntaxError('this is no range of characters');
     return first.map((_, code) => code >= from && code <= to);

@@ -19,8 +19,9 @@ export interface ShareWrite {
 }
 
 /**
- * `claim`: the sequence of the claim that took the state over. Null: the write is refused, since there is another leader
- * or a later write, the partition or the group is gone, or an administrator has changed the state since the claim.
+ * `claim`: the sequence of the claim that took the state over. Null: the write is refused, since there is another
+ * leader or a later write, the partition or the group is gone, or an administrator has changed the state since the
+ * claim.
  */
 export type ShareWritten = { readonly offset: number; readonly runs: string; readonly claim: number } | null;
 

@@ -1,7 +1,7 @@
 /**
- * What outlives the leader of a share partition. It is stored as the group's offset: `offset` is the first open message,
- * and `metadata` has a letter for each run of messages from there on, after its length if that is more than 1. Before
- * them stand the sequences of the leader's claim and of its last write, as in `4:9:3b_a`.
+ * What outlives the leader of a share partition. It is stored as the group's offset: `offset` is the first open
+ * message, and `metadata` has a letter for each run of messages from there on, after its length if that is more than 1.
+ * Before them stand the sequences of the leader's claim and of its last write, as in `4:9:3b_a`.
  */
 
 /** `dead`: the message is finished once the dead-letter topic has it. Locks are not stored. */

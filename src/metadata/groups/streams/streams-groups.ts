@@ -1,7 +1,7 @@
 /**
  * The transitions of a streams group (KIP-1071) as functions from one group to the next. As under the consumer
- * protocol, each change begins a generation with a target for each member. The targets may follow later: after the first
- * delay, or at the next heartbeat after a member has left.
+ * protocol, each change begins a generation with a target for each member. The targets may follow later: after the
+ * first delay, or at the next heartbeat after a member has left.
  */
 import type { ReadableImage } from '../../image.js';
 import { compareCodeUnits } from '../../code-units.js';
@@ -38,7 +38,11 @@ export function isStreamsGroup(group: Group): group is StreamsGroup {
 export function emptyStreamsGroup(groupId: string, topology: Topology, timestamp: number): StreamsGroup {
   return {
     ...emptyGroup(groupId, timestamp),
-    ...{ type: 'streams', protocolType: 'streams', protocol: 'sticky', generation: 1, subscribed: [] },
+    type: 'streams',
+    protocolType: 'streams',
+    protocol: 'sticky',
+    generation: 1,
+    subscribed: [],
     streams: { topology, isReady: false, changelogPartitions: 0, standbyReplicas: 0, endpointEpoch: 0 },
   };
 }
@@ -73,7 +77,9 @@ export function withTargets(
     standbys: stateChangelogTopics.length > 0 ? streams.standbyReplicas : 0,
   }));
   const workers = Array.from(group.members, ({ memberId, streams: own, consumer }) => ({
-    ...{ memberId, processId: own?.processId ?? '', takesAll: own?.takesAll === true },
+    memberId,
+    processId: own?.processId ?? '',
+    takesAll: own?.takesAll === true,
     former: consumer?.assigned ?? NO_PARTITIONS,
   }));
   const targets = assignTasks(workers, demand);

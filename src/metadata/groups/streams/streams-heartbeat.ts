@@ -181,8 +181,11 @@ function withReconciled(group: StreamsGroup, { beat, image }: Context): { group:
   const member = group.members.find(beat.memberId) as Consumer;
   if (member.ready) return { group, member };
   const consumer = reconciledTasks(member.consumer, {
-    ...{ generation: group.assignmentEpoch ?? group.generation, owned: beat.owned, rules: image.rules },
-    ...{ newTopicIds: null, isFree: freeTasksFor(group.members, member) },
+    generation: group.assignmentEpoch ?? group.generation,
+    owned: beat.owned,
+    rules: image.rules,
+    newTopicIds: null,
+    isFree: freeTasksFor(group.members, member),
   });
   if (consumer === member.consumer) return { group, member };
   const moved = { ...member, consumer };

@@ -11,8 +11,11 @@ const ANY_LENGTH = Number.MAX_SAFE_INTEGER;
 const INT32 = { from: -(2 ** 31), to: 2 ** 31 - 1 };
 
 export const NEW_STREAMS_MEMBER: StreamsMember = Object.freeze({
-  ...{ topologyEpoch: -1, processId: '' },
-  ...{ clientTags: Object.freeze([]), taskOffsets: Object.freeze([]), taskEndOffsets: Object.freeze([]) },
+  topologyEpoch: -1,
+  processId: '',
+  clientTags: Object.freeze([]),
+  taskOffsets: Object.freeze([]),
+  taskEndOffsets: Object.freeze([]),
 });
 
 export interface StreamsBeat extends HeartbeatRead {

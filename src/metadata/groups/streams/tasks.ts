@@ -78,7 +78,9 @@ export function readerKeyOf({ subtopologies }: Topology, topic: string): string 
   return `${ACTIVE}${subtopologies.findIndex((each) => inputsOf(each).includes(topic))}`;
 }
 
-/** A task is active at one member. A process has it only once in any role, since its threads share the state's files. */
+/**
+ * A task is active at one member. A process has it only once in any role, since its threads share the state's files.
+ */
 export function freeTasksFor(members: MemberList, { memberId, streams, consumer: own }: GroupMember): Holds {
   const isFree = freeFor(members, memberId);
   const held = [...members]

@@ -84,12 +84,11 @@ function copartition(
   sizeOf: (name: string) => number,
 ): string | undefined {
   const read = subtopologies.flatMap((each) => each.repartitionSourceTopics);
-  const [internal, fixed] = [
-    new Set(read.map(({ name }) => name)),
-    new Set(read.filter(isFixed).map(({ name }) => name)),
-  ];
+  const internal = new Set(read.map(({ name }) => name));
+  const fixed = new Set(read.filter(isFixed).map(({ name }) => name));
   for (const { topics } of subtopologies.flatMap((each) => each.copartitioned)) {
-    const [own, external] = [topics.filter((name) => internal.has(name)), topics.filter((name) => !internal.has(name))];
+    const own = topics.filter((name) => internal.has(name));
+    const external = topics.filter((name) => !internal.has(name));
     // As in Kafka, stated counts decide even if they belong to other joins.
     const deciding = external.length > 0 ? external : [...fixed];
     if (new Set(deciding.map(sizeOf)).size > 1) {

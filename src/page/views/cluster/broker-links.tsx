@@ -47,7 +47,8 @@ function stateOf({ isCut, delayMs }: BrokerLinkStatus): string {
 
 function LinkDeeds({ link, deed }: { readonly link: BrokerLinkStatus; readonly deed: Deed }): JSX.Element {
   const { ends, isCut, delayMs } = link;
-  const [path, name] = [`/v1/broker-links/${ends.join('/')}`, `the link between brokers ${ends.join(' and ')}`];
+  const path = `/v1/broker-links/${ends.join('/')}`;
+  const name = `the link between brokers ${ends.join(' and ')}`;
   const [ms, setMs] = useState(String(delayMs || 500));
   const slow = (onClose: () => void): JSX.Element => (
     <Dialog

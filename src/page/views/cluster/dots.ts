@@ -55,7 +55,8 @@ function setOut({ drawn, drawnOverMs, picture }: PageState, nowMs: number): Dot[
   lastDrawn = drawn;
   const places = placeNodes(picture.nodes.map(({ id }) => id));
   return drawn.flatMap(({ from, to, shape }, position) => {
-    const [start, end] = [places.get(from), places.get(to)];
+    const start = places.get(from);
+    const end = places.get(to);
     if (start === undefined || end === undefined) return [];
     const startsAtMs = nowMs + ((position * 0.618) % 1) * drawnOverMs;
     return [{ line: directionLine(start, end), shape, startsAtMs }];

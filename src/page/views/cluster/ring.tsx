@@ -86,7 +86,8 @@ function LinkLines({ link, places, selection, onSelect }: LinkLinesProps): JSX.E
   return (
     <>
       {directions.map(({ from, to }) => {
-        const [start, end] = [places.get(from), places.get(to)];
+        const start = places.get(from);
+        const end = places.get(to);
         if (start === undefined || end === undefined) return null;
         return (
           <DirectionLine

@@ -171,7 +171,8 @@ function Count({ query: { isNewestFirst }, end: { hasMore }, shown }: FootProps)
 }
 
 function Foot(props: FootProps): JSX.Element | null {
-  const [{ count, isNewestFirst }, { hasMore, cursor }] = [props.query, props.end];
+  const { count, isNewestFirst } = props.query;
+  const { hasMore, cursor } = props.end;
   const { page = '' } = useQuery();
   if (props.shown === 0 && page === '') return null;
   const [first, further] = isNewestFirst ? ['newest', 'Older'] : ['first', 'Later'];

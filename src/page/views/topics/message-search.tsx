@@ -8,7 +8,10 @@ import { STARTS } from '../../state/message-query.js';
 /** `children`: buttons at the end of the first line. */
 export function MessageSearch({ children }: { readonly children: ComponentChildren }): JSX.Element {
   const { from = '', follow } = useQuery();
-  const [key, partition, offset, time] = [useTerm('key'), useTerm('partition'), useTerm('offset'), useTerm('time')];
+  const key = useTerm('key');
+  const partition = useTerm('partition');
+  const offset = useTerm('offset');
+  const time = useTerm('time');
   return (
     <div class="stack" role="search" aria-label="Messages">
       <div class="toolbar">

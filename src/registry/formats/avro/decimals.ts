@@ -15,7 +15,8 @@ export function scaleOf({ properties }: AvroType): number | null {
 
 /** Whether it is a valid one, whose precision covers its scale and fits into its bytes. */
 export function isDecimal(type: AvroType): boolean {
-  const [scale, precision] = [scaleOf(type), type.properties.get('precision')];
+  const scale = scaleOf(type);
+  const precision = type.properties.get('precision');
   if (scale === null || !isInt(precision) || precision.value < Math.max(1, scale)) return false;
   return 'size' in type ? precision.value <= Math.log10(2) * (8 * type.size - 1) : type.typeName === 'bytes';
 }

@@ -24,7 +24,8 @@ export function readDefault(value: Json | undefined, type: AvroType): Json | und
 }
 
 export function findDefaultFlaws(fields: readonly Field[]): Flaw[] {
-  const [fitsLoosely, fitsInJava] = [createJudge(false), createJudge(true)];
+  const fitsLoosely = createJudge(false);
+  const fitsInJava = createJudge(true);
   return fields.flatMap(({ name, type, default: value }): Flaw[] => {
     if (value === undefined || (isFloating(type) && NOT_FINITE.includes(value)) || fitsInJava(type, value)) return [];
     const reason = `the default of the field ${name} does not have the type of that field`;
@@ -35,7 +36,9 @@ export function findDefaultFlaws(fields: readonly Field[]): Flaw[] {
 
 type Fits = (type: AvroType, value: Json | undefined) => boolean;
 
-/** `isExact`: `0.0` is not an int, and `"NaN"` is not a double. Without the memory, nested unions take exponential time. */
+/**
+ * `isExact`: `0.0` is not an int, and `"NaN"` is not a double. Without the memory, nested unions take exponential time.
+ */
 function createJudge(isExact: boolean): Fits {
   const known = new Map<unknown, Map<AvroType, boolean>>();
   let depth = 0;

@@ -1,4 +1,6 @@
-/** Reads the types of Avro schemas as Apache Avro for Java does, but goes on after a flaw that leaves the data readable. */
+/**
+ * Reads the types of Avro schemas as Apache Avro for Java does, but goes on after a flaw that leaves the data readable.
+ */
 import { InvalidSchema, type Flaw } from '../format.js';
 import { isInt, isMembers, Numeral, readJson, type Json, type Members } from '../json-text.js';
 import { findDefaultFlaws, readDefault } from './defaults.js';
@@ -108,7 +110,8 @@ export class TypeReader {
   }
 
   #withContent(named: Named, json: Members): NamedType {
-    const [kind, { name }] = [json.get('type'), named];
+    const kind = json.get('type');
+    const { name } = named;
     if (kind === 'fixed') return { ...named, typeName: kind, size: this.#size(json.get('size'), name) };
     const keyword = kind === 'enum' ? 'symbols' : 'fields';
     const list = json.get(keyword);

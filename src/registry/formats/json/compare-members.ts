@@ -81,7 +81,8 @@ function explainCover(member: Member, inner: Findings, reader: Shape): Findings 
 
 function compareUndeclared(kind: 'ITEMS' | 'PROPERTIES', { writer, reader, comparer }: Pair): Findings {
   return (['additional', 'unevaluated'] as const).flatMap((keyword) => {
-    const [written, read] = [writer[keyword], reader[keyword]];
+    const written = writer[keyword];
+    const read = reader[keyword];
     if (read === undefined || written?.kind === 'false') return [];
     const isNew = written === undefined || (keyword === 'unevaluated' && isAnything(written) && !isAnything(read));
     if (written !== undefined && read.kind !== 'false' && !isNew) return comparer.compare(written, read);
@@ -92,7 +93,8 @@ function compareUndeclared(kind: 'ITEMS' | 'PROPERTIES', { writer, reader, compa
 
 export function compareArrays(pair: Pair): Findings {
   const { writer, reader } = pair;
-  const [written, read] = [writer.prefixItems ?? [], reader.prefixItems ?? []];
+  const written = writer.prefixItems ?? [];
+  const read = reader.prefixItems ?? [];
   pair.comparer.spend((written.length + read.length) / 10);
   const positions = Array.from({ length: Math.max(written.length, read.length) }, (_, index) =>
     compareMember({ kind: 'ITEM', name: String(index), written: written[index], read: read[index] }, pair),
@@ -139,7 +141,8 @@ function compareRequired(member: Member, { writer, reader }: Pair): Findings {
 
 function compareDependencies({ writer, reader, comparer }: Pair): Findings {
   const lists = [...(reader.dependentRequired ?? [])].flatMap(([name, list]) => {
-    const [written, needed] = [new Set(writer.dependentRequired?.get(name)), new Set(list)];
+    const written = new Set(writer.dependentRequired?.get(name));
+    const needed = new Set(list);
     comparer.spend(1 + (written.size + needed.size) / 10);
     const added = list.find((other) => !written.has(other));
     if (added === undefined) return [];

@@ -24,7 +24,8 @@ export function isMultiple(value: number, multipleOf: number): boolean {
 }
 
 export function compareEnums({ writer, reader, comparer }: Pair): Findings {
-  const [written, allowed] = [writer.values ?? new Set<string>(), reader.values ?? new Set<string>()];
+  const written = writer.values ?? new Set<string>();
+  const allowed = reader.values ?? new Set<string>();
   comparer.spend((written.size + allowed.size) / 100);
   const lost = [...written].find((key) => !allowed.has(key));
   if (lost === undefined) return [];
@@ -36,7 +37,8 @@ export function compareEnums({ writer, reader, comparer }: Pair): Findings {
 
 export function compareBounds(type: keyof typeof BOUNDS, { writer, reader }: Pair): Findings {
   return BOUNDS[type].flatMap((keyword) => {
-    const [written, limit] = [writer[keyword], reader[keyword]];
+    const written = writer[keyword];
+    const limit = reader[keyword];
     if (limit === undefined) return [];
     const name = keyword.replace(/[A-Z]/, '_$&').toUpperCase();
     const text = `${keyword} is ${limit} in the reader, but ${written ?? 'absent'} in the writer`;

@@ -30,7 +30,8 @@ class Comparison {
 
   /** Only one `$ref` is followed on each side. Two that lead to another `$ref` pass, whatever their targets are. */
   compare(written: Shape, read: Shape): Findings {
-    const [writer, reader] = [written.link?.target ?? written, read.link?.target ?? read];
+    const writer = written.link?.target ?? written;
+    const reader = read.link?.target ?? read;
     return this.#verdicts.judge(writer, reader, () => {
       const findings = this.#fitsPart(writer, reader) ? [] : this.#compareKinds(writer, reader);
       return findings.length === 0 ? NONE : [...new Set(findings)].slice(0, MAX_FINDINGS);
@@ -85,7 +86,8 @@ class Comparison {
         reader,
         `the reader has ${describe(reader)} in the place of the writer's ${describe(writer)}`,
       );
-    const [written, read] = [this.#partsOf(writer), this.#partsOf(reader)];
+    const written = this.#partsOf(writer);
+    const read = this.#partsOf(reader);
     const counts = `the reader combines ${read.size} schemas, and the writer ${written.size}`;
     const isShort = this.#countPartners(written, read) < Math.min(written.size, read.size);
     return [
@@ -138,7 +140,8 @@ class Comparison {
 
 function mayReplace(writer: Shape, reader: Shape): boolean {
   if (writer.kind === reader.kind || reader.kind === 'anyOf') return true;
-  const [writesOne, readsOne] = [writer.parts?.length === 1, reader.parts?.length === 1];
+  const writesOne = writer.parts?.length === 1;
+  const readsOne = reader.parts?.length === 1;
   return (writesOne && (readsOne || reader.kind === 'oneOf')) || (readsOne && writer.kind === 'allOf');
 }
 

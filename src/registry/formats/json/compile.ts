@@ -146,7 +146,8 @@ class Compiler {
   }
 
   #findTarget(start: Resource, fragment: string): Rule | undefined {
-    let [target, resource] = [start.anchors.get(fragment), start];
+    let target = start.anchors.get(fragment);
+    let resource = start;
     if (target === undefined && /^(\/|$)/.test(fragment)) {
       target = start.schema;
       for (const step of fragment.split('/').slice(1)) {

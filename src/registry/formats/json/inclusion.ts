@@ -1,6 +1,7 @@
 /**
- * Proves that a reader accepts every value that a writer accepts, so that a change which Confluent's registry forbids is
- * harmless. False means that it is not proven. As in Confluent, `oneOf` counts as `anyOf`, and a default replaces a value.
+ * Proves that a reader accepts every value that a writer accepts, so that a change which Confluent's registry forbids
+ * is harmless. False means that it is not proven. As in Confluent, `oneOf` counts as `anyOf`, and a default replaces a
+ * value.
  */
 import { isMultiple } from './compare-values.js';
 import { Verdicts } from './pairs.js';
@@ -18,7 +19,8 @@ class Inclusion {
   readonly #sameness = new Sameness(() => this.#verdicts.spend(1));
 
   holds(written = ANYTHING, read = ANYTHING): boolean {
-    const [writer, reader] = [unwrap(written), unwrap(read)];
+    const writer = unwrap(written);
+    const reader = unwrap(read);
     if (acceptsAll(reader) || acceptsNothing(writer)) return true;
     return this.#verdicts.judge(
       writer,
@@ -44,7 +46,8 @@ class Inclusion {
 
   /** It is enough that one part of the writer fits, or that one branch of the reader does. */
   #tryParts(writer: Rule, reader: Rule): boolean {
-    const [choices, parts] = [branchesOf(reader) ?? [], writer.allOf ?? []];
+    const choices = branchesOf(reader) ?? [];
+    const parts = writer.allOf ?? [];
     if (choices.length + parts.length === 0) return this.#values(writer, reader);
     return choices.some((choice) => this.holds(writer, choice)) || parts.some((part) => this.holds(part, reader));
   }
@@ -69,7 +72,8 @@ class Inclusion {
 
   #listed(writer: Rule, reader: Rule): boolean {
     if (reader.enum === undefined || writer.enum === undefined) return reader.enum === undefined;
-    const [written, allowed] = [writer.enum.map(keyOf), new Set(reader.enum.map(keyOf))];
+    const written = writer.enum.map(keyOf);
+    const allowed = new Set(reader.enum.map(keyOf));
     this.#verdicts.spend([...written, ...allowed].reduce((steps, key) => steps + 0.1 + key.length / 100, 0));
     return written.every((key) => allowed.has(key));
   }
@@ -81,13 +85,15 @@ class Inclusion {
     reader: Rule,
   ): boolean {
     return keywords.every((keyword) => {
-      const [written, read] = [writer[keyword], reader[keyword]];
+      const written = writer[keyword];
+      const read = reader[keyword];
       return read === undefined || (written !== undefined && this.#sameness.isSame(written, read));
     });
   }
 
   #array(writer: Rule, reader: Rule): boolean {
-    const [written, read] = [writer.prefixItems ?? [], reader.prefixItems ?? []];
+    const written = writer.prefixItems ?? [];
+    const read = reader.prefixItems ?? [];
     const positions = Array.from({ length: Math.max(written.length, read.length) + 1 }, (_, at) => at);
     this.#verdicts.spend(positions.length / 10);
     return (
@@ -141,7 +147,8 @@ class Inclusion {
 
   /** Which names two different patterns share is not known. */
   #undeclared(writer: Rule, reader: Rule): boolean {
-    const [written, read] = [writer.patternProperties ?? {}, reader.patternProperties ?? {}];
+    const written = writer.patternProperties ?? {};
+    const read = reader.patternProperties ?? {};
     const sourcesOf = (pattern: string): (Rule | undefined)[] =>
       Object.hasOwn(written, pattern) ? [written[pattern]] : [writer.additionalProperties, ...Object.values(written)];
     return (
@@ -184,7 +191,8 @@ function typesOf({ type = ALL_TYPES, enum: values }: Rule): readonly string[] {
 
 function fitsBounds(type: keyof typeof BOUNDS, writer: Rule, reader: Rule): boolean {
   return BOUNDS[type].every((keyword) => {
-    const [written, limit] = [writer[keyword], reader[keyword]];
+    const written = writer[keyword];
+    const limit = reader[keyword];
     return (
       limit === undefined || (written !== undefined && (/max/i.test(keyword) ? written <= limit : written >= limit))
     );
@@ -196,7 +204,8 @@ function fitsString(writer: Rule, reader: Rule): boolean {
 }
 
 function fitsNumber(writer: Rule, reader: Rule): boolean {
-  const [written, read] = [writer.multipleOf, reader.multipleOf];
+  const written = writer.multipleOf;
+  const read = reader.multipleOf;
   return (
     fitsBounds('number', writer, reader) && (read === undefined || (written !== undefined && isMultiple(written, read)))
   );

@@ -45,7 +45,8 @@ export class Locator {
   find(text: string, from: Place): Json | undefined {
     const isModern = this.dialect === 'modern';
     const url = isModern && this.#documents.has(addressOf(text)) ? text : resolve(text, from.base);
-    const [address, fragment] = [addressOf(url), url.slice(addressOf(url).length + 1)];
+    const address = addressOf(url);
+    const fragment = url.slice(addressOf(url).length + 1);
     const start = this.#findDocument(address, text.startsWith('#'), from) ?? null;
     const named = this.#targets.get(url) ?? this.#targets.get(`${this.places.get(start)?.base}#${fragment}`);
     const schema = named ?? follow(start, !isModern && fragment.length === 1 ? '' : fragment);

@@ -40,7 +40,8 @@ function toPlain(json: Json, copies: Map<Json, unknown>): unknown {
 function spellDecimal({ text }: Numeral): string {
   const [, minus = '', whole = '', fraction = '', power = '0'] = /^(-?)(\d+)(?:\.(\d+))?(?:e(.+))?$/i.exec(text) ?? [];
   const digits = (whole + fraction).replace(/^0+(?=.)/, '');
-  const [sign, scale] = [digits === '0' ? '' : minus, fraction.length - Number(power)];
+  const sign = digits === '0' ? '' : minus;
+  const scale = fraction.length - Number(power);
   const exponent = digits.length - 1 - scale;
   if (!Number.isSafeInteger(exponent)) return text;
   if (scale < 0 || exponent < -6)
@@ -149,7 +150,9 @@ function asUnfit<Result>(introduction: string, convert: () => Result): Result {
   }
 }
 
-/** The validator reports every schema on the way to a mistake. The last report about the deepest place says the most. */
+/**
+ * The validator reports every schema on the way to a mistake. The last report about the deepest place says the most.
+ */
 function describe(errors: readonly OutputUnit[]): string {
   const depthOf = ({ instanceLocation }: OutputUnit): number => instanceLocation.split('/').length;
   const { instanceLocation, error } = errors.reduce((best, next) => (depthOf(next) >= depthOf(best) ? next : best));

@@ -10,7 +10,9 @@ export function isPattern(pattern: string): boolean {
   return compiles(pattern, 'u') || compiles(withoutJava(pattern), '');
 }
 
-/** Unlike JavaScript, Java refuses a brace that is not a quantifier, an unknown escape, and a class that is left open. */
+/**
+ * Unlike JavaScript, Java refuses a brace that is not a quantifier, an unknown escape, and a class that is left open.
+ */
 export function isJavaPattern(pattern: string): boolean {
   const known = pattern.replace(/\\Q[^]*?(\\E|$)|\\[pPxN]\{[\w =]{1,60}\}|\\[^gijlmoqyCFIJKLMOTUY]/g, 'x');
   // Classes can be nested, and one that begins with a bracket contains it.

@@ -1,4 +1,6 @@
-/** Finds out whether two rules are the same, with everything that they refer to. That needs no knowledge of keywords. */
+/**
+ * Finds out whether two rules are the same, with everything that they refer to. That needs no knowledge of keywords.
+ */
 import { PairMap } from './pairs.js';
 import { keyOf, keywordsOf, unwrap, WITH_NAMED_RULES, WITH_ONE_RULE, WITH_RULE_LIST, type Rule } from './rule.js';
 
@@ -30,7 +32,8 @@ export class Sameness {
     for (const visit of queue) {
       const known = this.#known.get(...visit.rules);
       if (known === true) continue;
-      const [a, b] = [this.#outlineOf(visit.rules[0]), this.#outlineOf(visit.rules[1])];
+      const a = this.#outlineOf(visit.rules[0]);
+      const b = this.#outlineOf(visit.rules[1]);
       if (known === false || a.text !== b.text) {
         for (const { rules } of assumed) this.#known.set(...rules, undefined);
         for (let outer: Visit | undefined = visit; outer; outer = outer.parent) this.#known.set(...outer.rules, false);

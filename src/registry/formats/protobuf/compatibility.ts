@@ -143,7 +143,8 @@ function compareFields({ reader, writer }: Pair<LinkedField>, place: string, con
     context.report(errorType, `The ${what} of ${place} is ${sides}.`);
   };
   const typeName = (field: LinkedField): string => (field.isUnknown ? field.declaration.type : field.type.fullName);
-  const [readerMap, writerMap] = [findMapFields(reader), findMapFields(writer)];
+  const readerMap = findMapFields(reader);
+  const writerMap = findMapFields(writer);
   if (kindOf(reader) !== kindOf(writer)) differ('FIELD_KIND_CHANGED', 'kind', kindOf);
   else if (readerMap !== undefined && writerMap !== undefined) {
     compareFields({ reader: readerMap.key, writer: writerMap.key }, `the key of ${place}`, context);

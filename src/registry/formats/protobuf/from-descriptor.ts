@@ -22,7 +22,8 @@ const SCALAR_NAMES = new Map<number | undefined, string>(
 
 export function fromDescriptor(file: described.FileDescriptor, readOptions: ReadOptions): ProtoFile {
   const context = { syntax: syntaxOf(file), readOptions };
-  const [publics, weaks] = [new Set(file.publicDependency), new Set(file.weakDependency)];
+  const publics = new Set(file.publicDependency);
+  const weaks = new Set(file.weakDependency);
   const imports = [...file.dependency, ...(file.optionDependency ?? [])].map((path, index): Import => {
     if (publics.has(index)) return { path, modifier: 'public' };
     return { path, modifier: weaks.has(index) ? 'weak' : '' };

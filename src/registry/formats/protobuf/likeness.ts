@@ -1,6 +1,6 @@
 /**
- * A key that ignores what earlier releases of this registry did not keep as it was written: how ranges and extensions are
- * grouped, whether a map is folded, and the order and spelling of options and imports.
+ * A key that ignores what earlier releases of this registry did not keep as it was written: how ranges and extensions
+ * are grouped, whether a map is folded, and the order and spelling of options and imports.
  */
 import { createHash } from 'node:crypto';
 import { encodeDescriptor } from './descriptor.js';

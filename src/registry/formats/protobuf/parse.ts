@@ -46,7 +46,9 @@ function read(schema: string): { file: ProtoFile; flaws: Flaw[] } {
   return { file: readText(print(readDescriptor(schema, decodeKeptOptions))).file, flaws: [] };
 }
 
-/** Leaves out extensions, their ranges, and the custom options that are not Confluent's. The result can only be printed. */
+/**
+ * Leaves out extensions, their ranges, and the custom options that are not Confluent's. The result can only be printed.
+ */
 function withoutExtensions(file: ProtoFile): ProtoFile {
   const text = JSON.stringify(file, (key, value: unknown) => {
     if (key === 'options') return (value as Option[]).filter(({ name }) => !/^\((?!confluent\.)/.test(name));
@@ -124,7 +126,9 @@ class ProtobufSchema implements ParsedSchema {
     return this.#referred.get(path) ?? findBuiltIn(path);
   }
 
-  /** Links the file with all references, and with the built-in files that `paths` reach. Other paths are passed over. */
+  /**
+   * Links the file with all references, and with the built-in files that `paths` reach. Other paths are passed over.
+   */
   #link(file: ProtoFile, paths: readonly string[]): LinkedFile {
     const builtIn = new Set(paths.filter((path) => !this.#referred.has(path)).map(findBuiltIn));
     for (const each of builtIn) for (const { path } of each?.imports ?? []) builtIn.add(this.#find(path));

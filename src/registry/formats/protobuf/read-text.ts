@@ -278,7 +278,8 @@ function readMethod(tokens: Tokens): Method {
     tokens.expect(')');
     return side;
   };
-  const [name, request] = [tokens.takeWord(), readSide()];
+  const name = tokens.takeWord();
+  const request = readSide();
   tokens.expect('returns');
   return { name, request, response: readSide(), options: tokens.skip(';') ? [] : readBlock(tokens, {}) };
 }

@@ -59,6 +59,7 @@ export function findEntryFields(type: MessageType | EnumType | undefined): Field
 /** Returns undefined unless the field is a map. */
 export function findMapFields({ type, isRepeated }: LinkedField): { key: LinkedField; value: LinkedField } | undefined {
   if (!isRepeated || type.kind !== 'message' || !type.isMapEntry) return undefined;
-  const [key, value] = [type.byNumber.get(1), type.byNumber.get(2)];
+  const key = type.byNumber.get(1);
+  const value = type.byNumber.get(2);
   return key && value && { key, value };
 }

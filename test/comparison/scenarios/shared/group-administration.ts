@@ -77,7 +77,8 @@ export function administration(
       async (clients, given, state: GroupState) => {
         const { generationId, ...sender } = senderOf(state, protocols, given);
         const topics = given.topics.map(({ name, partitions }) => ({
-          ...{ name, topicId: idOf(state, name) },
+          name,
+          topicId: idOf(state, name),
           partitions: partitions.map(({ metadataLength, ...offset }) => ({
             ...offset,
             committedMetadata: metadataLength === null ? null : 'm'.repeat(metadataLength),

@@ -43,7 +43,11 @@ export function groupState(): GroupState {
     return { client, id, instanceId: null, epoch: 0, topics: ['@a'], owned: {} };
   };
   return {
-    ...{ groupId: '@g', user: 'admin', leader: '', topicIds: {}, generatedIds: [] },
+    groupId: '@g',
+    user: 'admin',
+    leader: '',
+    topicIds: {},
+    generatedIds: [],
     classic: [0, 1, 2].map((place) => member(`classic${place}`, '')),
     // These ids sort after all that Kafka generates, so the range assignor repeats itself.
     consumers: [0, 1, 2].map((place) => member(`consumer${place}`, `~${place}`)),

@@ -51,7 +51,8 @@ function describeRuns(runs: readonly EntryRun[]): string {
   const terms = runs.filter((run, place) => runs[place - 1]?.term !== run.term).map(({ term }) => term);
   const parts = terms.map((term) => {
     const same = runs.filter((run) => run.term === term);
-    const [first, last] = [must(same[0], 'a run').firstIndex, lastIndexOf(must(same.at(-1), 'a run'))];
+    const first = must(same[0], 'a run').firstIndex;
+    const last = lastIndexOf(must(same.at(-1), 'a run'));
     return `${span(first, last)} ${same.map(describePayloads).join(' ')} (term ${term})`;
   });
   return parts.join(', ');

@@ -258,7 +258,8 @@ function isAnswer({ kind }: RaftMessage): boolean {
 
 function transmit(cluster: Cluster, message: RaftMessage): void {
   const { clock, random, unreliable, longReordering } = cluster;
-  const [from, to] = [serverOf(cluster, message.from.id), serverOf(cluster, message.to.id)];
+  const from = serverOf(cluster, message.from.id);
+  const to = serverOf(cluster, message.to.id);
   if (!isAnswer(message)) cluster.requests += 1;
   cluster.bytes += MESSAGE_BYTES;
   if (message.kind === 'appendEntries') for (const run of message.runs) cluster.bytes += payloadBytes(run);

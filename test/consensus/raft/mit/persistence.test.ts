@@ -85,7 +85,8 @@ test('Persist3: the leader and a follower with its entry crash; the third, which
   const cluster = createCluster(3);
   one(cluster, '101', 3);
   const leader = checkOneLeader(cluster);
-  const [second, third] = [next(cluster, leader), next(cluster, leader, 2)];
+  const second = next(cluster, leader);
+  const third = next(cluster, leader, 2);
   disconnect(cluster, third);
   one(cluster, '102', 2);
   crashServer(cluster, leader);

@@ -78,7 +78,8 @@ test('5.4.1: a candidate that lacks a committed entry is not elected', () => {
 function figure8(): Network {
   const network = createNetwork([]);
   const configuration = configurationOf([1, 2, 3, 4, 5]);
-  const [first, second] = [runOf(1, 1, 'one'), runOf(2, 2, 'two')];
+  const first = runOf(1, 1, 'one');
+  const second = runOf(2, 2, 'two');
   [[first, second], [first, second], [first], [first], [first, runOf(2, 3, 'three')]].forEach((entries, place) => {
     addNode(network, { member: memberOf(place + 1), stored: storedState(configuration, { term: 3, entries }) });
   });

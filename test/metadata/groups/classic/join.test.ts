@@ -190,7 +190,8 @@ const sync = suite('groups: sync');
 sync('followers wait for the assignments of the leader, and a member that it omits gets none', () => {
   const group = createGroupTester();
   const leader = group.join();
-  const [second, third] = [group.join(), group.join()];
+  const second = group.join();
+  const third = group.join();
   group.join(leader);
   group.sync(second, 2);
   assert.is(group.assigned(second, 2), 'not yet');

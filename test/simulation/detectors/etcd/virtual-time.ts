@@ -72,7 +72,8 @@ export class VirtualTime {
   }
 
   #isBefore(one: number, other: number): boolean {
-    const [a, b] = [this.#planned[one] as Planned, this.#planned[other] as Planned];
+    const a = this.#planned[one] as Planned;
+    const b = this.#planned[other] as Planned;
     return a.atMs < b.atMs || (a.atMs === b.atMs && a.order < b.order);
   }
 
