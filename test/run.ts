@@ -83,6 +83,8 @@ const unmatched = filters.filter((filter) => !files.some((file) => matches(file,
 for (const filter of unmatched) console.log(`FAIL  no test file matches ${filter}`);
 const longFiles = allFiles.filter(({ isLong }) => isLong).length;
 if (filters.length === 0 && !values.all) console.log(`left out: ${longFiles} long files, which npm test -- --all runs`);
+if (filters.length === 0)
+  console.log(`left out: ${allFiles.filter(({ isProof }) => isProof).length} files, which npm run proof runs`);
 const skipped = new Set([...reports].flatMap(([path, report]) => listSkipped(path, report)));
 for (const line of skipped) console.log(isCi ? `FAIL  nothing may be left out in CI, but it ${line}` : line);
 const sum = (member: 'passed' | 'failed' | 'skipped' | 'cpuMs'): number =>

@@ -7,7 +7,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
 import type { Cluster } from '../../src/index.js';
-import { startCluster } from '../support/clusters.js';
+import { startCluster } from './clusters.js';
 import { CLIENTS, fromPypi } from './clients.js';
 import { endAll, startLines } from './line-process.js';
 import { tryClient } from './try-client.js';

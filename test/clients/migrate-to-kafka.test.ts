@@ -11,7 +11,7 @@ import { startKafka } from '../../bench/kafka/server.js';
 import { packageVersion } from '../../src/cli/version.js';
 import { startCluster, type Cluster } from '../../src/index.js';
 import { streamsGroupHeartbeat } from '../../src/kafka/protocol/schemas/streams-groups.js';
-import { withCluster } from '../support/clusters.js';
+import { withCluster } from './clusters.js';
 import { runCommand, startCommand } from '../support/cli/command.js';
 import { eventually } from '../support/deadline.js';
 import { alterShareGroupOffsets, ask, describeShareGroupOffsets } from '../support/kafka-client.js';

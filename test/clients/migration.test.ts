@@ -6,7 +6,7 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withCluster } from '../support/clusters.js';
+import { withCluster } from './clusters.js';
 import { eventually } from '../support/deadline.js';
 import { findKafkaJars, kafkaTool } from '../support/kafka-jars.js';
 import { endAll, startLines, type LineProcess } from './line-process.js';

@@ -10,7 +10,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
 import type { Cluster } from '../../src/index.js';
-import { withCluster } from '../support/clusters.js';
+import { withCluster } from './clusters.js';
 import { CONFIGURED_CLIENTS } from './clients.js';
 import { endAll, startLines } from './line-process.js';
 import { tryClient } from './try-client.js';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { CompressionTypes, Kafka, logLevel, type Producer } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withCluster } from '../support/clusters.js';
+import { withCluster } from './clusters.js';
 import { withDataDir } from '../support/data-dirs.js';
 import { eventually } from '../support/deadline.js';
 import { findKafkaJars, kafkaTool } from '../support/kafka-jars.js';

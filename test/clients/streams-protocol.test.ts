@@ -1,7 +1,7 @@
 /**
  * Two instances of a Kafka Streams application with `group.protocol=streams` count words exactly once, while the broker
  * of each in turn is killed and the group is disturbed.
- * @proof It starts three JVMs, and Maven downloads their jars once.
+ * @long It starts three JVMs, and Maven downloads their jars once.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,7 +11,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { SHORT_RUN } from '../../bench/kafka/jars.js';
 import type { Cluster } from '../../src/index.js';
-import { withCluster } from '../support/clusters.js';
+import { withCluster } from './clusters.js';
 import { eventually } from '../support/deadline.js';
 import { findKafkaJars, findStreamsJars, kafkaTool } from '../support/kafka-jars.js';
 import { repositoryRoot } from '../support/repository.js';

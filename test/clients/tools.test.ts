@@ -11,7 +11,7 @@ import * as assert from 'uvu/assert';
 import { findProgram } from '../../bench/peers/availability.js';
 import { javaArguments, SHORT_RUN } from '../../bench/kafka/jars.js';
 import type { Cluster } from '../../src/index.js';
-import { withCluster } from '../support/clusters.js';
+import { withCluster } from './clusters.js';
 import { withDataDir } from '../support/data-dirs.js';
 import { eventually } from '../support/deadline.js';
 import { findKafkaJars } from '../support/kafka-jars.js';

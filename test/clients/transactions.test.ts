@@ -3,7 +3,7 @@ import { Kafka, logLevel, type Producer } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../src/index.js';
-import { startCluster } from '../support/clusters.js';
+import { startCluster } from './clusters.js';
 import { eventually } from '../support/deadline.js';
 
 const test = suite('transactions of kafkajs');

@@ -11,7 +11,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { SHORT_RUN } from '../../bench/kafka/jars.js';
 import { must } from '../../src/assert.js';
-import { withCluster } from '../support/clusters.js';
+import { withCluster } from './clusters.js';
 import { eventually } from '../support/deadline.js';
 import { findStreamsJars } from '../support/kafka-jars.js';
 import { repositoryRoot } from '../support/repository.js';

@@ -1,14 +1,19 @@
 /**
- * The proof: `node dist/test/proof/main.js [--only NAME[,NAME]] [--long] [-o json]`. Runs the gates of
- * this folder one after another and prints one table: gate, goal, result, and the best published result of an
- * established system for the same kind of work. A gate that misses its count fails.
+ * The proof: `node dist/test/proof/main.js [--only NAME[,NAME]] [--long] [--resume] [-o json]`. Runs the gates of
+ * this folder one after another, the shortest first, and prints one table: gate, goal, result, and the best published
+ * result of an established system for the same kind of work. A gate that misses its count fails. `--resume` skips the
+ * gates that have passed on the same code.
  * The last line is `N passed, N failed`. The exit code is 1 when a gate failed or none ran, and 2 for wrong usage.
  */
 import { availableParallelism, cpus } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { coloursFor } from '../../src/cli/output/screen.js';
 import { table } from '../../src/cli/output/tables.js';
+import { repositoryRoot } from '../support/repository.js';
 import type { GateRow } from './gate.js';
+import { digestOfCode, PassedGates } from './passed-gates.js';
 import { killGates, runGate } from './run-gate.js';
 
 interface GatePlan {
@@ -35,13 +40,18 @@ const GATES: readonly GatePlan[] = [
   { name: 'swarm', minutes: 20 },
   { name: 'drills', minutes: 45 },
   { name: 'kafka-tests', minutes: 45 },
-  { name: 'platforms', minutes: 32 },
-  { name: 'windows', minutes: 8 },
-];
+  { name: 'etcd', minutes: 5 },
+  { name: 'node-22', minutes: 3 },
+  { name: 'packages', minutes: 8 },
+  { name: 'marked', minutes: 8 },
+  { name: 'clients', minutes: 14 },
+  { name: 'windows', minutes: 10 },
+].sort((one, other) => one.minutes - other.minutes);
 
 interface Settings {
   readonly gates: readonly GatePlan[];
   readonly long: boolean;
+  readonly resumes: boolean;
   readonly json: boolean;
 }
 
@@ -50,6 +60,7 @@ function readSettings(): Settings {
     options: {
       only: { type: 'string', multiple: true },
       long: { type: 'boolean', default: false },
+      resume: { type: 'boolean', default: false },
       output: { type: 'string', short: 'o', default: 'table' },
     },
   });
@@ -62,7 +73,7 @@ function readSettings(): Settings {
     throw new TypeError(`--output takes table or json, not ${values.output}`);
   }
   const runs = ({ name }: GatePlan): boolean => only?.includes(name) ?? true;
-  return { gates: GATES.filter(runs), long: values.long, json: values.output === 'json' };
+  return { gates: GATES.filter(runs), long: values.long, resumes: values.resume, json: values.output === 'json' };
 }
 
 /** On a terminal, shows one line that is overwritten; elsewhere nothing. */
@@ -75,15 +86,25 @@ function tell(line: string): void {
   console.error(line);
 }
 
-async function runAll({ gates, long }: Settings): Promise<GateRow[]> {
+async function runAll({ gates, long, resumes }: Settings): Promise<GateRow[]> {
+  const root = fileURLToPath(repositoryRoot);
+  const kept = new PassedGates(join(root, 'node_modules/.cache/conclave-proof.json'), digestOfCode(root, long));
   const rows: GateRow[] = [];
   for (const { name, minutes } of gates) {
+    const earlier = resumes ? kept.rowsOf(name) : undefined;
+    if (earlier !== undefined) {
+      rows.push(...earlier);
+      tell(`ok     ${name} in an earlier run`);
+      continue;
+    }
+    tell(`begins ${name}, which takes about ${minutes} min${long ? ' without --long' : ''}`);
     const startedAt = performance.now();
     const progress = (line: string): void => showProgress(`${name}: ${line}`);
     progress('starts');
     const limitMs = 60_000 * minutes * (long ? PATIENCE.long : PATIENCE.often);
     const reached = await runGate({ name, limitMs, long, progress, tell });
     rows.push(...reached);
+    kept.note(name, reached);
     const worst = reached.every(({ passed }) => passed) ? 'ok' : 'failed';
     tell(`${worst.padEnd(6)} ${name} in ${Math.round((performance.now() - startedAt) / 1000)} s`);
   }
@@ -135,6 +156,7 @@ for (const [signal, exitCode] of [
 ] as const) {
   process.once(signal, () => {
     killGates();
+    tell('stopped; npm run proof -- --resume goes on with this gate');
     process.exit(exitCode);
   });
 }

@@ -1,6 +1,7 @@
 /** Runs tests of the suite for a gate. As in CI, a test that lacks a program is a failure. */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { findTestFiles } from '../test-files.js';
 import type { GateOptions, GateRow } from './gate.js';
 
 export interface TestRun extends Pick<GateRow, 'gate' | 'goal'> {
@@ -8,6 +9,22 @@ export interface TestRun extends Pick<GateRow, 'gate' | 'goal'> {
   readonly runner: string;
   readonly words: readonly string[];
   readonly variables?: Readonly<Record<string, string>>;
+}
+
+/** The first pattern that fits the path of a marked file gives its gate. */
+const MARKED = {
+  windows: /^windows\//,
+  clients: /^clients\//,
+  packages: /^(project|launchers)\//,
+  etcd: /^(?!simulation).*etcd/,
+  marked: /./,
+};
+
+/** The files with `@proof` that this gate runs. */
+export function markedFiles(gate: keyof typeof MARKED): string[] {
+  const gateOf = (path: string): string | undefined =>
+    Object.entries(MARKED).find(([, pattern]) => pattern.test(path))?.[0];
+  return findTestFiles().flatMap(({ path, isProof }) => (isProof && gateOf(path) === gate ? [path] : []));
 }
 
 export function runTests({ gate, goal, runner, words, variables }: TestRun, { progress, tell }: GateOptions): GateRow {

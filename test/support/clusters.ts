@@ -1,28 +1,10 @@
 /** Helpers for tests with real threads: clusters that are always stopped, and small metadata to write to. */
 import { inspect } from 'node:util';
-import {
-  startCluster as start,
-  ClusterError,
-  type Cluster,
-  type ClusterOptions,
-  type MetadataStore,
-} from '../../src/index.js';
+import { startCluster, ClusterError, type Cluster, type ClusterOptions, type MetadataStore } from '../../src/index.js';
 import { must } from '../../src/assert.js';
 import { withDeadline } from './deadline.js';
 
 const DEADLINE_MS = 240_000;
-
-/** The proof sets this variable, to run the tests of clients on eager brokers too. */
-export const EAGER = 'CONCLAVE_TEST_EAGER';
-
-export function startCluster(options: ClusterOptions): Promise<Cluster> {
-  const { brokers } = options;
-  if (process.env[EAGER] === undefined || !brokers) return start(options);
-  return start({
-    ...options,
-    brokers: { eager: true, ...(typeof brokers === 'object' ? brokers : { count: brokers }) },
-  });
-}
 
 /** Runs a test body on its own cluster, under a deadline that names the test, and always stops the cluster. */
 export async function withCluster<T>(

@@ -1,6 +1,6 @@
 /**
  * Schemas from files: `conclave schema` and `--schemas`.
- * @proof It starts clusters and processes.
+ * @long It starts clusters and processes.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

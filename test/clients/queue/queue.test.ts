@@ -1,14 +1,14 @@
 /**
  * Two workers of each client share a queue, while each broker in turn is killed. They release every seventh message
  * once.
- * @proof It starts JVMs, and downloads the clients once.
+ * @long It starts JVMs, and downloads the clients once.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { javaArguments, SHORT_RUN } from '../../../bench/kafka/jars.js';
-import { withCluster } from '../../support/clusters.js';
+import { withCluster } from '../clusters.js';
 import { buildWithGo } from '../../support/downloads.js';
 import { findKafkaJars } from '../../support/kafka-jars.js';
 import { repositoryRoot } from '../../support/repository.js';

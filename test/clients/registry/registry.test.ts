@@ -2,7 +2,7 @@
  * Four clients of Confluent's registry write Avro, Protobuf and JSON with references, and read what all have written:
  * at first, with the leader of `_schemas` killed, and after a restart. Each is a program that takes the lines
  * `write FORMAT TOPIC ITEM` and `read FORMAT TOPIC COUNT`, and knows no schema from an earlier line.
- * @proof It fetches and runs programs in three languages.
+ * @long It fetches and runs programs in three languages.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -10,7 +10,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/assert.js';
 import type { Cluster } from '../../../src/index.js';
-import { withCluster } from '../../support/clusters.js';
+import { withCluster } from '../clusters.js';
 import { withDataDir } from '../../support/data-dirs.js';
 import { buildWithGo, installNode, installWithNpm } from '../../support/downloads.js';
 import { repositoryRoot } from '../../support/repository.js';

@@ -1,0 +1,10 @@
+/** All tests of real clients, on brokers that wait as long as Kafka's. CI runs the short ones on eager brokers. */
+import { EAGER } from '../clients/clusters.js';
+import type { Gate } from './gate.js';
+import { markedFiles, runTests } from './run-tests.js';
+
+export const gate: Gate = (options) => {
+  const words = ['test/clients/', ...markedFiles('clients')];
+  const run = { runner: '../run.js', words, variables: { [EAGER]: 'false' } };
+  return Promise.resolve([runTests({ gate: 'clients', goal: "all clients, with Kafka's waits", ...run }, options)]);
+};

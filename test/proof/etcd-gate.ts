@@ -1,0 +1,16 @@
+/** The tests of the store on etcd, with a current etcd. */
+import { delimiter, dirname } from 'node:path';
+import { buildWithGo } from '../support/downloads.js';
+import type { Gate } from './gate.js';
+import { markedFiles, runTests } from './run-tests.js';
+
+/** Debian's etcd is past its end of life. Supported releases differ in their permissions, alarms and responses. */
+const ETCD = { module: 'go.etcd.io/etcd/server/v3', version: 'v3.6.17' };
+
+export const gate: Gate = async (options) => {
+  options.progress('etcd is being built');
+  const variables = { PATH: [dirname(await buildWithGo('etcd', ETCD)), process.env['PATH']].join(delimiter) };
+  const words = ['consensus/engine/etcd', 'etcd/access', 'etcd/outages', ...markedFiles('etcd')];
+  const goal = `the engine on etcd ${ETCD.version}`;
+  return [runTests({ gate: 'etcd', goal, runner: '../run.js', words, variables }, options)];
+};

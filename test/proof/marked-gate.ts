@@ -1,0 +1,10 @@
+/** The files that are marked for the proof, and belong to no other gate. */
+import type { Gate } from './gate.js';
+import { markedFiles, runTests } from './run-tests.js';
+
+export const gate: Gate = (options) => {
+  const run = { runner: '../run.js', words: markedFiles('marked') };
+  return Promise.resolve([
+    runTests({ gate: 'marked', goal: 'the other files that are marked for the proof', ...run }, options),
+  ]);
+};

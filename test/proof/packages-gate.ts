@@ -1,0 +1,10 @@
+/** The long tests of the packages, of their publication, and of the launchers. */
+import type { Gate } from './gate.js';
+import { markedFiles, runTests } from './run-tests.js';
+
+export const gate: Gate = (options) => {
+  const run = { runner: '../run.js', words: markedFiles('packages') };
+  return Promise.resolve([
+    runTests({ gate: 'packages', goal: 'the packages, installed and published', ...run }, options),
+  ]);
+};
