@@ -1,7 +1,7 @@
 /** Which folder may import which. Imports point one way, from the shells to the pure core. */
 
 /** The small files at the top of `src`, such as `errors.ts`, and `src/platform`. Every folder may import them. */
-const leaves = '^src/((?!index|messages)[^/]+$|platform/)';
+const leaves = '^src/((?!index|messages)[^/]+$|(platform|text|collections)/)';
 
 /**
  * The parts of `src`, from the bottom up. `may` lists what a part imports, and `types` what it takes only types from.
@@ -220,7 +220,7 @@ const packages = [
   }),
   packagesOnlyIn({
     name: 'page-packages-only-in-page',
-    packages: ['preact', 'vite'],
+    packages: ['preact', 'vite', 'diff'],
     in: '^src/(page|build)/',
     comment: 'They are built into the page; nobody installs them.',
   }),

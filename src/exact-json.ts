@@ -5,9 +5,8 @@
 import { types } from 'node:util';
 import { ClusterError, invalid } from './errors.js';
 import { randomUuid } from './random-uuid.js';
+import { JSON_TOKEN } from './text/json-token.js';
 
-/** Splits valid JSON into strings, punctuation and other words, and skips the blanks. */
-const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]|[^\s"{}[\],:]+/g;
 /** A `bigint` passes through the functions of `JSON` as a string that begins with this. */
 const MARK = randomUuid();
 const MARKED = new RegExp(`"${MARK}(-?\\d+)"`, 'g');
@@ -17,7 +16,7 @@ export function parseJson(text: string): unknown {
   const parsed: unknown = JSON.parse(text);
   if (!/\d{16}/.test(text)) return parsed;
   const isRounded = (token: string): boolean => /^-?\d{16,}$/.test(token) && String(Number(token)) !== token;
-  const marked = text.replace(TOKEN, (token) => (isRounded(token) ? `"${MARK}${token}"` : token));
+  const marked = text.replace(JSON_TOKEN, (token) => (isRounded(token) ? `"${MARK}${token}"` : token));
   return JSON.parse(marked, (_, value: unknown) =>
     typeof value === 'string' && value.startsWith(MARK) ? BigInt(value.slice(MARK.length)) : value,
   );
@@ -81,7 +80,7 @@ function findLost(value: unknown, original: unknown): string | null {
  */
 export function parseMessages(text: string): unknown {
   JSON.parse(text);
-  const tokens = text.match(TOKEN) ?? [];
+  const tokens = text.match(JSON_TOKEN) ?? [];
   const written: string[] = [];
   for (let first = 0, last = 0; first < tokens.length; first = last += 1) {
     const token = tokens[first] ?? '';

@@ -1,4 +1,5 @@
 /** Lays out JSON for people, on the page and in the terminal. */
+import { JSON_TOKEN } from './text/json-token.js';
 
 export interface Shown {
   readonly text: string;
@@ -6,8 +7,6 @@ export interface Shown {
   readonly hasMore: boolean;
 }
 
-/** A text, a bracket, a comma, a colon, or a number or word. */
-const TOKEN = /"(?:[^"\\]+|\\.)*"|[[\]{},:]|[^\s[\]{},:"]+/g;
 /** Deeper parts are not indented further. */
 const MAX_LEVELS = 40;
 
@@ -17,7 +16,7 @@ export function indentJson(text: string, most: number, visible: (token: string) 
   let level = 0;
   let before = '';
   const line = (): string => `\n${'  '.repeat(Math.min(level, MAX_LEVELS))}`;
-  for (const [token] of text.matchAll(TOKEN)) {
+  for (const [token] of text.matchAll(JSON_TOKEN)) {
     if (shown.length > most) return { text: shown.slice(0, most), hasMore: true };
     const isEnd = token === ']' || token === '}';
     const isBegun = before === '[' || before === '{';

@@ -9,9 +9,9 @@ import type { Broker } from '../broker.js';
 import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
 import { hasConsumerProtocol } from '../settings/consumer-protocol.js';
-import { callGroups, namedAssignment, refuseGroup, stateOf, withOperations } from './shared/groups.js';
+import { describeGroups } from './shared/describe-groups.js';
+import { namedAssignment, stateOf } from './shared/groups.js';
 import { defineHandler, type RequestContext } from './shared/handler.js';
-import { mapConcurrently } from './shared/map-concurrently.js';
 import { clientOf } from './shared/member-ids.js';
 
 type DescribedGroup = ResponseOf<typeof consumerGroupDescribe>['groups'][number];
@@ -27,25 +27,12 @@ export const consumerGroupDescribeHandler = defineHandler({
   authorize: (_, access) => ({ groupIds: (groupId) => access.group(Operation.Describe, groupId) }),
   errorResponse: ({ groupIds }, errorCode) => ({ groups: groupIds.map((groupId) => ({ errorCode, groupId })) }),
   handle(exchange) {
-    const { broker, request, respond } = exchange;
-    const describeOne = (groupId: string, described: (group: DescribedGroup) => void): void => {
-      const refusal = hasConsumerProtocol(broker.settings)
-        ? refuseGroup(exchange, groupId)
-        : ErrorCode.UNSUPPORTED_VERSION;
-      if (refusal !== undefined) {
-        described({ groupId, errorCode: refusal, members: [] });
-        return;
-      }
-      callGroups(broker, 'describe', [groupId], (errorCode, found) => {
-        if (found?.type === 'consumer') described(hideForbidden(exchange, describe(broker, found)));
-        else if (errorCode !== ErrorCode.NONE) described({ groupId, errorCode, members: [] });
-        else {
-          const errorMessage = `Group ${groupId} ${found === undefined ? 'not found' : 'is not a consumer group'}.`;
-          described({ groupId, errorCode: ErrorCode.GROUP_ID_NOT_FOUND, errorMessage, members: [] });
-        }
-      });
-    };
-    mapConcurrently([...new Set(request.groupIds)], describeOne, (all) => respond(withOperations(exchange, all)));
+    describeGroups<DescribedGroup>(exchange, {
+      type: 'consumer',
+      isEnabled: hasConsumerProtocol(exchange.broker.settings),
+      describe: (group) =>
+        group.type === 'consumer' ? hideForbidden(exchange, describe(exchange.broker, group)) : undefined,
+    });
   },
 });
 

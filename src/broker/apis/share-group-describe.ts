@@ -5,9 +5,9 @@ import { shareGroupDescribe } from '../../kafka/protocol/schemas/share-groups.js
 import { NEW_CONSUMER } from '../../metadata/groups/consumer/consumer-groups.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { Operation } from '../security/access-rules.js';
-import { callGroups, namedAssignment, refuseGroup, withOperations } from './shared/groups.js';
+import { describeGroups } from './shared/describe-groups.js';
+import { namedAssignment } from './shared/groups.js';
 import { defineHandler, type RequestContext } from './shared/handler.js';
-import { mapConcurrently } from './shared/map-concurrently.js';
 import { clientOf } from './shared/member-ids.js';
 
 type DescribedGroup = ResponseOf<typeof shareGroupDescribe>['groups'][number];
@@ -18,23 +18,11 @@ export const shareGroupDescribeHandler = defineHandler({
   authorize: (_, access) => ({ groupIds: (groupId) => access.group(Operation.Describe, groupId) }),
   errorResponse: ({ groupIds }, errorCode) => ({ groups: groupIds.map((groupId) => ({ errorCode, groupId })) }),
   handle(exchange) {
-    const { broker, request, respond } = exchange;
-    const describeOne = (groupId: string, described: (group: DescribedGroup) => void): void => {
-      const refusal = refuseGroup(exchange, groupId);
-      if (refusal !== undefined) {
-        described({ groupId, errorCode: refusal, members: [] });
-        return;
-      }
-      callGroups(broker, 'describe', [groupId], (errorCode, found) => {
-        if (found?.type === 'share') described(describe(exchange, found));
-        else if (errorCode !== ErrorCode.NONE) described({ groupId, errorCode, members: [] });
-        else {
-          const errorMessage = `Group ${groupId} ${found === undefined ? 'not found' : 'is not a share group'}.`;
-          described({ groupId, errorCode: ErrorCode.GROUP_ID_NOT_FOUND, errorMessage, members: [] });
-        }
-      });
-    };
-    mapConcurrently([...new Set(request.groupIds)], describeOne, (all) => respond(withOperations(exchange, all)));
+    describeGroups<DescribedGroup>(exchange, {
+      type: 'share',
+      isEnabled: true,
+      describe: (group) => (group.type === 'share' ? describe(exchange, group) : undefined),
+    });
   },
 });
 

@@ -8,9 +8,9 @@ import type { InternalTopic, StreamsState } from '../../metadata/groups/streams/
 import type { Broker } from '../broker.js';
 import { Operation } from '../security/access-rules.js';
 import { hasStreamsProtocol } from '../settings/consumer-protocol.js';
-import { callGroups, refuseGroup, stateOf, withOperations } from './shared/groups.js';
+import { describeGroups } from './shared/describe-groups.js';
+import { stateOf } from './shared/groups.js';
 import { defineHandler, type Exchange } from './shared/handler.js';
-import { mapConcurrently } from './shared/map-concurrently.js';
 import { clientOf } from './shared/member-ids.js';
 import { topicsOf } from './shared/streams-requests.js';
 
@@ -26,25 +26,11 @@ export const streamsGroupDescribeHandler = defineHandler({
   authorize: (_, access) => ({ groupIds: (groupId) => access.group(Operation.Describe, groupId) }),
   errorResponse: ({ groupIds }, errorCode) => ({ groups: groupIds.map((groupId) => ({ errorCode, groupId })) }),
   handle(exchange) {
-    const { broker, request, respond } = exchange;
-    const describeOne = (groupId: string, described: (group: DescribedGroup) => void): void => {
-      const refusal = hasStreamsProtocol(broker.settings)
-        ? refuseGroup(exchange, groupId)
-        : ErrorCode.UNSUPPORTED_VERSION;
-      if (refusal !== undefined) {
-        described({ groupId, errorCode: refusal, members: [] });
-        return;
-      }
-      callGroups(broker, 'describe', [groupId], (errorCode, found) => {
-        if (found?.streams !== undefined) described(describe(exchange, found, found.streams));
-        else if (errorCode !== ErrorCode.NONE) described({ groupId, errorCode, members: [] });
-        else {
-          const errorMessage = `Group ${groupId} ${found === undefined ? 'not found' : 'is not a streams group'}.`;
-          described({ groupId, errorCode: ErrorCode.GROUP_ID_NOT_FOUND, errorMessage, members: [] });
-        }
-      });
-    };
-    mapConcurrently([...new Set(request.groupIds)], describeOne, (all) => respond(withOperations(exchange, all)));
+    describeGroups<DescribedGroup>(exchange, {
+      type: 'streams',
+      isEnabled: hasStreamsProtocol(exchange.broker.settings),
+      describe: (group) => group.streams && describe(exchange, group, group.streams),
+    });
   },
 });
 

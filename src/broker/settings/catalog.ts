@@ -5,7 +5,7 @@
  */
 import { must } from '../../assert.js';
 import { MAX_OFFSETS_PARTITIONS } from '../../metadata/limits.js';
-import { CLUSTER_SETTINGS } from '../../metadata/settings/cluster-settings.js';
+import { CLUSTER_DEFAULTS, CLUSTER_SETTINGS } from '../../metadata/settings/cluster-settings.js';
 import { MAX_LONG, MIN_LONG, type ValueRule } from '../../metadata/settings/setting-values.js';
 import { TOPIC_SETTINGS } from '../../metadata/settings/topic-settings.js';
 import { OTHER_SETTINGS, type SettingType } from './other-settings.js';
@@ -61,10 +61,25 @@ export const ASSIGNMENT_BOUNDS = ['consumer', 'share', 'streams'].flatMap((type)
 const CATALOG = {
   ...withEffect('cluster', ...CLUSTER_SETTINGS),
   'group.min.session.timeout.ms': { effect: 'limit', type: 'int', default: 6_000, range: ANY },
-  'group.max.session.timeout.ms': { effect: 'limit', type: 'int', default: 1_800_000, range: ANY },
-  'group.consumer.session.timeout.ms': { effect: 'limit', type: 'int', default: 45_000, range: POSITIVE },
+  'group.max.session.timeout.ms': {
+    effect: 'limit',
+    type: 'int',
+    default: CLUSTER_DEFAULTS['group.max.session.timeout.ms'],
+    range: ANY,
+  },
+  'group.consumer.session.timeout.ms': {
+    effect: 'limit',
+    type: 'int',
+    default: CLUSTER_DEFAULTS['group.consumer.session.timeout.ms'],
+    range: POSITIVE,
+  },
   'group.consumer.min.session.timeout.ms': { effect: 'limit', type: 'int', default: 45_000, range: POSITIVE },
-  'group.consumer.max.session.timeout.ms': { effect: 'limit', type: 'int', default: 60_000, range: POSITIVE },
+  'group.consumer.max.session.timeout.ms': {
+    effect: 'limit',
+    type: 'int',
+    default: CLUSTER_DEFAULTS['group.consumer.max.session.timeout.ms'],
+    range: POSITIVE,
+  },
   // Members learn by heartbeats which partitions they get, and tests would wait for that.
   'group.consumer.heartbeat.interval.ms': { effect: 'limit', type: 'int', default: 5_000, own: 500, range: POSITIVE },
   'group.consumer.min.heartbeat.interval.ms': { effect: 'limit', type: 'int', default: 5_000, range: POSITIVE },
@@ -75,7 +90,7 @@ const CATALOG = {
   'group.share.max.heartbeat.interval.ms': { ...LIMIT, default: 15_000 },
   'group.share.max.partition.max.record.locks': { ...LIMIT, default: 4_000 },
   'group.share.max.record.lock.duration.ms': { ...LIMIT, default: 60_000 },
-  'group.share.max.session.timeout.ms': { ...LIMIT, default: 60_000 },
+  'group.share.max.session.timeout.ms': { ...LIMIT, default: CLUSTER_DEFAULTS['group.share.max.session.timeout.ms'] },
   'group.share.max.share.sessions': { ...LIMIT, default: 2_000 },
   'group.share.min.delivery.count.limit': { ...LIMIT, default: 2 },
   'group.share.min.heartbeat.interval.ms': { ...LIMIT, default: 5_000 },
@@ -84,7 +99,7 @@ const CATALOG = {
   'group.share.min.session.timeout.ms': { ...LIMIT, default: 45_000 },
   'group.share.partition.max.record.locks': { ...LIMIT, default: 2_000 },
   'group.share.record.lock.duration.ms': { ...LIMIT, default: 30_000 },
-  'group.share.session.timeout.ms': { ...LIMIT, default: 45_000 },
+  'group.share.session.timeout.ms': { ...LIMIT, default: CLUSTER_DEFAULTS['group.share.session.timeout.ms'] },
   // Kafka does not show these two.
   'group.streams.acceptable.recovery.lag': { effect: 'limit', default: 10_000, range: LONG },
   'group.streams.task.offset.interval.ms': { effect: 'limit', default: 60_000, range: ANY },
@@ -92,12 +107,15 @@ const CATALOG = {
   'group.streams.heartbeat.interval.ms': { ...LIMIT, default: 5_000, own: 500 },
   'group.streams.initial.rebalance.delay.ms': { ...LIMIT, default: 3_000, range: [0, MAX_INT] },
   'group.streams.max.heartbeat.interval.ms': { ...LIMIT, default: 15_000 },
-  'group.streams.max.session.timeout.ms': { ...LIMIT, default: 60_000 },
+  'group.streams.max.session.timeout.ms': {
+    ...LIMIT,
+    default: CLUSTER_DEFAULTS['group.streams.max.session.timeout.ms'],
+  },
   'group.streams.max.standby.replicas': { ...LIMIT, default: 2, range: [0, MAX_INT] },
   'group.streams.min.heartbeat.interval.ms': { ...LIMIT, default: 5_000 },
   'group.streams.min.session.timeout.ms': { ...LIMIT, default: 45_000 },
   'group.streams.num.standby.replicas': { ...LIMIT, default: 0, range: [0, MAX_INT] },
-  'group.streams.session.timeout.ms': { ...LIMIT, default: 45_000 },
+  'group.streams.session.timeout.ms': { ...LIMIT, default: CLUSTER_DEFAULTS['group.streams.session.timeout.ms'] },
   ...readByName('errors.deadletterqueue.auto.create.topics.enable', 'errors.deadletterqueue.topic.name.prefix'),
   'transaction.max.timeout.ms': { effect: 'limit', type: 'int', default: 900_000, range: POSITIVE },
   'fetch.max.bytes': { effect: 'limit', type: 'int', default: 57_671_680, range: [1_024, MAX_INT] },
@@ -112,7 +130,12 @@ const CATALOG = {
   'max.connections.per.ip.overrides': { effect: 'read', type: 'string', default: '', changes: 'all' },
   'max.connection.creation.rate': COUNT,
   'max.request.partition.size.limit': { effect: 'limit', type: 'int', default: 2_000, range: POSITIVE },
-  'offset.metadata.max.bytes': { effect: 'limit', type: 'int', default: 4_096, range: ANY },
+  'offset.metadata.max.bytes': {
+    effect: 'limit',
+    type: 'int',
+    default: CLUSTER_DEFAULTS['offset.metadata.max.bytes'],
+    range: ANY,
+  },
   // Producers are forgotten only if it is given.
   'producer.id.expiration.ms': { effect: 'limit', type: 'int', default: 86_400_000, range: POSITIVE, changes: 'all' },
   'producer.id.expiration.check.interval.ms': { effect: 'limit', type: 'int', default: 600_000, range: POSITIVE },
@@ -220,14 +243,16 @@ for (const setting of SETTINGS.filter(({ topic }) => topic).sort((a, b) => (a.un
 
 function settingOf(name: string, row: Row, other: Partial<Setting> = {}): Setting {
   const { effect, own, topic, unitMs, type = other.type, range = other.range } = row;
-  const usual = row.default?.toString() ?? other.default ?? defaultOfTopic(row);
+  const usual = row.default?.toString() ?? other.default ?? sharedDefault(name, row);
   // Of a time in several units, only the milliseconds can change.
   const changes = topic !== undefined && (unitMs ?? 1) === 1 ? 'all' : (row.changes ?? other.changes);
   return { name, effect, type, default: usual, range, changes, own, topic, unitMs };
 }
 
-function defaultOfTopic({ topic = '', unitMs }: Row): string | undefined {
-  return unitMs === undefined ? TOPIC_SETTINGS.get(topic)?.default : undefined;
+/** The default of the topic setting, or else of the metadata. */
+function sharedDefault(name: string, { topic = '', unitMs }: Row): string | undefined {
+  const ofTopic = unitMs === undefined ? TOPIC_SETTINGS.get(topic)?.default : undefined;
+  return ofTopic ?? (CLUSTER_DEFAULTS as Record<string, Row['default']>)[name]?.toString();
 }
 
 function withEffect(effect: Effect, ...names: readonly string[]): object {

@@ -1,6 +1,6 @@
 /**
  * The types and defaults of those settings of Kafka 4.4 that `catalog.ts` does not describe itself. Each line has the
- * type, the name, `=` and the default if there is one, and the least value if that is checked here.
+ * type, the name, `=` and the default if there is one, and the least value if that is checked here. The metadata have the defaults of the settings that they read.
  */
 
 const FOR_ALL_BROKERS = `
@@ -58,7 +58,7 @@ int add.partitions.to.txn.retry.backoff.ms=20
 class alter.config.policy.class.name
 int alter.log.dirs.replication.quota.window.num=11
 int alter.log.dirs.replication.quota.window.size.seconds=1
-boolean auto.leader.rebalance.enable=true
+boolean auto.leader.rebalance.enable
 int broker.heartbeat.interval.ms=2000
 class client.quota.callback.class
 long connections.max.reauth.ms=0
@@ -90,7 +90,7 @@ int fetch.purgatory.purge.interval.requests=1000
 list group.consumer.assignors=uniform,range
 int group.consumer.max.assignment.interval.ms=15000
 int group.consumer.max.size=2147483647 1
-string group.consumer.migration.policy=bidirectional
+string group.consumer.migration.policy
 int group.consumer.min.assignment.interval.ms=0
 int group.coordinator.append.linger.ms=-1
 int group.coordinator.background.threads=2
@@ -99,7 +99,7 @@ int group.coordinator.threads=4
 int group.max.size=2147483647 1
 list group.share.assignors=simple
 int group.share.max.assignment.interval.ms=15000
-int group.share.max.size=200 1
+int group.share.max.size 1
 int group.share.min.assignment.interval.ms=0
 list group.streams.assignors=sticky
 int group.streams.max.assignment.interval.ms=15000
@@ -110,7 +110,7 @@ class group.streams.topology.description.plugin.class
 int initial.broker.registration.timeout.ms=60000
 int kafka.metrics.polling.interval.secs=10
 list kafka.metrics.reporters=
-long leader.imbalance.check.interval.seconds=300 1
+long leader.imbalance.check.interval.seconds 1
 boolean log.cleaner.enable=true
 list log.dir=/tmp/kafka-logs
 long log.dir.failure.timeout.ms=30000
@@ -132,8 +132,8 @@ long metrics.sample.window.ms=30000
 int num.replica.alter.log.dirs.threads
 int offsets.commit.timeout.ms=5000
 int offsets.load.buffer.size=5242880
-long offsets.retention.check.interval.ms=600000 1
-int offsets.retention.minutes=10080 1
+long offsets.retention.check.interval.ms 1
+int offsets.retention.minutes 1
 int offsets.topic.compression.codec=0
 short offsets.topic.replication.factor=3
 int offsets.topic.segment.bytes=104857600
@@ -251,15 +251,15 @@ password ssl.truststore.password
 string ssl.truststore.type=JKS
 int telemetry.max.bytes=1048576
 int transaction.abort.timed.out.transaction.cleanup.interval.ms=10000
-int transaction.remove.expired.transaction.cleanup.interval.ms=3600000 1
+int transaction.remove.expired.transaction.cleanup.interval.ms 1
 int transaction.state.log.load.buffer.size=5242880
 int transaction.state.log.min.isr=2
 int transaction.state.log.num.partitions=50
 short transaction.state.log.replication.factor=3
 int transaction.state.log.segment.bytes=104857600
 boolean transaction.two.phase.commit.enable
-int transactional.id.expiration.ms=604800000 1
-long unclean.leader.election.interval.ms=300000 1`;
+int transactional.id.expiration.ms 1
+long unclean.leader.election.interval.ms 1`;
 
 export type SettingType = 'boolean' | 'string' | 'int' | 'short' | 'long' | 'double' | 'list' | 'class' | 'password';
 

@@ -18,8 +18,8 @@ import { settingsKey } from '../model.js';
 import { findSettings, STATIC_SETTINGS } from './resource-settings.js';
 import type { GroupType } from '../groups/group-record.js';
 
-/** Kafka's defaults. */
-const DEFAULTS = {
+/** Kafka's defaults, except that groups have our limit. The log is replayed with them, so none may change. */
+export const CLUSTER_DEFAULTS = {
   'auto.leader.rebalance.enable': true,
   'group.consumer.max.size': MAX_GROUP_MEMBERS,
   'group.consumer.migration.policy': 'bidirectional',
@@ -43,9 +43,9 @@ const DEFAULTS = {
   'unclean.leader.election.interval.ms': 300_000,
 };
 
-type Name = keyof typeof DEFAULTS;
+type Name = keyof typeof CLUSTER_DEFAULTS;
 
-export const CLUSTER_SETTINGS = Object.keys(DEFAULTS) as readonly Name[];
+export const CLUSTER_SETTINGS = Object.keys(CLUSTER_DEFAULTS) as readonly Name[];
 
 const SESSION_SETTINGS = CLUSTER_SETTINGS.filter((name) => name.endsWith('.session.timeout.ms'));
 const KEYS = [settingsKey({ kind: 'broker', name: '' }), settingsKey(STATIC_SETTINGS)];
@@ -61,8 +61,11 @@ const WIDEST_VALUES = {
 export const WIDEST_SETTINGS = new Map([[settingsKey(STATIC_SETTINGS), { ...STATIC_SETTINGS, values: WIDEST_VALUES }]]);
 
 /** The metadata stores any text. One that makes no sense gives the default. */
-export function clusterSetting<Which extends Name>(image: ReadableImage, name: Which): (typeof DEFAULTS)[Which] {
-  const usual = DEFAULTS[name];
+export function clusterSetting<Which extends Name>(
+  image: ReadableImage,
+  name: Which,
+): (typeof CLUSTER_DEFAULTS)[Which] {
+  const usual = CLUSTER_DEFAULTS[name];
   const [changed, given] = KEYS.map((key) => findSettings(image, key)?.values[name]);
   const text = (changed ?? given)?.trim().toLowerCase();
   if (text === undefined || !has(image.rules, 'brokerSettings')) return usual;

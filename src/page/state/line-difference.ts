@@ -1,4 +1,5 @@
 /** Compares two texts line by line. */
+import { diffArrays } from 'diff';
 import { plural } from './numbers.js';
 
 export interface Line {
@@ -7,50 +8,25 @@ export interface Line {
   readonly text: string;
 }
 
-/** With more pairs of lines between the first and the last change, all of those lines count as replaced. */
-const MAX_PAIRS = 16_000_000;
+/** With more changed lines, all lines count as replaced. The time grows with the square of this. */
+const MAX_CHANGES = 2_000;
 const CONTEXT_LINES = 8;
 
-/** Keeps a longest common subsequence. A comma at the end does not count, since JSON gets one when a member follows. */
+/** Keeps a longest common subsequence. A comma at the end does not count, since JSON gets one when a field follows. */
 export function compareLines(older: readonly string[], newer: readonly string[]): Line[] {
-  const [before = [], after = []] = [older, newer].map((lines) => lines.map((line) => line.replace(/,$/, '')));
-  let start = 0;
-  let end = 0;
-  const most = Math.min(before.length, after.length);
-  while (start < most && before[start] === after[start]) start += 1;
-  while (start + end < most && before.at(-1 - end) === after.at(-1 - end)) end += 1;
-  const signs = signsOf(before.slice(start, before.length - end), after.slice(start, after.length - end));
+  const bare = (lines: readonly string[]): string[] => lines.map((line) => line.replace(/,$/, ''));
+  const changes = diffArrays(bare(older), bare(newer), { maxEditLength: MAX_CHANGES });
+  const signs =
+    changes?.map(({ added, removed, count }) => (added ? '+' : removed ? '-' : ' ').repeat(count)).join('') ??
+    '-'.repeat(older.length) + '+'.repeat(newer.length);
   let inOlder = 0;
   let inNewer = 0;
-  return Array.from(' '.repeat(start) + signs + ' '.repeat(end), (sign) => {
+  return Array.from(signs, (sign) => {
     const text = sign === '-' ? older[inOlder] : newer[inNewer];
     inOlder += Number(sign !== '+');
     inNewer += Number(sign !== '-');
     return { sign: sign as Line['sign'], text: text ?? '' };
   });
-}
-
-function signsOf(before: readonly string[], after: readonly string[]): string {
-  if (before.length * after.length > MAX_PAIRS) return '-'.repeat(before.length) + '+'.repeat(after.length);
-  const width = after.length + 1;
-  const lengths = new Uint16Array((before.length + 1) * width);
-  const common = (row: number, column: number): number => lengths[row * width + column] ?? 0;
-  for (let row = before.length - 1; row >= 0; row -= 1) {
-    for (let column = after.length - 1; column >= 0; column -= 1) {
-      const skipping = Math.max(common(row + 1, column), common(row, column + 1));
-      lengths[row * width + column] = before[row] === after[column] ? common(row + 1, column + 1) + 1 : skipping;
-    }
-  }
-  let signs = '';
-  let row = 0;
-  let column = 0;
-  while (row < before.length && column < after.length) {
-    const sign = before[row] === after[column] ? ' ' : common(row + 1, column) >= common(row, column + 1) ? '-' : '+';
-    signs += sign;
-    row += Number(sign !== '+');
-    column += Number(sign !== '-');
-  }
-  return signs + '-'.repeat(before.length - row) + '+'.repeat(after.length - column);
 }
 
 /** Replaces the lines that are far from every change by their number. */

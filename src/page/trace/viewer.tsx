@@ -83,12 +83,17 @@ export function Viewer({ trace }: { readonly trace: Trace }): JSX.Element {
         </Panel>
         <Details trace={trace} event={selected} />
       </div>
-      {Boolean(trace.output) && (
-        <Panel title="End of the output">
-          <pre>{trace.output}</pre>
-        </Panel>
-      )}
+      <Output trace={trace} />
     </div>
+  );
+}
+
+function Output({ trace: { output } }: { readonly trace: Trace }): JSX.Element | null {
+  if (!output) return null;
+  return (
+    <Panel title="End of the output">
+      <pre>{output}</pre>
+    </Panel>
   );
 }
 
