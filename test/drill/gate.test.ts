@@ -224,7 +224,6 @@ test('passwords are hidden in output and in commands, and ordinary words stay', 
 });
 
 test('a password is hidden in the spellings of runners and languages', () => {
-  const hide = createHider([]);
   for (const line of [
     "E   settings = {'sasl.username': 'shop', 'sasl.password': 'opensesame'}",
     "user = 'shop', password = 'open sesame'",
@@ -243,9 +242,32 @@ test('a password is hidden in the spellings of runners and languages', () => {
     '{basic.auth.user.info=shop:opensesame, acks=all}',
     '<password>opensesame</password>',
     "headers: { Authorization: 'Bearer opensesame' }",
+    "password=\x1b[33m'\x1b[39;49;00m\x1b[33mopensesame\x1b[39;49;00m\x1b[33m'\x1b[39;49;00m",
+    "    password: str = 'opensesame'",
+    "E   password: 'other' != 'opensesame'",
+    "Settings(db_pass='opensesame')",
+    "{ auth: { user: 'shop', pass: 'opensesame' } }",
+    "Map(1) { 'sasl.password' => 'opensesame' }",
+    '{User:shop Password:open,sesame}',
+    '{DBUser:shop DBPass:opensesame}',
+    '{"DBPass":"opensesame"}',
+    'shop:opensesame@tcp(127.0.0.1:3306)/shop',
   ])
-    assert.not.match(hide(`first\n${line}\nlast`), 'sesame');
-  assert.is(hide('{User:shop Password:x} next'), '{User:shop Password:[hidden]} next');
+    assert.not.match(createHider([])(`first\n${line}\nlast`), 'sesame');
+  assert.is(createHider([])('{User:shop Password:x} next'), '{User:shop Password:[hidden]} next');
+});
+
+test('a password that was printed with its name is hidden later without it, and other lines keep their colours', () => {
+  const hide = createHider(['from-env1']);
+  assert.is(hide("password='open5esame'\n\x1b[92m+ open5esame\x1b[0m"), "password='[hidden]'\n+ [hidden]");
+  assert.is(hide('\x1b[31mfrom-\x1b[7menv1\x1b[0m\n\x1b[31mfailed\x1b[0m'), '[hidden]\n\x1b[31mfailed\x1b[0m');
+  hide('password="billing" password=config.word2 token="orders-1"');
+  assert.is(hide('billing config.word2 orders-1'), 'billing config.word2 orders-1');
+});
+
+test('a variable such as DB_PASS is a password', () => {
+  const input = { config: { settings: [], ids: [], namesPorts: false, folder: null, topics: [] }, security: {} };
+  assert.equal(secretsOf(input, null, { DB_PASS: 'from-env', BYPASS: 'other' }), ['from-env']);
 });
 
 test('paths, tests and ordinary words stay, so that a replay can be run', () => {
@@ -258,6 +280,7 @@ test('paths, tests and ordinary words stay, so that a replay can be run', () => 
     '== test session starts ==',
     'ack-lost:token:bills',
     'def login(password: str):',
+    'pass: 3, bypass: yes, first_pass=2',
   ])
     assert.is(hide(line), line);
   const words = ['mvn', '-q', 'verify', '--topic', 'orders:1', 'orders/a.js', 'test-orders', '--token-file', 'a.txt'];

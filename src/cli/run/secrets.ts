@@ -11,14 +11,14 @@ const SECRET_WORD = String.raw`[\w.-]{0,99}(?:${SECRET})[\w.-]{0,30}(?<![_.-](?:
 const SECRET_NAME = new RegExp(`^(?:${SECRET_WORD}|.*\\.key)$`, 'i');
 /** A colon also follows files and tests, as in `test_token.py:12`. So there the name must end with the word. */
 const SECRET_FIELD = String.raw`[\w.-]{0,99}(?:${SECRET}|(?:secret|access)[_.-]?key)`;
-/** Runners colour names and values. */
-const COLOUR = String.raw`(?:\x1b\[[\d;]{0,20}m){0,4}`;
+/** Runners colour names, quotes and even the parts of a value that differ. */
+const COLOUR = new RegExp(String.raw`\x1b\[[\d;]{0,40}m`, 'g');
 const QUOTE = String.raw`\\?["'${'`'}]`;
 /** What a language puts between a name and its value. */
-const SIGN = String.raw`${COLOUR} {0,40}${COLOUR}(?:=>|:=|=(?!=)|:(?!:))${COLOUR} {0,40}${COLOUR}`;
+const SIGN = String.raw`(?:: \w{1,20}(?= =))? {0,40}(?:=>|:=|=(?!=)|:(?!:)) {0,40}`;
 /** A value such as `$WORD` only names a variable. */
 const QUOTED = String.raw`((?:\w{1,20}\(|[bru])?)(${QUOTE})(?!\$)(?:\\.|[^\\\n]){0,999}?\3`;
-const PLAIN = String.raw`(?![$"'\\{[(<|>-]|(?:null|nil|None|undefined|true|false|str|\d{1,4})(?![\w-]))[^\s,;&"'\x1b})]+`;
+const PLAIN = String.raw`(?![$"'\\{[(<|>-]|(?:null|nil|None|undefined|true|false|str|\d{1,4})(?![\w-]))[^\s,;&"'})]+`;
 const BEGINS = String.raw`(?<![\w.-])`;
 
 /** Each has what precedes the value as its first group, and then the prefix and the quote of a quoted value. */
@@ -29,17 +29,26 @@ const ASSIGNMENTS: readonly RegExp[] = [
   String.raw`(${BEGINS}(?:--${SECRET_WORD} +|${SECRET_WORD}=))(?:${QUOTED}|(?![$"'\\-])[^\s,;&"']+)`,
   // `'password': 'x'`, `password = 'x'` and `('password', 'x')`.
   String.raw`(${BEGINS}(?:${SECRET_WORD}(?:${QUOTE})?\]?${SIGN}|${SECRET_FIELD}${QUOTE}, ?))${QUOTED}`,
+  // `db_pass='x'` and `pass: 'x'`. Without quotes, that word mostly means something else.
+  String.raw`((?<![a-z])(?:db)?pass(?:${QUOTE})?${SIGN})${QUOTED}`,
+  // The second value of a comparison by pytest.
+  String.raw`(${BEGINS}${SECRET_FIELD}: ['"]\[hidden\]['"] != )${QUOTED}`,
   // `{Password:x}`, `"password": x` and `password = x`.
   String.raw`((?<![\w.:/-])${SECRET_FIELD}(?:${QUOTE})?${SIGN})()()(?!\w+\(|[bru]["'])${PLAIN}`,
   String.raw`(<${SECRET_FIELD}>)()()[^<]{1,999}`,
   String.raw`(authorization\W{1,6}(?:Bearer|Basic) )()()[\w+/.=~-]+`,
 ].map((source) => new RegExp(source, 'gim'));
 /** Spares most lines the patterns above. */
-const MENTIONS = new RegExp(`${SECRET}|key|pass:|authorization`, 'i');
-/** The field of franz-go. Go's tests print `PASS: `. */
-const IN_GO = /(\bPass:)()("?)[^\s"},]+\3/g;
+const MENTIONS = new RegExp(`${SECRET}|key|pass|authorization`, 'i');
+/** Fields such as that of franz-go. Go's tests print `PASS: `. */
+const IN_GO = /(Pass(?:word)?:)()("?)[^\s"}]+\3/g;
 const IN_JAAS = /(\buser_[\w.-]{1,99}=)(\\?")[^"]{0,999}?\2/g;
 const IN_URL = /(:\/\/[^\s/:@]*:)[^\s/@]+@/g;
+/** The address of MySQL in Go. */
+const IN_DSN = /:[^\s:@]{1,99}@(?=(?:tcp|unix)\()/g;
+/** A diff or a message may repeat such a value without its name. */
+const NAMED = /pass(?:word|wd|phrase)["'\]]{0,2} ?[:=] ?b?(["'])(\w[^\s"'\\]{5,99})\1/gi;
+const MAX_LEARNED = 50;
 /** Shorter ones would hide ordinary words and numbers. */
 const MIN_LENGTH = 3;
 /** Passwords of throw-away databases. To hide each such word would give it away, so only a text's own word `password` does. */
@@ -55,7 +64,7 @@ export function secretsOf(
 ): string[] {
   const named = [...config.settings, environment].flatMap((values) => Object.entries(values));
   const found = named.flatMap(([name, value = '']) => [
-    ...(SECRET_NAME.test(name) && !/^(\d{1,4}|true|false)$/i.test(value) ? [value] : []),
+    ...((SECRET_NAME.test(name) || name.endsWith('_PASS')) && !/^(\d{1,4}|true|false)$/i.test(value) ? [value] : []),
     ...(/jaas/i.test(name)
       ? Array.from(
           value.matchAll(/(?:password|user_\S+?)\s*=\s*(?:"([^"]*)"|([^\s;]+))/gi),
@@ -68,8 +77,31 @@ export function secretsOf(
   );
 }
 
-/** The returned function hides these secrets where they stand as a word, and whatever a text itself calls a password. */
+/**
+ * The returned function hides these secrets where they stand as a word, and whatever a text itself calls a password.
+ * A line in which it hides something loses its colours.
+ */
 export function createHider(secrets: readonly string[]): (text: string) => string {
+  const learned = new Set<string>();
+  let known = patternOf(secrets);
+  return (text) => {
+    const plain = text.replace(COLOUR, '');
+    const before = learned.size;
+    for (const { 2: value = '' } of plain.matchAll(NAMED))
+      if (learned.size < MAX_LEARNED && !LETTERS.test(value)) learned.add(value);
+    if (learned.size > before) known = patternOf([...secrets, ...learned]);
+    const hidden = withoutSecrets(plain, known);
+    if (plain === text) return hidden;
+    const coloured = text.split('\n');
+    const lines = plain.split('\n');
+    return hidden
+      .split('\n')
+      .map((line, at) => (line === lines[at] ? coloured[at] : line))
+      .join('\n');
+  };
+}
+
+function patternOf(secrets: readonly string[]): RegExp | null {
   const patterns = secrets
     .filter((secret) => !ORDINARY.test(secret))
     .toSorted((a, b) => b.length - a.length)
@@ -77,13 +109,16 @@ export function createHider(secrets: readonly string[]): (text: string) => strin
     .map((each) =>
       LETTERS.test(each) ? String.raw`(?<![/\\._-])${each}(?![/\\_-]|\.\w|:\d)` : each.replace(/[^\w\s]/g, '\\$&'),
     );
-  const known = patterns.length === 0 ? null : new RegExp(`(?<![a-z\\d])(?:${patterns.join('|')})(?![a-z\\d])`, 'g');
-  return (text) => {
-    const named = text.includes('LoginModule') ? text.replace(IN_JAAS, `$1$2${HIDDEN}$2`) : text;
-    const rest = (known === null ? named : named.replace(known, HIDDEN)).replace(IN_URL, `$1${HIDDEN}@`);
-    if (!MENTIONS.test(rest)) return rest;
-    return [...ASSIGNMENTS, IN_GO].reduce((all, pattern) => all.replace(pattern, `$1$2$3${HIDDEN}$3`), rest);
-  };
+  return patterns.length === 0 ? null : new RegExp(`(?<![a-z\\d])(?:${patterns.join('|')})(?![a-z\\d])`, 'g');
+}
+
+function withoutSecrets(text: string, known: RegExp | null): string {
+  const named = text.includes('LoginModule') ? text.replace(IN_JAAS, `$1$2${HIDDEN}$2`) : text;
+  const rest = (known === null ? named : named.replace(known, HIDDEN))
+    .replace(IN_URL, `$1${HIDDEN}@`)
+    .replace(IN_DSN, `:${HIDDEN}@`);
+  if (!MENTIONS.test(rest)) return rest;
+  return [...ASSIGNMENTS, IN_GO].reduce((all, pattern) => all.replace(pattern, `$1$2$3${HIDDEN}$3`), rest);
 }
 
 /** The words of a command. A password that is a plain word must not change `mvn -q verify`, so it needs its flag. */
