@@ -98,6 +98,21 @@ test('what was written in an aborted transaction is no duplicate, and in a commi
   assertSeen(judged('ack-lost', run(true)), '2 messages were written twice', null);
 });
 
+test('a test that passes is told of surplus output after a repeated delivery, also if the messages have random ids', () => {
+  const again = [request(50, 'JoinGroup'), fetch(60, 0, 2), write(70, 'z', { offset: 2 }), commit(80, 2)];
+  const run = [...READ, write(10, 'xy', { offset: 0 }), commit(12, 2, 'UNKNOWN_MEMBER_ID'), ...again];
+  const accepted = judged('evicted', run, { end: 'passed' });
+  assertSeen(accepted, 'Topic bills got 1 more message than without the fault', null);
+  assertSeen(judged('evicted', run), 'cannot tell a repeated message from a missing one', null);
+});
+
+test('the remedy for a write with acks=0 names no change of leader, since a refusal has none', () => {
+  const unheard = write(10, 'ab', {}, { ...HIT, request: { acks: 0 }, closed: true });
+  const { remedy } = judged('write-refused', [...READ, unheard]);
+  assert.match(remedy ?? '', 'acks=all');
+  assert.not.match(remedy ?? '', 'leader');
+});
+
 test('losses and a changed order are not permitted', () => {
   const dropped = [...READ, write(10, 'a', REFUSED, HIT), write(11, 'b', { offset: 0 }), commit(12, 2)];
   assertSeen(judged('write-refused', dropped), '1 message was refused and never sent again', null);

@@ -1,7 +1,7 @@
 /** What a report advises. Each comment names what the record must show first. */
 export const REMEDIES = {
   /** A message was lost, and its write had `acks=0` or `acks=1`. */
-  useAcks: 'Write with acks=all, and let the producer retry until the next leader has the message.',
+  useAcks: 'Write with acks=all, and let the producer retry each write that fails.',
   /** A write failed, its message is missing, and the client went on. */
   checkWrites:
     'Check the result of every write. When one has failed, send it again or stop, and do not commit the input that led to it.',

@@ -182,12 +182,13 @@ function proofOfMovingOn(own: Case, failed: readonly Write[], absent: ReadonlySe
 function surplus({ comparison, topic, size, usual, isMatched, repeated, attempts }: Case): Evidence[] {
   const fact = `Topic ${topic} has ${counted(size, 'message')}, and ${usual} without the fault.`;
   const hasRedone = repeated !== null && attempts.some(({ request }) => request.at >= repeated.since);
-  if (!isMatched && hasRedone && size < usual + Math.ceil(usual * repeated.share)) {
-    const reason = 'They differ from run to run, so the record cannot tell a repeated message from a missing one.';
-    return [{ kind: 'short', text: `${fact} ${reason}` }];
-  }
   const most = Math.max(...comparison.quiet.map(({ stored }) => stored.get(topic)?.length ?? 0));
-  return size > most ? [{ kind: 'note', text: fact }] : [];
+  if (isMatched || !hasRedone) return size > most ? [{ kind: 'note', text: fact }] : [];
+  const text = `Topic ${topic} got ${counted(size - most, 'more message')} than without the fault.`;
+  const more: Evidence[] = size > most ? [{ kind: 'duplicates', text }] : [];
+  if (size >= usual + Math.ceil(usual * repeated.share)) return more;
+  const reason = 'They differ from run to run, so the record cannot tell a repeated message from a missing one.';
+  return [{ kind: 'short', text: `${fact} ${reason}` }, ...more];
 }
 
 function doubled(own: Case): Evidence[] {
