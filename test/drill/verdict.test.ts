@@ -98,12 +98,14 @@ test('what was written in an aborted transaction is no duplicate, and in a commi
   assertSeen(judged('ack-lost', run(true)), '2 messages were written twice', null);
 });
 
-test('a test that passes is told of surplus output after a repeated delivery, also if the messages have random ids', () => {
+test('surplus output after a repeated delivery is evidence, also if the messages have random ids', () => {
   const again = [request(50, 'JoinGroup'), fetch(60, 0, 2), write(70, 'z', { offset: 2 }), commit(80, 2)];
   const run = [...READ, write(10, 'xy', { offset: 0 }), commit(12, 2, 'UNKNOWN_MEMBER_ID'), ...again];
   const accepted = judged('evicted', run, { end: 'passed' });
   assertSeen(accepted, 'Topic bills got 1 more message than without the fault', null);
-  assertSeen(judged('evicted', run), 'cannot tell a repeated message from a missing one', null);
+  const failed = judged('evicted', run);
+  assertSeen(failed, 'cannot tell a repeated message from a missing one', null);
+  assert.ok(failed.hasEvidence, 'such a failure is not flaky if it does not repeat');
 });
 
 test('the remedy for a write with acks=0 names no change of leader, since a refusal has none', () => {

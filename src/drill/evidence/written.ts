@@ -188,7 +188,8 @@ function surplus({ comparison, topic, size, usual, isMatched, repeated, attempts
   const more: Evidence[] = size > most ? [{ kind: 'duplicates', text }] : [];
   if (size >= usual + Math.ceil(usual * repeated.share)) return more;
   const reason = 'They differ from run to run, so the record cannot tell a repeated message from a missing one.';
-  return [{ kind: 'short', text: `${fact} ${reason}` }, ...more];
+  // A test that fails by itself leaves no surplus, so with one the failure is not flaky.
+  return [{ kind: size > most ? 'unfinished' : 'short', text: `${fact} ${reason}` }, ...more];
 }
 
 function doubled(own: Case): Evidence[] {
