@@ -46,8 +46,10 @@ function withCauses(results: readonly DrillResult[]): DrillResult[] {
   return results.map((result) => {
     const { id, remedy, evidence, excused, permitted } = result;
     if (!isBroken(result) || !result.hasEvidence) return result;
+    // Clients without an id may be different ones.
+    const [, client, subject] = id.split(/[:/@]/);
     const fact = evidence[0]?.split('. ')[0]?.replace(/\d+ (\w+?)s?( was| were)?\b/g, '$1');
-    const key = JSON.stringify([remedy === null ? fact : [remedy, id.split(':')[1]], excused, permitted]);
+    const key = JSON.stringify([remedy === null ? fact : [remedy, client || subject], excused, permitted]);
     const sameCauseAs = firsts.get(key) ?? null;
     firsts.set(key, sameCauseAs ?? id);
     return { ...result, sameCauseAs };

@@ -16,7 +16,7 @@ export function checkKnown(line: string): void {
 }
 
 /** The client id with `*` for the name of this host and for versions. */
-export function portableClient(client: string, host: string): string {
+function portableClient(client: string, host: string): string {
   const names = [host, host.split('.')[0] ?? ''].filter(Boolean).map((name) => name.replace(/\W/g, '\\$&'));
   const ofHost = new RegExp(`(?<![a-z\\d])(?:${names.join('|')})(?![a-z\\d])`, 'gi');
   return (names.length === 0 ? client : client.replace(ofHost, '*')).replace(VERSION, '*');

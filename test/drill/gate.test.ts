@@ -98,16 +98,18 @@ test('failures with one cause are shown together', () => {
     twice('evicted:a:g', '1 message', null),
     twice('ack-lost:a:y', '3 messages', 'Check.'),
     twice('ack-lost:b:y', '3 messages', 'Check.'),
+    twice('outage::x', '1 message', 'Check.'),
+    twice('outage::y', '1 message', 'Check.'),
     twice('rebalance:a:x', '12 messages', null),
   ];
   const results = gated(all, { failOn: 'any', known: new Set() });
   assert.equal(
     results.map(({ sameCauseAs }) => sameCauseAs),
-    [null, null, 'outage:a:x', null, 'evicted:a:g'],
+    [null, null, 'outage:a:x', null, null, null, 'evicted:a:g'],
   );
   const rest = { findings: [], plan: [], gone: [], leftOut: [], notTried: [], estimateMs: 0, durationMs: 0 };
   const text = reportText({ ...rest, ok: false, isComplete: true, results });
-  assert.is(text.match(/^FAILED/gm)?.length, 3);
+  assert.is(text.match(/^FAILED/gm)?.length, 5);
   assert.match(text, /again outage:a:x\n {2}Same cause +ack-lost:a:y\n.*3 messages.*\n +again ack-lost:a:y/);
 });
 

@@ -27,6 +27,7 @@ function judged(
     hit?: Partial<Hit> | null;
     quiet?: Traffic;
     topics?: Traffic['topics'];
+    calls?: Traffic['calls'];
   } = {},
 ): DrillResult {
   const { quiet = QUIET, topics = quiet.topics } = more;
@@ -51,7 +52,7 @@ function judged(
   const trial = {
     end: more.end ?? 'failed',
     output: 'wrong',
-    traffic: { ...traffic(requests, more.at), topics },
+    traffic: { ...traffic(requests, more.at), topics, calls: more.calls ?? [] },
     hit,
     trouble: null,
   };
@@ -137,6 +138,8 @@ test('a message that is still tried during the fault is late, but only if nothin
   );
   assertSeen(judged('outage', [...READ, ...attempts], { ...during, quiet: QUIET }), 'bills lacks 2 messages', null);
   assertSeen(judged('outage', attempts, { ...during, hit: { overAt: 3_400 } }), 'bills lacks 1 message', null);
+  const calls = [{ name: 'messages', subject: 'bills', at: 3_200, endedAt: 3_300, error: null }];
+  assertSeen(judged('outage', attempts, { ...during, calls }), 'bills lacks 1 message', null);
   const silent = { at: 15_000, hit: { overAt: null } };
   assertSeen(judged('outage', attempts, { ...during, ...silent }), '12 s before the run ended', null);
   assertSeen(judged('outage', [...READ, ...attempts, commit(4_000, 2)], silent), 'never sent again', null);
@@ -448,7 +451,7 @@ test('a hang without a cause in the record still says what the clients last did'
   assert.equal(evidence, [
     'Group g left 2 messages uncommitted. The last sign of life of a member came before the fault, and 20.6 s before the run ended.',
     'No client sent a request in the last 20 s, although the test had not ended.',
-    'The write of client billing to topic bills succeeded 0.6 s after its first attempt.',
+    'The write of client billing to topic bills was acknowledged 0.6 s after its first attempt.',
   ]);
   assert.not(hasEvidence);
 });

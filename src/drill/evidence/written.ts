@@ -153,7 +153,8 @@ function isStillTried(
   const attempts = new Map<string, number[]>();
   for (const { digests, request } of failed) for (const digest of digests) append(attempts, digest, request.at);
   const lastAt = failed.at(-1)?.request.at ?? 0;
-  if (run.firstFetches.some(({ at }) => at > lastAt)) return false;
+  const reads = [...run.firstFetches, ...(run.traffic.calls ?? []).filter(({ name }) => name === 'messages')];
+  if (reads.some(({ at }) => at > lastAt)) return false;
   return [...absent].every((digest) => {
     const times = attempts.get(digest) ?? [];
     const longest = times.reduce((most, at, index) => Math.max(most, at - (times[index - 1] ?? at)), 0);
@@ -256,10 +257,10 @@ function late(own: Case): Evidence[] {
   const { hit, hasHung } = own.comparison;
   const struck = own.attempts.find(({ request }) => request.fault === hit.faultId);
   const digest = struck?.digests[0];
-  if (struck === undefined || digest === undefined || own.lacks(digest)) return [];
+  if (struck === undefined || digest === undefined || own.lacks(digest) || hit.ended.length > 0) return [];
   const later = own.attempts.filter((write) => write.request.at >= hit.at && !isDiscarded(write, hit));
   const accepted = later.find(({ digests, error, request }) => digests.includes(digest) && !error && !request.closed);
   const lateMs = (accepted?.request.answeredAt ?? 0) - hit.at;
-  const text = `The write of ${writerOf(own, struck)} to topic ${own.topic} succeeded ${seconds(lateMs)} after its first attempt.`;
+  const text = `The write of ${writerOf(own, struck)} to topic ${own.topic} was acknowledged ${seconds(lateMs)} after its first attempt.`;
   return lateMs < BRIEF_MS ? [] : [{ kind: lateMs < NOTICEABLE_MS || hasHung ? 'note' : 'delay', text }];
 }
