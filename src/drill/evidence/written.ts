@@ -153,7 +153,8 @@ function isStillTried(
   const attempts = new Map<string, number[]>();
   for (const { digests, request } of failed) for (const digest of digests) append(attempts, digest, request.at);
   const lastAt = failed.at(-1)?.request.at ?? 0;
-  if (run.firstFetches.some(({ at }) => at > lastAt)) return false;
+  const reads = [...run.firstFetches, ...(run.traffic.calls ?? []).filter(({ name }) => name === 'messages')];
+  if (reads.some(({ at }) => at > lastAt)) return false;
   return [...absent].every((digest) => {
     const times = attempts.get(digest) ?? [];
     const longest = times.reduce((most, at, index) => Math.max(most, at - (times[index - 1] ?? at)), 0);
@@ -182,12 +183,14 @@ function proofOfMovingOn(own: Case, failed: readonly Write[], absent: ReadonlySe
 function surplus({ comparison, topic, size, usual, isMatched, repeated, attempts }: Case): Evidence[] {
   const fact = `Topic ${topic} has ${counted(size, 'message')}, and ${usual} without the fault.`;
   const hasRedone = repeated !== null && attempts.some(({ request }) => request.at >= repeated.since);
-  if (!isMatched && hasRedone && size < usual + Math.ceil(usual * repeated.share)) {
-    const reason = 'They differ from run to run, so the record cannot tell a repeated message from a missing one.';
-    return [{ kind: 'short', text: `${fact} ${reason}` }];
-  }
   const most = Math.max(...comparison.quiet.map(({ stored }) => stored.get(topic)?.length ?? 0));
-  return size > most ? [{ kind: 'note', text: fact }] : [];
+  if (isMatched || !hasRedone) return size > most ? [{ kind: 'note', text: fact }] : [];
+  const text = `Topic ${topic} got ${counted(size - most, 'more message')} than without the fault.`;
+  const more: Evidence[] = size > most ? [{ kind: 'duplicates', text }] : [];
+  if (size >= usual + Math.ceil(usual * repeated.share)) return more;
+  const reason = 'They differ from run to run, so the record cannot tell a repeated message from a missing one.';
+  // A test that fails by itself leaves no surplus, so with one the failure is not flaky.
+  return [{ kind: size > most ? 'unfinished' : 'short', text: `${fact} ${reason}` }, ...more];
 }
 
 function doubled(own: Case): Evidence[] {
@@ -254,10 +257,10 @@ function late(own: Case): Evidence[] {
   const { hit, hasHung } = own.comparison;
   const struck = own.attempts.find(({ request }) => request.fault === hit.faultId);
   const digest = struck?.digests[0];
-  if (struck === undefined || digest === undefined || own.lacks(digest)) return [];
+  if (struck === undefined || digest === undefined || own.lacks(digest) || hit.ended.length > 0) return [];
   const later = own.attempts.filter((write) => write.request.at >= hit.at && !isDiscarded(write, hit));
   const accepted = later.find(({ digests, error, request }) => digests.includes(digest) && !error && !request.closed);
   const lateMs = (accepted?.request.answeredAt ?? 0) - hit.at;
-  const text = `The write of ${writerOf(own, struck)} to topic ${own.topic} succeeded ${seconds(lateMs)} after its first attempt.`;
+  const text = `The write of ${writerOf(own, struck)} to topic ${own.topic} was acknowledged ${seconds(lateMs)} after its first attempt.`;
   return lateMs < BRIEF_MS ? [] : [{ kind: lateMs < NOTICEABLE_MS || hasHung ? 'note' : 'delay', text }];
 }
