@@ -1,7 +1,7 @@
 /** Which folder may import which. Imports point one way, from the shells to the pure core. */
 
-/** The small files at the top of `src`, such as `errors.ts`, and `src/platform`. Every folder may import them. */
-const leaves = '^src/((?!index|messages)[^/]+$|(platform|text|collections)/)';
+/** The small folders that every other one may import. */
+const leaves = '^src/(errors|text|input|time|random|collections|versions|platform)/';
 
 /**
  * The parts of `src`, from the bottom up. `may` lists what a part imports, and `types` what it takes only types from.
@@ -20,26 +20,18 @@ const parts = {
   'consensus/state-machine': { may: ['consensus/raft', 'consensus/engine'] },
   metrics: { types: ['consensus/raft'] },
   metadata: { may: ['consensus/state-machine'], types: ['kafka/protocol'] },
-  messages: { types: ['consensus', 'metadata', 'metrics'] },
+  ports: { types: ['consensus', 'metadata', 'metrics'] },
   store: {
-    may: [
-      'consensus/raft',
-      'consensus/engine',
-      'consensus/state-machine',
-      'metadata',
-      'messages',
-      'metrics',
-      'runtime',
-    ],
+    may: ['consensus/raft', 'consensus/engine', 'consensus/state-machine', 'metadata', 'ports', 'metrics', 'runtime'],
   },
   broker: { may: ['kafka/protocol', 'metadata', 'consensus/storage'], types: ['store', 'metrics'] },
   offline: { may: ['consensus', 'metadata'] },
-  simulation: { may: ['consensus', 'metadata', 'kafka/protocol', 'broker'], types: ['store', 'messages'] },
+  simulation: { may: ['consensus', 'metadata', 'kafka/protocol', 'broker'], types: ['store', 'ports'] },
   cluster: {
     may: [
       'consensus',
       'metadata',
-      'messages',
+      'ports',
       'metrics',
       'runtime',
       'store',
@@ -50,22 +42,26 @@ const parts = {
       'registry',
     ],
   },
-  etcd: { may: ['consensus', 'metadata', 'runtime', 'store', 'cluster', 'offline'], types: ['messages', 'metrics'] },
+  etcd: { may: ['consensus', 'metadata', 'runtime', 'store', 'cluster', 'offline'], types: ['ports', 'metrics'] },
   drill: { may: ['cluster', 'store'], types: ['broker', 'metadata'] },
   index: {
     may: ['cluster', 'drill', 'etcd', 'offline', 'store', 'metadata'],
-    types: ['broker', 'consensus', 'messages', 'metrics', 'runtime', 'registry'],
+    types: ['broker', 'consensus', 'ports', 'metrics', 'runtime', 'registry'],
   },
   service: {
-    may: ['cluster/faults/faults-in-force', 'index', 'registry/files'],
+    may: ['cluster/faults/faults-in-force', 'cluster/broker-health', 'index', 'registry/files'],
     types: ['registry/formats', 'registry/host-messages'],
   },
-  page: { types: ['cluster/faults/faults-in-force', 'index', 'service', 'drill/trace'] },
+  page: {
+    may: ['cluster/faults/link-fault-text'],
+    types: ['cluster/faults/faults-in-force', 'index', 'service', 'drill/trace'],
+  },
   cli: {
     may: [
       'cluster/faults/faults-in-force',
       'cluster/own-cluster-note',
       'cluster/helpers/baseline',
+      'cluster/broker-health',
       'runtime/load-library',
       'index',
       'drill',
@@ -98,7 +94,7 @@ function rulesOf([part, { may = [], types = [] }], place) {
 /** The part of the command that works with a cluster, or with the files of one. */
 const withCluster = [
   '^src/cli/up/(up|up-config|up-etcd|up-filling|up-input|detach|live-status|live-events|check|heartbeats|message-check)\\.ts$',
-  '^src/cli/(up/provision|up/run-brokers|run/run|run/run-trace|run/drill|run/drill-venue|run/known-failures|run/service-command|run/fresh-start|launch/lender|input/import-file)\\.ts$',
+  '^src/cli/(up/provision|up/run-brokers|run/run|run/run-trace|run/drill|run/test-runner|run/known-failures|run/service-command|run/fresh-start|launch/cluster-pool|input/import-file)\\.ts$',
   '^src/cli/data/(export|import|location|kafka-source|migrate|migrate-to-kafka|offline|upgrade)\\.ts$',
 ];
 
@@ -156,7 +152,7 @@ const folders = [
     may: [
       'consensus',
       'metadata',
-      'messages',
+      'ports',
       'runtime',
       'metrics',
       'etcd',

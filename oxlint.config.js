@@ -63,7 +63,7 @@ const realTimers = [
   'clearImmediate',
   'queueMicrotask',
 ];
-const TAKE_REAL_TIME = 'A test may have put a fake in its place: take that of src/real-time.ts.';
+const TAKE_REAL_TIME = 'A test may have put a fake in its place: take that of src/time/real-time.ts.';
 /** `node:zlib` only computes: its synchronous functions neither read nor write anything. */
 const nodeBuiltins = {
   group: ['node:*', 'node:*/**', '!node:zlib'],
@@ -193,7 +193,7 @@ export default defineConfig({
         'no-restricted-globals': ['error', ...restrictedGlobals, bufferGlobal],
         'no-restricted-properties': [
           'error',
-          { object: 'Math', property: 'random', message: 'Take a Random of src/random.ts.' },
+          { object: 'Math', property: 'random', message: 'Take a Random of src/random/random.ts.' },
         ],
         'no-restricted-imports': ['error', { patterns: [nodeBuiltins, realTime] }],
       },

@@ -6,13 +6,13 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { AnsweredReads, HostToEngine, StoreToEngine } from '../src/consensus/engine.js';
 import type { EtcdAnswers, EtcdLogConfigMessage, EtcdLogControl, EtcdLogReport } from '../src/etcd/etcd-messages.js';
-import { unreachable } from '../src/assert.js';
+import { unreachable } from '../src/errors/assert.js';
 import { EtcdClient } from '../src/etcd/etcd-client.js';
 import { EtcdLog } from '../src/etcd/log/etcd-log.js';
 import type { EtcdLogInput } from '../src/etcd/log/inputs.js';
 import type { KvFailure } from '../src/etcd/log/kv.js';
 import type { EtcdLogEffect } from '../src/etcd/log/outbox.js';
-import { toClusterError } from '../src/errors.js';
+import { toClusterError } from '../src/errors/errors.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';

@@ -5,11 +5,17 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { EngineToStore, ReadBatch, StoreToEngine } from '../src/consensus/engine.js';
-import type { HostToStore, NodeToStore, StateStoreConfig, StateStoreControl, StoreToHost } from '../src/messages.js';
-import { unreachable } from '../src/assert.js';
-import { ClusterError } from '../src/errors.js';
-import { buffersToMove } from '../src/messages.js';
-import { NEWEST_RULES } from '../src/rules.js';
+import type {
+  HostToStore,
+  NodeToStore,
+  StateStoreConfig,
+  StateStoreControl,
+  StoreToHost,
+} from '../src/ports/messages.js';
+import { unreachable } from '../src/errors/assert.js';
+import { ClusterError } from '../src/errors/errors.js';
+import { buffersToMove } from '../src/ports/messages.js';
+import { NEWEST_RULES } from '../src/versions/rules.js';
 import { MetadataStoreMeters, type MetadataStoreMetrics } from '../src/metrics/metadata-store-meters.js';
 import type { Publisher } from '../src/metadata/watching/publisher.js';
 import { payloadBytes } from '../src/consensus/raft/entries.js';

@@ -3,7 +3,7 @@
  * and performs the turn's effects in the order that `performTurn` yields. It makes no protocol decisions.
  */
 import type { MessagePort } from 'node:worker_threads';
-import { must, unreachable } from '../src/assert.js';
+import { must, unreachable } from '../src/errors/assert.js';
 import type { ReadBatch, StoreToEngine } from '../src/consensus/engine.js';
 import { copyEntries } from '../src/consensus/raft/copy-entries.js';
 import { payloadAt, type EntryRun, type PackedPayloads } from '../src/consensus/raft/entries.js';
@@ -31,7 +31,7 @@ import { LinkLimits } from '../src/consensus/transport/limits.js';
 import type { LinkToNode, NodeToLink } from '../src/consensus/transport/messages.js';
 import { groupByPeer } from '../src/consensus/transport/packing.js';
 import { SpareFollowers } from '../src/consensus/transport/spare-followers.js';
-import { ClusterError } from '../src/errors.js';
+import { ClusterError } from '../src/errors/errors.js';
 import type {
   ClientToNode,
   HostToNode,
@@ -40,9 +40,9 @@ import type {
   NodeToStore,
   RaftNodeConfig,
   RaftNodeControl,
-} from '../src/messages.js';
+} from '../src/ports/messages.js';
 import { RaftNodeMeters, type RaftNodeMetrics } from '../src/metrics/raft-node-meters.js';
-import { createRandom } from '../src/random.js';
+import { createRandom } from '../src/random/random.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';

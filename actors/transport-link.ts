@@ -16,7 +16,7 @@ import {
 import { attach, cut, detached, heal, receive, setFaults, wake } from '../src/consensus/transport/link.js';
 import type { Hello, LinkFaultSettings, LinkReport, NodeToLink } from '../src/consensus/transport/messages.js';
 import { bytesIn } from '../src/consensus/transport/packing.js';
-import { buffersToMove, type TransportLinkControl } from '../src/messages.js';
+import { buffersToMove, type TransportLinkControl } from '../src/ports/messages.js';
 import { ThreadMeter } from '../src/metrics/thread-meter.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';

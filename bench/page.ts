@@ -26,11 +26,11 @@ export async function measurePage({ quick }: { readonly quick: boolean }): Promi
   const unseen = contender((await leaderChanges(store, 'page', size)).call);
   const service = await startService(cluster, serving);
   const viewer = new Worker(new URL('./page-viewer.js', import.meta.url), { workerData: service.url });
-  const told: number[] = [];
+  const rates: number[] = [];
   try {
-    const results = await inTurns({ unseen, seen: withViewer(viewer, unseen, told) }, clients, turns);
+    const results = await inTurns({ unseen, seen: withViewer(viewer, unseen, rates) }, clients, turns);
     const work = `update leader on 10,000 partitions, ${countText(clients)}`;
-    const note = `${Math.round(Math.max(...told) / 1_000).toLocaleString('en-US')} kB/s or less to the page`;
+    const note = `${Math.round(Math.max(...rates) / 1_000).toLocaleString('en-US')} kB/s or less to the page`;
     return [
       rateFigure(`${work}, no live page`, results.unseen),
       rateFigure(`${work}, a live page is open`, results.seen, { note }),
@@ -44,8 +44,8 @@ export async function measurePage({ quick }: { readonly quick: boolean }): Promi
   }
 }
 
-/** `told` receives the bytes per second of the viewer's stream. */
-function withViewer(viewer: Worker, run: Contender, told: number[]): Contender {
+/** `rates` receives the bytes per second of the viewer's stream. */
+function withViewer(viewer: Worker, run: Contender, rates: number[]): Contender {
   const post = async (message: ToViewer): Promise<FromViewer> => {
     const answered = once(viewer, 'message') as Promise<[FromViewer]>;
     viewer.postMessage(message);
@@ -55,7 +55,7 @@ function withViewer(viewer: Worker, run: Contender, told: number[]): Contender {
     await post('open');
     const result = await run(count, durationMs);
     const { bytes } = await post('close');
-    told.push((bytes * 1_000) / durationMs);
+    rates.push((bytes * 1_000) / durationMs);
     return result;
   };
 }

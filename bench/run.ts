@@ -7,8 +7,8 @@ import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'nod
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { coloursFor, type Colours } from '../src/cli/output/screen.js';
-import { endWithReader } from '../src/closed-output.js';
-import { oneLine } from '../src/printable.js';
+import { endWithReader } from '../src/platform/closed-output.js';
+import { oneLine } from '../src/text/printable.js';
 import { drawCharts } from './report/charts.js';
 import { compareAnswers, type Answer } from './report/compare.js';
 import { isMet } from './report/figure.js';

@@ -20,10 +20,10 @@ export async function measureWatch({ quick }: { readonly quick: boolean }): Prom
   const read: number[] = [];
   const results = await inTurns({ alone, watched: withConsumers(store, alone, read) }, clients, turns);
   const work = `update leader on 10,000 partitions, ${countText(clients)}`;
-  const told = `${Math.min(...read).toLocaleString('en-US')} changes or more read by each`;
+  const note = `${Math.min(...read).toLocaleString('en-US')} changes or more read by each`;
   return [
     rateFigure(`${work}, nobody watches`, results.alone),
-    rateFigure(`${work}, ${consumers} consumers of every change`, results.watched, { note: told }),
+    rateFigure(`${work}, ${consumers} consumers of every change`, results.watched, { note }),
     shareFigure(`${work}: with ${consumers} consumers, of the rate without`, results.watched, results.alone),
   ];
 }

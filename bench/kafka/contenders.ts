@@ -1,7 +1,7 @@
 /** Starts and stops the contenders that are measured in turns, and makes their topics. */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { must } from '../../src/assert.js';
+import { must } from '../../src/errors/assert.js';
 import { startCluster, type ClusterOptions } from '../../src/index.js';
 import { createTopics, deleteTopics } from '../../src/kafka/protocol/schemas/administration.js';
 import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';
@@ -98,7 +98,7 @@ export function withContenders<T>(
   });
 }
 
-interface ToldTopics {
+interface DescribedTopics {
   readonly topics: readonly { readonly partitions: readonly { leaderId: number; isrNodes: readonly number[] }[] }[];
 }
 
@@ -118,7 +118,7 @@ export async function untilInSync({ addresses }: Addressed, name: string, count:
   for (const address of addresses) {
     const connection = await Connection.open(address);
     for (;;) {
-      const { topics } = await connection.mustAnswer<ToldTopics>(metadata, 5, { topics: [{ name }] });
+      const { topics } = await connection.mustAnswer<DescribedTopics>(metadata, 5, { topics: [{ name }] });
       const partitions = topics[0]?.partitions ?? [];
       if (partitions.length === count && partitions.every(({ isrNodes }) => isrNodes.length === BROKERS)) break;
       await sleep(BETWEEN_ATTEMPTS_MS);

@@ -3,7 +3,7 @@
  * clock runs from that call until the new leaders have acknowledged a message with acks=all on each of the partitions.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { must } from '../../src/assert.js';
+import { must } from '../../src/errors/assert.js';
 import { startCluster, type Cluster } from '../../src/index.js';
 import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';
 import { produce } from '../../src/kafka/protocol/schemas/records.js';
@@ -30,7 +30,7 @@ const KILLED = BROKERS;
 /** The partitions that each broker leads, by its id. */
 type Leaders = ReadonlyMap<number, readonly number[]>;
 
-interface Told {
+interface Described {
   readonly topics: readonly { readonly partitions: readonly { partitionIndex: number; leaderId: number }[] }[];
 }
 
@@ -39,7 +39,7 @@ interface Written {
 }
 
 async function readLeaders(connection: Connection): Promise<Leaders> {
-  const { topics } = await connection.mustAnswer<Told>(metadata, 5, { topics: [{ name: TOPIC }] });
+  const { topics } = await connection.mustAnswer<Described>(metadata, 5, { topics: [{ name: TOPIC }] });
   const leaders = new Map<number, number[]>();
   for (const { partitionIndex, leaderId } of topics[0]?.partitions ?? []) {
     const led = leaders.get(leaderId) ?? [];

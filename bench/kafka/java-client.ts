@@ -45,8 +45,8 @@ export function startJava(jars: string, file: 'Loads.java' | 'Cycle.java'): Java
   const source = fileURLToPath(new URL(`../../../bench/kafka/${file}`, import.meta.url));
   const child = spawn('java', javaArguments(jars, [], [source]));
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
-  let told = '';
-  child.stderr.setEncoding('utf8').on('data', (text: string) => (told = (told + text).slice(-KEPT_CHARACTERS)));
+  let stderr = '';
+  child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr = (stderr + text).slice(-KEPT_CHARACTERS)));
   child.stdin.on('error', () => undefined); // the end of its output reports it
   const end = (): void => {
     child.kill('SIGKILL');
@@ -55,7 +55,7 @@ export function startJava(jars: string, file: 'Loads.java' | 'Cycle.java'): Java
   process.on('exit', end);
   const read = async (): Promise<string> => {
     const line = await lines.next();
-    if (line.done) throw new Error(`Kafka's Java client has ended; it said: ${told.trim() || 'nothing'}`);
+    if (line.done) throw new Error(`Kafka's Java client has ended; it said: ${stderr.trim() || 'nothing'}`);
     return line.value;
   };
   return { write: (line) => void child.stdin.write(`${line}\n`), read, [Symbol.dispose]: end };

@@ -70,9 +70,9 @@ async function run(
 async function runKcat(name: string, [program = '', ...words]: readonly string[], input: string | null): Promise<void> {
   const file = input === null ? 'ignore' : openSync(input, 'r');
   const child = spawn(program, words, { stdio: [file, 'ignore', 'pipe'] });
-  let told = '';
-  child.stderr?.setEncoding('utf8').on('data', (text: string) => (told += text));
+  let stderr = '';
+  child.stderr?.setEncoding('utf8').on('data', (text: string) => (stderr += text));
   const code = await new Promise((resolve, reject) => child.once('error', reject).once('close', resolve));
   if (typeof file === 'number') closeSync(file);
-  if (code !== 0) throw new Error(`${name}: kcat ended with ${String(code)}: ${told}`);
+  if (code !== 0) throw new Error(`${name}: kcat ended with ${String(code)}: ${stderr}`);
 }

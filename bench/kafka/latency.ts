@@ -13,14 +13,14 @@ const ALL_IN_SYNC = -1;
 /** A connection is idle while the other contenders warm up. */
 const IDLE_MS = 120_000;
 
-interface ToldLeader {
+interface DescribedLeader {
   readonly brokers: readonly { readonly nodeId: number; readonly host: string; readonly port: number }[];
   readonly topics: readonly { readonly partitions: readonly { partitionIndex: number; leaderId: number }[] }[];
 }
 
 async function connectToLeader({ addresses }: Brokers): Promise<Connection> {
   const first = await Connection.open(addresses[0] ?? '');
-  const { brokers, topics } = await first.mustAnswer<ToldLeader>(metadata, 5, { topics: [{ name: TOPIC }] });
+  const { brokers, topics } = await first.mustAnswer<DescribedLeader>(metadata, 5, { topics: [{ name: TOPIC }] });
   first.close();
   const leaderId = topics[0]?.partitions.find(({ partitionIndex }) => partitionIndex === 0)?.leaderId;
   const leader = brokers.find(({ nodeId }) => nodeId === leaderId);

@@ -2,7 +2,7 @@
  * Conclave beside etcd: three `etcd` processes through the client `etcd3`, and three nodes with synced files here. The
  * same bytes are the value of a key there and an opaque entry here. They run in turns, each alone on the machine.
  */
-import { must } from '../../src/assert.js';
+import { must } from '../../src/errors/assert.js';
 import { startCluster } from '../../src/index.js';
 import { withDataDir } from '../load/data-dir.js';
 import { median, type Figure } from '../report/figure.js';

@@ -4,7 +4,7 @@
  * what is ready.
  */
 import type { Disk } from '../consensus/storage/disk.js';
-import type { ErrorValue } from '../errors.js';
+import type { ErrorValue } from '../errors/errors.js';
 import { ErrorCode } from '../kafka/protocol/error-codes.js';
 import { changedPartitionsOf, listPartitionsOf, type TopicRecord } from '../metadata/image.js';
 import type { TopicInfo } from '../metadata/model.js';

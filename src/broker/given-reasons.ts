@@ -3,7 +3,7 @@
  * pass them to the host, which keeps them beyond the end of a broker, and adds them to the causes of rebalances.
  */
 import type { RebalanceCause, RecordedRebalance } from '../metadata/groups/recorded-rebalance.js';
-import { setNewest } from '../recent-map.js';
+import { setNewest } from '../collections/recent-map.js';
 import { keptText } from './kept-text.js';
 
 export type Rebalance = RecordedRebalance<

@@ -1,5 +1,5 @@
 /** What a record keeps of the keys of messages: enough to recognise them in a trace. */
-import { isBinary } from '../printable.js';
+import { isBinary } from '../text/printable.js';
 
 /** Of one batch, or of one call of `send()`. */
 export const MAX_RECORDED_KEYS = 8;

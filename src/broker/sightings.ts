@@ -2,7 +2,7 @@
  * What a broker with the option `advice` notices about producers and groups. One broker sees only a part of what a
  * client does, so the host judges the sightings of all of them.
  */
-import { must } from '../assert.js';
+import { must } from '../errors/assert.js';
 import { crc32c } from '../kafka/protocol/crc32c.js';
 import { readHeader, type BatchHeader } from '../kafka/protocol/record-batch.js';
 import { openValidRecords } from '../kafka/protocol/stored-records.js';

@@ -23,7 +23,7 @@ const LOADED_ON_USE = /^(var \w+ = )(require\(['"]node:(?:crypto|fs\/promises|ht
 const STAND_INS = {
   'dist/src/index.js': {
     bundle: 'all-exports',
-    atOnce: { startCluster: './cluster/start-cluster.js', ClusterError: './errors.js' },
+    atOnce: { startCluster: './cluster/start-cluster.js', ClusterError: './errors/errors.js' },
   },
   'dist/src/metadata/apply.js': { bundle: 'apply', importer: 'cluster-host.js' },
 };

@@ -9,7 +9,7 @@ import { clusterCommands } from './remote/cluster-commands.js';
 import { completionCommand, type CompletionRequest } from './completion.js';
 import { detachableUpCommand, downCommand, type DetachRequest, type DownRequest } from './up/detach-command.js';
 import { drillCommand, type DrillRequest } from './run/drill-command.js';
-import { oneLine } from '../printable.js';
+import { oneLine } from '../text/printable.js';
 import { usageError } from './errors.js';
 import { fileCommands, folderCommands, type OfflineRequest } from './data/folder-commands.js';
 import { groupCommands } from './remote/group-commands.js';

@@ -1,6 +1,6 @@
 /** The `conclave` command. Turns words and signals into an exit code. Every error ends here as one line on stderr. */
 
-import { endWithReader } from '../closed-output.js';
+import { endWithReader } from '../platform/closed-output.js';
 import { parseCommandLine, type Request } from './command-line.js';
 import { describeError, ExitCode, exitCodeOf, remark } from './errors.js';
 import { createInterrupts, endBy, type Interrupts } from './interrupts.js';

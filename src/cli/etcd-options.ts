@@ -3,10 +3,10 @@
  * which is read only when needed, since other users can see the command line.
  */
 
-import { originOf, secretIn } from '../text-input.js';
+import { originOf, secretIn } from '../input/text-input.js';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import type { EtcdPlace } from '../index.js';
-import { ClusterError } from '../errors.js';
+import { ClusterError } from '../errors/errors.js';
 import { CommandError, ExitCode, usageError } from './errors.js';
 import { readBytes, readTextFile } from './input/text-file.js';
 import { withScheme } from './options.js';

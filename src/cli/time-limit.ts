@@ -1,5 +1,5 @@
 /** The `--timeout` of a command that starts a cluster. Time in which the process could not run does not count. */
-import { Allowance } from '../allowance.js';
+import { Allowance } from '../time/allowance.js';
 import { CommandError, ExitCode, isTimeout } from './errors.js';
 import { MAX_TIMEOUT_MS } from './options.js';
 import { formatDuration } from './output/tables.js';

@@ -2,7 +2,7 @@
  * The objects through which users control a node or a link. They check arguments, and settle every promise within its
  * deadline.
  */
-import { ClusterError, invalid } from '../errors.js';
+import { ClusterError, invalid } from '../errors/errors.js';
 import { contentOf } from '../offline/entry-content.js';
 import { readFlag, readOptions, type Wait } from '../store/options.js';
 import { integer } from '../store/start-options.js';

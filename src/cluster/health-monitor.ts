@@ -6,7 +6,7 @@
  */
 import type { EventFeed } from './events.js';
 import type { HealthProblem, MetadataHealth } from '../metadata/queries/health.js';
-import { clearTimeout, performance, setTimeout } from '../real-time.js';
+import { clearTimeout, performance, setTimeout } from '../time/real-time.js';
 
 /** The shortest time between two looks, so that a burst of changes causes a single one. */
 const MIN_INTERVAL_MS = 100;

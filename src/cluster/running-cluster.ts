@@ -6,7 +6,7 @@ import type { ClientInfo } from '../broker/clients.js';
 import type { Finding } from '../broker/findings.js';
 import type { Rebalance } from '../broker/given-reasons.js';
 import type { AccessControl } from '../broker/host-messages.js';
-import { ClusterError, invalid } from '../errors.js';
+import { ClusterError, invalid } from '../errors/errors.js';
 import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../store/consumer-groups.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import { readFlag, readOptions, readSignal, type CallOptions, type ReadOptions, type Wait } from '../store/options.js';

@@ -4,7 +4,7 @@
  * best log.
  */
 import type { RaftStatus } from '../consensus/raft/status.js';
-import { ClusterError, invalid } from '../errors.js';
+import { ClusterError, invalid } from '../errors/errors.js';
 import { openHostLogger } from '../runtime/logger.js';
 import { MAX_DELAY_MS } from '../store/start-options.js';
 import { checkDeadline, endsBy, StartDeadline, type Deadline } from '../store/waiting.js';

@@ -1,5 +1,5 @@
 /** The status of a cluster, and the judgement whether it is healthy. Pure: it uses only what the host has gathered. */
-import type { ErrorCode } from '../errors.js';
+import type { ErrorCode } from '../errors/errors.js';
 import type { HealthProblem, MetadataHealth } from '../metadata/queries/health.js';
 
 export interface NodeStatus {

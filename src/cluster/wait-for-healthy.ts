@@ -1,6 +1,6 @@
 /** `cluster.waitForHealthy`: waits for the Raft nodes, and on request for the brokers and their replicas too. */
-import { whyBrokersLack } from '../broker-health.js';
-import { ClusterError, invalid } from '../errors.js';
+import { whyBrokersLack } from './broker-health.js';
+import { ClusterError, invalid } from '../errors/errors.js';
 import { readFlag, type Wait } from '../store/options.js';
 import { callerDeadline, type Deadline } from '../store/waiting.js';
 import type { ClusterHost } from './hosts/cluster-host.js';

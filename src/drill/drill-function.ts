@@ -4,9 +4,9 @@ import { inspect } from 'node:util';
 import type { Cluster } from '../cluster/cluster.js';
 import type { ClusterOptions } from '../cluster/options/options.js';
 import { startCluster } from '../cluster/start-cluster.js';
-import { ClusterError, invalid } from '../errors.js';
-import { refuseUnknown } from '../known-names.js';
-import { Date } from '../real-time.js';
+import { ClusterError, invalid } from '../errors/errors.js';
+import { refuseUnknown } from '../input/known-names.js';
+import { Date } from '../time/real-time.js';
 import { excerptOf } from './excerpt.js';
 import { OPTION_NAMES } from './options.js';
 import type { TestEnd } from './rehearsals.js';
@@ -21,7 +21,7 @@ export async function drillFunction(test: DrilledTest, given: unknown = {}): Pro
   const { cluster: own = {}, ...callOptions } = given as DrillOptions;
   const { options, isDefault } = clusterOptionsOf(own);
   const crashes = new Crashes();
-  const venue = {
+  const runner = {
     async start() {
       const cluster = await startCluster(options);
       return {
@@ -35,7 +35,7 @@ export async function drillFunction(test: DrilledTest, given: unknown = {}): Pro
     onePartition: isDefault ? 'the option cluster: { brokers: { defaultPartitions: 1 } }' : null,
   };
   try {
-    const report = await runDrill(venue, callOptions);
+    const report = await runDrill(runner, callOptions);
     return { ...report, text: callOptions.plan === true ? planText(report) : reportText(report) };
   } catch (error) {
     const output = error instanceof ClusterError ? error.details['output'] : undefined;

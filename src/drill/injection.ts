@@ -1,10 +1,10 @@
 /** One fault at work in one run: it sets the fault's traps at its place, and notes when they struck. */
-import { must } from '../assert.js';
+import { must } from '../errors/assert.js';
 import type { CaughtRequest } from '../broker/host-messages.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { RequestFault, RequestRecord } from '../cluster/faults/disturbed-requests.js';
-import { ClusterError } from '../errors.js';
-import { Date } from '../real-time.js';
+import { ClusterError } from '../errors/errors.js';
+import { Date } from '../time/real-time.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import { MAX_DELAY_MS } from '../store/start-options.js';
 import type { Caught, Scene, Sprung, Stage, Trap } from './fault.js';

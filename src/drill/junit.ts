@@ -1,5 +1,5 @@
 /** The report of a drill as JUnit XML, which CI systems show. Each place is a test case. */
-import { printable } from '../printable.js';
+import { printable } from '../text/printable.js';
 import { fails, hasStruck } from './gate.js';
 import { failureLines } from './report-text.js';
 import type { DrillReport, DrillResult } from './report.js';

@@ -1,8 +1,8 @@
 /** What a drill leaves untried, so that nobody takes a green one for more than it is. */
+import { counted } from '../text/words.js';
 import type { Options } from './options.js';
 import { testOfStep, type Plan, type Step } from './plan.js';
 import { byTest } from './test-spans.js';
-import { counted } from './words.js';
 
 const OF_SERVICE = 'service-killed, service-stopped, service-doubled and service-frozen';
 

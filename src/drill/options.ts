@@ -1,5 +1,5 @@
 /** Checks the options of a drill, and fills in the defaults. */
-import { invalid } from '../errors.js';
+import { invalid } from '../errors/errors.js';
 import { readFlag } from '../store/options.js';
 import { integer, MAX_DELAY_MS, signalOption } from '../store/start-options.js';
 import { FAULTS } from './faults/list.js';

@@ -1,5 +1,5 @@
 /** Finds the places of all faults in the records of the quiet runs, and keeps those that the user has chosen. */
-import { invalid } from '../errors.js';
+import { invalid } from '../errors/errors.js';
 import type { Fault } from './fault.js';
 import { laterMomentsAt, requestAt } from './moments.js';
 import { createLabeller, fits, labelOf, learnNaming, type Naming } from './names.js';

@@ -1,9 +1,9 @@
 /** Runs the user's test once, with or without a fault, on a cluster that is as it was at its start. */
 import type { Finding } from '../broker/findings.js';
 import type { Baseline, Cluster } from '../cluster/cluster.js';
-import { ClusterError, invalid } from '../errors.js';
+import { ClusterError, invalid } from '../errors/errors.js';
 import type { TopicInfo } from '../metadata/model.js';
-import { Date } from '../real-time.js';
+import { Date } from '../time/real-time.js';
 import type { WakingClock } from './clock.js';
 import type { Stage } from './fault.js';
 import { Injection, type Assignment } from './injection.js';

@@ -1,9 +1,10 @@
 /** The report of a drill for people: each failure explained, a line for each other fault, findings and a summary. */
-import { printable } from '../printable.js';
+import { printable } from '../text/printable.js';
+import { counted } from '../text/words.js';
 import { fails, hasStruck } from './gate.js';
 import type { DrillOutcome, DrillReport, DrillResult } from './report.js';
 import { isBroken } from './verdict.js';
-import { counted, roughly, seconds } from './words.js';
+import { roughly, seconds } from './words.js';
 
 type Paint = Readonly<Record<'red' | 'green' | 'yellow' | 'bold', (text: string) => string>>;
 

@@ -1,7 +1,7 @@
 /** The course of a drill: two quiet runs, one run for each fault and place, and the repetitions of failures. */
 import { hostname } from 'node:os';
 import type { Finding } from '../broker/findings.js';
-import { ClusterError } from '../errors.js';
+import { ClusterError } from '../errors/errors.js';
 import { WakingClock } from './clock.js';
 import { Account } from './evidence/account.js';
 import { earlyCommits } from './evidence/early-commits.js';
@@ -20,7 +20,7 @@ import { notTried } from './not-tried.js';
 import { descriptionOf, isBroken, judge, resultOfGap, withRun, type Background, type Trial } from './verdict.js';
 
 /** What differs between the command and the library. */
-export interface Venue extends Advice {
+export interface TestRunner extends Advice {
   /** `job` counts from 1. */
   start(job: number): Promise<Rig>;
   /** A loss that the test has not noticed fails only the gate `harm`. */
@@ -45,21 +45,21 @@ const REPLAYS = 5;
 const BUDGET_CHECK_MS = 100;
 
 /** Rejects with `InvalidArgument` if the test cannot be drilled. After a quiet run that failed, `details` has its `output`. */
-export async function runDrill(venue: Venue, given: GivenOptions): Promise<DrillReport> {
-  const options = readOptions(given, venue.owns);
+export async function runDrill(runner: TestRunner, given: GivenOptions): Promise<DrillReport> {
+  const options = readOptions(given, runner.owns);
   const [clock, ended] = [new WakingClock(), new AbortController()];
   const signal = AbortSignal.any([options.signal, ended.signal]);
   const jobs = Array.from(
     { length: options.jobs },
-    (_, at) => new Rehearsals(() => venue.start(at + 1), signal, clock),
+    (_, at) => new Rehearsals(() => runner.start(at + 1), signal, clock),
   );
   const end = (): void => ended.abort();
   if (options.budgetMs !== null) untilSpent(options.budgetMs, clock, signal).then(end, end);
   try {
     const [first] = jobs as [Rehearsals];
-    const quiet = [await quietRun(first, 1, options, venue), await quietRun(first, 2, options, venue)] as const;
-    const course = new Course({ venue, options, clock, jobs, end }, quiet);
-    venue.onReport?.(course.report(false));
+    const quiet = [await quietRun(first, 1, options, runner), await quietRun(first, 2, options, runner)] as const;
+    const course = new Course({ runner, options, clock, jobs, end }, quiet);
+    runner.onReport?.(course.report(false));
     if (!options.isPlan) await course.run().catch(unlessSpent);
     return course.report(true);
   } catch (error) {
@@ -82,16 +82,21 @@ async function untilSpent(budgetMs: number, clock: WakingClock, signal: AbortSig
 
 type QuietTrial = Trial & { findings: Finding[] };
 
-async function quietRun(rehearsals: Rehearsals, step: number, options: Options, venue: Venue): Promise<QuietTrial> {
+async function quietRun(
+  rehearsals: Rehearsals,
+  step: number,
+  options: Options,
+  runner: TestRunner,
+): Promise<QuietTrial> {
   options.onProgress({ stage: 'quiet', step, steps: 2, id: null, result: null });
   const trial = await rehearsals.run({ timeoutMs: options.timeoutMs ?? QUIET_TIMEOUT_MS, patienceMs: Infinity }, null);
-  const problem = problemOf(trial, step, venue);
+  const problem = problemOf(trial, step, runner);
   if (problem === null) return trial;
   throw new ClusterError('InvalidArgument', problem, { output: trial.output, outputFile: trial.outputFile });
 }
 
 interface Setting {
-  readonly venue: Venue;
+  readonly runner: TestRunner;
   readonly options: Options;
   readonly clock: WakingClock;
   readonly jobs: readonly Rehearsals[];
@@ -117,7 +122,7 @@ class Course {
   readonly #widened = new Set<Step>();
 
   constructor(setting: Setting, [first, second]: readonly [QuietTrial, QuietTrial]) {
-    const { venue, options, jobs } = (this.#setting = setting);
+    const { runner, options, jobs } = (this.#setting = setting);
     this.#whole = planDrill(FAULTS, [first.traffic, second.traffic], options.selection, jobs[0]?.brokers ?? 0);
     this.#rules = { failOn: options.failOn, known: new KnownFailures(options.known, this.#whole.places, hostname()) };
     this.#plan = shardOf(this.#whole, options.shard);
@@ -132,7 +137,7 @@ class Course {
       earlier: first.traffic,
       namings,
       outageMs: options.outageMs,
-      replayOf: (id, isUnnoticedLoss) => venue.replayOf(id, isUnnoticedLoss),
+      replayOf: (id, isUnnoticedLoss) => runner.replayOf(id, isUnnoticedLoss),
     };
   }
 
@@ -227,16 +232,16 @@ class Course {
   }
 
   async #attempt(planned: Step, job: Rehearsals): Promise<DrillResult> {
-    const { venue, options } = this.#setting;
+    const { runner, options } = this.#setting;
     const step = this.#widened.has(planned) ? { ...planned, place: { ...planned.place, partition: null } } : planned;
     const { namings, outageMs } = this.#background;
     const trial = await job.run(limitsOf(options, this.#quietMs), { step, namings, outageMs });
     const [earlier, judged] = [this.#results.get(planned), withRemarks(judge(step, trial, this.#background), trial)];
     const isFirstBreak = isBroken(judged) && (earlier === undefined || !isBroken(earlier));
-    const traceFile = isFirstBreak ? (venue.traceOf?.(judged, trial, this.#background) ?? null) : null;
+    const traceFile = isFirstBreak ? (runner.traceOf?.(judged, trial, this.#background) ?? null) : null;
     const result = earlier === undefined ? { ...judged, traceFile } : withRun(earlier, { ...judged, traceFile });
     this.#results.set(planned, result);
-    venue.onReport?.(this.report(false));
+    runner.onReport?.(this.report(false));
     return result;
   }
 }

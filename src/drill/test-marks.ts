@@ -1,6 +1,6 @@
 /** Notes when the tests on one cluster begin and end, as their launchers tell it. */
-import { printable } from '../printable.js';
-import { Date } from '../real-time.js';
+import { printable } from '../text/printable.js';
+import { Date } from '../time/real-time.js';
 import { innermostOf } from './test-spans.js';
 import type { TestSpan } from './traffic.js';
 

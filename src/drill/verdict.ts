@@ -1,4 +1,5 @@
 /** Turns what happened in one run with a fault into its result. */
+import { counted } from '../text/words.js';
 import { Account } from './evidence/account.js';
 import { SILENCE_MS, type Evidence } from './evidence/comparison.js';
 import { evidenceIn } from './evidence/evidence.js';
@@ -7,7 +8,7 @@ import type { Namings, Gap, Step } from './plan.js';
 import type { DrillOutcome, DrillResult } from './report.js';
 import { testNameAt, withoutUnbegun } from './test-spans.js';
 import { lastProgressAt, type Hit, type Traffic } from './traffic.js';
-import { counted, seconds } from './words.js';
+import { seconds } from './words.js';
 
 export interface Trial {
   readonly end: 'passed' | 'failed' | 'timed-out';

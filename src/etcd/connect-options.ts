@@ -1,9 +1,9 @@
 /** The public options of `connectStore`, with their defaults and checks. */
-import { invalid } from '../errors.js';
-import { refuseUnknown } from '../known-names.js';
+import { invalid } from '../errors/errors.js';
+import { refuseUnknown } from '../input/known-names.js';
 import type { HostLogger, LogLevel, LogSink } from '../runtime/logger.js';
 import { integer, loggerOption, MAX_DELAY_MS, MAX_ENTRIES, signalOption, startLimit } from '../store/start-options.js';
-import { originOf } from '../text-input.js';
+import { originOf } from '../input/text-input.js';
 import type { EtcdAccess } from './etcd-access.js';
 
 export interface ConnectOptions {

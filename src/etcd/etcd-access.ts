@@ -1,10 +1,10 @@
 /** The address and the credentials of etcd. */
 import { readFile } from 'node:fs/promises';
-import { must } from '../assert.js';
-import { invalid } from '../errors.js';
-import { keptFiles } from '../kept-files.js';
-import { causeOf } from '../system-errors.js';
-import { decodeText } from '../text-input.js';
+import { must } from '../errors/assert.js';
+import { invalid } from '../errors/errors.js';
+import { keptFiles } from '../input/kept-files.js';
+import { causeOf } from '../errors/system-errors.js';
+import { decodeText } from '../input/text-input.js';
 import type { GrpcTls } from './grpc-connection.js';
 
 /** The files are in PEM format. */

@@ -2,7 +2,7 @@
  * Performs the transactions and the watch of `etcd/kv.ts`. It uses one endpoint at a time, and moves to the next one if
  * that does not answer. A request that may have been performed is never repeated.
  */
-import { must } from '../assert.js';
+import { must } from '../errors/assert.js';
 import { readCredentials, type EtcdAccess } from './etcd-access.js';
 import {
   decodeAlarms,

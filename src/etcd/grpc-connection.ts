@@ -3,8 +3,8 @@
  * call or reconnects. When the connection ends, so do its calls.
  */
 import http2 from 'node:http2';
-import { clearTimeout, setTimeout } from '../real-time.js';
-import { causeOf } from '../system-errors.js';
+import { clearTimeout, setTimeout } from '../time/real-time.js';
+import { causeOf } from '../errors/system-errors.js';
 
 /** The numbers of the status codes in gRPC. */
 export const GrpcStatus = {

@@ -1,5 +1,5 @@
 /** The two operations of `cluster.age()`. Messages come second, so that the markers of aborted transactions age too. */
-import { has } from '../rules.js';
+import { has } from '../versions/rules.js';
 import { agesIn, agesKey, MAX_AGE_MS, withMark, type AgedMetadata, type AgeMark } from './ages.js';
 import { malformed, type OperationAnswer } from './answer.js';
 import { compareCodeUnits } from './code-units.js';

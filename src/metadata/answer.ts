@@ -2,7 +2,7 @@
  * The result of an operation or a query as plain data, which crosses threads and is kept for repeated requests. A
  * rejection is a result too.
  */
-import type { ErrorCode, ErrorValue } from '../errors.js';
+import type { ErrorCode, ErrorValue } from '../errors/errors.js';
 
 export type OperationAnswer<Value = unknown> = { readonly value: Value } | { readonly error: ErrorValue };
 

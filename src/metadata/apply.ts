@@ -3,8 +3,8 @@
  * error changes nothing. Time comes from the operation, or is the latest time in the image if the operation has no
  * timestamp. The seed of placements also comes from the operation, and defaults to 0. The index comes from the log.
  */
-import { assert } from '../assert.js';
-import type { ErrorValue } from '../errors.js';
+import { assert } from '../errors/assert.js';
+import type { ErrorValue } from '../errors/errors.js';
 import { addPartitions } from './partitions/add-partitions.js';
 import { malformed, rejected, type OperationAnswer } from './answer.js';
 import {
@@ -44,7 +44,7 @@ import { alterSettings, clearSettings } from './settings/resource-settings.js';
 import { alterTopicConfigs, updateTopic } from './settings/topic-config-operations.js';
 import { createTopic, createTopics, deleteTopic } from './topic-operations.js';
 import { TRANSACTION_HANDLERS } from './transactions/transaction-handlers.js';
-import { has, NEWEST_RULES } from '../rules.js';
+import { has, NEWEST_RULES } from '../versions/rules.js';
 import { noteGroups, reserveRecords } from './offsets-topic/state.js';
 import { ageMessages, ageMetadata, bindingOlderAges } from './age-operations.js';
 import { WIDEST_SETTINGS } from './settings/cluster-settings.js';

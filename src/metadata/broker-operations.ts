@@ -2,7 +2,7 @@
  * Operations on brokers: register, unregister and update, followed by those that the leader's controller proposes.
  * `broker-status.ts` applies a status to the partitions.
  */
-import { has } from '../rules.js';
+import { has } from '../versions/rules.js';
 import { malformed, rejected, type OperationAnswer } from './answer.js';
 import { isActive, isFenced } from './broker-states.js';
 import { placeBroker, withdrawBroker } from './broker-status.js';

@@ -44,7 +44,7 @@ export interface Image {
   readonly transactions: Buckets<string, Transaction>;
   /** Keyed by `settingsKey`. */
   readonly settings: ReadonlyMap<string, ResourceSettings>;
-  /** The version of the rules in force (`src/rules.ts`). */
+  /** The version of the rules in force (`src/versions/rules.ts`). */
   readonly rules: number;
   /** How often a recovery has given up the end of a log: `recovery.ts`. */
   readonly recoveries: number;

@@ -3,8 +3,8 @@
  * substitute. Callers check `problem` before they use any value. So there are no exceptions, and no operation is read
  * only in part.
  */
-import { isObject } from '../objects.js';
-import { NEWEST_RULES } from '../rules.js';
+import { isObject } from '../input/objects.js';
+import { NEWEST_RULES } from '../versions/rules.js';
 
 const SHOWN_LENGTH = 40;
 

@@ -4,8 +4,8 @@
  * knows nothing of sessions or Raft.
  */
 import { Immer } from 'immer';
-import { assert } from '../assert.js';
-import { demandKnownRules } from '../rules.js';
+import { assert } from '../errors/assert.js';
+import { demandKnownRules } from '../versions/rules.js';
 import { joinBytes } from '../consensus/state-machine/canonical-json.js';
 import { NotYet } from '../consensus/state-machine/state-machine.js';
 import type {
@@ -163,7 +163,7 @@ function keysOf({ base, changedGroups, changedBrokers }: ImageDraft): ReadonlySe
 
 /**
  * The metadata state machine without a cluster. Its entries are `Operation`s as JSON. `rules`: the version of the rules
- * that it applies (`src/rules.ts`). Default: the first one, so that stored logs keep their state.
+ * that it applies (`src/versions/rules.ts`). Default: the first one, so that stored logs keep their state.
  */
 export function createMetadataStateMachine({ rules = 0 }: { rules?: number } = {}): StateMachine {
   const machine = createMetadataMachine();

@@ -1,5 +1,5 @@
 /** What the handler of an operation receives, what it must promise, and the rule that introduced it. */
-import { has, type RuleName } from '../rules.js';
+import { has, type RuleName } from '../versions/rules.js';
 import { rejected, type OperationAnswer } from './answer.js';
 import type { ImageDraft } from './image.js';
 import type { InputReader } from './input-reader.js';

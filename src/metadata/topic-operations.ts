@@ -2,9 +2,9 @@
  * Creates topics, with partitions that the cluster places, that are given, or that are created later, and deletes
  * topics with all their partitions.
  */
-import type { ErrorValue } from '../errors.js';
-import { isObject } from '../objects.js';
-import { has } from '../rules.js';
+import type { ErrorValue } from '../errors/errors.js';
+import { isObject } from '../input/objects.js';
+import { has } from '../versions/rules.js';
 import { malformed, rejected, type OperationAnswer } from './answer.js';
 import { checkCount } from './partitions/assignment.js';
 import { beginOn } from './broker-states.js';

@@ -16,7 +16,7 @@ import { lockFolder } from '../consensus/storage/folder-lock.js';
 import { createLogFiles } from '../consensus/storage/log-files.js';
 import { createNodeDisk } from '../consensus/storage/node-disk.js';
 import type { SnapshotHeader } from '../consensus/storage/snapshot-files.js';
-import { invalid } from '../errors.js';
+import { invalid } from '../errors/errors.js';
 import { absolutePath } from './absolute-path.js';
 
 export const DEFAULT_NODES = 3;

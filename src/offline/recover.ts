@@ -12,10 +12,10 @@ import type { Configuration, Member } from '../consensus/raft/messages.js';
 import { sealRules, sealUnaddressed } from '../consensus/state-machine/envelope.js';
 import { makeNewFolder, takeNewFolders, writeClusterFile } from '../consensus/storage/data-folder.js';
 import { createLogFiles } from '../consensus/storage/log-files.js';
-import { invalid } from '../errors.js';
-import { refuseUnknown } from '../known-names.js';
+import { invalid } from '../errors/errors.js';
+import { refuseUnknown } from '../input/known-names.js';
 import { operationToText } from '../metadata/operation-codec.js';
-import { NEWEST_RULES } from '../rules.js';
+import { NEWEST_RULES } from '../versions/rules.js';
 import { copySnapshot } from './copy-snapshot.js';
 import {
   changeStoredCluster,

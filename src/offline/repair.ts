@@ -7,7 +7,7 @@
 import { configurationsIn } from '../consensus/raft/configuration.js';
 import type { LogPosition } from '../consensus/raft/log.js';
 import type { Configuration } from '../consensus/raft/messages.js';
-import { ClusterError } from '../errors.js';
+import { ClusterError } from '../errors/errors.js';
 import { makeNewFolder, nodeFolder, takeNewFolders } from '../consensus/storage/data-folder.js';
 import { createLogFiles } from '../consensus/storage/log-files.js';
 import { verifiedSnapshot, type FoundSnapshot } from '../consensus/storage/snapshot-files.js';

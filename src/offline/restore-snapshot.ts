@@ -2,8 +2,8 @@
  * Creates a new cluster from a snapshot. It has its own cluster id, incarnations and members. From the old cluster it
  * keeps the state, the exactly-once tables and the place in the log.
  */
-import { invalid } from '../errors.js';
-import { refuseUnknown } from '../known-names.js';
+import { invalid } from '../errors/errors.js';
+import { refuseUnknown } from '../input/known-names.js';
 import { copySnapshot } from './copy-snapshot.js';
 import { inspectSnapshot, type SnapshotInspection } from './inspect-snapshot.js';
 import { checkNodes, DEFAULT_NODES, makeCluster } from './make-cluster.js';

@@ -4,9 +4,9 @@ import { dirname } from 'node:path';
 import { presentFolder } from '../consensus/storage/data-folder.js';
 import type { Disk } from '../consensus/storage/disk.js';
 import { newestSnapshot, verifySnapshot, type FoundSnapshot } from '../consensus/storage/snapshot-files.js';
-import { ClusterError, invalid } from '../errors.js';
+import { ClusterError, invalid } from '../errors/errors.js';
 import { removeFile, renamePath } from '../platform/files.js';
-import { causeOf, codeOf } from '../system-errors.js';
+import { causeOf, codeOf } from '../errors/system-errors.js';
 import { absolutePath } from './absolute-path.js';
 import { readStoredCluster, type StoredCluster } from './stored-cluster.js';
 

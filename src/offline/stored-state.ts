@@ -7,7 +7,7 @@ import type { StateMachine } from '../consensus/state-machine/state-machine.js';
 import { hostUserMachine } from '../consensus/state-machine/user-machine.js';
 import { corruptLog } from '../consensus/storage/corrupt-log.js';
 import { readSnapshotContent, type FoundSnapshot } from '../consensus/storage/snapshot-files.js';
-import { ClusterError, invalid } from '../errors.js';
+import { ClusterError, invalid } from '../errors/errors.js';
 import { createMetadataMachine } from '../metadata/metadata-state-machine.js';
 import {
   contentOf,

@@ -4,7 +4,7 @@
  */
 import fs from 'node:fs';
 import { dirname, join, toNamespacedPath } from 'node:path';
-import { codeOf } from '../system-errors.js';
+import { codeOf } from '../errors/system-errors.js';
 import { onWindows } from './system.js';
 
 /** Windows reports a file in use like one that is forbidden, so a real refusal takes all these pauses too. */

@@ -41,10 +41,10 @@ export function respond(body: unknown, changes: readonly Change[] = []): Outcome
 }
 
 /**
- * Call this for what Confluent's registry refuses. Returns whether this one does too. `deed` follows "the registry".
+ * Call this for what Confluent's registry refuses. Returns whether this one does too. `action` follows "the registry".
  */
-export function refusesLikeConfluent({ report, subject }: Call, rule: string, deed: string): boolean {
-  report?.({ rule, subject, message: `for subject ${subject}, the schema registry ${deed}` });
+export function refusesLikeConfluent({ report, subject }: Call, rule: string, action: string): boolean {
+  report?.({ rule, subject, message: `for subject ${subject}, the schema registry ${action}` });
   return report === null;
 }
 

@@ -95,10 +95,10 @@ function compare(call: Call, next: Posted, version: Version, level: string): str
         return { isStrict, named, text: `{errorType:'${errorType}', description:'${named}'}` };
       }),
     );
-    const deed = `allowed a change after version ${version.version} that Confluent's forbids: ${found[0]?.named ?? ''}`;
+    const action = `allowed a change after version ${version.version} that Confluent's forbids: ${found[0]?.named ?? ''}`;
     const isForbidden =
       found.some(({ isStrict }) => !isStrict) ||
-      (found.length > 0 && refusesLikeConfluent(call, 'schema-change', deed));
+      (found.length > 0 && refusesLikeConfluent(call, 'schema-change', action));
     return isForbidden ? found.map(({ text }) => text) : [];
   } catch (error) {
     if (!(error instanceof Undecidable)) throw error;

@@ -44,8 +44,8 @@ export function findSame(call: Call, posted: Posted, isWanted: (version: Version
   if (same !== undefined || alike === undefined) return same;
   // Versions without a time were stored under other rules of spelling, and must still be found.
   if (alike.ts === undefined) return alike;
-  const deed = `found version ${alike.version} by another spelling of its schema; Confluent's does not, unless both are normalized`;
-  return refusesLikeConfluent(call, 'schema-in-other-spelling', deed) ? undefined : alike;
+  const action = `found version ${alike.version} by another spelling of its schema; Confluent's does not, unless both are normalized`;
+  return refusesLikeConfluent(call, 'schema-in-other-spelling', action) ? undefined : alike;
 }
 
 function fits(posted: Posted, version: Version): boolean {

@@ -105,8 +105,8 @@ export function checkFlaws(call: Call, { parsed, references }: Posted, isNew: bo
     }));
   for (const { refused, reason } of [...deleted, ...parsed.findFlaws()]) {
     const isRefused = { always: true, validation: validates, fields: isNew && config['validateFields'] === true };
-    const deed = `took a schema that Confluent's refuses: ${reason}`;
-    if (refused === 'strict' ? refusesLikeConfluent(call, 'invalid-schema', deed) : isRefused[refused])
+    const action = `took a schema that Confluent's refuses: ${reason}`;
+    if (refused === 'strict' ? refusesLikeConfluent(call, 'invalid-schema', action) : isRefused[refused])
       throw new InvalidSchema(reason);
   }
 }

@@ -3,7 +3,7 @@
  * key's members is fixed, since compaction compares their bytes.
  */
 import { createHash } from 'node:crypto';
-import { isObject } from '../objects.js';
+import { isObject } from '../input/objects.js';
 import { identityOf, type Contract, type Members } from './contracts.js';
 import type { Reference, SchemaText } from './formats/parse-schema.js';
 

@@ -71,9 +71,9 @@ function showRegistered(call: Call, version: Version): Members {
 
 /** Only an import, which names the id too, may ask again for a version that exists. */
 function refusesRepetition(call: Call, { id, version }: Wishes): boolean {
-  const deed = `took version ${version} a second time; Confluent's takes only the next number`;
+  const action = `took version ${version} a second time; Confluent's takes only the next number`;
   return (
-    id === null && version !== null && version !== NEXT && refusesLikeConfluent(call, 'schema-version-repeated', deed)
+    id === null && version !== null && version !== NEXT && refusesLikeConfluent(call, 'schema-version-repeated', action)
   );
 }
 

@@ -4,8 +4,8 @@
  */
 import { MessageChannel, type MessagePort, type Transferable } from 'node:worker_threads';
 import { transfer, wrap, type Remote } from 'comlink';
-import { ClusterError } from '../errors.js';
-import { clearTimeout, setImmediate, setTimeout } from '../real-time.js';
+import { ClusterError } from '../errors/errors.js';
+import { clearTimeout, setImmediate, setTimeout } from '../time/real-time.js';
 import { endpointOf } from './control-endpoint.js';
 import { endError } from './end-error.js';
 import { forwardRecords, type HostLogger } from './logger.js';

@@ -19,7 +19,7 @@ import { createRequire } from 'node:module';
 import { basename, dirname, sep } from 'node:path';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
-import { setTimeout } from '../real-time.js';
+import { setTimeout } from '../time/real-time.js';
 import { freeMemory } from './free-memory.js';
 
 /**

@@ -1,5 +1,5 @@
 /** The error of a call to an actor that has ended: the thread's own error, and advice on what to do. */
-import { ClusterError, toClusterError, type ErrorCode } from '../errors.js';
+import { ClusterError, toClusterError, type ErrorCode } from '../errors/errors.js';
 import type { ActorEnd } from './task.js';
 
 const RAISE_LIMITS =

@@ -4,9 +4,9 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import { expose } from 'comlink';
-import { must } from '../assert.js';
-import { ClusterError, toErrorValue } from '../errors.js';
-import { setImmediate } from '../real-time.js';
+import { must } from '../errors/assert.js';
+import { ClusterError, toErrorValue } from '../errors/errors.js';
+import { setImmediate } from '../time/real-time.js';
 import { endpointOf } from './control-endpoint.js';
 import { createActorLog, type ActorLog } from './logger.js';
 import type { ActorControl, ActorOutcome, ActorTask } from './task.js';

@@ -3,7 +3,7 @@
  * thread ends with it.
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { ErrorValue } from '../errors.js';
+import type { ErrorValue } from '../errors/errors.js';
 
 /** The files in `actors/`, by name. */
 export type ActorKind = 'raft-node' | 'metadata-store' | 'transport-link' | 'etcd-log' | 'broker' | 'schema-registry';

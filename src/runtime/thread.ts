@@ -2,7 +2,7 @@
  * The entry point of every thread: runs the one actor that it was started for, and posts that actor's end to the host.
  */
 import { parentPort } from 'node:worker_threads';
-import { must } from '../assert.js';
+import { must } from '../errors/assert.js';
 import { createBundleLoader } from './code-cache.js';
 import type { ActorOutcome, ActorTask, ThreadEnd, ThreadOutcome, ThreadTask } from './task.js';
 

@@ -4,7 +4,7 @@
  */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { isIP } from 'node:net';
-import { performance } from '../real-time.js';
+import { performance } from '../time/real-time.js';
 import { PAGE_PATHS } from './routes.js';
 import { checkLength, hasBody } from './body.js';
 import { Refusal } from './error-response.js';

@@ -1,5 +1,5 @@
 /** The health checks. Unlike `healthy` in the library, they also fail if brokers were started and none serves. */
-import { whyBrokersLack, whyNoBrokerServes } from '../broker-health.js';
+import { whyBrokersLack, whyNoBrokerServes } from '../cluster/broker-health.js';
 import { invalid } from './error-response.js';
 import { faultsBesideHealth } from '../cluster/faults/faults-in-force.js';
 import type { Parts } from './parts.js';

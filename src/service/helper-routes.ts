@@ -101,9 +101,9 @@ function addRecordRoutes(app: App, { served: { cluster, begun } }: Parts): void 
   });
 }
 
-type LinkDeed = (link: BrokerLinkHandle, body: Readonly<Record<string, unknown>>) => Promise<void>;
+type LinkAction = (link: BrokerLinkHandle, body: Readonly<Record<string, unknown>>) => Promise<void>;
 
-const linkDeeds: Readonly<Record<string, LinkDeed>> = {
+const linkActions: Readonly<Record<string, LinkAction>> = {
   cut: (link) => link.cut(),
   delay: (link, { ms }) => link.delay(ms as number),
   heal: (link) => link.heal(),
@@ -117,10 +117,10 @@ function addBrokerLinkRoutes(app: App, { served: { cluster } }: Parts): void {
     await Promise.all(faulty.map((link) => link.heal()));
     return context.json(links.map((link) => link.status()));
   });
-  for (const [name, deed] of Object.entries(linkDeeds)) {
+  for (const [name, action] of Object.entries(linkActions)) {
     app.post(`/v1/broker-links/:a/:b/${name}`, async (context) => {
       const link = ownCluster(cluster).brokerLink(endOf(context, 'a'), endOf(context, 'b'));
-      await deed(link, context.var.body);
+      await action(link, context.var.body);
       return context.json(link.status());
     });
   }

@@ -1,8 +1,8 @@
 /** The routes that read and write the messages of a topic. */
 import { isUtf8 } from 'node:buffer';
-import { parseJson } from '../exact-json.js';
+import { parseJson } from '../text/exact-json.js';
 import type { MessagePage, NewMessage, PageOptions, TopicHandle } from '../index.js';
-import { isObject } from '../objects.js';
+import { isObject } from '../input/objects.js';
 import { longWaitOf, readFlag, readWhole, waitOf } from './body.js';
 import { withBrokers } from './brokers.js';
 import { invalid } from './error-response.js';

@@ -3,7 +3,7 @@
  * if a `dryRun` were ignored, the request would make the change that it should only check.
  */
 import { matchedRoutes } from 'hono/route';
-import { refuseUnknown } from '../known-names.js';
+import { refuseUnknown } from '../input/known-names.js';
 import { OPERATIONS } from './api/operations.js';
 import { readBody } from './body.js';
 import { invalid } from './error-response.js';

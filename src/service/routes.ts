@@ -25,7 +25,7 @@ import {
   type TopicInfo,
   type Wait,
 } from '../index.js';
-import { performance } from '../real-time.js';
+import { performance } from '../time/real-time.js';
 import { openApiDocument } from './api/openapi.js';
 import { readFlag, readWhole, waitOf } from './body.js';
 import { describeBroker } from './brokers.js';
@@ -280,7 +280,7 @@ function addMemberRoutes(app: App, { served: { cluster }, limits }: Parts): void
 type Member = NodeHandle | BrokerHandle;
 
 /** The actions that apply to nodes and running brokers alike. */
-const memberDeeds = {
+const memberActions = {
   kill: (member) => member.kill(),
   stop: (member) => member.stop(),
   pause: (member) => member.pause(),
@@ -310,10 +310,10 @@ function addNodeRoutes(app: App, cluster: Cluster, limits: ServiceLimits): void 
     await cluster.transferLeadership(node.id);
     return context.json(await node.status());
   });
-  for (const [name, deed] of Object.entries(memberDeeds)) {
+  for (const [name, action] of Object.entries(memberActions)) {
     app.post(`/v1/nodes/:id/${name}`, async (context) => {
       const node = nodeOf(cluster, context);
-      await deed(node, context.var.body);
+      await action(node, context.var.body);
       return context.json(await node.status());
     });
   }
@@ -350,11 +350,11 @@ function noneFrom(error: unknown): null {
 
 /** Actions on running brokers. Other brokers are only records, so there is nothing to kill. */
 function addRunningBrokerRoutes(app: App, { served: { cluster }, store }: Parts): void {
-  for (const [name, deed] of Object.entries(memberDeeds)) {
+  for (const [name, action] of Object.entries(memberActions)) {
     app.post(`/v1/brokers/:id/${name}`, async (context) => {
       const id = readWhole(context.req.param('id'), BROKER_ID);
       if (cluster === null) throw new ClusterError('BrokerNotFound', 'brokers do not run with the engine etcd');
-      await deed(cluster.broker(id), context.var.body);
+      await action(cluster.broker(id), context.var.body);
       return context.json(await describeBroker(cluster, await knownBroker(store, id)));
     });
   }
@@ -365,9 +365,9 @@ function nodeOf(cluster: Cluster, context: Context): NodeHandle {
   return cluster.node(readWhole(context.req.param('id'), 'the id of a node'));
 }
 
-type LinkDeed = (link: LinkHandle, body: Readonly<Record<string, unknown>>) => Promise<void>;
+type LinkAction = (link: LinkHandle, body: Readonly<Record<string, unknown>>) => Promise<void>;
 
-const linkDeeds: Readonly<Record<string, LinkDeed>> = {
+const linkActions: Readonly<Record<string, LinkAction>> = {
   cut: (link, { from }) => link.cut(direction(from)),
   faults: (link, { from, ...faults }) => link.setFaults(faults, direction(from)),
   heal: (link) => link.heal(),
@@ -375,10 +375,10 @@ const linkDeeds: Readonly<Record<string, LinkDeed>> = {
 
 function addLinkRoutes(app: App, cluster: Cluster): void {
   app.get('/v1/links', async (context) => context.json((await cluster.status()).links));
-  for (const [name, deed] of Object.entries(linkDeeds)) {
+  for (const [name, action] of Object.entries(linkActions)) {
     app.post(`/v1/links/:a/:b/${name}`, async (context) => {
       const link = linkOf(cluster, context);
-      await deed(link, context.var.body);
+      await action(link, context.var.body);
       return context.json(await link.status());
     });
   }

@@ -1,6 +1,6 @@
 /** Messages in the form in which the service answers them. Long ones are cut, so that an answer has a limited size. */
 import { isUtf8 } from 'node:buffer';
-import { decodedJson } from '../exact-json.js';
+import { decodedJson } from '../text/exact-json.js';
 import type { TopicMessage, UsedSchema } from '../index.js';
 
 export interface ServedDecoded {

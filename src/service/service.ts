@@ -8,7 +8,7 @@ import { Hono } from 'hono';
 import { methodNotAllowed } from 'hono/method-not-allowed';
 import type { Cluster, ConnectedStore } from '../index.js';
 import { listen, type Listening } from '../platform/listen.js';
-import { clearTimeout, performance, setTimeout } from '../real-time.js';
+import { clearTimeout, performance, setTimeout } from '../time/real-time.js';
 import { errorBody, errorResponse, invalid, Refusal } from './error-response.js';
 import { EventStreams } from './event-streams.js';
 import { addGuards, bracketed } from './guards.js';

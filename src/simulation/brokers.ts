@@ -3,9 +3,9 @@
  * `checks/session-checks.ts` checks the leaders' decisions. Here the broker's view is checked: after an accepted
  * heartbeat, no leader may fence it for silence before its session is over on the slowest possible clock.
  */
-import { must } from '../assert.js';
-import { drawChance, drawFraction, drawInteger, type Random } from '../random.js';
-import type { StoreToHost } from '../messages.js';
+import { must } from '../errors/assert.js';
+import { drawChance, drawFraction, drawInteger, type Random } from '../random/random.js';
+import type { StoreToHost } from '../ports/messages.js';
 import type { OperationAnswer } from '../metadata/answer.js';
 import { isFenced } from '../metadata/broker-states.js';
 import { findBroker, listBrokers } from '../metadata/image.js';
@@ -58,7 +58,7 @@ const LONGEST_SILENCE_SESSIONS = 2.5;
 const LEAVING_RATE = 0.03;
 const STAYING_RATE = 0.2;
 const STALE_RATE = 0.03;
-const TOLD_INDEX_RATE = 0.3;
+const REPORTED_INDEX_RATE = 0.3;
 const CLOCK_TICK_MS = 1;
 
 export function createBrokers(): Brokers {
@@ -124,7 +124,7 @@ function heartbeatOf(world: World, { leaving }: Brokers, brokerId: number, rando
     brokerEpoch: drawChance(random, STALE_RATE) ? Math.max(0, info.brokerEpoch - 1) : info.brokerEpoch,
     shuttingDown: leaving.has(brokerId),
     resources: { cpuCores: drawInteger(random, 1, 3) },
-    ...(drawChance(random, TOLD_INDEX_RATE) ? { appliedIndex: machine.appliedIndex } : {}),
+    ...(drawChance(random, REPORTED_INDEX_RATE) ? { appliedIndex: machine.appliedIndex } : {}),
   };
 }
 

@@ -2,8 +2,8 @@
  * The simulated users: they propose operations to any node that accepts them, repeat some, read through any node, and
  * check the answers. A read must include every entry that was committed before it was issued. Its index proves that.
  */
-import { must } from '../assert.js';
-import { drawChance, drawInteger, type Random } from '../random.js';
+import { must } from '../errors/assert.js';
+import { drawChance, drawInteger, type Random } from '../random/random.js';
 import { packPayloads } from '../consensus/raft/entries.js';
 import type { ReadAnswer } from '../consensus/raft/messages.js';
 import { sealOpening } from '../consensus/state-machine/envelope.js';

@@ -2,7 +2,7 @@
  * The controller of a simulated node. It learns of leadership and applied entries, makes proposals and wakes up, all by
  * the node's own clock. Its requests wait at the same desk as in production.
  */
-import { drawFraction } from '../random.js';
+import { drawFraction } from '../random/random.js';
 import { packPayloads, payloadAt } from '../consensus/raft/entries.js';
 import type { Leadership } from '../consensus/raft/messages.js';
 import type { ControllerProposal } from '../consensus/state-machine/controller-seat.js';
@@ -10,7 +10,7 @@ import { openUnaddressed } from '../consensus/state-machine/envelope.js';
 import type { Moment } from '../consensus/state-machine/hosted-controller.js';
 import type { ReadBatch } from '../consensus/engine.js';
 import { ReadDesk } from '../consensus/state-machine/read-desk.js';
-import { must } from '../assert.js';
+import { must } from '../errors/assert.js';
 import { deliver, later } from './inputs.js';
 import { readAwakeMs, ownClockMs } from './own-time.js';
 import { writeUnaddressed } from './proposal.js';

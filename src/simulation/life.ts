@@ -2,9 +2,9 @@
  * How a simulated node starts, from whatever its files contain, and how it ends: by a crash, by a failing disk, or for
  * good.
  */
-import { must } from '../assert.js';
-import { ClusterError } from '../errors.js';
-import { drawChance, drawInteger } from '../random.js';
+import { must } from '../errors/assert.js';
+import { ClusterError } from '../errors/errors.js';
+import { drawChance, drawInteger } from '../random/random.js';
 import type { Input } from '../consensus/raft/messages.js';
 import { createRaft, type StoredState } from '../consensus/raft/state.js';
 import { forgetTerm } from './checks/history.js';

@@ -2,7 +2,7 @@
  * A simulated node's state machine: the workload's own one inside the production exactly-once layer, with a running
  * digest of the applied entries. Calls of the inner machine are observed, to detect any operation that runs twice.
  */
-import { must } from '../assert.js';
+import { must } from '../errors/assert.js';
 import { EntryKind, payloadAt, sliceRun, type EntryRun } from '../consensus/raft/entries.js';
 import type { Configuration } from '../consensus/raft/messages.js';
 import { canonicalJson, joinBytes } from '../consensus/state-machine/canonical-json.js';

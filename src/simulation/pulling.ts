@@ -1,5 +1,5 @@
 /** The store's requests for more entries, within its credit. */
-import { drawFraction } from '../random.js';
+import { drawFraction } from '../random/random.js';
 import { countFault } from './faults.js';
 import { deliver, later } from './inputs.js';
 import type { SimulatedNode } from './simulated-node.js';

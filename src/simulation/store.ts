@@ -2,8 +2,8 @@
  * The store of a simulated node: requests committed entries within its credit, takes snapshots and installs received
  * ones.
  */
-import { must } from '../assert.js';
-import { drawFraction } from '../random.js';
+import { must } from '../errors/assert.js';
+import { drawFraction } from '../random/random.js';
 import { payloadAt, payloadBytes, type EntryRun } from '../consensus/raft/entries.js';
 import type { SnapshotDescription, SnapshotRead, SnapshotWrite } from '../consensus/raft/messages.js';
 import { committedAt } from './checks/history.js';

@@ -4,8 +4,8 @@
  * fails will fail again.
  */
 /// <reference types="node" preserve="true" />
-import { ClusterError } from '../errors.js';
-import { refuseUnknown } from '../known-names.js';
+import { ClusterError } from '../errors/errors.js';
+import { refuseUnknown } from '../input/known-names.js';
 import type { StateMachine } from '../consensus/state-machine/state-machine.js';
 import { formatNumbers, parseNumbers, shrink } from './shrink.js';
 import { simulate as simulateOne, type SimulationOptions } from './simulation.js';

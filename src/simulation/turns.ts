@@ -3,7 +3,7 @@
  * takes virtual time while its write is being synced, and inputs queue in the meantime. A crash may happen at each
  * effect.
  */
-import { must } from '../assert.js';
+import { must } from '../errors/assert.js';
 import type { Input } from '../consensus/raft/messages.js';
 import { performTurn } from '../consensus/raft/turn.js';
 import { takeDueTimer } from './alarms.js';

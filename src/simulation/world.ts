@@ -1,6 +1,6 @@
 /** The complete state of one simulation, and the trace of its events. */
-import type { Random } from '../random.js';
-import type { StoreToHost } from '../messages.js';
+import type { Random } from '../random/random.js';
+import type { StoreToHost } from '../ports/messages.js';
 import type { ReadAnswer, RequestAnswer } from '../consensus/raft/messages.js';
 import { digestText, extendDigest } from './digest.js';
 import type { EventQueue } from './event-queue.js';

@@ -2,8 +2,8 @@
  * Copies the arguments of a call: their known members, as plain JSON data. Each member is read only once, so that the
  * checked values are the ones sent.
  */
-import { ClusterError, invalid } from '../errors.js';
-import { unknownName } from '../known-names.js';
+import { ClusterError, invalid } from '../errors/errors.js';
+import { unknownName } from '../input/known-names.js';
 import type { Shape } from './known-arguments.js';
 import { clientLimits } from './limits.js';
 

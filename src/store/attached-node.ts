@@ -6,7 +6,13 @@ import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import type { Read, ReadLane, ReadLink } from './reads.js';
 import type { SubscriptionLink } from './subscriptions.js';
 import type { HostToEngine, ParkedRead, ReadBatch } from '../consensus/engine.js';
-import { buffersToMove, type ClientToNode, type HostToStore, type NodeToHost, type StoreToHost } from '../messages.js';
+import {
+  buffersToMove,
+  type ClientToNode,
+  type HostToStore,
+  type NodeToHost,
+  type StoreToHost,
+} from '../ports/messages.js';
 
 type Leadership = Extract<NodeToHost, { readonly kind: 'leadership' }>['leadership'];
 

@@ -3,12 +3,12 @@
  * go on while the host's thread is blocked.
  */
 import type { MessagePort } from 'node:worker_threads';
-import { must } from '../assert.js';
+import { must } from '../errors/assert.js';
 import type { Quorum, QuorumNode, StoreAnswer, StoreCall } from './broker-calls.js';
-import { ClusterError, toErrorValue } from '../errors.js';
-import type { NodeToHost } from '../messages.js';
+import { ClusterError, toErrorValue } from '../errors/errors.js';
+import type { NodeToHost } from '../ports/messages.js';
 import type { Member } from '../consensus/raft/messages.js';
-import { Date } from '../real-time.js';
+import { Date } from '../time/real-time.js';
 import type { MetadataStore } from './metadata-store.js';
 import { createMetadataStore } from './routed-store.js';
 import { Router, type RouterOptions } from './router.js';

@@ -3,8 +3,8 @@
  * answer arrives.
  */
 import { clientLimits } from './limits.js';
-import type { ClusterError } from '../errors.js';
-import { clearImmediate, clearTimeout, performance, setImmediate, setTimeout } from '../real-time.js';
+import type { ClusterError } from '../errors/errors.js';
+import { clearImmediate, clearTimeout, performance, setImmediate, setTimeout } from '../time/real-time.js';
 
 /** The reasons for ending a call without its answer. */
 export type Interruption = 'Timeout' | 'Aborted' | 'Stopped';

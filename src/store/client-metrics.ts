@@ -1,7 +1,7 @@
 /** The counters of a host's calls: pending ones, and writes that ended without an answer. */
-import type { ClusterError, ErrorCode } from '../errors.js';
+import type { ClusterError, ErrorCode } from '../errors/errors.js';
 import { Histogram, type HistogramCounts } from '../metrics/histogram.js';
-import { performance } from '../real-time.js';
+import { performance } from '../time/real-time.js';
 
 /** Counts the calls of all stores in this process. */
 export interface ClientMetrics {

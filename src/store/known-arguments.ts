@@ -2,8 +2,8 @@
  * The members that each operation and query accepts. A misspelt one is refused before the operation is encoded. Entries
  * of the log are applied as they are. The types ensure that these lists are complete.
  */
-import { invalid } from '../errors.js';
-import { unknownName } from '../known-names.js';
+import { invalid } from '../errors/errors.js';
+import { unknownName } from '../input/known-names.js';
 import type { Claims, TopicPartitions } from '../metadata/groups/operations.js';
 import type { GroupDescription, GroupMemberDescription, JoinedGroup } from '../metadata/groups/queries.js';
 import { topicConfigOf } from '../metadata/settings/kafka-settings.js';

@@ -3,15 +3,15 @@
  * settles, whatever its arguments are, and nothing malformed reaches the log. `metadata-store.ts` has the named
  * methods.
  */
-import { AssertionError } from '../assert.js';
-import type { ErrorValue } from '../errors.js';
-import { ClusterError, toClusterError } from '../errors.js';
+import { AssertionError } from '../errors/assert.js';
+import type { ErrorValue } from '../errors/errors.js';
+import { ClusterError, toClusterError } from '../errors/errors.js';
 import type { TopicInfo } from '../metadata/model.js';
 import type { PlainOperation } from '../metadata/operation-codec.js';
 import type { OperationType } from '../metadata/operations.js';
 import { receiveAnswer } from '../metadata/queries/posted-answer.js';
 import type { ControllerRequestType, QueryType } from '../metadata/queries/queries.js';
-import { Date } from '../real-time.js';
+import { Date } from '../time/real-time.js';
 import type { AnswerForm, Call } from './call.js';
 import { drawPlacementSeed, encodeOperation, type Encoding } from './encode-operation.js';
 import type { MetadataView } from './metadata-view.js';

@@ -1,7 +1,7 @@
 /** Reads and checks the options of one call. Invalid ones reject with `InvalidArgument`. */
-import { ClusterError, invalid } from '../errors.js';
-import { refuseUnknown } from '../known-names.js';
-import { performance } from '../real-time.js';
+import { ClusterError, invalid } from '../errors/errors.js';
+import { refuseUnknown } from '../input/known-names.js';
+import { performance } from '../time/real-time.js';
 import type { CallLimits } from './call.js';
 import { clientLimits } from './limits.js';
 

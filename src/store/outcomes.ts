@@ -1,5 +1,5 @@
 /** The errors that end a call without an answer, with the same wording for writes and reads. */
-import { ClusterError, invalid, toClusterError, type ErrorValue } from '../errors.js';
+import { ClusterError, invalid, toClusterError, type ErrorValue } from '../errors/errors.js';
 import type { Interruption } from './call.js';
 import type { Write } from './write.js';
 

@@ -6,8 +6,8 @@
  * A write that was never sent ends with `Timeout`, `NoLeader`, `NotLeader`, `Aborted` or `Stopped`, all of which
  * promise that it had no effect. A write that was sent ends with its answer or with `OutcomeUnknown`.
  */
-import { must } from '../assert.js';
-import type { ClusterError } from '../errors.js';
+import { must } from '../errors/assert.js';
+import type { ClusterError } from '../errors/errors.js';
 import { packPayloads, payloadAt, type PackedPayloads } from '../consensus/raft/entries.js';
 import type { AnswerRun } from '../consensus/state-machine/answer-runs.js';
 import { openEnvelope, sealEnvelope, sealOpening } from '../consensus/state-machine/envelope.js';

@@ -3,7 +3,7 @@
  * read goes directly to a metadata-store. Reads have no effect, so they are repeated until there is an answer or the
  * deadline passes: if a node refuses, ends, or is no longer the right one.
  */
-import { must } from '../assert.js';
+import { must } from '../errors/assert.js';
 import {
   nameOfParked,
   type AnsweredReads,
@@ -13,9 +13,9 @@ import {
   type ReadAnswers,
   type ReadBatch,
 } from '../consensus/engine.js';
-import { ClusterError, toClusterError } from '../errors.js';
+import { ClusterError, toClusterError } from '../errors/errors.js';
 import { CollectedAnswer, type AnswerPiece } from '../metadata/queries/answer-pieces.js';
-import { clearTimeout, setImmediate, setTimeout } from '../real-time.js';
+import { clearTimeout, setImmediate, setTimeout } from '../time/real-time.js';
 import type { AbortWatch, AnswerForm, Call, CallLimits, Interruption } from './call.js';
 import { AnswerMeter } from './client-metrics.js';
 import { clientLimits } from './limits.js';

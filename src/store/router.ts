@@ -4,11 +4,11 @@
  * The thread of each broker has a router of its own.
  */
 import type { MessagePort } from 'node:worker_threads';
-import { toClusterError, type ClusterError, type ErrorValue } from '../errors.js';
+import { toClusterError, type ClusterError, type ErrorValue } from '../errors/errors.js';
 import { isControllerRequest } from '../metadata/controller-requests.js';
-import type { NodeToHost, StoreToHost } from '../messages.js';
+import type { NodeToHost, StoreToHost } from '../ports/messages.js';
 import type { Encoding } from './encode-operation.js';
-import { nextTick, performance, setImmediate } from '../real-time.js';
+import { nextTick, performance, setImmediate } from '../time/real-time.js';
 import { AbortWatch, type AnswerForm, type CallLimits, type Interruption, DeadlineWatch } from './call.js';
 import { readClientMetrics, type ClientMetrics } from './client-metrics.js';
 import { leaderLostForGood, neverSent, stopped } from './outcomes.js';

@@ -4,9 +4,9 @@
  */
 import { readCallArguments, unreadable, type Wait } from './options.js';
 import { MAX_DELAY_MS } from './start-options.js';
-import { Allowance } from '../allowance.js';
-import { ClusterError, type ErrorCode } from '../errors.js';
-import { clearTimeout, performance, setImmediate, setTimeout } from '../real-time.js';
+import { Allowance } from '../time/allowance.js';
+import { ClusterError, type ErrorCode } from '../errors/errors.js';
+import { clearTimeout, performance, setImmediate, setTimeout } from '../time/real-time.js';
 
 const POLL_INTERVAL_MS = 10;
 

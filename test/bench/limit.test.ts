@@ -12,7 +12,7 @@ import { batchOf } from '../../src/kafka/protocol/records.js';
 import { offsetCommit } from '../../src/kafka/protocol/schemas/groups.js';
 import { fetch, produce } from '../../src/kafka/protocol/schemas/records.js';
 import { endTxn } from '../../src/kafka/protocol/schemas/transactions.js';
-import { must } from '../../src/assert.js';
+import { must } from '../../src/errors/assert.js';
 
 const test = suite('limit of the warm loads');
 const topicId = idOfTopic('events');

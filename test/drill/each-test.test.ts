@@ -1,7 +1,7 @@
 /** What a drill makes of the tests that launchers mark: their places, their names, and those that did not begin. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/assert.js';
+import { must } from '../../src/errors/assert.js';
 import { junitXml } from '../../src/drill/junit.js';
 import { KnownFailures } from '../../src/drill/known.js';
 import { notTried } from '../../src/drill/not-tried.js';

@@ -5,7 +5,7 @@
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/assert.js';
+import { must } from '../../src/errors/assert.js';
 import type { Traffic } from '../../src/drill/traffic.js';
 import { judge } from '../../src/drill/verdict.js';
 import type { ClientRequest, DrillResult } from '../../src/index.js';

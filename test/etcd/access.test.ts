@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/assert.js';
+import { must } from '../../src/errors/assert.js';
 import { ClusterError, connectStore, type ConnectedStore, type ConnectOptions } from '../../src/index.js';
 import { makeCertificates, opensslProgram, type Certificates } from '../support/certificates.js';
 import { codeOf } from '../support/clusters.js';

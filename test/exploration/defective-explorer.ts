@@ -7,9 +7,9 @@ import type { PlantedDefect } from './planted-defects.js';
 import type { search } from './search.js';
 
 const COPIED = [
-  'src/assert.js',
-  'src/errors.js',
-  'src/random.js',
+  'src/errors/assert.js',
+  'src/errors/errors.js',
+  'src/random/random.js',
   'src/consensus/raft',
   'src/simulation',
   'test/consensus/raft/support/state-copy.js',

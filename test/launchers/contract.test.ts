@@ -15,7 +15,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parseCommandLine } from '../../src/cli/command-line.js';
 import type { LaunchOptions, LaunchRequest } from '../../src/cli/launch/launch-command.js';
-import { startGiven, type GivenCluster, type Launched } from '../../src/cli/launch/lender.js';
+import { startGiven, type GivenCluster, type Launched } from '../../src/cli/launch/cluster-pool.js';
 import type { RunRequest } from '../../src/cli/run/run-command.js';
 import { mainFile } from '../support/cli/command.js';
 import { eventually } from '../support/deadline.js';

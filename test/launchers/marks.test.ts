@@ -9,7 +9,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { findProgram } from '../../bench/peers/availability.js';
 import { parseCommandLine } from '../../src/cli/command-line.js';
-import { startGiven } from '../../src/cli/launch/lender.js';
+import { startGiven } from '../../src/cli/launch/cluster-pool.js';
 import type { RunRequest } from '../../src/cli/run/run-command.js';
 import { mainFile } from '../support/cli/command.js';
 import { installWithPip } from '../support/downloads.js';

@@ -2,12 +2,12 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Date } from '../../src/real-time.js';
+import { Date } from '../../src/time/real-time.js';
 import { encodeOperation } from '../../src/store/encode-operation.js';
 import type { EncodedCommand } from '../../src/store/write.js';
 import { decodeOperation, operationToText, type PlainOperation } from '../../src/metadata/operation-codec.js';
 import { refuseMalformed } from '../../src/metadata/apply.js';
-import { createRandom } from '../../src/random.js';
+import { createRandom } from '../../src/random/random.js';
 import { createTester, encodeJson, TIME } from './metadata-tester.js';
 
 const encoder = new TextEncoder();

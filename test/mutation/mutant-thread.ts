@@ -3,7 +3,7 @@
  * that runs while a module loads needs a new thread, which gets the mutant before it loads anything.
  */
 import { parentPort, workerData } from 'node:worker_threads';
-import { must } from '../../src/assert.js';
+import { must } from '../../src/errors/assert.js';
 
 export interface ThreadData {
   readonly testFiles: readonly string[];

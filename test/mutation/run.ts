@@ -4,7 +4,7 @@
  * as open. The exit code is 1 when one is not listed.
  */
 import { parseArgs } from 'node:util';
-import { createRandom } from '../../src/random.js';
+import { createRandom } from '../../src/random/random.js';
 import { runMutation } from './mutation-run.js';
 
 const { values } = parseArgs({

@@ -1,7 +1,7 @@
 /** Tries mutants against the core's suites, two at once, and finds those that no suite notices. */
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import { must } from '../../src/assert.js';
+import { must } from '../../src/errors/assert.js';
 import type { Coverage, ThreadData, Trial, TrialResult } from './mutant-thread.js';
 import type { CoreMutant, MutatedCore } from './mutants.js';
 

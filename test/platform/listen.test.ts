@@ -8,7 +8,7 @@ import { runBrokers } from '../../src/cli/up/run-brokers.js';
 import { cannotListen } from '../../src/broker/endpoints.js';
 import { listen } from '../../src/platform/listen.js';
 import { startService } from '../../src/service/service.js';
-import { codeOf } from '../../src/system-errors.js';
+import { codeOf } from '../../src/errors/system-errors.js';
 import { withCluster } from '../support/clusters.js';
 import { ask, metadata } from '../support/kafka-client.js';
 import { openPort } from '../support/listeners.js';

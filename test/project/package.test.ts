@@ -7,7 +7,7 @@ import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/assert.js';
+import { must } from '../../src/errors/assert.js';
 import { installPackage, runProgram, type InstalledPackage, type Output } from '../support/installed-package.js';
 import { readLinks } from '../support/pages.js';
 import { repositoryRoot } from '../support/repository.js';

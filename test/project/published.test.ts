@@ -13,7 +13,7 @@ import { unzipSync } from 'fflate';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { findProgram } from '../../bench/peers/availability.js';
-import { must } from '../../src/assert.js';
+import { must } from '../../src/errors/assert.js';
 import { download, installWithPip } from '../support/downloads.js';
 import { listFiles, runProgram } from '../support/installed-package.js';
 import { MockRegistries } from '../support/mock-registries.js';

@@ -1,7 +1,7 @@
 /** The first screen of the README gets a new user running: it has the commands to install, run and test Conclave. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/assert.js';
+import { must } from '../../src/errors/assert.js';
 import { readCodeBlocks, readPages } from '../support/pages.js';
 import { readProjectFile } from '../support/repository.js';
 

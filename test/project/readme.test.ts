@@ -13,7 +13,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/assert.js';
+import { must } from '../../src/errors/assert.js';
 import { parseCommandLine } from '../../src/cli/command-line.js';
 import { readCodeBlocks, readPages } from '../support/pages.js';
 import { readProjectFile, repositoryRoot } from '../support/repository.js';

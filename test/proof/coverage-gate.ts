@@ -4,7 +4,7 @@
  */
 import { measureCoverage, type FolderCoverage } from '../coverage/measure.js';
 import { runMutation } from '../mutation/mutation-run.js';
-import { createRandom } from '../../src/random.js';
+import { createRandom } from '../../src/random/random.js';
 import type { Gate, GateOptions, GateRow } from './gate.js';
 
 const SAMPLE = 60;

@@ -15,7 +15,7 @@ import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
 import { findProgram } from '../../bench/peers/availability.js';
 import { findFreePorts } from '../../bench/peers/free-ports.js';
-import { must } from '../../src/assert.js';
+import { must } from '../../src/errors/assert.js';
 import { download, installWithPip } from '../support/downloads.js';
 import {
   installPackage,

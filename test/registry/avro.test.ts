@@ -2,7 +2,7 @@
 import avsc from 'avsc';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { decodedJson, parseJson } from '../../src/exact-json.js';
+import { decodedJson, parseJson } from '../../src/text/exact-json.js';
 import { parseAvro } from '../../src/registry/formats/avro/parse.js';
 import { UnfitData, type ParsedSchema } from '../../src/registry/formats/format.js';
 import { flawOf } from './format-checks.js';

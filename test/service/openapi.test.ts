@@ -7,7 +7,7 @@ import { Hono } from 'hono';
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/assert.js';
+import { must } from '../../src/errors/assert.js';
 import { startCluster, type Cluster } from '../../src/index.js';
 import { OPERATIONS } from '../../src/service/api/operations.js';
 import type { Parts } from '../../src/service/parts.js';

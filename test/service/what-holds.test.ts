@@ -4,7 +4,7 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/assert.js';
+import { must } from '../../src/errors/assert.js';
 import { coloursFor } from '../../src/cli/output/screen.js';
 import { answerText } from '../../src/cli/remote/answer.js';
 import { connect } from '../../src/cli/remote/remote.js';

@@ -4,15 +4,15 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import { MessageChannel } from 'node:worker_threads';
-import { must } from '../../src/assert.js';
+import { must } from '../../src/errors/assert.js';
 import type { HostToEngine, ParkedAnswer, ParkedRead, ReadAnswers, ReadBatch } from '../../src/consensus/engine.js';
 import { packPayloads, payloadAt } from '../../src/consensus/raft/entries.js';
 import { packAnswers } from '../../src/consensus/state-machine/answer-runs.js';
 import { openEnvelope, type Answer, type OpenedEnvelope } from '../../src/consensus/state-machine/envelope.js';
 import type { ReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
 import { NotYet } from '../../src/consensus/state-machine/state-machine.js';
-import type { ErrorValue } from '../../src/errors.js';
-import type { HostToStore, NodeToHost, StoreToHost } from '../../src/messages.js';
+import type { ErrorValue } from '../../src/errors/errors.js';
+import type { HostToStore, NodeToHost, StoreToHost } from '../../src/ports/messages.js';
 import type { AnswerPiece } from '../../src/metadata/queries/answer-pieces.js';
 import type { SubscriberToStore } from '../../src/metadata/watching/messages.js';
 import type { Router } from '../../src/store/router.js';

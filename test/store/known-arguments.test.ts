@@ -1,7 +1,7 @@
 /** Every argument is either applied or refused by name, and records that the store returned are valid arguments. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/assert.js';
+import { must } from '../../src/errors/assert.js';
 import type { MetadataStore } from '../../src/store/metadata-store.js';
 import { ledNode, rejection, storeWithBrokers, withBench } from './client-suite.js';
 

@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import type { Service } from '../../src/service/service.js';
 import { withDeadline } from './deadline.js';
 
-interface Told {
+interface Described {
   id: string;
   event: string;
   data: unknown;
@@ -13,7 +13,7 @@ interface Told {
 
 /** Follows the standard: an id applies to all later events, and a block without data is not an event. */
 export class Events {
-  readonly told: Told[] = [];
+  readonly told: Described[] = [];
   id = '';
   comments = 0;
   ended = false;

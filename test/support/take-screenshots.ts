@@ -10,7 +10,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { Kafka, logLevel, Partitioners, type Consumer } from 'kafkajs';
 import type { Browser, Page } from 'playwright-core';
-import { must } from '../../src/assert.js';
+import { must } from '../../src/errors/assert.js';
 import { startCluster, type Cluster, type DrillReport } from '../../src/index.js';
 import { findChromium, openBrowser, press, withPage } from './browser.js';
 import { runCommand } from './cli/command.js';

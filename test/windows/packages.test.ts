@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { unzipSync } from 'fflate';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/assert.js';
+import { must } from '../../src/errors/assert.js';
 import { download } from '../support/downloads.js';
 import { packed, runProgram } from '../support/installed-package.js';
 import { repositoryRoot } from '../support/repository.js';

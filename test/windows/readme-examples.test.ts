@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/assert.js';
+import { must } from '../../src/errors/assert.js';
 import { installWithPip } from '../support/downloads.js';
 import { packed, runProgram } from '../support/installed-package.js';
 import { readCodeBlocks } from '../support/pages.js';

@@ -5,7 +5,7 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { parentPort, workerData, type MessagePort } from 'node:worker_threads';
-import { must } from '../../../src/assert.js';
+import { must } from '../../../src/errors/assert.js';
 import type { RequestOf } from '../../../src/kafka/protocol/api.js';
 import { FrameAssembler } from '../../../src/kafka/protocol/frame-assembler.js';
 import { readRequest, writeResponse, type Request } from '../../../src/kafka/protocol/frames.js';

@@ -1,4 +1,5 @@
 /** AlterClientQuotas: sets the quotas of users, client ids and addresses. Only the byte rates have an effect. */
+import { groupBy } from '../../collections/group-by.js';
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { alterClientQuotas } from '../../kafka/protocol/schemas/quotas.js';
@@ -11,7 +12,7 @@ import { storeSettings } from './shared/alter-settings.js';
 import { defineHandler } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
 import { invalidRequest, type Outcome } from './shared/outcome.js';
-import { groupBy, onceEach } from './shared/repeated-entries.js';
+import { onceEach } from './shared/repeated-entries.js';
 import { standardError } from './shared/kafka-messages.js';
 
 type Entry = RequestOf<typeof alterClientQuotas>['entries'][number];

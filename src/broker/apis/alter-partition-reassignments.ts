@@ -1,5 +1,5 @@
 /** AlterPartitionReassignments: begins or cancels moves of replicas. Responds once every running broker knows them. */
-import { must } from '../../assert.js';
+import { must } from '../../errors/assert.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { alterPartitionReassignments } from '../../kafka/protocol/schemas/administration.js';
 import type { PartitionInfo } from '../../metadata/model.js';

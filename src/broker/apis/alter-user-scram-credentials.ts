@@ -1,5 +1,6 @@
 /** AlterUserScramCredentials: sets and deletes the SCRAM credentials of users. */
-import { must } from '../../assert.js';
+import { must } from '../../errors/assert.js';
+import { groupBy } from '../../collections/group-by.js';
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { alterUserScramCredentials } from '../../kafka/protocol/schemas/security.js';
@@ -17,7 +18,6 @@ import { encodeScramKeys, findScramKeys, scramSettingOf } from '../security/scra
 import { storeSettings } from './shared/alter-settings.js';
 import { defineHandler } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
-import { groupBy } from './shared/repeated-entries.js';
 
 type Upsertion = RequestOf<typeof alterUserScramCredentials>['upsertions'][number];
 type Altered = ResponseOf<typeof alterUserScramCredentials>['results'][number];

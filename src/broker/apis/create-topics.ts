@@ -1,6 +1,7 @@
 /** CreateTopics: responds once every running broker knows the new topics. */
-import { must } from '../../assert.js';
-import type { ErrorValue } from '../../errors.js';
+import { must } from '../../errors/assert.js';
+import { groupBy } from '../../collections/group-by.js';
+import type { ErrorValue } from '../../errors/errors.js';
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
@@ -17,7 +18,6 @@ import { defaultReplicationFactor } from './shared/brokers.js';
 import { defineHandler, type Exchange, type RequestContext } from './shared/handler.js';
 import { invalidRequest, outcomeOf, type Outcome } from './shared/outcome.js';
 import { MAX_REQUEST_PARTITIONS, PartitionReservation, TOO_MANY_IN_REQUEST } from './shared/partition-limits.js';
-import { groupBy } from './shared/repeated-entries.js';
 import { refuseSettings } from './shared/setting-checks.js';
 import { settingsOf } from './shared/topic-configs.js';
 import { AS_IN_KAFKA, assignmentRefusal, TOPIC_NAME } from './shared/topics.js';

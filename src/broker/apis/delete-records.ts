@@ -1,4 +1,5 @@
 /** DeleteRecords: responds once every running replica has deleted the messages, so that no leader brings them back. */
+import { groupBy } from '../../collections/group-by.js';
 import type { ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
@@ -6,7 +7,7 @@ import { deleteRecords } from '../../kafka/protocol/schemas/records.js';
 import type { Broker } from '../broker.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler, type RequestContext } from './shared/handler.js';
-import { groupBy, onceEach } from './shared/repeated-entries.js';
+import { onceEach } from './shared/repeated-entries.js';
 import { findLed, type Led } from './shared/topics.js';
 
 type DeleteResponse = ResponseOf<typeof deleteRecords>;

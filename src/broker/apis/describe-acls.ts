@@ -1,10 +1,10 @@
 /** DescribeAcls: lists the ACLs that match a filter. */
+import { groupBy } from '../../collections/group-by.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { describeAcls } from '../../kafka/protocol/schemas/security.js';
 import { accessRulesIn, Operation, passesFilter } from '../security/access-rules.js';
 import { defineHandler, topLevelError } from './shared/handler.js';
 import { ACLS_DISABLED } from './shared/outcome.js';
-import { groupBy } from './shared/repeated-entries.js';
 
 export const describeAclsHandler = defineHandler({
   api: describeAcls,

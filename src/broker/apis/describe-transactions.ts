@@ -1,11 +1,11 @@
 /** DescribeTransactions: the state, the producer and the partitions of transactions. */
+import { groupBy } from '../../collections/group-by.js';
 import type { ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { describeTransactions } from '../../kafka/protocol/schemas/transactions.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler, type RequestContext } from './shared/handler.js';
-import { groupBy } from './shared/repeated-entries.js';
 import { coordinatorErrorOf, readTransactions } from './shared/transactions.js';
 import { OFFSETS_TOPIC, partitionOfGroup } from '../../metadata/offsets-topic/state.js';
 

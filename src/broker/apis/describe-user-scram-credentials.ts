@@ -1,4 +1,5 @@
 /** DescribeUserScramCredentials: the users that Kafka's tools have created, with their mechanisms. */
+import { groupBy } from '../../collections/group-by.js';
 import type { ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { describeUserScramCredentials } from '../../kafka/protocol/schemas/security.js';
@@ -6,7 +7,6 @@ import { SCRAM_MECHANISMS } from '../../kafka/protocol/scram-proof.js';
 import { Operation } from '../security/access-rules.js';
 import { findScramKeys } from '../security/scram-credentials.js';
 import { defineHandler } from './shared/handler.js';
-import { groupBy } from './shared/repeated-entries.js';
 
 type Described = ResponseOf<typeof describeUserScramCredentials>['results'][number];
 

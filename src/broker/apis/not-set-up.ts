@@ -3,6 +3,7 @@
  * They respond like a Kafka without a secret for delegation tokens, with one folder for each broker and with fixed
  * voters. A request succeeds only if it asks for what is already so.
  */
+import { groupBy } from '../../collections/group-by.js';
 import type { Api, RequestOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
@@ -18,7 +19,7 @@ import {
   type Handler,
   type RequestContext,
 } from './shared/handler.js';
-import { groupBy, mergeTopics } from './shared/repeated-entries.js';
+import { mergeTopics } from './shared/repeated-entries.js';
 import { findLed, isUnknownPartition } from './shared/topics.js';
 
 type Refusal = readonly [errorCode: ErrorNumber, errorMessage: string];

@@ -1,4 +1,5 @@
 /** OffsetFetch: returns the committed offsets of consumer groups. */
+import { groupBy } from '../../collections/group-by.js';
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
@@ -16,7 +17,7 @@ import { callGroups } from './shared/groups.js';
 import { defineHandler, type RequestContext } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
 import { indexByPartition } from './shared/partition-index.js';
-import { groupBy, mergeTopics } from './shared/repeated-entries.js';
+import { mergeTopics } from './shared/repeated-entries.js';
 import { findTopic, type NamedTopic } from './shared/topics.js';
 import { refusesOffsetsInZooKeeper } from './shared/old-versions.js';
 

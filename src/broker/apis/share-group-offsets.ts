@@ -1,6 +1,7 @@
 /**
  * DescribeShareGroupOffsets, AlterShareGroupOffsets and DeleteShareGroupOffsets: where a share group begins to read.
  */
+import { groupBy } from '../../collections/group-by.js';
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
@@ -18,7 +19,7 @@ import { callGroups, groupErrorOf, refuseGroup } from './shared/groups.js';
 import { defineHandler, topLevelError, type RequestContext } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
 import { indexByPartition } from './shared/partition-index.js';
-import { groupBy, onceEach } from './shared/repeated-entries.js';
+import { onceEach } from './shared/repeated-entries.js';
 
 type AskedGroup = RequestOf<typeof describeShareGroupOffsets>['groups'][number];
 type DescribedGroup = ResponseOf<typeof describeShareGroupOffsets>['groups'][number];

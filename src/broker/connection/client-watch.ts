@@ -10,7 +10,7 @@ import { offsetCommit } from '../../kafka/protocol/schemas/groups.js';
 import { fetch, produce } from '../../kafka/protocol/schemas/records.js';
 import { shareFetch } from '../../kafka/protocol/schemas/share-records.js';
 import { compareCodeUnits } from '../../metadata/code-units.js';
-import { setNewest } from '../../recent-map.js';
+import { setNewest } from '../../collections/recent-map.js';
 import type { Broker } from '../broker.js';
 import {
   keyOfClient,

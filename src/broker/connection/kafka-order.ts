@@ -3,9 +3,9 @@
  * from which entries Kafka refuses before it handles the rest. Lists that Kafka takes from a hash table stay as they
  * are.
  */
+import { groupBy } from '../../collections/group-by.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { CLUSTER_METADATA_TOPIC } from '../../metadata/model.js';
-import { groupBy } from '../apis/shared/repeated-entries.js';
 
 type Entry = Readonly<Record<string, unknown>>;
 type Order = (entries: readonly Entry[], request: Entry) => readonly Entry[];

@@ -1,7 +1,7 @@
 /** How each connection stands with its groups. The metadata know the members, but not whether their clients agree. */
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import type { Request } from '../../kafka/protocol/frames.js';
-import { setNewest } from '../../recent-map.js';
+import { setNewest } from '../../collections/recent-map.js';
 import type { Broker } from '../broker.js';
 import type { Membership } from '../host-messages.js';
 import type { Connection, ConnectionObserver } from './observer.js';

@@ -2,18 +2,18 @@
  * ShareFetch and ShareAcknowledge as faults and records see them. Their sessions name partitions that requests leave
  * out.
  */
+import { groupBy } from '../../collections/group-by.js';
 import type { RequestOf } from '../../kafka/protocol/api.js';
 import type { Request } from '../../kafka/protocol/frames.js';
 import { shareAcknowledge, shareFetch } from '../../kafka/protocol/schemas/share-records.js';
 import { memberOf, partitionsIn } from '../apis/shared/acknowledgements.js';
-import { groupBy } from '../apis/shared/repeated-entries.js';
 import type { Broker } from '../broker.js';
 import type { SharedRange } from '../host-messages.js';
 import { listIn, type Values } from './dispatch.js';
 import { changeEntries, entriesIn, requestPath, responsePath } from './partition-entries.js';
 
 /** By the type of an acknowledgement. 0 stands for a gap. */
-const DEEDS = [null, 'accepted', 'released', 'rejected', 'renewed'] as const;
+const ACTIONS = [null, 'accepted', 'released', 'rejected', 'renewed'] as const;
 
 export function isShareRequest({ api }: Request): boolean {
   return api.key === shareFetch.key || api.key === shareAcknowledge.key;
@@ -58,7 +58,7 @@ export function findSharedRanges(broker: Broker, request: Request, response: obj
     ({ topic, partition, fields }) =>
       listIn(fields, 'acknowledgementBatches').flatMap((batch) => {
         const types = new Set(batch['acknowledgeTypes'] as readonly number[]);
-        const deeds = [...types].flatMap((type) => DEEDS[type] ?? []);
+        const deeds = [...types].flatMap((type) => ACTIONS[type] ?? []);
         return deeds.length === 0 ? [] : [{ topic, partition, ...rangeOf(batch), deeds, deliveryCount: 0 }];
       }),
   );

@@ -3,7 +3,7 @@
  * kafkajs asks for it again and again. Other clients need its offsets to reach the end of the partition, so the batch
  * before it takes them over, as if compaction had removed its last messages.
  */
-import { must } from '../../assert.js';
+import { must } from '../../errors/assert.js';
 import { batchesIn, endOfBatches, placeBatch, readHeader, setLastOffset } from '../../kafka/protocol/record-batch.js';
 import type { PartitionLog } from './partition-log.js';
 

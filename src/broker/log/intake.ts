@@ -2,7 +2,7 @@
  * Decides whether a topic takes a batch, and in which form. A strict broker reads every record, as Kafka does.
  * Otherwise the findings come from the header, from the start of a compressed frame, and from small batches.
  */
-import { must } from '../../assert.js';
+import { must } from '../../errors/assert.js';
 import { ByteReader, MalformedMessage } from '../../kafka/protocol/bytes.js';
 import { CODECS, compressGzip, decompress, GZIP, UNCOMPRESSED } from '../../kafka/protocol/compression.js';
 import { TooMuchContent } from '../../kafka/protocol/decompressed-bytes.js';

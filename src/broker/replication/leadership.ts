@@ -2,8 +2,8 @@
  * The role of leader for one partition: appends the messages of producers, tracks the followers' progress, and derives
  * from it how far the log is committed and which replicas are in sync.
  */
-import { must } from '../../assert.js';
-import type { ErrorValue } from '../../errors.js';
+import { must } from '../../errors/assert.js';
+import type { ErrorValue } from '../../errors/errors.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import {
   markerBatch,

@@ -2,7 +2,7 @@
  * One partition on this broker: its log and the broker's current role, which is leader, follower, or neither if the
  * partition has no leader. A replica whose log is not known to be whole leads only after a comparison.
  */
-import { must } from '../../assert.js';
+import { must } from '../../errors/assert.js';
 import { readHeader } from '../../kafka/protocol/record-batch.js';
 import type { Checkpoint } from '../log/checkpoints.js';
 import { Leadership, type LeadershipOptions } from './leadership.js';

@@ -4,7 +4,7 @@
  */
 
 import { Command, Option } from 'commander';
-import { must } from '../../assert.js';
+import { must } from '../../errors/assert.js';
 import { usageError } from '../errors.js';
 import type { LocationRequest } from './location.js';
 import type { MigrateRequest } from './migrate-command.js';

@@ -11,7 +11,8 @@ import {
   type Reassignment,
   type Wait,
 } from '../../index.js';
-import { printableJson } from '../../printable.js';
+import { printableJson } from '../../text/printable.js';
+import { counted } from '../../text/words.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import type { ImportRequest } from './folder-commands.js';
 import { readImportFile, type FillingFile, type ImportFile } from '../input/import-file.js';
@@ -20,7 +21,6 @@ import { locationOf, type ImportedStore } from './location.js';
 import { createProgress } from '../output/progress.js';
 import { differencesFrom, fill, missingFrom, refusalText, rehearse, type Refusal } from '../up/provision.js';
 import { coloursFor } from '../output/screen.js';
-import { plural } from '../output/tables.js';
 import type { Terminal } from '../output/terminal.js';
 
 /**
@@ -163,11 +163,11 @@ function reportText(report: Report): string {
     underWay.length > 0 ? `, ${underWay.length} of them in progress until the new replicas are in sync` : '';
   const facts =
     format === 'reassignment'
-      ? [`${plural(reassigned.length, 'partition')} reassigned${waiting}`]
+      ? [`${counted(reassigned.length, 'partition')} reassigned${waiting}`]
       : [
-          `${plural(registered.length, 'broker')} registered${fenced.length > 0 ? `, ${fenced.length} fenced` : ''}`,
+          `${counted(registered.length, 'broker')} registered${fenced.length > 0 ? `, ${fenced.length} fenced` : ''}`,
           [
-            `${plural(created.length, 'topic')} created`,
+            `${counted(created.length, 'topic')} created`,
             ...(completed.length > 0 ? [`${completed.length} completed`] : []),
             ...(kept.length > 0 ? [`${kept.length} kept`] : []),
           ].join(', '),

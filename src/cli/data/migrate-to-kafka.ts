@@ -5,14 +5,15 @@ import { Network, type Security } from '../../kafka/client/network.js';
 import { migrate, type Counts } from '../../kafka/migration/migration.js';
 import { planMigration, type Plan, type PlannedTopic } from '../../kafka/migration/plan.js';
 import type { GroupsReport } from '../../kafka/migration/groups.js';
-import { printableJson } from '../../printable.js';
+import { printableJson } from '../../text/printable.js';
+import { counted } from '../../text/words.js';
 import { readClientSecurity } from '../input/client-properties.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import { openSource } from './kafka-source.js';
 import type { MigrateToKafkaRequest } from './migrate-to-kafka-command.js';
 import { createProgress, type Progress } from '../output/progress.js';
 import { coloursFor } from '../output/screen.js';
-import { listing, plural, type Column } from '../output/tables.js';
+import { listing, type Column } from '../output/tables.js';
 import type { Terminal } from '../output/terminal.js';
 
 const BETWEEN_DRAWINGS_MS = 100;
@@ -155,12 +156,12 @@ function showCounts(progress: Progress, topics: readonly TopicReport[]): (counts
   const partitions = topics.reduce((sum, topic) => sum + topic.partitions, 0);
   const offsets = topics.reduce((sum, topic) => sum + topic.offsets, 0);
   let drawnAtMs = -Infinity;
-  progress.begin(`Copying ${plural(partitions, 'partition')}`);
+  progress.begin(`Copying ${counted(partitions, 'partition')}`);
   return (counts) => {
     if (performance.now() - drawnAtMs < BETWEEN_DRAWINGS_MS) return;
     drawnAtMs = performance.now();
     const share = offsets === 0 ? 100 : Math.floor((100 * counts.messages) / offsets);
-    const done = `${counts.partitions} of ${plural(partitions, 'partition')}`;
+    const done = `${counts.partitions} of ${counted(partitions, 'partition')}`;
     progress.begin(`Copying: ${share} %, ${done}, ${amountText(counts)}`);
   };
 }
@@ -183,8 +184,8 @@ function print(report: Report, { output }: MigrateToKafkaRequest, { stdout, envi
   function reportText({ dryRun, topics, groups, durationMs }: Report): string {
     const style = { colours: coloursFor(stdout, environment), wide: false, headers: true };
     if (dryRun) return `${listing(COLUMNS, topics, style)}\n\ndry run: nothing was written`;
-    const amount = `${plural(topics.length, 'topic')}, ${amountText(report)}`;
-    return `${amount} in ${(durationMs / 1_000).toFixed(1)} s; ${plural(groups.migrated.length, 'consumer group')}`;
+    const amount = `${counted(topics.length, 'topic')}, ${amountText(report)}`;
+    return `${amount} in ${(durationMs / 1_000).toFixed(1)} s; ${counted(groups.migrated.length, 'consumer group')}`;
   }
 }
 

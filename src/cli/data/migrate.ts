@@ -2,13 +2,14 @@
 
 import { migrateFromEtcd, migrateToEtcd } from '../../index.js';
 import type { EtcdPlace, MigratedState, MigrateReport } from '../../index.js';
-import { printable, printableJson } from '../../printable.js';
+import { printable, printableJson } from '../../text/printable.js';
+import { counted } from '../../text/words.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import { readLocation, withAdvice } from '../etcd-options.js';
 import type { MigrateRequest } from './migrate-command.js';
 import { createProgress } from '../output/progress.js';
 import { coloursFor } from '../output/screen.js';
-import { countsText, plural, table } from '../output/tables.js';
+import { countsText, table } from '../output/tables.js';
 import type { Terminal } from '../output/terminal.js';
 
 /** Returns the exit code. */
@@ -46,7 +47,7 @@ type Colours = Parameters<typeof table>[2];
 
 function sidesText({ source, target }: MigrateReport, from: string, to: string, colours: Colours): string {
   const { sessions, requestIds } = target;
-  const known = `${plural(sessions, 'session')}, ${plural(requestIds, 'request id')}`;
+  const known = `${counted(sessions, 'session')}, ${counted(requestIds, 'request id')}`;
   const row = (side: string, name: string, { index, stateHash }: MigratedState): string[] => {
     return [side, printable(name), String(index), stateHash];
   };

@@ -7,7 +7,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { dumpLog, inspectSnapshot, recover, repair, restoreSnapshot, saveSnapshot, startCluster } from '../../index.js';
 import type { LostEntries, RepairReport, SnapshotInspection } from '../../index.js';
-import { printable, printableJson } from '../../printable.js';
+import { printable, printableJson } from '../../text/printable.js';
+import { counted } from '../../text/words.js';
 import { countsOf } from '../up/check.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { exportText } from './export.js';
@@ -19,7 +20,7 @@ import { migrateToKafka } from './migrate-to-kafka.js';
 import type { OutputFormat } from '../options.js';
 import { createProgress } from '../output/progress.js';
 import { coloursFor } from '../output/screen.js';
-import { countsText, formatBytes, plural, topicTable } from '../output/tables.js';
+import { countsText, formatBytes, topicTable } from '../output/tables.js';
 import type { Terminal } from '../output/terminal.js';
 import { upgrade } from './upgrade.js';
 
@@ -117,7 +118,7 @@ function inspectionText(inspection: SnapshotInspection, output: OutputFormat, te
     ['voters', voters.join(', ')],
     ...(learners.length === 0 ? [] : [['learners', learners.join(', ')] as [string, string]]),
     ['content', formatBytes(inspection.contentBytes)],
-    ['known', `${plural(inspection.sessions, 'session')}, ${plural(inspection.requestIds, 'request id')}`],
+    ['known', `${counted(inspection.sessions, 'session')}, ${counted(inspection.requestIds, 'request id')}`],
     ['state', state === null ? 'of your own state machine' : countsText(countsOf(state))],
   ];
   const lines = facts.map(([name, value]) => `${name.padEnd(10)} ${printable(value)}`);
@@ -140,7 +141,7 @@ function repairText({ nodes, lastIndex, lost }: RepairReport, data: string, prin
   print(
     repaired === 0
       ? `nothing to repair: ${complete}`
-      : `${plural(repaired, 'node')} repaired: ${complete}; the old files are in node-*.old`,
+      : `${counted(repaired, 'node')} repaired: ${complete}; the old files are in node-*.old`,
   );
   return ExitCode.ok;
 }

@@ -1,7 +1,7 @@
 /** `conclave upgrade`: puts the newest rules in force on a prefix of etcd, and prints what has changed. */
 
 import { upgradeRules, type UpgradeReport } from '../../index.js';
-import { printableJson } from '../../printable.js';
+import { printableJson } from '../../text/printable.js';
 import { ExitCode } from '../errors.js';
 import { readLocation, withAdvice } from '../etcd-options.js';
 import type { Terminal } from '../output/terminal.js';

@@ -6,7 +6,7 @@
 
 import { ClusterError, detectFormat, readKafkaTopics, readKcatMetadata, readReassignment } from '../../index.js';
 import type { KcatMetadata, KcatTopic, NewBroker, NewPartition, Reassignment, TopicConfig } from '../../index.js';
-import { decodeText } from '../../text-input.js';
+import { decodeText } from '../../input/text-input.js';
 import { usageError } from '../errors.js';
 import { readBytes } from './text-file.js';
 

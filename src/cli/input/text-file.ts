@@ -1,10 +1,10 @@
 /** Reads the files and pipes that options and settings name, each of them only once. `-` is stdin. */
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import { keptFiles } from '../../kept-files.js';
+import { keptFiles } from '../../input/kept-files.js';
 import { standsForStdin } from '../../platform/stdin.js';
-import { causeOf } from '../../system-errors.js';
-import { decodeText } from '../../text-input.js';
+import { causeOf } from '../../errors/system-errors.js';
+import { decodeText } from '../../input/text-input.js';
 import { usageError } from '../errors.js';
 
 /** Node has no longer strings. */

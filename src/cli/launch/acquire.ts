@@ -6,18 +6,18 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import type { Cluster } from '../../index.js';
 import type { ErrorBody } from '../../service/error-response.js';
-import { causeOf } from '../../system-errors.js';
+import { causeOf } from '../../errors/system-errors.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
 import type { Terminal } from '../output/terminal.js';
 import { directRequest } from './direct-request.js';
 import { GIVEN_VARIABLE, LAUNCH_DEFAULTS, type LaunchRequest } from './launch-command.js';
-import type { Launched } from './lender.js';
+import type { Launched } from './cluster-pool.js';
 
 export interface Acquired {
   readonly launched: Launched;
   /** Null: it is a loan. */
   readonly cluster: Cluster | null;
-  /** Resolves if the lender goes away. */
+  /** Resolves if the pool goes away. */
   readonly lost: Promise<unknown>;
   release(): Promise<void>;
 }
@@ -29,7 +29,10 @@ export function acquire(request: LaunchRequest, terminal: Terminal, borrower: st
 }
 
 async function startOwn({ cluster: options }: LaunchRequest, terminal: Terminal): Promise<Acquired> {
-  const [{ startServed }, { launchedOf, tracing }] = await Promise.all([import('../up/up.js'), import('./lender.js')]);
+  const [{ startServed }, { launchedOf, tracing }] = await Promise.all([
+    import('../up/up.js'),
+    import('./cluster-pool.js'),
+  ]);
   const { baselinesOf } = await import('../../service/baselines.js');
   const served = await startServed(options, terminal, LAUNCH_DEFAULTS, {
     ...tracing(options, terminal),

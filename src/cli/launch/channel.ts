@@ -8,10 +8,10 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { isObject } from '../../objects.js';
-import { causeOf } from '../../system-errors.js';
+import { isObject } from '../../input/objects.js';
+import { causeOf } from '../../errors/system-errors.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
-import type { Launched } from './lender.js';
+import type { Launched } from './cluster-pool.js';
 
 /** The first line on stdin, as JSON in UTF-8. */
 export interface Order {

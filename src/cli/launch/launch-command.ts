@@ -2,9 +2,9 @@
 
 import { resolve } from 'node:path';
 import { Command, CommanderError } from 'commander';
-import { must } from '../../assert.js';
-import { unknownName } from '../../known-names.js';
-import { isObject } from '../../objects.js';
+import { must } from '../../errors/assert.js';
+import { unknownName } from '../../input/known-names.js';
+import { isObject } from '../../input/objects.js';
 import { usageError } from '../errors.js';
 import { repeatable } from '../remote/verbs.js';
 import { parseSetting } from '../up/broker-config-options.js';

@@ -2,7 +2,7 @@
 
 import type { ClusterEvent, ClusterStatus, EtcdStatus, HealthProblem, TopicInfo } from '../../index.js';
 import { changedSettingsOf } from '../../metadata/settings/kafka-settings.js';
-import { printable } from '../../printable.js';
+import { printable } from '../../text/printable.js';
 import { processText } from './engine-text.js';
 
 /** A change of the metadata as received in JSON. Newer services may send unknown kinds. */
@@ -31,7 +31,7 @@ export function metadataLines(atMs: number, index: number, records: readonly Cha
 export function metadataTexts(index: number, records: readonly ChangedRecord[]): string[] {
   const groups = new Map<string, ChangedRecord[]>();
   for (const record of records.filter(isShown)) {
-    const group = record.kind === 'partition' ? `partitions of ${topicOf(record)} ${deedOf(record)}` : nameOf(record);
+    const group = record.kind === 'partition' ? `partitions of ${topicOf(record)} ${actionOf(record)}` : nameOf(record);
     groups.set(group, [...(groups.get(group) ?? []), record]);
   }
   return [...groups].map(([group, [first, ...more]]) => {
@@ -105,7 +105,7 @@ function subject(name: unknown, change: unknown, details: Fields): string {
 function recordText(record: ChangedRecord): string {
   const { before, after } = record;
   const differences = before !== undefined && after !== undefined ? differencesText(before, after) : '';
-  return `${nameOf(record)} ${deedOf(record)}${differences === '' ? '' : `: ${differences}`}`;
+  return `${nameOf(record)} ${actionOf(record)}${differences === '' ? '' : `: ${differences}`}`;
 }
 
 function nameOf({ kind, key }: ChangedRecord): string {
@@ -116,13 +116,13 @@ function topicOf({ key }: ChangedRecord): string {
   return key.slice(0, key.lastIndexOf(':'));
 }
 
-function deedOf({ before, after }: ChangedRecord): string {
+function actionOf({ before, after }: ChangedRecord): string {
   if (before === undefined) return 'created';
   return after === undefined ? 'deleted' : 'changed';
 }
 
 /** These members change with all others, or mean nothing on their own. */
-const UNTOLD = new Set(['modifiedAt', 'partitionEpoch', 'lastHeartbeat', 'stateSince']);
+const NOT_SHOWN = new Set(['modifiedAt', 'partitionEpoch', 'lastHeartbeat', 'stateSince']);
 
 /** Lists a topic's own settings next to its other members. The event does not say which defaults the brokers have. */
 function shownFields(record: Fields): Fields {
@@ -137,7 +137,7 @@ function differencesText(recordBefore: Fields, recordAfter: Fields): string {
   const textOf = (fields: Fields, name: string): string =>
     shown(fields[name] ?? (name.includes('.') ? 'default' : null));
   return Object.keys({ ...before, ...after })
-    .filter((name) => !UNTOLD.has(name) && JSON.stringify(before[name]) !== JSON.stringify(after[name]))
+    .filter((name) => !NOT_SHOWN.has(name) && JSON.stringify(before[name]) !== JSON.stringify(after[name]))
     .map((name) => `${name} ${textOf(before, name)} → ${textOf(after, name)}`)
     .join(', ');
 }

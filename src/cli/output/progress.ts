@@ -1,6 +1,6 @@
 /** The progress of the command: a spinner on a terminal, and nothing elsewhere. */
 
-import { printable } from '../../printable.js';
+import { printable } from '../../text/printable.js';
 import type { Colours, Screen } from './screen.js';
 
 export interface Progress {

@@ -3,7 +3,8 @@
  * split the lines at spaces, as with kubectl. Nothing here reads from a cluster.
  */
 
-import { printable } from '../../printable.js';
+import { printable } from '../../text/printable.js';
+import { counted } from '../../text/words.js';
 import type { Colours } from './screen.js';
 import { changedSettingsOf } from '../../metadata/settings/kafka-settings.js';
 import { textWidth } from './text-width.js';
@@ -216,16 +217,12 @@ function inUnits(amount: number, units: readonly (readonly [number, string])[], 
 }
 
 export function countsText({ brokers, topics, partitions }: RecordCounts): string {
-  return [plural(brokers, 'broker'), plural(topics, 'topic'), plural(partitions, 'partition')].join(', ');
+  return [counted(brokers, 'broker'), counted(topics, 'topic'), counted(partitions, 'partition')].join(', ');
 }
 
 /** Shows a dash for an empty text. */
 export function orDash(text: string): string {
   return text === '' ? '-' : text;
-}
-
-export function plural(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 /** The lines that a Kafka client needs in its configuration. */

@@ -10,10 +10,11 @@ import type {
   BrokerLinkStatus,
   NewBroker,
 } from '../../index.js';
+import { counted } from '../../text/words.js';
 import { usageError } from '../errors.js';
 import { parseDuration, parseId } from '../options.js';
 import { rateText, STATE_COLUMN, TRAFFIC_COLUMNS, type RunningState } from '../output/broker-table.js';
-import { factLines, formatBytes, formatDuration, formatTime, orDash, plural, type Column } from '../output/tables.js';
+import { factLines, formatBytes, formatDuration, formatTime, orDash, type Column } from '../output/tables.js';
 import { done, rowsOf, type Answer } from './answer.js';
 import type { Remote } from './remote.js';
 import {
@@ -202,7 +203,7 @@ async function describe(remote: Remote, id: number): Promise<Answer> {
 }
 
 function trafficText(messages: number | undefined, perSecond: number | undefined): string {
-  return messages === undefined ? '-' : `${plural(messages, 'message')}, ${rateText(perSecond)}/s`;
+  return messages === undefined ? '-' : `${counted(messages, 'message')}, ${rateText(perSecond)}/s`;
 }
 
 function timeText(unixMs: number): string {

@@ -2,8 +2,8 @@
 
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import type { BrokerMetrics, ClusterEvent, ClusterStatus, EtcdStatus, HealthProblem } from '../../index.js';
-import { whyNoBrokerServes } from '../../broker-health.js';
-import { printable, printableJson } from '../../printable.js';
+import { whyNoBrokerServes } from '../../cluster/broker-health.js';
+import { printable, printableJson } from '../../text/printable.js';
 import { sections, type Answer } from './answer.js';
 import { RUNNING_BROKER_COLUMNS } from '../output/broker-table.js';
 import { engineFacts, processText, type ReportedRefusals } from '../output/engine-text.js';

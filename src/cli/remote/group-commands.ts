@@ -11,11 +11,12 @@ import type {
   Rebalance,
 } from '../../index.js';
 import { isBytes, textToBytes } from '../../metadata/groups/bytes-as-text.js';
+import { counted } from '../../text/words.js';
 import { done, rowsOf, sections, type Answer } from './answer.js';
 import { groupHelperVerbs } from './group-helper-commands.js';
 import { GROUP_COLUMNS, lagText, type ListedGroup } from '../output/group-table.js';
 import { segment } from './remote.js';
-import { factLines, formatDuration, formatTime, listing, orDash, plural, type Column } from '../output/tables.js';
+import { factLines, formatDuration, formatTime, listing, orDash, type Column } from '../output/tables.js';
 import { readingVerb, noun, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 
 const EXAMPLES = [
@@ -58,7 +59,7 @@ function subscriptionOf({ topics, consumer, metadata }: Member): string {
 }
 
 function undecoded(data: string): string {
-  return isBytes(data) ? `${plural(textToBytes(data).length, 'byte')} in the client's own format` : data;
+  return isBytes(data) ? `${counted(textToBytes(data).length, 'byte')} in the client's own format` : data;
 }
 
 const MEMBER_COLUMNS: readonly Column<Member>[] = [
@@ -163,7 +164,7 @@ function description(described: Described): Answer {
         group.members.length === 0 ? 'no members' : listing(columns, group.members, style),
         partitions.length === 0 ? 'no offsets' : listing(PARTITION_COLUMNS, partitions, style),
         rebalances.length === 0 ? '' : listing(REBALANCE_COLUMNS, rebalances, style),
-        earlier === 0 ? '' : `-o wide also shows ${plural(earlier, 'earlier rebalance')}.`,
+        earlier === 0 ? '' : `-o wide also shows ${counted(earlier, 'earlier rebalance')}.`,
       ),
   };
 }

@@ -2,18 +2,19 @@
 
 import { readFileSync } from 'node:fs';
 import { Argument, Option, type Command } from 'commander';
-import { ClusterError } from '../../errors.js';
+import { ClusterError } from '../../errors/errors.js';
 import { readReassignment } from '../../metadata/formats/reassignment.js';
 import { partitionId } from '../../metadata/model.js';
 import type { PartitionInfo } from '../../index.js';
 import { standsForStdin } from '../../platform/stdin.js';
-import { causeOf } from '../../system-errors.js';
-import { decodeText } from '../../text-input.js';
+import { causeOf } from '../../errors/system-errors.js';
+import { decodeText } from '../../input/text-input.js';
+import { counted } from '../../text/words.js';
 import { done, rowsOf, type Answer } from './answer.js';
 import { usageError } from '../errors.js';
 import { parseId } from '../options.js';
 import { isUnderReplicated, PARTITION_COLUMNS } from '../output/partition-table.js';
-import { listing, plural } from '../output/tables.js';
+import { listing } from '../output/tables.js';
 import { readingVerb, noun, parseBrokerIds, parsePartition, repeatable, verb } from './verbs.js';
 import type { AskRemote, ParsedRemoteOptions } from './verbs.js';
 
@@ -153,7 +154,7 @@ function changed(partitions: PartitionInfo[], what: string): Answer {
   return {
     json: partitions,
     text: (style) => {
-      const line = `${plural(partitions.length, 'partition')} ${what}`;
+      const line = `${counted(partitions.length, 'partition')} ${what}`;
       return partitions.length === 0 ? line : `${line}\n\n${listing(PARTITION_COLUMNS, partitions, style)}`;
     },
   };

@@ -1,10 +1,10 @@
 /** `conclave topic produce`: writes the lines of stdin to a topic, as soon as they arrive. */
 import { addAbortSignal } from 'node:stream';
+import { counted } from '../../text/words.js';
 import { done, type Answer } from './answer.js';
 import { CommandError, remark } from '../errors.js';
 import { messagesIn, type LineForm, type Posted } from './message-lines.js';
 import { segment, type Remote } from './remote.js';
-import { plural } from '../output/tables.js';
 import type { Terminal } from '../output/terminal.js';
 
 export interface Production extends LineForm {
@@ -37,9 +37,9 @@ export async function produce(remote: Remote, production: Production, terminal: 
     }
   } catch (error) {
     if (!(error instanceof CommandError) || written === 0) throw error;
-    throw new CommandError(`${error.message}; before that, ${plural(written, 'message')} written`, error.exitCode);
+    throw new CommandError(`${error.message}; before that, ${counted(written, 'message')} written`, error.exitCode);
   }
-  return printsJson ? null : done(null, `${plural(written, 'message')} written to topic ${topic}`);
+  return printsJson ? null : done(null, `${counted(written, 'message')} written to topic ${topic}`);
 }
 
 function* inRequests(messages: readonly Posted[]): Generator<Posted[], void, void> {

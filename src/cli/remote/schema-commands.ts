@@ -2,8 +2,8 @@
 
 import { extname } from 'node:path';
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { indentJson } from '../../indented-json.js';
-import { escapeJson, printable } from '../../printable.js';
+import { indentJson } from '../../text/indented-json.js';
+import { escapeJson, printable } from '../../text/printable.js';
 import type {
   CheckedSchema,
   RegisteredSchema,
@@ -11,10 +11,11 @@ import type {
   SubjectPage,
   SubjectRow,
 } from '../../service/schema-routes.js';
+import { counted } from '../../text/words.js';
 import { ExitCode } from '../errors.js';
 import { readTextFile } from '../input/text-file.js';
 import { expandHome } from '../options.js';
-import { factLines, plural, type Column } from '../output/tables.js';
+import { factLines, type Column } from '../output/tables.js';
 import { done, rowsOf, sections, type Answer } from './answer.js';
 import { segment, type Remote } from './remote.js';
 import {
@@ -114,7 +115,7 @@ function deleteVerb(ask: AskRemote): Command {
       const path = `/schemas/${segment(subject)}?${query}`;
       ask(options, async (remote) => {
         const deleted = (await remote.send('DELETE', path)) as { versions: number[] };
-        const what = version === undefined ? plural(deleted.versions.length, 'version') : `version ${version}`;
+        const what = version === undefined ? counted(deleted.versions.length, 'version') : `version ${version}`;
         return done(deleted, `${what} of ${subject} deleted`);
       });
     });

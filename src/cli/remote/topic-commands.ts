@@ -1,9 +1,10 @@
 /** `conclave topic`: shows and changes the topics of a running cluster. */
 
 import { Option, type Command } from 'commander';
-import { ClusterError } from '../../errors.js';
+import { ClusterError } from '../../errors/errors.js';
 import type { ConfigChange, NewTopic, PartitionInfo, Strategy, TopicInfo } from '../../index.js';
 import { topicConfigOf } from '../../metadata/settings/kafka-settings.js';
+import { counted } from '../../text/words.js';
 import { done, rowsOf, sections, type Answer } from './answer.js';
 import { CommandError, usageError } from '../errors.js';
 import { messageVerbs } from './message-commands.js';
@@ -15,7 +16,6 @@ import {
   formatTime,
   givenSettings,
   listing,
-  plural,
   settingsText,
   topicColumns,
   type ShownTopic,
@@ -171,7 +171,7 @@ function alterVerb(ask: AskRemote): Command {
 async function raise(remote: Remote, path: string, total: number, before = ''): Promise<Answer> {
   try {
     const added = (await remote.send('POST', `${path}/partitions`, { total })) as PartitionInfo[];
-    return done(added, `${plural(added.length, 'partition')} added, ${total} in all${before}`);
+    return done(added, `${counted(added.length, 'partition')} added, ${total} in all${before}`);
   } catch (error) {
     if (error instanceof CommandError) throw new CommandError(`${error.message}${before}`, error.exitCode);
     throw error;
@@ -237,5 +237,5 @@ function settingFacts(topic: ShownTopic): (readonly [name: string, text: string]
 }
 
 function shapeOf({ numPartitions, replicationFactor }: TopicInfo): string {
-  return `${plural(numPartitions, 'partition')}, replication ${replicationFactor}`;
+  return `${counted(numPartitions, 'partition')}, replication ${replicationFactor}`;
 }

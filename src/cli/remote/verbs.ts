@@ -6,7 +6,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { Answer, RemoteFormat } from './answer.js';
 import { usageError } from '../errors.js';
-import { secretIn } from '../../text-input.js';
+import { secretIn } from '../../input/text-input.js';
 import { parseDuration, withScheme } from '../options.js';
 import type { Remote } from './remote.js';
 import type { Terminal } from '../output/terminal.js';

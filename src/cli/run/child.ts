@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { spawn as spawnCommand } from 'cross-spawn';
 import { startGuard } from '../../platform/command-guard.js';
 import { SHELL_EXAMPLE } from '../../platform/shell.js';
-import { causeOf } from '../../system-errors.js';
+import { causeOf } from '../../errors/system-errors.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { withKeptVariables } from '../launch/kept-variables.js';
 

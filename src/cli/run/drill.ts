@@ -4,10 +4,10 @@ import { hasStruck } from '../../drill/gate.js';
 import { junitXml } from '../../drill/junit.js';
 import { estimateLine, planText, reportText, resultLine } from '../../drill/report-text.js';
 import type { DrillProgress, DrillReport } from '../../drill/report.js';
-import { runDrill, type Venue } from '../../drill/run-drill.js';
+import { runDrill, type TestRunner } from '../../drill/run-drill.js';
 import { traceOfFailure } from '../../drill/trace/trace.js';
-import { ClusterError } from '../../errors.js';
-import { printable, printableJson } from '../../printable.js';
+import { ClusterError } from '../../errors/errors.js';
+import { printable, printableJson } from '../../text/printable.js';
 import { CommandError, describeError, ExitCode, exitCodeOf, remark } from '../errors.js';
 import { createProgress, type Progress } from '../output/progress.js';
 import { coloursFor } from '../output/screen.js';
@@ -15,7 +15,7 @@ import type { Terminal } from '../output/terminal.js';
 import { hasFixedAddress } from '../up/service-listener.js';
 import { readClusterInput } from '../up/up-input.js';
 import type { DrillRequest } from './drill-command.js';
-import { venueOf } from './drill-venue.js';
+import { runnerOf } from './test-runner.js';
 import { readKnownFailures } from './known-failures.js';
 import { ReportFolder } from './report-folder.js';
 import { RUN_DEFAULTS } from './run-command.js';
@@ -51,12 +51,12 @@ export async function drill(request: DrillRequest, terminal: Terminal): Promise<
   };
   try {
     keep(folder, NO_REPORT, UNFINISHED);
-    const venue = {
-      ...venueOf(request, terminal, { folder, hide, hasFixedAddress: hasFixedAddress(request.cluster, input.config) }),
+    const runner = {
+      ...runnerOf(request, terminal, { folder, hide, hasFixedAddress: hasFixedAddress(request.cluster, input.config) }),
       onReport,
       traceOf: tracer(folder, hide),
     };
-    onReport(await runDrill(venue, { ...request.options, known: known.ids, signal: interrupt, onProgress }));
+    onReport(await runDrill(runner, { ...request.options, known: known.ids, signal: interrupt, onProgress }));
   } catch (error) {
     progress.stop();
     if (interrupt.aborted && state.report !== NO_REPORT) print(state.report, request, terminal);
@@ -83,7 +83,7 @@ function keep(folder: ReportFolder, report: DrillReport, problem: string | null)
   folder.write('junit.xml', junitXml(report, problem));
 }
 
-function tracer(folder: ReportFolder, hide: (text: string) => string): NonNullable<Venue['traceOf']> {
+function tracer(folder: ReportFolder, hide: (text: string) => string): NonNullable<TestRunner['traceOf']> {
   return (result, trial, background) => {
     if (!folder.isKept) return null;
     const name = folder.nameFor('trace', hide(result.id));

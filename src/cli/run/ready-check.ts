@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import { InvalidArgumentError } from 'commander';
 import type { ReadyCheck } from '../../drill/service.js';
 import { sendRequest } from '../../platform/http-client.js';
-import { causeOf } from '../../system-errors.js';
+import { causeOf } from '../../errors/system-errors.js';
 import { NUMBER_AS_HOST } from '../options.js';
 
 export const JOB_PLACEHOLDER = '{job}';

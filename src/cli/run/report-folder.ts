@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { causeOf } from '../../system-errors.js';
+import { causeOf } from '../../errors/system-errors.js';
 import { usageError } from '../errors.js';
 
 /** Only these are deleted when the folder is used again. */

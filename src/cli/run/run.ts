@@ -3,7 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import type { Service } from '../../drill/service.js';
-import { ClusterError } from '../../errors.js';
+import { ClusterError } from '../../errors/errors.js';
 import type { Cluster } from '../../index.js';
 import { GRACE_MS, startChild, type Child, type ChildEnd } from './child.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
@@ -13,7 +13,7 @@ import { beginTrace } from './run-trace.js';
 import { serviceOf } from './service-command.js';
 import { relaySignals } from './signal-relay.js';
 import type { Terminal } from '../output/terminal.js';
-import { startGiven, type GivenCluster } from '../launch/lender.js';
+import { startGiven, type GivenCluster } from '../launch/cluster-pool.js';
 
 const CHECK_INTERVAL_MS = 1_000;
 /** Many suites skip their Kafka tests when they find no broker. Other commands need only the HTTP service. */

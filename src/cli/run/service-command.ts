@@ -2,8 +2,8 @@
 
 import { SERVICE_LISTENER, Service, type Owns, type ServiceProcess } from '../../drill/service.js';
 import { excerptOf } from '../../drill/excerpt.js';
-import { messageOf } from '../../errors.js';
-import type { GivenCluster } from '../launch/lender.js';
+import { messageOf } from '../../errors/errors.js';
+import type { GivenCluster } from '../launch/cluster-pool.js';
 import { fillVariables } from './address-templates.js';
 import { followOutput, startChild, type TextSink } from './child.js';
 import { FreshStart } from './fresh-start.js';

@@ -5,7 +5,7 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { must } from '../../assert.js';
+import { must } from '../../errors/assert.js';
 import type { Progress } from '../output/progress.js';
 import { formatDuration } from '../output/tables.js';
 import type { RecordCounts } from '../output/tables.js';

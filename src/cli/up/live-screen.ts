@@ -4,11 +4,12 @@
  */
 
 import type { BrokerMetrics, ClusterStatus, ConsumerGroup, MetadataReason, NodeStatus } from '../../index.js';
-import { printable } from '../../printable.js';
+import { printable } from '../../text/printable.js';
+import { counted } from '../../text/words.js';
 import { rateText, RUNNING_BROKER_COLUMNS } from '../output/broker-table.js';
 import { GROUP_COLUMNS, lagText } from '../output/group-table.js';
 import type { Colours } from '../output/screen.js';
-import { listing, plural, ROLE_COLUMN, type Column } from '../output/tables.js';
+import { listing, ROLE_COLUMN, type Column } from '../output/tables.js';
 import { cutText, textWidth } from '../output/text-width.js';
 
 export interface LiveState {
@@ -127,12 +128,12 @@ function factLines({ status, operationsPerSecond, writesPending, brokers, groups
   const rate = operationsPerSecond === null ? '-' : String(Math.round(operationsPerSecond));
   const partitions = `${count('offlinePartitions')} offline, ${count('underReplicatedPartitions')} under-replicated`;
   return [
-    `load        ${rate} operations/s, ${plural(writesPending, 'write')} pending`,
+    `load        ${rate} operations/s, ${counted(writesPending, 'write')} pending`,
     ...(metadata === null
       ? []
       : [
           `brokers     ${metadata.brokers}: ${count('fencedBrokers')} fenced${trafficText(brokers)}`,
-          `partitions  ${metadata.partitions}: ${partitions}; ${plural(metadata.topics, 'topic')}`,
+          `partitions  ${metadata.partitions}: ${partitions}; ${counted(metadata.topics, 'topic')}`,
         ]),
     ...(groups.length === 0
       ? []

@@ -7,10 +7,10 @@ import { ClusterError, createMetadataStateMachine, partitionId } from '../../ind
 import type { BrokerInfo, ClusterMetadata, ErrorCode, MetadataStore } from '../../index.js';
 import type { NewBroker, NewPartition, NewTopic, Wait } from '../../index.js';
 import type { GivenPlace } from '../../metadata/model.js';
-import { NEWEST_RULES } from '../../rules.js';
+import { NEWEST_RULES } from '../../versions/rules.js';
+import { counted } from '../../text/words.js';
 import { CommandError, describeError, ExitCode } from '../errors.js';
 import type { Filling, WantedTopic } from '../input/import-file.js';
-import { plural } from '../output/tables.js';
 
 const TOPICS_AT_ONCE = 256;
 /** Kafka's `default.replication.factor`. */
@@ -222,7 +222,7 @@ export function refusalText({ what, reason }: Refusal): string {
 export function refusalError(refusals: readonly Refusal[]): CommandError {
   const text = refusals.slice(0, 1).map(refusalText).join();
   const kind = text.split(' ', 1).join();
-  const others = refusals.length > 1 ? ` (and ${plural(refusals.length - 1, `other ${kind}`)})` : '';
+  const others = refusals.length > 1 ? ` (and ${counted(refusals.length - 1, `other ${kind}`)})` : '';
   return new CommandError(`${text}${others}`, ExitCode.failure);
 }
 

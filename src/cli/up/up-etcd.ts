@@ -12,8 +12,9 @@ import {
   type LogSink,
   type Wait,
 } from '../../index.js';
-import { printableJson } from '../../printable.js';
+import { printableJson } from '../../text/printable.js';
 import type { Service } from '../../service/service.js';
+import { counted } from '../../text/words.js';
 import { countsOf, elapsedMs } from './check.js';
 import { engineFacts } from '../output/engine-text.js';
 import { ExitCode, remark } from '../errors.js';
@@ -25,7 +26,7 @@ import { createProgress, type Progress } from '../output/progress.js';
 import { checkFilling, differencesFrom, isComplete, isOwn, missingFrom, refusalError, tryToFill } from './provision.js';
 import { coloursFor, withPlainText } from '../output/screen.js';
 import { checkAddress, serve } from './serving.js';
-import { countsText, factLines, plural, topicTable } from '../output/tables.js';
+import { countsText, factLines, topicTable } from '../output/tables.js';
 import type { Terminal } from '../output/terminal.js';
 import { UP_DEFAULTS, type UpEtcdRequest } from './up-command.js';
 import { hasLocalBrokers, hasOnlySample, type UpFilling } from './up-filling.js';
@@ -120,7 +121,7 @@ async function prepare(run: Run, store: ConnectedStore, requested: UpFilling): P
       progress.end(`${countsText(countsOf(found))} exist`);
       return;
     }
-    progress.begin(`Registering ${plural(brokers.length, 'broker')} and creating ${plural(topics.length, 'topic')}`);
+    progress.begin(`Registering ${counted(brokers.length, 'broker')} and creating ${counted(topics.length, 'topic')}`);
     await checkFilling(found, missing, wait);
     const refusals = await tryToFill(store, missing, wait);
     const others = refusals.filter(({ reason }) => !MADE_BY_OTHERS.has(reason.code));

@@ -15,9 +15,10 @@ import {
   type MetadataStore,
   type Wait,
 } from '../../index.js';
-import { printableJson } from '../../printable.js';
+import { printableJson } from '../../text/printable.js';
 import type { Lending } from '../../service/parts.js';
 import { withSettings } from '../../service/served-topics.js';
+import { counted } from '../../text/words.js';
 import { checkFailover, countsOf, elapsedMs, pause, type CheckReport } from './check.js';
 import { CommandError, ExitCode, remark, usageError } from '../errors.js';
 import { Heartbeats } from './heartbeats.js';
@@ -36,7 +37,6 @@ import {
   countsText,
   nodeTable,
   listing,
-  plural,
   topicTable,
   type Column,
   type RecordCounts,
@@ -202,7 +202,7 @@ async function start<Result>(
     const nodes = cluster.nodeIds.length;
     if (setup.isCheck) checkSurvivors(nodes);
     const leader = await cluster.waitForLeader(wait);
-    progress.end(`${plural(nodes, 'node')} up in ${startMs} ms; node ${leader.id} leads`);
+    progress.end(`${counted(nodes, 'node')} up in ${startMs} ms; node ${leader.id} leads`);
     await mend(run, cluster);
     return { result: await finish(run, await prepare(run, cluster, requested, startMs)), stop };
   } catch (error) {
@@ -239,7 +239,7 @@ function portsOf({ options, config, defaults }: Run, { hasGivenIds }: UpFilling)
 
 function startingText({ nodes, data }: ClusterRequest): string {
   if (data !== null) return `Starting the nodes of ${data}`;
-  return `Starting ${plural(nodes ?? DEFAULT_NODES, 'node')}`;
+  return `Starting ${counted(nodes ?? DEFAULT_NODES, 'node')}`;
 }
 
 function clusterOptions(
@@ -298,10 +298,10 @@ async function prepare(run: Run, cluster: Cluster, requested: UpFilling, startMs
   const running = brokersToRun([...Object.values(found.brokers), ...missing.brokers], partitions, (line) => {
     remark(terminal.stderr, line);
   });
-  progress.begin(`Starting ${plural(running.length, 'broker')}`);
+  progress.begin(`Starting ${counted(running.length, 'broker')}`);
   await runBrokers(cluster, running, portsOf(run, requested));
   const records = missing.brokers.filter((broker) => !running.includes(broker));
-  progress.begin(`Creating ${plural(missing.topics.length, 'topic')}`);
+  progress.begin(`Creating ${counted(missing.topics.length, 'topic')}`);
   const createdAtMs = performance.now();
   await fill(store, { ...missing, brokers: records }, wait);
   const standing = (await store.listBrokers(wait)).filter(({ id }) => !cluster.brokerIds.includes(id));
@@ -326,7 +326,7 @@ async function describeSchemas(folder: string): Promise<string> {
   const { files } = await readFolder(folder).catch((error: unknown) => {
     throw inWordsOfCommand(error, false);
   });
-  return `${folder} has ${plural(files.length, 'schema')}; ${SUBJECT_RULE}`;
+  return `${folder} has ${counted(files.length, 'schema')}; ${SUBJECT_RULE}`;
 }
 
 /** If its default port is taken, it uses a free one. */

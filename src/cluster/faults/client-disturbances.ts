@@ -1,7 +1,7 @@
 /** Disturbs and records the requests of Kafka clients at all brokers of this process, also at those started later. */
 import { MAX_UNTAKEN_REQUESTS } from '../../broker/clients.js';
 import type { ClientRequest, Disturbance, FaultNotice } from '../../broker/host-messages.js';
-import { ClusterError } from '../../errors.js';
+import { ClusterError } from '../../errors/errors.js';
 import { ActiveFault, type Until } from './active-fault.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from './disturbed-requests.js';
 import { readFault } from './request-faults.js';

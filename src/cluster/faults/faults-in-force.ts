@@ -1,5 +1,5 @@
 /** Names every fault that is in force, for the page, the command and the report of a test. */
-import { faultText } from '../../link-fault-text.js';
+import { faultText } from './link-fault-text.js';
 import type { BrokerLinkHandle, BrokerLinkStatus, Cluster } from '../cluster.js';
 import type { BrokerMetrics, ClusterMetrics, LinkMetrics } from '../metrics/metrics.js';
 import type { ClusterStatus, NodeStatus } from '../status.js';

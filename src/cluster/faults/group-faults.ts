@@ -1,8 +1,8 @@
 /** `cluster.evictMember()` and `cluster.rebalanceGroup()`, for groups of all types. */
 import { randomUUID } from 'node:crypto';
-import { must } from '../../assert.js';
+import { must } from '../../errors/assert.js';
 import { clientOf } from '../../broker/apis/shared/member-ids.js';
-import { ClusterError } from '../../errors.js';
+import { ClusterError } from '../../errors/errors.js';
 import { writeSubscription } from '../../metadata/groups/consumer-data.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { isSettled, readersOf, subscriptionOf } from '../../metadata/groups/readers.js';

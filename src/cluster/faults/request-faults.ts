@@ -1,8 +1,8 @@
 /** Checks the fault that a test passes to `disturbRequests`. */
 import { createCounts } from '../../broker/connection/fault-counts.js';
 import type { Disturbance } from '../../broker/host-messages.js';
-import { invalid } from '../../errors.js';
-import { refuseUnknown } from '../../known-names.js';
+import { invalid } from '../../errors/errors.js';
+import { refuseUnknown } from '../../input/known-names.js';
 import { readFlag } from '../../store/options.js';
 import { integer, MAX_DELAY_MS, textOption } from '../../store/start-options.js';
 import type { RequestFault } from './disturbed-requests.js';

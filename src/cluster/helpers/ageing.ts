@@ -1,10 +1,10 @@
 /** `cluster.age()` and `topic.compact()`. Loaded by the first call. */
 import { agedTopics, endsToAsk } from '../../broker/aged-ends.js';
-import { ClusterError, invalid } from '../../errors.js';
+import { ClusterError, invalid } from '../../errors/errors.js';
 import type { AgedMetadata, AgeMessages } from '../../metadata/ages.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
 import { isEnding } from '../../metadata/transactions/transaction.js';
-import { Date } from '../../real-time.js';
+import { Date } from '../../time/real-time.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import type { Deadline } from '../../store/waiting.js';
 import type { RunningBrokers } from '../hosts/running-brokers.js';

@@ -2,8 +2,8 @@
  * Notes the calls of the test helpers while a record of requests is open, so that a trace can show them beside the
  * requests.
  */
-import { messageOf } from '../../errors.js';
-import { Date } from '../../real-time.js';
+import { messageOf } from '../../errors/errors.js';
+import { Date } from '../../time/real-time.js';
 
 export interface HelperCall {
   /** Such as `send`, `waitForGroup` or `reset`. */

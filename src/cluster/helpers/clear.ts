@@ -1,12 +1,12 @@
 /** `cluster.clear()`: empties the cluster around the clients that are connected. Loaded by the first call. */
 import { partitionKey } from '../../broker/log/partition-state.js';
-import { ClusterError } from '../../errors.js';
+import { ClusterError } from '../../errors/errors.js';
 import type { AdvanceOffsets, ClearMetadata } from '../../metadata/operations.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { subscriptionOf } from '../../metadata/groups/readers.js';
 import type { ClusterMetadata, PartitionInfo } from '../../metadata/model.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
-import { Date } from '../../real-time.js';
+import { Date } from '../../time/real-time.js';
 import { deadlineIn, remainingMs, type Deadline } from '../../store/waiting.js';
 import type { RegistryHost } from '../hosts/registry-host.js';
 import type { BaselineContent } from './baseline.js';

@@ -8,7 +8,7 @@ import type { ConsumerActivity } from '../../broker/host-messages.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { readersOf } from '../../metadata/groups/readers.js';
 import { partitionId } from '../../metadata/model.js';
-import { Date } from '../../real-time.js';
+import { Date } from '../../time/real-time.js';
 import type { GroupApi } from '../../store/group-calls.js';
 import type { RunningBrokers } from '../hosts/running-brokers.js';
 

@@ -1,5 +1,5 @@
 /** `topic.empty()`: deletes the messages of every partition with DeleteRecords. Loaded by the first call. */
-import { ClusterError } from '../../errors.js';
+import { ClusterError } from '../../errors/errors.js';
 import { emptyPartition } from '../../kafka/client/deleting.js';
 import { withClient } from './helper-client.js';
 import { topicNotFound, type TopicCall } from './topic-calls.js';

@@ -1,11 +1,11 @@
 /** `waitForGroup()` and `waitForConsumers()`, for any cluster. Loaded by the first call. */
-import { invalid } from '../../errors.js';
+import { invalid } from '../../errors/errors.js';
 import type { FoundTopic, KafkaClient } from '../../kafka/client/client.js';
 import { unlessGone } from '../../kafka/client/collecting.js';
 import { findEnd, findStart, readPartition } from '../../kafka/client/reading.js';
 import { MAX_GROUP_MEMBERS } from '../../metadata/limits.js';
 import { partitionId } from '../../metadata/model.js';
-import { performance } from '../../real-time.js';
+import { performance } from '../../time/real-time.js';
 import { readOptions } from '../../store/options.js';
 import { integer } from '../../store/start-options.js';
 import { callerDeadline } from '../../store/waiting.js';

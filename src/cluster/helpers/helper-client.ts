@@ -2,7 +2,7 @@
  * What the test helpers need of a cluster, be it in this process or elsewhere, and a Kafka client for it that keeps the
  * deadline of a call.
  */
-import { ClusterError, invalid } from '../../errors.js';
+import { ClusterError, invalid } from '../../errors/errors.js';
 import {
   KafkaClient,
   KafkaError,

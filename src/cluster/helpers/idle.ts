@@ -1,11 +1,11 @@
 /**
  * `cluster.waitForIdle()`: looks at consumers, groups and transactions until all are quiet. Loaded by the first call.
  */
-import { ClusterError } from '../../errors.js';
+import { ClusterError } from '../../errors/errors.js';
 import { partitionId } from '../../metadata/model.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
 import { isEnding } from '../../metadata/transactions/transaction.js';
-import { Date, performance } from '../../real-time.js';
+import { Date, performance } from '../../time/real-time.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
 import type { RunningBrokers } from '../hosts/running-brokers.js';

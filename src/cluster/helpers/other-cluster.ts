@@ -1,5 +1,5 @@
 /** A cluster outside this process as the test helpers reach it: with nothing but Kafka's protocol. */
-import { ClusterError, invalid } from '../../errors.js';
+import { ClusterError, invalid } from '../../errors/errors.js';
 import { KafkaError, type KafkaClient } from '../../kafka/client/client.js';
 import { ConnectionLost } from '../../kafka/client/connection.js';
 import {
@@ -15,9 +15,9 @@ import { bytesToText } from '../../metadata/groups/bytes-as-text.js';
 import { readAssignment, topicsInBytes } from '../../metadata/groups/consumer-data.js';
 import { inputsOf } from '../../metadata/groups/streams/model.js';
 import { partitionId } from '../../metadata/model.js';
-import { performance, setTimeout } from '../../real-time.js';
+import { performance, setTimeout } from '../../time/real-time.js';
 import { endsBy, remainingMs, type Deadline } from '../../store/waiting.js';
-import { codeOf } from '../../system-errors.js';
+import { codeOf } from '../../errors/system-errors.js';
 import type { GroupFacts, PositionWatch, ReachedCluster } from './helper-client.js';
 import { askOtherRegistry } from './other-registry.js';
 

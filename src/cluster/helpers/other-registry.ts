@@ -1,5 +1,5 @@
 /** A schema registry outside this process, as `connectKafka()` reaches it. */
-import { ClusterError, invalid } from '../../errors.js';
+import { ClusterError, invalid } from '../../errors/errors.js';
 import { fetchJson } from '../../platform/http-client.js';
 import type { AskRegistry } from '../../registry/codec.js';
 import { remainingMs, type Deadline } from '../../store/waiting.js';

@@ -1,5 +1,5 @@
 /** The cluster of this process as the test helpers reach it: without sockets, and with a view into its brokers. */
-import { ClusterError } from '../../errors.js';
+import { ClusterError } from '../../errors/errors.js';
 import { isSettled, readersOf, subscriptionOf } from '../../metadata/groups/readers.js';
 import type { GroupApi } from '../../store/group-calls.js';
 import type { ClusterHost } from '../hosts/cluster-host.js';

@@ -3,7 +3,7 @@
  * alike.
  */
 import { deadlineIn, remainingMs, type Deadline } from '../../store/waiting.js';
-import { ClusterError } from '../../errors.js';
+import { ClusterError } from '../../errors/errors.js';
 import type { ClusterHost } from '../hosts/cluster-host.js';
 import type { Cluster, NodeHandle } from '../cluster.js';
 import type { NodeHost } from '../hosts/node-host.js';

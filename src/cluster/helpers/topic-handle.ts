@@ -4,7 +4,7 @@
  */
 import { keyText, MAX_RECORDED_KEYS } from '../../broker/recorded-keys.js';
 import type { NoteCall } from './call-log.js';
-import { invalid } from '../../errors.js';
+import { invalid } from '../../errors/errors.js';
 import { readFlag, readOptions, type Wait } from '../../store/options.js';
 import { integer, textOption } from '../../store/start-options.js';
 import { callerDeadline } from '../../store/waiting.js';

@@ -2,8 +2,8 @@
 import { isUtf8 } from 'node:buffer';
 import { types } from 'node:util';
 import type { CopiedMessage } from '../../broker/host-messages.js';
-import { invalid } from '../../errors.js';
-import { parseJson } from '../../exact-json.js';
+import { invalid } from '../../errors/errors.js';
+import { parseJson } from '../../text/exact-json.js';
 import type { Cursor, Selection } from '../../kafka/client/collecting.js';
 import type { ReadMessage } from '../../kafka/client/reading.js';
 import { isTopicId } from '../../metadata/topic-id.js';

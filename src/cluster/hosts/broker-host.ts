@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
-import { must } from '../../assert.js';
+import { must } from '../../errors/assert.js';
 import { addressText, advertisedText, type BrokerListener, type Endpoint } from '../../broker/endpoints.js';
 import type { FirstClient } from '../../broker/connection/client-watch.js';
 import type { Disconnection } from '../../broker/connection/member-requests.js';
@@ -35,7 +35,7 @@ import type {
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
 import { patiently } from '../../store/waiting.js';
-import { ClusterError } from '../../errors.js';
+import { ClusterError } from '../../errors/errors.js';
 import { NO_RESOURCES } from '../../metadata/broker-operations.js';
 import type { BrokerInfo } from '../../metadata/model.js';
 import { nextLife, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
@@ -47,7 +47,7 @@ import type { BrokerLinkFaults } from './broker-links.js';
 import type { ClientDisturbances } from '../faults/client-disturbances.js';
 import type { BrokerMetrics } from '../metrics/metrics.js';
 import type { NodeHost } from './node-host.js';
-import { randomUuid } from '../../random-uuid.js';
+import { randomUuid } from '../../random/random-uuid.js';
 
 /** Longer than any request of the host waits at a broker. */
 const EXCHANGE_TIMEOUT_MS = 35_000;

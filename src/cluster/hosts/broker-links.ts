@@ -1,8 +1,8 @@
 /**
  * The links between the brokers in this process, and the faults set on each. A restarted broker finds the same faults.
  */
-import { invalid } from '../../errors.js';
-import { refuseUnknown } from '../../known-names.js';
+import { invalid } from '../../errors/errors.js';
+import { refuseUnknown } from '../../input/known-names.js';
 import { integer } from '../../store/start-options.js';
 import type { BrokerLinkHandle } from '../cluster.js';
 

@@ -5,7 +5,7 @@
 import type { Disconnection } from '../../broker/connection/member-requests.js';
 import type { UseKind, UseNotice } from '../../broker/connection/use-watch.js';
 import type { Membership } from '../../broker/host-messages.js';
-import { setNewest } from '../../recent-map.js';
+import { setNewest } from '../../collections/recent-map.js';
 
 export type Uses = Readonly<Record<UseKind, Set<string>>>;
 

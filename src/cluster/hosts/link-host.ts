@@ -3,8 +3,8 @@
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import type { Hello, LinkFaultSettings, LinkReport } from '../../consensus/transport/messages.js';
-import type { TransportLinkControl } from '../../messages.js';
-import { clearTimeout, setTimeout } from '../../real-time.js';
+import type { TransportLinkControl } from '../../ports/messages.js';
+import { clearTimeout, setTimeout } from '../../time/real-time.js';
 import { nextLife, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
 import type { LinkMetrics } from '../metrics/metrics.js';
 import type { LinkStatus } from '../status.js';

@@ -1,7 +1,7 @@
 /**
  * The links between all nodes of a cluster, one for each pair, and their attachment to the current lives of both ends.
  */
-import { must } from '../../assert.js';
+import { must } from '../../errors/assert.js';
 import type { ActorSystem } from '../../runtime/actor-system.js';
 import { LinkHost } from './link-host.js';
 import type { NodeHost, NodeLife } from './node-host.js';

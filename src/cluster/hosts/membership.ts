@@ -8,9 +8,9 @@ import { includesMember, sameMember } from '../../consensus/raft/configuration.j
 import { defaultRaftLimits } from '../../consensus/raft/limits.js';
 import type { Member, MembershipChange, RefusalReason } from '../../consensus/raft/messages.js';
 import type { RaftStatus } from '../../consensus/raft/status.js';
-import { ClusterError, invalid } from '../../errors.js';
-import type { RaftNodeControl } from '../../messages.js';
-import { performance } from '../../real-time.js';
+import { ClusterError, invalid } from '../../errors/errors.js';
+import type { RaftNodeControl } from '../../ports/messages.js';
+import { performance } from '../../time/real-time.js';
 import type { Actor } from '../../runtime/actor-system.js';
 import { checkDeadline, deadlineIn, remainingMs, type Changes, type Deadline } from '../../store/waiting.js';
 

@@ -4,22 +4,22 @@
  * always have one owner.
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import { assert } from '../../assert.js';
+import { assert } from '../../errors/assert.js';
 import type { NodePorts } from '../../broker/host-messages.js';
 import type { RaftLimits } from '../../consensus/raft/limits.js';
 import type { Configuration, Member } from '../../consensus/raft/messages.js';
 import type { RaftStatus } from '../../consensus/raft/status.js';
 import type { NodeFiles } from '../../consensus/storage/storage.js';
 import { PROTOCOL_VERSION, type Hello } from '../../consensus/transport/messages.js';
-import { ClusterError, toClusterError, type ErrorCode } from '../../errors.js';
-import type { HostToNode, RaftNodeControl, StateStoreControl } from '../../messages.js';
+import { ClusterError, toClusterError, type ErrorCode } from '../../errors/errors.js';
+import type { HostToNode, RaftNodeControl, StateStoreControl } from '../../ports/messages.js';
 import { nextLife, oneFate, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
 import { endError } from '../../runtime/end-error.js';
 import type { ActorEnd } from '../../runtime/task.js';
 import type { NodeMetrics } from '../metrics/metrics.js';
 import type { ResolvedOptions } from '../options/options.js';
 import type { NodeStatus } from '../status.js';
-import { randomUuid } from '../../random-uuid.js';
+import { randomUuid } from '../../random/random-uuid.js';
 
 /** One life of the node's threads. */
 export interface NodeLife {

@@ -1,7 +1,7 @@
 /** The schema registry as the host sees it: a thread, if one was asked for, with its own port to each broker. */
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import { addressText, cannotListen } from '../../broker/endpoints.js';
-import { ClusterError, invalid } from '../../errors.js';
+import { ClusterError, invalid } from '../../errors/errors.js';
 import type { RegistryFinding } from '../../registry/call.js';
 import type { AskRegistry } from '../../registry/codec.js';
 import type { LoadObserver } from '../../registry/files/folder.js';

@@ -16,7 +16,7 @@ import type {
 import type { LogEnds } from '../../broker/written-since.js';
 import type { HeldLock } from '../../consensus/storage/lock-file.js';
 import { createSharedMemory } from '../../consensus/storage/shared-disk.js';
-import { ClusterError, invalid } from '../../errors.js';
+import { ClusterError, invalid } from '../../errors/errors.js';
 import type { MetadataBaseline } from '../../metadata/baseline.js';
 import { MAX_BROKER_ID } from '../../metadata/limits.js';
 import { partitionId } from '../../metadata/model.js';

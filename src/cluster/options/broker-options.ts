@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { must } from '../../assert.js';
+import { must } from '../../errors/assert.js';
 import { findRelease, RELEASE_FORM } from '../../kafka/protocol/releases.js';
 import {
   defaultOf,
@@ -12,8 +12,8 @@ import {
   type SettingName,
 } from '../../broker/settings/catalog.js';
 import type { BrokerOptions as RunningOptions } from '../../broker/shell.js';
-import { invalid } from '../../errors.js';
-import { refuseUnknown } from '../../known-names.js';
+import { invalid } from '../../errors/errors.js';
+import { refuseUnknown } from '../../input/known-names.js';
 import { integer } from '../../store/start-options.js';
 import { BrokerPlans, type BrokerPlan } from './broker-plans.js';
 import {

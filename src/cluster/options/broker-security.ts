@@ -11,9 +11,9 @@ import {
   type SaslConfig,
   type SaslMechanism,
 } from '../../broker/security/sasl-users.js';
-import { invalid } from '../../errors.js';
-import { refuseUnknown } from '../../known-names.js';
-import { causeOf } from '../../system-errors.js';
+import { invalid } from '../../errors/errors.js';
+import { refuseUnknown } from '../../input/known-names.js';
+import { causeOf } from '../../errors/system-errors.js';
 import { makeCertificate } from './own-certificate.js';
 
 export interface BrokerTlsOptions {

@@ -11,8 +11,8 @@ import { SASL_MECHANISMS, type SaslConfig, type SaslMechanism } from '../../brok
 import { jaasOptions } from '../../kafka/client/jaas-config.js';
 import { readKeystore, readTruststore } from '../../kafka/client/stores/read-stores.js';
 import { UnreadableStore } from '../../kafka/client/stores/store.js';
-import { keptFiles } from '../../kept-files.js';
-import { causeOf } from '../../system-errors.js';
+import { keptFiles } from '../../input/kept-files.js';
+import { causeOf } from '../../errors/system-errors.js';
 import { findCipherSuite } from './cipher-suites.js';
 import { listIn, wrongSetting, type SettingReader } from './setting-reader.js';
 

@@ -1,8 +1,8 @@
 /** The public options of `startCluster`, with their defaults and checks. */
 import { resolve } from 'node:path';
 import type { FileDurability } from '../../consensus/storage/storage.js';
-import { invalid } from '../../errors.js';
-import { refuseUnknown } from '../../known-names.js';
+import { invalid } from '../../errors/errors.js';
+import { refuseUnknown } from '../../input/known-names.js';
 import type { HostLogger, LogLevel, LogSink } from '../../runtime/logger.js';
 import {
   integer,

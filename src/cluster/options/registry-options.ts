@@ -1,6 +1,6 @@
 /** The options of a schema registry, with their defaults and checks. */
-import { invalid } from '../../errors.js';
-import { refuseUnknown } from '../../known-names.js';
+import { invalid } from '../../errors/errors.js';
+import { refuseUnknown } from '../../input/known-names.js';
 import { integer } from '../../store/start-options.js';
 import { MAX_PORT } from './listener-options.js';
 

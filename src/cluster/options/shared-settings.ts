@@ -1,5 +1,5 @@
 /** Reads those of Kafka's settings that all brokers of a cluster have in common. */
-import { must } from '../../assert.js';
+import { must } from '../../errors/assert.js';
 import type { AuthorizationConfig } from '../../broker/security/access-rules.js';
 import {
   ASSIGNMENT_BOUNDS,

@@ -1,7 +1,8 @@
 /** The likely causes of a failed test or of a wait that has run out, the most likely first. Pure. */
+import { counted } from '../../text/words.js';
 import type { WaitedFor } from '../helpers/helper-client.js';
 import type { Seen } from './seen.js';
-import { counted, findSimilar, listed, nameOf, refusalText, sumOf } from './words.js';
+import { findSimilar, listed, nameOf, refusalText, sumOf } from './words.js';
 
 /** A client that works meets these too, and goes on by itself. */
 const PASSING =

@@ -1,9 +1,10 @@
 /** The report of a failed test: what the brokers saw, in a few lines. Pure. */
-import { printable } from '../../printable.js';
+import { printable } from '../../text/printable.js';
+import { counted } from '../../text/words.js';
 import type { WaitedFor } from '../helpers/helper-client.js';
 import { findCauses } from './causes.js';
 import type { Seen, SeenGroup } from './seen.js';
-import { counted, listed, nameOf, refusalText, sumOf } from './words.js';
+import { listed, nameOf, refusalText, sumOf } from './words.js';
 
 /** A launcher may add one for a trace. */
 const MAX_LINES = 14;

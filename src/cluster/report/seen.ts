@@ -2,7 +2,7 @@
 import type { ClientInfo } from '../../broker/clients.js';
 import type { LateStart, Written } from '../../broker/host-messages.js';
 import type { LogEnds } from '../../broker/written-since.js';
-import { ClusterError } from '../../errors.js';
+import { ClusterError } from '../../errors/errors.js';
 import { subscriptionOf } from '../../metadata/groups/readers.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
 import type { ConsumerGroup } from '../../store/consumer-groups.js';

@@ -1,9 +1,9 @@
 /**
  * Keeps what a report needs to know of the present test: its beginning, and its waits. That is cheap while tests pass.
  */
-import { ClusterError } from '../../errors.js';
-import { printable } from '../../printable.js';
-import { Date } from '../../real-time.js';
+import { ClusterError } from '../../errors/errors.js';
+import { printable } from '../../text/printable.js';
+import { Date } from '../../time/real-time.js';
 import type { TestWatch } from '../cluster.js';
 import type { WaitedFor } from '../helpers/helper-client.js';
 import type { UnmetWait } from './report-lines.js';

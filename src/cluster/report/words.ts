@@ -1,14 +1,10 @@
 /** The phrases that the causes and the report share. */
 import type { ClientError, ClientInfo } from '../../broker/clients.js';
 import type { Written } from '../../broker/host-messages.js';
-import { editDistance } from '../../known-names.js';
+import { editDistance } from '../../input/known-names.js';
 
 const MAX_LISTED = 4;
 const MAX_COMPARED = 64;
-
-export function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
-}
 
 export function listed(names: readonly string[]): string {
   const more = names.length - MAX_LISTED;

@@ -3,7 +3,7 @@
  * nodes agree on that without a message of its own: followers wait longer for their leader after some quiet heartbeats,
  * and the leader sends fewer only after twice as many.
  */
-import type { Random } from '../../random.js';
+import type { Random } from '../../random/random.js';
 import { sameMember } from './configuration.js';
 import type { Input, Member, RaftMessage, TimerCommand, TimerName } from './messages.js';
 import { timerDelayMs, type TimerDurations } from './timers.js';

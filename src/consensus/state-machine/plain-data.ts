@@ -4,7 +4,7 @@
  * other values (functions, class instances, maps, dates) are refused, since an answer must be the same before and after
  * a snapshot. Values nested deeper than every thread's stack allows are refused too.
  */
-import { assert } from '../../assert.js';
+import { assert } from '../../errors/assert.js';
 
 const TAG = '$';
 const MAX_DEPTH = 500;

@@ -3,7 +3,7 @@
  * until the record that it needs has changed. There is no clock here: callers enforce their own deadlines, and say when
  * they stop waiting. So the number of parked reads is limited by the reads that callers may have pending.
  */
-import type { ErrorValue } from '../../errors.js';
+import type { ErrorValue } from '../../errors/errors.js';
 import {
   nameOfParked,
   type AnsweredReads,

@@ -3,7 +3,7 @@
  * change what it returned, and must be plain data (`plain-data.ts`). A throw in `apply` is not caught, and ends the
  * node.
  */
-import { invalid, messageOf } from '../../errors.js';
+import { invalid, messageOf } from '../../errors/errors.js';
 import { digestOf } from './digest.js';
 import { copyPlain } from './plain-data.js';
 import type { HostedStateMachine, StateMachine } from './state-machine.js';

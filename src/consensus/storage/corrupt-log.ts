@@ -1,5 +1,5 @@
 /** The one error for files that no longer hold what was once safely stored in them. */
-import { ClusterError } from '../../errors.js';
+import { ClusterError } from '../../errors/errors.js';
 
 /** `details`: file, offset (bytes from the file's start), reason. */
 export function corruptLog(file: string, offset: number, reason: string): ClusterError {

@@ -6,10 +6,10 @@
 import fs from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname } from 'node:path';
-import { ClusterError } from '../../errors.js';
+import { ClusterError } from '../../errors/errors.js';
 import { openFile, whenNotInUse } from '../../platform/files.js';
 import { isNearby, isRunning, ownIdentity, type ProcessIdentity } from '../../platform/process-lookup.js';
-import { causeOf, codeOf } from '../../system-errors.js';
+import { causeOf, codeOf } from '../../errors/system-errors.js';
 
 /** Plain data, since it is posted to the threads that write. */
 export interface HeldLock {

@@ -1,5 +1,5 @@
 /** The term of each place in the log, without the entries: one row for each change of term. */
-import { must } from '../../assert.js';
+import { must } from '../../errors/assert.js';
 import { lastIndexOf } from '../raft/entries.js';
 import type { LogPosition } from '../raft/log.js';
 import type { LogRecord } from './log-record.js';

@@ -3,7 +3,7 @@
  * until `takePosts`. Every input from a node names the node's life, since the last messages of a port and its close may
  * arrive after the next life was attached.
  */
-import { assert, unreachable } from '../../assert.js';
+import { assert, unreachable } from '../../errors/assert.js';
 import type { RaftMessage } from '../raft/messages.js';
 import { breakConnection, dial, failAttempt, receiveHello, reportDeaths } from './connection.js';
 import { discardQueue, enqueue, hasCredit, isUnhindered, replaceFaults, takeDue } from './direction.js';

@@ -1,7 +1,7 @@
 /** Three places at which a consumer goes wrong, and which its requests show: the end of a log, its start, and a tombstone. */
 import type { ClientRequest, NamedPartition } from '../../broker/host-messages.js';
+import { counted } from '../../text/words.js';
 import { isJoin } from '../traffic.js';
-import { counted } from '../words.js';
 import { depthsOf, keyOf, type Account, type Group, type Range } from './account.js';
 import { nameOf, timeOf, type Comparison, type Evidence } from './comparison.js';
 import { REMEDIES } from './remedies.js';

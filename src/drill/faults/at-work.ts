@@ -1,6 +1,6 @@
 /** What the faults of the service share: the moment in which it is at work on a delivery, and the wait for a successor. */
 import { hasSettled } from '../../cluster/faults/group-faults.js';
-import { Date } from '../../real-time.js';
+import { Date } from '../../time/real-time.js';
 import type { Scene } from '../fault.js';
 import { createMeter, laterMomentsAt, thresholdOf, type Moment } from '../moments.js';
 import type { Instance } from '../service.js';

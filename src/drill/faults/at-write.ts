@@ -3,7 +3,7 @@
  * such as the relay of an outbox. It exposes what is marked as sent too early, and what is sent twice.
  */
 import { hasSignals } from '../../platform/system.js';
-import { Date } from '../../real-time.js';
+import { Date } from '../../time/real-time.js';
 import type { Fault, Scene } from '../fault.js';
 import { hasSuccessorIdled, hasWrittenAgain, hasWrittenSinceEnd } from '../recovery.js';
 import type { Instance } from '../service.js';

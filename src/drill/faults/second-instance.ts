@@ -1,6 +1,6 @@
 /** Starts a second instance of the service beside the first. One that cannot run twice makes the fault void. */
 import type { CaughtRequest } from '../../broker/host-messages.js';
-import { Date } from '../../real-time.js';
+import { Date } from '../../time/real-time.js';
 import type { Scene } from '../fault.js';
 import type { Instance } from '../service.js';
 import { EPOCH_HEARTBEATS, textIn } from '../traffic.js';

@@ -1,6 +1,6 @@
 /** The service stands still until a second instance has its partitions, and then goes on. It exposes missing fences. */
 import { hasSignals } from '../../platform/system.js';
-import { Date } from '../../real-time.js';
+import { Date } from '../../time/real-time.js';
 import type { Fault, Scene } from '../fault.js';
 import { hasWorkedOn } from '../recovery.js';
 import type { Instance } from '../service.js';

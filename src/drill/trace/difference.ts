@@ -3,6 +3,7 @@
  * requests, partitions or times, since those differ by chance. So does the share of each member of a group.
  */
 import type { ClientRequest } from '../../broker/host-messages.js';
+import { counted } from '../../text/words.js';
 import { add } from '../evidence/account.js';
 import { createLabeller, labelOf } from '../names.js';
 import type { Namings } from '../plan.js';
@@ -17,7 +18,6 @@ import {
   type Write,
   EPOCH_HEARTBEATS,
 } from '../traffic.js';
-import { counted } from '../words.js';
 import { errorOf, momentOf } from './events.js';
 
 export interface Difference {
@@ -29,7 +29,7 @@ export interface Difference {
 }
 
 /** What is counted, in the words for a client that does it. `what` is a number of messages. */
-const DEEDS = {
+const ACTIONS = {
   doubled: (what: string, name: string) => `wrote ${what} to topic ${name} once too often`,
   resent: (what: string, name: string) => `sent ${what} to topic ${name} again`,
   redelivered: (what: string, name: string) => `received ${what} of topic ${name} again`,
@@ -40,17 +40,17 @@ const DEEDS = {
   refused: (_: string, name: string) => `got ${name}`,
 };
 
-/** The deeds of which a run can have too few. */
-const LACKS: Partial<Record<Deed, string>> = {
+/** The actions of which a run can have too few. */
+const LACKS: Partial<Record<Action, string>> = {
   written: 'written to',
   delivered: 'delivered from',
   committed: 'committed in',
 };
 
 /** These are counted for each client, and the others for all of them together. */
-const OF_ONE_CLIENT: readonly Deed[] = ['doubled', 'resent', 'redelivered', 'refused'];
+const OF_ONE_CLIENT: readonly Action[] = ['doubled', 'resent', 'redelivered', 'refused'];
 
-type Deed = keyof typeof DEEDS;
+type Action = keyof typeof ACTIONS;
 
 interface Run {
   readonly traffic: Traffic & { readonly hit?: Hit };
@@ -62,7 +62,7 @@ interface Run {
 }
 
 interface Count {
-  readonly deed: Deed;
+  readonly action: Action;
   readonly name: string;
   readonly request: ClientRequest;
   readonly amount: number;
@@ -90,10 +90,10 @@ export function firstDifference(run: Aftermath, quiet: Traffic, namings: Namings
 
   const extra = ours.find((tally) => momentOf(tally.request) >= run.hit.at && exceeds(tally, theirLast));
   if (extra !== undefined) return excessOf(extra, theirLast.get(extra.key)?.total);
-  const missing = theirs.find((tally) => tally.deed in LACKS && exceeds(tally, ourLast));
+  const missing = theirs.find((tally) => tally.action in LACKS && exceeds(tally, ourLast));
   if (missing === undefined) return null;
   const last = ourLast.get(missing.key);
-  const lack = `${counted(last?.total ?? 0, 'message', 'was')} ${LACKS[missing.deed] ?? ''} topic ${(last ?? missing).name}`;
+  const lack = `${counted(last?.total ?? 0, 'message', 'was')} ${LACKS[missing.action] ?? ''} topic ${(last ?? missing).name}`;
   return {
     text: `${lack}, against ${theirLast.get(missing.key)?.total ?? 0} in the quiet run.`,
     request: missing.request,
@@ -101,12 +101,12 @@ export function firstDifference(run: Aftermath, quiet: Traffic, namings: Namings
   };
 }
 
-function excessOf({ deed, name, amount, total, request }: Tally, usual: number | undefined): Difference {
+function excessOf({ action, name, amount, total, request }: Tally, usual: number | undefined): Difference {
   const contrast =
     usual === undefined
       ? 'did not happen in the quiet run'
-      : `makes ${counted(total, deed === 'joined' ? 'join' : 'message')}, against ${usual} in the quiet run`;
-  const text = `${clientOf(request)} ${DEEDS[deed](counted(amount, 'message'), name)}, which ${contrast}.`;
+      : `makes ${counted(total, action === 'joined' ? 'join' : 'message')}, against ${usual} in the quiet run`;
+  const text = `${clientOf(request)} ${ACTIONS[action](counted(amount, 'message'), name)}, which ${contrast}.`;
   return { text, request, at: momentOf(request) };
 }
 
@@ -129,37 +129,37 @@ function talliesOf(run: Run, namings: Namings, usualCopies: (message: string) =>
   const marked = new Set(
     run.writes.filter(({ request }) => textIn(request, 'transactionalId') !== '').map(({ topic }) => topic),
   );
-  const labelled = ({ deed, name, request }: Count): string => {
-    const who = OF_ONE_CLIENT.includes(deed)
+  const labelled = ({ action, name, request }: Count): string => {
+    const who = OF_ONE_CLIENT.includes(action)
       ? labelOf(namings.client, request.clientId ?? '')
       : labelOf(namings.group, textIn(request, 'groupId'));
-    return deed === 'joined' ? who : `${deed === 'refused' ? name : run.label(name)} ${who}`;
+    return action === 'joined' ? who : `${action === 'refused' ? name : run.label(name)} ${who}`;
   };
   return [...writesIn(run, usualCopies), ...readsIn(run.traffic), ...troublesIn(run.traffic)]
     .filter(({ amount }) => amount > 0)
     .sort((one, other) => momentOf(one.request) - momentOf(other.request))
     .map((count) => {
-      const { deed, name, request, amount } = count;
-      const key = `${deed} ${labelled(count)}`;
-      const isRough = deed === 'refused' || (marked.has(name) && (deed === 'delivered' || deed === 'committed'));
-      return { deed, name, request, amount, key, total: add(totals, key, amount), isRough };
+      const { action, name, request, amount } = count;
+      const key = `${action} ${labelled(count)}`;
+      const isRough = action === 'refused' || (marked.has(name) && (action === 'delivered' || action === 'committed'));
+      return { action, name, request, amount, key, total: add(totals, key, amount), isRough };
     });
 }
 
 function* writesIn({ traffic, label, writes }: Run, usualCopies: (message: string) => number): Generator<Count> {
   const lasting = lastingWrites(traffic);
-  for (const deed of ['doubled', 'resent'] as const) {
+  for (const action of ['doubled', 'resent'] as const) {
     const copies = new Map<string, number>();
-    for (const { topic, digests, request } of deed === 'doubled' ? lasting : writes) {
+    for (const { topic, digests, request } of action === 'doubled' ? lasting : writes) {
       const messages = digests.map((digest) => `${label(topic)} ${digest}`);
       const repeated = messages.filter((message) => {
         const copy = add(copies, message, 1);
         return copy > 1 && copy > usualCopies(message);
       });
-      yield { deed, name: topic, request, amount: repeated.length };
+      yield { action, name: topic, request, amount: repeated.length };
     }
   }
-  for (const { topic, count, request } of lasting) yield { deed: 'written', name: topic, request, amount: count };
+  for (const { topic, count, request } of lasting) yield { action: 'written', name: topic, request, amount: count };
 }
 
 function* readsIn({ requests }: Traffic): Generator<Count> {
@@ -172,14 +172,14 @@ function* readsIn({ requests }: Traffic): Generator<Count> {
       const had = received.get(key) ?? { from, to: from };
       const overlap = Math.min(to, had.to) - Math.max(from, had.from);
       received.set(key, overlap < 0 ? { from, to } : { from: Math.min(from, had.from), to: Math.max(to, had.to) });
-      yield { deed: 'redelivered', name: topic, request, amount: overlap };
-      yield { deed: 'delivered', name: topic, request, amount: to - from };
+      yield { action: 'redelivered', name: topic, request, amount: overlap };
+      yield { action: 'delivered', name: topic, request, amount: to - from };
     }
     for (const { topic, partition, offset } of request.commits.filter(({ error }) => error === null)) {
       const key = `${topic} ${partition} ${textIn(request, 'groupId')}`;
       const before = committed.get(key) ?? 0;
       committed.set(key, Math.max(before, offset));
-      yield { deed: 'committed', name: topic, request, amount: offset - before };
+      yield { action: 'committed', name: topic, request, amount: offset - before };
     }
   }
 }
@@ -190,8 +190,8 @@ function* troublesIn({ requests }: Traffic): Generator<Count> {
     const { api, fault, closed } = request;
     const error = errorOf(request);
     if (error !== null && !closed && fault === null)
-      yield { deed: 'refused', name: `${error} for ${api}`, request, amount: 1 };
+      yield { action: 'refused', name: `${error} for ${api}`, request, amount: 1 };
     const isJoin = api === 'SyncGroup' || (EPOCH_HEARTBEATS.includes(api) && request.request['memberEpoch'] === 0);
-    if (isJoin && succeeded(request)) yield { deed: 'joined', name: textIn(request, 'groupId'), request, amount: 1 };
+    if (isJoin && succeeded(request)) yield { action: 'joined', name: textIn(request, 'groupId'), request, amount: 1 };
   }
 }

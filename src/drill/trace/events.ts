@@ -1,8 +1,8 @@
 /** Says what one request is for a trace: its kind, its line of text, and whether its bodies may be shown. */
 import type { ClientRequest, DeliveredRange } from '../../broker/host-messages.js';
+import { counted } from '../../text/words.js';
 import { append } from '../evidence/account.js';
 import { isLeave, textIn, writesOf, type Traffic } from '../traffic.js';
-import { counted } from '../words.js';
 import type { EventKind, TraceEvent } from './model.js';
 
 export type Hide = (text: string) => string;
@@ -89,8 +89,8 @@ function partsOf(request: ClientRequest, hide: Hide, findKeys: FindKeys): string
       (each) => `${hide(each.topic)}:${each.partition} at ${range(each.from, each.to - each.from)}${keysOf(each)}`,
     ),
     ...(request.shared ?? []).map(({ topic, partition, from, to, deeds, deliveryCount }) => {
-      const deed = deeds.length > 0 ? deeds.join(' and ') : `delivery ${deliveryCount}`;
-      return `${hide(topic)}:${partition} at ${range(from, to - from)} (${deed})`;
+      const action = deeds.length > 0 ? deeds.join(' and ') : `delivery ${deliveryCount}`;
+      return `${hide(topic)}:${partition} at ${range(from, to - from)} (${action})`;
     }),
     ...request.commits.map(({ topic, partition, offset }) => `${hide(topic)}:${partition} next ${offset}`),
   ];

@@ -6,7 +6,7 @@
  * etcd does not answer, the outcome is unknown, and the log is joined again. Waiting clients then repeat their writes,
  * and those that were appended after all are recognised by their session (thesis 6.3).
  */
-import { must } from '../../assert.js';
+import { must } from '../../errors/assert.js';
 import { EntryKind, packPayloads, payloadAt, type PackedPayloads } from '../../consensus/raft/entries.js';
 import type { EtcdLogConfig } from './inputs.js';
 import type { KeyValue, KvFailure, KvOperation, TxnResult } from './kv.js';

@@ -7,7 +7,7 @@
  * it follows a watch, appends entries and confirms reads. After any problem (no answer, a gap in the watch, a compacted
  * history) it joins again, and so reads the current state.
  */
-import { ClusterError, toErrorValue } from '../../errors.js';
+import { ClusterError, toErrorValue } from '../../errors/errors.js';
 import { packPayloads } from '../../consensus/raft/entries.js';
 import type { AnsweredReads, HostToEngine, StoreToEngine } from '../../consensus/engine.js';
 import { Appender } from './appender.js';

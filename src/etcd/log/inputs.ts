@@ -1,5 +1,5 @@
 /** The options, the inputs and the status of a log in etcd. Types only. */
-import type { ErrorValue } from '../../errors.js';
+import type { ErrorValue } from '../../errors/errors.js';
 import type { AnsweredReads, HostToEngine, StoreToEngine } from '../../consensus/engine.js';
 import type { KeyChange, KvFailure, TxnResult } from './kv.js';
 import type { Head } from './layout.js';

@@ -1,6 +1,6 @@
 /** Why the log cannot be used at the moment, when to try again, and the error for the host. */
 import type { PackedPayloads } from '../../consensus/raft/entries.js';
-import { ClusterError, invalid, toErrorValue, type ErrorValue } from '../../errors.js';
+import { ClusterError, invalid, toErrorValue, type ErrorValue } from '../../errors/errors.js';
 import type { KvFailure } from './kv.js';
 import type { Outbox } from './outbox.js';
 

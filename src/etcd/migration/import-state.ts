@@ -4,8 +4,8 @@
  * still there and no log has appeared.
  */
 import { randomUUID } from 'node:crypto';
-import { must } from '../../assert.js';
-import { invalid, type ClusterError } from '../../errors.js';
+import { must } from '../../errors/assert.js';
+import { invalid, type ClusterError } from '../../errors/errors.js';
 import { get, put, unconditional, type KvOperation, type Txn } from '../log/kv.js';
 import { afterAll, chunkKey, encodeHead, encodeJson, encodeSnapshotRecord, keys } from '../log/layout.js';
 import type { EtcdKeys } from './etcd-keys.js';

@@ -5,8 +5,8 @@
  */
 import type { ReplicatedState } from '../../consensus/state-machine/exactly-once.js';
 import { decodeSnapshot } from '../../consensus/state-machine/replicated-snapshot.js';
-import { invalid } from '../../errors.js';
-import { refuseUnknown } from '../../known-names.js';
+import { invalid } from '../../errors/errors.js';
+import { refuseUnknown } from '../../input/known-names.js';
 import type { ClusterMetadata } from '../../metadata/model.js';
 import { saveContent } from '../../offline/copy-snapshot.js';
 import { checkNodes, DEFAULT_NODES, emptyFolder, makeCluster } from '../../offline/make-cluster.js';

@@ -2,7 +2,7 @@
  * Reads the state of a log in etcd without taking part in it: the newest snapshot and the entries after it, up to the
  * end of the log at one moment. Its processes continue to write in the meantime.
  */
-import { ClusterError } from '../../errors.js';
+import { ClusterError } from '../../errors/errors.js';
 import { createMetadataMachine } from '../../metadata/metadata-state-machine.js';
 import { createReplicatedState, type ReplicatedState } from '../../consensus/state-machine/exactly-once.js';
 import type { EtcdKeys } from './etcd-keys.js';

@@ -1,6 +1,6 @@
 /** The calls of the launchers, read from the table of operations, in a form that suits any language. */
 import type { LaunchOptions } from '../../cli/launch/launch-command.js';
-import { must } from '../../assert.js';
+import { must } from '../../errors/assert.js';
 import { OPERATIONS, parametersOf, type Call, type Operation } from '../../service/api/operations.js';
 import {
   any,
@@ -12,7 +12,7 @@ import {
   record,
   recordsIn,
   text,
-  told,
+  described,
   whole,
   word,
   type Members,
@@ -69,18 +69,18 @@ const HANDLES: Readonly<Record<string, readonly [path: string, about: string]>> 
 const OPENED = ['cluster', 'disturbedRequests', 'requestRecord'];
 const EXTENDED = ['cluster', 'topic'];
 const WRAPPED = ['topic.send', 'topic.trace'];
-const TIMEOUT = { timeoutMs: told(whole, 'How long the call may wait.') };
+const TIMEOUT = { timeoutMs: described(whole, 'How long the call may wait.') };
 
 const CLUSTER_OPTIONS = record<LaunchOptions>('ClusterOptions', {
-  brokers: told(whole, 'Default: 3.'),
-  strict: told(orZero(flag), 'The brokers refuse what Apache Kafka refuses. Default: true.'),
+  brokers: described(whole, 'Default: 3.'),
+  strict: described(orZero(flag), 'The brokers refuse what Apache Kafka refuses. Default: true.'),
   schemaRegistry: flag,
-  schemas: told(text, 'A folder of schemas, which a registry then has in every test.'),
-  topics: told(listOf(text), 'Every test has these. Each is NAME[:PARTITIONS[:REPLICAS]].'),
-  settings: told(mapOf(any), "Of the brokers, under Kafka's names."),
-  arguments: told(listOf(text), 'Further flags of conclave run.'),
-  betweenTests: told(word('reset', 'clear'), 'With clear, a service can stay connected. Default: reset.'),
-  traces: told(text, 'A folder that gets the trace of each failed test. Default: CONCLAVE_TRACES, or none.'),
+  schemas: described(text, 'A folder of schemas, which a registry then has in every test.'),
+  topics: described(listOf(text), 'Every test has these. Each is NAME[:PARTITIONS[:REPLICAS]].'),
+  settings: described(mapOf(any), "Of the brokers, under Kafka's names."),
+  arguments: described(listOf(text), 'Further flags of conclave run.'),
+  betweenTests: described(word('reset', 'clear'), 'With clear, a service can stay connected. Default: reset.'),
+  traces: described(text, 'A folder that gets the trace of each failed test. Default: CONCLAVE_TRACES, or none.'),
 });
 
 export const NOTICE = 'Code generated from the table of the HTTP API by npm run generate. DO NOT EDIT.';

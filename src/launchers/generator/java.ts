@@ -55,11 +55,11 @@ function parameters(members: Members): string[] {
 }
 
 function resultRecord({ name, members }: RecordShape): string[] {
-  const told = Object.entries(members).flatMap(([member, { about }]) =>
+  const described = Object.entries(members).flatMap(([member, { about }]) =>
     about ? [` * @param ${member} ${about}`] : [],
   );
   return [
-    ...(told.length === 0 ? [] : ['/**', ' * A result of a call.', ' *', ...told, ' */']),
+    ...(described.length === 0 ? [] : ['/**', ' * A result of a call.', ' *', ...described, ' */']),
     `public record ${name}(${parameters(members).join(', ')}) {}`,
   ];
 }

@@ -4,8 +4,8 @@ import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { types } from 'node:util';
 import { directRequest } from '../../cli/launch/direct-request.js';
-import { ClusterError, invalid, messageOf, type ErrorValue } from '../../errors.js';
-import { setTimeout } from '../../real-time.js';
+import { ClusterError, invalid, messageOf, type ErrorValue } from '../../errors/errors.js';
+import { setTimeout } from '../../time/real-time.js';
 
 interface Address {
   readonly url: string;

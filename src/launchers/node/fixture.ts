@@ -5,7 +5,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Acquired } from '../../cli/launch/acquire.js';
-import { ClusterError, invalid, messageOf } from '../../errors.js';
+import { ClusterError, invalid, messageOf } from '../../errors/errors.js';
 import { blameCallerOf } from './caller-stack.js';
 import { Client } from './client.js';
 import { launchHere } from './launch.js';

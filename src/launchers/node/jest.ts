@@ -1,6 +1,6 @@
 /** `conclave/jest`. Jest tells a hook nothing about its test, so this reads the state of its runner, jest-circus. */
 import { relative } from 'node:path';
-import { invalid } from '../../errors.js';
+import { invalid } from '../../errors/errors.js';
 import { Fixture, HOOK_TIMEOUT_MS } from './fixture.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
 

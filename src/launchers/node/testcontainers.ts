@@ -1,6 +1,6 @@
 /** `conclave/testcontainers`: takes the place of the `KafkaContainer` of `@testcontainers/kafka`, without Docker. */
 import { randomUUID } from 'node:crypto';
-import { invalid } from '../../errors.js';
+import { invalid } from '../../errors/errors.js';
 import { blameCallerOf, hideOwnFrames } from './caller-stack.js';
 import { Client } from './client.js';
 import { optionsOfContainer } from './container-options.js';

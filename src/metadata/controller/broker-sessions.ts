@@ -4,7 +4,7 @@
  * one step at a time for each broker, and repeated until the metadata shows them. Departures from KRaft: a broker is
  * supervised from its first heartbeat on, and a session that is not supervised never ends.
  */
-import { must } from '../../assert.js';
+import { must } from '../../errors/assert.js';
 import type { ControllerPart } from './controller-part.js';
 import { rejected, type OperationAnswer } from '../answer.js';
 import { brokerKey } from '../broker-key.js';

@@ -4,8 +4,8 @@
  * full session and every rebalance its full time. Pure: the caller passes in all times. It must pass on the heartbeats
  * that have arrived before it asks what is due, or a stall of its own thread would look like silence.
  */
-import { must } from '../../assert.js';
-import type { ErrorValue } from '../../errors.js';
+import { must } from '../../errors/assert.js';
+import type { ErrorValue } from '../../errors/errors.js';
 import { findGroup } from '../groups/group-image.js';
 import { refuseInstance } from '../groups/claims.js';
 import { shouldJoinAgain } from '../groups/consumer/classic-members.js';

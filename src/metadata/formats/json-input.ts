@@ -1,6 +1,6 @@
 /** Reads JSON from other tools member by member. Malformed input causes one `InvalidArgument` that names the member. */
-import { invalid, messageOf } from '../../errors.js';
-import { withoutMark } from '../../text-input.js';
+import { invalid, messageOf } from '../../errors/errors.js';
+import { withoutMark } from '../../input/text-input.js';
 import { InputReader } from '../input-reader.js';
 
 /** `read`: receives the members of the object. Throws `InvalidArgument`, with `details.line` for a syntax error. */

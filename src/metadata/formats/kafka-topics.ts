@@ -2,7 +2,7 @@
  * Topics as Strimzi `KafkaTopic` resources in YAML (`kafka.strimzi.io/v1` and `v1beta2`, which are the same for
  * everything that is used here).
  */
-import { refuseUnknown } from '../../known-names.js';
+import { refuseUnknown } from '../../input/known-names.js';
 import { compareCodeUnits } from '../code-units.js';
 import { changedSettingsOf } from '../settings/kafka-settings.js';
 import type { TopicInfo } from '../model.js';

@@ -5,8 +5,8 @@
  */
 import { isAlias, isMap, isScalar, isSeq, LineCounter, parseAllDocuments } from 'yaml';
 import type { Document, YAMLMap } from 'yaml';
-import { invalid, messageOf, type ClusterError } from '../../errors.js';
-import { editDistance, unknownName } from '../../known-names.js';
+import { invalid, messageOf, type ClusterError } from '../../errors/errors.js';
+import { editDistance, unknownName } from '../../input/known-names.js';
 import { topicConfigOf } from '../settings/kafka-settings.js';
 import type { TopicConfig } from '../model.js';
 

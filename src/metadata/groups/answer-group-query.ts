@@ -1,5 +1,5 @@
 /** Answers every query of `queries.ts` from one image. Some answers must wait until the group has changed. */
-import { unreachable } from '../../assert.js';
+import { unreachable } from '../../errors/assert.js';
 import { NotYet } from '../../consensus/state-machine/state-machine.js';
 import type { OperationAnswer } from '../answer.js';
 import { compareCodeUnits } from '../code-units.js';

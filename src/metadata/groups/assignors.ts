@@ -3,7 +3,7 @@
  * The state machine uses them, and so can the leader of a group in user code. Equal input gives the same assignment
  * everywhere, whatever the order of subscribers and topics.
  */
-import { must } from '../../assert.js';
+import { must } from '../../errors/assert.js';
 import { compareCodeUnits } from '../code-units.js';
 
 /** By topic: partition numbers in ascending order. */
@@ -47,11 +47,11 @@ interface Topic {
 export function assignRange(subscribers: readonly Subscriber[], partitionsOf: PartitionCount): Map<string, Assignment> {
   const members = membersOf(subscribers);
   const topics = topicsOf(members, partitionsOf);
-  for (const { owners, members: sharers } of topics) {
-    const least = Math.floor(owners.length / sharers.length);
-    const longer = owners.length % sharers.length;
+  for (const { owners, members: subscribers } of topics) {
+    const least = Math.floor(owners.length / subscribers.length);
+    const longer = owners.length % subscribers.length;
     let next = 0;
-    sharers.forEach((member, index) => {
+    subscribers.forEach((member, index) => {
       const end = next + least + (index < longer ? 1 : 0);
       owners.fill(member, next, end);
       next = end;

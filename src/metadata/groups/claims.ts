@@ -2,7 +2,7 @@
  * What a Kafka client says about itself besides its member id. Kafka refuses a request with a wrong claim. A broker
  * without `strict` reports the `rule` in the error's details as a finding, and repeats the call without the claims.
  */
-import { has } from '../../rules.js';
+import { has } from '../../versions/rules.js';
 import { rejected } from '../answer.js';
 import type { Refusal } from '../partitions/assignment.js';
 import type { InputReader } from '../input-reader.js';

@@ -1,5 +1,5 @@
 /** Reads the ids in operations and queries on groups, and refuses unknown ones. */
-import { has } from '../../rules.js';
+import { has } from '../../versions/rules.js';
 import { rejected } from '../answer.js';
 import type { Refusal } from '../partitions/assignment.js';
 import type { InputReader } from '../input-reader.js';

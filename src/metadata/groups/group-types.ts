@@ -7,7 +7,7 @@ import { withoutMembers } from './classic/rebalance.js';
 import { CONSUMER_CONDITIONS } from './consumer/conditions.js';
 import { withoutConsumers } from './consumer/consumer-groups.js';
 import type { Condition, Group, GroupType } from './group-record.js';
-import { SHARE_CONDITIONS, withoutSharers } from './share/share-groups.js';
+import { SHARE_CONDITIONS, withoutShareMembers } from './share/share-groups.js';
 import { STREAMS_CONDITIONS, withoutStreamers } from './streams/streams-groups.js';
 
 interface Row {
@@ -26,7 +26,7 @@ export const GROUP_TYPES: Readonly<Record<GroupType, Row>> = {
     replaces: ['streams'],
   },
   consumer: { conditions: CONSUMER_CONDITIONS, withoutMembers: withoutConsumers, joins: ['classic'], replaces: [] },
-  share: { conditions: SHARE_CONDITIONS, withoutMembers: withoutSharers, joins: [], replaces: [] },
+  share: { conditions: SHARE_CONDITIONS, withoutMembers: withoutShareMembers, joins: [], replaces: [] },
   streams: { conditions: STREAMS_CONDITIONS, withoutMembers: withoutStreamers, joins: [], replaces: ['classic'] },
 };
 

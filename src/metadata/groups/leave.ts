@@ -3,7 +3,7 @@
  * (`expire_group_members`), or because they delayed a rebalance for too long (`complete_rebalance`). The controller
  * proposes the last two.
  */
-import { has } from '../../rules.js';
+import { has } from '../../versions/rules.js';
 import type { OperationAnswer } from '../answer.js';
 import { malformed } from '../answer.js';
 import type { ImageDraft } from '../image.js';

@@ -2,9 +2,9 @@
  * The recent rebalances of each group. Every node derives them from the operations that it applies. They are not part
  * of the image, so they change neither snapshots nor the result of any operation, and a restored node begins without.
  */
-import { must } from '../../assert.js';
-import { isObject } from '../../objects.js';
-import { setNewest } from '../../recent-map.js';
+import { must } from '../../errors/assert.js';
+import { isObject } from '../../input/objects.js';
+import { setNewest } from '../../collections/recent-map.js';
 import type { ImageDraft } from '../image.js';
 import { MAX_GENERATION } from '../limits.js';
 import { decodeOperation } from '../operation-codec.js';

@@ -3,7 +3,7 @@
  * offsets, so that no record approaches the maximum length of a string. They are checked like all stored records:
  * anything that operations could not have created throws.
  */
-import { assert, must } from '../../assert.js';
+import { assert, must } from '../../errors/assert.js';
 import { compareCodeUnits } from '../code-units.js';
 import type { ImageDraft } from '../image.js';
 import { InputReader } from '../input-reader.js';

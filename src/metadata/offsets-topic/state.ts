@@ -3,7 +3,7 @@
  * groups, and only while clients read it. That broker first reserves their offsets here, so that its successor never
  * gives out a lower one.
  */
-import { has } from '../../rules.js';
+import { has } from '../../versions/rules.js';
 import { malformed, type OperationAnswer } from '../answer.js';
 import { findTopic, TopicRecord, PARTITIONS_PER_CHUNK, type ImageDraft, type ReadableImage } from '../image.js';
 import type { InputReader } from '../input-reader.js';

@@ -1,5 +1,5 @@
 /** Adds partitions to an existing topic. Kafka's admin API calls this createPartitions. */
-import { has } from '../../rules.js';
+import { has } from '../../versions/rules.js';
 import type { OperationAnswer } from '../answer.js';
 import { malformed, rejected } from '../answer.js';
 import { checkAssignment, checkCount } from './assignment.js';

@@ -2,7 +2,7 @@
  * The rules for replica lists, shared by all operations that set one: the brokers must be distinct and registered, and
  * some or all must be active.
  */
-import type { ErrorValue } from '../../errors.js';
+import type { ErrorValue } from '../../errors/errors.js';
 import { rejected } from '../answer.js';
 import type { ReadableImage } from '../image.js';
 import { findBroker } from '../image.js';

@@ -4,7 +4,7 @@
  * Brokers must be active only for new replicas and where a leader must be found. `change-and-elect.ts` contains the
  * changes that follow from rules.
  */
-import { has } from '../../rules.js';
+import { has } from '../../versions/rules.js';
 import type { OperationAnswer } from '../answer.js';
 import { rejected } from '../answer.js';
 import type { Refusal } from './assignment.js';

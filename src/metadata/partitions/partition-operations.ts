@@ -2,9 +2,9 @@
  * Creates partitions, one or many (all or none), and sets their members in four ways, all by the rules of
  * `change-as-asked.ts`.
  */
-import { must } from '../../assert.js';
-import type { ErrorValue } from '../../errors.js';
-import { has } from '../../rules.js';
+import { must } from '../../errors/assert.js';
+import type { ErrorValue } from '../../errors/errors.js';
+import { has } from '../../versions/rules.js';
 import { malformed, rejected, type OperationAnswer } from '../answer.js';
 import { checkCount } from './assignment.js';
 import { beginAsGiven, readGivenPlace, readLeader, readReplicas } from './given-partition.js';

@@ -2,7 +2,7 @@
  * Answers every query of `queries.ts` from one image. The result is frozen or belongs to the caller, and is never a
  * draft.
  */
-import { unreachable } from '../../assert.js';
+import { unreachable } from '../../errors/assert.js';
 import type { NotYet } from '../../consensus/state-machine/state-machine.js';
 import type { OperationAnswer } from '../answer.js';
 import { malformed, rejected } from '../answer.js';

@@ -2,8 +2,8 @@
  * Settings of brokers, clients, groups and users that change while the cluster runs. Topics keep theirs in their own
  * record. The metadata stores any setting: those who read it know which ones have an effect.
  */
-import { assert } from '../../assert.js';
-import { has } from '../../rules.js';
+import { assert } from '../../errors/assert.js';
+import { has } from '../../versions/rules.js';
 import { malformed, type OperationAnswer } from '../answer.js';
 import type { ImageDraft, ReadableImage } from '../image.js';
 import { InputReader } from '../input-reader.js';

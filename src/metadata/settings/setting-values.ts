@@ -3,7 +3,7 @@
  * stored. Kafka stores the original text, but here equal values must be equal bytes. `topic-settings.ts` assigns a rule
  * to each setting.
  */
-import { unreachable } from '../../assert.js';
+import { unreachable } from '../../errors/assert.js';
 import { MAX_SETTING_LENGTH } from '../limits.js';
 
 export type ValueRule =

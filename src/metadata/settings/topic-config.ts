@@ -3,7 +3,7 @@
  * Kafka's names, and compares settings. `topic-settings.ts` defines the allowed values. Each entry of `extra` has a
  * setting's name and a canonical text. Names of typed fields are refused there, in our spelling and in Kafka's.
  */
-import { has, NEWEST_RULES, RULES } from '../../rules.js';
+import { has, NEWEST_RULES, RULES } from '../../versions/rules.js';
 import type { InputReader } from '../input-reader.js';
 import type { ConfigChange, TopicConfig, TypedField } from '../model.js';
 import { defaultTopicConfig } from '../model.js';

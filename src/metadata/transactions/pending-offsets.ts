@@ -2,7 +2,7 @@
  * The offsets of open transactions. Kafka writes them into the group's log at once, so their place among other commits
  * and deletions is that of TxnOffsetCommit, not that of the transaction's end. Rules before 11 do not follow this.
  */
-import { has } from '../../rules.js';
+import { has } from '../../versions/rules.js';
 import { findGroup, putGroup } from '../groups/group-image.js';
 import { emptyGroup, GroupRecord } from '../groups/group-record.js';
 import { findOffset, NO_OFFSETS, withOffsets, type CommittedOffset } from '../groups/offsets.js';

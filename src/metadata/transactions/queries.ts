@@ -1,5 +1,5 @@
 /** The queries about transactions, the types of their answers, and their answers from an image. */
-import { unreachable } from '../../assert.js';
+import { unreachable } from '../../errors/assert.js';
 import type { OperationAnswer } from '../answer.js';
 import { compareCodeUnits } from '../code-units.js';
 import { readGroupId } from '../groups/group-input.js';

@@ -2,7 +2,7 @@
  * One subscription to the image in a metadata-store. Sends the steps from the view's image to the current one. While it
  * has no credit, changes are combined. If too few changes are kept to compute the steps, it sends the whole image.
  */
-import { must } from '../../assert.js';
+import { must } from '../../errors/assert.js';
 import type { MetadataChange } from '../metadata-change.js';
 import { stepsToImage, stepsToTouched } from './image-steps.js';
 import { changeOf } from './kept-change.js';
@@ -15,7 +15,7 @@ import { TouchedRecords } from './touched-records.js';
 /**
  * Keeps the index of an unchanged image among the changes that every store keeps, so that it can continue at another.
  */
-const MAX_UNTOLD_ENTRIES = 256;
+const MAX_UNSENT_ENTRIES = 256;
 
 /** An image that is being sent slice by slice. It does not change in the meantime. */
 interface Sending {
@@ -76,7 +76,7 @@ export class ImageSubscriber implements Subscriber {
   #begin(): Sending | null {
     const { appliedIndex } = this.#published;
     if (appliedIndex <= this.#sentIndex) return null;
-    const isWanted = this.wantedIndex > this.#sentIndex || appliedIndex - this.#sentIndex >= MAX_UNTOLD_ENTRIES;
+    const isWanted = this.wantedIndex > this.#sentIndex || appliedIndex - this.#sentIndex >= MAX_UNSENT_ENTRIES;
     if (!isWanted && !this.#whole && this.#touched.isEmpty) return null;
     const image = this.#published.image();
     const whole = this.#whole;

@@ -2,7 +2,7 @@
  * A change as a metadata-store keeps it for subscribers: a single record, or a list if there are several. Most have one
  * record, and a list around each would double the memory.
  */
-import { must } from '../../assert.js';
+import { must } from '../../errors/assert.js';
 import { GroupRecord } from '../groups/group-record.js';
 import { differingPart } from '../groups/offsets.js';
 import type { RecordChange } from '../image.js';

@@ -2,13 +2,13 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 
-const TOLD_MS = 2_000;
+const SHOWN_MS = 2_000;
 
 /** `what`: names the text for screen readers. */
 export function CopyButton({ text, what }: { readonly text: string; readonly what: string }): JSX.Element {
   const [outcome, setOutcome] = useState<string | null>(null);
   useEffect(() => {
-    const timer = outcome === null ? undefined : window.setTimeout(() => setOutcome(null), TOLD_MS);
+    const timer = outcome === null ? undefined : window.setTimeout(() => setOutcome(null), SHOWN_MS);
     return () => clearTimeout(timer);
   }, [outcome]);
   const copy = async (): Promise<void> => {

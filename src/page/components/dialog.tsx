@@ -1,7 +1,7 @@
 /** A form in a modal dialog. It closes once its request has succeeded, and shows the refusal otherwise. */
 import type { ComponentChildren, JSX } from 'preact';
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { useDeed } from './deed.js';
+import { useAction } from './action.js';
 import { FailureNote } from './panel.js';
 
 interface DialogProps {
@@ -18,13 +18,13 @@ interface DialogProps {
 
 export function Dialog({ title, verb, isRisky = false, onSubmit, onClose, ...more }: DialogProps): JSX.Element {
   const id = useId();
-  const deed = useDeed();
+  const action = useAction();
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => dialog.current?.showModal(), []);
   // The browser returns the focus to the button only if the dialog is closed, not if it is just removed.
   const close = (): void => dialog.current?.close();
   const submit = async (): Promise<void> => {
-    if (await deed.run(verb, onSubmit)) close();
+    if (await action.run(verb, onSubmit)) close();
   };
   return (
     <dialog ref={dialog} role={isRisky ? 'alertdialog' : undefined} aria-labelledby={id} onClose={onClose}>
@@ -37,8 +37,8 @@ export function Dialog({ title, verb, isRisky = false, onSubmit, onClose, ...mor
       >
         <h2 id={id}>{title}</h2>
         {more.children}
-        <FailureNote failure={deed.failure} onDismiss={deed.dismiss} />
-        <div class="deeds">
+        <FailureNote failure={action.failure} onDismiss={action.dismiss} />
+        <div class="actions">
           <button type="button" autofocus={isRisky} onClick={close}>
             Cancel
           </button>
@@ -46,7 +46,7 @@ export function Dialog({ title, verb, isRisky = false, onSubmit, onClose, ...mor
             type="submit"
             class={isRisky ? 'primary risky' : 'primary'}
             disabled={more.isDisabled}
-            aria-busy={deed.busy !== null}
+            aria-busy={action.busy !== null}
           >
             {verb}
           </button>

@@ -37,7 +37,7 @@ export function ViewHead({ title, parent, facts = [], children }: ViewHeadProps)
           <Name text={title} />
         </h1>
       </div>
-      <div class="deeds">{children}</div>
+      <div class="actions">{children}</div>
       <Facts facts={facts} />
     </div>
   );

@@ -1,6 +1,6 @@
 /** One direction of a link: its name, and the text for its faults. */
 import type { DirectionReport } from '../../index.js';
-import { faultText } from '../../link-fault-text.js';
+import { faultText } from '../../cluster/faults/link-fault-text.js';
 
 /** The selected direction. */
 export interface Selection {

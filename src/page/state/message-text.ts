@@ -2,8 +2,8 @@
  * Shows what strangers have written as text that cannot deceive the reader: characters that are invisible, or that
  * change the reading direction, are shown by their numbers.
  */
-import { indentJson, type Shown } from '../../indented-json.js';
-import { isBinary } from '../../printable.js';
+import { indentJson, type Shown } from '../../text/indented-json.js';
+import { isBinary } from '../../text/printable.js';
 import type { ServedMessage } from '../../service/served-messages.js';
 
 export type Form = 'text' | 'json' | 'hex';

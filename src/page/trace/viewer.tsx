@@ -199,7 +199,7 @@ function press(event: KeyboardEvent, keys: Record<string, () => void>): void {
 
 function ZoomButtons({ keys }: { readonly keys: Record<string, () => void> }): JSX.Element {
   return (
-    <div class="deeds" onKeyDown={(event) => press(event, keys)}>
+    <div class="actions" onKeyDown={(event) => press(event, keys)}>
       <button type="button" aria-label="Zoom out" onClick={keys['-']}>
         −
       </button>

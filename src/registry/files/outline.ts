@@ -2,7 +2,7 @@
  * What the text of a schema says about its format and its names, without the libraries of the formats. It judges
  * nothing: for a broken text it finds what it can, and the registry names the mistake.
  */
-import { isObject } from '../../objects.js';
+import { isObject } from '../../input/objects.js';
 import type { SchemaType } from '../formats/format.js';
 
 export interface Outline {

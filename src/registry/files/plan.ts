@@ -3,7 +3,7 @@
  */
 import { posix } from 'node:path';
 import { unescape } from 'node:querystring';
-import { ClusterError, invalid } from '../../errors.js';
+import { ClusterError, invalid } from '../../errors/errors.js';
 import type { SchemaType } from '../formats/format.js';
 import { mayBeJsonSchema, outlineOf, recognize, type Outline } from './outline.js';
 

@@ -1,12 +1,12 @@
 /** Describes the table of operations in OpenAPI 3.1. */
 import type { ErrorBody } from '../error-response.js';
 import { OPERATIONS, parametersOf, SUBJECTS, type Operation } from './operations.js';
-import { flag, object, record, recordsIn, text, told, whole, type Members, type Shape } from './shape.js';
+import { flag, object, record, recordsIn, text, described, whole, type Members, type Shape } from './shape.js';
 
 const FAILURE = record<ErrorBody>('Failure', {
   error: record<ErrorBody['error']>('Error', { code: text, message: text, retryable: flag, details: object }),
 });
-const TIMEOUT = { 'Conclave-Timeout-Ms': told(whole, 'How long the client waits for the response.') };
+const TIMEOUT = { 'Conclave-Timeout-Ms': described(whole, 'How long the client waits for the response.') };
 
 const PLAIN = {
   text: { type: 'string' },

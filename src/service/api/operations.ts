@@ -16,7 +16,7 @@ import {
   orZero,
   record,
   text,
-  told,
+  described,
   whole,
   word,
   type Members,
@@ -61,14 +61,14 @@ export interface Call {
 const some = (name: string, members: Members): Shape => record(name, members);
 const list = listOf(object);
 const page = { find: text, offset: whole, limit: whole };
-const from = told(whole, 'Only the messages from this node.');
-const broker = told(whole, 'Default: the next one that can.');
-const quietMs = told(orZero(whole), 'For how long nothing must be written. Default: 100.');
+const from = described(whole, 'Only the messages from this node.');
+const broker = described(whole, 'Default: the next one that can.');
+const quietMs = described(orZero(whole), 'For how long nothing must be written. Default: 100.');
 const onBroker = some('Moved', { broker: whole });
 const SCHEMA = {
   schema: text,
-  schemaType: told(word('AVRO', 'PROTOBUF', 'JSON'), 'Default: what the text shows.'),
-  references: told(
+  schemaType: described(word('AVRO', 'PROTOBUF', 'JSON'), 'Default: what the text shows.'),
+  references: described(
     list,
     'Each has a name, a subject and a version. Default: the subjects with the names that it needs.',
   ),
@@ -82,18 +82,18 @@ const BROKER_CHANGE: MembersOf<BrokerChange> = {
 };
 
 /** What can be done to a broker and to a Raft node alike. */
-function deedsOf(noun: 'broker' | 'node'): Record<string, Operation> {
-  const deeds: Record<string, Operation> = {
+function actionsOf(noun: 'broker' | 'node'): Record<string, Operation> {
+  const actions: Record<string, Operation> = {
     kill: { does: `ends the ${noun} at once, like kill -9` },
     stop: { does: `ends the ${noun} after it has handed over what it leads` },
     pause: { does: `makes the ${noun} stand still, with its connections open` },
     resume: { does: `lets a paused ${noun} go on` },
-    restart: { does: `starts the ${noun} again`, body: { wipe: told(flag, 'It starts without its data.') } },
+    restart: { does: `starts the ${noun} again`, body: { wipe: described(flag, 'It starts without its data.') } },
   };
   return Object.fromEntries(
-    Object.entries(deeds).map(([name, deed]) => [
+    Object.entries(actions).map(([name, action]) => [
       `POST /v1/${noun}s/:id/${name}`,
-      { ...deed, gives: object, calls: [`${noun}.${name}`] },
+      { ...action, gives: object, calls: [`${noun}.${name}`] },
     ]),
   );
 }
@@ -110,7 +110,7 @@ const ofCluster: Record<string, Operation> = {
   },
   'POST /v1/health/wait': {
     does: 'waits until the Raft nodes and their links are healthy',
-    body: { brokers: told(flag, 'Also until every broker serves and all replicas are in sync.') },
+    body: { brokers: described(flag, 'Also until every broker serves and all replicas are in sync.') },
     waits: true,
     calls: ['waitForHealthy'],
   },
@@ -139,14 +139,14 @@ const ofCluster: Record<string, Operation> = {
   },
   'POST /v1/clear': {
     does: 'ends all faults, and empties the cluster down to its baseline, while connected clients go on',
-    body: { idleTimeoutMs: told(whole, 'First waits at most this long for work in flight. Default: 0.'), quietMs },
+    body: { idleTimeoutMs: described(whole, 'First waits at most this long for work in flight. Default: 0.'), quietMs },
     waits: true,
-    gives: some('Cleared', { busy: told(listOf(text), 'Who was still busy when the wait ran out.') }),
+    gives: some('Cleared', { busy: described(listOf(text), 'Who was still busy when the wait ran out.') }),
     calls: ['clear'],
   },
   'POST /v1/reset': {
     does: 'ends all faults, and empties the cluster down to its baseline',
-    body: { rejoinTimeoutMs: told(whole, 'Then waits at most this long until connected consumers are back.') },
+    body: { rejoinTimeoutMs: described(whole, 'Then waits at most this long until connected consumers are back.') },
     // Options would change the type of the method in Go.
     calls: [{ name: 'reset', omits: ['rejoinTimeoutMs'] }],
   },
@@ -157,15 +157,15 @@ const ofCluster: Record<string, Operation> = {
   'POST /v1/tests': {
     does: 'prepares the cluster for the next test, and returns the notes that the launcher should show',
     body: {
-      betweenTests: told(word('reset', 'clear', 'keep'), 'Default: reset. With keep, nothing changes.'),
-      clearOption: told(text, 'How a user of the launcher chooses clear. Notes quote it.'),
-      keepsTrace: told(flag, 'Records the requests of Kafka clients until the next test begins.'),
+      betweenTests: described(word('reset', 'clear', 'keep'), 'Default: reset. With keep, nothing changes.'),
+      clearOption: described(text, 'How a user of the launcher chooses clear. Notes quote it.'),
+      keepsTrace: described(flag, 'Records the requests of Kafka clients until the next test begins.'),
     },
     gives: some('BegunTest', { notes: listOf(text) }),
   },
   'POST /v1/tests/marks': {
     does: 'tells conclave run or drill that a test begins, or has ended',
-    body: { name: told(text, 'The name of the test.'), hasEnded: flag },
+    body: { name: described(text, 'The name of the test.'), hasEnded: flag },
     needs: ['name'],
   },
   'GET /v1/tests/report': {
@@ -174,7 +174,7 @@ const ofCluster: Record<string, Operation> = {
   },
   'GET /v1/tests/trace': {
     does: 'returns the trace of a test that began with keepsTrace, as a page and a name for its file',
-    query: { name: told(text, 'The name of the test.') },
+    query: { name: described(text, 'The name of the test.') },
     gives: some('TestTrace', { file: text, html: text }),
   },
   'POST /v1/scopes': {
@@ -185,7 +185,7 @@ const ofCluster: Record<string, Operation> = {
   'DELETE /v1/scopes/:id': { does: 'brings back the baseline that the scope remembers, for the next reset or clear' },
   'POST /v1/age': {
     does: 'makes messages, offsets, transactions and logins older, and cleans up',
-    body: { ms: told(long, 'By how many milliseconds.') },
+    body: { ms: described(long, 'By how many milliseconds.') },
     needs: ['ms'],
     waits: true,
     calls: ['age'],
@@ -215,13 +215,13 @@ const ofCluster: Record<string, Operation> = {
   'GET /v1/acls': { does: 'returns the access control lists', gives: is.ACCESS, calls: ['acls'] },
   'GET /v1/schemas': {
     does: "returns one page of the registry's subjects",
-    query: { ...page, topic: told(text, 'Only TOPIC-key and TOPIC-value.') },
+    query: { ...page, topic: described(text, 'Only TOPIC-key and TOPIC-value.') },
     gives: object,
   },
   'GET /v1/schemas/:subject': { does: 'describes a subject', query: { version: whole }, gives: object },
   'POST /v1/schemas/:subject': {
     does: 'registers a schema',
-    body: { ...SCHEMA, force: told(flag, 'Also if it is incompatible.') },
+    body: { ...SCHEMA, force: described(flag, 'Also if it is incompatible.') },
     needs: ['schema'],
     gives: is.REGISTERED_SCHEMA,
     calls: ['registerSchema'],
@@ -280,7 +280,7 @@ const ofTopics: Record<string, Operation> = {
   },
   'GET /v1/partitions': {
     does: 'lists the partitions with their leaders and replicas',
-    query: { topic: told(text, 'Default: all topics.') },
+    query: { topic: described(text, 'Default: all topics.') },
     waits: true,
     gives: listOf(is.PARTITION),
     calls: ['listPartitions'],
@@ -345,7 +345,7 @@ const ofMessages: Record<string, Operation> = {
   },
   'GET /v1/topics/:name/offsets': {
     does: 'says where the messages of each partition begin and end',
-    query: { partial: told(flag, 'Leaves out the partitions without a leader, instead of waiting.') },
+    query: { partial: described(flag, 'Leaves out the partitions without a leader, instead of waiting.') },
     waits: true,
     gives: listOf(is.OFFSETS),
     calls: ['topic.offsets'],
@@ -360,8 +360,8 @@ const ofMessages: Record<string, Operation> = {
   'POST /v1/topics/:name/empty': {
     does: 'deletes all messages of the topic',
     body: {
-      partition: told(orZero(whole), 'Only those of this partition.'),
-      before: told(orZero(long), 'With partition: only those before this offset.'),
+      partition: described(orZero(whole), 'Only those of this partition.'),
+      before: described(orZero(long), 'With partition: only those before this offset.'),
     },
     waits: true,
     calls: ['topic.empty'],
@@ -397,7 +397,7 @@ const ofGroups: Record<string, Operation> = {
   },
   'POST /v1/groups/:id/wait-for-consumers': {
     does: 'waits until the consumers of the group get every message that is sent',
-    body: { topics: is.topics, members: told(whole, 'The group must have this many. Default: 1.') },
+    body: { topics: is.topics, members: described(whole, 'The group must have this many. Default: 1.') },
     waits: true,
     calls: ['waitForConsumers'],
   },
@@ -410,7 +410,7 @@ const ofGroups: Record<string, Operation> = {
   },
   'POST /v1/groups/:id/evict': {
     does: 'removes a member from its group, as the end of its session would, and returns its id',
-    body: { member: told(text, 'A member id, an instance id or a client id. Default: the first member.') },
+    body: { member: described(text, 'A member id, an instance id or a client id. Default: the first member.') },
     gives: some('Evicted', { memberId: text }),
     calls: [{ name: 'evictMember', picks: 'memberId' }],
   },
@@ -464,7 +464,7 @@ const ofRequests: Record<string, Operation> = {
   },
   'POST /v1/disturbances/:id/wait': {
     does: 'waits for the first request that the fault hits, and returns it',
-    body: { answered: told(flag, 'Also waits until that request is answered, or its connection is closed.') },
+    body: { answered: described(flag, 'Also waits until that request is answered, or its connection is closed.') },
     waits: true,
     gives: is.CAUGHT,
     calls: [
@@ -479,7 +479,7 @@ const ofRequests: Record<string, Operation> = {
   },
   'GET /v1/requests': {
     does: 'lists the recorded requests, in the order of their arrival',
-    query: { api: told(text, "Only those with Kafka's name, such as 'Produce'.") },
+    query: { api: described(text, "Only those with Kafka's name, such as 'Produce'.") },
     gives: listOf(is.REQUEST),
     calls: ['requestRecord.requests'],
   },
@@ -523,7 +523,7 @@ const ofBrokers: Record<string, Operation> = {
     gives: listOf(is.SETTING),
     calls: ['broker.settings'],
   },
-  ...deedsOf('broker'),
+  ...actionsOf('broker'),
   'GET /v1/broker-links': { does: 'lists the links between brokers', gives: listOf(is.BROKER_LINK) },
   'POST /v1/broker-links/heal': { does: 'heals all links between brokers', gives: listOf(is.BROKER_LINK) },
   'POST /v1/broker-links/:a/:b/cut': {
@@ -565,7 +565,7 @@ const ofNodes: Record<string, Operation> = {
     calls: ['node.takeSnapshot'],
   },
   'POST /v1/nodes/:id/transfer': { does: 'makes the node the leader', gives: object, calls: ['transferLeadership'] },
-  ...deedsOf('node'),
+  ...actionsOf('node'),
   'GET /v1/log': { does: "returns the end of each node's log", query: { limit: whole, before: long }, gives: list },
   'GET /v1/links': { does: 'lists the links between nodes', gives: list },
   'POST /v1/links/:a/:b/cut': { does: 'cuts the link', body: { from }, gives: object, calls: ['link.cut'] },

@@ -16,7 +16,7 @@ import {
   orZero,
   record,
   text,
-  told,
+  described,
   whole,
   word,
   type MembersOf,
@@ -29,7 +29,7 @@ type Inside<Type> = Type extends readonly (infer Element)[] ? Element : NonNulla
 const texts = listOf(text);
 const textOrNull = orNull(text);
 const longOrNull = orNull(long);
-const time = told(long, 'Milliseconds since 1970.');
+const time = described(long, 'Milliseconds since 1970.');
 const topicPartition = { topic: text, partition: whole };
 
 // ------------------------------------------------------------ messages
@@ -37,33 +37,33 @@ const topicPartition = { topic: text, partition: whole };
 /** The service takes more forms of a message, as its manual says. */
 export const POSTED_MESSAGE = {
   key: optional(any),
-  value: optional(told(any, 'What is not a string or null is written as JSON.')),
+  value: optional(described(any, 'What is not a string or null is written as JSON.')),
   headers: optional(mapOf(any)),
   keyBase64: optional(bytes),
-  base64: optional(told(bytes, 'The bytes of the value.')),
+  base64: optional(described(bytes, 'The bytes of the value.')),
   headersBase64: optional(mapOf(any)),
   partition: optional(whole),
   timestamp: optional(time),
 };
 
 export const SENDING: Options<Library.SendOptions> = {
-  partitioner: told(word('java', 'librdkafka'), "Whose default chooses the partition of a key. Default: 'java'."),
-  subject: told(text, 'Encodes the values with a schema of this subject in the registry.'),
-  version: told(whole, 'The version of that subject. Default: the latest.'),
-  messageType: told(text, 'The message type in a Protobuf schema. Default: the first.'),
-  keySubject: told(text, 'Encodes the keys with the latest schema of this subject.'),
+  partitioner: described(word('java', 'librdkafka'), "Whose default chooses the partition of a key. Default: 'java'."),
+  subject: described(text, 'Encodes the values with a schema of this subject in the registry.'),
+  version: described(whole, 'The version of that subject. Default: the latest.'),
+  messageType: described(text, 'The message type in a Protobuf schema. Default: the first.'),
+  keySubject: described(text, 'Encodes the keys with the latest schema of this subject.'),
 };
 
 export const SELECTION: Options<Library.MessageOptions> = {
-  partition: told(orZero(whole), 'Default: all partitions.'),
-  offset: told(long, 'Only messages from this offset on.'),
-  time: told(long, 'Only messages from this time on, in milliseconds since 1970.'),
-  key: told(bytes, 'Only messages with this key.'),
-  contains: told(text, 'Only messages with this text in their key, value or headers, in any case.'),
-  limit: told(whole, 'At most this many of the oldest.'),
-  last: told(whole, 'At most this many of the newest.'),
-  atLeast: told(whole, 'Waits until there are this many.'),
-  as: told(word('text', 'json', 'bytes', 'schema'), "With 'schema', the registry decodes the values to JSON."),
+  partition: described(orZero(whole), 'Default: all partitions.'),
+  offset: described(long, 'Only messages from this offset on.'),
+  time: described(long, 'Only messages from this time on, in milliseconds since 1970.'),
+  key: described(bytes, 'Only messages with this key.'),
+  contains: described(text, 'Only messages with this text in their key, value or headers, in any case.'),
+  limit: described(whole, 'At most this many of the oldest.'),
+  last: described(whole, 'At most this many of the newest.'),
+  atLeast: described(whole, 'Waits until there are this many.'),
+  as: described(word('text', 'json', 'bytes', 'schema'), "With 'schema', the registry decodes the values to JSON."),
 };
 
 export const MESSAGE = record<WholeMessage>('Message', {
@@ -72,12 +72,12 @@ export const MESSAGE = record<WholeMessage>('Message', {
   timestamp: time,
   key: textOrNull,
   value: textOrNull,
-  headers: told(mapOf(text), 'The last value of each.'),
+  headers: described(mapOf(text), 'The last value of each.'),
   rawKey: orNull(bytes),
   rawValue: orNull(bytes),
-  rawHeaders: told(mapOf(listOf(orNull(bytes))), 'All values of each.'),
-  decodedKey: optional(told(text, "With 'schema': the JSON of a key that names one.")),
-  undecodable: optional(told(text, "With 'schema': why the value was not decoded.")),
+  rawHeaders: described(mapOf(listOf(orNull(bytes))), 'All values of each.'),
+  decodedKey: optional(described(text, "With 'schema': the JSON of a key that names one.")),
+  undecodable: optional(described(text, "With 'schema': why the value was not decoded.")),
 });
 
 const written = { partition: whole, offset: long };
@@ -107,8 +107,8 @@ export const OFFSETS = record<Library.PartitionOffsets>('PartitionOffsets', {
 export const NEW_TOPIC: MembersOf<Library.NewTopic> = {
   partitions: whole,
   replicationFactor: whole,
-  config: told(object, "Such as retentionMs, with Kafka's other settings by their names in the member extra."),
-  assignment: told(any, "'auto', 'none', or the replicas of each partition."),
+  config: described(object, "Such as retentionMs, with Kafka's other settings by their names in the member extra."),
+  assignment: described(any, "'auto', 'none', or the replicas of each partition."),
   strategy: text,
   firstLeaderEpoch: orZero(whole),
 };
@@ -125,7 +125,7 @@ export const TOPIC = record<Library.TopicInfo>('TopicInfo', {
 
 export const PARTITION = record<Library.PartitionInfo>('PartitionInfo', {
   ...topicPartition,
-  leader: told(whole, '0: it has none.'),
+  leader: described(whole, '0: it has none.'),
   replicas: listOf(whole),
   isr: listOf(whole),
   offlineReplicas: listOf(whole),
@@ -189,7 +189,7 @@ const LINK = record<Library.LinkStatus>('LinkStatus', {
 export const STATUS = record<Omit<Library.ClusterStatus, 'reasons' | 'metadata' | 'brokers'>>('ClusterStatus', {
   leader: orNull(whole),
   term: long,
-  healthy: told(flag, 'Of the Raft nodes and their links.'),
+  healthy: described(flag, 'Of the Raft nodes and their links.'),
   problems: texts,
   brokerProblems: optional(texts),
   nodes: listOf(NODE),
@@ -201,7 +201,7 @@ const registered = {
   version: whole,
   id: whole,
   schemaType: text,
-  isNew: told(flag, 'False: the subject had this version already.'),
+  isNew: described(flag, 'False: the subject had this version already.'),
 };
 export const REGISTERED_SCHEMA = record<typeof registered>('RegisteredSchema', registered);
 
@@ -210,15 +210,15 @@ export const CHECKED_SCHEMA = record<typeof checked>('CheckedSchema', checked);
 
 // ------------------------------------------------------------ groups and clients
 
-export const topics = told(texts, 'Default: those that the group reads.');
+export const topics = described(texts, 'Default: those that the group reads.');
 
 export const OFFSET_RESET: Options<Library.OffsetReset> = {
   to: either(word('earliest', 'latest'), long),
-  time: told(long, 'To the first message from this time on, in milliseconds since 1970.'),
+  time: described(long, 'To the first message from this time on, in milliseconds since 1970.'),
   shiftBy: long,
   topics,
-  partition: told(orZero(whole), 'Default: all partitions.'),
-  validateOnly: told(flag, 'Returns the result without changing anything.'),
+  partition: described(orZero(whole), 'Default: all partitions.'),
+  validateOnly: described(flag, 'Returns the result without changing anything.'),
 };
 
 export const MOVED_OFFSET = record<Library.MovedOffset>('MovedOffset', {
@@ -235,18 +235,18 @@ export const GROUP = record<Omit<Library.ConsumerGroup, 'offsets' | 'partitions'
   assignmentEpoch: optional(whole),
   members: whole,
   lag: longOrNull,
-  waiting: told(longOrNull, 'The messages in its partitions without a committed offset.'),
+  waiting: described(longOrNull, 'The messages in its partitions without a committed offset.'),
 });
 
 const groupPartition = {
   ...topicPartition,
-  offset: told(longOrNull, 'Null: the group has not committed one.'),
+  offset: described(longOrNull, 'Null: the group has not committed one.'),
   endOffset: longOrNull,
-  unread: told(longOrNull, 'The messages after the committed offset, or all without one.'),
-  member: optional(told(text, 'The id of the member that reads it.')),
+  unread: described(longOrNull, 'The messages after the committed offset, or all without one.'),
+  member: optional(described(text, 'The id of the member that reads it.')),
 };
 const describedGroup = {
-  group: told(object, 'With its state and members.'),
+  group: described(object, 'With its state and members.'),
   partitions: listOf(record<typeof groupPartition>('GroupPartition', groupPartition)),
   lag: longOrNull,
   waiting: longOrNull,
@@ -306,28 +306,28 @@ export const CLIENT = record<Library.ClientInfo>('ClientInfo', {
 // ------------------------------------------------------------ faults
 
 export const REQUEST_FAULT: MembersOf<Omit<Library.RequestFault, 'when' | 'hold'>> = {
-  api: told(either(text, texts), "Kafka's name, such as 'Produce', or a list of them. Default: any."),
+  api: described(either(text, texts), "Kafka's name, such as 'Produce', or a list of them. Default: any."),
   broker: whole,
   clientId: text,
   group: text,
   transactionalId: text,
   topic: text,
   partition: orZero(whole),
-  offset: told(long, 'Only requests that write, ask for or commit this offset, or a later one.'),
-  delayMs: told(whole, 'The request waits for this time.'),
-  error: told(either(text, whole), "Kafka's name of an error, such as 'NOT_ENOUGH_REPLICAS', or its number."),
-  disconnect: told(flag, 'Closes the connection instead of responding.'),
-  afterEffect: told(orZero(flag), 'The request takes effect first, and only its response is disturbed.'),
-  endFetchAt: told(orZero(long), 'Fetches deliver only the messages before this offset.'),
-  count: told(either(whole, word('all')), 'How many requests. Default: 1.'),
-  durationMs: told(whole, 'The fault ends this long after its first hit.'),
+  offset: described(long, 'Only requests that write, ask for or commit this offset, or a later one.'),
+  delayMs: described(whole, 'The request waits for this time.'),
+  error: described(either(text, whole), "Kafka's name of an error, such as 'NOT_ENOUGH_REPLICAS', or its number."),
+  disconnect: described(flag, 'Closes the connection instead of responding.'),
+  afterEffect: described(orZero(flag), 'The request takes effect first, and only its response is disturbed.'),
+  endFetchAt: described(orZero(long), 'Fetches deliver only the messages before this offset.'),
+  count: described(either(whole, word('all')), 'How many requests. Default: 1.'),
+  durationMs: described(whole, 'The fault ends this long after its first hit.'),
 };
 
 const disturbance = { id: whole, left: either(whole, word('all')), hits: optional(whole) };
 export const DISTURBANCE = record<typeof disturbance>('Disturbance', disturbance);
 
 export const LINK_FAULTS: MembersOf<Library.LinkFaults> = {
-  delayMs: told(either(whole, listOf(whole)), 'A time, or the least and the most.'),
+  delayMs: described(either(whole, listOf(whole)), 'A time, or the least and the most.'),
   dropRate: number,
   duplicateRate: number,
   reorderRate: number,
@@ -360,7 +360,7 @@ export const REQUEST = record<Library.ClientRequest>('ClientRequest', {
   ...arrived,
   answer: orNull(object),
   answeredAt: time,
-  fault: told(orNull(whole), 'The id of the fault that hit it.'),
+  fault: described(orNull(whole), 'The id of the fault that hit it.'),
   closed: flag,
   error: textOrNull,
   batches: listOf(object),

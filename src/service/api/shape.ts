@@ -41,7 +41,7 @@ export const either = (...choices: Shape[]): Shape => ({ kind: 'either', choices
 export const orNull = (shape: Shape): Shape => ({ ...shape, isNullable: true });
 export const optional = (shape: Shape): Shape => ({ ...shape, isOptional: true });
 export const orZero = (shape: Shape): Shape => ({ ...shape, isZeroMeant: true });
-export const told = (shape: Shape, about: string): Shape => ({ ...shape, about });
+export const described = (shape: Shape, about: string): Shape => ({ ...shape, about });
 
 /** An object whose members the manual describes. */
 export const object = mapOf(any);

@@ -1,7 +1,7 @@
 /**
  * Which unsynced changes are still on the disk after a crash. A test tries all possibilities, or the choice is random.
  */
-import { drawChance, drawFraction, drawInteger, type Random } from '../../random.js';
+import { drawChance, drawFraction, drawInteger, type Random } from '../../random/random.js';
 
 /** `position`: of the change among all `count` unsynced ones, in the order in which they were made. */
 export type Survival = (position: number, count: number) => boolean;

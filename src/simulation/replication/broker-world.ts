@@ -1,7 +1,7 @@
 /** The complete state of one simulation of brokers. */
 import type { Broker } from '../../broker/broker.js';
 import type { PartitionKey } from '../../broker/log/partition-state.js';
-import type { Random } from '../../random.js';
+import type { Random } from '../../random/random.js';
 import { EMPTY_DIGEST } from '../digest.js';
 import { FaultyDisk } from '../disk/faulty-disk.js';
 import { createEventQueue } from '../event-queue.js';

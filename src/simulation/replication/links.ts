@@ -1,8 +1,8 @@
 /** Messages between simulated brokers. They arrive in order and late, and are lost when a link breaks. */
 import type { PeerMessage } from '../../broker/replication/peer-messages.js';
-import { must } from '../../assert.js';
+import { must } from '../../errors/assert.js';
 import { schedule, wholeTicks } from '../event-queue.js';
-import { drawChance } from '../../random.js';
+import { drawChance } from '../../random/random.js';
 import { countFault } from '../faults.js';
 import { happened } from '../world.js';
 import type { BrokerWorld, Life, Link } from './broker-world.js';

@@ -3,7 +3,7 @@ import { Broker } from '../../broker/broker.js';
 import type { BrokerOptions } from '../../broker/shell.js';
 import type { StoreAnswer, StoreMethod } from '../../store/broker-calls.js';
 import type { AlterIsr } from '../../metadata/operations.js';
-import { drawChance, drawFraction } from '../../random.js';
+import { drawChance, drawFraction } from '../../random/random.js';
 import { schedule } from '../event-queue.js';
 import { countFault } from '../faults.js';
 import { happened, log } from '../world.js';

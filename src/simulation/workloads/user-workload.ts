@@ -1,6 +1,6 @@
 /** A user's own state machine as a workload, hosted in the same way as in a cluster. */
-import { must } from '../../assert.js';
-import { drawChance, drawFraction, drawInteger, type Random } from '../../random.js';
+import { must } from '../../errors/assert.js';
+import { drawChance, drawFraction, drawInteger, type Random } from '../../random/random.js';
 import type { StateMachine } from '../../consensus/state-machine/state-machine.js';
 import { hostUserMachine } from '../../consensus/state-machine/user-machine.js';
 import { Violation } from '../checks/violation.js';

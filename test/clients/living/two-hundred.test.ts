@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import { median } from '../../../bench/report/figure.js';
-import { must } from '../../../src/assert.js';
+import { must } from '../../../src/errors/assert.js';
 import { liveThrough, type TestTime } from './driver.js';
 import { SERVICES } from './services.js';
 

@@ -20,7 +20,7 @@ const OPTIONS = { nodes: 1, brokers: 2, proposalTimeoutMs: 60_000 };
 type Part = readonly [firstOffset: number, lastOffset: number, type: number];
 
 /** A session of the group `g` on the only partition of `jobs`. */
-class Sharer {
+class ShareMember {
   readonly #connection: kafka.Connection;
   readonly #topicId: string;
   readonly #memberId: string;
@@ -32,9 +32,9 @@ class Sharer {
     this.#memberId = memberId;
   }
 
-  static async open(cluster: Cluster, brokerId: number, memberId: string): Promise<Sharer> {
+  static async open(cluster: Cluster, brokerId: number, memberId: string): Promise<ShareMember> {
     const { id = '' } = (await cluster.store().getTopic('jobs')) ?? {};
-    return new Sharer(await kafka.Connection.open(cluster.broker(brokerId).address), id, memberId);
+    return new ShareMember(await kafka.Connection.open(cluster.broker(brokerId).address), id, memberId);
   }
 
   #request(parts: readonly Part[]) {
@@ -85,7 +85,7 @@ function shared(name: string, body: (cluster: Cluster) => Promise<void>): void {
 }
 
 shared('messages come back when their connection closes, their session ends or their lock ages', async (cluster) => {
-  const [first, second, third] = await Promise.all(['1', '2', '3'].map((id) => Sharer.open(cluster, 1, id)));
+  const [first, second, third] = await Promise.all(['1', '2', '3'].map((id) => ShareMember.open(cluster, 1, id)));
   assert.is(await first?.fetch(), '0-3#1');
   const waiting = second?.fetch();
   first?.disconnect();
@@ -94,13 +94,13 @@ shared('messages come back when their connection closes, their session ends or t
   assert.is(await third?.fetch(), '2-3#3');
   await cluster.age(30_000);
   assert.is(await third?.acknowledge([[2, 3, ACCEPT]]), ErrorCode.INVALID_RECORD_STATE);
-  for (const sharer of [second, third]) sharer?.disconnect();
+  for (const member of [second, third]) member?.disconnect();
 });
 
 shared('the lag leaves out finished messages, and a new start replaces what the leader knows', async (cluster) => {
-  const sharer = await Sharer.open(cluster, 1, '1');
-  await sharer.fetch();
-  await sharer.acknowledge([
+  const member = await ShareMember.open(cluster, 1, '1');
+  await member.fetch();
+  await member.acknowledge([
     [0, 0, ACCEPT],
     [2, 2, REJECT],
   ]);
@@ -111,9 +111,9 @@ shared('the lag leaves out finished messages, and a new start replaces what the 
     [[1, 2]],
   );
   await moveTo(cluster, 0);
-  assert.is(await sharer.acknowledge([[1, 1, ACCEPT]]), ErrorCode.NOT_LEADER_OR_FOLLOWER);
-  assert.is(await sharer.fetch(), '0-3#1');
-  sharer.disconnect();
+  assert.is(await member.acknowledge([[1, 1, ACCEPT]]), ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  assert.is(await member.fetch(), '0-3#1');
+  member.disconnect();
 });
 
 shared('a rejected message reaches the dead-letter topic at another broker', async (cluster) => {
@@ -128,9 +128,9 @@ shared('a rejected message reaches the dead-letter topic at another broker', asy
   }));
   const resources = [{ resourceType: 32, resourceName: 'g', configs }];
   await kafka.ask(cluster.broker(1).address, kafka.incrementalAlterConfigs, { resources, validateOnly: false });
-  const sharer = await Sharer.open(cluster, 1, '1');
-  await sharer.fetch();
-  await sharer.acknowledge([
+  const member = await ShareMember.open(cluster, 1, '1');
+  await member.fetch();
+  await member.acknowledge([
     [0, 0, ACCEPT],
     [1, 1, REJECT],
     [2, 3, ACCEPT],
@@ -139,14 +139,14 @@ shared('a rejected message reaches the dead-letter topic at another broker', asy
   const facts = ['topic', 'offset', 'group', 'delivery.count'].map((name) => letter?.headers[`__dlq.errors.${name}`]);
   assert.equal([letter?.value, facts], ['b', ['jobs', '1', 'g', '1']]);
   await eventually(async () => (await store.groups.fetchOffsets('g'))[0]?.offset === 4, 'the start to pass it');
-  sharer.disconnect();
+  member.disconnect();
 });
 
 test('confirmed acknowledgements and delivery counts survive the leader and a restart', () =>
   withDataDir(async (dataDir) => {
     const options = { ...OPTIONS, dataDir, snapshotEntries: 3 };
-    const deliver = async (cluster: Cluster): Promise<Sharer> =>
-      Sharer.open(cluster, (await cluster.store().getPartition('jobs', 0))?.leader ?? 0, '1');
+    const deliver = async (cluster: Cluster): Promise<ShareMember> =>
+      ShareMember.open(cluster, (await cluster.store().getPartition('jobs', 0))?.leader ?? 0, '1');
     await withCluster('first life', options, async (cluster) => {
       await fill(cluster);
       const first = await deliver(cluster);
@@ -163,31 +163,31 @@ test('confirmed acknowledgements and delivery counts survive the leader and a re
       const second = await deliver(cluster);
       assert.is(await second.fetch(), '0-0#1,2-2#2,3-3#1');
       assert.is(await second.acknowledge([[3, 3, ACCEPT]], { closes: true }), ErrorCode.NONE);
-      for (const sharer of [first, second]) sharer.disconnect();
+      for (const member of [first, second]) member.disconnect();
     });
     await withCluster('second life', options, async (cluster) => {
       await cluster.topic('jobs').offsets();
-      const sharer = await deliver(cluster);
-      assert.is(await sharer.fetch(), '0-0#2,2-2#3');
-      sharer.disconnect();
+      const member = await deliver(cluster);
+      assert.is(await member.fetch(), '0-0#2,2-2#3');
+      member.disconnect();
     });
   }));
 
 shared('a clear ends the locks of deleted messages, and their holder can still acknowledge them', async (cluster) => {
-  const sharer = await Sharer.open(cluster, 1, 'one');
-  assert.is(await sharer.fetch(), '0-3#1');
+  const member = await ShareMember.open(cluster, 1, 'one');
+  assert.is(await member.fetch(), '0-3#1');
   await cluster.clear();
   await cluster.topic('jobs').send('e');
-  assert.is(await sharer.fetch(), '4-4#1');
+  assert.is(await member.fetch(), '4-4#1');
   assert.is(
-    await sharer.acknowledge([
+    await member.acknowledge([
       [0, 3, RELEASE],
       [4, 4, ACCEPT],
     ]),
     ErrorCode.NONE,
   );
   assert.is((await cluster.store().groups.fetchOffsets('g'))[0]?.offset, 5);
-  sharer.disconnect();
+  member.disconnect();
 });
 
 test.run();

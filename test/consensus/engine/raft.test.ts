@@ -1,13 +1,13 @@
 /** The contract of an engine, for the embedded one: raft-nodes in threads, as a cluster's host starts them. */
 import { randomUUID } from 'node:crypto';
 import { MessageChannel } from 'node:worker_threads';
-import { must } from '../../../src/assert.js';
+import { must } from '../../../src/errors/assert.js';
 import { defaultRaftLimits } from '../../../src/consensus/raft/limits.js';
 import type { Configuration } from '../../../src/consensus/raft/messages.js';
 import type { RaftStatus } from '../../../src/consensus/raft/status.js';
 import { createFilesInMemory } from '../../../src/consensus/storage/node-memory.js';
 import { PROTOCOL_VERSION, type Hello } from '../../../src/consensus/transport/messages.js';
-import type { RaftNodeControl, TransportLinkControl } from '../../../src/messages.js';
+import type { RaftNodeControl, TransportLinkControl } from '../../../src/ports/messages.js';
 import { createActorSystem, nextLife, type Actor } from '../../../src/runtime/actor-system.js';
 import { eventually } from '../../support/deadline.js';
 import { engineContract } from './contract.js';

@@ -1,7 +1,7 @@
 /** When a store answers its reads: once their index is applied, and once there is an answer. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { StoreToHost } from '../../../src/messages.js';
+import type { StoreToHost } from '../../../src/ports/messages.js';
 import { ReadDesk } from '../../../src/consensus/state-machine/read-desk.js';
 import type { HostedStateMachine } from '../../../src/consensus/state-machine/state-machine.js';
 import { NotYet } from '../../../src/consensus/state-machine/state-machine.js';

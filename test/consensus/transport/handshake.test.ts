@@ -6,7 +6,7 @@ import { LinkLimits } from '../../../src/consensus/transport/limits.js';
 import { nextWakeUp, report } from '../../../src/consensus/transport/link-state.js';
 import { receive, setFaults } from '../../../src/consensus/transport/link.js';
 import type { Hello } from '../../../src/consensus/transport/messages.js';
-import { createRandom } from '../../../src/random.js';
+import { createRandom } from '../../../src/random/random.js';
 import { advance, attachLife, createScene, helloOf, nodeOf, restart, settle, type Scene } from './scene.js';
 
 const handshake = suite('transport: handshake');

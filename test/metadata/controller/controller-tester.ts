@@ -16,7 +16,7 @@ const MAX_STEPS = 5;
 const decoder = new TextDecoder();
 
 /** 'notYet': the answer waits for a change of the broker. */
-export type Told = HeartbeatAnswer | 'notYet' | { readonly code: string };
+export type Described = HeartbeatAnswer | 'notYet' | { readonly code: string };
 
 export class ControllerTester {
   readonly metadata: MetadataTester;
@@ -85,7 +85,7 @@ export class ControllerTester {
   }
 
   /** A heartbeat arrives, and all resulting proposals are applied at once, until it is answered. */
-  beat(beat: BrokerHeartbeat): Told {
+  beat(beat: BrokerHeartbeat): Described {
     let told = this.beatOnce(beat);
     for (let steps = 0; told === 'notYet' && steps < MAX_STEPS; steps += 1) {
       this.settle();
@@ -94,13 +94,13 @@ export class ControllerTester {
     return told;
   }
 
-  beatOnce(beat: BrokerHeartbeat): Told {
+  beatOnce(beat: BrokerHeartbeat): Described {
     this.#controller.onRequests([{ type: 'broker_heartbeat', ...beat }], this.#moment());
     return this.askAgain(beat);
   }
 
   /** Asks for a waiting answer again. The broker has sent no new heartbeat. */
-  askAgain(beat: BrokerHeartbeat): Told {
+  askAgain(beat: BrokerHeartbeat): Described {
     const answer = this.#controller.answer({ type: 'broker_heartbeat', ...beat }, this.#moment());
     if (answer instanceof NotYet) return 'notYet';
     const { value, error } = answer as { value?: HeartbeatAnswer; error?: { code: string } };

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/assert.js';
+import { must } from '../../../src/errors/assert.js';
 import { ClusterError, type RequestedTopic } from '../../../src/index.js';
 import { parseKafkaTopics } from '../../../src/metadata/formats/parse-kafka-topics.js';
 import { MANY_TOPICS } from '../../support/many-topics.js';

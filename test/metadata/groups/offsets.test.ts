@@ -7,7 +7,7 @@ import { listOffsets, NO_OFFSETS, withOffsets } from '../../../src/metadata/grou
 import { findGroup } from '../../../src/metadata/groups/group-image.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import { must } from '../../../src/assert.js';
+import { must } from '../../../src/errors/assert.js';
 import { encodeJson, TIME } from '../metadata-tester.js';
 import { createGroupTester, GROUP, type GroupTester } from './group-tester.js';
 

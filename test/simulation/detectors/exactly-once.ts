@@ -4,9 +4,9 @@
  * entry by entry, and another in batches and through snapshots.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { must } from '../../../src/assert.js';
+import { must } from '../../../src/errors/assert.js';
 import { packPayloads, type EntryRun } from '../../../src/consensus/raft/entries.js';
-import { createRandom, drawChance, drawInteger, type Random } from '../../../src/random.js';
+import { createRandom, drawChance, drawInteger, type Random } from '../../../src/random/random.js';
 import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
 import { sealEnvelope, sealOpening, type Answer } from '../../../src/consensus/state-machine/envelope.js';
 import {
@@ -86,13 +86,13 @@ function drawWrite(random: Random, session: Writing, count: number): LogEntry {
   return { payload, operation, isFirst: true };
 }
 
-interface Told {
+interface Described {
   /** The first answer to each operation. */
   readonly answers: Map<string, Answer>;
   readonly forgets: boolean;
 }
 
-function checkAnswer({ operation, isFirst }: LogEntry, answer: Answer, { answers, forgets }: Told): void {
+function checkAnswer({ operation, isFirst }: LogEntry, answer: Answer, { answers, forgets }: Described): void {
   if (operation === null) return;
   const { index, refusal } = answer;
   demand(

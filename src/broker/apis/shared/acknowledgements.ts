@@ -1,6 +1,7 @@
 /**
  * What ShareFetch and ShareAcknowledge have in common: the member, its acknowledgements, and the form of the response.
  */
+import { groupBy } from '../../../collections/group-by.js';
 import type { RequestOf } from '../../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
 import type { shareAcknowledge } from '../../../kafka/protocol/schemas/share-records.js';
@@ -13,7 +14,6 @@ import type { SharedPartition, ShareMember, ShareSession } from '../../share/sha
 import { CLOSING_EPOCH } from '../../share/share-sessions.js';
 import type { RequestContext } from './handler.js';
 import { currentLeaderOf, endpointsFor } from './leader-hints.js';
-import { groupBy } from './repeated-entries.js';
 import { findLedIn, type Led } from './topics.js';
 
 type Request = RequestOf<typeof shareAcknowledge>;

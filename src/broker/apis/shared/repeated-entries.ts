@@ -1,22 +1,8 @@
 /** Joins the entries of a request that name the same thing, so that repeating a name does not multiply the response. */
+import { groupBy } from '../../../collections/group-by.js';
 import { refusesLikeKafka } from '../../findings.js';
 import type { RequestContext } from './handler.js';
 import { invalidRequest } from './outcome.js';
-
-/** The keys are in the order in which they first appear. */
-export function groupBy<Entry>(
-  entries: readonly Entry[],
-  keyOf: (entry: Entry) => string,
-): Map<string, [Entry, ...Entry[]]> {
-  const groups = new Map<string, [Entry, ...Entry[]]>();
-  for (const entry of entries) {
-    const key = keyOf(entry);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [entry]);
-    else group.push(entry);
-  }
-  return groups;
-}
 
 export const LISTED_TWICE = invalidRequest('it is listed more than once');
 

@@ -10,7 +10,7 @@ import { canonicalText, type ValueRule } from '../../../metadata/settings/settin
 import { conflictIn } from '../../../metadata/settings/topic-config-rules.js';
 import { alterConfig, settingText } from '../../../metadata/settings/topic-config.js';
 import { TOPIC_SETTINGS } from '../../../metadata/settings/topic-settings.js';
-import { NEWEST_RULES } from '../../../rules.js';
+import { NEWEST_RULES } from '../../../versions/rules.js';
 import { refusesLikeKafka } from '../../findings.js';
 import type { RequestContext } from './handler.js';
 import { withAdvice } from './kafka-messages.js';

@@ -1,6 +1,6 @@
 /** The parts of node-forge that read stores. It is loaded with the first store that is not PEM. */
 import { createRequire } from 'node:module';
-import { must } from '../../../assert.js';
+import { must } from '../../../errors/assert.js';
 
 /** node-forge holds bytes in texts, one in each character. */
 export interface Asn1 {

@@ -2,7 +2,7 @@
  * `join_group`, by the rules of Kafka's JoinGroup. The answer contains only the member's id. `await_join` returns the
  * rest once the generation is complete.
  */
-import { has } from '../../../rules.js';
+import { has } from '../../../versions/rules.js';
 import type { OperationAnswer } from '../../answer.js';
 import { malformed, rejected } from '../../answer.js';
 import type { Refusal } from '../../partitions/assignment.js';

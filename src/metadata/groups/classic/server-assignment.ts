@@ -5,7 +5,7 @@
  * partitions themselves.
  */
 import { canonicalJson } from '../../../consensus/state-machine/canonical-json.js';
-import { has } from '../../../rules.js';
+import { has } from '../../../versions/rules.js';
 import { rejected, type OperationAnswer } from '../../answer.js';
 import { MAX_ASSIGNED_PARTITIONS } from '../../limits.js';
 import { assignRange, assignUniform, type PartitionCount, type Subscriber } from '../assignors.js';

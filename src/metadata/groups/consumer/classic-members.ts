@@ -3,7 +3,7 @@
  * member leads and no answer waits for others: the server assigns, and each member joins again for its next step
  * towards its partitions.
  */
-import { has } from '../../../rules.js';
+import { has } from '../../../versions/rules.js';
 import type { OperationAnswer } from '../../answer.js';
 import { rejected } from '../../answer.js';
 import type { Refusal } from '../../partitions/assignment.js';

@@ -1,5 +1,5 @@
 /** A heartbeat of a member of the consumer protocol, by the rules of Kafka's ConsumerGroupHeartbeat (KIP-848). */
-import { has } from '../../../rules.js';
+import { has } from '../../../versions/rules.js';
 import type { OperationAnswer } from '../../answer.js';
 import { malformed, rejected } from '../../answer.js';
 import type { Refusal } from '../../partitions/assignment.js';

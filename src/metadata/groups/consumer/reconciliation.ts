@@ -2,7 +2,7 @@
  * How a member of the consumer protocol gets from the partitions that it has to those that it should have, in the steps
  * of KIP-848: first it gives up partitions, then it receives those that no other member has.
  */
-import { has } from '../../../rules.js';
+import { has } from '../../../versions/rules.js';
 import type { Assignment } from '../assignors.js';
 import type { ConsumerMember, GroupMember } from '../group-member.js';
 import type { MemberList } from '../member-list.js';

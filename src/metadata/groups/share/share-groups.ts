@@ -31,7 +31,12 @@ export function emptyShareGroup(groupId: string, timestamp: number): Group {
 }
 
 /** Members leave or are removed. As in Kafka, their partitions are distributed at the next heartbeat. */
-export function withoutSharers(image: ReadableImage, group: Group, ids: Iterable<string>, timestamp: number): Group {
+export function withoutShareMembers(
+  image: ReadableImage,
+  group: Group,
+  ids: Iterable<string>,
+  timestamp: number,
+): Group {
   const { assignmentEpoch = group.generation, ...rest } = group;
   const members = group.members.without(ids).map((member) => ({ ...member, ready: false }));
   const next = { ...rest, generation: nextEpoch(group), subscribed: subscribedTopicsOf(image, members) };
@@ -44,7 +49,7 @@ interface Beat extends ChangedConsumer {
 }
 
 /** After a heartbeat of the member, which then has its target. Returns the same group if nothing has changed. */
-export function withSharer(image: ReadableImage, known: Group, beat: Beat, timestamp: number): Group {
+export function withShareMember(image: ReadableImage, known: Group, beat: Beat, timestamp: number): Group {
   const { before, member, isDelayed } = beat;
   const members = member === before ? known.members : known.members.with(member);
   const subscribed = subscribedTopicsOf(image, members);
@@ -94,10 +99,10 @@ function withTargets(
   topics: readonly SubscribedTopic[],
   rules: number,
 ): Group {
-  const sharers = [...group.members].filter(isConsumer).map(({ memberId, consumer }) => {
+  const subscribers = [...group.members].filter(isConsumer).map(({ memberId, consumer }) => {
     return { memberId, topics: topicIdsFor(consumer, topics, rules), owned: consumer.target };
   });
-  const targets = assignShares(sharers, new Map(topics.map(({ topicId, partitions }) => [topicId, partitions])));
+  const targets = assignShares(subscribers, new Map(topics.map(({ topicId, partitions }) => [topicId, partitions])));
   const members = group.members.map((member) => {
     const consumer = { ...(member as Consumer).consumer, target: targets.get(member.memberId) ?? NO_PARTITIONS };
     return { ...member, consumer, ready: false };

@@ -1,5 +1,5 @@
 /** A heartbeat of a member of a share group, by the rules of Kafka's ShareGroupHeartbeat. */
-import { has } from '../../../rules.js';
+import { has } from '../../../versions/rules.js';
 import { rejected, type OperationAnswer } from '../../answer.js';
 import type { ReadableImage } from '../../image.js';
 import type { Refusal } from '../../partitions/assignment.js';
@@ -10,7 +10,7 @@ import { groupNotFound, refuseFull, staleMemberEpoch, unknownMember } from '../g
 import type { Group } from '../group-record.js';
 import { refuseType } from '../group-types.js';
 import { areSameSets, NO_PARTITIONS } from '../partition-sets.js';
-import { emptyShareGroup, withoutSharers, withSharer } from './share-groups.js';
+import { emptyShareGroup, withoutShareMembers, withShareMember } from './share-groups.js';
 
 export function applyShareHeartbeat(
   image: ReadableImage,
@@ -27,9 +27,14 @@ export function applyShareHeartbeat(
   if (wrong !== undefined) return wrong;
   if (memberEpoch === LEAVES) {
     const answer = { memberId, memberEpoch, assignment: null };
-    return { value: { group: withoutSharers(image, group, [memberId], timestamp), answer } };
+    return { value: { group: withoutShareMembers(image, group, [memberId], timestamp), answer } };
   }
-  const next = withSharer(image, group, { before, member: changed(beat, before, image.rules), isDelayed }, timestamp);
+  const next = withShareMember(
+    image,
+    group,
+    { before, member: changed(beat, before, image.rules), isDelayed },
+    timestamp,
+  );
   const { consumer } = next.members.find(memberId) as Consumer;
   // After a lost response, a client names its topics again.
   const isFull = memberEpoch === 0 || beat.changes.topics !== undefined;

@@ -5,7 +5,7 @@
 import type { Assignment } from '../assignors.js';
 import { lookUpIn } from '../partition-sets.js';
 
-export interface Sharer {
+export interface ShareMember {
   readonly memberId: string;
   /** Ids of existing topics. */
   readonly topics: readonly string[];
@@ -22,7 +22,7 @@ interface Place {
 }
 
 /** `counts`: the number of partitions of each topic. The result has every member. */
-export function assignShares(members: readonly Sharer[], counts: ReadonlyMap<string, number>): Shares {
+export function assignShares(members: readonly ShareMember[], counts: ReadonlyMap<string, number>): Shares {
   const shares: Shares = new Map(members.map(({ memberId }) => [memberId, {}]));
   const isAlike = new Set(members.map(({ topics }) => topics.join())).size === 1;
   const pools = isAlike ? [members[0]?.topics ?? []] : Array.from(counts.keys(), (topic) => [topic]);
@@ -41,7 +41,7 @@ export function assignShares(members: readonly Sharer[], counts: ReadonlyMap<str
   return shares;
 }
 
-function distribute(members: readonly Sharer[], places: readonly Place[], shares: Shares): void {
+function distribute(members: readonly ShareMember[], places: readonly Place[], shares: Shares): void {
   const total = places.length * (places[0]?.free ?? 0);
   const wishes = members.map(({ memberId, owned }) => {
     const has = lookUpIn(owned);

@@ -4,8 +4,8 @@ import { useState } from 'preact/hooks';
 import type { BrokerLinkStatus } from '../../../index.js';
 import { useAbilities } from '../../abilities.js';
 import { post } from '../../api.js';
-import { DeedButton } from '../../components/deed-button.js';
-import { useDeed, type Deed } from '../../components/deed.js';
+import { ActionButton } from '../../components/action-button.js';
+import { useAction, type Action } from '../../components/action.js';
 import { Dialog, DialogButton } from '../../components/dialog.js';
 import { NumberField } from '../../components/fields.js';
 import { Listing } from '../../components/listing.js';
@@ -15,7 +15,7 @@ import { usePolled } from '../../components/polling.js';
 import { whole } from '../../state/numbers.js';
 
 export function BrokerLinks(): JSX.Element {
-  const deed = useDeed();
+  const action = useAction();
   const { value, failure } = usePolled<BrokerLinkStatus[]>('/v1/broker-links');
   return (
     <Panel title="Links between brokers" aside={<span class="note">for replication</span>}>
@@ -31,11 +31,11 @@ export function BrokerLinks(): JSX.Element {
           useAbilities().mayChange && {
             name: 'actions',
             kind: 'buttons',
-            cell: (link) => <LinkDeeds link={link} deed={deed} />,
+            cell: (link) => <LinkActions link={link} action={action} />,
           },
         ]}
       />
-      <FailureNote failure={deed.failure} onDismiss={deed.dismiss} />
+      <FailureNote failure={action.failure} onDismiss={action.dismiss} />
     </Panel>
   );
 }
@@ -45,7 +45,7 @@ function stateOf({ isCut, delayMs }: BrokerLinkStatus): string {
   return delayMs > 0 ? `! slowed by ${whole(delayMs)} ms` : 'no fault';
 }
 
-function LinkDeeds({ link, deed }: { readonly link: BrokerLinkStatus; readonly deed: Deed }): JSX.Element {
+function LinkActions({ link, action }: { readonly link: BrokerLinkStatus; readonly action: Action }): JSX.Element {
   const { ends, isCut, delayMs } = link;
   const path = `/v1/broker-links/${ends.join('/')}`;
   const name = `the link between brokers ${ends.join(' and ')}`;
@@ -62,13 +62,13 @@ function LinkDeeds({ link, deed }: { readonly link: BrokerLinkStatus; readonly d
     </Dialog>
   );
   return (
-    <div class="deeds">
+    <div class="actions">
       {(isCut || delayMs > 0) && (
-        <DeedButton text="Heal" label={`Heal ${name}`} deed={deed} request={() => post(`${path}/heal`)} />
+        <ActionButton text="Heal" label={`Heal ${name}`} action={action} request={() => post(`${path}/heal`)} />
       )}
       {!isCut && <DialogButton text="Slow" label={`Slow ${name}`} dialog={slow} />}
       {!isCut && (
-        <DeedButton text="Cut" label={`Cut ${name}`} isDanger deed={deed} request={() => post(`${path}/cut`)} />
+        <ActionButton text="Cut" label={`Cut ${name}`} isDanger action={action} request={() => post(`${path}/cut`)} />
       )}
     </div>
   );

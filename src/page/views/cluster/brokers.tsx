@@ -4,8 +4,8 @@ import type { BrowsedBroker } from '../../../index.js';
 import type { BrokerPicture } from '../../../service/picture.js';
 import { useAbilities } from '../../abilities.js';
 import { post } from '../../api.js';
-import { useDeed, type Deed } from '../../components/deed.js';
-import { DeedButton } from '../../components/deed-button.js';
+import { useAction, type Action } from '../../components/action.js';
+import { ActionButton } from '../../components/action-button.js';
 import { Listing } from '../../components/listing.js';
 import { Name } from '../../components/name.js';
 import { useServedPage } from '../../components/paging.js';
@@ -18,7 +18,7 @@ import { usePageState } from '../../store.js';
 
 /** `isBrief`: without the buttons, and with a link to the view that has them. */
 export function Brokers({ isBrief = false }: { readonly isBrief?: boolean }): JSX.Element {
-  const deed = useDeed();
+  const action = useAction();
   const { picture } = usePageState();
   const hasButtons = useAbilities().mayChange && !isBrief;
   const list = useServedPage<BrowsedBroker>('/v1/browse/brokers', {}, { term: 'brokers', size: 15 });
@@ -60,18 +60,18 @@ export function Brokers({ isBrief = false }: { readonly isBrief?: boolean }): JS
               kind: 'buttons',
               cell(broker) {
                 const running = runningOf(broker);
-                return running !== undefined && <BrokerDeeds broker={running} deed={deed} />;
+                return running !== undefined && <BrokerActions broker={running} action={action} />;
               },
             },
           ]}
         />
       </div>
-      <FailureNote failure={deed.failure} onDismiss={deed.dismiss} />
+      <FailureNote failure={action.failure} onDismiss={action.dismiss} />
     </Panel>
   );
 }
 
-const DEEDS: Readonly<Record<BrokerPicture['state'], readonly string[]>> = {
+const ACTIONS: Readonly<Record<BrokerPicture['state'], readonly string[]>> = {
   running: ['Kill', 'Stop', 'Pause'],
   paused: ['Kill', 'Stop', 'Resume'],
   stopped: ['Restart'],
@@ -79,22 +79,22 @@ const DEEDS: Readonly<Record<BrokerPicture['state'], readonly string[]>> = {
   failed: ['Restart'],
 };
 
-function BrokerDeeds({
+function BrokerActions({
   broker: { id, state },
-  deed,
+  action,
 }: {
   readonly broker: BrokerPicture;
-  readonly deed: Deed;
+  readonly action: Action;
 }): JSX.Element {
   return (
-    <div class="deeds">
-      {DEEDS[state].map((name) => (
-        <DeedButton
+    <div class="actions">
+      {ACTIONS[state].map((name) => (
+        <ActionButton
           key={name}
           text={name}
           label={`${name} broker ${id}`}
           isDanger={name === 'Kill' || name === 'Stop'}
-          deed={deed}
+          action={action}
           request={() => post(`/v1/brokers/${id}/${name.toLowerCase()}`)}
         />
       ))}

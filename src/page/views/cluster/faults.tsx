@@ -3,8 +3,8 @@ import type { JSX } from 'preact';
 import type { FaultInForce } from '../../../cluster/faults/faults-in-force.js';
 import type { Picture } from '../../../service/picture.js';
 import { post, remove } from '../../api.js';
-import { DeedButton } from '../../components/deed-button.js';
-import { useDeed } from '../../components/deed.js';
+import { ActionButton } from '../../components/action-button.js';
+import { useAction } from '../../components/action.js';
 import { DialogButton } from '../../components/dialog.js';
 import { Listing } from '../../components/listing.js';
 import { usePageOf } from '../../components/paging.js';
@@ -17,7 +17,7 @@ import { Disturb } from './disturb.js';
 const VERBS = { end: 'End', heal: 'Heal', restart: 'Restart', resume: 'Resume' } as const;
 
 export function Faults({ picture: { readOnly, brokers } }: { readonly picture: Picture }): JSX.Element {
-  const deed = useDeed();
+  const action = useAction();
   const { value, failure } = usePolled<FaultInForce[]>('/v1/faults');
   const ids = brokers.map(({ id }) => id);
   const disturb = !readOnly && ids.length > 0 && (
@@ -37,17 +37,17 @@ export function Faults({ picture: { readOnly, brokers } }: { readonly picture: P
             name: 'actions',
             kind: 'buttons',
             cell: ({ text, path, remedy }) => (
-              <DeedButton
+              <ActionButton
                 text={VERBS[remedy]}
                 label={`${VERBS[remedy]}: ${visibleName(text)}`}
-                deed={deed}
+                action={action}
                 request={() => (remedy === 'end' ? remove(path) : post(`${path}/${remedy}`))}
               />
             ),
           },
         ]}
       />
-      <FailureNote failure={deed.failure} onDismiss={deed.dismiss} />
+      <FailureNote failure={action.failure} onDismiss={action.dismiss} />
     </Panel>
   );
 }

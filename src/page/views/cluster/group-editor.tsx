@@ -12,7 +12,7 @@ import {
   oneGroup,
   type Groups,
 } from '../../state/groups.js';
-import { useDeed } from '../../components/deed.js';
+import { useAction } from '../../components/action.js';
 import { FailureNote, Panel } from '../../components/panel.js';
 
 interface GroupEditorProps {
@@ -22,12 +22,12 @@ interface GroupEditorProps {
 }
 
 export function GroupEditor({ picture, groups, onGroups }: GroupEditorProps): JSX.Element {
-  const deed = useDeed();
+  const action = useAction();
   const ids = picture.nodes.map(({ id }) => id);
   const split = isSplit(groups, ids);
   const cuts = cutsOf(groups, ids).map(([a, b]) => `${a}–${b}`);
   const partition = async (): Promise<void> => {
-    const done = await deed.run('partition', () => post('/v1/partition', { groups: groupLists(groups, ids) }));
+    const done = await action.run('partition', () => post('/v1/partition', { groups: groupLists(groups, ids) }));
     if (done) onGroups(oneGroup);
   };
   return (
@@ -54,12 +54,12 @@ export function GroupEditor({ picture, groups, onGroups }: GroupEditorProps): JS
       <p class="note" role="status">
         {split ? `Cuts ${cuts.join(', ')}.` : 'All nodes are in one group, so no link will be cut.'}
       </p>
-      <div class="deeds">
+      <div class="actions">
         <button
           type="button"
           class="danger"
           disabled={!split}
-          aria-busy={deed.busy !== null}
+          aria-busy={action.busy !== null}
           onClick={() => void partition()}
         >
           Partition
@@ -68,7 +68,7 @@ export function GroupEditor({ picture, groups, onGroups }: GroupEditorProps): JS
           Clear groups
         </button>
       </div>
-      <FailureNote failure={deed.failure} onDismiss={deed.dismiss} />
+      <FailureNote failure={action.failure} onDismiss={action.dismiss} />
     </Panel>
   );
 }

@@ -5,7 +5,7 @@ import { post } from '../../api.js';
 import type { Picture } from '../../../service/picture.js';
 import { compact, plural, whole } from '../../state/numbers.js';
 import type { DirectionTraffic } from '../../state/traffic.js';
-import { useDeed } from '../../components/deed.js';
+import { useAction } from '../../components/action.js';
 import { NumberField } from '../../components/fields.js';
 import type { Selection } from '../../state/link-text.js';
 import { FailureNote } from '../../components/panel.js';
@@ -46,12 +46,12 @@ function trafficText(traffic: DirectionTraffic | undefined, reconnects: number):
 
 /** What a direction has now is what the fields begin with. */
 function FaultForm({ selection: { from, to }, traffic }: Pick<LinkEditorProps, 'selection' | 'traffic'>): JSX.Element {
-  const deed = useDeed();
+  const action = useAction();
   const { delayMs = 0, dropRate = 0 } = traffic?.report.faults ?? {};
   const [delay, setDelay] = useState(String(typeof delayMs === 'number' ? delayMs : delayMs[1]));
   const [drop, setDrop] = useState(String(dropRate * 100));
   const ask = (verb: 'cut' | 'faults' | 'heal', body: object): void => {
-    void deed.run(verb, () => post(`/v1/links/${from}/${to}/${verb}`, body));
+    void action.run(verb, () => post(`/v1/links/${from}/${to}/${verb}`, body));
   };
   const faults = { delayMs: Number(delay), dropRate: Number(drop) / 100 };
   return (
@@ -65,15 +65,15 @@ function FaultForm({ selection: { from, to }, traffic }: Pick<LinkEditorProps, '
         <NumberField step="any" least={0} name="Delay, ms" value={delay} most={60_000} onValue={setDelay} />
         <NumberField step="any" least={0} name="Drop, %" value={drop} most={100} onValue={setDrop} />
       </div>
-      <div class="deeds">
-        <button type="submit" aria-busy={deed.busy === 'faults'}>
+      <div class="actions">
+        <button type="submit" aria-busy={action.busy === 'faults'}>
           Apply to {from}→{to}
         </button>
         <button type="button" onClick={() => ask('faults', faults)}>
           Apply to both
         </button>
       </div>
-      <div class="deeds">
+      <div class="actions">
         <button
           type="button"
           class="danger"
@@ -96,7 +96,7 @@ function FaultForm({ selection: { from, to }, traffic }: Pick<LinkEditorProps, '
           Heal link
         </button>
       </div>
-      <FailureNote failure={deed.failure} onDismiss={deed.dismiss} />
+      <FailureNote failure={action.failure} onDismiss={action.dismiss} />
     </form>
   );
 }

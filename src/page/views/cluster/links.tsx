@@ -4,11 +4,11 @@
 import type { JSX } from 'preact';
 import { post } from '../../api.js';
 import type { Picture } from '../../../service/picture.js';
-import { faultText } from '../../../link-fault-text.js';
+import { faultText } from '../../../cluster/faults/link-fault-text.js';
 import type { Selection } from '../../state/link-text.js';
 import { compact } from '../../state/numbers.js';
 import { directionKey, type DirectionTraffic } from '../../state/traffic.js';
-import { useDeed } from '../../components/deed.js';
+import { useAction } from '../../components/action.js';
 import { LinkEditor } from './link-editor.js';
 import { FailureNote, Panel } from '../../components/panel.js';
 
@@ -20,13 +20,13 @@ interface LinksProps {
 }
 
 export function Links({ picture, traffic, selection, onSelect }: LinksProps): JSX.Element {
-  const deed = useDeed();
+  const action = useAction();
   const ids = picture.nodes.map(({ id }) => id);
   const healAll = (): void => {
-    void deed.run('heal', () => post('/v1/heal'));
+    void action.run('heal', () => post('/v1/heal'));
   };
   const heal = !picture.readOnly && (
-    <button type="button" onClick={healAll} aria-busy={deed.busy === 'heal'}>
+    <button type="button" onClick={healAll} aria-busy={action.busy === 'heal'}>
       Heal all links
     </button>
   );
@@ -67,7 +67,7 @@ export function Links({ picture, traffic, selection, onSelect }: LinksProps): JS
           </tbody>
         </table>
       </div>
-      <FailureNote failure={deed.failure} onDismiss={deed.dismiss} />
+      <FailureNote failure={action.failure} onDismiss={action.dismiss} />
       {selection === null ? (
         <p class="note">Select a direction for details{picture.readOnly ? '' : ', or to cut it or add faults'}.</p>
       ) : (

@@ -6,23 +6,23 @@ import { logWindow, type LogWindow } from '../../state/log-window.js';
 import { leavesNoMajority, roleText, termTone } from '../../state/node-text.js';
 import { whole } from '../../state/numbers.js';
 import { ConfirmedButton } from '../../components/confirmed-button.js';
-import { useDeed, type Deed } from '../../components/deed.js';
+import { useAction, type Action } from '../../components/action.js';
 import { LogEntries } from './log-entries.js';
 import { LogStrip } from './log-strip.js';
 import { FailureNote, Panel } from '../../components/panel.js';
 
 export function Nodes({ picture }: { readonly picture: Picture }): JSX.Element {
-  const deed = useDeed();
+  const action = useAction();
   const window = logWindow(picture.nodes);
   const scale = `entries ${whole(window.from + 1)} to ${whole(window.to)}`;
   return (
     <Panel title="Nodes" aside={<span class="note">{scale}</span>}>
       <ul class="nodes">
         {picture.nodes.map((node) => (
-          <NodeRow key={node.id} node={node} picture={picture} window={window} deed={deed} />
+          <NodeRow key={node.id} node={node} picture={picture} window={window} action={action} />
         ))}
       </ul>
-      <FailureNote failure={deed.failure} onDismiss={deed.dismiss} />
+      <FailureNote failure={action.failure} onDismiss={action.dismiss} />
       <LogEntries />
     </Panel>
   );
@@ -32,10 +32,10 @@ interface NodeRowProps {
   readonly node: NodePicture;
   readonly picture: Picture;
   readonly window: LogWindow;
-  readonly deed: Deed;
+  readonly action: Action;
 }
 
-function NodeRow({ node, picture, window, deed }: NodeRowProps): JSX.Element {
+function NodeRow({ node, picture, window, action }: NodeRowProps): JSX.Element {
   const { id, term, role } = node;
   const leads = id === picture.leader;
   return (
@@ -52,20 +52,20 @@ function NodeRow({ node, picture, window, deed }: NodeRowProps): JSX.Element {
         </span>
       </div>
       <LogStrip node={node} window={window} />
-      {!picture.readOnly && <NodeDeeds node={node} picture={picture} deed={deed} />}
+      {!picture.readOnly && <NodeActions node={node} picture={picture} action={action} />}
     </li>
   );
 }
 
-function NodeDeeds({ node, picture, deed }: Omit<NodeRowProps, 'window'>): JSX.Element {
+function NodeActions({ node, picture, action }: Omit<NodeRowProps, 'window'>): JSX.Element {
   const { id, role, paused } = node;
   const ask = (verb: string) => (): void => {
-    void deed.run(`${verb} ${id}`, () => post(`/v1/nodes/${id}/${verb}`));
+    void action.run(`${verb} ${id}`, () => post(`/v1/nodes/${id}/${verb}`));
   };
-  const isBusy = (verb: string): boolean => deed.busy === `${verb} ${id}`;
+  const isBusy = (verb: string): boolean => action.busy === `${verb} ${id}`;
   if (role === 'stopped') {
     return (
-      <div class="deeds">
+      <div class="actions">
         <button type="button" onClick={ask('restart')} aria-busy={isBusy('restart')} aria-label={`Restart node ${id}`}>
           Restart
         </button>
@@ -73,7 +73,7 @@ function NodeDeeds({ node, picture, deed }: Omit<NodeRowProps, 'window'>): JSX.E
     );
   }
   return (
-    <div class="deeds">
+    <div class="actions">
       {leavesNoMajority(picture.nodes, id) ? (
         <ConfirmedButton
           verb="Kill"

@@ -34,7 +34,7 @@ export function GroupView({ groupId }: { readonly groupId: string }): JSX.Elemen
   return (
     <>
       <ViewHead title={groupId} parent={PARENT} facts={served === null ? [] : factsOf(served)}>
-        {mayChange && served !== null && <GroupDeeds {...served} />}
+        {mayChange && served !== null && <GroupActions {...served} />}
       </ViewHead>
       <FailureNote failure={isMissing ? null : failure} />
       {isMissing && <p class="panel none">There is no such group. It appears here once a consumer joins it.</p>}
@@ -61,7 +61,7 @@ function factsOf({ group, lag, waiting }: ServedGroup): ([string, JSX.Element | 
   ];
 }
 
-function GroupDeeds({ group: { groupId, members }, partitions }: ServedGroup): JSX.Element {
+function GroupActions({ group: { groupId, members }, partitions }: ServedGroup): JSX.Element {
   const topics = [...new Set(partitions.map(({ topic }) => topic))];
   return (
     <>

@@ -21,7 +21,7 @@ export function MessageSearch({ children }: { readonly children: ComponentChildr
           isChecked={follow !== 'false'}
           onChange={(isChecked) => changeQuery({ follow: isChecked ? '' : 'false', open: '' })}
         />
-        <div class="deeds">{children}</div>
+        <div class="actions">{children}</div>
       </div>
       <div class="fields filters">
         <TextField name="Key" example="any" {...key} />

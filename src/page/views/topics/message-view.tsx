@@ -147,7 +147,7 @@ function Value({ message, expected }: PartProps): JSX.Element {
   return (
     <>
       <div class="toolbar">
-        <div class="deeds" role="radiogroup" aria-label="Form of the value">
+        <div class="actions" role="radiogroup" aria-label="Form of the value">
           {FORMS.map(([each, name]) => (
             <label key={each} class="choice">
               <input

@@ -5,7 +5,7 @@ import type { TracedMessage } from '../../../index.js';
 import type { SubjectPage } from '../../../service/schema-routes.js';
 import { useAbilities } from '../../abilities.js';
 import { pathOf, read } from '../../api.js';
-import { useDeed } from '../../components/deed.js';
+import { useAction } from '../../components/action.js';
 import { Checkbox, NumberField, TextField } from '../../components/fields.js';
 import { FailureNote } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';
@@ -18,7 +18,7 @@ import { useTopicSubjects, type TopicSubjects } from './topic-subjects.js';
 const PARTS = ['value', 'key'] as const;
 
 export function SendForm({ topic }: { readonly topic: string }): JSX.Element {
-  const deed = useDeed();
+  const action = useAction();
   const form = useRef<HTMLFormElement>(null);
   const [key, setKey] = useState('');
   const [value, setValue] = useState('');
@@ -50,7 +50,7 @@ export function SendForm({ topic }: { readonly topic: string }): JSX.Element {
       aria-label="Write a message"
       onSubmit={(event) => {
         event.preventDefault();
-        void deed.run('send', send);
+        void action.run('send', send);
       }}
     >
       <h2>Write a message</h2>
@@ -74,15 +74,15 @@ export function SendForm({ topic }: { readonly topic: string }): JSX.Element {
         </div>
       )}
       <TextField name="Headers" kind="lines" example="trace: 1" value={headers} onValue={setHeaders} />
-      <div class="deeds">
-        <button type="submit" class="primary" aria-busy={deed.busy !== null}>
+      <div class="actions">
+        <button type="submit" class="primary" aria-busy={action.busy !== null}>
           Write
         </button>
         <span class="note" role="status">
           {traced !== null && `Written to partition ${traced.partition} at offset ${whole(traced.offset)}.`}
         </span>
       </div>
-      <FailureNote failure={deed.failure} onDismiss={deed.dismiss} />
+      <FailureNote failure={action.failure} onDismiss={action.dismiss} />
       {traced !== null && <MessagePath copies={traced.copies} />}
     </form>
   );

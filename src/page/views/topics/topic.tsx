@@ -42,7 +42,7 @@ export function TopicView({ topic, tab }: TopicProps & { readonly tab: string | 
   return (
     <>
       <ViewHead title={topic} parent={PARENT} facts={row === undefined ? [] : factsOf(row, brokers > 0)}>
-        {mayChange && row !== undefined && <TopicDeeds topic={topic} />}
+        {mayChange && row !== undefined && <TopicActions topic={topic} />}
       </ViewHead>
       <FailureNote failure={failure} />
       <Replacement row={row} />
@@ -92,7 +92,7 @@ function factsOf(row: TopicRow, hasMessages: boolean): ([string, JSX.Element | s
   ];
 }
 
-function TopicDeeds({ topic }: TopicProps): JSX.Element {
+function TopicActions({ topic }: TopicProps): JSX.Element {
   const { brokers, hasRegistry } = useAbilities();
   const path = pathOf('topics', topic);
   const warning =

@@ -1,7 +1,7 @@
 /** Writes Avro's binary encoding of what `decode.ts` gives, also after a trip through JSON. */
 import { types } from 'node:util';
-import { parseJson } from '../../../exact-json.js';
-import { isPlainObject } from '../../../objects.js';
+import { parseJson } from '../../../text/exact-json.js';
+import { isPlainObject } from '../../../input/objects.js';
 import { UnfitData } from '../format.js';
 import { printJson } from '../json-text.js';
 import { MAX_DECODED_VALUES, MAX_DEPTH } from '../limits.js';

@@ -1,5 +1,5 @@
 /** Compiles a schema and its references into rules. What breaks its draft is left out. A URL is only a name here. */
-import { isObject } from '../../../objects.js';
+import { isObject } from '../../../input/objects.js';
 import { InvalidSchema } from '../format.js';
 import { MAX_DEPTH, MAX_STEP_LENGTH, MAX_URL_LENGTH } from '../limits.js';
 import { findDraft, readKeywords, type Draft } from './keywords.js';

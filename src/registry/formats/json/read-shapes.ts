@@ -1,7 +1,7 @@
 /**
  * Turns a schema into shapes, and notes what Confluent's registry would refuse. Like that, it reads only what is used.
  */
-import { must } from '../../../assert.js';
+import { must } from '../../../errors/assert.js';
 import { isInt, isMembers, Numeral, printJson, type Json, type Members } from '../json-text.js';
 import { MAX_STEP_LENGTH } from '../limits.js';
 import { isUri, Locator, type Place } from './locate.js';

@@ -1,7 +1,7 @@
 /** Finds the changes between two Protobuf files that Confluent counts as incompatible. */
+import { groupBy } from '../../../collections/group-by.js';
 import { Undecidable, type Incompatibility } from '../format.js';
 import { MAX_COMPARISONS } from '../limits.js';
-import { groupBy } from './file.js';
 import type { LinkedFile } from './link.js';
 import { SCALARS } from './scalars.js';
 import { findMapFields, type LinkedField, type MessageType } from './types.js';

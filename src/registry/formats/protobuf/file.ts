@@ -1,4 +1,5 @@
 /** One .proto file, whether it came as text or as a descriptor. The names of types are as they were written. */
+import { groupBy } from '../../../collections/group-by.js';
 
 /** A literal as .proto text has it, a list, or the members between braces, each with a name of its own. */
 export type OptionValue = string | { readonly items: readonly OptionValue[] } | { readonly members: readonly Option[] };
@@ -140,15 +141,4 @@ export function entryNameOf(fieldName: string): string {
 
 export function sortBy<Item>(items: readonly Item[], keyOf: (item: Item) => string | number): Item[] {
   return items.toSorted((a, b) => Number(keyOf(a) > keyOf(b)) - Number(keyOf(a) < keyOf(b)));
-}
-
-/** As `Map.groupBy`, which Node 20 lacks. */
-export function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): Map<Key, Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item)) ?? [];
-    groups.set(keyOf(item), group);
-    group.push(item);
-  }
-  return groups;
 }

@@ -1,6 +1,7 @@
 /** Finds what is wrong with a linked file. Confluent's registry checks little of it, unless `validateFields` is set. */
+import { groupBy } from '../../../collections/group-by.js';
 import type { Flaw } from '../format.js';
-import { extensionsOf, findLiteral, groupBy, isMapEntry, MAX_FIELD_NUMBER } from './file.js';
+import { extensionsOf, findLiteral, isMapEntry, MAX_FIELD_NUMBER } from './file.js';
 import type { Container, Field, Message, ProtoFile } from './file.js';
 import type { LinkedFile } from './link.js';
 import { isQuoted, spellDefault } from './literals.js';

@@ -1,8 +1,9 @@
 /** Turns a descriptor into a `ProtoFile`. */
+import { groupBy } from '../../../collections/group-by.js';
 import { InvalidSchema } from '../format.js';
 import { EDITIONS, LABELS, TYPE_CODES, VISIBILITIES } from './descriptor.js';
 import type * as described from './descriptor.js';
-import { groupBy, isMapEntry, sortBy } from './file.js';
+import { isMapEntry, sortBy } from './file.js';
 import type { Container, Declaration, Enum, Field, Import, Message, Option, ProtoFile, Range } from './file.js';
 import type { Service, TypeDeclaration } from './file.js';
 import { isWord, quote, unquote } from './literals.js';

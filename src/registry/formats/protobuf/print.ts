@@ -1,7 +1,8 @@
 /** Writes a file as .proto text, in Confluent's layout: two blanks for a level, and each kind of member together. */
+import { groupBy } from '../../../collections/group-by.js';
 import { InvalidSchema } from '../format.js';
 import { MAX_PROTOBUF_TEXT_LENGTH } from '../limits.js';
-import { groupBy, isEdition, MAX_FIELD_NUMBER, sortBy } from './file.js';
+import { isEdition, MAX_FIELD_NUMBER, sortBy } from './file.js';
 import type { Container, Enum, Field, Message, Method, Option, OptionValue, ProtoFile, Range } from './file.js';
 import type { Service, TypeDeclaration } from './file.js';
 import { isQuoted, quoteLoosely, readLoosely, spellDefault } from './literals.js';

@@ -4,7 +4,7 @@
  */
 import type { EtcdLogInput } from '../../../../src/etcd/log/inputs.js';
 import type { KvFailure, Txn } from '../../../../src/etcd/log/kv.js';
-import { drawChance, drawFraction, drawInteger } from '../../../../src/random.js';
+import { drawChance, drawFraction, drawInteger } from '../../../../src/random/random.js';
 import type { EtcdModel, Revision } from './etcd-model.js';
 import type { VirtualTime } from './virtual-time.js';
 

@@ -10,7 +10,7 @@
  * with `UnknownOperation`, and such members are ignored. The wording of errors is not a rule, and may change at any
  * time.
  */
-import { ClusterError } from './errors.js';
+import { ClusterError } from '../errors/errors.js';
 
 /** What each version changed. The position in the list is the version's number. */
 const VERSIONS = [

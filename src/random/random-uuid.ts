@@ -1,6 +1,6 @@
 /** Random UUIDs of version 4 for the start of a cluster, which would otherwise load `node:crypto` only for them. */
 import { randomBytes } from 'node:crypto';
-import { readRandomDevice } from './platform/random-device.js';
+import { readRandomDevice } from '../platform/random-device.js';
 
 const UUID_BYTES = 16;
 

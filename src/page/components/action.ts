@@ -3,27 +3,27 @@ import { useState } from 'preact/hooks';
 import { asFailure, type ApiFailure } from '../api.js';
 import { askAllAgain } from './polling.js';
 
-export interface Deed {
+export interface Action {
   /** The name of the running request. Null: none. */
   readonly busy: string | null;
   readonly failure: ApiFailure | null;
   /** Resolves to whether the request succeeded. Does nothing while another one is running. */
-  readonly run: (name: string, deed: () => Promise<void>) => Promise<boolean>;
+  readonly run: (name: string, action: () => Promise<void>) => Promise<boolean>;
   readonly dismiss: () => void;
 }
 
-export function useDeed(): Deed {
+export function useAction(): Action {
   const [busy, setBusy] = useState<string | null>(null);
   const [failure, setFailure] = useState<ApiFailure | null>(null);
   return {
     busy,
     failure,
-    async run(name, deed) {
+    async run(name, action) {
       if (busy !== null) return false;
       setBusy(name);
       setFailure(null);
       try {
-        await deed();
+        await action();
         askAllAgain();
         return true;
       } catch (error) {

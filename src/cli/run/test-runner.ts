@@ -8,11 +8,11 @@ import { NOTE_VARIABLE } from '../../cluster/own-cluster-note.js';
 import { excerptOf, isWhole } from '../../drill/excerpt.js';
 import { fits } from '../../drill/names.js';
 import type { Run, TestEnd } from '../../drill/rehearsals.js';
-import type { Venue } from '../../drill/run-drill.js';
+import type { TestRunner } from '../../drill/run-drill.js';
 import { SERVICE_LISTENER, type Owns } from '../../drill/service.js';
-import { invalid } from '../../errors.js';
+import { invalid } from '../../errors/errors.js';
 import { commandLine } from '../../platform/shell.js';
-import { startGiven, type GivenCluster } from '../launch/lender.js';
+import { startGiven, type GivenCluster } from '../launch/cluster-pool.js';
 import type { Terminal } from '../output/terminal.js';
 import { followOutput, GRACE_MS, startChild, type TextSink } from './child.js';
 import type { DrillRequest } from './drill-command.js';
@@ -25,7 +25,7 @@ const KEPT_CHARACTERS = 64 * 1024;
 /** What the drill has read from a pipe is gone, so a replay can only say that a file belongs there. */
 const PIPE = /^(?:-|\/dev\/(?:stdin|fd\/\d+)|\/proc\/self\/fd\/\d+)$/;
 
-export interface Keeping {
+export interface RunSetting {
   readonly folder: ReportFolder;
   /** Replaces the passwords in a text. */
   readonly hide: (text: string) => string;
@@ -33,7 +33,7 @@ export interface Keeping {
   readonly hasFixedAddress: boolean;
 }
 
-export function venueOf(request: DrillRequest, terminal: Terminal, keeping: Keeping): Venue {
+export function runnerOf(request: DrillRequest, terminal: Terminal, setting: RunSetting): TestRunner {
   const { kafka } = request.cluster;
   const { set = [] } = kafka;
   const isDescribed = kafka.config !== undefined || kafka.configFromEnv === true;
@@ -49,30 +49,30 @@ export function venueOf(request: DrillRequest, terminal: Terminal, keeping: Keep
     warned.add(text);
   };
   const stderr = options.logLevel === null ? { write } : terminal.stderr;
-  const owns = ownerOf(request, keeping);
+  const owns = ownerOf(request, setting);
   return {
     owns: request.service === null ? undefined : owns,
     async start(job) {
       const served = await startGiven(
-        { ...request, cluster: options, hide: keeping.hide },
+        { ...request, cluster: options, hide: setting.hide },
         { ...terminal, stderr },
         'a drill watches only one',
       );
       const environment = { ...terminal.environment, ...served.variables, CONCLAVE_JOB: String(job) };
-      return { ...served, prepare: (id) => runOf(request, served, { ...keeping, environment, owns, id }) };
+      return { ...served, prepare: (id) => runOf(request, served, { ...setting, environment, owns, id }) };
     },
     replayOf(id, isUnnoticedLoss) {
       const program = terminal.environment['npm_command'] === 'exec' ? ['npx', 'conclave'] : ['conclave'];
-      const flags = hiddenIn(request.kept, keeping.hide).map((word) => (PIPE.test(word) ? 'FILE' : word));
+      const flags = hiddenIn(request.kept, setting.hide).map((word) => (PIPE.test(word) ? 'FILE' : word));
       if (isUnnoticedLoss) flags.push('--fail-on', 'harm');
-      return commandLine([...program, 'drill', ...flags, '--only', id, '--', ...hiddenIn(request.words, keeping.hide)]);
+      return commandLine([...program, 'drill', ...flags, '--only', id, '--', ...hiddenIn(request.words, setting.hide)]);
     },
     addressAdvice: ADDRESS_ADVICE,
     onePartition: isDefault ? '--set num.partitions=1' : null,
   };
 }
 
-function ownerOf({ options: { client = '*' } }: DrillRequest, { hasFixedAddress }: Keeping): Owns {
+function ownerOf({ options: { client = '*' } }: DrillRequest, { hasFixedAddress }: RunSetting): Owns {
   const patterns = [client].flat();
   return ({ listener, clientId }) =>
     hasFixedAddress ? patterns.some((pattern) => fits(pattern, clientId ?? '')) : listener === SERVICE_LISTENER;
@@ -82,7 +82,7 @@ function ownerOf({ options: { client = '*' } }: DrillRequest, { hasFixedAddress 
 function runOf(
   request: DrillRequest,
   served: GivenCluster,
-  { folder, hide, id, ...setting }: Keeping & { environment: NodeJS.ProcessEnv; owns: Owns; id: string },
+  { folder, hide, id, ...setting }: RunSetting & { environment: NodeJS.ProcessEnv; owns: Owns; id: string },
 ): Run {
   const texts = { service: '', test: '' };
   let writer: keyof typeof texts = 'test';

@@ -3,9 +3,9 @@
  * `null` for what it cannot express. A test must not send or see anything but the real value.
  */
 import { types } from 'node:util';
-import { ClusterError, invalid } from './errors.js';
-import { randomUuid } from './random-uuid.js';
-import { JSON_TOKEN } from './text/json-token.js';
+import { ClusterError, invalid } from '../errors/errors.js';
+import { randomUuid } from '../random/random-uuid.js';
+import { JSON_TOKEN } from './json-token.js';
 
 /** A `bigint` passes through the functions of `JSON` as a string that begins with this. */
 const MARK = randomUuid();

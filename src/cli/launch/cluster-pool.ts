@@ -6,9 +6,9 @@
 import { EventEmitter, once } from 'node:events';
 import { resolve } from 'node:path';
 import { TestMarks } from '../../drill/test-marks.js';
-import { invalid, messageOf } from '../../errors.js';
+import { invalid, messageOf } from '../../errors/errors.js';
 import type { Baseline, Cluster, TopicInfo } from '../../index.js';
-import { isObject } from '../../objects.js';
+import { isObject } from '../../input/objects.js';
 import { baselinesOf } from '../../service/baselines.js';
 import { keyOfTopic, takeInventory, type Inventory } from '../../service/inventory.js';
 import type { AroundReset, Lending } from '../../service/parts.js';
@@ -67,7 +67,7 @@ interface Loan {
   baseline: Baseline | null;
 }
 
-interface Stock {
+interface PooledCluster {
   readonly served: ServedCluster;
   /** The state before the command began, or why a launcher cannot use the cluster. */
   readonly before: FirstState | string;
@@ -112,20 +112,20 @@ function variablesFor({ cluster, url }: ServedCluster, { variables, cluster: { t
 
 /** `whyAlone`: why parallel workers cannot get clusters of their own. Null: they can. */
 export async function startGiven(naming: Naming, terminal: Terminal, whyAlone: string | null): Promise<GivenCluster> {
-  const lender = new Lender(naming, terminal, whyAlone);
-  const { served, tests } = await lender.start(terminal, []);
+  const pool = new ClusterPool(naming, terminal, whyAlone);
+  const { served, tests } = await pool.start(terminal, []);
   return {
     ...served,
     tests,
     variables: { ...variablesFor(served, naming), [GIVEN_VARIABLE]: served.url },
-    all: () => lender.stocks.map((stock) => stock.served.cluster),
-    wrapResets: (around) => (lender.aroundReset = around),
-    stop: () => lender.stop(),
+    all: () => pool.clusters.map((pooled) => pooled.served.cluster),
+    wrapResets: (around) => (pool.aroundReset = around),
+    stop: () => pool.stop(),
   };
 }
 
-class Lender {
-  readonly stocks: Stock[] = [];
+class ClusterPool {
+  readonly clusters: PooledCluster[] = [];
   aroundReset: AroundReset = (reset) => reset();
   readonly #naming: Naming;
   readonly #terminal: Terminal;
@@ -139,14 +139,14 @@ class Lender {
     this.#whyAlone = whyAlone;
   }
 
-  async start(terminal: Terminal, loans: Loan[]): Promise<Stock> {
+  async start(terminal: Terminal, loans: Loan[]): Promise<PooledCluster> {
     const options = this.#naming.cluster;
     const tests = new TestMarks(this.#naming.hide);
     const served = await startServed(options, terminal, RUN_DEFAULTS, {
       ...tracing(options, terminal),
       aroundReset: (reset) => this.aroundReset(reset),
       markTest: async (name, hasEnded) => {
-        await this.stocks.find((each) => each.tests === tests)?.returning;
+        await this.clusters.find((each) => each.tests === tests)?.returning;
         if (hasEnded) tests.end(name);
         else await tests.begin(name);
       },
@@ -160,40 +160,40 @@ class Lender {
       options.data === null
         ? await stateOf(served.cluster).catch(messageOf)
         : 'a launcher empties its cluster for each test, so it does not use one with --data';
-    const stock = { served, before, tests, loans, returning: Promise.resolve() };
-    this.stocks.push(stock);
+    const pooled = { served, before, tests, loans, returning: Promise.resolve() };
+    this.clusters.push(pooled);
     await this.#naming.onStart?.(served.cluster, tests);
-    return stock;
+    return pooled;
   }
 
   async stop(): Promise<void> {
     do {
-      await Promise.all(this.stocks.splice(0).map(({ served }) => served.stop()));
+      await Promise.all(this.clusters.splice(0).map(({ served }) => served.stop()));
       await Promise.allSettled(this.#loans);
-    } while (this.stocks.length > 0);
+    } while (this.clusters.length > 0);
   }
 
   async #lend(wanted: Wanted, returned: AbortSignal, loan: Loan): Promise<Launched> {
     const topics = topicsOf(wanted);
-    const stock = await this.#take(loan);
-    const { cluster } = stock.served;
+    const pooled = await this.#take(loan);
+    const { cluster } = pooled.served;
     const giveBack = async (): Promise<void> => {
       // The cluster may have stopped.
-      stock.returning = stock.returning.then(() => this.#endLoan(stock, loan)).catch(() => undefined);
-      await stock.returning;
+      pooled.returning = pooled.returning.then(() => this.#endLoan(pooled, loan)).catch(() => undefined);
+      await pooled.returning;
       this.#returns.emit('return');
     };
     try {
-      if (typeof stock.before === 'string') throw invalid(stock.before);
-      await this.#prepare(cluster, stock.before, wanted, topics);
+      if (typeof pooled.before === 'string') throw invalid(pooled.before);
+      await this.#prepare(cluster, pooled.before, wanted, topics);
       returned.throwIfAborted();
     } catch (error) {
       await giveBack();
       throw error;
     }
-    loan.testsBefore = stock.tests.count;
+    loan.testsBefore = pooled.tests.count;
     returned.addEventListener('abort', () => void giveBack());
-    return launchedOf(stock.served, this.#naming, true);
+    return launchedOf(pooled.served, this.#naming, true);
   }
 
   async #prepare(cluster: Cluster, first: FirstState, wanted: Wanted, topics: readonly NamedTopic[]): Promise<void> {
@@ -218,7 +218,7 @@ class Lender {
   }
 
   /** An earlier loan of the same borrower gets its set-up back. */
-  async #endLoan({ served: { cluster }, loans }: Stock, loan: Loan): Promise<void> {
+  async #endLoan({ served: { cluster }, loans }: PooledCluster, loan: Loan): Promise<void> {
     try {
       if (loans.at(-1) !== loan) return;
       const earlier = loans.at(-2);
@@ -229,26 +229,26 @@ class Lender {
     }
   }
 
-  async #take(loan: Loan): Promise<Stock> {
-    const isFree = ({ loans }: Stock): boolean => loans.length === 0;
-    const take = (isFit: (stock: Stock) => boolean): Stock | undefined => {
-      const stock = this.stocks.find(isFit);
-      const earlier = stock?.loans.at(-1);
-      if (stock !== undefined && earlier !== undefined) earlier.baseline = baselinesOf(stock.served.cluster).baseline;
-      stock?.loans.push(loan);
-      return stock;
+  async #take(loan: Loan): Promise<PooledCluster> {
+    const isFree = ({ loans }: PooledCluster): boolean => loans.length === 0;
+    const take = (isFit: (pooled: PooledCluster) => boolean): PooledCluster | undefined => {
+      const pooled = this.clusters.find(isFit);
+      const earlier = pooled?.loans.at(-1);
+      if (pooled !== undefined && earlier !== undefined) earlier.baseline = baselinesOf(pooled.served.cluster).baseline;
+      pooled?.loans.push(loan);
+      return pooled;
     };
     try {
       return take(isFree) ?? (await this.#another(loan));
     } catch (error) {
-      const begun = this.stocks.map(({ tests }) => tests.count).join();
-      if (!this.stocks.some(isFree))
+      const begun = this.clusters.map(({ tests }) => tests.count).join();
+      if (!this.clusters.some(isFree))
         await once(this.#returns, 'return', { signal: AbortSignal.timeout(RETURN_MS) }).catch(() => undefined);
-      await Promise.all(this.stocks.map(({ returning }) => returning));
+      await Promise.all(this.clusters.map(({ returning }) => returning));
       // Parallel tests of one process go on meanwhile.
-      const isQuiet = begun === this.stocks.map(({ tests }) => tests.count).join();
-      const stock = take(isFree) ?? take((each) => isQuiet && isLeftBy(each, loan.borrower));
-      if (stock !== undefined) return stock;
+      const isQuiet = begun === this.clusters.map(({ tests }) => tests.count).join();
+      const pooled = take(isFree) ?? take((each) => isQuiet && isLeftBy(each, loan.borrower));
+      if (pooled !== undefined) return pooled;
       throw invalid(
         `another test is using the cluster, and ${messageOf(error)}; ${ONE_AT_A_TIME}, with one cluster for each test`,
       );
@@ -256,7 +256,7 @@ class Lender {
   }
 
   /** The command has the terminal now, and the first start has shown the warnings. */
-  async #another(loan: Loan): Promise<Stock> {
+  async #another(loan: Loan): Promise<PooledCluster> {
     if (this.#whyAlone !== null) throw new Error(this.#whyAlone);
     return this.start({ ...this.#terminal, stderr: { write: () => true } }, [loan]).catch((error: unknown) => {
       throw new Error(`a second one did not start: ${messageOf(error)}`);
@@ -265,7 +265,7 @@ class Lender {
 }
 
 /** The borrower still holds the cluster, but the tests that used it have ended. */
-function isLeftBy({ loans, tests }: Stock, borrower: string | null): boolean {
+function isLeftBy({ loans, tests }: PooledCluster, borrower: string | null): boolean {
   const last = loans.at(-1);
   return (
     borrower !== null && last?.borrower === borrower && tests.count > last.testsBefore && tests.running.length === 0

@@ -13,18 +13,18 @@ import type {
   ParkedRead,
   PostedPiece,
   ReadBatch,
-} from './consensus/engine.js';
-import type { CopiedEntry } from './consensus/raft/copy-entries.js';
-import type { RaftLimits } from './consensus/raft/limits.js';
-import type { Configuration, Member, MembershipChange, RefusalReason } from './consensus/raft/messages.js';
-import type { RaftStatus } from './consensus/raft/status.js';
-import type { AnswerRun } from './consensus/state-machine/answer-runs.js';
-import type { NodeFiles } from './consensus/storage/storage.js';
-import type { DirectionReport, Hello, LinkFaultSettings, LinkReport } from './consensus/transport/messages.js';
-import type { StoreToSubscriber, SubscriberToStore } from './metadata/watching/messages.js';
-import type { MetadataStoreMetrics } from './metrics/metadata-store-meters.js';
-import type { RaftNodeMetrics } from './metrics/raft-node-meters.js';
-import type { ThreadUsage } from './metrics/thread-meter.js';
+} from '../consensus/engine.js';
+import type { CopiedEntry } from '../consensus/raft/copy-entries.js';
+import type { RaftLimits } from '../consensus/raft/limits.js';
+import type { Configuration, Member, MembershipChange, RefusalReason } from '../consensus/raft/messages.js';
+import type { RaftStatus } from '../consensus/raft/status.js';
+import type { AnswerRun } from '../consensus/state-machine/answer-runs.js';
+import type { NodeFiles } from '../consensus/storage/storage.js';
+import type { DirectionReport, Hello, LinkFaultSettings, LinkReport } from '../consensus/transport/messages.js';
+import type { StoreToSubscriber, SubscriberToStore } from '../metadata/watching/messages.js';
+import type { MetadataStoreMetrics } from '../metrics/metadata-store-meters.js';
+import type { RaftNodeMetrics } from '../metrics/raft-node-meters.js';
+import type { ThreadUsage } from '../metrics/thread-meter.js';
 
 /** Copying a smaller buffer costs less than moving it. */
 const MIN_MOVED_BYTES = 12 * 1024;

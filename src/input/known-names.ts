@@ -2,7 +2,7 @@
  * Checks names that a caller passes in, such as options and members of a request. An unknown one is refused, since
  * ignoring it would not do what the caller asked for.
  */
-import { invalid } from './errors.js';
+import { invalid } from '../errors/errors.js';
 
 /** Long names are compared and shown only up to this length, which limits the time. */
 const MAX_COMPARED = 64;
