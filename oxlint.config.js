@@ -169,7 +169,7 @@ export default defineConfig({
         ],
       },
     },
-    // They run in the process of whoever embeds a cluster. The command and its HTTP service have a process of their own.
+    // They run in the process of whoever embeds a cluster. The command and its HTTP service have their own.
     {
       files: ['src/{store,cluster,runtime}/**/*.ts', 'src/etcd/*.ts'],
       rules: {

@@ -37,7 +37,8 @@ export class WakingClock {
   }
 
   #read(): void {
-    const [before, now] = [this.#readAt, Date.now()];
+    const before = this.#readAt;
+    const now = Date.now();
     this.#readAt = now;
     if (now - before > SLEEP_MS) this.#sleeps += 1;
     else this.#elapsedMs += Math.max(0, now - before);

@@ -94,7 +94,10 @@ export class Injection implements Scene {
     return { hit, trouble: this.unmet ?? this.trouble, remarks: [...remarks] };
   }
 
-  /** Resolves once the command may start. The traps of a place in one test are set when that begins, and it waits for them. */
+  /**
+   * Resolves once the command may start. The traps of a place in one test are set when that begins, and it waits for
+   * them.
+   */
   async begin(tests?: TestMarks): Promise<void> {
     if (this.spot.test === undefined || tests === undefined) return this.#arm();
     const { namings, step } = this.#assignment;

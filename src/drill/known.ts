@@ -1,4 +1,6 @@
-/** Which places the lines of known failures stand for. A line must fit on every machine, and after a library's upgrade. */
+/**
+ * Which places the lines of known failures stand for. A line must fit on every machine, and after a library's upgrade.
+ */
 import { FAULTS } from './faults/list.js';
 import { fits } from './names.js';
 import { covers, isExactly, readChoice, type Choice } from './places.js';

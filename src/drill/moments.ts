@@ -14,7 +14,9 @@ interface Part {
   readonly count: number;
 }
 
-/** The returned function takes the requests of one place in their order, and says how far the client has come with each. */
+/**
+ * The returned function takes the requests of one place in their order, and says how far the client has come with each.
+ */
 export function createMeter({ progress }: Site): (parts: readonly Part[]) => number {
   const offsets = new Map<string, number>();
   let count = 0;

@@ -16,7 +16,8 @@ export interface Naming {
 }
 
 export function learnNaming(first: Iterable<string>, second: Iterable<string>): Naming {
-  const [ones, others] = [new Set(first), new Set(second)];
+  const ones = new Set(first);
+  const others = new Set(second);
   const stable = new Set([...ones].filter((name) => others.has(name)));
   const changing = (names: Set<string>): string[] =>
     [...names].filter((name) => !stable.has(name)).slice(0, MAX_COMPARED);
@@ -33,10 +34,12 @@ function longestFirst(patterns: string[]): string[] {
 
 function patternOf(one: string, other: string): string {
   const most = Math.min(one.length, other.length);
-  let [start, end] = [0, 0];
+  let start = 0;
+  let end = 0;
   while (start < most && one[start] === other[start]) start += 1;
   while (start + end < most && one.at(-1 - end) === other.at(-1 - end)) end += 1;
-  const [head, tail] = [one.slice(0, start), one.slice(one.length - end)];
+  const head = one.slice(0, start);
+  const tail = one.slice(one.length - end);
   return `${LEADING_WORDS.exec(head)?.[0] ?? ''}*${TRAILING_WORDS.exec(tail)?.[0] ?? ''}`;
 }
 

@@ -14,7 +14,8 @@ export function notTried({ steps, unchosen }: Plan, own: number, { selection, sh
         unchosen.filter(({ fault }) => (fault.isOptional === true) === isOptional).map(({ fault }) => fault.name),
       ),
     ].join(', ');
-  const [usual, optional] = [namesOf(false), selection.isAll ? '' : namesOf(true)];
+  const usual = namesOf(false);
+  const optional = selection.isAll ? '' : namesOf(true);
   const sentences = [
     [own < steps.length, `${counted(steps.length - own, 'place')} of the other ${counted(shard.count - 1, 'shard')}.`],
     [usual !== '', `Places of ${usual} that the options leave out.`],

@@ -24,8 +24,20 @@ export interface Options {
 }
 
 export const OPTION_NAMES: readonly (keyof CommonDrillOptions)[] = [
-  ...(['client', 'only', 'skip', 'all', 'timeoutMs', 'outageMs', 'plan', 'budgetMs', 'jobs', 'shard'] as const),
-  ...(['failOn', 'known', 'signal', 'onProgress'] as const),
+  'client',
+  'only',
+  'skip',
+  'all',
+  'timeoutMs',
+  'outageMs',
+  'plan',
+  'budgetMs',
+  'jobs',
+  'shard',
+  'failOn',
+  'known',
+  'signal',
+  'onProgress',
 ];
 export const QUIET_TIMEOUT_MS = 600_000;
 const OUTAGE_MS = 4_000;
@@ -46,7 +58,8 @@ export function readOptions(given: GivenOptions, owns?: Selection['owns']): Opti
     textsIn(given[option], option).flatMap((text) => text.split(',').map((each) => readChoice(each, names)));
   const time = (option: 'timeoutMs' | 'budgetMs'): number | null =>
     given[option] === undefined ? null : integer(given[option], option, 0, [1, MAX_DELAY_MS]);
-  const [clients, isAll] = [textsIn(given.client, 'client'), readFlag(given, 'all')];
+  const clients = textsIn(given.client, 'client');
+  const isAll = readFlag(given, 'all');
   const ofService = choices('only').find(({ fault }) =>
     FAULTS.every((each) => each.needsService ?? !fits(fault, each.name)),
   );
@@ -71,7 +84,8 @@ export function readOptions(given: GivenOptions, owns?: Selection['owns']): Opti
     shard: readShard(given.shard),
     known: textsIn(given.known, 'known'),
     signal: signalOption(given.signal) ?? new AbortController().signal,
-    ...{ failOn, onProgress },
+    failOn,
+    onProgress,
   };
 }
 

@@ -1,4 +1,7 @@
-/** Where a fault strikes, and the text that names it: `FAULT[:CLIENT[:SUBJECT[:TEST][/PARTITION][@OFFSET]]]`. `@middle` and `@last` are moments. */
+/**
+ * Where a fault strikes, and the text that names it: `FAULT[:CLIENT[:SUBJECT[:TEST][/PARTITION][@OFFSET]]]`. `@middle`
+ * and `@last` are moments.
+ */
 import { invalid } from '../errors/errors.js';
 import { unknownName } from '../input/known-names.js';
 import { LATER_MOMENTS, type Moment } from './moments.js';

@@ -165,7 +165,9 @@ function findPlaces(site: Site, quiet: QuietRuns, namings: Namings, owns: Owns =
   return [...found.values()];
 }
 
-/** In a test, each client numbers its subjects by their first request, so that the order of the tests does not matter. */
+/**
+ * In a test, each client numbers its subjects by their first request, so that the order of the tests does not matter.
+ */
 export function labellerInTest(site: Site, namings: Namings): (client: string, subject: string) => string {
   const labellers = new Map<string, (name: string) => string>();
   return (client, subject) => {
@@ -247,7 +249,9 @@ function chosen(all: readonly Step[], selection: Selection): Step[] {
   return [...new Map(ordered.map((step) => [idOf(step.fault.name, step.place), step])).values()];
 }
 
-/** Where each test has its own places, one without a test remains only if it strikes between the tests, as in a set-up. */
+/**
+ * Where each test has its own places, one without a test remains only if it strikes between the tests, as in a set-up.
+ */
 function isInScope(step: Step, { isEachTest = false }: Selection): boolean {
   if (step.place.test !== undefined) return isEachTest;
   return !isEachTest || testOfStep(step) === null;

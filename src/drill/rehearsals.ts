@@ -77,7 +77,9 @@ export class Rehearsals {
     this.#signal = signal;
   }
 
-  /** A run through which the machine slept proves nothing. Rejects with `Aborted` once the drill's signal is aborted. */
+  /**
+   * A run through which the machine slept proves nothing. Rejects with `Aborted` once the drill's signal is aborted.
+   */
   async run(limits: Limits, assignment: Assignment | null): Promise<Rehearsed> {
     for (let left = WAKINGS; ; left -= 1) {
       const { sleeps } = this.#clock;
@@ -225,7 +227,10 @@ async function untilOverdue(
   for (;;) {
     await sleep(Math.max(0, Math.min(POLL_INTERVAL_MS, deadline - clock.elapsedMs)), signal);
     if (clock.elapsedMs >= deadline) return;
-    if (clock.sleeps > sleeps) [sleeps, activeAt] = [clock.sleeps, Date.now()];
+    if (clock.sleeps > sleeps) {
+      sleeps = clock.sleeps;
+      activeAt = Date.now();
+    }
     // A broker keeps only its latest requests, so they are collected all the time.
     const requests = await record.requests().catch(() => []);
     if (Date.now() < activeAt + patienceMs) continue;

@@ -23,7 +23,9 @@ export interface CommonDrillOptions {
   jobs?: number;
   /** Such as '2/4': only the second of four parts of the plan. */
   shard?: string;
-  /** With 'harm', permitted duplicates and delays do not fail the drill, and a lost message always does. Default: 'any'. */
+  /**
+   * With 'harm', permitted duplicates and delays do not fail the drill, and a lost message always does. Default: 'any'.
+   */
   failOn?: 'any' | 'harm';
   /** Ids of failures that do not fail the drill. They may have `*`, and a remark after ` #`. */
   known?: readonly string[];
@@ -69,7 +71,10 @@ export interface DrillResult {
   readonly hasEvidence: boolean;
   /** A broker took a message and lost it. With `failOn: 'harm'`, that fails the drill even if the test passed. */
   readonly hasLoss: boolean;
-  /** The test broke, but nothing is missing, and the brokers saw only what at-least-once delivery permits. Null: that is not so. */
+  /**
+   * The test broke, but nothing is missing, and the brokers saw only what at-least-once delivery permits. Null: that is
+   * not so.
+   */
   readonly permitted: 'duplicates' | 'delay' | null;
   /** Why a failure does not fail the drill. */
   readonly excused: 'known' | 'permitted' | null;

@@ -38,16 +38,23 @@ const PATIENCE_MS = 10_000;
 /** Longer than the session of a member that has died. */
 const TIMEOUT_MS = 60_000;
 const REPEATS = 2;
-/** A failure with evidence is not repeated if the drill would then take longer than this many quiet runs, or than that time. */
+/**
+ * A failure with evidence is not repeated if the drill would then take longer than this many quiet runs, or than that
+ * time.
+ */
 const REPEATING = { runs: 30, ms: 45_000 };
 /** Threads and timers are outside the drill's control, so a place that is named is tried this often until it breaks. */
 const REPLAYS = 5;
 const BUDGET_CHECK_MS = 100;
 
-/** Rejects with `InvalidArgument` if the test cannot be drilled. After a quiet run that failed, `details` has its `output`. */
+/**
+ * Rejects with `InvalidArgument` if the test cannot be drilled. After a quiet run that failed, `details` has its
+ * `output`.
+ */
 export async function runDrill(runner: TestRunner, given: GivenOptions): Promise<DrillReport> {
   const options = readOptions(given, runner.owns);
-  const [clock, ended] = [new WakingClock(), new AbortController()];
+  const clock = new WakingClock();
+  const ended = new AbortController();
   const signal = AbortSignal.any([options.signal, ended.signal]);
   const jobs = Array.from(
     { length: options.jobs },
@@ -178,7 +185,11 @@ class Course {
     }));
     return {
       ok: isComplete && !results.some(fails) && (isIdle || hasStruck({ results })),
-      ...{ isComplete, results, findings: this.#findings, durationMs: clock.elapsedMs, plan },
+      isComplete,
+      results,
+      findings: this.#findings,
+      durationMs: clock.elapsedMs,
+      plan,
       estimateMs: Math.round(
         plan.reduce((total, each) => total + each.estimateMs, 0) / Math.min(options.jobs, plan.length || 1),
       ),
@@ -190,7 +201,8 @@ class Course {
 
   /** The first error ends all jobs. */
   async #inJobs(steps: readonly Step[], work: (step: Step, job: Rehearsals) => Promise<void>): Promise<void> {
-    const [waiting, errors] = [steps.values(), [] as unknown[]];
+    const waiting = steps.values();
+    const errors = [] as unknown[];
     const serve = async (job: Rehearsals): Promise<void> => {
       for (const step of waiting) await work(step, job);
     };
@@ -236,7 +248,8 @@ class Course {
     const step = this.#widened.has(planned) ? { ...planned, place: { ...planned.place, partition: null } } : planned;
     const { namings, outageMs } = this.#background;
     const trial = await job.run(limitsOf(options, this.#quietMs), { step, namings, outageMs });
-    const [earlier, judged] = [this.#results.get(planned), withRemarks(judge(step, trial, this.#background), trial)];
+    const earlier = this.#results.get(planned);
+    const judged = withRemarks(judge(step, trial, this.#background), trial);
     const isFirstBreak = isBroken(judged) && (earlier === undefined || !isBroken(earlier));
     const traceFile = isFirstBreak ? (runner.traceOf?.(judged, trial, this.#background) ?? null) : null;
     const result = earlier === undefined ? { ...judged, traceFile } : withRun(earlier, { ...judged, traceFile });

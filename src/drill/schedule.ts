@@ -9,8 +9,8 @@ import type { Plan, Step } from './plan.js';
 const RUN_OVERHEAD_MS = 500;
 
 /**
- * Each machine makes its own plan, and plans can differ by chance. So the shard of a place follows from its names alone,
- * and not from its position. The faults of one client and subject go to the shards in turn.
+ * Each machine makes its own plan, and plans can differ by chance. So the shard of a place follows from its names
+ * alone, and not from its position. The faults of one client and subject go to the shards in turn.
  */
 export function shardOf(plan: Plan, { index, count }: Options['shard']): Plan {
   const { steps, gaps } = plan;
@@ -32,9 +32,10 @@ export function shardOf(plan: Plan, { index, count }: Options['shard']): Plan {
 }
 
 /**
- * The first round has one place of each kind of fault, and the rest also takes the kinds in turn. Each kind begins at another
- * place, so that a short budget is not spent on the first client alone. The faults of the service lead each round, and all
- * their first moments belong to the first, so that neither Kafka's faults nor their repetitions use up their time.
+ * The first round has one place of each kind of fault, and the rest also takes the kinds in turn. Each kind begins at
+ * another place, so that a short budget is not spent on the first client alone. The faults of the service lead each
+ * round, and all their first moments belong to the first, so that neither Kafka's faults nor their repetitions use up
+ * their time.
  */
 export function inRounds(steps: readonly Step[]): [first: Step[], rest: Step[]] {
   const kinds = [...new Set(steps.map(({ fault }) => fault))];

@@ -153,8 +153,8 @@ export class Service {
   }
 
   /**
-   * A reset takes the topics, offsets and members from under a running service. So it starts afresh after one. If nothing
-   * has happened since its start, both are left out, unless the reset `addsParts`.
+   * A reset takes the topics, offsets and members from under a running service. So it starts afresh after one. If
+   * nothing has happened since its start, both are left out, unless the reset `addsParts`.
    */
   around(reset: () => Promise<void>, addsParts = false): Promise<void> {
     const done = this.#lastTurn.then(async () => {
@@ -227,8 +227,8 @@ export class Service {
   }
 
   /**
-   * A consumer that begins at the end would miss what is written before it fetches. But one without a topic never fetches.
-   * A service that has passed its readiness check gets the same time to connect, and need not do so.
+   * A consumer that begins at the end would miss what is written before it fetches. But one without a topic never
+   * fetches. A service that has passed its readiness check gets the same time to connect, and need not do so.
    */
   async #untilSettled(deadline: number, signal: AbortSignal): Promise<boolean> {
     const { cluster, hasListener, readyCheck } = this.#setting;

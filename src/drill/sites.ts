@@ -151,7 +151,8 @@ export const TRANSACTION_COMMITS: Site = {
   subjectsOf: (request) => (request.request['committed'] === true ? [textIn(request, 'transactionalId')] : []),
 };
 
-const [ACCEPT, REJECT] = [1, 3];
+const ACCEPT = 1;
+const REJECT = 3;
 
 interface Acknowledging {
   readonly topics?: readonly {

@@ -1,4 +1,7 @@
-/** Does to the service, in a run with a fault, what an orchestrator does in production: ends instances, and replaces them. */
+/**
+ * Does to the service, in a run with a fault, what an orchestrator does in production: ends instances, and replaces
+ * them.
+ */
 import type { ClientRequest } from '../broker/host-messages.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { RequestRecord } from '../cluster/faults/disturbed-requests.js';
@@ -51,7 +54,8 @@ export class Supervisor {
 
   /** Resolves once it has ended. */
   async terminate(): Promise<Instance> {
-    const [instance, killAt] = [this.#take('dismissed'), Date.now() + GRACE_MS];
+    const instance = this.#take('dismissed');
+    const killAt = Date.now() + GRACE_MS;
     instance.process.end(GRACE_MS);
     await instance.process.ended;
     const isKilled = Date.now() >= killAt;
@@ -72,7 +76,9 @@ export class Supervisor {
     this.service.start(instance.number);
   }
 
-  /** Waits for the end of the instance, and does what its timeouts would do: to its members, and to its transactions. */
+  /**
+   * Waits for the end of the instance, and does what its timeouts would do: to its members, and to its transactions.
+   */
   async bury(instance: Instance): Promise<void> {
     await instance.process.ended;
     await this.evict(instance);

@@ -66,8 +66,8 @@ export function keysOfTests(labels: Iterable<string>): Map<string, string> {
 }
 
 /**
- * A quiet run without the tests that did not begin in another run. The time after a test counts as part of it, since its
- * work may go on. In doubt a request stays: all tests of one pattern stay if one has begun.
+ * A quiet run without the tests that did not begin in another run. The time after a test counts as part of it, since
+ * its work may go on. In doubt a request stays: all tests of one pattern stay if one has begun.
  */
 export function withoutUnbegun(quiet: Traffic, run: Traffic, naming: Naming): Traffic {
   const { tests = [] } = quiet;

@@ -52,7 +52,9 @@ export interface Hit {
   readonly overAt: number | null;
   /** When the broker was killed. What it had written since the hit had reached no follower. */
   readonly killedAt: number | null;
-  /** When an instance of the service was killed, had exited after SIGTERM, or was frozen. Empty for a fault of Kafka. */
+  /**
+   * When an instance of the service was killed, had exited after SIGTERM, or was frozen. Empty for a fault of Kafka.
+   */
   readonly ended: readonly { readonly at: number; readonly how: 'killed' | 'stopped' | 'frozen' }[];
 }
 

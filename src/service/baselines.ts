@@ -67,7 +67,9 @@ class Baselines {
     return state;
   }
 
-  /** The state after the next reset. Null: an empty cluster. Undefined: parts of the baseline are still to be removed. */
+  /**
+   * The state after the next reset. Null: an empty cluster. Undefined: parts of the baseline are still to be removed.
+   */
   get next(): Baseline | null | undefined {
     return this.#present.ended.length === 0 ? this.#present.baseline : undefined;
   }

@@ -32,7 +32,8 @@ export const MAX_ROWS = 200;
 
 export function addBrowseRoutes(app: App, parts: Parts): void {
   app.get('/v1/browse/:of', async (context) => {
-    const [of, wanted] = [context.req.param('of'), readWanted(context)];
+    const of = context.req.param('of');
+    const wanted = readWanted(context);
     if (of === 'groups') return context.json(await browseGroups(parts, wanted));
     const defaultMinIsr = Number(parts.served.cluster?.topicDefaults.settings['min.insync.replicas'] ?? 1);
     const { index, value } = await parts.store.query({ type: 'browse', of, ...wanted, defaultMinIsr }, LOCAL);

@@ -1,4 +1,6 @@
-/** The routes that disturb requests, and those that change groups, transactions, leaders and coordinators under clients. */
+/**
+ * The routes that disturb requests, and those that change groups, transactions, leaders and coordinators under clients.
+ */
 import { longWaitOf, readWhole } from './body.js';
 import { withBrokers } from './brokers.js';
 import { invalid } from './error-response.js';

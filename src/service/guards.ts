@@ -53,7 +53,8 @@ function hostGuard({ host: listenHost, token }: ServiceOptions): Guard {
     const { hostname } = new URL(context.req.url);
     if (own.has(hostname)) return;
     if (isEverywhere && isIP(hostname.replace(/^\[|\]$/g, '')) !== 0) return;
-    // The name of a container has no dot, so no site can own it. Where a token protects the data, probes may use any name.
+    // The name of a container has no dot, so no site can own it. Where a token protects the data, probes may use any
+    // name.
     const isContainer = /^[a-z][\w-]*$/.test(hostname);
     const isProbe = PROBE_PATHS.includes(context.req.path);
     if (token === null ? isContainer && isProbe : isContainer || isProbe) return;

@@ -33,7 +33,8 @@ function whyNotReady(status: ServedStatus): string | null {
 function healthOf(status: ServedStatus, needsAllBrokers: boolean): object {
   const { metadata } = status;
   const ofBrokers = needsAllBrokers ? whyBrokersLack(status) : whyNoBrokerServes(status);
-  const [healthy, reasons] = [status.healthy && ofBrokers.length === 0, [...status.reasons, ...ofBrokers]];
+  const healthy = status.healthy && ofBrokers.length === 0;
+  const reasons = [...status.reasons, ...ofBrokers];
   if (!isEtcd(status))
     return { healthy, leader: status.leader, reasons, metadata, brokerProblems: status.brokerProblems };
   const { engine, controller, writer, refused } = status;

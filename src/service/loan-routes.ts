@@ -1,6 +1,6 @@
 /**
- * The routes by which a launcher borrows a cluster of `conclave run` or `drill`, and marks its tests there. The loan lasts
- * as long as its connection.
+ * The routes by which a launcher borrows a cluster of `conclave run` or `drill`, and marks its tests there. The loan
+ * lasts as long as its connection.
  */
 import { RESPONSE_ALREADY_SENT } from '@hono/node-server/utils/response';
 import { invalid, Refusal } from './error-response.js';

@@ -21,7 +21,9 @@ export function addMessageRoutes(app: App, { served: { cluster }, limits, longAn
   const topicOf = (context: Context): TopicHandle => withBrokers(cluster).topic(context.req.param('name') ?? '');
   app.get('/v1/topics/:name/messages', async (context) => {
     const selection = withCount(readSelection(context), limits);
-    const [topic, options, as] = [topicOf(context), { ...longWaitOf(context), ...selection }, context.req.query('as')];
+    const topic = topicOf(context);
+    const options = { ...longWaitOf(context), ...selection };
+    const as = context.req.query('as');
     if (as !== undefined && as !== 'schema') throw invalid('as must be schema');
     const isDecoded = as !== undefined && cluster?.schemaRegistryUrl !== undefined;
     const page = await topic.page<Uint8Array | null>({ ...options, as: isDecoded ? 'schema' : 'bytes' });

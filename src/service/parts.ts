@@ -11,7 +11,9 @@ type Lend = (
   borrower: string | null,
 ) => Promise<object>;
 
-/** It may leave out a reset that would change nothing, unless `addsParts` says that the function does more than that. */
+/**
+ * It may leave out a reset that would change nothing, unless `addsParts` says that the function does more than that.
+ */
 export type AroundReset = (reset: () => Promise<void>, addsParts?: boolean) => Promise<void>;
 
 /** What the commands that serve launchers add. */

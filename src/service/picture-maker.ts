@@ -133,7 +133,15 @@ function nodePicture(
     const { role, voter, term, commitIndex, lastLogIndex, snapshotIndex } = raft;
     const { appliedIndex } = store;
     return {
-      ...{ id, role, voter, paused, term, commitIndex, appliedIndex, lastLogIndex, snapshotIndex },
+      id,
+      role,
+      voter,
+      paused,
+      term,
+      commitIndex,
+      appliedIndex,
+      lastLogIndex,
+      snapshotIndex,
       answers: true,
     };
   }

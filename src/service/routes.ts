@@ -85,7 +85,8 @@ function addStatusRoutes(app: App, { served, store, options, longAnswers, starte
       // A local read works without a leader.
       served.consumerGroups({ consistency: 'local', timeoutMs: 1_000 }).catch(() => []),
     ]);
-    const [{ brokers }, faults] = [metrics, faultsInForce(served, status, metrics)];
+    const { brokers } = metrics;
+    const faults = faultsInForce(served, status, metrics);
     const answer = { version, upMs, readOnly, status, brokers, groups: groups.map(summaryOf) };
     return context.json(faults.length === 0 ? answer : { ...answer, faults });
   });
@@ -249,8 +250,13 @@ function addGroupRoutes(app: App, { served, store: { groups } }: Parts): void {
     const { offsets = [], partitions = [], lag = null, waiting = null } = found ?? {};
     const all = rebalances ?? [];
     return context.json({
-      ...{ group: { ...group, members: decodeMembers(group) }, offsets, partitions, lag, waiting },
-      ...{ rebalances: all.slice(0, SHOWN_REBALANCES), earlierRebalances: Math.max(0, all.length - SHOWN_REBALANCES) },
+      group: { ...group, members: decodeMembers(group) },
+      offsets,
+      partitions,
+      lag,
+      waiting,
+      rebalances: all.slice(0, SHOWN_REBALANCES),
+      earlierRebalances: Math.max(0, all.length - SHOWN_REBALANCES),
     });
   });
   app.delete('/v1/groups/:id', async (context) => {

@@ -63,7 +63,8 @@ function addReading(app: App, send: SendToRegistry): void {
   const ask = async <Answer>(path: string): Promise<Answer> => answerOf(await send('GET', path)) as Answer;
   app.get('/v1/schemas', async (context) => {
     const { find = '', topic, offset = '0', limit = String(DEFAULT_ROWS) } = context.req.query();
-    const [first, count] = [readWhole(offset, 'offset'), Math.min(MAX_ROWS, readWhole(limit, 'limit'))];
+    const first = readWhole(offset, 'offset');
+    const count = Math.min(MAX_ROWS, readWhole(limit, 'limit'));
     const found = (await ask<string[]>('/subjects?subjectPrefix=:*:'))
       .filter((name) => name.toLowerCase().includes(find.toLowerCase()))
       .filter((name) => topic === undefined || name === `${topic}-key` || name === `${topic}-value`);
@@ -77,7 +78,8 @@ function addReading(app: App, send: SendToRegistry): void {
     return context.json({ total: found.length, rows } satisfies SubjectPage);
   });
   app.get('/v1/schemas/:subject', async (context) => {
-    const [subject, version] = [context.req.param('subject'), context.req.query('version')];
+    const subject = context.req.param('subject');
+    const version = context.req.query('version');
     const name = encodeURIComponent(subject);
     const number = version === undefined ? 'latest' : readWhole(version, 'version');
     const [shown, versions, { compatibilityLevel: compatibility }, { mode }] = await Promise.all([
@@ -110,7 +112,8 @@ function addChanging(app: App, send: SendToRegistry): void {
     return context.json({ subject, isCompatible: reasons.length === 0, reasons, hasVersions } satisfies CheckedSchema);
   });
   app.delete('/v1/schemas/:subject', async (context) => {
-    const [subject, version] = [context.req.param('subject'), context.req.query('version')];
+    const subject = context.req.param('subject');
+    const version = context.req.query('version');
     const path = subjectPath(subject) + (version === undefined ? '' : `/versions/${readWhole(version, 'version')}`);
     const isPermanent = readFlag(context, 'permanent') === true;
     // The registry deletes for good only what is soft-deleted, which an earlier call may have done.

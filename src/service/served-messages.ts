@@ -67,12 +67,17 @@ function sizeOf({ key, rawKey, value, headers, rawHeaders, decodings }: Found): 
   return fields.reduce((sum, field) => sum + (field?.length ?? 0), 0);
 }
 
-/** Each message keeps at most this many bytes. They are spent on its key first, then on its headers, what was decoded, and its value. */
+/**
+ * Each message keeps at most this many bytes. They are spent on its key first, then on its headers, what was decoded,
+ * and its value.
+ */
 function serveMessage(message: Found, mostBytes: number): ServedMessage {
   const { partition, offset, timestamp } = message;
   const room = new Room(mostBytes);
   const served = {
-    ...{ partition, offset, timestamp },
+    partition,
+    offset,
+    timestamp,
     ...keyOf(message, room),
     ...headersOf(message, room),
     ...decodingsOf(message.decodings ?? {}, room),

@@ -19,7 +19,10 @@ export function wholeMessage(message: TopicMessage<unknown>): WholeMessage {
   const raw = new Map(Object.entries(message.rawHeaders ?? {}));
   const headers = Object.entries(message.headers);
   return {
-    ...{ partition, offset, timestamp, key },
+    partition,
+    offset,
+    timestamp,
+    key,
     value: schema === undefined ? bytes && Buffer.from(bytes).toString() : decodedJson(message.value),
     headers: Object.fromEntries(headers.map(([name, texts]) => [name, [texts].flat().at(-1) ?? ''])),
     rawKey: base64Of(message.rawKey ?? key),

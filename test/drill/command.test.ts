@@ -47,7 +47,8 @@ test('a broken test gives 1 and a command that breaks it again, and a mended one
 
 test('known failures pass once they are written, a report lasts without passwords, and mended ones are named', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-reports-'));
-  const [known, reports] = [join(folder, 'known.txt'), join(folder, 'reports')];
+  const known = join(folder, 'known.txt');
+  const reports = join(folder, 'reports');
   const read = (path: string): string => readFileSync(path, 'utf8');
   const words = [...DRILL, '--brokers', '1', '--token', 'the-token', '--known', known, '--report', reports];
   const broken = shop("console.log('first', process.env.CONCLAVE_TOKEN, '\\nmore'.repeat(30)); throw error");
@@ -59,10 +60,8 @@ test('known failures pass once they are written, a report lasts without password
   assert.match(read(join(reports, 'junit.xml')), 'tests="1" failures="1" errors="0"');
   for (const name of readdirSync(reports)) assert.not.match(read(join(reports, name)), 'the-token');
 
-  const [again, mended] = [
-    await runCommand([...words, '--', ...broken]),
-    await runCommand([...words, '--', ...shop('return send()')]),
-  ];
+  const again = await runCommand([...words, '--', ...broken]);
+  const mended = await runCommand([...words, '--', ...shop('return send()')]);
   assert.equal([again.exitCode, mended.exitCode], [0, 0]);
   assert.match(again.stdout, /failed +write-denied:shop:orders +\(a known failure\)/);
   assert.match(mended.stdout, 'Known failures that are gone\n  write-denied:shop:orders');

@@ -221,7 +221,13 @@ test('passwords are hidden in output and in commands, and ordinary words stay', 
     '{"password": "[hidden]"} amqp://me:[hidden]@host sasl.password=[hidden] -X sasl.password=$WORD',
   );
   assert.equal(hiddenIn(['npm', 'tea', '--db-password', 'x', '-p', 'tea', 'a=from-env'], hide), [
-    ...['npm', 'tea', '--db-password', '[hidden]', '-p', '[hidden]', 'a=[hidden]'],
+    'npm',
+    'tea',
+    '--db-password',
+    '[hidden]',
+    '-p',
+    '[hidden]',
+    'a=[hidden]',
   ]);
 });
 

@@ -1,5 +1,6 @@
 /**
- * The judge never reports a loss of a correct service, however the test behaves, and never excuses one that was planted.
+ * The judge never reports a loss of a correct service, however the test behaves, and never excuses one that was
+ * planted.
  * @long It tries many generated cases.
  */
 import fc from 'fast-check';
@@ -83,7 +84,8 @@ function serviceOf(world: World, run: Run, bug: Bug): ClientRequest[] {
     return [fetch(at, from, after(bug.at) - 1), fetch(at, after(bug.at), end)];
   };
   const requests = isRelay ? [request(START_MS, 'JoinGroup'), ...fetchFrom(START_MS + 1, world.start)] : [];
-  let [now, offset] = [START_MS + 1, 0];
+  let now = START_MS + 1;
+  let offset = 0;
   const send = (number: number, batch: object, more: object = {}): void => {
     const digests = [`${number}${world.varies ? run : ''}`];
     requests.push(write((now += 1), 'x', { digests, ...batch }, more));
@@ -129,7 +131,8 @@ function serviceOf(world: World, run: Run, bug: Bug): ClientRequest[] {
 
 function bystandersOf({ bystanders }: World): ClientRequest[] {
   return bystanders.flatMap(({ isBefore, sharesId, messages }, number) => {
-    const [topic, clientId] = [`other${number}`, isBefore && sharesId ? 'billing' : `reader${number}`];
+    const topic = `other${number}`;
+    const clientId = isBefore && sharesId ? 'billing' : `reader${number}`;
     const own = { clientId, request: { groupId: topic, memberId: 'm' } };
     const [from, to] = isBefore ? [10, 20] : [START_MS, START_MS + 2_000];
     return [
@@ -150,7 +153,8 @@ function verdictOn(world: World, bug: Bug): DrillResult {
       endedAt,
     );
   };
-  const [earlier, quiet] = [recordOf('first'), recordOf('second')];
+  const earlier = recordOf('first');
+  const quiet = recordOf('second');
   const whole = serviceOf(world, 'fault', bug);
   const { at, listener } = must(
     whole.find(({ fault }) => fault === 1),
@@ -163,21 +167,17 @@ function verdictOn(world: World, bug: Bug): DrillResult {
   });
   const step = must(steps[0], 'a step');
   const hit = {
-    ...{
-      at,
-      listener,
-      faultId: 1,
-      broker: 1,
-      clientId: 'billing',
-      subject: step.place.subject,
-      killedAt: null,
-      ended: [],
-    },
-    ...{
-      group: world.fault === 'evicted' ? 'g' : null,
-      tombstones: new Map(),
-      overAt: world.fault !== 'outage' ? at : world.waitMs < OUTAGE_MS ? null : at + OUTAGE_MS,
-    },
+    at,
+    listener,
+    faultId: 1,
+    broker: 1,
+    clientId: 'billing',
+    subject: step.place.subject,
+    killedAt: null,
+    ended: [],
+    group: world.fault === 'evicted' ? 'g' : null,
+    tombstones: new Map(),
+    overAt: world.fault !== 'outage' ? at : world.waitMs < OUTAGE_MS ? null : at + OUTAGE_MS,
   };
   const trial = {
     end: 'failed',

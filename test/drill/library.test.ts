@@ -130,7 +130,8 @@ test('a test that fails once by itself is flaky, and a drill in which nothing st
 });
 
 test('jobs have a cluster each, later moments strike later messages, and a plan or an empty shard runs no fault', async () => {
-  const [clusters, repeated] = [new Set<Cluster>(), [] as string[]];
+  const clusters = new Set<Cluster>();
+  const repeated = [] as string[];
   const drilled: DrilledTest = async (cluster) => {
     clusters.add(cluster);
     const producer = connect(cluster, 'shop').producer({ createPartitioner: Partitioners.DefaultPartitioner });
@@ -143,10 +144,8 @@ test('jobs have a cluster each, later moments strike later messages, and a plan 
   const options = { ...PATIENT, only: 'ack-lost', all: true, cluster: { brokers: { count: 1, defaultPartitions: 1 } } };
   const { ok, plan } = await drill(drilled, { ...options, jobs: 2 });
   assert.equal([ok, clusters.size, repeated.splice(0).sort()], [true, 2, ['a', 'c', 'e']]);
-  const [planned, empty] = [
-    await drill(drilled, { ...options, plan: true }),
-    await drill(drilled, { ...options, shard: '1/9999' }),
-  ];
+  const planned = await drill(drilled, { ...options, plan: true });
+  const empty = await drill(drilled, { ...options, shard: '1/9999' });
   assert.equal(
     planned.plan.map(({ id }) => id),
     plan.map(({ id }) => id),
@@ -194,7 +193,8 @@ test('a drill that cannot be run says why', async () => {
 async function workOnQueue(cluster: Cluster, givesUp: boolean): Promise<number> {
   await cluster.store().createTopic('jobs', { partitions: 1, replicationFactor: 1 });
   await cluster.topic('jobs').send('first');
-  const [groupId, address] = ['workers', cluster.bootstrapServers[0] ?? ''];
+  const groupId = 'workers';
+  const address = cluster.bootstrapServers[0] ?? '';
   const start = [{ topicName: 'jobs', partitions: [{ partitionIndex: 0, startOffset: 0 }] }];
   await kafka.ask(address, kafka.alterShareGroupOffsets, { groupId, topics: start });
   const topicId = (await cluster.store().getTopic('jobs'))?.id ?? '';

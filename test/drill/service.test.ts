@@ -18,7 +18,9 @@ const test = suite('a service that Conclave starts');
 
 const folder = mkdtempSync(join(tmpdir(), 'conclave-service-'));
 const script = join(folder, 'relay.cjs');
-/** As `service`, it copies `in` to `out`, and dies at an error. As `test`, it sends a message and waits for its commit. */
+/**
+ * As `service`, it copies `in` to `out`, and dies at an error. As `test`, it sends a message and waits for its commit.
+ */
 writeFileSync(
   script,
   `const { Kafka } = require(${JSON.stringify(createRequire(import.meta.url).resolve('kafkajs'))});
@@ -51,13 +53,13 @@ const CLUSTER = ['--brokers', '1', '--topic', 'in:1', '--topic', 'out:1', '--tim
 const TEST = ['--', process.execPath, script, 'test'];
 /** A test of these steps, in which `conclave` is the command, and `work` sends a message and waits for its commit. */
 const steps = (text: string): string[] => [
-  ...[
-    '--',
-    'sh',
-    '-ec',
-    `main=$1 script=$2; conclave() { "$0" "$main" "$@" >&2; }; work() { "$0" "$script" test; }; ${text}`,
-  ],
-  ...[process.execPath, mainFile, script],
+  '--',
+  'sh',
+  '-ec',
+  `main=$1 script=$2; conclave() { "$0" "$main" "$@" >&2; }; work() { "$0" "$script" test; }; ${text}`,
+  process.execPath,
+  mainFile,
+  script,
 ];
 /** It prints its address, and begins with a reset that has something to undo. */
 const AFTER_RESET = steps(

@@ -20,7 +20,9 @@ test.after.each(() => rmSync(folder, { recursive: true }));
 
 /** `code` can call `send(clientId, servers)`, which writes one message. */
 const shop = (code: string): string[] => [
-  ...['--', process.execPath, '-e'],
+  '--',
+  process.execPath,
+  '-e',
   `const { Kafka } = require(${JSON.stringify(createRequire(import.meta.url).resolve('kafkajs'))});
   async function send(clientId, servers = process.env.KAFKA_BOOTSTRAP_SERVERS) {
     const producer = new Kafka({ clientId, brokers: servers.split(','), logLevel: 0 }).producer();

@@ -34,8 +34,12 @@ test('each listener and client id has a lane, with that of the quiet run below i
   assert.equal(
     events.filter(({ lane }) => lane === 0).map(({ kind, text }) => `${kind}: ${text}`),
     [
-      ...['rebalance: group g', 'delivery: orders:0 at 0–1', 'write: bills:0 at 0', 'write: bills:0 at 1'],
-      ...['commit: orders:0 next 2 · group g', 'rebalance: REBALANCE_IN_PROGRESS · group g'],
+      'rebalance: group g',
+      'delivery: orders:0 at 0–1',
+      'write: bills:0 at 0',
+      'write: bills:0 at 1',
+      'commit: orders:0 next 2 · group g',
+      'rebalance: REBALANCE_IN_PROGRESS · group g',
       'error: UNKNOWN_MEMBER_ID · orders:0 next 2 · group g',
     ],
   );
@@ -109,9 +113,11 @@ test('if the run only lacks something, the first request that it lacks is shown 
 
 test('random names, partitions, batches, shares of members, times and errors before the fault are no difference', () => {
   const runOf = (id: string, sizes: number[], pace: number): Traffic => {
-    const [topic, more] = [`bills-${id}`, { request: { groupId: `g-${id}` } }];
+    const topic = `bills-${id}`;
+    const more = { request: { groupId: `g-${id}` } };
     const requests = sizes.flatMap((size, partition) => {
-      const [at, clientId] = [10 + partition * pace, `billing-${id}${partition}`];
+      const at = 10 + partition * pace;
+      const clientId = `billing-${id}${partition}`;
       const digests = Array.from({ length: size }, (_, offset) => `${id} ${partition} ${offset}`);
       return [
         write(at, '', { topic, partition, offset: 0, count: size, digests }, { clientId }),

@@ -16,8 +16,17 @@ interface Given {
 }
 
 const HIT: Hit = {
-  ...{ at: 5, overAt: 8, killedAt: null, ended: [], faultId: 1, broker: 1, clientId: 'billing' },
-  ...{ listener: 'PLAINTEXT', subject: 'g', group: 'g', tombstones: new Map() },
+  at: 5,
+  overAt: 8,
+  killedAt: null,
+  ended: [],
+  faultId: 1,
+  broker: 1,
+  clientId: 'billing',
+  listener: 'PLAINTEXT',
+  subject: 'g',
+  group: 'g',
+  tombstones: new Map(),
 };
 
 export function traceOf(run: Traffic, { quiet = [QUIET, QUIET], hit, result, secrets = [] }: Given = {}): Trace {

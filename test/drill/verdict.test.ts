@@ -294,7 +294,8 @@ test('commits that come before the writes are a finding, unless another client o
     const account = new Account(run, plan([run, run]).namings);
     return earlyCommits([account, account]).map(({ rule, clientId }) => `${rule} ${String(clientId)}`);
   };
-  const [first, second] = [write(6, 'a', { offset: 0 }), write(8, 'b', { offset: 1 })];
+  const first = write(6, 'a', { offset: 0 });
+  const second = write(8, 'b', { offset: 1 });
   assert.equal(findingsOf(...READ, commit(5, 1), first, commit(7, 2), second), ['commit-before-write billing']);
   assert.equal(findingsOf(...READ, commit(5, 2), first, second), ['commit-before-write billing']);
   assert.equal(findingsOf(...READ, first, commit(7, 1), second, commit(9, 2)), []);

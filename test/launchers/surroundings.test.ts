@@ -246,7 +246,8 @@ testWith('javac', 'the JVM needs no home, and mends its cache between two starts
 });
 
 testWith('javac', 'the JVM runs nothing from a cache that others can change, and names all that it tried', async () => {
-  const [home, temporary] = [fresh(), fresh()];
+  const home = fresh();
+  const temporary = fresh();
   for (const shared of [home, temporary]) fs.chmodSync(shared, 0o777);
   const codeIn = (place: string): string[] =>
     fs.readdirSync(place, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.js'));

@@ -1,4 +1,7 @@
-/** Keeps the results of the gates that have passed, so that a proof which was stopped can go on. They count only for the same code. */
+/**
+ * Keeps the results of the gates that have passed, so that a proof which was stopped can go on. They count only for the
+ * same code.
+ */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';

@@ -33,7 +33,9 @@ test('on threads: every acknowledged transfer happened exactly once', async (con
   let chaos = true;
   async function trade() {
     for (; chaos; transfers += 1) {
-      const [from, to, amount] = [people[transfers % 3], people[(transfers + 1) % 3], 1 + (transfers % 40)];
+      const from = people[transfers % 3];
+      const to = people[(transfers + 1) % 3];
+      const amount = 1 + (transfers % 40);
       const { result } = await cluster.propose(transfer(from, to, amount), { timeoutMs: 60_000 });
       if (result.refused !== undefined) continue;
       books[from] -= amount;

@@ -90,8 +90,15 @@ const groups = {
 
 /** Options that take a value. */
 const OPTIONS = [
-  ...['topic', 'partitions', 'replication-factor', 'entity-name', 'add-config', 'delete-config'],
-  ...['reassignment-json-file', 'group', 'to-offset'],
+  'topic',
+  'partitions',
+  'replication-factor',
+  'entity-name',
+  'add-config',
+  'delete-config',
+  'reassignment-json-file',
+  'group',
+  'to-offset',
 ];
 
 const tools = {

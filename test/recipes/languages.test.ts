@@ -71,7 +71,9 @@ function lacks(program: string, debianPackage: string): boolean {
 
 test('pytest: the last step of the CI job, the README, the launcher, and two workers under conclave run', async () => {
   if (lacks('python3', 'python3-pip')) return;
-  const [folder, own, wheel] = [copyOf('pytest'), testsOf('python'), join(here().folder, 'wheel')];
+  const folder = copyOf('pytest');
+  const own = testsOf('python');
+  const wheel = join(here().folder, 'wheel');
   const plugins = ['pytest-xdist==3.9.0', 'pytest-timeout==2.4.0'];
   const packages = await installWithPip(...read(folder, 'requirements.txt').trim().split('\n'), ...plugins);
   await runProgram(folder, 'python3', ['-m', 'pip', 'install', '--no-index', '--target', wheel, await packed('wheel')]);
@@ -154,7 +156,8 @@ test('the command, the variables and the health check of the compose file', asyn
       ['localhost', host],
     ] as const) {
       const admin = new Kafka({ brokers: [`127.0.0.1:${port}`], logLevel: logLevel.NOTHING }).admin();
-      const [{ brokers }, topics] = [await admin.describeCluster(), await admin.listTopics()];
+      const { brokers } = await admin.describeCluster();
+      const topics = await admin.listTopics();
       await admin.disconnect();
       assert.equal([brokers, topics], [[{ nodeId: 1, host: name, port }], ['orders']]);
     }

@@ -1,7 +1,7 @@
 /**
  * How `conclave launch --from-stdin` talks with its launcher. A command line is visible to other users, and Windows and
- * the locale may change it. Stdout is shared with wrappers and agents. So the options come on stdin, and the addresses go
- * to a port on which the launcher listens.
+ * the locale may change it. Stdout is shared with wrappers and agents. So the options come on stdin, and the addresses
+ * go to a port on which the launcher listens.
  */
 
 import { once } from 'node:events';

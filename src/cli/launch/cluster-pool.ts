@@ -1,6 +1,6 @@
 /**
- * The clusters that `run` and `drill` give to their command. A launcher borrows one for itself, so that parallel workers
- * never empty each other's. A drill has only one, which a process may borrow again between its tests.
+ * The clusters that `run` and `drill` give to their command. A launcher borrows one for itself, so that parallel
+ * workers never empty each other's. A drill has only one, which a process may borrow again between its tests.
  */
 
 import { EventEmitter, once } from 'node:events';
@@ -89,8 +89,14 @@ export function launchedOf(served: ServedCluster, naming: Naming, isGiven: boole
   const { bootstrapServers, schemaRegistryUrl = null, caCertificate = null, topicDefaults } = served.cluster;
   const { partitions = 1 } = topicDefaults;
   return {
-    ...{ url: served.url, token: naming.cluster.token, bootstrapServers: bootstrapServers.join() },
-    ...{ schemaRegistryUrl, caCertificate, partitions, isGiven, variables: variablesFor(served, naming) },
+    url: served.url,
+    token: naming.cluster.token,
+    bootstrapServers: bootstrapServers.join(),
+    schemaRegistryUrl,
+    caCertificate,
+    partitions,
+    isGiven,
+    variables: variablesFor(served, naming),
   };
 }
 

@@ -69,8 +69,19 @@ export const LAUNCH_DEFAULTS: ClusterDefaults = { brokers: 3, hasSample: false, 
 const REFUSED = ['data', 'durability', 'wipe', 'read-only'];
 /** A given cluster is checked for the first ones, and the others do not change what a test sees. */
 const FOR_ANY = [
-  ...['brokers', 'strict', 'no-strict', 'eager', 'no-eager', 'schema-registry', 'schemas', 'topic', 'set'],
-  ...['prefer', 'empty', 'timeout', 'log-level'],
+  'brokers',
+  'strict',
+  'no-strict',
+  'eager',
+  'no-eager',
+  'schema-registry',
+  'schemas',
+  'topic',
+  'set',
+  'prefer',
+  'empty',
+  'timeout',
+  'log-level',
 ];
 
 const LAUNCH_HELP = `

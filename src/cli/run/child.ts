@@ -31,7 +31,9 @@ export interface Child {
   readonly process: ChildProcess;
   readonly ended: Promise<ChildEnd>;
   kill(signal: NodeJS.Signals): void;
-  /** With `hasOwnGroup`: all its processes get SIGTERM once, and then have this time, also if the first ends at once. */
+  /**
+   * With `hasOwnGroup`: all its processes get SIGTERM once, and then have this time, also if the first ends at once.
+   */
   endAll(graceMs: number): void;
 }
 
@@ -43,7 +45,10 @@ export const GRACE_MS = 2_000;
 /** A process that has left the command's group may keep its output open. */
 const LAST_OUTPUT_MS = 200;
 
-/** A text is a line for the system's shell. A command that cannot be started causes a `CommandError`, here or in `ended`. */
+/**
+ * A text is a line for the system's shell. A command that cannot be started causes a `CommandError`, here or in
+ * `ended`.
+ */
 export function startChild(command: string | readonly [string, ...string[]], options: ChildOptions): Child {
   const { stdio, hasOwnGroup } = options;
   const environment = withKeptVariables(options.environment);

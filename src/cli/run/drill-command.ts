@@ -33,8 +33,21 @@ interface ParsedDrillOptions
 
 /** A replay names its place itself and shows its failure, and a report must not contain the token. */
 const NOT_KEPT = [
-  ...['client', 'only', 'skip', 'all', 'each-test', 'plan', 'budget', 'jobs', 'shard'],
-  ...['fail-on', 'known', 'update-known', 'report', 'output', 'token'],
+  'client',
+  'only',
+  'skip',
+  'all',
+  'each-test',
+  'plan',
+  'budget',
+  'jobs',
+  'shard',
+  'fail-on',
+  'known',
+  'update-known',
+  'report',
+  'output',
+  'token',
 ];
 /** A drill empties its cluster for each run. */
 const OF_FOLDERS = ['data', 'durability', 'wipe'];

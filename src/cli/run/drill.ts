@@ -25,8 +25,16 @@ import { traceFile } from './trace-file.js';
 const CANNOT_DRILL = 3;
 const UNFINISHED = 'The drill was interrupted before all faults had run.';
 const NO_REPORT: DrillReport = {
-  ...{ ok: false, isComplete: false, results: [], findings: [], durationMs: 0 },
-  ...{ plan: [], estimateMs: 0, gone: [], leftOut: [], notTried: [] },
+  ok: false,
+  isComplete: false,
+  results: [],
+  findings: [],
+  durationMs: 0,
+  plan: [],
+  estimateMs: 0,
+  gone: [],
+  leftOut: [],
+  notTried: [],
 };
 
 /** Returns the exit code. After an interrupt it prints the results so far, and rejects. */

@@ -101,7 +101,8 @@ export function commandWithCluster(name: string, own: readonly Option[]): Comman
 /** Throws a usage `CommandError`. */
 export function testCommandOf(name: string, [program = '', ...rest]: string[], options: ParsedRunOptions): TestCommand {
   if (program === '') throw usageError(`${name} needs a command, as in: conclave ${name} -- pytest`);
-  const [cluster, variables] = [clusterRequest(options), options.env ?? []];
+  const cluster = clusterRequest(options);
+  const variables = options.env ?? [];
   if (!cluster.schemaRegistry && variables.some((entry) => entry.includes('{registry}'))) {
     throw usageError('{registry} in --env needs --schema-registry');
   }

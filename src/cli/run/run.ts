@@ -19,7 +19,9 @@ const CHECK_INTERVAL_MS = 1_000;
 /** Many suites skip their Kafka tests when they find no broker. Other commands need only the HTTP service. */
 const NO_CLIENT = `no Kafka client connected; if the command has one, ${ADDRESS_ADVICE}`;
 
-/** Returns the exit code of the command. An interrupt during the start rejects with the error of the interrupted call. */
+/**
+ * Returns the exit code of the command. An interrupt during the start rejects with the error of the interrupted call.
+ */
 export async function run(request: RunRequest, terminal: Terminal, interrupts: Interrupts): Promise<number> {
   // A command can use the terminal only from this process group.
   const hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor));

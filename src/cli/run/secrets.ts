@@ -51,7 +51,10 @@ const NAMED = /pass(?:word|wd|phrase)["'\]]{0,2} ?[:=] ?b?(["'])(\w[^\s"'\\]{5,9
 const MAX_LEARNED = 50;
 /** Shorter ones would hide ordinary words and numbers. */
 const MIN_LENGTH = 3;
-/** Passwords of throw-away databases. To hide each such word would give it away, so only a text's own word `password` does. */
+/**
+ * Passwords of throw-away databases. To hide each such word would give it away, so only a text's own word `password`
+ * does.
+ */
 const ORDINARY =
   /^(?:tests?|testing|password|secret|postgres|mysql|redis|kafka|admin|root|guest|user|example|local|dev)$/i;
 const LETTERS = /^[a-z]+$/i;

@@ -78,7 +78,10 @@ function startProcess(
     return (text) => {
       const lines = (rest + (text ?? '')).split('\n');
       rest = lines.pop() ?? '';
-      if (rest !== '' && (text === null || rest.length > MAX_LINE_LENGTH)) [lines[lines.length], rest] = [rest, ''];
+      if (rest !== '' && (text === null || rest.length > MAX_LINE_LENGTH)) {
+        lines.push(rest);
+        rest = '';
+      }
       last = lines.findLast(namesError) ?? (namesError(last) ? last : (lines.findLast(Boolean) ?? last));
       if (lines.length > 0) write(lines);
     };

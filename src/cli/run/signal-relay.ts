@@ -36,7 +36,9 @@ export async function relaySignals(start: () => Child, sharesGroup: boolean): Pr
   }
 }
 
-/** Node does not say where a signal comes from. An idle process in this group ends by those that the whole group gets. */
+/**
+ * Node does not say where a signal comes from. An idle process in this group ends by those that the whole group gets.
+ */
 class GroupWitness {
   readonly #seenAtMs = new Map<NodeJS.Signals, number>();
   #isClosed = false;

@@ -124,7 +124,9 @@ function runOf(
   };
 }
 
-/** At a fixed address and without `--client`, all clients count as the service's. That is wrong if the test brings some. */
+/**
+ * At a fixed address and without `--client`, all clients count as the service's. That is wrong if the test brings some.
+ */
 async function withoutOtherClients<End>({ cluster }: GivenCluster, test: () => Promise<End>): Promise<End> {
   const known = new Set((await cluster.clients()).map(({ clientId }) => clientId));
   const end = await test();

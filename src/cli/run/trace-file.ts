@@ -9,7 +9,8 @@ const PAGE_FOLDER = new URL('../../../page/', import.meta.url);
 /** The trace is packed and in Base64, so no text in it can end its element. */
 export function traceFile(trace: Trace): string {
   const read = (name: string): string => readFileSync(new URL(name, PAGE_FOLDER), 'utf8');
-  const [script, style] = [read('trace.js'), read('trace.css')];
+  const script = read('trace.js');
+  const style = read('trace.css');
   const allowed = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
   const policy = `default-src 'none'; script-src ${allowed(script)}; style-src ${allowed(style)}; img-src data:; base-uri 'none'; form-action 'none'`;
   return `<!doctype html>

@@ -11,7 +11,9 @@ export interface Balance {
   readonly missing: number;
   /** Each with the write of its original. */
   readonly copies: readonly (Stored & { readonly original: Write })[];
-  /** False: its messages differ from run to run, as with a time or a random id, so only their number can be compared. */
+  /**
+   * False: its messages differ from run to run, as with a time or a random id, so only their number can be compared.
+   */
   readonly isMatched: boolean;
   /** How often the topic has each message. */
   readonly tally: ReadonlyMap<string, number>;

@@ -1,4 +1,6 @@
-/** The finding `commit-before-write`: in both quiet runs, a client writes although all its input is already committed. */
+/**
+ * The finding `commit-before-write`: in both quiet runs, a client writes although all its input is already committed.
+ */
 import type { Finding } from '../../broker/findings.js';
 import type { ClientRequest } from '../../broker/host-messages.js';
 import { isCommit, isLeave, isTransactional, succeeded } from '../traffic.js';

@@ -37,7 +37,8 @@ export function createLocator(requests: readonly ClientRequest[], lasting: reado
 
 /** Bisects a list in which all items that fit come first. Returns the index of the last of them, or 0. */
 function lastUpTo<Item>(items: readonly Item[], fits: (item: Item) => boolean): number {
-  let [low, high] = [0, items.length];
+  let low = 0;
+  let high = items.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     [low, high] = fits(items[middle] as Item) ? [middle + 1, high] : [low, middle];

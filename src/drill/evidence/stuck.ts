@@ -1,4 +1,7 @@
-/** Three places at which a consumer goes wrong, and which its requests show: the end of a log, its start, and a tombstone. */
+/**
+ * Three places at which a consumer goes wrong, and which its requests show: the end of a log, its start, and a
+ * tombstone.
+ */
 import type { ClientRequest, NamedPartition } from '../../broker/host-messages.js';
 import { counted } from '../../text/words.js';
 import { isJoin } from '../traffic.js';

@@ -126,7 +126,9 @@ function fateOf(write: Write): string {
   return acksOf(write) === 0 ? 'refused' : 'left unanswered';
 }
 
-/** A finished group of the topic's writer, which in both quiet runs is at work when the topic gets its first message. */
+/**
+ * A finished group of the topic's writer, which in both quiet runs is at work when the topic gets its first message.
+ */
 function finishedSourceOf({ comparison: { quiet }, topic, finished }: Case): Group | undefined {
   const leadsTo = (account: Account, name: string): boolean => {
     const group = account.groups.get(name);

@@ -1,4 +1,6 @@
-/** A member of a share group has done its work, but its acceptance does not count. They expose work that is done twice. */
+/**
+ * A member of a share group has done its work, but its acceptance does not count. They expose work that is done twice.
+ */
 import type { Fault } from '../fault.js';
 import { hasAcceptedAgain } from '../recovery.js';
 import { ACCEPTANCES } from '../sites.js';

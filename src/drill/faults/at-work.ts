@@ -1,4 +1,6 @@
-/** What the faults of the service share: the moment in which it is at work on a delivery, and the wait for a successor. */
+/**
+ * What the faults of the service share: the moment in which it is at work on a delivery, and the wait for a successor.
+ */
 import { hasSettled } from '../../cluster/faults/group-faults.js';
 import { Date } from '../../time/real-time.js';
 import type { Scene } from '../fault.js';
@@ -42,7 +44,9 @@ export async function atWork<Result>(
   act: (work: Work) => Promise<Result>,
 ): Promise<Result> {
   const steps = stepsOf(scene.spot);
-  const [isWriter, due, meter] = [steps !== scene.spot, thresholdOf(WRITES, steps, moment), createMeter(WRITES)];
+  const isWriter = steps !== scene.spot;
+  const due = thresholdOf(WRITES, steps, moment);
+  const meter = createMeter(WRITES);
   let delivery: Visit | undefined;
   const findDelivery = async (): Promise<Visit | undefined> => {
     const visits = delivery === undefined ? (await scene.visits()).filter(({ request }) => request.at >= since) : [];
@@ -53,10 +57,13 @@ export async function atWork<Result>(
     while ((await findDelivery()) === undefined) await scene.sleep(POLL_INTERVAL_MS);
     return 0;
   };
-  let [isOver, release] = [false, (): void => undefined];
+  let isOver = false;
+  let release = (): void => undefined;
   const released = new Promise<void>((resolve) => (release = resolve));
   const holding = scene.intercept({
-    ...{ api: isWriter ? WRITES.api : COMMIT_APIS, hold: () => released, ...(disconnect && { disconnect }) },
+    api: isWriter ? WRITES.api : COMMIT_APIS,
+    hold: () => released,
+    ...(disconnect && { disconnect }),
     afterEffect: isWriter && isWritten,
     when: async ({ partitions }) =>
       (await findDelivery()) !== undefined && !isOver && (!isWriter || meter(partitions) >= due),
@@ -94,7 +101,7 @@ export async function expectMember(scene: Scene, groupId: string): Promise<() =>
     return requests.some((each) => textIn(each, 'groupId') === groupId && added.includes(memberOf(each)));
   };
   return async () => {
-    for (let [earlier, now] = [Date.now(), Date.now()]; ; [earlier, now] = [now, Date.now()]) {
+    for (let earlier = Date.now(), now = Date.now(); ; earlier = now, now = Date.now()) {
       if (await hasJoined()) return earlier;
       await scene.sleep(POLL_INTERVAL_MS);
     }

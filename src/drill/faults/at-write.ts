@@ -1,6 +1,6 @@
 /**
- * The service is killed or stopped at a write, and restarted. That needs no group, so it reaches a service that only writes,
- * such as the relay of an outbox. It exposes what is marked as sent too early, and what is sent twice.
+ * The service is killed or stopped at a write, and restarted. That needs no group, so it reaches a service that only
+ * writes, such as the relay of an outbox. It exposes what is marked as sent too early, and what is sent twice.
  */
 import { hasSignals } from '../../platform/system.js';
 import { Date } from '../../time/real-time.js';
@@ -65,7 +65,9 @@ async function killAtWrite(scene: Scene, afterEffect: boolean): Promise<void> {
   await succeed(scene, await killed);
 }
 
-/** The fault is over once the successor has sent a request. One that connects only on demand passes its readiness check. */
+/**
+ * The fault is over once the successor has sent a request. One that connects only on demand passes its readiness check.
+ */
 async function succeed(scene: Scene, instance: Instance): Promise<void> {
   const { supervisor } = scene;
   await supervisor.replace(instance);

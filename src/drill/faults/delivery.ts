@@ -1,4 +1,6 @@
-/** Pauses the delivery between two messages. Otherwise a small test gets all at once, and has finished before the fault. */
+/**
+ * Pauses the delivery between two messages. Otherwise a small test gets all at once, and has finished before the fault.
+ */
 import type { Caught, Scene, Sprung } from '../fault.js';
 import { LATER_MOMENTS, type Moment } from '../moments.js';
 import type { Spot } from '../sites.js';
@@ -58,7 +60,9 @@ function pauseAfterFirst(scene: Scene, { clientId, subject, partitions }: Caught
   });
 }
 
-/** A Fetch names no group. These are the groups that read the topic and have a member with its client id and listener. */
+/**
+ * A Fetch names no group. These are the groups that read the topic and have a member with its client id and listener.
+ */
 export async function groupsOf({ store: { groups }, record }: Scene, fetch: Caught): Promise<string[]> {
   const joined = (await record.requests())
     .filter((each) => isSignOfLife(each) && each.clientId === fetch.clientId && each.listener === fetch.listener)

@@ -1,6 +1,7 @@
 /**
- * Retention passes the committed offset of a group, whose member then starts from it. It exposes consumers that are stuck
- * at OFFSET_OUT_OF_RANGE, or jump to the end. Only a message that the group has finished is deleted, so nothing need be lost.
+ * Retention passes the committed offset of a group, whose member then starts from it. It exposes consumers that are
+ * stuck at OFFSET_OUT_OF_RANGE, or jump to the end. Only a message that the group has finished is deleted, so nothing
+ * need be lost.
  */
 import type { Caught, Fault } from '../fault.js';
 import { hasReadOn } from '../recovery.js';

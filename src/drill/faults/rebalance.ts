@@ -1,4 +1,7 @@
-/** Delivery pauses after the first message until the group has rebalanced. It exposes the handling of revoked partitions. */
+/**
+ * Delivery pauses after the first message until the group has rebalanced. It exposes the handling of revoked
+ * partitions.
+ */
 import type { Fault } from '../fault.js';
 import { hasReadOn } from '../recovery.js';
 import { GROUP_READS } from '../sites.js';

@@ -19,26 +19,35 @@ export interface Arrival {
   admit(request: CaughtRequest): string | null | Promise<null>;
 }
 
-/** Resolves with the time at which it had joined the group or crashed in the attempt, or with null if the fault is void. */
+/**
+ * Resolves with the time at which it had joined the group or crashed in the attempt, or with null if the fault is void.
+ */
 export async function joinSecond(scene: Scene, group: string, arrival: Arrival): Promise<number | null> {
   const { service } = scene.supervisor;
   scene.unmet = 'the test ended before a second instance had asked to join the group';
   const joined = await expectMember(scene, group);
   let stage = 'starting' as 'starting' | 'admitted' | 'void';
   const refuse = (reason: string): null => {
-    if (stage !== 'void') [stage, scene.unmet] = ['void', `the service cannot run twice: ${reason}`];
+    if (stage !== 'void') {
+      stage = 'void';
+      scene.unmet = `the service cannot run twice: ${reason}`;
+    }
     second.state = 'dismissed';
     second.process.signal('SIGKILL');
     return null;
   };
   const refused = scene.intercept({
-    ...{ api: ['JoinGroup', ...EPOCH_HEARTBEATS, ...(arrival.api ?? [])], disconnect: true },
+    api: ['JoinGroup', ...EPOCH_HEARTBEATS, ...(arrival.api ?? [])],
+    disconnect: true,
     async when(request) {
       if (stage !== 'starting' || !isFirstOfClient(request)) return false;
       const reason = await arrival.admit(request);
       if (reason !== null) refuse(reason);
-      else if (textIn(request, 'groupId') === group && second.state === 'spare')
-        [stage, scene.unmet, second.state] = ['admitted', null, 'needed'];
+      else if (textIn(request, 'groupId') === group && second.state === 'spare') {
+        stage = 'admitted';
+        scene.unmet = null;
+        second.state = 'needed';
+      }
       return reason !== null;
     },
   });

@@ -60,7 +60,8 @@ export const killedAfterCommit: Fault = {
       const [{ request }, end] = await Promise.all([
         scene.watch({ hold: (offsets) => Promise.resolve((id = textIn(offsets, 'transactionalId'))) }),
         scene.intercept({
-          ...{ ...trap, api: 'EndTxn' },
+          ...trap,
+          api: 'EndTxn',
           when: (each) => textIn(each, 'transactionalId') === id && each.request['committed'] === true,
         }),
       ]);

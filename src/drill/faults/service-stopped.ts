@@ -1,4 +1,6 @@
-/** The service gets SIGTERM while it is at work, and is restarted. It exposes a shutdown that commits unfinished work. */
+/**
+ * The service gets SIGTERM while it is at work, and is restarted. It exposes a shutdown that commits unfinished work.
+ */
 import { hasSignals } from '../../platform/system.js';
 import type { Fault } from '../fault.js';
 import { hasWorkedOn } from '../recovery.js';

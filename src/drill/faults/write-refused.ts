@@ -23,8 +23,8 @@ export const writeRefused: Fault = {
 };
 
 /**
- * Whether this is the first of several batches of an idempotent producer. Kafka takes any sequence number from a producer
- * that it does not know yet, so the second could overtake it however careful the service is.
+ * Whether this is the first of several batches of an idempotent producer. Kafka takes any sequence number from a
+ * producer that it does not know yet, so the second could overtake it however careful the service is.
  */
 async function beginsSequence({ spot, record }: Scene, { clientId, subject, partitions }: Caught): Promise<boolean> {
   const quiet = spot.visits.flatMap(({ request, subject: topic }) =>

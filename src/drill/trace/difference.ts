@@ -78,13 +78,16 @@ interface Tally extends Count {
 }
 
 export function firstDifference(run: Aftermath, quiet: Traffic, namings: Namings): Difference | null {
-  const [faulty, usualRun] = [runOf(run, namings), runOf(quiet, namings)];
+  const faulty = runOf(run, namings);
+  const usualRun = runOf(quiet, namings);
   // Many tests write the same message several times.
   const usualCopies = (message: string): number =>
     faulty.copies.has(message) ? (usualRun.copies.get(message) ?? 1) : 1;
-  const [ours, theirs] = [talliesOf(faulty, namings, usualCopies), talliesOf(usualRun, namings, usualCopies)];
+  const ours = talliesOf(faulty, namings, usualCopies);
+  const theirs = talliesOf(usualRun, namings, usualCopies);
   const lastOf = (tallies: Tally[]): Map<string, Tally> => new Map(tallies.map((tally) => [tally.key, tally]));
-  const [ourLast, theirLast] = [lastOf(ours), lastOf(theirs)];
+  const ourLast = lastOf(ours);
+  const theirLast = lastOf(theirs);
   const exceeds = ({ key, total, isRough }: Tally, others: Map<string, Tally>): boolean =>
     total > (others.get(key)?.total ?? 0) && !(isRough && others.has(key));
 
@@ -117,7 +120,8 @@ function clientOf({ clientId }: ClientRequest): string {
 function runOf(traffic: Traffic & { readonly hit?: Hit }, namings: Namings): Run {
   const label = createLabeller(namings.topic);
   for (const { name } of traffic.topics) label(name);
-  const [writes, copies] = [writesOf(traffic), new Map<string, number>()];
+  const writes = writesOf(traffic);
+  const copies = new Map<string, number>();
   for (const { topic, digests } of writes) for (const digest of digests) add(copies, `${label(topic)} ${digest}`, 1);
   return { traffic, label, writes, copies };
 }

@@ -99,7 +99,8 @@ function partsOf(request: ClientRequest, hide: Hide, findKeys: FindKeys): string
 export function textOf(request: ClientRequest, hide: Hide, findKeys: FindKeys): string {
   const parts = partsOf(request, hide, findKeys);
   const more = parts.length > MAX_PARTS ? [`and ${parts.length - MAX_PARTS} more`] : [];
-  const [group, transaction] = [textIn(request, 'groupId'), textIn(request, 'transactionalId')];
+  const group = textIn(request, 'groupId');
+  const transaction = textIn(request, 'transactionalId');
   const generation = Number(request.answer?.['generationId'] ?? request.answer?.['memberEpoch'] ?? -1);
   return [
     request.closed ? 'No response: connection closed' : request.error,

@@ -1,4 +1,7 @@
-/** What the test itself did, for a lane of its own: its beginning, its calls of the helpers, and the starts of its service. */
+/**
+ * What the test itself did, for a lane of its own: its beginning, its calls of the helpers, and the starts of its
+ * service.
+ */
 import type { HelperCall } from '../../cluster/helpers/call-log.js';
 import { counted } from '../../text/words.js';
 import type { Traffic } from '../traffic.js';

@@ -58,7 +58,8 @@ export function traceOfFailure(
   const sourceOf = (recording: Recording, isQuiet: boolean): Source => {
     return { ...recording, startedAt: startOf(recording), isQuiet, cluster: '', label: createLabeller(namings.client) };
   };
-  const [run, usual] = [sourceOf(traffic, false), sourceOf(quiet, true)];
+  const run = sourceOf(traffic, false);
+  const usual = sourceOf(quiet, true);
   const found = hit === null || isCut([run, usual]) ? null : firstDifference({ ...traffic, hit }, quiet, namings);
   const since = (at: number): number => rounded(at - run.startedAt);
   const { trace, laneOf, eventOf } = layOut([run, usual], since((found ?? hit ?? { at: Infinity }).at), hide);
@@ -203,7 +204,9 @@ function eventFor(
   { hide, findKeys }: { hide: Hide; findKeys: FindKeys },
 ): TraceEvent {
   const { api, broker, connection, at, answeredAt, fault } = request;
-  const [kind, text, ms] = [kindOf(request), textOf(request, hide, findKeys), rounded(answeredAt - at)];
+  const kind = kindOf(request);
+  const text = textOf(request, hide, findKeys);
+  const ms = rounded(answeredAt - at);
   const event = { at: rounded(momentOf(request) - startedAt), ms, lane, kind, api, broker, connection, text };
   return fault === null ? event : { ...event, isHit: true };
 }

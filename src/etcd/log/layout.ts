@@ -15,8 +15,8 @@
  *
  * Processes watch the first four. The other keys sort after them, outside the watched range.
  *
- * The line of a batch that changes the rules (`src/versions/rules.ts`) has another form. Programs that know no versions of rules
- * would skip such an entry, but they refuse this form and stop.
+ * The line of a batch that changes the rules (`src/versions/rules.ts`) has another form. Programs that know no versions
+ * of rules would skip such an entry, but they refuse this form and stop.
  *
  * Lines and values are JSON with a fixed order of members, since etcd compares values as bytes. Integers in keys have
  * sixteen digits, so that keys sort in numerical order.

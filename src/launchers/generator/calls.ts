@@ -90,13 +90,11 @@ export function listHandles(): Handle[] {
     (operation.calls ?? []).map((call) => methodOf(route, operation, typeof call === 'string' ? { name: call } : call)),
   );
   return Object.entries(HANDLES).map(([name, [path, about]]) => ({
-    ...{
-      name,
-      about,
-      fields: parametersOf(path),
-      isOpened: OPENED.includes(name),
-      isExtended: EXTENDED.includes(name),
-    },
+    name,
+    about,
+    fields: parametersOf(path),
+    isOpened: OPENED.includes(name),
+    isExtended: EXTENDED.includes(name),
     methods: methods.filter(({ handle }) => handle === name),
   }));
 }
@@ -128,8 +126,16 @@ function methodOf(given: string, operation: Operation, call: Call): Method & { h
   ];
   const named = members.filter(([key]) => !needs.includes(key) && !(key in { ...sends, ...spreads }));
   return {
-    ...{ handle, name, does, sends, isWrapped: WRAPPED.includes(call.name), route: route.replace(/:\w+/g, '{}') },
-    ...{ args: Object.fromEntries(args), inPath: Object.keys(inPath), inBody: needs, isSpread: spreads !== undefined },
+    handle,
+    name,
+    does,
+    sends,
+    isWrapped: WRAPPED.includes(call.name),
+    route: route.replace(/:\w+/g, '{}'),
+    args: Object.fromEntries(args),
+    inPath: Object.keys(inPath),
+    inBody: needs,
+    isSpread: spreads !== undefined,
     options: optionsOf(name, Object.fromEntries(named), operation),
     ...resultOf(operation, call),
   };

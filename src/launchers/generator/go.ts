@@ -3,8 +3,15 @@ import type { Members, RecordShape, Shape } from '../../service/api/shape.js';
 import { capital, listOptions, listResults, NOTICE, pathOf, type Handle, type Method } from './calls.js';
 
 const PLAIN = {
-  ...{ text: 'string', word: 'string', whole: 'int', long: 'int64', number: 'float64' },
-  ...{ flag: 'bool', bytes: '[]byte', any: 'any', either: 'any' },
+  text: 'string',
+  word: 'string',
+  whole: 'int',
+  long: 'int64',
+  number: 'float64',
+  flag: 'bool',
+  bytes: '[]byte',
+  any: 'any',
+  either: 'any',
 };
 
 export function goCalls(handles: readonly Handle[]): string {
@@ -69,10 +76,8 @@ function methodOf(handle: Handle, method: Method): string {
   const request = `request{"${route}", []any{${path}}, ${body}, ${options ? 'options' : 'nil'}}`;
   const [types, ...statements] = returned(method, (type) => `call[${type}](h.client, ${request})`);
   const taken = [...parameters(args), ...(options ? [`options ...${options.name}`] : [])];
-  const [receiver, own] = [
-    handle.name === 'cluster' ? '*Cluster' : capital(handle.name),
-    isWrapped ? name : exported(name),
-  ];
+  const receiver = handle.name === 'cluster' ? '*Cluster' : capital(handle.name);
+  const own = isWrapped ? name : exported(name);
   return [`// ${own} ${does}.`, `func (h ${receiver}) ${own}(${taken.join(', ')}) ${types} {`, ...statements, '}'].join(
     '\n',
   );

@@ -1,4 +1,6 @@
-/** What a test gets. Its calls go through the HTTP service, so they also reach a cluster of `conclave run` or `drill`. */
+/**
+ * What a test gets. Its calls go through the HTTP service, so they also reach a cluster of `conclave run` or `drill`.
+ */
 import type { Cluster } from '../../cluster/cluster.js';
 import { invalid } from '../../errors/errors.js';
 import { ClusterCalls, type ClusterOptions } from './api.js';

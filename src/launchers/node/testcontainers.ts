@@ -17,7 +17,9 @@ const FILES = 'the broker reads the files of this machine, so name their paths i
 const SECURITY = 'give the flags for TLS and users to testCluster(), in its option arguments';
 const HELPERS = 'use the helpers of container.cluster, such as createTopic()';
 
-/** One broker that creates topics with one partition. It keeps its messages until `stop()` or the end of the process. */
+/**
+ * One broker that creates topics with one partition. It keeps its messages until `stop()` or the end of the process.
+ */
 export class KafkaContainer {
   static {
     hideOwnFrames(this);

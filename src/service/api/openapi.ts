@@ -28,8 +28,9 @@ export function openApiDocument(version: string): object {
         .replace(/ (?:\/v1)?/, '')
         .replace(/\W+(.)/g, (_, first: string) => first.toUpperCase());
       (paths[path.replace(/:(\w+)/g, '{$1}')] ??= {})[method.toLowerCase()] = {
-        ...{ operationId, tags: [subject] },
-        ...described(path, operation),
+        operationId,
+        tags: [subject],
+        ...withDescription(path, operation),
       };
     }
   }
@@ -54,7 +55,7 @@ export function openApiDocument(version: string): object {
   };
 }
 
-function described(path: string, operation: Operation): object {
+function withDescription(path: string, operation: Operation): object {
   const { does, query = {}, body, needs = [], isPassedOn = false, waits = false, gives, status = 200 } = operation;
   const parameters = (members: Members, place: string): object[] =>
     Object.entries(members).map(([name, shape]) => {

@@ -74,11 +74,20 @@ const SCHEMA = {
   ),
 };
 const NEW_BROKER: MembersOf<NewBroker> = {
-  ...{ id: whole, addr: text, rack: text, resources: object },
-  ...{ incarnationId: text, logsId: text, takesOver: flag },
+  id: whole,
+  addr: text,
+  rack: text,
+  resources: object,
+  incarnationId: text,
+  logsId: text,
+  takesOver: flag,
 };
 const BROKER_CHANGE: MembersOf<BrokerChange> = {
-  ...{ addr: text, rack: text, status: text, resources: object, lastHeartbeat: long },
+  addr: text,
+  rack: text,
+  status: text,
+  resources: object,
+  lastHeartbeat: long,
 };
 
 /** What can be done to a broker and to a Raft node alike. */

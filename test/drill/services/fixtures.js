@@ -33,7 +33,8 @@ export async function read(topic) {
     topic,
     PARTITIONS.map((partition) => ({ partition, value: 'end' })),
   );
-  const [values, ended] = [[], new Set()];
+  const values = [];
+  const ended = new Set();
   const consumer = kafka.consumer({ groupId: `test-${Math.random()}`, maxWaitTimeInMs: 50 });
   await consumer.subscribe({ topic, fromBeginning: true });
   await consumer.run({

@@ -1,4 +1,7 @@
-/** The small services of this folder, each with its test. Without an argument a service is correct; an argument plants a bug. */
+/**
+ * The small services of this folder, each with its test. Without an argument a service is correct; an argument plants a
+ * bug.
+ */
 import { readFileSync } from 'node:fs';
 import { createHash } from 'node:crypto';
 import { delimiter, join } from 'node:path';
@@ -36,7 +39,8 @@ const python: Service['find'] = async (name) => {
 
 /** Compiles once for each version of the source. */
 const java: Service['find'] = async () => {
-  const [jars, source] = [`${await findStreamsJars()}/*`, readFileSync(join(folder, 'Ledger.java'), 'utf8')];
+  const jars = `${await findStreamsJars()}/*`;
+  const source = readFileSync(join(folder, 'Ledger.java'), 'utf8');
   const name = `ledger-${createHash('sha256').update(source).digest('hex').slice(0, 8)}`;
   const classes = await download(name, ['javac', '-proc:none', '-cp', jars, 'Ledger.java'], { 'Ledger.java': source });
   const quiet = '-Dorg.slf4j.simpleLogger.defaultLogLevel=error';

@@ -1,4 +1,6 @@
-/** A service in kafkajs that books each request exactly once, in a transaction, and its test. The argument names a bug. */
+/**
+ * A service in kafkajs that books each request exactly once, in a transaction, and its test. The argument names a bug.
+ */
 import assert from 'node:assert/strict';
 import { caughtUp, connect, createTopic, read, write } from './fixtures.js';
 
