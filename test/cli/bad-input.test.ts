@@ -1,6 +1,6 @@
 /**
  * Every verb of the command with bad arguments, bad files or a bad server: it prints one line, and ends with the exit
- * code that `src/cli/README.md` lists. The verbs are taken from the program's own help.
+ * code that `src/docs/reference/command.md` lists. The verbs are taken from the program's own help.
  * @long Each command starts a process.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

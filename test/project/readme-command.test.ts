@@ -54,7 +54,7 @@ function isLook(words: readonly string[]): boolean {
   return words.some((word) => ['status', 'health', 'list', 'describe'].includes(word));
 }
 
-const shown = shownIn(readProjectFile('src/cli/README.md') ?? '');
+const shown = shownIn(readProjectFile('src/docs/guides/run-a-cluster.md') ?? '');
 
 const test = suite('commands of pages');
 
@@ -119,7 +119,7 @@ for (const each of shown) {
   });
 }
 
-const requests = readCodeBlocks(readProjectFile('src/service/README.md') ?? '')
+const requests = readCodeBlocks(readProjectFile('src/docs/reference/http.md') ?? '')
   .filter(({ language }) => language === 'sh')
   .flatMap(({ code }) => code.split('\n'))
   .filter((line) => line.startsWith('curl '));

@@ -105,7 +105,8 @@ test('the JVM: the recipes for JUnit and Spring Boot, the launcher, and two fork
     'JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC',
   ];
   for (const [folder, line, count] of [
-    [copyOf('java'), `mvn ${install} test`, 3],
+    [copyOf('junit'), `mvn ${install} test`, 1],
+    [copyOf('java'), 'mvn test', 2],
     [testsOf('jvm'), 'mvn test -DforkCount=2', 9],
   ] as const) {
     const { stdout } = await shell(folder, line, ...variables);

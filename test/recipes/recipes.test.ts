@@ -33,6 +33,11 @@ recipes('Vitest, and its fake timers', async () => {
   assert.is(stdout.match(/^ok /gm)?.length, 5);
 });
 
+recipes('the first test of the start page', async () => {
+  const { stdout } = await node('--test', '--test-reporter=tap', 'test/recipes/orders.test.js');
+  assert.match(stdout, /^# pass 1$/m);
+});
+
 recipes('kafkajs against brokers of which one is killed', async () => {
   const { stdout } = await node('--test', '--test-reporter=tap', 'test/recipes/kafkajs.test.js');
   assert.match(stdout, /^# pass 1$/m);

@@ -22,7 +22,8 @@ const { test, run } = windowsSuite('the examples of the README on Windows');
 test('the test for Node passes', async (cwd) => {
   writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
   writeFileSync(join(cwd, 'orders.test.js'), must(examplesIn('js')[0], 'the example'));
-  await runProgram(cwd, 'npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', await packed('tarball')]);
+  const packages = [await packed('tarball'), 'kafkajs@2.2.4'];
+  await runProgram(cwd, 'npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', ...packages]);
   assert.match(await succeeded(runNode(['--test', '--test-reporter=tap'], { cwd })), '# pass 1');
 });
 

@@ -21,7 +21,7 @@ function local(name: string): string {
   return name.replace(/Id(?=s?$)/, 'ID');
 }
 
-function exported(name: string): string {
+export function exported(name: string): string {
   return capital(local(name)).replace(/^(Id|Api|Acl|Isr)(?=s?$)/, (initials) => initials.toUpperCase());
 }
 

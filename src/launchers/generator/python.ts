@@ -28,7 +28,7 @@ __tracebackhide__ = True`;
   return `${[head, ...classes].join('\n\n\n')}\n`;
 }
 
-function snake(name: string): string {
+export function snake(name: string): string {
   return ['as', 'from'].includes(name) ? `${name}_` : name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 }
 

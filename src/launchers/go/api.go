@@ -410,7 +410,9 @@ type CheckSchemaOptions struct {
 
 // CreateTopicOptions holds the options of a call.
 type CreateTopicOptions struct {
-	Partitions        int `json:"partitions,omitempty"`
+	// Default: num.partitions if it was given, or 1.
+	Partitions int `json:"partitions,omitempty"`
+	// Default: default.replication.factor if it was given, or 1.
 	ReplicationFactor int `json:"replicationFactor,omitempty"`
 	// Such as retentionMs, with Kafka's other settings by their names in the member extra.
 	Config map[string]any `json:"config,omitempty"`
@@ -783,7 +785,7 @@ func (h *Cluster) ListTopics(options ...WaitOptions) ([]TopicInfo, error) {
 	return call[[]TopicInfo](h.client, request{"GET /v1/topics", []any{}, members{}, options})
 }
 
-// CreateTopic creates a topic, by default with the brokers' numbers of partitions and replicas.
+// CreateTopic creates a topic with one partition and one replica, unless options or given settings say otherwise.
 func (h *Cluster) CreateTopic(name string, options ...CreateTopicOptions) (TopicInfo, error) {
 	return call[TopicInfo](h.client, request{"POST /v1/topics", []any{}, members{"name": name}, options})
 }

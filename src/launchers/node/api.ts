@@ -372,7 +372,9 @@ export interface CheckSchemaOptions {
 }
 
 export interface CreateTopicOptions {
+  /** Default: num.partitions if it was given, or 1. */
   partitions?: number;
+  /** Default: default.replication.factor if it was given, or 1. */
   replicationFactor?: number;
   /** Such as retentionMs, with Kafka's other settings by their names in the member extra. */
   config?: Record<string, unknown>;
@@ -682,7 +684,7 @@ export class ClusterCalls {
     return await this.client.call<Array<TopicInfo>>('GET /v1/topics', [], { ...options });
   }
 
-  /** Creates a topic, by default with the brokers' numbers of partitions and replicas. */
+  /** Creates a topic with one partition and one replica, unless options or given settings say otherwise. */
   async createTopic(name: string, options?: CreateTopicOptions): Promise<TopicInfo> {
     return await this.client.call<TopicInfo>('POST /v1/topics', [], { ...options, name });
   }

@@ -102,7 +102,7 @@ const ofCluster: Record<string, Operation> = {
   'GET /livez': { does: 'succeeds while the process runs', gives: 'text/plain' },
   'GET /readyz': { does: 'succeeds while a Raft node leads and a broker serves', gives: 'text/plain' },
   'GET /metrics': { does: 'returns the metrics for Prometheus', gives: 'text/plain' },
-  'GET /v1/openapi.json': { does: 'returns this description', gives: object },
+  'GET /v1/openapi.json': { does: 'describes every route in OpenAPI', gives: object },
   'GET /v1/health': {
     does: 'says whether the cluster is healthy, or why not',
     query: { brokers: flag },
@@ -244,7 +244,7 @@ const ofCluster: Record<string, Operation> = {
 const ofTopics: Record<string, Operation> = {
   'GET /v1/topics': { does: 'lists the topics', waits: true, gives: listOf(is.TOPIC), calls: ['listTopics'] },
   'POST /v1/topics': {
-    does: "creates a topic, by default with the brokers' numbers of partitions and replicas",
+    does: 'creates a topic with one partition and one replica, unless options or given settings say otherwise',
     body: { name: text, ...is.NEW_TOPIC },
     needs: ['name'],
     isPassedOn: true,

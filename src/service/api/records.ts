@@ -105,8 +105,8 @@ export const OFFSETS = record<Library.PartitionOffsets>('PartitionOffsets', {
 // ------------------------------------------------------------ topics and brokers
 
 export const NEW_TOPIC: MembersOf<Library.NewTopic> = {
-  partitions: whole,
-  replicationFactor: whole,
+  partitions: told(whole, 'Default: num.partitions if it was given, or 1.'),
+  replicationFactor: told(whole, 'Default: default.replication.factor if it was given, or 1.'),
   config: told(object, "Such as retentionMs, with Kafka's other settings by their names in the member extra."),
   assignment: told(any, "'auto', 'none', or the replicas of each partition."),
   strategy: text,

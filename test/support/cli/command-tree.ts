@@ -21,7 +21,7 @@ export function allVerbs(path: readonly string[] = []): Verb[] {
 }
 
 /** Empty for a command that prints its own help. */
-function helpOf(path: readonly string[]): string {
+export function helpOf(path: readonly string[]): string {
   let help = '';
   parseCommandLine([...path, '--help'], { stdout: (text) => (help += text), columns: 1_000 });
   return help;

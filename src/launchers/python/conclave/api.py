@@ -416,7 +416,9 @@ class CheckSchemaOptions(TypedDict, total=False):
 
 class CreateTopicOptions(TypedDict, total=False):
     partitions: int
+    """Default: num.partitions if it was given, or 1."""
     replication_factor: int
+    """Default: default.replication.factor if it was given, or 1."""
     config: Mapping[str, Any]
     """Such as retentionMs, with Kafka's other settings by their names in the member extra."""
     assignment: Any
@@ -716,7 +718,7 @@ class ClusterCalls:
     list_topics_async = awaitable(list_topics)
 
     def create_topic(self, name: str, **options: Unpack[CreateTopicOptions]) -> TopicInfo:
-        """Creates a topic, by default with the brokers' numbers of partitions and replicas."""
+        """Creates a topic with one partition and one replica, unless options or given settings say otherwise."""
         return load(TopicInfo, self._client.call("POST /v1/topics", [], {"name": name, **options}))
     create_topic_async = awaitable(create_topic)
 

@@ -222,7 +222,9 @@ public final class Api {
   }
 
   public static final class CreateTopicOptions extends Options {
+    /** Default: num.partitions if it was given, or 1. */
     public CreateTopicOptions partitions(int value) { set("partitions", value); return this; }
+    /** Default: default.replication.factor if it was given, or 1. */
     public CreateTopicOptions replicationFactor(int value) { set("replicationFactor", value); return this; }
     /** Such as retentionMs, with Kafka's other settings by their names in the member extra. */
     public CreateTopicOptions config(Map<String, ?> value) { set("config", value); return this; }
@@ -569,12 +571,12 @@ public final class Api {
       return Json.loadAll(TopicInfo.class, client.call("GET /v1/topics", List.of(), Options.of(new WaitOptions(), options, Map.of())));
     }
 
-    /** Creates a topic, by default with the brokers' numbers of partitions and replicas. */
+    /** Creates a topic with one partition and one replica, unless options or given settings say otherwise. */
     public TopicInfo createTopic(String name) {
       return createTopic(name, options -> {});
     }
 
-    /** Creates a topic, by default with the brokers' numbers of partitions and replicas. */
+    /** Creates a topic with one partition and one replica, unless options or given settings say otherwise. */
     public TopicInfo createTopic(String name, Consumer<CreateTopicOptions> options) {
       return Json.load(TopicInfo.class, client.call("POST /v1/topics", List.of(), Options.of(new CreateTopicOptions(), options, Map.of("name", name))));
     }

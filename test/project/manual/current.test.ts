@@ -1,0 +1,53 @@
+/** The manual's references are those of the code, and its examples are those of the recipes, which other tests run. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { readCodeBlocks, readPages, type Page } from '../../support/pages.js';
+import { hasGeneratedParts, readRecipe, withCurrentParts } from './generated-parts.js';
+
+const PART_BLOCK = /^<!-- part of recipe: (\S+) -->\n\n```\w+\n([^]*?)^```$/gm;
+
+const withoutIndentation = (code: string): string => `\n${code}`.replace(/^[ \t]+/gm, '');
+
+/** The recipes that lack the lines which the page quotes from them. */
+function misquotedRecipes(text: string): string[] {
+  return Array.from(text.matchAll(PART_BLOCK)).flatMap(([, recipe = '', code = '']) =>
+    withoutIndentation(readRecipe(recipe)).includes(withoutIndentation(code)) ? [] : [recipe],
+  );
+}
+
+/** The lines at which a code block begins that names no recipe. */
+function blocksWithoutRecipe({ text }: Page): number[] {
+  const lines = text.split('\n');
+  return readCodeBlocks(text)
+    .filter(({ language, line }) => language !== 'sh' && !/^<!-- (part of )?recipe: /.test(lines[line - 3] ?? ''))
+    .map(({ line }) => line);
+}
+
+const test = suite('generated parts of the manual');
+const pages = readPages();
+
+test('a quoted part may have another indentation, but no other text', () => {
+  const page = (code: string): string =>
+    `<!-- part of recipe: pytest/conftest.py -->\n\n\`\`\`python\n${code}\n\`\`\`\n`;
+  assert.equal(misquotedRecipes(page('return {"between_tests": "clear"}')), []);
+  assert.equal(misquotedRecipes(page('return {"between_tests": "reset"}')), ['pytest/conftest.py']);
+});
+
+test('every page quotes its recipes as they are', () => {
+  const wrong = pages.flatMap(({ path, text }) => misquotedRecipes(text).map((recipe) => `${path}: ${recipe}`));
+  assert.equal(wrong, []);
+});
+
+for (const page of pages.filter(hasGeneratedParts)) {
+  test(`${page.path} is current`, async () => {
+    assert.ok(page.text === (await withCurrentParts(page)), 'write it again: npm run generate');
+  });
+}
+
+for (const page of pages.filter(({ path }) => path.startsWith('src/docs/start/'))) {
+  test(`${page.path} shows only code from recipes`, () => {
+    assert.equal(blocksWithoutRecipe(page), []);
+  });
+}
+
+test.run();

@@ -1,0 +1,58 @@
+/** The manual's page of limits has the figures of the constants in the source, and no row without a constant. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { must } from '../../../src/assert.js';
+import { listProjectFiles, readProjectFile } from '../../support/repository.js';
+import { LIMIT_CONSTANTS } from './limit-constants.js';
+
+const UNITS = { KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30, s: 1_000, seconds: 1_000 };
+const WITHOUT_CONSTANT = /^\| (default wait|a wait|blocks of Zstandard) /;
+
+const page = must(readProjectFile('src/docs/reference/limits.md'), 'the manual has the page');
+const lines = page.replace(/ +/g, ' ').split('\n');
+const sources = listProjectFiles().filter((path) => path.startsWith('src/'));
+
+/** Most limits are private to their module, so this reads the source. It knows products and powers. */
+function valueOf(constant: string): number {
+  const [file = '', name = ''] = constant.split(' ');
+  const code = sources
+    .flatMap((path) => (path.endsWith(`/${file}.ts`) ? (readProjectFile(path) ?? '') : []))
+    .join('\n');
+  const term = must(new RegExp(`\\b${name}(?: =|:) (\\d[\\d_ *]*)[;,]`).exec(code)?.[1], `${constant} is a constant`);
+  return term
+    .replaceAll('_', '')
+    .split(' * ')
+    .map((factor) => factor.split(' ** ').map(Number))
+    .reduce((product, [base = 1, exponent = 1]) => product * base ** exponent, 1);
+}
+
+/** Each figure as it is written, and also in bytes or milliseconds if it has a unit. */
+function figuresIn(line: string): number[] {
+  return Array.from(line.matchAll(/(\d[\d,]*)(?: (\w+))?/g)).flatMap(([, digits = '', word = '']) => {
+    const figure = Number(digits.replaceAll(',', ''));
+    return word in UNITS ? [figure, figure * UNITS[word as keyof typeof UNITS]] : [figure];
+  });
+}
+
+const test = suite('the page of limits');
+
+test('each limit has the figure of its constant', () => {
+  const wrong = Object.entries(LIMIT_CONSTANTS).flatMap(([words, constants]) => {
+    const figures = figuresIn(lines.find((line) => line.includes(words)) ?? '');
+    return constants.flatMap((name) =>
+      figures.includes(valueOf(name)) ? [] : `${words}: ${name} is ${valueOf(name)}`,
+    );
+  });
+  assert.equal(wrong, []);
+});
+
+test('each row with a figure has a constant, apart from those that no single constant holds', () => {
+  const rows = lines.filter((line) => /^\|.*\d/.test(line) && !WITHOUT_CONSTANT.test(line));
+  const known = Object.keys(LIMIT_CONSTANTS);
+  assert.equal(
+    rows.filter((row) => !known.some((words) => row.startsWith(words))),
+    [],
+  );
+});
+
+test.run();

@@ -1,0 +1,9 @@
+/** A step of `npm run generate`: writes the generated parts of the manual again. */
+import { writeFileSync } from 'node:fs';
+import { readPages } from '../../support/pages.js';
+import { repositoryRoot } from '../../support/repository.js';
+import { hasGeneratedParts, withCurrentParts } from './generated-parts.js';
+
+for (const page of readPages().filter(hasGeneratedParts)) {
+  writeFileSync(new URL(page.path, repositoryRoot), await withCurrentParts(page));
+}
