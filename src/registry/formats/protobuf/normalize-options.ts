@@ -17,7 +17,7 @@ export function normalizeOptions(options: readonly Option[], scope: Scope): Opti
     return { name: `(${declared.fullName})`, value, key: declared.fullName, field: declared.extension };
   });
   return sortBy([...groupBy(parts, ({ key }) => key)], ([key]) => key).flatMap(([, group]) => {
-    const { name: own = '', field } = group[0] ?? {};
+    const { name: own, field } = group[0];
     const values = group.map(({ value }) => value);
     const isList = field === undefined || field.label === 'repeated';
     const merged = isList ? group : [{ name: own, value: mergeMessages(values, field, scope) }];
