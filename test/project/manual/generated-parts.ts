@@ -4,7 +4,7 @@
  * - `<!-- recipe: PATH -->`, before a code block, for a file of `test/recipes` without its opening comment.
  */
 import { format } from 'oxfmt';
-import { must } from '../../../src/assert.js';
+import { must } from '../../../src/errors/assert.js';
 import type { Page } from '../../support/pages.js';
 import { readProjectFile } from '../../support/repository.js';
 import { describeClusterFlags, describeCommands } from './commands.js';
