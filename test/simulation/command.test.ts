@@ -73,11 +73,11 @@ test('each argument is read, and refused by name', () => {
 });
 
 test('a replay prints everything', () => {
-  assert.is(replayCommand(7), 'npx conclave simulate --replay 7');
-  assert.is(replayCommand(7, { from: 3, to: 3 }), 'npx conclave simulate --replay 7 --nodes 3');
+  assert.is(replayCommand(7), 'conclave simulate --replay 7');
+  assert.is(replayCommand(7, { from: 3, to: 3 }), 'conclave simulate --replay 7 --nodes 3');
   assert.is(
     replayCommand(7, { from: 3, to: 5 }, [1, 2, 3, 9]),
-    'npx conclave simulate --replay 7 --nodes 3..5 --only 1-3,9',
+    'conclave simulate --replay 7 --nodes 3..5 --only 1-3,9',
   );
 });
 

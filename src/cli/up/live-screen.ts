@@ -14,6 +14,8 @@ import { cutText, textWidth } from '../output/text-width.js';
 
 export interface LiveState {
   url: string;
+  /** How the user reaches the command: `conclave`, or `npx conclave`. */
+  program: string;
   status: ClusterStatus;
   upMs: number;
   /** Null: not measured yet. */
@@ -48,7 +50,7 @@ const MAX_GROUPS = 5;
 /** As many lines as the screen has rows, and none wider than the screen. */
 export function screenLines(state: LiveState, { columns, rows }: ScreenSize, colours: Colours): string[] {
   const nodes = nodeLines(state.status.nodes, columns, colours);
-  const foot = footLines(state.url, colours);
+  const foot = footLines(state, colours);
   const { top, isRoomy } = upperPart(state, nodes, rows, colours);
   const shownFoot = isRoomy ? ['', ...foot] : foot.slice(-1);
   const room = Math.max(0, rows - shownFoot.length);
@@ -170,9 +172,15 @@ function eventLine({ at, text }: LiveEvent, colours: Colours): string {
   return `${colours.dim(new Date(at).toTimeString().slice(0, 8))}  ${printable(text)}`;
 }
 
-function footLines(url: string, colours: Colours): string[] {
+/** Where npm has not installed Conclave, as for users of the wheel, npx would fetch a stranger's package. */
+export function programIn(environment: NodeJS.ProcessEnv): string {
+  const isInClone = environment['npm_package_name'] === 'conclave';
+  return environment['npm_command'] === 'exec' || isInClone ? 'npx conclave' : 'conclave';
+}
+
+function footLines({ url, program }: LiveState, colours: Colours): string[] {
   const where = url === DEFAULT_URL ? '' : ` --url ${url}`;
-  const commands = ['status', 'node kill leader'].map((words) => `npx conclave ${words}${where}`);
+  const commands = ['status', 'node kill leader'].map((words) => `${program} ${words}${where}`);
   return [
     `In another terminal: ${where === '' ? commands.join(', ') : commands.slice(1, 2).join('')}`,
     `${url}  ${colours.dim('Ctrl-C stops it')}`,

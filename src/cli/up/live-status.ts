@@ -8,7 +8,7 @@ import type { Cluster, MetadataStore } from '../../index.js';
 import { faultsBesideHealth } from '../../cluster/faults/faults-in-force.js';
 import { clusterLine } from '../output/event-lines.js';
 import { followEvents, writeEvents, type ShownEvent } from './live-events.js';
-import { screenLines, type LiveEvent, type LiveState } from './live-screen.js';
+import { programIn, screenLines, type LiveEvent, type LiveState } from './live-screen.js';
 import { openFullScreen } from '../output/painters.js';
 import type { Colours, Screen } from '../output/screen.js';
 
@@ -119,6 +119,16 @@ function createPoll({ cluster, url }: ShownCluster): () => Promise<Omit<LiveStat
     before = { appliedIndex, atMs };
     const { writesPending } = client;
     const faults = faultsBesideHealth(cluster, status).map(({ text }) => text);
-    return { url, status, upMs: atMs - startedAtMs, operationsPerSecond, writesPending, brokers, groups, faults };
+    return {
+      url,
+      program: programIn(process.env),
+      status,
+      upMs: atMs - startedAtMs,
+      operationsPerSecond,
+      writesPending,
+      brokers,
+      groups,
+      faults,
+    };
   };
 }

@@ -93,7 +93,7 @@ function Address({ name, what, text }: Readonly<Record<'name' | 'what' | 'text',
 
 function FirstSteps(): JSX.Element {
   const { mayChange, brokers } = useAbilities();
-  const command = `echo hello | npx conclave topic produce greetings --url ${location.origin}`;
+  const command = `echo hello | conclave topic produce greetings --url ${location.origin}`;
   return (
     <Panel title="This cluster has no topics yet">
       <ul class="steps">

@@ -7,7 +7,7 @@ export function replayCommand(
   nodes: NodeRange | null = null,
   only: readonly number[] | null = null,
 ): string {
-  const words = [`npx conclave simulate --replay ${seed}`];
+  const words = [`conclave simulate --replay ${seed}`];
   if (nodes !== null) words.push(`--nodes ${formatRange(nodes)}`);
   if (only !== null) words.push(`--only ${formatNumbers(only)}`);
   return words.join(' ');

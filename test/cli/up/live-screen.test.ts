@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ChangedRecord } from '../../../src/cli/output/event-lines.js';
 import { followEvents, type ShownEvent } from '../../../src/cli/up/live-events.js';
-import { screenLines, type LiveState, type ScreenSize } from '../../../src/cli/up/live-screen.js';
+import { programIn, screenLines, type LiveState, type ScreenSize } from '../../../src/cli/up/live-screen.js';
 import { blockPainter, openFullScreen } from '../../../src/cli/output/painters.js';
 import { coloursFor, type Screen } from '../../../src/cli/output/screen.js';
 import { textWidth } from '../../../src/cli/output/text-width.js';
@@ -65,7 +65,17 @@ function ill(): ClusterStatus {
 function live(changes: Partial<LiveState> = {}): LiveState {
   const url = 'http://127.0.0.1:7400';
   const figures = { upMs: 3_723_000, operationsPerSecond: 119.6, writesPending: 1 };
-  return { url, status: status(), ...figures, brokers: [], groups: [], faults: [], events: [], ...changes };
+  return {
+    url,
+    program: 'npx conclave',
+    status: status(),
+    ...figures,
+    brokers: [],
+    groups: [],
+    faults: [],
+    events: [],
+    ...changes,
+  };
 }
 
 function linesAt(size: ScreenSize, changes: Partial<LiveState> = {}): string[] {
@@ -317,6 +327,14 @@ test('a slow reader continues, and any other error ends it', async () => {
   } catch (error) {
     assert.is((error as ClusterError).code, 'Stopped');
   }
+});
+
+test('the foot names npx only where that finds this package', () => {
+  const footIn = (environment: NodeJS.ProcessEnv): string | undefined =>
+    linesAt({ columns: 120, rows: 24 }, { program: programIn(environment) }).at(-2);
+  assert.is(footIn({}), 'In another terminal: conclave status, conclave node kill leader');
+  assert.match(footIn({ npm_command: 'exec' }) ?? '', ': npx conclave status');
+  assert.match(footIn({ npm_command: 'start', npm_package_name: 'conclave' }) ?? '', ': npx conclave status');
 });
 
 test.run();
