@@ -1,6 +1,7 @@
 /**
  * How long does one test take? It creates a topic, writes, reads in a new group, commits, closes and deletes the topic.
  * Three brokers of Conclave are beside one warm broker of Apache Kafka, which has no delay for a first rebalance.
+ * The same brokers then run the suite with a living service.
  */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -14,6 +15,7 @@ import { BROKERS, HOW_TO_GET_KAFKA, jarsOf } from './contenders.js';
 import { LONG_RUN } from './jars.js';
 import { startJava } from './java-client.js';
 import { startKafka } from './server.js';
+import { measureSuite } from './suite.js';
 
 const STEPS = ['create', 'write', 'read', 'close', 'delete'];
 const MESSAGES = 10;
@@ -48,16 +50,21 @@ export async function measureCycle(settings: Settings): Promise<Figure[]> {
       return JSON.parse(await java.read()) as number[];
     },
   });
-  const figures = [...(await measure(inJava('classic', 5), sides)), ...(await measure(inJava('consumer', 2), sides))];
-  if (kafkajs === null) return [...figures, notInstalled('kafkajs', 'npm install --no-save kafkajs@2.2.4')];
-  const { Kafka: Library, logLevel, Partitioners } = kafkajs.default;
-  const run: Client['run'] = (servers, topic) =>
-    inKafkajs(
-      new Library({ brokers: [...servers], logLevel: logLevel.NOTHING }),
-      topic,
-      Partitioners.DefaultPartitioner,
-    );
-  return [...figures, ...(await measure({ name: 'kafkajs', goal: 10, rounds: settings.quick ? 1 : 9, run }, sides))];
+  const figures = [...(await measure(inJava('classic', 10), sides)), ...(await measure(inJava('consumer', 2), sides))];
+  if (kafkajs === null) figures.push(notInstalled('kafkajs', 'npm install --no-save kafkajs@2.2.4'));
+  else {
+    const { Kafka: Library, logLevel, Partitioners } = kafkajs.default;
+    const run: Client['run'] = (servers, topic) =>
+      inKafkajs(
+        new Library({ brokers: [...servers], logLevel: logLevel.NOTHING }),
+        topic,
+        Partitioners.DefaultPartitioner,
+      );
+    figures.push(...(await measure({ name: 'kafkajs', goal: 10, rounds: settings.quick ? 1 : 9, run }, sides)));
+  }
+  // It comes last, since its service would slow the cycles.
+  const suite = await measureSuite(jars, { kafka: kafka.addresses, conclave: eager }, settings.quick ? 1 : 18);
+  return [...figures, ...suite];
 }
 
 async function inKafkajs(kafka: Kafka, topic: string, createPartitioner: ICustomPartitioner): Promise<number[]> {

@@ -41,7 +41,7 @@ interface JavaProgram extends Disposable {
   read(): Promise<string>;
 }
 
-export function startJava(jars: string, file: 'Loads.java' | 'Cycle.java'): JavaProgram {
+export function startJava(jars: string, file: 'Loads.java' | 'Cycle.java' | 'Suite.java'): JavaProgram {
   const source = fileURLToPath(new URL(`../../../bench/kafka/${file}`, import.meta.url));
   const child = spawn('java', javaArguments(jars, [], [source]));
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();

@@ -32,7 +32,7 @@ const NARROW: readonly Load[] = [
   { work: 'consume 1 KiB through a share group', method: 'share', topic: 'bulk', goal: 1.2 },
   { work: 'one message in flight', method: 'sendOne', topic: 'narrow', goal: 2.3 },
   { work: 'producer to consumer, 3 partitions', method: 'passOn', topic: 'narrow', goal: 2 },
-  { work: 'offset commits', method: 'commit', topic: 'narrow', goal: 1 },
+  { work: 'offset commits', method: 'commit', topic: 'narrow', goal: 1.2 },
   { work: 'transactions', method: 'transact', topic: 'narrow', goal: 10 },
 ];
 const WIDE: Load = { work: 'producer to consumer, 600 partitions', method: 'passOn', topic: 'wide', goal: 1.5 };

@@ -14,7 +14,12 @@ import { repositoryRoot } from '../support/repository.js';
 
 const documents = ['CHANGELOG.md', 'LICENSE', 'README.md', 'package.json'];
 /** Sources that the built files read. */
-const readSources = ['src/cli/sample-topics.yaml', 'bench/kafka/Loads.java', 'bench/kafka/Cycle.java'];
+const readSources = [
+  'src/cli/sample-topics.yaml',
+  'bench/kafka/Loads.java',
+  'bench/kafka/Cycle.java',
+  'bench/kafka/Suite.java',
+];
 
 /** The pages of the manual beside the code, with their pictures, the recipes, and the sources of the Go module. */
 const isManual = (path: string): boolean =>

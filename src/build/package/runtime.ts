@@ -7,7 +7,13 @@ interface Lock {
   readonly packages: Readonly<Record<string, { dev?: boolean; optional?: boolean }>>;
 }
 
-const SOURCES = ['LICENSE', 'src/cli/sample-topics.yaml', 'bench/kafka/Loads.java', 'bench/kafka/Cycle.java'];
+const SOURCES = [
+  'LICENSE',
+  'src/cli/sample-topics.yaml',
+  'bench/kafka/Loads.java',
+  'bench/kafka/Cycle.java',
+  'bench/kafka/Suite.java',
+];
 const PROGRAM = /\.([cm]?js|json)$/;
 const LICENCE = /(^|\/)(licen[cs]e|notice|copying)[^/]*$/i;
 const NOT_LOADED = /(^|\/)(node_modules|tests?|docs|examples?|benchmarks?|\.[^/]+)\//;
