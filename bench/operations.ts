@@ -1,6 +1,7 @@
 /**
- * What does each kind of operation cost? The metadata store in memory with 10,000 partitions: leader changes, beside
- * the floor under the same loop, turn by turn; then topics created, and reads, linearizable and local.
+ * What does each kind of operation cost? The metadata store in memory with 10,000 partitions: leader changes, and a mix
+ * of writes on a cluster with many topics, beside the floor under the same loop, turn by turn; then topics created, and
+ * reads, linearizable and local.
  */
 import { startCluster, type MetadataStore } from '../src/index.js';
 import { runClosedLoop } from './load/closed-loop.js';
@@ -8,6 +9,7 @@ import type { Figure } from './report/figure.js';
 import { startFloor } from './floor.js';
 import { contender, countText, inTurns, rateFigure, shareFigure, type Contender, type Turns } from './load/in-turns.js';
 import { leaderChanges, registerBrokers } from './load/leader-changes.js';
+import { MIX, mixedWrites } from './load/mixed-writes.js';
 
 const size = { topics: 100, partitionsEach: 100 };
 /** Goal: in percent of the floor's rate, for 256 clients. */
@@ -21,17 +23,23 @@ export async function measureOperations({ quick }: { readonly quick: boolean }):
   const store = cluster.store();
   await registerBrokers(store);
   const updates = contender((await leaderChanges(store, 'operations', size)).call);
-  const many = await leaderChangeFigures(floor.run, updates, turns);
+  await using busy = await startCluster({ nodes: 3 });
+  await registerBrokers(busy.store());
+  const mixed = contender(await mixedWrites(busy.store()));
+  const many = await writeFigures({ floor: floor.run, cluster: updates, mixed }, turns);
   return quick ? many : [...many, ...(await otherOperations(store, updates, turns))];
 }
 
-async function leaderChangeFigures(floorRun: Contender, updates: Contender, turns: Turns): Promise<Figure[]> {
-  const { floor, cluster } = await inTurns({ floor: floorRun, cluster: updates }, manyClients, turns);
+async function writeFigures(sides: Record<'floor' | 'cluster' | 'mixed', Contender>, turns: Turns): Promise<Figure[]> {
+  const { floor, cluster, mixed } = await inTurns(sides, manyClients, turns);
+  const mix = `a mix of writes on ${MIX.topics.toLocaleString('en-US')} topics, ${countText(manyClients)}`;
   const work = `update leader on 10,000 partitions, ${countText(manyClients)}`;
   return [
     rateFigure(`floor beside update leader, ${countText(manyClients)}`, floor),
     rateFigure(work, cluster),
     shareFigure(`${work}: of the floor`, cluster, floor, { goal: { atLeast: goals.throughputPercent } }),
+    rateFigure(mix, mixed),
+    shareFigure(`${mix}: of the floor`, mixed, floor),
   ];
 }
 

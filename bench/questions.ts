@@ -44,7 +44,7 @@ export const questions: readonly Question[] = [
   { name: 'start', measure: measureStart, seconds: 12, quickSeconds: 3 },
   { name: 'floor', measure: measureFloor, seconds: 10, quickSeconds: null },
   { name: 'clients', measure: measureClients, seconds: 50, quickSeconds: 10 },
-  { name: 'operations', measure: measureOperations, seconds: 41, quickSeconds: 6 },
+  { name: 'operations', measure: measureOperations, seconds: 50, quickSeconds: 9 },
   { name: 'durability', measure: measureDurability, seconds: 40, quickSeconds: 6 },
   { name: 'failover', measure: measureFailover, seconds: 66, quickSeconds: 12 },
   { name: 'nodes', measure: measureNodes, seconds: 35, quickSeconds: null },

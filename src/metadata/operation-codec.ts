@@ -21,13 +21,6 @@ const LISTED: Listed = {
 const MEMBERS_OF: ReadonlyMap<unknown, readonly string[]> = new Map(Object.entries(LISTED));
 const MEMBERS_BESIDE_DATA = 2;
 
-const LEADER_CHANGE = new TextEncoder().encode('["update_leader","');
-const QUOTE = 0x22;
-const COMMA = 0x2c;
-const ZERO = 0x30;
-const CLOSING = 0x5d;
-const EXACT_DIGITS = 15;
-
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
 /** Plain JSON data, so no member is undefined. */
@@ -49,53 +42,8 @@ export function operationToText(operation: PlainOperation, timestamp: unknown): 
 
 /** Decodes the bytes, which may contain anything. Undefined if they are not JSON. */
 export function decodeOperation(bytes: Uint8Array): unknown {
-  const leaderChange = decodeLeaderChange(bytes);
-  if (leaderChange !== undefined) return leaderChange;
   const json = decodeJson(bytes);
   return Array.isArray(json) ? operationOf(json) : json;
-}
-
-/**
- * The bytes of the last change of a leader up to its first number, and its topic. Most follow one of the same topic.
- */
-let known: { readonly head: Uint8Array; readonly topic: string } | null = null;
-
-/** Spares the most frequent operation `JSON.parse`. Undefined: the bytes are not such a list of plain whole numbers. */
-function decodeLeaderChange(bytes: Uint8Array): PlainOperation | undefined {
-  if (known === null || !startsWith(bytes, known.head)) {
-    if (!startsWith(bytes, LEADER_CHANGE)) return undefined;
-    const head = new Uint8Array(bytes.subarray(0, bytes.indexOf(QUOTE, LEADER_CHANGE.length) + 2));
-    const topic = decodeJson(head.subarray(LEADER_CHANGE.length - 1, -1));
-    if (typeof topic !== 'string' || head.at(-1) !== COMMA) return undefined;
-    known = { head, topic };
-  }
-  const numbers = wholeNumbersFrom(bytes, known.head.length);
-  if (numbers?.length !== 4) return undefined;
-  const data = { topic: known.topic, partition: numbers[0], leader: numbers[1], leaderEpoch: numbers[2] };
-  return { type: 'update_leader', data, timestamp: numbers[3] };
-}
-
-function startsWith(bytes: Uint8Array, head: Uint8Array): boolean {
-  for (let at = 0; at < head.length; at += 1) if (bytes[at] !== head[at]) return false;
-  return true;
-}
-
-/** Reads the rest of a list, such as `3,2,5]`. */
-function wholeNumbersFrom(bytes: Uint8Array, start: number): number[] | undefined {
-  const numbers: number[] = [];
-  for (let at = start, value = 0, digits = 0; at < bytes.length; at += 1) {
-    const digit = (bytes[at] as number) - ZERO;
-    if (digit >= 0 && digit <= 9 && (value > 0 || digits === 0)) {
-      value = 10 * value + digit;
-      digits += 1;
-      continue;
-    }
-    if (bytes[at] !== (at === bytes.length - 1 ? CLOSING : COMMA) || digits === 0 || digits > EXACT_DIGITS) break;
-    numbers.push(value);
-    if (at === bytes.length - 1) return numbers;
-    value = digits = 0;
-  }
-  return undefined;
 }
 
 /** Decodes JSON in UTF-8. Undefined if the bytes are anything else, which JSON itself can never be. */

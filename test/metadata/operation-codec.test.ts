@@ -1,5 +1,4 @@
 /** An operation has two encodings with the same meaning: a short list, or an object where a list cannot hold it. */
-import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Date } from '../../src/time/real-time.js';
@@ -130,49 +129,6 @@ test('a placement without a seed gets one that is not part of the fingerprint', 
   assert.is.not(given.fingerprint, sent.fingerprint);
   const unplaced = encodeAt(TIME, { type: 'delete_topic', data: { name: 'orders' } }, other);
   assert.is(seedIn(unplaced), undefined);
-});
-
-test('the quick reader of leader changes agrees with the reader of JSON', () => {
-  const name = fc.constantFrom('"a"', '"ab"', '""', '"é"', '"a\\"b"', '"\\u0061"', '"a\n"', '"a" ', '"a', '1');
-  const odd = fc.constantFrom(
-    '00',
-    '01',
-    '-1',
-    '1.5',
-    '1e3',
-    ' 1',
-    '',
-    '"1"',
-    '1]',
-    '9007199254740993',
-    '123456789012345678',
-  );
-  const number = fc.oneof(
-    { arbitrary: fc.maxSafeNat().map((each) => String(each % 1e13)), weight: 8 },
-    fc.constant('0'),
-    odd,
-  );
-  const numbers = fc.array(number, { minLength: 3, maxLength: 5 });
-  fc.assert(
-    fc.property(name, numbers, fc.constantFrom(']', ']', ']', '', ',', '] ', ']]'), (topic, rest, end) => {
-      const text = `["update_leader",${topic},${rest.join()}${end}`;
-      // A leading blank keeps the text from the quick reader.
-      assert.equal(decodeText(text), decodeText(` ${text}`), text);
-    }),
-    { numRuns: 5_000 },
-  );
-});
-
-test('a change of a leader is read without JSON.parse if it follows one of the same topic', () => {
-  const text = '["update_leader","orders",1,2,3,4]';
-  const parse = JSON.parse.bind(JSON);
-  const expected = decodeText(text);
-  JSON.parse = () => null;
-  try {
-    assert.equal(decodeText(text), expected);
-  } finally {
-    JSON.parse = parse;
-  }
 });
 
 test.run();
