@@ -53,15 +53,18 @@ export function removeGroup(draft: ImageDraft, record: GroupRecord): void {
   draft.changedGroups.set(record.group.groupId, null);
 }
 
-/** Sorted by id, in code-unit order. */
-export function listGroups(image: ReadableImage): GroupRecord[] {
+/** Sorted by id, in code-unit order. `isWanted` spares the others the sort. */
+export function listGroups(
+  image: ReadableImage,
+  isWanted: (record: GroupRecord) => boolean = () => true,
+): GroupRecord[] {
   const records: GroupRecord[] = [];
   if (isDraft(image)) {
     const { base, changedGroups } = image;
-    records.push(...listGroups(base).filter(({ group }) => !changedGroups.has(group.groupId)));
-    for (const record of changedGroups.values()) if (record !== null) records.push(record);
+    records.push(...listGroups(base, isWanted).filter(({ group }) => !changedGroups.has(group.groupId)));
+    for (const record of changedGroups.values()) if (record !== null && isWanted(record)) records.push(record);
   } else {
-    for (const bucket of image.groups) records.push(...bucket.values());
+    for (const bucket of image.groups) for (const record of bucket.values()) if (isWanted(record)) records.push(record);
   }
   return records.sort((a, b) => compareCodeUnits(a.group.groupId, b.group.groupId));
 }

@@ -84,19 +84,25 @@ export function differingPart(table: OffsetTable, other: OffsetTable): OffsetTab
   return [new Map(differingOffsets(table, other).map((each) => [partitionId(each.topic, each.partition), each]))];
 }
 
-/** Searches only the shards of these partitions. */
-export function offsetsOfTopic(table: OffsetTable, topic: string, partitions: number): CommittedOffset[] {
-  const offsets: CommittedOffset[] = [];
-  if (table === NO_OFFSETS) return offsets;
-  for (let first = 0; first < partitions; first += NEIGHBOURS) {
-    const shard = table[shardOf(partitionId(topic, first))];
-    if (shard === undefined || shard.size === 0) continue;
-    for (let partition = first; partition < Math.min(partitions, first + NEIGHBOURS); partition += 1) {
-      const committed = shard.get(partitionId(topic, partition));
-      if (committed !== undefined) offsets.push(committed);
+/**
+ * The returned function finds the offsets of a topic in a table. It searches only their shards, whose hashes all tables
+ * share.
+ */
+export function createTopicFinder(topic: string, partitions: number): (table: OffsetTable) => CommittedOffset[] {
+  const ids = Array.from({ length: partitions }, (_, partition) => partitionId(topic, partition));
+  const shards = ids.filter((_, partition) => partition % NEIGHBOURS === 0).map(shardOf);
+  return (table) => {
+    const offsets: CommittedOffset[] = [];
+    for (let at = 0; at < shards.length; at += 1) {
+      const shard = table[shards[at] as number];
+      if (shard === undefined || shard.size === 0) continue;
+      for (const id of ids.slice(at * NEIGHBOURS, (at + 1) * NEIGHBOURS)) {
+        const committed = shard.get(id);
+        if (committed !== undefined) offsets.push(committed);
+      }
     }
-  }
-  return offsets;
+    return offsets;
+  };
 }
 
 /** `id`: a `partitionId`. */

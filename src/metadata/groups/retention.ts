@@ -14,7 +14,7 @@ import { findGroup, listGroups, putGroup, removeGroup } from './group-image.js';
 import { groupNotFound, readGroupId } from './group-input.js';
 import { GroupRecord } from './group-record.js';
 import type { CommittedOffset } from './offsets.js';
-import { offsetsOfTopic, withoutOffsets } from './offsets.js';
+import { createTopicFinder, withoutOffsets } from './offsets.js';
 import { subscribedTopics } from './classic/server-assignment.js';
 import { ageAt } from '../ages.js';
 
@@ -81,8 +81,7 @@ function retentionBase({ group }: GroupRecord, rules: number): ((offset: Committ
 
 /** The topic is deleted. A later topic of the same name starts with new offsets. */
 export function removeOffsetsOfTopic(draft: ImageDraft, { name, numPartitions }: TopicInfo): void {
-  for (const record of listGroups(draft)) {
-    const removed = offsetsOfTopic(record.offsets, name, numPartitions);
-    if (removed.length > 0) putGroup(draft, new GroupRecord(record.group, withoutOffsets(record.offsets, removed)));
-  }
+  const findIn = createTopicFinder(name, numPartitions);
+  for (const { group, offsets } of listGroups(draft, (record) => findIn(record.offsets).length > 0))
+    putGroup(draft, new GroupRecord(group, withoutOffsets(offsets, findIn(offsets))));
 }

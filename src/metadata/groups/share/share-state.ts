@@ -13,7 +13,7 @@ import { findGroup, putGroup } from '../group-image.js';
 import { readGroupId } from '../group-input.js';
 import { GroupRecord } from '../group-record.js';
 import { refuseType } from '../group-types.js';
-import { findOffset, NO_OFFSETS, offsetsOfTopic, withOffsets, withoutOffsets } from '../offsets.js';
+import { createTopicFinder, findOffset, NO_OFFSETS, withOffsets, withoutOffsets } from '../offsets.js';
 import { emptyShareGroup } from './share-groups.js';
 import type { ShareWrite, ShareWritten } from './state-operations.js';
 import { decodeDeliveries, encodeDeliveries, STORED_RUNS, type StoredDeliveries } from './stored-deliveries.js';
@@ -87,7 +87,7 @@ function creationOf(draft: ImageDraft, { topic, topicId, partition, leaderEpoch 
 function isAdded(draft: ImageDraft, { offsets }: GroupRecord, topic: string, createdAt: number): boolean {
   const info = findTopic(draft, topic)?.info;
   if (info === undefined || createdAt <= info.createdAt) return false;
-  return offsetsOfTopic(offsets, topic, info.numPartitions).some(({ committedAt }) => committedAt < createdAt);
+  return createTopicFinder(topic, info.numPartitions)(offsets).some(({ committedAt }) => committedAt < createdAt);
 }
 
 export function alterShareOffsets(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
