@@ -15,6 +15,7 @@ import type { AroundReset, Lending } from '../../service/parts.js';
 import type { Terminal } from '../output/terminal.js';
 import { RUN_DEFAULTS, type TestCommand } from '../run/run-command.js';
 import { fillVariables } from '../run/address-templates.js';
+import { holdsSecret } from '../run/secrets.js';
 import { namedTopic, TOPIC_FORM, type NamedTopic } from '../up/broker-config-options.js';
 import type { ClusterRequest } from '../up/up-command.js';
 import { wantedTopic } from '../up/up-filling.js';
@@ -305,7 +306,7 @@ async function checkOptions(cluster: Cluster, wanted: Wanted, started: ClusterRe
     (started.kafka.set ?? []).some((pair) => pair[0] === name && pair[1] === value);
   // A value may be a password.
   const flagOf = ([name, value]: readonly [string, unknown]): string =>
-    `--set ${name}=${/password|jaas|secret|\.key$/.test(name) ? '…' : String(value)}`;
+    `--set ${name}=${holdsSecret(name) ? '…' : String(value)}`;
   const lacking = [
     ...(brokers === cluster.brokerIds.length ? [] : [`with --brokers ${brokers}`]),
     ...(strict === started.strict ? [] : [`${strict ? 'with' : 'without'} --strict`]),

@@ -59,6 +59,11 @@ const ORDINARY =
   /^(?:tests?|testing|password|secret|postgres|mysql|redis|kafka|admin|root|guest|user|example|local|dev)$/i;
 const LETTERS = /^[a-z]+$/i;
 
+/** Whether the value of a setting with this name is a password, or has one in it. */
+export function holdsSecret(name: string): boolean {
+  return SECRET_NAME.test(name) || /jaas/i.test(name);
+}
+
 /** The passwords of the brokers, and the values of variables that are named like one. */
 export function secretsOf(
   { config, security }: { config: UpConfig; security: Security },

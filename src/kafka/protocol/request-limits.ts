@@ -1,6 +1,6 @@
 /**
- * The limits for one request, which `docs/reference/limits.md` explains. Two bytes of a request can become an object of a
- * hundred, so the size of its frame does not bound the memory that it takes.
+ * The limits for one request, which `docs/reference/limits.md` explains. Two bytes of a request can become an object of
+ * a hundred, so the size of its frame does not bound the memory that it takes.
  */
 import type { RequestOf } from './api.js';
 import type { produce } from './schemas/records.js';
