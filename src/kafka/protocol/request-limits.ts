@@ -1,5 +1,5 @@
 /**
- * The limits for one request, which `docs/reference/limits.md` explains. Two bytes of a request can become an object of
+ * The limits for one request, as in the manual's page of limits. Two bytes of a request can become an object of
  * a hundred, so the size of its frame does not bound the memory that it takes.
  */
 import type { RequestOf } from './api.js';
