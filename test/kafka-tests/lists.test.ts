@@ -10,7 +10,7 @@ const test = suite("the lists of Kafka's tests");
 const read = (file: string): string => readFileSync(join(FOLDER, file), 'utf8');
 
 test('each expected failure has an allowed reason, and a departure quotes the manual', () => {
-  const manual = ['compatibility.md', 'README.md'].map((page) => read(`../../src/broker/${page}`)).join();
+  const manual = ['../../src/docs/reference/compatibility.md', '../comparison/departures/README.md'].map(read).join();
   for (const entry of parseList(read('expected-failures.txt'))) {
     assert.ok(FAILURE_REASONS.includes(kindOf(entry)), entry.reason);
     const quote = /"(.+)"/.exec(entry.reason)?.[1];

@@ -1,23 +1,27 @@
-/** The tables of the compatibility page agree with the source. */
-import { readFileSync } from 'node:fs';
+/** The tables on compatibility agree with the source. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { must } from '../../src/errors/assert.js';
 import { TOPIC_SETTINGS } from '../../src/metadata/settings/topic-settings.js';
-import { COMPATIBILITY_PAGE, withCurrentTables } from './generated-tables.js';
+import { readProjectFile } from '../support/repository.js';
+import { PAGES_WITH_TABLES, withCurrentTables } from './generated-tables.js';
 import { SETTING_EFFECTS } from './setting-effects.js';
 
-const page = readFileSync(COMPATIBILITY_PAGE, 'utf8');
+const read = (path: string): string => must(readProjectFile(path), 'the page exists');
 
 const test = suite('generated tables');
 
-test('the compatibility page is current', async () => {
-  const advice = 'the page is stale; run: npm run build && node dist/test/project/write-tables.js';
-  if (page !== (await withCurrentTables(page))) throw new Error(advice);
-});
+for (const path of PAGES_WITH_TABLES) {
+  test(`${path} is current`, async () => {
+    const page = read(path);
+    assert.ok(page === (await withCurrentTables(path, page)), 'write it again: npm run generate');
+  });
+}
 
 test('a missing end marker is reported, so that the text after a table is not overwritten', async () => {
-  const outcome = await withCurrentTables(page.replace('<!-- end -->', '')).catch(String);
-  assert.match(outcome, 'lacks a marker of the table older-departures');
+  const path = 'src/docs/reference/compatibility.md';
+  const outcome = await withCurrentTables(path, read(path).replace('<!-- end -->', '')).catch(String);
+  assert.match(outcome, 'lacks a marker of the table topic-settings');
 });
 
 test('the effect of every setting is stated', () => {

@@ -1,38 +1,37 @@
 /**
- * The tables of the compatibility page that come from the source. To add one, name it in `TABLES`, and put the comments
- * `<!-- generated: NAME -->` and `<!-- end -->` on the page.
+ * The tables on compatibility that come from the source. To add one, name it in `TABLES`, and put the comments
+ * `<!-- generated: NAME -->` and `<!-- end -->` on its page.
  */
-import { fileURLToPath } from 'node:url';
 import { format } from 'oxfmt';
 import { APIS } from '../../src/broker/apis/handlers.js';
 import { MAX_LONG, MIN_LONG, type ValueRule } from '../../src/metadata/settings/setting-values.js';
 import { TOPIC_SETTINGS } from '../../src/metadata/settings/topic-settings.js';
 import { loadDepartures, loadOlderDepartures, type Departure } from '../comparison/departure.js';
-import { repositoryRoot } from '../support/repository.js';
 import { SETTING_EFFECTS } from './setting-effects.js';
-
-export const COMPATIBILITY_PAGE = fileURLToPath(new URL('src/broker/compatibility.md', repositoryRoot));
 
 type Row = readonly string[];
 type Table = readonly [headings: Row, ...rows: Row[]];
 
-const TABLES: Readonly<Record<string, () => Table | Promise<Table>>> = {
-  apis,
-  'topic-settings': topicSettings,
-  departures: async () => departures(await loadDepartures()),
-  'older-departures': async () => departures(await loadOlderDepartures()),
+const TABLES: Readonly<Record<string, Readonly<Record<string, () => Table | Promise<Table>>>>> = {
+  'src/docs/reference/compatibility.md': { apis, 'topic-settings': topicSettings },
+  'test/comparison/departures/README.md': {
+    departures: async () => departures(await loadDepartures()),
+    'older-departures': async () => departures(await loadOlderDepartures()),
+  },
 };
 
+export const PAGES_WITH_TABLES: readonly string[] = Object.keys(TABLES);
+
 /** Returns the page with current tables, formatted as `npm run fix` would. Throws if a marker is missing. */
-export async function withCurrentTables(page: string): Promise<string> {
+export async function withCurrentTables(path: string, page: string): Promise<string> {
   let current = page;
-  for (const [name, table] of Object.entries(TABLES)) {
+  for (const [name, table] of Object.entries(TABLES[path] ?? {})) {
     const between = new RegExp(`(?<=<!-- generated: ${name} -->)(?:(?!<!--).)*(?=<!-- end -->)`, 's');
     if (!between.test(current)) throw new Error(`the page lacks a marker of the table ${name}`);
     const markdown = markdownOf(await table());
     current = current.replace(between, () => `\n\n${markdown}\n\n`);
   }
-  return (await format(COMPATIBILITY_PAGE, current, { printWidth: 120, singleQuote: true })).code;
+  return (await format(path, current, { printWidth: 120, singleQuote: true })).code;
 }
 
 function markdownOf([headings, ...rows]: Table): string {

@@ -121,7 +121,7 @@ for (const { path, blocks } of pages) {
   examples(`${path}: code that a reader may copy is JavaScript, which is run here`, () => {
     const unknown = blocks.filter(({ language }) => /^(ts|typescript|javascript|mjs|bash|shell)$/.test(language));
     // This block needs a cluster, so `drill/services/example.test.ts` runs it.
-    const runElsewhere = path === 'src/drill/example.md' ? ['javascript'] : [];
+    const runElsewhere = path === 'src/docs/guides/drill-example.md' ? ['javascript'] : [];
     assert.equal(
       unknown.map(({ language }) => language),
       runElsewhere,

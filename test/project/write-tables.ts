@@ -1,7 +1,9 @@
-/**
- * Rewrites the generated tables of the compatibility page: `npm run build && node dist/test/project/write-tables.js`.
- */
+/** A step of `npm run generate`: rewrites the generated tables on compatibility. */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { COMPATIBILITY_PAGE, withCurrentTables } from './generated-tables.js';
+import { repositoryRoot } from '../support/repository.js';
+import { PAGES_WITH_TABLES, withCurrentTables } from './generated-tables.js';
 
-writeFileSync(COMPATIBILITY_PAGE, await withCurrentTables(readFileSync(COMPATIBILITY_PAGE, 'utf8')));
+for (const path of PAGES_WITH_TABLES) {
+  const file = new URL(path, repositoryRoot);
+  writeFileSync(file, await withCurrentTables(path, readFileSync(file, 'utf8')));
+}

@@ -153,7 +153,7 @@ async function takeWithFaults(cluster: Cluster, page: Page, url: string, folder:
   await takeAll(page, url, join(folder, '5000'), [...LISTS, ['search', 'topics?find=123'], ['cluster', 'cluster']]);
 }
 
-/** The picture for `src/drill/trace.md`, of a real drill. */
+/** The picture for `src/docs/guides/drills-in-ci.md`, of a real drill. */
 async function takeTrace(browser: Browser): Promise<void> {
   const reports = mkdtempSync(join(tmpdir(), 'conclave-trace-'));
   const flags = ['--only', 'ack-lost:orders', '--report', reports, '-o', 'json'];

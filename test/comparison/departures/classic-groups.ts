@@ -15,7 +15,7 @@ function writesGroup({ label, request, response }: Difference['earlier'][number]
 
 export const departures: readonly Departure[] = [
   {
-    request: 'a look at a group that only a refused commit has created',
+    request: 'a request about a group that only a refused commit has created',
     kafka: 'finds it after the next write to its coordinator',
     here: 'finds it at once',
     reason: 'that write may be one of any other group, so no client can rely on either',

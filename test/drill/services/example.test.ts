@@ -15,7 +15,7 @@ import { readCodeBlocks } from '../../support/pages.js';
 import { readProjectFile, repositoryRoot } from '../../support/repository.js';
 
 const test = suite('the example of a drill');
-const blocks = readCodeBlocks(must(readProjectFile('src/drill/example.md'), 'the page'));
+const blocks = readCodeBlocks(must(readProjectFile('src/docs/guides/drill-example.md'), 'the page'));
 const blocksIn = (wanted: string): string[] =>
   blocks.filter(({ language }) => language === wanted).map(({ code }) => code);
 

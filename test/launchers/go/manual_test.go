@@ -1,0 +1,39 @@
+// The examples in Go that the manual's guides quote.
+package launchers
+
+import (
+	"testing"
+
+	"conclave.test/conclavetest"
+)
+
+const orderSchema = `{"type": "record", "name": "Order", "fields": [{"name": "total", "type": "long"}]}`
+
+var shop = conclavetest.ClusterOptions{Topics: []string{"orders:1:3"}, SchemaRegistry: true}
+
+func TestAMessageIsSentAndRead(t *testing.T) {
+	cluster := conclavetest.Start(t, shop)
+	orders := cluster.Topic("orders")
+	if _, err := orders.Send(conclavetest.NewMessage{Key: "a", Value: map[string]int{"total": 5}}); err != nil {
+		t.Fatal(err)
+	}
+	found, err := orders.Messages(conclavetest.MessagesOptions{AtLeast: 1})
+	if err != nil || found[0].Value != `{"total":5}` {
+		t.Fatal(found, err)
+	}
+}
+
+func TestAValueHasASchema(t *testing.T) {
+	cluster := conclavetest.Start(t, shop)
+	orders := cluster.Topic("orders")
+	if _, err := cluster.RegisterSchema("orders-value", orderSchema); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := orders.Send(`{"total":5}`, conclavetest.SendOptions{Subject: "orders-value"}); err != nil {
+		t.Fatal(err)
+	}
+	found, err := orders.Messages(conclavetest.MessagesOptions{As: "schema"})
+	if err != nil || found[0].Value != `{"total":5}` {
+		t.Fatal(found, err)
+	}
+}
