@@ -50,4 +50,16 @@ for (const page of pages.filter(({ path }) => path.startsWith('src/docs/start/')
   });
 }
 
+test('the guides take their Python, Java and Go from tests that run', () => {
+  const untested = pages
+    .filter(({ path }) => path.startsWith('src/docs/guides/'))
+    .flatMap((page) => {
+      const lines = blocksWithoutRecipe(page);
+      return readCodeBlocks(page.text)
+        .filter(({ language, line }) => ['python', 'java', 'go'].includes(language) && lines.includes(line))
+        .map(({ line }) => `${page.path}:${line}`);
+    });
+  assert.equal(untested, []);
+});
+
 test.run();
