@@ -10,7 +10,7 @@ const REPLICATION_FACTOR = 3;
 const GROUPS = 200;
 export const MIX = { topics: 2_000, partitionsEach: 5 };
 /** In percent. */
-export const SHARES = { commit: 50, leader: 20, inSync: 20, setting: 4, topic: 6 };
+const SHARES = { commit: 50, leader: 20, inSync: 20, setting: 4, topic: 6 };
 
 interface Partition {
   readonly topic: string;

@@ -168,11 +168,15 @@ test('a group that begins again at the end for lack of an offset is named as tha
   };
   const killed = [...WORKED, { ...commit(12, 2), ...HIT, answer: null, closed: true }, request(50, 'JoinGroup')];
   const hit = { ended: [{ at: 13, how: 'killed' as const }] };
-  const result = judged('evicted', [...killed, listing(-1, 2)], { hit });
+  const fetchAt = (fetchOffset: number): ClientRequest =>
+    request(65, 'Fetch', { request: { topics: [{ partitions: [{ partition: 0, fetchOffset }] }] } });
+  // Sarama asks for both ends.
+  const asking = [...killed, listing(-1, 2), listing(-2, 0)];
+  const result = judged('evicted', [...asking, fetchAt(2)], { hit });
   assertSeen(result, 'Group g had no committed offset, so it began again at the end of topic orders, after 2', null);
   assert.match(result.remedy ?? '', 'auto.offset.reset=earliest');
-  for (const other of [listing(-2, 0), fetch(70, 0, 2)])
-    assert.not.match(judged('evicted', [...killed, listing(-1, 2), other], { hit }).evidence.join(), 'at the end');
+  for (const others of [[fetchAt(0)], [fetch(70, 0, 2), fetchAt(2)]])
+    assert.not.match(judged('evicted', [...asking, ...others], { hit }).evidence.join(), 'at the end');
 });
 
 test('one request in flight is advised only if two were in flight together', () => {

@@ -13,10 +13,7 @@ const NOT_OFFERED = `LeaderAndIsr StopReplica UpdateMetadata ControlledShutdown 
   CreateDelegationToken RenewDelegationToken ExpireDelegationToken DescribeDelegationToken Vote BeginQuorumEpoch
   EndQuorumEpoch AlterPartition UpdateFeatures Envelope FetchSnapshot BrokerRegistration BrokerHeartbeat
   UnregisterBroker AllocateProducerIds ControllerRegistration GetTelemetrySubscriptions PushTelemetry
-  AssignReplicasToDirs AddRaftVoter
-  RemoveRaftVoter UpdateRaftVoter
-  StreamsGroupHeartbeat StreamsGroupDescribe
-  StreamsGroupTopologyDescriptionUpdate
+  AssignReplicasToDirs AddRaftVoter RemoveRaftVoter UpdateRaftVoter StreamsGroupTopologyDescriptionUpdate
   UnregisterController`.split(/\s+/);
 const WITH_OFFSETS = ['Produce', 'Fetch', 'OffsetCommit', 'TxnOffsetCommit'];
 const LARGEST_CODE = 2 ** 15 - 1;

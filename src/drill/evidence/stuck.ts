@@ -9,9 +9,8 @@ import { depthsOf, keyOf, type Account, type Group, type Range } from './account
 import { nameOf, timeOf, type Comparison, type Evidence } from './comparison.js';
 import { REMEDIES } from './remedies.js';
 
-/** The timestamps by which ListOffsets asks for the end and for the start of a log. */
+/** The timestamp by which ListOffsets asks for the end of a log. */
 const LATEST = -1;
-const EARLIEST = -2;
 
 /** A request of ListOffsets, or its response. */
 interface Listing {
@@ -52,12 +51,11 @@ function begunAtEnd(comparison: Comparison, group: Group): Evidence[] {
 
 /** The messages before each end from which a member has begun. */
 function passedBy(account: Account, group: Group): (Range & { at: number; topic: string })[] {
-  const asked = account.traffic.requests.filter(
-    (each) => each.api === 'ListOffsets' && group.parties.has(keyOf(account.partyOf(each))),
-  );
-  const [ends = [], starts = []] = [LATEST, EARLIEST].map((wanted) => asked.flatMap((each) => offsetsIn(each, wanted)));
+  const own = account.traffic.requests.filter((each) => group.parties.has(keyOf(account.partyOf(each))));
+  const ends = own.filter(({ api }) => api === 'ListOffsets').flatMap(endsIn);
+  // Clients also ask for the end to report their lag, and some ask for both ends before they choose.
+  const fetched = new Set(own.filter(({ api }) => api === 'Fetch').flatMap(fetchOffsetsIn));
   const logOf = (where: NamedPartition, at: number): number => account.locate(where, 0, at).log;
-  const started = new Set(starts.map((start) => logOf(start, start.at)));
   const commits = group.requests.toReversed().flatMap(({ commits: all, at, answer }) => {
     return all.flatMap((commit) =>
       answer === null || commit.error !== null ? [] : [[logOf(commit, at), at] as const],
@@ -68,8 +66,12 @@ function passedBy(account: Account, group: Group): (Range & { at: number; topic:
     const topic = account.topicLabel(where.topic);
     const to = account.locate(where, offset, at).position;
     const joinedAt = group.requests.findLast((each) => each.at <= at && isJoin(each))?.at;
-    if (joinedAt === undefined || started.has(log) || (committedAt.get(log) ?? Infinity) < at) return [];
-    // Clients also ask for the end to report their lag.
+    if (
+      joinedAt === undefined ||
+      !fetched.has(`${where.partition} ${offset}`) ||
+      (committedAt.get(log) ?? Infinity) < at
+    )
+      return [];
     const hasGotEarlier = account.deliveries
       .get(topic)
       ?.some((each) => each.log === log && each.at >= joinedAt && each.from < to && group.parties.has(keyOf(each)));
@@ -77,14 +79,19 @@ function passedBy(account: Account, group: Group): (Range & { at: number; topic:
   });
 }
 
-function offsetsIn(
-  { request, answer, at }: ClientRequest,
-  wanted: number,
-): (NamedPartition & { at: number; offset: number })[] {
+/** Newer versions name a topic only by its id. */
+function fetchOffsetsIn({ request }: ClientRequest): string[] {
+  const { topics = [] } = request as { topics?: { partitions: { partition: number; fetchOffset: number }[] }[] };
+  return topics.flatMap(({ partitions }) =>
+    partitions.map(({ partition, fetchOffset }) => `${partition} ${fetchOffset}`),
+  );
+}
+
+function endsIn({ request, answer, at }: ClientRequest): (NamedPartition & { at: number; offset: number })[] {
   const entriesOf = ({ topics = [] }: Listing): (Listed & { topic: string })[] =>
     topics.flatMap(({ name, partitions }) => partitions.map((each) => ({ ...each, topic: name })));
   const nameOfEntry = ({ topic, partitionIndex }: Listed & { topic: string }): string => `${topic} ${partitionIndex}`;
-  const asked = new Set(entriesOf(request).flatMap((each) => (each.timestamp === wanted ? nameOfEntry(each) : [])));
+  const asked = new Set(entriesOf(request).flatMap((each) => (each.timestamp === LATEST ? nameOfEntry(each) : [])));
   return entriesOf(answer ?? {})
     .filter((each) => asked.has(nameOfEntry(each)))
     .map(({ topic, partitionIndex, offset = 0 }) => ({ at, topic, partition: partitionIndex, offset }));
