@@ -20,6 +20,8 @@ const NAME = /^(\d{20})\.log$/;
 interface IndexEntry {
   readonly offset: number;
   readonly position: number;
+  /** The size of the batch at this position. */
+  readonly bytes: number;
   /** The latest timestamp of all batches before this position. */
   readonly maxTimestamp: number;
 }
@@ -175,6 +177,7 @@ export class Segment {
     const entry = this.#lastEntry((each) => each.offset <= limit && each.position <= most);
     let end = Math.max(start, entry?.position ?? 0);
     if (entry?.offset === limit) return end;
+    if (entry !== undefined && end > start && end + entry.bytes > most) return end;
     for (const batch of this.#scan(end, this.#bytes, false)) {
       const next = batch.position + batch.bytes;
       if (batch.lastOffset >= limit || (end > start && next > most)) break;
@@ -260,7 +263,7 @@ export class Segment {
       this.#index.length = this.#kept;
       this.#kept += 1;
     }
-    this.#index.push({ offset: baseOffset, position, maxTimestamp: this.#maxTimestamp });
+    this.#index.push({ offset: baseOffset, position, bytes, maxTimestamp: this.#maxTimestamp });
     if (position === 0) this.#firstTimestamp = maxTimestamp;
     this.#bytes = position + bytes;
     this.#endOffset = lastOffset + 1;
