@@ -72,7 +72,9 @@ function plainStructure(members: Fields, form: Form): Codec<Record<string, unkno
     },
     write: (to, message) => {
       for (const { name, field, codec } of slots) codec.write(to, message[name] ?? field.absent);
-      if (flexible) writeTags(to, tags, message);
+      if (!flexible) return;
+      if (tags.size === 0) to.unsignedVarint(0);
+      else writeTags(to, tags, message);
     },
   };
 }
