@@ -1,7 +1,11 @@
-/** What one message costs, in counts that no machine changes. A higher count shows in the benchmark. */
+/** What brokers do for a request, in counts that no machine changes. A higher count shows in the benchmark. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { dispatch } from '../../src/broker/connection/dispatch.js';
+import { NO_UUID } from '../../src/kafka/protocol/fields.js';
 import { makeBatch } from '../../src/kafka/protocol/records.js';
+import { joinGroup } from '../../src/kafka/protocol/schemas/groups.js';
+import { fetch } from '../../src/kafka/protocol/schemas/records.js';
 import { BrokerNetwork } from './broker-network.js';
 
 const test = suite('costs of brokers');
@@ -24,6 +28,46 @@ test('a message with acks=all takes four flat messages between brokers, seven wr
   network.onPosted = (posted) => void count(Array.isArray(posted) ? 'flat' : 'object');
   for (let number = 0; number < MESSAGES; number += 1) write();
   assert.equal(counts, { flat: 4 * MESSAGES, write: 7 * MESSAGES, read: 2 * MESSAGES });
+});
+
+test('a fetch that fills its response with large batches reads the file once', () => {
+  const network = new BrokerNetwork(1);
+  network.createTopic('orders', 1);
+  network.settle();
+  const batchOf = (): Uint8Array => makeBatch('tea'.repeat(5_000));
+  for (let number = 0; number < MESSAGES; number += 1) network.produce(1, 'orders', batchOf(), () => undefined);
+  network.settle();
+  let reads = 0;
+  network.disk(1).interfere = ({ operation }) => {
+    if (operation === 'read') reads += 1;
+    return null;
+  };
+  const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 3 * batchOf().length + 100 }];
+  const topics = [{ topic: 'orders', topicId: NO_UUID, partitions }];
+  const request = { maxWaitMs: 0, minBytes: 1, maxBytes: 1e6, topics, forgottenTopicsData: [] };
+  const { responses } = network.ask(1, fetch, request, { version: 12 });
+  assert.is(responses[0]?.partitions[0]?.records?.length, 3 * batchOf().length);
+  assert.is(reads, 1);
+});
+
+test('without a delay for the first rebalance, a new member joins at once and reads no metadata before', () => {
+  const network = new BrokerNetwork(1);
+  network.settle();
+  const broker = network.broker(1);
+  const calls: string[] = [];
+  Object.assign(broker.shell, { callStore: (method: string) => void calls.push(method) });
+  const message = {
+    groupId: 'billing',
+    memberId: '',
+    groupInstanceId: null,
+    sessionTimeoutMs: 10_000,
+    rebalanceTimeoutMs: 10_000,
+    protocolType: 'consumer',
+    protocols: [{ name: 'range', metadata: new Uint8Array(0) }],
+  };
+  const header = { apiKey: joinGroup.key, version: 3, correlationId: 0, clientId: null };
+  dispatch(broker, { header, api: joinGroup, message }, () => undefined);
+  assert.equal(calls, ['groups.join']);
 });
 
 test.run();

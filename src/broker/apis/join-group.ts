@@ -53,7 +53,8 @@ export const joinGroupHandler = defineHandler({
         else fail(exchange, errorCode);
       });
     };
-    if (isFirst || (request.groupInstanceId === null && isMadeHere(memberId))) gather(broker, request.groupId, goOn);
+    const mayBeNew = isFirst || (request.groupInstanceId === null && isMadeHere(memberId));
+    if (mayBeNew && broker.options.initialRebalanceDelayMs > 0) gather(broker, request.groupId, goOn);
     else goOn();
   },
 });
