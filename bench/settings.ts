@@ -13,6 +13,8 @@ export interface Settings {
   readonly kafkaJars: string | null;
   /** A built checkout of another commit, whose start is measured too. */
   readonly checkout: string | null;
+  /** The most rounds of the loads beside a warm Apache Kafka. */
+  readonly warmRounds?: number;
 }
 
 /**
@@ -64,6 +66,7 @@ export function parseSettings(
     .option('--charts <folder>', 'draw SVG charts into this folder')
     .option('--kafka-jars <folder>', 'the jars of Apache Kafka, for the questions that compare with it')
     .option('--checkout <folder>', "a built checkout of another commit, for 'kafka-start' to compare with")
+    .option('--warm-rounds <count>', "end 'kafka-warm' after this many rounds, instead of at most 12", parseRounds)
     .addHelpText('after', help(questions))
     .exitOverride()
     .configureOutput({ writeOut: print, writeErr: () => undefined });
@@ -89,6 +92,7 @@ interface ParsedOptions {
   readonly charts?: string;
   readonly kafkaJars?: string;
   readonly checkout?: string;
+  readonly warmRounds?: number;
 }
 
 function listOf(questions: readonly string[]): (text: string, before?: readonly string[]) => string[] {
@@ -98,6 +102,11 @@ function listOf(questions: readonly string[]): (text: string, before?: readonly 
     if (unknown === undefined) return [...before, ...names];
     throw new InvalidArgumentError(`'${unknown}' is not a question; choose from ${questions.join(', ')}.`);
   };
+}
+
+function parseRounds(text: string): number {
+  if (/^[1-9]\d*$/.test(text)) return Number(text);
+  throw new InvalidArgumentError('It must be a number of rounds, such as 8.');
 }
 
 function parsePercent(text: string): number {

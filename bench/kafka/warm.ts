@@ -41,19 +41,20 @@ export async function measureWarmKafka(settings: Settings): Promise<Figure[]> {
   const jars = jarsOf(settings);
   if (jars === null) return [notInstalled('a warm Apache Kafka', HOW_TO_GET_KAFKA)];
   const size = settings.quick ? QUICK : FULL;
+  const maxRounds = settings.warmRounds ?? size.maxRounds;
   const figures = await withContenders([...ALL_LOADS, ...UNSYNCED], jars, async (contenders) => {
     using client = startJavaClient(jars, size);
     for (const brokers of contenders) await createTopic(brokers, 'narrow');
     // The client has a JVM too. Its own warming would count against the first contender.
     const limit = contenders.filter(({ name }) => name === 'limit on disk');
     await untilWarm(client, limit, NARROW, size.clientRounds);
-    const narrow = await untilWarm(client, contenders, NARROW, size.maxRounds);
+    const narrow = await untilWarm(client, contenders, NARROW, maxRounds);
     // It comes last, since its idle partitions would slow all other loads of Apache Kafka.
     const withAllLoads = contenders.filter(takesAllLoads);
     for (const brokers of withAllLoads) await createTopic(brokers, WIDE.topic, WIDE_PARTITIONS);
     // Apache Kafka reports the partitions as in sync before it has made their logs.
     await sleep(size.settleMs);
-    const wide = await untilWarm(client, withAllLoads, [WIDE], size.maxRounds);
+    const wide = await untilWarm(client, withAllLoads, [WIDE], maxRounds);
     return [
       ...[...narrow, ...wide].flatMap(figuresOfLoad),
       ...warmingFigures(narrow.filter(({ load }) => load.method !== 'share')),

@@ -21,7 +21,7 @@ flags('no flags: all questions, no files, no comparison', () => {
 
 flags('all flags', () => {
   const all = '--quick --only nodes,clients --only nodes --json a --compare b --threshold 7.5 --charts c';
-  const jars = '--kafka-jars d --checkout e';
+  const jars = '--kafka-jars d --checkout e --warm-rounds 8';
   assert.equal(parse(`${all} ${jars}`), {
     only: ['nodes', 'clients', 'nodes'],
     quick: true,
@@ -31,12 +31,14 @@ flags('all flags', () => {
     charts: 'c',
     kafkaJars: 'd',
     checkout: 'e',
+    warmRounds: 8,
   });
 });
 
 flags('a mistake causes one line with the correct form', () => {
   assert.throws(() => parse('--only latency'), /'latency' is not a question; choose from clients, nodes\.$/);
   assert.throws(() => parse('--threshold much'), /It must be a number of percent, such as 20\.$/);
+  assert.throws(() => parse('--warm-rounds 0'), /It must be a number of rounds, such as 8\.$/);
   assert.throws(() => parse('--quik'), /^unknown option '--quik' \(Did you mean --quick\?\)$/);
   assert.throws(() => parse('clients'), /too many arguments/);
 });
