@@ -70,6 +70,7 @@ test('the pom in the jar has the version of the runtime', () => {
 
 test("only the jar for the embedded broker replaces Spring's classes, and it needs the main jar of its version", async () => {
   const { version } = JSON.parse(textIn(runtime, 'package.json')) as { version: string };
+  assert.not.match(await packed('embedded-kafka-jar'), /-[\d.]+\.jar$/);
   const embedded = unzipSync(readFileSync(await packed('embedded-kafka-jar')));
   const replacing = (files: Unzipped): string[] => Object.keys(files).filter((path) => /^org\/.*class$/.test(path));
   assert.equal([replacing(jar).length, replacing(embedded).length], [0, 2]);

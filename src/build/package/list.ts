@@ -22,7 +22,11 @@ export const PORTABLE = {
   tarball: once(tarball),
   wheel: once(() => wheel(runtime())),
   jar: once(async () => jar(runtime(), await java())),
-  'embedded-kafka-jar': once(async () => embeddedKafkaJar(await java())),
+  'embedded-kafka-jar': once(async () => {
+    const { name, bytes } = await embeddedKafkaJar(await java());
+    // Scripts find the launcher's jar as the only file that ends in -VERSION.jar.
+    return { name: name.replace(/-(?=\d)/, '-v'), bytes };
+  }),
   sources: once(() => sourcesJar('conclave-junit')),
   javadoc: once(async () => javadocJar('conclave-junit', await classPath())),
   'embedded-kafka-sources': once(() => sourcesJar('conclave-embedded-kafka')),
