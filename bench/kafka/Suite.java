@@ -10,8 +10,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.*;
 
 /**
- * A service that turns orders into bills, and tests of it, with Kafka's Java client on its default settings. All clients
- * stay connected. Each line of input is `STEP BOOTSTRAP`, and `done` is printed after the step.
+ * A service that turns orders into bills, and tests of it, with Kafka's Java client on its default settings. All
+ * clients stay connected. Each line of input is `STEP BOOTSTRAP`, and `done` is printed after the step.
  */
 public class Suite {
   static final int PARTITIONS = 3;
@@ -47,7 +47,8 @@ public class Suite {
   }
 
   void start() throws Exception {
-    var topics = Stream.of("orders", "bills").map(name -> new NewTopic(name, Optional.of(PARTITIONS), Optional.empty()));
+    var topics = Stream.of("orders", "bills")
+        .map(name -> new NewTopic(name, Optional.of(PARTITIONS), Optional.empty()));
     admin.createTopics(topics.toList()).all().get();
     bills.assign(partitionsOf("bills").toList());
     new Thread(this::serve).start();
@@ -67,7 +68,8 @@ public class Suite {
   /** Deletes all messages of both topics. */
   void empty() throws Exception {
     var all = Stream.concat(partitionsOf("orders"), partitionsOf("bills"));
-    admin.deleteRecords(all.collect(Collectors.toMap(each -> each, each -> RecordsToDelete.beforeOffset(-1)))).all().get();
+    var ends = all.collect(Collectors.toMap(each -> each, each -> RecordsToDelete.beforeOffset(-1)));
+    admin.deleteRecords(ends).all().get();
   }
 
   /** Sends an order to each partition, and demands exactly their bills. */
