@@ -11,7 +11,7 @@ import { packed, runProgram } from '../support/installed-package.js';
 import { readCodeBlocks } from '../support/pages.js';
 import { readProjectFile } from '../support/repository.js';
 import { conclaveIn, succeeded } from '../support/windows/commands.js';
-import { runInWine, runNode, toWindowsPath, windowsPython, windowsSuite } from '../support/wine.js';
+import { runInWine, runNode, toWindowsPath, windowsPython, windowsSuite, WITHOUT_KEEP_ALIVE } from '../support/wine.js';
 
 const blocks = readCodeBlocks(must(readProjectFile('README.md'), 'the README'));
 const examplesIn = (wanted: string): string[] =>
@@ -24,7 +24,10 @@ test('the test for Node passes', async (cwd) => {
   writeFileSync(join(cwd, 'orders.test.js'), must(examplesIn('js')[0], 'the example'));
   const packages = [await packed('tarball'), 'kafkajs@2.2.4'];
   await runProgram(cwd, 'npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', ...packages]);
-  assert.match(await succeeded(runNode(['--test', '--test-reporter=tap'], { cwd })), '# pass 1');
+  assert.match(
+    await succeeded(runNode(['--test', '--test-reporter=tap'], { cwd, env: WITHOUT_KEEP_ALIVE })),
+    '# pass 1',
+  );
 });
 
 test('the test for pytest passes, with its conftest.py', async (cwd) => {
