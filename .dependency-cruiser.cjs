@@ -60,7 +60,7 @@ const parts = {
     may: [
       'cluster/faults/faults-in-force',
       'cluster/own-cluster-note',
-      'cluster/helpers/baseline',
+      'cluster/isolation/baseline',
       'cluster/broker-health',
       'runtime/load-library',
       'index',

@@ -209,7 +209,7 @@ export default defineConfig({
     {
       files: [
         'src/consensus/state-machine/digest.ts',
-        'src/broker/host-messages.ts',
+        'src/broker/control/host-messages.ts',
         'src/kafka/protocol/scram-proof.ts',
       ],
       rules: { 'no-restricted-imports': 'off' },

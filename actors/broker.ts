@@ -8,49 +8,43 @@ import type { Socket } from 'node:net';
 import type { MessagePort } from 'node:worker_threads';
 import { must } from '../src/errors/assert.js';
 import { APIS } from '../src/broker/apis/handlers.js';
-import { findLogEnd } from '../src/broker/apis/list-offsets.js';
-import { listSettings } from '../src/broker/apis/shared/broker-configs.js';
+import { findLogEnd, type LogEnd } from '../src/broker/apis/list-offsets.js';
+import { listSettings, type BrokerSetting } from '../src/broker/apis/shared/broker-configs.js';
 import { Broker } from '../src/broker/broker.js';
-import { cleanUp } from '../src/broker/clean-up.js';
-import type { ClearedOffsets } from '../src/broker/cleared-offsets.js';
-import type { ClientInfo } from '../src/broker/clients.js';
-import { ClientWatch } from '../src/broker/connection/client-watch.js';
+import { cleanUp } from '../src/broker/control/clean-up.js';
+import type { ClearedOffsets } from '../src/broker/shortcuts/cleared-offsets.js';
+import type { ClientInfo } from '../src/broker/clients/client-info.js';
+import { ClientWatch } from '../src/broker/clients/client-watch.js';
 import { ConnectionLimits } from '../src/broker/connection/connection-limits.js';
-import { ConsumerRequests } from '../src/broker/connection/consumer-requests.js';
+import { ConsumerRequests } from '../src/broker/clients/consumer-requests.js';
 import { dispatch } from '../src/broker/connection/dispatch.js';
-import { DisturbedClients } from '../src/broker/connection/disturbance.js';
+import { DisturbedClients } from '../src/broker/faults/disturbance.js';
 import { ExceptionGuard } from '../src/broker/connection/exception-guard.js';
-import { MemberRequests } from '../src/broker/connection/member-requests.js';
+import { MemberRequests } from '../src/broker/clients/member-requests.js';
 import { ServedConnection, type Serving, type Transport } from '../src/broker/connection/served-connection.js';
-import { UseWatch } from '../src/broker/connection/use-watch.js';
-import { LoneStarts } from '../src/broker/lone-starts.js';
-import { WriteRequests } from '../src/broker/connection/write-requests.js';
-import { CopyRecords } from '../src/broker/copy-records.js';
+import { UseWatch } from '../src/broker/clients/use-watch.js';
+import { LoneStarts } from '../src/broker/clients/lone-starts.js';
+import { WriteRequests } from '../src/broker/clients/write-requests.js';
+import { CopyRecords, type CopiedMessage } from '../src/broker/control/copy-records.js';
 import { boundTo, cannotListen, type Endpoint } from '../src/broker/endpoints.js';
+import { type Acl, rulesInWords } from '../src/broker/security/access-rules.js';
 import type {
-  Acl,
   BrokerConfig,
   BrokerControl,
   BrokerCounts,
-  BrokerSetting,
   ChangedTopicDefaults,
-  ClientRequest,
-  ConsumerActivity,
-  CopiedMessage,
-  Disturbance,
-  FaultReply,
   Listener,
-  LogEnd,
-  NamedPartition,
   NodePorts,
-  Written,
-} from '../src/broker/host-messages.js';
+} from '../src/broker/control/host-messages.js';
+import type { ClientRequest } from '../src/broker/faults/recorded-requests.js';
+import type { ConsumerActivity } from '../src/broker/clients/activity.js';
+import type { Disturbance, FaultReply } from '../src/broker/faults/fault-messages.js';
+import type { NamedPartition } from '../src/broker/log/partition-state.js';
+import { type Written, logEndsOf, writtenSince, type LogEnds } from '../src/broker/control/written-since.js';
 import { flatten, unflatten, type FlatMessage } from '../src/broker/replication/flat-messages.js';
 import type { PeerMessage } from '../src/broker/replication/peer-messages.js';
-import { rulesInWords } from '../src/broker/security/access-rules.js';
 import { SaslUsers } from '../src/broker/security/sasl-users.js';
 import { findScramKeys } from '../src/broker/security/scram-credentials.js';
-import { logEndsOf, writtenSince, type LogEnds } from '../src/broker/written-since.js';
 import { lockKeeper } from '../src/consensus/storage/lock-file.js';
 import { createNodeDisk, spaceOfDisk } from '../src/consensus/storage/node-disk.js';
 import { createSharedDisk } from '../src/consensus/storage/shared-disk.js';

@@ -51,24 +51,21 @@ export {
 } from './cluster/helpers/effective-settings.js';
 export type { SchemaRegistryOptions } from './cluster/options/registry-options.js';
 export type { UsedSchema } from './registry/codec.js';
-export type { HelperCall } from './cluster/helpers/call-log.js';
+export type { HelperCall } from './cluster/report/call-log.js';
 export type { DisturbedRequests, RequestFault, RequestRecord } from './cluster/faults/disturbed-requests.js';
 export type { ClusterEvent } from './cluster/events.js';
 export type { LinkFaults } from './cluster/faults/link-faults.js';
-export type { ClientError, ClientInfo } from './broker/clients.js';
-export type { Finding } from './broker/findings.js';
-export type { Rebalance } from './broker/given-reasons.js';
+export type { ClientError, ClientInfo } from './broker/clients/client-info.js';
+export type { Finding } from './broker/findings/findings.js';
+export type { Rebalance } from './broker/findings/given-reasons.js';
 export { isBrokerSetting } from './cluster/options/setting-reader.js';
 export type { BrokerListener } from './broker/endpoints.js';
-export type {
-  AccessControl,
-  Acl,
-  BrokerCounts,
-  BrokerSetting,
-  CaughtRequest,
-  ClientRequest,
-  CopiedMessage,
-} from './broker/host-messages.js';
+export type { AccessControl, Acl } from './broker/security/access-rules.js';
+export type { BrokerCounts } from './broker/control/host-messages.js';
+export type { BrokerSetting } from './broker/apis/shared/broker-configs.js';
+export type { CaughtRequest } from './broker/faults/fault-messages.js';
+export type { ClientRequest } from './broker/faults/recorded-requests.js';
+export type { CopiedMessage } from './broker/control/copy-records.js';
 export type {
   BrokerMetrics,
   ClusterMetrics,

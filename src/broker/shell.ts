@@ -1,6 +1,6 @@
 /** What a broker is given by the thread or the simulator that runs it. */
 import type { GivenLimits } from './settings/catalog.js';
-import type { GivenReason } from './given-reasons.js';
+import type { GivenReason } from './findings/given-reasons.js';
 import type { AuthorizationConfig } from './security/access-rules.js';
 import type { GivenTopicDefaults } from './settings/topic-defaults.js';
 import type { PeerMessage } from './replication/peer-messages.js';

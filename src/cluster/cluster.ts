@@ -2,11 +2,12 @@
  * The public interface of a running cluster. Types only, implemented in `running-cluster.ts`. Every promise settles
  * within its deadline, and every rejection is a `ClusterError`.
  */
-import type { ClientInfo } from '../broker/clients.js';
+import type { ClientInfo } from '../broker/clients/client-info.js';
 import type { BrokerListener } from '../broker/endpoints.js';
-import type { Finding } from '../broker/findings.js';
-import type { AccessControl, BrokerSetting } from '../broker/host-messages.js';
-import type { Rebalance } from '../broker/given-reasons.js';
+import type { Finding } from '../broker/findings/findings.js';
+import type { AccessControl } from '../broker/security/access-rules.js';
+import type { BrokerSetting } from '../broker/apis/shared/broker-configs.js';
+import type { Rebalance } from '../broker/findings/given-reasons.js';
 import type { ConsumerGroup, GroupOptions } from '../store/consumer-groups.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import type { CallOptions, ReadOptions, Wait } from '../store/options.js';

@@ -2,10 +2,10 @@
  * The `Cluster` object of users. It checks arguments and enforces deadlines, and leaves the work to `ClusterHost` and
  * the router.
  */
-import type { ClientInfo } from '../broker/clients.js';
-import type { Finding } from '../broker/findings.js';
-import type { Rebalance } from '../broker/given-reasons.js';
-import type { AccessControl } from '../broker/host-messages.js';
+import type { ClientInfo } from '../broker/clients/client-info.js';
+import type { Finding } from '../broker/findings/findings.js';
+import type { Rebalance } from '../broker/findings/given-reasons.js';
+import type { AccessControl } from '../broker/security/access-rules.js';
 import { ClusterError, invalid } from '../errors/errors.js';
 import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../store/consumer-groups.js';
 import type { MetadataStore } from '../store/metadata-store.js';
@@ -33,10 +33,10 @@ import type {
 } from './cluster.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from './faults/disturbed-requests.js';
 import type { ClusterEvent } from './events.js';
-import { CallLog, type HelperCall } from './helpers/call-log.js';
+import { CallLog, type HelperCall } from './report/call-log.js';
 import { gatherMetrics } from './metrics/gather.js';
 import { createLinkHandle, createNodeHandle } from './handles.js';
-import { contentOf, takeBaseline, type BaselineContent } from './helpers/baseline.js';
+import { contentOf, takeBaseline, type BaselineContent } from './isolation/baseline.js';
 import type { TopicDefaults } from './helpers/effective-settings.js';
 import type { ReachedCluster } from './helpers/helper-client.js';
 import { dismiss, enlist } from './hosts/membership.js';
@@ -44,8 +44,8 @@ import type { ClusterMetrics } from './metrics/metrics.js';
 import { MAX_NODES } from './options/options.js';
 import { reachOwnCluster } from './helpers/own-cluster.js';
 import { registryOptions, type SchemaRegistryOptions } from './options/registry-options.js';
-import type { WatchedCluster } from './helpers/idle.js';
-import { onRevivedNodes, resetCluster, RETRY_TIMEOUT_MS } from './helpers/reset.js';
+import type { WatchedCluster } from './waits/idle.js';
+import { onRevivedNodes, resetCluster, RETRY_TIMEOUT_MS } from './isolation/reset.js';
 import { TestReports } from './report/test-reports.js';
 import type { ClusterStatus } from './status.js';
 import { createTopic, withTrace } from './helpers/topic-handle.js';
@@ -159,7 +159,7 @@ export class RunningCluster implements Cluster {
       resetCluster(this, this.#host, this.#baseline).then(() => this.#reports.restart());
     const done = this.#inTurn(async () => {
       if (rejoinTimeoutMs === 0) return reset();
-      const { resetAndRejoin } = await import('./helpers/rejoin.js');
+      const { resetAndRejoin } = await import('./isolation/rejoin.js');
       return resetAndRejoin(this.#watched(), reset, rejoinTimeoutMs);
     });
     await this.#calls.note({ name: 'reset', subject: '' }, done);
@@ -175,7 +175,7 @@ export class RunningCluster implements Cluster {
     const deadline = callerDeadline(given, timeoutMs, 'cleared cluster', names);
     const { registry, brokers } = this.#host;
     const cleared = this.#inTurn(async () => {
-      const { clearCluster } = await import('./helpers/clear.js');
+      const { clearCluster } = await import('./isolation/clear.js');
       checkDeadline(deadline);
       brokers.clientUses().forgetAbsent();
       const state = { registry, baseline: this.#baseline, stuckGroups: this.#stuckGroups };
@@ -194,7 +194,7 @@ export class RunningCluster implements Cluster {
     const quietMs = readQuietMs(readOptions(options, ['quietMs']));
     const timeoutMs = Math.min(Math.max(IDLE_TIMEOUT_MS, this.#reached.timeoutMs) + quietMs, MAX_DELAY_MS);
     const deadline = callerDeadline(options, timeoutMs, 'idle cluster', ['quietMs']);
-    const { waitForIdle } = await import('./helpers/idle.js');
+    const { waitForIdle } = await import('./waits/idle.js');
     return this.#calls.note({ name: 'waitForIdle', subject: '' }, waitForIdle(this.#watched(), quietMs, deadline));
   }
 
@@ -292,12 +292,12 @@ export class RunningCluster implements Cluster {
   }
 
   async waitForGroup(groupId: string, options?: GroupWait): Promise<void> {
-    const { waitForGroup } = await import('./helpers/group-waits.js');
+    const { waitForGroup } = await import('./waits/group-waits.js');
     return this.#calls.note({ name: 'waitForGroup', subject: groupId }, waitForGroup(this.#reached, groupId, options));
   }
 
   async waitForConsumers(groupId: string, options?: ConsumersWait): Promise<void> {
-    const { waitForConsumers } = await import('./helpers/group-waits.js');
+    const { waitForConsumers } = await import('./waits/group-waits.js');
     return this.#calls.note(
       { name: 'waitForConsumers', subject: groupId },
       waitForConsumers(this.#reached, groupId, options),
@@ -399,7 +399,7 @@ export class RunningCluster implements Cluster {
   }
 
   async rebalances(groupId: string, options?: ReadOptions): Promise<Rebalance[]> {
-    return (await import('./helpers/rebalances.js')).listRebalances(this.store(), this.#host.brokers, groupId, options);
+    return (await import('./report/rebalances.js')).listRebalances(this.store(), this.#host.brokers, groupId, options);
   }
 
   events(options?: { signal?: AbortSignal }): AsyncIterable<ClusterEvent> {

@@ -7,10 +7,10 @@ import { startCluster } from '../cluster/start-cluster.js';
 import { ClusterError, invalid } from '../errors/errors.js';
 import { refuseUnknown } from '../input/known-names.js';
 import { Date } from '../time/real-time.js';
-import { excerptOf } from './excerpt.js';
+import { excerptOf } from './output/excerpt.js';
 import { OPTION_NAMES } from './options.js';
-import type { TestEnd } from './rehearsals.js';
-import { planText, reportText } from './report-text.js';
+import type { TestEnd } from './runs/rehearsals.js';
+import { planText, reportText } from './output/report-text.js';
 import type { DrilledTest, DrillOptions, DrillReport } from './report.js';
 import { runDrill } from './run-drill.js';
 

@@ -1,23 +1,31 @@
 /** The course of a drill: two quiet runs, one run for each fault and place, and the repetitions of failures. */
 import { hostname } from 'node:os';
-import type { Finding } from '../broker/findings.js';
+import type { Finding } from '../broker/findings/findings.js';
 import { ClusterError } from '../errors/errors.js';
-import { WakingClock } from './clock.js';
+import { WakingClock } from './runs/clock.js';
 import { Account } from './evidence/account.js';
 import { earlyCommits } from './evidence/early-commits.js';
 import { FAULTS } from './faults/list.js';
-import { fails, gated, hasStruck, isUnproven } from './gate.js';
-import { KnownFailures } from './known.js';
+import { fails, gated, hasStruck, isUnproven } from './verdicts/gate.js';
+import { KnownFailures } from './verdicts/known.js';
 import { QUIET_TIMEOUT_MS, readOptions, type GivenOptions, type Options } from './options.js';
-import { planDrill, testOfStep, type Plan, type Step } from './plan.js';
-import { problemOf, type Advice } from './quiet-runs.js';
-import { Rehearsals, type Limits, type Rehearsed, type Rig } from './rehearsals.js';
+import { planDrill, testOfStep, type Plan, type Step } from './places/plan.js';
+import { problemOf, type Advice } from './verdicts/quiet-runs.js';
+import { Rehearsals, type Limits, type Rehearsed, type Rig } from './runs/rehearsals.js';
 import type { DrillReport, DrillResult } from './report.js';
-import { estimateOf, idOfStep, inRounds, neededFor, shardOf } from './schedule.js';
-import type { Owns } from './service.js';
-import { sleep } from './sleep.js';
-import { notTried } from './not-tried.js';
-import { descriptionOf, isBroken, judge, resultOfGap, withRun, type Background, type Trial } from './verdict.js';
+import { estimateOf, idOfStep, inRounds, neededFor, shardOf } from './places/schedule.js';
+import type { Owns } from './runs/service.js';
+import { sleep } from './runs/sleep.js';
+import { notTried } from './places/not-tried.js';
+import {
+  descriptionOf,
+  isBroken,
+  judge,
+  resultOfGap,
+  withRun,
+  type Background,
+  type Trial,
+} from './verdicts/verdict.js';
 
 /** What differs between the command and the library. */
 export interface TestRunner extends Advice {

@@ -1,6 +1,6 @@
 /** Sends requests to a broker without threads through its faults. */
 import { dispatch, type Respond } from '../../src/broker/connection/dispatch.js';
-import { DisturbedClients } from '../../src/broker/connection/disturbance.js';
+import { DisturbedClients } from '../../src/broker/faults/disturbance.js';
 import type { Broker } from '../../src/broker/broker.js';
 import type { RequestFault } from '../../src/cluster/faults/disturbed-requests.js';
 import { readFault } from '../../src/cluster/faults/request-faults.js';

@@ -1,7 +1,7 @@
 /** The advice about a group that an eager broker has begun with one member, on a clock that the test moves. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LoneStarts } from '../../src/broker/lone-starts.js';
+import { LoneStarts } from '../../src/broker/clients/lone-starts.js';
 import type { Request } from '../../src/kafka/protocol/frames.js';
 import { joinGroup, leaveGroup } from '../support/kafka-client.js';
 import { BrokerNetwork } from './broker-network.js';

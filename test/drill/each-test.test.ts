@@ -2,16 +2,16 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
-import { junitXml } from '../../src/drill/junit.js';
-import { KnownFailures } from '../../src/drill/known.js';
-import { notTried } from '../../src/drill/not-tried.js';
+import { junitXml } from '../../src/drill/output/junit.js';
+import { KnownFailures } from '../../src/drill/verdicts/known.js';
+import { notTried } from '../../src/drill/places/not-tried.js';
 import { readOptions } from '../../src/drill/options.js';
-import { testOfStep, type QuietRuns } from '../../src/drill/plan.js';
-import { failureLines } from '../../src/drill/report-text.js';
-import { TestMarks } from '../../src/drill/test-marks.js';
-import { testNameAt } from '../../src/drill/test-spans.js';
-import type { Traffic } from '../../src/drill/traffic.js';
-import { judge } from '../../src/drill/verdict.js';
+import { testOfStep, type QuietRuns } from '../../src/drill/places/plan.js';
+import { failureLines } from '../../src/drill/output/report-text.js';
+import { TestMarks } from '../../src/drill/runs/test-marks.js';
+import { testNameAt } from '../../src/drill/places/test-spans.js';
+import type { Traffic } from '../../src/drill/recording.js';
+import { judge } from '../../src/drill/verdicts/verdict.js';
 import type { ClientRequest, DrillResult } from '../../src/index.js';
 import { idsOf, plan, traffic, write } from './records.js';
 

@@ -2,12 +2,12 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { createHider, hiddenIn, secretsOf } from '../../src/cli/run/secrets.js';
-import { fails, gated } from '../../src/drill/gate.js';
-import { KnownFailures } from '../../src/drill/known.js';
-import { reportText } from '../../src/drill/report-text.js';
-import { junitXml } from '../../src/drill/junit.js';
-import { inRounds, neededFor, shardOf } from '../../src/drill/schedule.js';
-import { resultOfGap } from '../../src/drill/verdict.js';
+import { fails, gated } from '../../src/drill/verdicts/gate.js';
+import { KnownFailures } from '../../src/drill/verdicts/known.js';
+import { reportText } from '../../src/drill/output/report-text.js';
+import { junitXml } from '../../src/drill/output/junit.js';
+import { inRounds, neededFor, shardOf } from '../../src/drill/places/schedule.js';
+import { resultOfGap } from '../../src/drill/verdicts/verdict.js';
 import type { ClientRequest, DrillResult } from '../../src/index.js';
 import { commit, fetch, idsOf, plan, QUIET, request, traffic, write } from './records.js';
 

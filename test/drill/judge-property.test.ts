@@ -7,8 +7,8 @@ import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
-import type { Traffic } from '../../src/drill/traffic.js';
-import { judge } from '../../src/drill/verdict.js';
+import type { Traffic } from '../../src/drill/recording.js';
+import { judge } from '../../src/drill/verdicts/verdict.js';
 import type { ClientRequest, DrillResult } from '../../src/index.js';
 import { commit, fetch, plan, request, traffic, write } from './records.js';
 

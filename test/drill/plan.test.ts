@@ -2,8 +2,8 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { unusedKeys } from '../../src/drill/faults/unused-keys.js';
-import { learnNaming } from '../../src/drill/names.js';
-import type { Traffic } from '../../src/drill/traffic.js';
+import { learnNaming } from '../../src/drill/places/names.js';
+import type { Traffic } from '../../src/drill/recording.js';
 import { idsOf, plan, QUIET, request, traffic, write } from './records.js';
 
 const test = suite('the plan of a drill');

@@ -1,9 +1,9 @@
 /** Records of requests that are made up, for the pure parts of the drill. */
 import { FAULTS } from '../../src/drill/faults/list.js';
-import { idOf, readChoice } from '../../src/drill/places.js';
-import { planDrill, type Plan, type QuietRuns } from '../../src/drill/plan.js';
-import type { Owns } from '../../src/drill/service.js';
-import type { Traffic } from '../../src/drill/traffic.js';
+import { idOf, readChoice } from '../../src/drill/places/places.js';
+import { planDrill, type Plan, type QuietRuns } from '../../src/drill/places/plan.js';
+import type { Owns } from '../../src/drill/runs/service.js';
+import type { Traffic } from '../../src/drill/recording.js';
 import { defaultTopicConfig, type ClientRequest } from '../../src/index.js';
 
 type Batch = ClientRequest['batches'][number];

@@ -1,8 +1,8 @@
 /** The state of the cluster at the start of each run of a drill. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { WakingClock } from '../../src/drill/clock.js';
-import { Rehearsals, type Rig, type Run } from '../../src/drill/rehearsals.js';
+import { WakingClock } from '../../src/drill/runs/clock.js';
+import { Rehearsals, type Rig, type Run } from '../../src/drill/runs/rehearsals.js';
 import { withCluster } from '../support/clusters.js';
 
 const test = suite('rehearsals');

@@ -1,8 +1,8 @@
 /** From the records of two runs to a trace: its lanes, its first difference, and what it must not have. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SERVICE_LISTENER } from '../../src/drill/service.js';
-import type { Traffic } from '../../src/drill/traffic.js';
+import { SERVICE_LISTENER } from '../../src/drill/runs/service.js';
+import type { Traffic } from '../../src/drill/recording.js';
 import type { ClientRequest } from '../../src/index.js';
 import { commit, fetch, QUIET, request, traffic, write } from './records.js';
 import { traceOf } from './traces.js';

@@ -3,8 +3,8 @@ import { gunzipSync } from 'node:zlib';
 import { createHider } from '../../src/cli/run/secrets.js';
 import type { Trace } from '../../src/drill/trace/model.js';
 import { traceOfFailure } from '../../src/drill/trace/trace.js';
-import type { Hit, Traffic } from '../../src/drill/traffic.js';
-import { resultOfGap } from '../../src/drill/verdict.js';
+import type { Hit, Traffic } from '../../src/drill/recording.js';
+import { resultOfGap } from '../../src/drill/verdicts/verdict.js';
 import type { DrillResult } from '../../src/index.js';
 import { plan, QUIET } from './records.js';
 

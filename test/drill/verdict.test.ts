@@ -4,11 +4,11 @@ import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
 import { Account } from '../../src/drill/evidence/account.js';
 import { earlyCommits } from '../../src/drill/evidence/early-commits.js';
-import { fails, gated } from '../../src/drill/gate.js';
-import { SERVICE_LISTENER } from '../../src/drill/service.js';
-import { reportText } from '../../src/drill/report-text.js';
-import type { Hit, Traffic } from '../../src/drill/traffic.js';
-import { judge, withRun, type Trial } from '../../src/drill/verdict.js';
+import { fails, gated } from '../../src/drill/verdicts/gate.js';
+import { SERVICE_LISTENER } from '../../src/drill/runs/service.js';
+import { reportText } from '../../src/drill/output/report-text.js';
+import type { Hit, Traffic } from '../../src/drill/recording.js';
+import { judge, withRun, type Trial } from '../../src/drill/verdicts/verdict.js';
 import type { ClientRequest, DrillResult } from '../../src/index.js';
 import { commit, fetch, plan, QUIET, request, traffic, write } from './records.js';
 

@@ -6,7 +6,7 @@ import { ASSIGNOR_NAMES } from '../../metadata/groups/assignors.js';
 import type { ConsumerMember } from '../../metadata/groups/group-member.js';
 import type { GroupDescription, GroupMemberDescription } from '../../metadata/groups/queries.js';
 import type { Broker } from '../broker.js';
-import { refusesLikeKafka } from '../findings.js';
+import { refusesLikeKafka } from '../findings/findings.js';
 import { Operation } from '../security/access-rules.js';
 import { hasConsumerProtocol } from '../settings/consumer-protocol.js';
 import { describeGroups } from './shared/describe-groups.js';

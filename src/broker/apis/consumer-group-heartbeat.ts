@@ -6,7 +6,7 @@ import { UPGRADE_RULE } from '../../metadata/groups/claims.js';
 import type { ConsumerHeartbeat, ConsumerHeartbeatAnswer, TopicPartitions } from '../../metadata/groups/operations.js';
 import { isTopicPattern, topicPattern } from '../../metadata/groups/consumer/topic-pattern.js';
 import { MAX_PARTITIONS_PER_TOPIC, MIN_SESSION_TIMEOUT_MS } from '../../metadata/limits.js';
-import { refusesLikeKafka } from '../findings.js';
+import { refusesLikeKafka } from '../findings/findings.js';
 import { Operation } from '../security/access-rules.js';
 import { assignorsIn, hasConsumerProtocol, preferredAssignor } from '../settings/consumer-protocol.js';
 import { groupSetting } from '../settings/group-settings.js';

@@ -2,7 +2,7 @@
 import type { RequestOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { createAcls } from '../../kafka/protocol/schemas/security.js';
-import { refusesLikeKafka } from '../findings.js';
+import { refusesLikeKafka } from '../findings/findings.js';
 import {
   changeOfRule,
   CLUSTER_NAME,

@@ -12,7 +12,7 @@ import { CLUSTER_METADATA_TOPIC, type NewTopic, type TopicInfo } from '../../met
 import { makeTopicId, topicIdOf } from '../../metadata/topic-id.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
 import type { Broker } from '../broker.js';
-import { refusesLikeKafka } from '../findings.js';
+import { refusesLikeKafka } from '../findings/findings.js';
 import { Operation } from '../security/access-rules.js';
 import { defaultReplicationFactor } from './shared/brokers.js';
 import { defineHandler, type Exchange, type RequestContext } from './shared/handler.js';

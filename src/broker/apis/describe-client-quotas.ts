@@ -3,7 +3,7 @@ import type { RequestOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { describeClientQuotas } from '../../kafka/protocol/schemas/quotas.js';
 import { ENTITY_TYPES, entityOf, type QuotaEntity } from '../client-quotas.js';
-import { refusesLikeKafka } from '../findings.js';
+import { refusesLikeKafka } from '../findings/findings.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler, topLevelError } from './shared/handler.js';
 import { invalidRequest, type Outcome } from './shared/outcome.js';

@@ -5,7 +5,7 @@ import { NO_UUID } from '../../kafka/protocol/fields.js';
 import { describeQuorum } from '../../kafka/protocol/schemas/cluster.js';
 import { CLUSTER_METADATA_TOPIC } from '../../metadata/model.js';
 import type { Quorum, QuorumNode } from '../../store/broker-calls.js';
-import { refusesLikeKafka } from '../findings.js';
+import { refusesLikeKafka } from '../findings/findings.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler, topLevelError } from './shared/handler.js';
 

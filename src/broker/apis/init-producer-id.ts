@@ -3,7 +3,7 @@ import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js
 import { initProducerId } from '../../kafka/protocol/schemas/records.js';
 import type { Broker } from '../broker.js';
 import { brokerSetting } from '../settings/catalog.js';
-import { refusesLikeKafka } from '../findings.js';
+import { refusesLikeKafka } from '../findings/findings.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler, type Exchange } from './shared/handler.js';
 import { coordinatorErrorOf, fencedErrorOf, proposeToTransaction } from './shared/transactions.js';

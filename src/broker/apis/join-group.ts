@@ -11,7 +11,7 @@ import type { GroupListing, JoinedGroup } from '../../metadata/groups/queries.js
 import { MAX_REBALANCE_TIMEOUT_MS, MIN_SESSION_TIMEOUT_MS } from '../../metadata/limits.js';
 import { brokerSetting } from '../settings/catalog.js';
 import type { Broker } from '../broker.js';
-import { refusesLikeKafka } from '../findings.js';
+import { refusesLikeKafka } from '../findings/findings.js';
 import { Operation } from '../security/access-rules.js';
 import { noteJoin } from './shared/advice.js';
 import { callAsMember, callWithClaims, groupErrorOf, instanceOf, refuseGroup, type Callback } from './shared/groups.js';

@@ -10,11 +10,20 @@ import { checkRecords } from '../../kafka/protocol/record-checks.js';
 import { listOffsets } from '../../kafka/protocol/schemas/records.js';
 import type { TimedOffset } from '../../kafka/protocol/stored-records.js';
 import type { Broker } from '../broker.js';
-import type { LogEnd } from '../host-messages.js';
 import type { Replica } from '../replication/replica.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler, errorForEachPartition, type Exchange } from './shared/handler.js';
 import { findLed, READ_COMMITTED } from './shared/topics.js';
+import type { NamedPartition } from '../log/partition-state.js';
+
+export interface LogEnd extends NamedPartition {
+  /**
+   * `start`: the oldest message that is kept. `written`: the end of all. Default: the end of the committed messages.
+   */
+  readonly side?: 'start' | 'written';
+  /** Only the leader of this epoch answers. */
+  readonly leaderEpoch?: number;
+}
 
 type ListExchange = Exchange<typeof listOffsets>;
 type ListResponse = ResponseOf<typeof listOffsets>;

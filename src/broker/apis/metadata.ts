@@ -10,7 +10,7 @@ import { metadata } from '../../kafka/protocol/schemas/cluster.js';
 import { listPartitionsOf, type TopicRecord } from '../../metadata/image.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import type { Broker } from '../broker.js';
-import { refusesLikeKafka } from '../findings.js';
+import { refusesLikeKafka } from '../findings/findings.js';
 import { Operation } from '../security/access-rules.js';
 import { addressOf, runningBrokers, defaultReplicationFactor } from './shared/brokers.js';
 import { defineHandler, type Exchange, type RequestContext } from './shared/handler.js';

@@ -2,7 +2,7 @@
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { offsetDelete } from '../../kafka/protocol/schemas/groups.js';
 import { CONSUMER_TYPE } from '../../metadata/groups/migration.js';
-import { refusesLikeKafka } from '../findings.js';
+import { refusesLikeKafka } from '../findings/findings.js';
 import { Operation } from '../security/access-rules.js';
 import { callGroups, refuseGroup } from './shared/groups.js';
 import { defineHandler, topLevelError, type RequestContext } from './shared/handler.js';

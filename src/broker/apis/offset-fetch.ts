@@ -8,7 +8,7 @@ import type { GroupQueryValue } from '../../metadata/groups/queries.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import type { TransactionPartition } from '../../metadata/transactions/transaction.js';
 import type { Broker } from '../broker.js';
-import { raiseCommitted } from '../cleared-offsets.js';
+import { raiseCommitted } from '../shortcuts/cleared-offsets.js';
 import { partitionKey } from '../log/partition-state.js';
 import { Operation } from '../security/access-rules.js';
 import type { Access } from '../security/access.js';

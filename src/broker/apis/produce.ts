@@ -14,7 +14,7 @@ import {
 import { produce } from '../../kafka/protocol/schemas/records.js';
 import type { Broker } from '../broker.js';
 import { WRITE_RATE } from '../client-quotas.js';
-import { refusesLikeKafka } from '../findings.js';
+import { refusesLikeKafka } from '../findings/findings.js';
 import { takeIn, type Refusal } from '../log/intake.js';
 import type { Appended } from '../replication/leadership.js';
 import { Operation } from '../security/access-rules.js';

@@ -2,7 +2,7 @@
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { syncGroup } from '../../kafka/protocol/schemas/groups.js';
 import { bytesToText, textToBytes } from '../../metadata/groups/bytes-as-text.js';
-import { refusesLikeKafka } from '../findings.js';
+import { refusesLikeKafka } from '../findings/findings.js';
 import { Operation } from '../security/access-rules.js';
 import { callAsMember, callWithClaims, instanceOf, refuseGroup, type Callback } from './shared/groups.js';
 import { defineHandler, topLevelError, type Exchange } from './shared/handler.js';

@@ -2,7 +2,7 @@
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { txnOffsetCommit } from '../../kafka/protocol/schemas/transactions.js';
 import type { AddOffsetsToTransaction, TransactionOperationValue } from '../../metadata/transactions/operations.js';
-import { refusesLikeKafka } from '../findings.js';
+import { refusesLikeKafka } from '../findings/findings.js';
 import { Operation } from '../security/access-rules.js';
 import { callAsMember, instanceOf, refuseGroup, type Callback } from './shared/groups.js';
 import { defineHandler, errorForEachPartition, type RequestContext } from './shared/handler.js';

@@ -5,7 +5,7 @@ import { findProduceError, isWrittenAtOnce, wantsResponse } from '../apis/produc
 import type { RequestContext } from '../apis/shared/handler.js';
 import { oldestInKafka } from '../apis/shared/old-versions.js';
 import type { Broker } from '../broker.js';
-import { refusesLikeKafka } from '../findings.js';
+import { refusesLikeKafka } from '../findings/findings.js';
 import { releaseOf } from '../../kafka/protocol/releases.js';
 import { subjectOf } from '../security/certificate-name.js';
 import { NAME_RULES, readNameRules } from '../security/name-rules.js';
@@ -13,7 +13,7 @@ import type { SaslUsers } from '../security/sasl-users.js';
 import { brokerSetting, isForListener, MAX_INT } from '../settings/catalog.js';
 import { ClientConnection, ClientRefused, type ClientSocket, type HandleFrame } from './connection.js';
 import { dispatch, listIn, type ReceivedRequest, type Values } from './dispatch.js';
-import type { DisturbedClients, Handle } from './disturbance.js';
+import type { DisturbedClients, Handle } from '../faults/disturbance.js';
 import type { ExceptionGuard } from './exception-guard.js';
 import type { Connection, ConnectionObserver } from './observer.js';
 import { SaslSession, type DisturbLogin, type Refuses } from './sasl-session.js';

@@ -7,6 +7,11 @@ import { TOPIC_SETTINGS } from '../../metadata/settings/topic-settings.js';
 import type { FlushSettings } from './flushing.js';
 import type { RollingSettings } from './rolling.js';
 
+export interface NamedPartition {
+  readonly topic: string;
+  readonly partition: number;
+}
+
 /**
  * Identifies a partition. It contains the topic's id, which distinguishes the topic from an earlier one of the same
  * name.

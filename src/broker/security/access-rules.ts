@@ -8,6 +8,20 @@ import type { ViewImage } from '../../metadata/watching/view-image.js';
 import type { Entrance } from '../endpoints.js';
 import { includesAddress } from './address-ranges.js';
 
+/** One rule in the words of `kafka-acls`, such as `TOPIC`, `PREFIXED`, `DESCRIBE_CONFIGS` and `ALLOW`. */
+export type Acl = Readonly<Record<keyof AccessRule, string>>;
+
+export interface AccessControl {
+  /** False: authorization is off, so every client may do everything. */
+  readonly isEnabled: boolean;
+  /** Such as `User:admin`. They may do everything. */
+  readonly superUsers: readonly string[];
+  /** Whether everybody may use a resource that no rule mentions. */
+  readonly allowsEveryoneIfNoAclFound: boolean;
+  /** Sorted by resource. */
+  readonly acls: readonly Acl[];
+}
+
 /** Kafka's numbers. */
 export const ResourceType = {
   Any: 1,

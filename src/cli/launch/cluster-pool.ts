@@ -5,7 +5,7 @@
 
 import { EventEmitter, once } from 'node:events';
 import { resolve } from 'node:path';
-import { TestMarks } from '../../drill/test-marks.js';
+import { TestMarks } from '../../drill/runs/test-marks.js';
 import { invalid, messageOf } from '../../errors/errors.js';
 import type { Baseline, Cluster, TopicInfo } from '../../index.js';
 import { isObject } from '../../input/objects.js';

@@ -1,8 +1,8 @@
 /** `conclave drill`: shows the progress of a drill, and prints and keeps its report. */
 
-import { hasStruck } from '../../drill/gate.js';
-import { junitXml } from '../../drill/junit.js';
-import { estimateLine, planText, reportText, resultLine } from '../../drill/report-text.js';
+import { hasStruck } from '../../drill/verdicts/gate.js';
+import { junitXml } from '../../drill/output/junit.js';
+import { estimateLine, planText, reportText, resultLine } from '../../drill/output/report-text.js';
 import type { DrillProgress, DrillReport } from '../../drill/report.js';
 import { runDrill, type TestRunner } from '../../drill/run-drill.js';
 import { traceOfFailure } from '../../drill/trace/trace.js';

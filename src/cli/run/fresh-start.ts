@@ -1,8 +1,8 @@
 /** Tells whether a reset and a restart of the service would only bring back the state that the cluster has now. */
 
 import { listFaults } from '../../cluster/faults/faults-in-force.js';
-import { contentOf } from '../../cluster/helpers/baseline.js';
-import type { Freshness } from '../../drill/service.js';
+import { contentOf } from '../../cluster/isolation/baseline.js';
+import type { Freshness } from '../../drill/runs/service.js';
 import type { Baseline, Cluster } from '../../index.js';
 import { baselinesOf } from '../../service/baselines.js';
 import { SCHEMAS_TOPIC } from '../../service/inventory.js';

@@ -1,7 +1,7 @@
 /** The file of a drill's known failures: an id on each line, and remarks after `#`. */
 import { existsSync, writeFileSync } from 'node:fs';
-import { fails } from '../../drill/gate.js';
-import { checkKnown } from '../../drill/known.js';
+import { fails } from '../../drill/verdicts/gate.js';
+import { checkKnown } from '../../drill/verdicts/known.js';
 import type { DrillReport } from '../../drill/report.js';
 import { messageOf } from '../../errors/errors.js';
 import { counted } from '../../text/words.js';

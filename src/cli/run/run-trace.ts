@@ -1,6 +1,6 @@
 /** Records requests for a trace: those at all clusters of `conclave run --report`, or those of a launcher's test. */
-import type { Service } from '../../drill/service.js';
-import type { TestMarks } from '../../drill/test-marks.js';
+import type { Service } from '../../drill/runs/service.js';
+import type { TestMarks } from '../../drill/runs/test-marks.js';
 import { traceOfCommand } from '../../drill/trace/trace.js';
 import type { Cluster, RequestRecord } from '../../index.js';
 import { Date, setTimeout } from '../../time/real-time.js';

@@ -1,6 +1,7 @@
 /** Disturbs and records the requests of Kafka clients at all brokers of this process, also at those started later. */
-import { MAX_UNTAKEN_REQUESTS } from '../../broker/clients.js';
-import type { ClientRequest, Disturbance, FaultNotice } from '../../broker/host-messages.js';
+import { MAX_UNTAKEN_REQUESTS } from '../../broker/clients/client-info.js';
+import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
+import type { Disturbance, FaultNotice } from '../../broker/faults/fault-messages.js';
 import { ClusterError } from '../../errors/errors.js';
 import { ActiveFault, type Until } from './active-fault.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from './disturbed-requests.js';
@@ -69,7 +70,7 @@ export class ClientDisturbances {
         return cut.has(own);
       },
       requests: async (api) => {
-        if (api !== undefined) (await import('../../broker/connection/known-faults.js')).findApi(api);
+        if (api !== undefined) (await import('../../broker/faults/known-faults.js')).findApi(api);
         await Promise.all(this.#brokers().map((broker) => this.collect(broker, false)));
         const wanted = api === undefined ? own : own.filter((request) => request.api === api);
         return [...wanted].sort((one, other) => one.at - other.at);

@@ -1,6 +1,7 @@
 /** The public types of `disturbRequests` and `recordRequests`. `client-disturbances.ts` implements both. */
-import type { HelperCall } from '../helpers/call-log.js';
-import type { CaughtRequest, ClientRequest } from '../../broker/host-messages.js';
+import type { HelperCall } from '../report/call-log.js';
+import type { CaughtRequest } from '../../broker/faults/fault-messages.js';
+import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
 import type { Wait } from '../../store/options.js';
 
 export interface RequestFault {

@@ -11,7 +11,7 @@ import type { MetadataStore } from '../../store/metadata-store.js';
 import type { Wait } from '../../store/options.js';
 import { textOption } from '../../store/start-options.js';
 import { callerDeadline, checkDeadline, type Deadline } from '../../store/waiting.js';
-import { checkGroupId } from '../helpers/group-waits.js';
+import { checkGroupId } from '../waits/group-waits.js';
 import type { ReachedCluster } from '../helpers/helper-client.js';
 
 const REBALANCE_TIMEOUT_MS = 30_000;

@@ -1,6 +1,6 @@
 /** Checks the fault that a test passes to `disturbRequests`. */
-import { createCounts } from '../../broker/connection/fault-counts.js';
-import type { Disturbance } from '../../broker/host-messages.js';
+import { createCounts } from '../../broker/faults/fault-counts.js';
+import type { Disturbance } from '../../broker/faults/fault-messages.js';
 import { invalid } from '../../errors/errors.js';
 import { refuseUnknown } from '../../input/known-names.js';
 import { readFlag } from '../../store/options.js';
@@ -34,7 +34,7 @@ export async function readFault(given: unknown): Promise<CheckedFault> {
   refuseUnknown(given, MEMBERS, 'member of a fault');
   const fault = { ...given } as RequestFault;
   checkActions(fault);
-  const { checkSelectable, findApi, findError } = await import('../../broker/connection/known-faults.js');
+  const { checkSelectable, findApi, findError } = await import('../../broker/faults/known-faults.js');
   const number = (name: keyof RequestFault, least: number, most: number): number | null =>
     fault[name] === undefined ? null : integer(fault[name], name, 0, [least, most]);
   const text = (name: keyof RequestFault): string | null => textOption(fault[name], name) ?? null;

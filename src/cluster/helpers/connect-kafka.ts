@@ -65,7 +65,10 @@ export async function connectKafka(options: KafkaOptions): Promise<ConnectedKafk
   const registryUrl = readRegistryUrl(given['schemaRegistryUrl']);
   const deadline = callerDeadline(options, TIMEOUT_MS, `answer from ${servers.join(',')}`, OPTIONS);
   const timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
-  const [{ reachOtherCluster }, waits] = await Promise.all([import('./other-cluster.js'), import('./group-waits.js')]);
+  const [{ reachOtherCluster }, waits] = await Promise.all([
+    import('./other-cluster.js'),
+    import('../waits/group-waits.js'),
+  ]);
   const cluster = await reachOtherCluster({ servers, ...security, registryUrl }, timeoutMs, deadline);
   const close = (): Promise<void> => {
     cluster.close();

@@ -12,7 +12,7 @@ import {
 } from '../../kafka/client/client.js';
 import type { AskRegistry } from '../../registry/codec.js';
 import { checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
-import type { NoteCall } from './call-log.js';
+import type { NoteCall } from '../report/call-log.js';
 
 export type WaitedFor =
   | { readonly kind: 'messages'; readonly topic: string; readonly atLeast: number }

@@ -27,7 +27,7 @@ export function reachOwnCluster(host: ClusterHost, groups: () => GroupApi): Reac
     },
     readOffsets: (_, groupId) => groups().fetchOffsets(groupId),
     async watchPositions(groupId) {
-      const { watchFetches } = await import('./consumer-positions.js');
+      const { watchFetches } = await import('../waits/consumer-positions.js');
       const findMissing = watchFetches(brokers, groups(), groupId);
       return (_, { members }, partitions) => findMissing(members.length, partitions);
     },

@@ -8,7 +8,7 @@ import { readFlag, readOptions } from '../../store/options.js';
 import { integer } from '../../store/start-options.js';
 import { callerDeadline, remainingMs } from '../../store/waiting.js';
 import type { MovedOffset, OffsetReset } from '../cluster.js';
-import { checkGroupId, readTopics } from './group-waits.js';
+import { checkGroupId, readTopics } from '../waits/group-waits.js';
 import { withClient, type ReachedCluster } from './helper-client.js';
 import { findOffsets } from './topic-calls.js';
 import { PARTITIONS, readTime, type PartitionOffsets } from './topic-messages.js';

@@ -2,8 +2,8 @@
  * The object with which users write and read the messages of a topic. Arguments are read before anything is awaited,
  * since the caller may change them afterwards.
  */
-import { keyText, MAX_RECORDED_KEYS } from '../../broker/recorded-keys.js';
-import type { NoteCall } from './call-log.js';
+import { keyText, MAX_RECORDED_KEYS } from '../../broker/faults/recorded-keys.js';
+import type { NoteCall } from '../report/call-log.js';
 import { invalid } from '../../errors/errors.js';
 import { readFlag, readOptions, type Wait } from '../../store/options.js';
 import { integer, textOption } from '../../store/start-options.js';

@@ -1,7 +1,7 @@
 /** Messages as users write and read them, and the options that select some of a topic. */
 import { isUtf8 } from 'node:buffer';
 import { types } from 'node:util';
-import type { CopiedMessage } from '../../broker/host-messages.js';
+import type { CopiedMessage } from '../../broker/control/copy-records.js';
 import { invalid } from '../../errors/errors.js';
 import { parseJson } from '../../text/exact-json.js';
 import type { Cursor, Selection } from '../../kafka/client/collecting.js';

@@ -6,32 +6,29 @@ import { isDeepStrictEqual } from 'node:util';
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import { must } from '../../errors/assert.js';
 import { addressText, advertisedText, type BrokerListener, type Endpoint } from '../../broker/endpoints.js';
-import type { FirstClient } from '../../broker/connection/client-watch.js';
-import type { Disconnection } from '../../broker/connection/member-requests.js';
-import type { UseNotice } from '../../broker/connection/use-watch.js';
-import type { ClearedOffsets } from '../../broker/cleared-offsets.js';
-import type { ClientInfo } from '../../broker/clients.js';
-import type { Exemption, Finding } from '../../broker/findings.js';
-import type { GivenReason } from '../../broker/given-reasons.js';
-import type { Sighting } from '../../broker/sightings.js';
-import type { LogEnds } from '../../broker/written-since.js';
+import type { FirstClient } from '../../broker/clients/client-watch.js';
+import type { Disconnection } from '../../broker/clients/member-requests.js';
+import type { UseNotice } from '../../broker/clients/use-watch.js';
+import type { ClearedOffsets } from '../../broker/shortcuts/cleared-offsets.js';
+import type { ClientInfo } from '../../broker/clients/client-info.js';
+import type { Exemption, Finding } from '../../broker/findings/findings.js';
+import type { GivenReason } from '../../broker/findings/given-reasons.js';
+import type { Sighting } from '../../broker/findings/sightings.js';
+import type { LogEnds, Written } from '../../broker/control/written-since.js';
 import { wipeLogs } from '../../broker/log/checkpoints.js';
+import type { Acl } from '../../broker/security/access-rules.js';
 import type {
-  Acl,
   BrokerConfig,
   BrokerControl,
   ChangedTopicDefaults,
-  BrokerSetting,
-  ClientRequest,
-  Disturbance,
-  ConsumerActivity,
-  CopiedMessage,
-  FaultNotice,
-  FaultReply,
   Listener,
-  NamedPartition,
-  Written,
-} from '../../broker/host-messages.js';
+} from '../../broker/control/host-messages.js';
+import type { BrokerSetting } from '../../broker/apis/shared/broker-configs.js';
+import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
+import type { Disturbance, FaultNotice, FaultReply } from '../../broker/faults/fault-messages.js';
+import type { ConsumerActivity } from '../../broker/clients/activity.js';
+import type { CopiedMessage } from '../../broker/control/copy-records.js';
+import type { NamedPartition } from '../../broker/log/partition-state.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
 import { patiently } from '../../store/waiting.js';

@@ -1,19 +1,16 @@
 /** The brokers that run in this process: those from the cluster's start, and those added since. */
 import { join } from 'node:path';
-import { NOTHING_CLEARED, type ClearedOffsets } from '../../broker/cleared-offsets.js';
-import { listClients, type ClientInfo } from '../../broker/clients.js';
-import { Findings, type Finding } from '../../broker/findings.js';
-import { GivenReasons } from '../../broker/given-reasons.js';
-import type {
-  AccessControl,
-  ChangedTopicDefaults,
-  ConsumerActivity,
-  CopiedMessage,
-  LogEnd,
-  NamedPartition,
-  Written,
-} from '../../broker/host-messages.js';
-import type { LogEnds } from '../../broker/written-since.js';
+import { NOTHING_CLEARED, type ClearedOffsets } from '../../broker/shortcuts/cleared-offsets.js';
+import { listClients, type ClientInfo } from '../../broker/clients/client-info.js';
+import { Findings, type Finding } from '../../broker/findings/findings.js';
+import { GivenReasons } from '../../broker/findings/given-reasons.js';
+import type { AccessControl } from '../../broker/security/access-rules.js';
+import type { ChangedTopicDefaults } from '../../broker/control/host-messages.js';
+import type { ConsumerActivity } from '../../broker/clients/activity.js';
+import type { CopiedMessage } from '../../broker/control/copy-records.js';
+import type { LogEnd } from '../../broker/apis/list-offsets.js';
+import type { NamedPartition } from '../../broker/log/partition-state.js';
+import type { Written, LogEnds } from '../../broker/control/written-since.js';
 import type { HeldLock } from '../../consensus/storage/lock-file.js';
 import { createSharedMemory } from '../../consensus/storage/shared-disk.js';
 import { ClusterError, invalid } from '../../errors/errors.js';
@@ -25,7 +22,7 @@ import type { MetadataStore } from '../../store/metadata-store.js';
 import { readFlag, readOptions, type Wait } from '../../store/options.js';
 import { integer, MAX_DELAY_MS, textOption } from '../../store/start-options.js';
 import { callerDeadline, patiently, endsBy, type Deadline } from '../../store/waiting.js';
-import { Advisor } from '../helpers/advisor.js';
+import { Advisor } from '../report/advisor.js';
 import type { TopicDefaults } from '../helpers/effective-settings.js';
 import { BrokerHost, type BrokerHostOptions } from './broker-host.js';
 import { BrokerLinks } from './broker-links.js';

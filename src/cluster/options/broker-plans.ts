@@ -5,7 +5,7 @@
 import { networkInterfaces } from 'node:os';
 import { must } from '../../errors/assert.js';
 import { addressText } from '../../broker/endpoints.js';
-import type { Listener } from '../../broker/host-messages.js';
+import type { Listener } from '../../broker/control/host-messages.js';
 import { MAX_BROKER_ID } from '../../metadata/limits.js';
 import { saslOption, tlsOption } from './broker-security.js';
 import {

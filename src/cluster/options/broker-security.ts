@@ -3,7 +3,7 @@
  * do. Errors never contain secrets.
  */
 import { createSecureContext } from 'node:tls';
-import type { BrokerTls } from '../../broker/host-messages.js';
+import type { BrokerTls } from '../../broker/control/host-messages.js';
 import type { AuthorizationConfig } from '../../broker/security/access-rules.js';
 import {
   PASSWORD_MECHANISMS,

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { createSecureContext, type TlsOptions } from 'node:tls';
 import type { Endpoint } from '../../broker/endpoints.js';
-import type { BrokerTls, Listener } from '../../broker/host-messages.js';
+import type { BrokerTls, Listener } from '../../broker/control/host-messages.js';
 import { NAME_RULES, readNameRules } from '../../broker/security/name-rules.js';
 import { SASL_MECHANISMS, type SaslConfig, type SaslMechanism } from '../../broker/security/sasl-users.js';
 import { jaasOptions } from '../../kafka/client/jaas-config.js';

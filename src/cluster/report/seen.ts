@@ -1,7 +1,7 @@
 /** Gathers what the brokers have seen since a test began. It runs only after a failure, so it may take its time. */
-import type { ClientInfo } from '../../broker/clients.js';
-import type { LateStart, Written } from '../../broker/host-messages.js';
-import type { LogEnds } from '../../broker/written-since.js';
+import type { ClientInfo } from '../../broker/clients/client-info.js';
+import type { LateStart } from '../../broker/clients/activity.js';
+import type { Written, LogEnds } from '../../broker/control/written-since.js';
 import { ClusterError } from '../../errors/errors.js';
 import { subscriptionOf } from '../../metadata/groups/readers.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
@@ -9,7 +9,7 @@ import type { ConsumerGroup } from '../../store/consumer-groups.js';
 import { deadlineIn, endsBy } from '../../store/waiting.js';
 import type { Cluster } from '../cluster.js';
 import { listFaults } from '../faults/faults-in-force.js';
-import { findBusy, lookAtConsumers, type WatchedCluster } from '../helpers/idle.js';
+import { findBusy, lookAtConsumers, type WatchedCluster } from '../waits/idle.js';
 
 /** The moment at which a test began. */
 export interface Beginning {

@@ -1,6 +1,6 @@
 /** The phrases that the causes and the report share. */
-import type { ClientError, ClientInfo } from '../../broker/clients.js';
-import type { Written } from '../../broker/host-messages.js';
+import type { ClientError, ClientInfo } from '../../broker/clients/client-info.js';
+import type { Written } from '../../broker/control/written-since.js';
 import { editDistance } from '../../input/known-names.js';
 
 const MAX_LISTED = 4;

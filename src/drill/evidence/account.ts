@@ -2,11 +2,11 @@
  * The record of one run, sorted by topic and group: what was written, delivered and committed. Names are labels, so
  * they mean the same in every run.
  */
-import type { ClientRequest, DeliveredRange } from '../../broker/host-messages.js';
-import { createLabeller, labelOf } from '../names.js';
-import { labellerFor, type Namings } from '../plan.js';
-import { SERVICE_LISTENER } from '../service.js';
-import { WRITES } from '../sites.js';
+import type { ClientRequest, DeliveredRange } from '../../broker/faults/recorded-requests.js';
+import { createLabeller, labelOf } from '../places/names.js';
+import { labellerFor, type Namings } from '../places/plan.js';
+import { SERVICE_LISTENER } from '../runs/service.js';
+import { WRITES } from '../places/request-kinds.js';
 import {
   committedRequests,
   deliveredBy,
@@ -17,8 +17,10 @@ import {
   lastingWrites,
   textIn,
   writesOf,
-} from '../traffic.js';
-import type { Hit, Traffic, Write } from '../traffic.js';
+  type Hit,
+  type Traffic,
+  type Write,
+} from '../recording.js';
 import { createLocator, type Locate } from './positions.js';
 
 /** Clients with one id are still two if they use different listeners. */

@@ -1,5 +1,5 @@
 /** Sets the messages of one topic against those of the quiet runs: which are missing, and which are there twice. */
-import { sum, type Write } from '../traffic.js';
+import { sum, type Write } from '../recording.js';
 import { tallyOf, type Account, type Stored } from './account.js';
 import { usualOf, type Comparison } from './comparison.js';
 

@@ -1,8 +1,8 @@
 /** The account of what each group has committed: messages that it skipped, and those that it left unfinished. */
-import type { ClientRequest } from '../../broker/host-messages.js';
+import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
 import { counted } from '../../text/words.js';
-import { SERVICE_LISTENER } from '../service.js';
-import { finishedBy, isCommit, isJoin, isLeave, isSignOfLife, succeeded, sum, textIn } from '../traffic.js';
+import { SERVICE_LISTENER } from '../runs/service.js';
+import { finishedBy, isCommit, isJoin, isLeave, isSignOfLife, succeeded, sum, textIn } from '../recording.js';
 import { depthsOf, type Account, type Group, type Range } from './account.js';
 import type { Balance } from './balance.js';
 import {

@@ -1,6 +1,6 @@
 /** A run with a fault beside the quiet runs, and what a piece of evidence is. */
-import type { ClientRequest } from '../../broker/host-messages.js';
-import type { Hit } from '../traffic.js';
+import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
+import type { Hit } from '../recording.js';
 import { seconds } from '../words.js';
 import { keyOf, type Account } from './account.js';
 

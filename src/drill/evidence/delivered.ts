@@ -1,6 +1,6 @@
 /** The account of what each reader got from each topic: messages that it never got, and those that it got again. */
 import { counted } from '../../text/words.js';
-import { sum } from '../traffic.js';
+import { sum } from '../recording.js';
 import { append, depthsOf, keyOf, type Account, type Delivery } from './account.js';
 import type { Balance } from './balance.js';
 import { capital, nameOf, usualOf, type Comparison, type Evidence } from './comparison.js';

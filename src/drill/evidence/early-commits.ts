@@ -1,9 +1,9 @@
 /**
  * The finding `commit-before-write`: in both quiet runs, a client writes although all its input is already committed.
  */
-import type { Finding } from '../../broker/findings.js';
-import type { ClientRequest } from '../../broker/host-messages.js';
-import { isCommit, isLeave, isTransactional, succeeded } from '../traffic.js';
+import type { Finding } from '../../broker/findings/findings.js';
+import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
+import { isCommit, isLeave, isTransactional, succeeded } from '../recording.js';
 import { append, keyOf, type Account, type Group } from './account.js';
 import { nameOf, NOTICEABLE_MS } from './comparison.js';
 

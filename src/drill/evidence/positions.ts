@@ -2,8 +2,9 @@
  * Offsets do not count messages: a log may begin anywhere, transactions leave markers and aborted messages in it, and a
  * test may delete a topic and begin again at 0. Positions do, so they can be compared between runs.
  */
-import type { ClientRequest, NamedPartition } from '../../broker/host-messages.js';
-import { deliveredBy, isTransactional, type Write } from '../traffic.js';
+import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
+import type { NamedPartition } from '../../broker/log/partition-state.js';
+import { deliveredBy, isTransactional, type Write } from '../recording.js';
 
 /** `log` stands for one life of one partition. `position`: how many of its messages come before the offset. */
 export type Locate = (where: NamedPartition, offset: number, at: number) => { log: number; position: number };

@@ -2,9 +2,10 @@
  * Three places at which a consumer goes wrong, and which its requests show: the end of a log, its start, and a
  * tombstone.
  */
-import type { ClientRequest, NamedPartition } from '../../broker/host-messages.js';
+import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
+import type { NamedPartition } from '../../broker/log/partition-state.js';
 import { counted } from '../../text/words.js';
-import { isJoin } from '../traffic.js';
+import { isJoin } from '../recording.js';
 import { depthsOf, keyOf, type Account, type Group, type Range } from './account.js';
 import { nameOf, timeOf, type Comparison, type Evidence } from './comparison.js';
 import { REMEDIES } from './remedies.js';

@@ -1,7 +1,7 @@
 /** The account of what was written to one topic: lost, missing, doubled, reordered and late messages. */
 import { counted } from '../../text/words.js';
-import { SERVICE_LISTENER } from '../service.js';
-import { isCommit, isDiscarded, isTransactional, textIn, type Write } from '../traffic.js';
+import { SERVICE_LISTENER } from '../runs/service.js';
+import { isCommit, isDiscarded, isTransactional, textIn, type Write } from '../recording.js';
 import { seconds } from '../words.js';
 import { append, keyOf, type Account, type Group } from './account.js';
 import type { Balance } from './balance.js';

@@ -1,10 +1,10 @@
 /**
  * A member of a share group has done its work, but its acceptance does not count. They expose work that is done twice.
  */
-import type { Fault } from '../fault.js';
-import { hasAcceptedAgain } from '../recovery.js';
-import { ACCEPTANCES } from '../sites.js';
-import { succeeded, textIn } from '../traffic.js';
+import type { Fault } from './fault.js';
+import { hasAcceptedAgain } from './recovery.js';
+import { ACCEPTANCES } from '../places/request-kinds.js';
+import { succeeded, textIn } from '../recording.js';
 
 export const acceptanceLost: Fault = {
   name: 'acceptance-lost',

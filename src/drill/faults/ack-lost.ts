@@ -1,7 +1,7 @@
 /** A write takes effect, and its connection closes before the response. It exposes duplicates. */
-import type { Fault } from '../fault.js';
-import { hasWrittenAgain } from '../recovery.js';
-import { acksAt, WRITES } from '../sites.js';
+import type { Fault } from './fault.js';
+import { hasWrittenAgain } from './recovery.js';
+import { acksAt, WRITES } from '../places/request-kinds.js';
 
 export const ackLost: Fault = {
   name: 'ack-lost',

@@ -3,12 +3,12 @@
  */
 import { hasSettled } from '../../cluster/faults/group-faults.js';
 import { Date } from '../../time/real-time.js';
-import type { Scene } from '../fault.js';
-import { createMeter, laterMomentsAt, thresholdOf, type Moment } from '../moments.js';
-import type { Instance } from '../service.js';
-import { WRITES, type Spot, type Visit } from '../sites.js';
-import { memberOf } from '../supervisor.js';
-import { COMMIT_APIS, sum, textIn } from '../traffic.js';
+import type { Scene } from './fault.js';
+import { createMeter, laterMomentsAt, thresholdOf, type Moment } from '../places/moments.js';
+import type { Instance } from '../runs/service.js';
+import { WRITES, type Spot, type Visit } from '../places/request-kinds.js';
+import { memberOf } from '../runs/supervisor.js';
+import { COMMIT_APIS, sum, textIn } from '../recording.js';
 import { groupsOf } from './delivery.js';
 
 export const POLL_INTERVAL_MS = 20;

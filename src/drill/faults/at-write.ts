@@ -4,10 +4,10 @@
  */
 import { hasSignals } from '../../platform/system.js';
 import { Date } from '../../time/real-time.js';
-import type { Fault, Scene } from '../fault.js';
-import { hasSuccessorIdled, hasWrittenAgain, hasWrittenSinceEnd } from '../recovery.js';
-import type { Instance } from '../service.js';
-import { acksAt, WRITES } from '../sites.js';
+import type { Fault, Scene } from './fault.js';
+import { hasSuccessorIdled, hasWrittenAgain, hasWrittenSinceEnd } from './recovery.js';
+import type { Instance } from '../runs/service.js';
+import { acksAt, WRITES } from '../places/request-kinds.js';
 import { NOTICE_MS, POLL_INTERVAL_MS } from './at-work.js';
 
 const AT_WRITE = { site: WRITES, isOptional: true, needsService: true, takesMs: 2_000 } as const;

@@ -1,9 +1,9 @@
 /** A commit gets NOT_COORDINATOR, and the next coordinator first loads the group. It exposes crashes at commits. */
 import type { RequestFault } from '../../cluster/faults/disturbed-requests.js';
-import type { Fault, Scene } from '../fault.js';
-import { hasReadOn } from '../recovery.js';
-import { COMMITS } from '../sites.js';
-import { EPOCH_HEARTBEATS } from '../traffic.js';
+import type { Fault, Scene } from './fault.js';
+import { hasReadOn } from './recovery.js';
+import { COMMITS } from '../places/request-kinds.js';
+import { EPOCH_HEARTBEATS } from '../recording.js';
 
 const LOADING_MS = 500;
 /** In this time a client that has just found the coordinator sends its request there. */

@@ -1,10 +1,10 @@
 /**
  * Pauses the delivery between two messages. Otherwise a small test gets all at once, and has finished before the fault.
  */
-import type { Caught, Scene, Sprung } from '../fault.js';
-import { LATER_MOMENTS, type Moment } from '../moments.js';
-import type { Spot } from '../sites.js';
-import { isSignOfLife, textIn } from '../traffic.js';
+import type { Caught, Scene, Sprung } from './fault.js';
+import { LATER_MOMENTS, type Moment } from '../places/moments.js';
+import type { Spot } from '../places/request-kinds.js';
+import { isSignOfLife, textIn } from '../recording.js';
 
 /** In this time the consumer passes the first message on to the service. */
 const HANDING_MS = 50;

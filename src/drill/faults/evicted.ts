@@ -1,8 +1,8 @@
 /** A member is removed from its group just before its commit. It exposes repeated work, and consumers that stop. */
-import type { Fault } from '../fault.js';
-import { hasReadOn } from '../recovery.js';
-import { COMMITS } from '../sites.js';
-import { textIn } from '../traffic.js';
+import type { Fault } from './fault.js';
+import { hasReadOn } from './recovery.js';
+import { COMMITS } from '../places/request-kinds.js';
+import { textIn } from '../recording.js';
 
 export const evicted: Fault = {
   name: 'evicted',

@@ -1,7 +1,7 @@
 /** The leader is cut off from its followers, takes a write and dies. It exposes `acks=0` and `acks=1`. */
-import type { Fault } from '../fault.js';
-import { hasWrittenAgain } from '../recovery.js';
-import { WRITES } from '../sites.js';
+import type { Fault } from './fault.js';
+import { hasWrittenAgain } from './recovery.js';
+import { WRITES } from '../places/request-kinds.js';
 import { withFollowers } from './replicas.js';
 
 /** Some clients repeat an acknowledged write if the connection closes right after it, which would hide the loss. */

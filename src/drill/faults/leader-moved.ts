@@ -1,8 +1,8 @@
 /** One partition changes its leader just before a write. It exposes the handling of batches that fail in part. */
 import type { PartitionInfo } from '../../metadata/model.js';
-import type { Caught, Fault, Scene } from '../fault.js';
-import { hasWrittenAgain } from '../recovery.js';
-import { WRITES } from '../sites.js';
+import type { Caught, Fault, Scene } from './fault.js';
+import { hasWrittenAgain } from './recovery.js';
+import { WRITES } from '../places/request-kinds.js';
 import { withFollowers } from './replicas.js';
 
 /** Other brokers get half a second to respond to their parts of the same call. */

@@ -1,5 +1,5 @@
 /** All faults, in the order in which a drill injects them. */
-import type { Fault } from '../fault.js';
+import type { Fault } from './fault.js';
 import { acceptanceLost, lockExpired } from './acceptances.js';
 import { ackLost } from './ack-lost.js';
 import { killedAfterWrite, killedBeforeWrite, stoppedAtWrite } from './at-write.js';

@@ -3,10 +3,10 @@
  * stuck at OFFSET_OUT_OF_RANGE, or jump to the end. Only a message that the group has finished is deleted, so nothing
  * need be lost.
  */
-import type { Caught, Fault } from '../fault.js';
-import { hasReadOn } from '../recovery.js';
-import { COMMITS, type Spot } from '../sites.js';
-import { textIn } from '../traffic.js';
+import type { Caught, Fault } from './fault.js';
+import { hasReadOn } from './recovery.js';
+import { COMMITS, type Spot } from '../places/request-kinds.js';
+import { textIn } from '../recording.js';
 import { evicted } from './evicted.js';
 
 /** A second message remains, after which the consumer commits again. */

@@ -1,7 +1,7 @@
 /** Writes fail for some seconds. It exposes delivery reports that nobody reads, and errors that are swallowed. */
-import type { Fault } from '../fault.js';
-import { hasWrittenAgain } from '../recovery.js';
-import { WRITES } from '../sites.js';
+import type { Fault } from './fault.js';
+import { hasWrittenAgain } from './recovery.js';
+import { WRITES } from '../places/request-kinds.js';
 import { refusalAt } from './refusal.js';
 
 export const outage: Fault = {

@@ -2,9 +2,9 @@
  * Delivery pauses after the first message until the group has rebalanced. It exposes the handling of revoked
  * partitions.
  */
-import type { Fault } from '../fault.js';
-import { hasReadOn } from '../recovery.js';
-import { GROUP_READS } from '../sites.js';
+import type { Fault } from './fault.js';
+import { hasReadOn } from './recovery.js';
+import { GROUP_READS } from '../places/request-kinds.js';
 import { momentsOfPause, whilePaused } from './delivery.js';
 
 export const rebalance: Fault = {

@@ -1,6 +1,6 @@
 /** How Kafka refuses a write for the moment. That depends on the producer's `acks`. */
-import type { Trap } from '../fault.js';
-import { acksAt, type Spot } from '../sites.js';
+import type { Trap } from './fault.js';
+import { acksAt, type Spot } from '../places/request-kinds.js';
 
 export function refusalAt(spot: Spot): Trap {
   const acks = acksAt(spot);

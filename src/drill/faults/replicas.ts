@@ -1,6 +1,6 @@
 /** Tests often create topics with one replica, and production does not. A fault of leaders first adds the others. */
 import type { PartitionInfo } from '../../metadata/model.js';
-import type { Caught, Scene } from '../fault.js';
+import type { Caught, Scene } from './fault.js';
 
 const REPLICAS = 3;
 const POLL_INTERVAL_MS = 10;

@@ -1,9 +1,9 @@
 /** Starts a second instance of the service beside the first. One that cannot run twice makes the fault void. */
-import type { CaughtRequest } from '../../broker/host-messages.js';
+import type { CaughtRequest } from '../../broker/faults/fault-messages.js';
 import { Date } from '../../time/real-time.js';
-import type { Scene } from '../fault.js';
-import type { Instance } from '../service.js';
-import { EPOCH_HEARTBEATS, textIn } from '../traffic.js';
+import type { Scene } from './fault.js';
+import type { Instance } from '../runs/service.js';
+import { EPOCH_HEARTBEATS, textIn } from '../recording.js';
 import { seconds } from '../words.js';
 import { expectMember } from './at-work.js';
 

@@ -1,9 +1,9 @@
 /** Delivery pauses until a second instance has joined the group. It exposes state that only one instance has. */
-import type { CaughtRequest } from '../../broker/host-messages.js';
-import type { Fault } from '../fault.js';
-import { hasReadOn } from '../recovery.js';
-import { GROUP_READS } from '../sites.js';
-import { textIn } from '../traffic.js';
+import type { CaughtRequest } from '../../broker/faults/fault-messages.js';
+import type { Fault } from './fault.js';
+import { hasReadOn } from './recovery.js';
+import { GROUP_READS } from '../places/request-kinds.js';
+import { textIn } from '../recording.js';
 import { momentsOfPause, whilePaused } from './delivery.js';
 import { joinSecond } from './second-instance.js';
 

@@ -1,10 +1,10 @@
 /** The service stands still until a second instance has its partitions, and then goes on. It exposes missing fences. */
 import { hasSignals } from '../../platform/system.js';
 import { Date } from '../../time/real-time.js';
-import type { Fault, Scene } from '../fault.js';
-import { hasWorkedOn } from '../recovery.js';
-import type { Instance } from '../service.js';
-import { GROUP_READS } from '../sites.js';
+import type { Fault, Scene } from './fault.js';
+import { hasWorkedOn } from './recovery.js';
+import type { Instance } from '../runs/service.js';
+import { GROUP_READS } from '../places/request-kinds.js';
 import { atWork, markWork, momentsOfWork } from './at-work.js';
 import { joinSecond } from './second-instance.js';
 

@@ -1,8 +1,8 @@
 /** The service gets SIGKILL at one of four moments, and is restarted. It exposes work that is lost or done twice. */
-import type { Fault, Scene, Sprung } from '../fault.js';
-import { hasAcceptedAgain, hasNothingLeft, hasWorkedOn } from '../recovery.js';
-import { ACCEPTANCES, COMMITS, GROUP_READS, type Spot } from '../sites.js';
-import { textIn, writesOf } from '../traffic.js';
+import type { Fault, Scene, Sprung } from './fault.js';
+import { hasAcceptedAgain, hasNothingLeft, hasWorkedOn } from './recovery.js';
+import { ACCEPTANCES, COMMITS, GROUP_READS, type Spot } from '../places/request-kinds.js';
+import { textIn, writesOf } from '../recording.js';
 import { atWork, markWork, momentsOfWork, restart } from './at-work.js';
 
 const KILLED = {

@@ -2,9 +2,9 @@
  * The service gets SIGTERM while it is at work, and is restarted. It exposes a shutdown that commits unfinished work.
  */
 import { hasSignals } from '../../platform/system.js';
-import type { Fault } from '../fault.js';
-import { hasWorkedOn } from '../recovery.js';
-import { GROUP_READS } from '../sites.js';
+import type { Fault } from './fault.js';
+import { hasWorkedOn } from './recovery.js';
+import { GROUP_READS } from '../places/request-kinds.js';
 import { atWork, markWork, momentsOfWork, NOTICE_MS, restart } from './at-work.js';
 
 export const serviceStopped: Fault = {

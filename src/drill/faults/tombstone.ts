@@ -1,7 +1,7 @@
 /** A compacted topic that a client reads gets a new key without a value. It exposes crashes on null. */
-import type { Fault } from '../fault.js';
-import { READS } from '../sites.js';
-import { isCompacted } from '../traffic.js';
+import type { Fault } from './fault.js';
+import { READS } from '../places/request-kinds.js';
+import { isCompacted } from '../recording.js';
 import { unusedKeys } from './unused-keys.js';
 
 export const tombstone: Fault = {

@@ -1,7 +1,7 @@
 /** A transaction outlasts its timeout and is aborted just before its commit. It exposes input that is skipped. */
-import type { Fault } from '../fault.js';
-import { hasResumedTransactions } from '../recovery.js';
-import { TRANSACTION_COMMITS } from '../sites.js';
+import type { Fault } from './fault.js';
+import { hasResumedTransactions } from './recovery.js';
+import { TRANSACTION_COMMITS } from '../places/request-kinds.js';
 
 export const transactionExpired: Fault = {
   name: 'transaction-expired',

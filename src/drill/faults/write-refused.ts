@@ -1,7 +1,7 @@
 /** One write gets a retriable error, and later ones pass. It exposes a changed order, and missing retries. */
-import type { Caught, Fault, Scene } from '../fault.js';
-import { hasWrittenAgain } from '../recovery.js';
-import { WRITES } from '../sites.js';
+import type { Caught, Fault, Scene } from './fault.js';
+import { hasWrittenAgain } from './recovery.js';
+import { WRITES } from '../places/request-kinds.js';
 import { refusalAt } from './refusal.js';
 
 /** In this time the client can send its next writes, which then overtake the refused one. */

@@ -2,11 +2,11 @@
  * Finds the first thing after the fault that the quiet run did not have. It counts messages for each topic, and never
  * requests, partitions or times, since those differ by chance. So does the share of each member of a group.
  */
-import type { ClientRequest } from '../../broker/host-messages.js';
+import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
 import { counted } from '../../text/words.js';
 import { add } from '../evidence/account.js';
-import { createLabeller, labelOf } from '../names.js';
-import type { Namings } from '../plan.js';
+import { createLabeller, labelOf } from '../places/names.js';
+import type { Namings } from '../places/plan.js';
 import {
   lastingWrites,
   succeeded,
@@ -17,7 +17,7 @@ import {
   type Traffic,
   type Write,
   EPOCH_HEARTBEATS,
-} from '../traffic.js';
+} from '../recording.js';
 import { errorOf, momentOf } from './events.js';
 
 export interface Difference {

@@ -1,8 +1,8 @@
 /** Says what one request is for a trace: its kind, its line of text, and whether its bodies may be shown. */
-import type { ClientRequest, DeliveredRange } from '../../broker/host-messages.js';
+import type { ClientRequest, DeliveredRange } from '../../broker/faults/recorded-requests.js';
 import { counted } from '../../text/words.js';
 import { append } from '../evidence/account.js';
-import { isLeave, textIn, writesOf, type Traffic } from '../traffic.js';
+import { isLeave, textIn, writesOf, type Traffic } from '../recording.js';
 import type { EventKind, TraceEvent } from './model.js';
 
 export type Hide = (text: string) => string;

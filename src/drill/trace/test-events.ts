@@ -2,9 +2,9 @@
  * What the test itself did, for a lane of its own: its beginning, its calls of the helpers, and the starts of its
  * service.
  */
-import type { HelperCall } from '../../cluster/helpers/call-log.js';
+import type { HelperCall } from '../../cluster/report/call-log.js';
 import { counted } from '../../text/words.js';
-import type { Traffic } from '../traffic.js';
+import type { Traffic } from '../recording.js';
 import { keysText, type Hide } from './events.js';
 import type { TraceEvent } from './model.js';
 

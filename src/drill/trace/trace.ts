@@ -1,10 +1,10 @@
 /** Turns records of requests into a trace. Every text that a user has chosen passes through `hide`. */
-import type { ClientRequest } from '../../broker/host-messages.js';
-import { createLabeller } from '../names.js';
+import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
+import { createLabeller } from '../places/names.js';
 import type { DrillResult } from '../report.js';
-import { SERVICE_LISTENER } from '../service.js';
-import type { Hit, Traffic } from '../traffic.js';
-import type { Background, Trial } from '../verdict.js';
+import { SERVICE_LISTENER } from '../runs/service.js';
+import type { Hit, Traffic } from '../recording.js';
+import type { Background, Trial } from '../verdicts/verdict.js';
 import { firstDifference } from './difference.js';
 import { bodiesOf, createKeyFinder, isIdle, kindOf, momentOf, textOf, type FindKeys, type Hide } from './events.js';
 import { testEventsOf } from './test-events.js';

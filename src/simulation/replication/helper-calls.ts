@@ -3,10 +3,9 @@
  * uncleanly. Those faults lose messages and use their offsets again, so this run has no ledger. It checks that the
  * helpers take only what they may, and nothing that was written after them.
  */
-import { agedTopics, endsToAsk } from '../../broker/aged-ends.js';
-import { findLogEnd } from '../../broker/apis/list-offsets.js';
-import { cleanUp } from '../../broker/clean-up.js';
-import type { LogEnd } from '../../broker/host-messages.js';
+import { agedTopics, endsToAsk } from '../../broker/control/aged-ends.js';
+import { findLogEnd, type LogEnd } from '../../broker/apis/list-offsets.js';
+import { cleanUp } from '../../broker/control/clean-up.js';
 import type { Replica } from '../../broker/replication/replica.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { batchOf } from '../../kafka/protocol/records.js';
@@ -178,7 +177,7 @@ function age(run: Run, ms: number, done: () => void): void {
   attempt();
 }
 
-/** The steps of `src/cluster/helpers/clear.ts` that concern logs. Faults go on meanwhile. */
+/** The steps of `src/cluster/isolation/clear.ts` that concern logs. Faults go on meanwhile. */
 function clear({ world, fates }: Run, done: () => void): void {
   const { metadata } = world;
   const cleared = fates.beginClear();

@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/errors/assert.js';
-import { ConsumerRequests } from '../../../src/broker/connection/consumer-requests.js';
+import { ConsumerRequests } from '../../../src/broker/clients/consumer-requests.js';
 import { FetchSessions, wantedIn } from '../../../src/broker/fetch-sessions.js';
 import type { RequestOf, ResponseOf } from '../../../src/kafka/protocol/api.js';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';

@@ -1,6 +1,6 @@
 /** What a `ServedConnection` needs, without a thread or a socket. */
 import type { Broker } from '../../../src/broker/broker.js';
-import { DisturbedClients } from '../../../src/broker/connection/disturbance.js';
+import { DisturbedClients } from '../../../src/broker/faults/disturbance.js';
 import { ExceptionGuard } from '../../../src/broker/connection/exception-guard.js';
 import type { Serving, Transport } from '../../../src/broker/connection/served-connection.js';
 

@@ -1,7 +1,7 @@
 /** Notes what producers and groups do, for the option `advice`. The cluster's own helpers are left out. */
 import { readSubscription } from '../../../metadata/groups/consumer-data.js';
 import type { GroupMemberDescription, JoinedGroup } from '../../../metadata/groups/queries.js';
-import { nameClient } from '../../findings.js';
+import { nameClient } from '../../findings/findings.js';
 import type { PartitionState } from '../../log/partition-state.js';
 import { callGroups } from './groups.js';
 import type { RequestContext } from './handler.js';

@@ -2,7 +2,7 @@
 import { ErrorCode } from '../../../kafka/protocol/error-codes.js';
 import type { ConfigChange } from '../../../metadata/model.js';
 import { allowedValues, canonicalText, elementsOf } from '../../../metadata/settings/setting-values.js';
-import { refusesLikeKafka } from '../../findings.js';
+import { refusesLikeKafka } from '../../findings/findings.js';
 import { problemOfAddressLimits } from '../../settings/address-limits.js';
 import { findBaseSetting, findSetting, ruleOf } from '../../settings/catalog.js';
 import { SET_FOR_CLUSTER, SettingsInForce, storedSettings } from '../../settings/in-force.js';

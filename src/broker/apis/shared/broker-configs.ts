@@ -2,7 +2,6 @@
 import { canonicalText, elementsOf } from '../../../metadata/settings/setting-values.js';
 import type { Broker } from '../../broker.js';
 import { addressText, advertisedText, type Endpoint } from '../../endpoints.js';
-import type { BrokerSetting } from '../../host-messages.js';
 import {
   findBaseSetting,
   findSetting,
@@ -16,6 +15,21 @@ import { SettingsInForce, Source, type Synonym } from '../../settings/in-force.j
 import { HEARTBEATS_PER_SESSION } from '../../shell.js';
 import { defaultReplicationFactor, runningBrokers } from './brokers.js';
 import { asInJava, TYPES, type DescribedSetting } from './topic-configs.js';
+
+export interface BrokerSetting {
+  /** Kafka's name. */
+  readonly key: string;
+  /** The value in force. Null: it has none, or it may be a secret. */
+  readonly value: string | null;
+  /** Kafka's name of its origin: set at run time for this broker or for all, set at the start, or Kafka's default. */
+  readonly source:
+    | 'DYNAMIC_BROKER_CONFIG'
+    | 'DYNAMIC_DEFAULT_BROKER_CONFIG'
+    | 'STATIC_BROKER_CONFIG'
+    | 'DEFAULT_CONFIG';
+  /** True: the brokers here do not need it, and only show it. */
+  readonly isIgnored: boolean;
+}
 
 interface DescribedBrokerSetting extends Omit<DescribedSetting, 'value'> {
   readonly value: string | null;

@@ -4,7 +4,7 @@ import type { CoordinatorKind } from '../../../metadata/settings/resource-settin
 import type { Broker } from '../../broker.js';
 import { isServing } from '../../coordinators.js';
 import { advertisedText, parseAddress, type Address } from '../../endpoints.js';
-import { refusesLikeKafka } from '../../findings.js';
+import { refusesLikeKafka } from '../../findings/findings.js';
 import type { RequestContext } from './handler.js';
 
 /**

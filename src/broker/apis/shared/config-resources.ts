@@ -5,7 +5,7 @@ import type { alterConfigs } from '../../../kafka/protocol/schemas/administratio
 import type { ConfigChange } from '../../../metadata/model.js';
 import { isList } from '../../../metadata/settings/setting-values.js';
 import { TOPIC_SETTINGS } from '../../../metadata/settings/topic-settings.js';
-import { refusesLikeKafka } from '../../findings.js';
+import { refusesLikeKafka } from '../../findings/findings.js';
 import type { Access } from '../../security/access.js';
 import { changeGroupSettings } from './alter-settings.js';
 import { changeBrokerSettings, isListOfBrokers } from './broker-changes.js';

@@ -9,7 +9,7 @@ import { readHeader, type BatchHeader } from '../../../kafka/protocol/record-bat
 import { idOf } from '../../../metadata/transactions/pending-offsets.js';
 import type { DescribedTransaction } from '../../../metadata/transactions/queries.js';
 import { isSameProducer, type TransactionPartition } from '../../../metadata/transactions/transaction.js';
-import { refusesLikeKafka } from '../../findings.js';
+import { refusesLikeKafka } from '../../findings/findings.js';
 import type { PartitionLog } from '../../log/partition-log.js';
 import type { Replica } from '../../replication/replica.js';
 import type { RequestContext } from './handler.js';

@@ -1,7 +1,7 @@
 /** Describes the settings of groups, and checks changes of them as Kafka does. */
 import type { AlterSettings } from '../../../metadata/settings/resource-settings.js';
 import type { Broker } from '../../broker.js';
-import { refusesLikeKafka } from '../../findings.js';
+import { refusesLikeKafka } from '../../findings/findings.js';
 import {
   boundsOf,
   canonicalGroupText,

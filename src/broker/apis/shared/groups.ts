@@ -5,7 +5,7 @@ import type { Assignment } from '../../../metadata/groups/assignors.js';
 import type { GroupListing } from '../../../metadata/groups/queries.js';
 import type { GroupApi } from '../../../store/group-calls.js';
 import type { Broker } from '../../broker.js';
-import { refusesLikeKafka } from '../../findings.js';
+import { refusesLikeKafka } from '../../findings/findings.js';
 import { isWrongCoordinator } from './brokers.js';
 import type { RequestContext } from './handler.js';
 

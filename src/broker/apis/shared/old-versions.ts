@@ -3,7 +3,7 @@
  */
 import type { Api } from '../../../kafka/protocol/api.js';
 import type { Release } from '../../../kafka/protocol/releases.js';
-import { refusesLikeKafka } from '../../findings.js';
+import { refusesLikeKafka } from '../../findings/findings.js';
 import type { RequestContext } from './handler.js';
 
 const OLDEST_IN_KAFKA: Readonly<Partial<Record<string, number>>> = {

@@ -1,7 +1,7 @@
 /** Reports why a member says that it joins or leaves. */
 import type { Broker } from '../../broker.js';
-import type { GivenReason } from '../../given-reasons.js';
-import { keptText } from '../../kept-text.js';
+import type { GivenReason } from '../../findings/given-reasons.js';
+import { keptText } from '../../findings/kept-text.js';
 import type { NamedMember } from './groups.js';
 
 /** Call this before the write, so that the reason is never younger than its effect. */

@@ -1,6 +1,6 @@
 /** Joins the entries of a request that name the same thing, so that repeating a name does not multiply the response. */
 import { groupBy } from '../../../collections/group-by.js';
-import { refusesLikeKafka } from '../../findings.js';
+import { refusesLikeKafka } from '../../findings/findings.js';
 import type { RequestContext } from './handler.js';
 import { invalidRequest } from './outcome.js';
 

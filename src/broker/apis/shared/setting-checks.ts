@@ -11,7 +11,7 @@ import { conflictIn } from '../../../metadata/settings/topic-config-rules.js';
 import { alterConfig, settingText } from '../../../metadata/settings/topic-config.js';
 import { TOPIC_SETTINGS } from '../../../metadata/settings/topic-settings.js';
 import { NEWEST_RULES } from '../../../versions/rules.js';
-import { refusesLikeKafka } from '../../findings.js';
+import { refusesLikeKafka } from '../../findings/findings.js';
 import type { RequestContext } from './handler.js';
 import { withAdvice } from './kafka-messages.js';
 import { invalidRequest, type Outcome } from './outcome.js';

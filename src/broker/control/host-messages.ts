@@ -1,0 +1,126 @@
+/** The messages between a broker's thread and the host. All of them survive structured clone. */
+import type { MessagePort } from 'node:worker_threads';
+import type { ThreadUsage } from '../../metrics/thread-meter.js';
+import type { HeldLock } from '../../consensus/storage/lock-file.js';
+import type { ClearedOffsets } from '../shortcuts/cleared-offsets.js';
+import type { ClientInfo } from '../clients/client-info.js';
+import type { Endpoint } from '../endpoints.js';
+import type { BrokerOptions } from '../shell.js';
+import type { Acl } from '../security/access-rules.js';
+import type { SaslConfig } from '../security/sasl-users.js';
+import type { BrokerTraffic } from '../traffic.js';
+import type { LogEnd } from '../apis/list-offsets.js';
+import type { BrokerSetting } from '../apis/shared/broker-configs.js';
+import type { ConsumerActivity } from '../clients/activity.js';
+import type { Disturbance } from '../faults/fault-messages.js';
+import type { ClientRequest } from '../faults/recorded-requests.js';
+import type { NamedPartition } from '../log/partition-state.js';
+import type { CopiedMessage } from './copy-records.js';
+import type { Written } from './written-since.js';
+
+/** The broker's own ports to a new life of a node. */
+export interface NodePorts {
+  readonly id: number;
+  readonly life: number;
+  readonly nodePort: MessagePort;
+  readonly storePort: MessagePort;
+}
+
+/** Options of Node's TLS server. Certificates and keys are PEM texts. */
+export interface BrokerTls {
+  readonly cert?: string;
+  readonly key?: string;
+  /** Clients must have one of these certificates, or one that leads to it. */
+  readonly ca?: string;
+  /** Only clients with such a certificate may connect. If `rejectUnauthorized` is false, also those without any. */
+  readonly requestCert: boolean;
+  readonly rejectUnauthorized?: boolean;
+  readonly minVersion?: 'TLSv1.3';
+  readonly maxVersion?: 'TLSv1.2';
+}
+
+export interface Listener extends Endpoint {
+  /** Null: connections are not encrypted. */
+  readonly tls: BrokerTls | null;
+  /** Null: clients need no password. */
+  readonly sasl: SaslConfig | null;
+}
+
+export interface BrokerConfig {
+  readonly options: BrokerOptions;
+  readonly listeners: readonly Listener[];
+  /** The memory for its logs. Null: they are in the folder given in its options. */
+  readonly memory: SharedArrayBuffer | null;
+  /** The lock of the data folder. Null: there is no folder. */
+  readonly lock: HeldLock | null;
+  /** The timeout of calls to the metadata store. */
+  readonly proposalTimeoutMs: number;
+  /** Seeds the placement of the topics that it creates. */
+  readonly seed: number;
+}
+
+/** The counters of a broker's thread. They are reported on request only. */
+export interface BrokerCounts extends BrokerTraffic {
+  readonly partitionsLed: number;
+  readonly thread: ThreadUsage;
+}
+
+/** The defaults of topics that clients have set for all brokers, as of this index of the metadata. */
+export interface ChangedTopicDefaults {
+  readonly kind: 'topicDefaults';
+  readonly index: number;
+  readonly values: Readonly<Record<string, string>>;
+}
+
+export interface BrokerControl {
+  /** `endpoints`: its listeners, with the ports that they have got. */
+  hello(): { readonly endpoints: readonly Endpoint[]; readonly logsId: string };
+  /** Resolves once the broker knows the metadata up to this index, which is also the epoch of its registration. */
+  register(brokerEpoch: number): Promise<void>;
+  /**
+   * Begins the requests that are held back, so that none takes effect after a reset. Resolves with true once their
+   * writes to the metadata are applied, and with false if there is no quorum.
+   */
+  prepareReset(deletesTopics: boolean): Promise<boolean>;
+  /** Resolves once the broker knows the metadata up to the index of the reset, and has cleared its counters. */
+  completeReset(index: number): Promise<void>;
+  /** Deletes the messages before these ends, and clears its counters. Returns false if its disk has failed. */
+  clear(cleared: ClearedOffsets): boolean;
+  /** Replaces what it knows of the last clear, and deletes nothing. */
+  learnCleared(cleared: ClearedOffsets): void;
+  /** Resolves once the broker knows the metadata up to this index. */
+  reach(index: number): Promise<void>;
+  /** Then deletes and compacts what is old enough. With a topic, it compacts all of that one instead. */
+  cleanUp(index: number, topic: string | null): Promise<void>;
+  /** Sentences for the status. */
+  problems(): readonly string[];
+  consumerActivity(): ConsumerActivity;
+  /** Its part of each client. */
+  clients(): readonly ClientInfo[];
+  /** Those of any broker. Null: the metadata does not have that one. */
+  settings(id: number): BrokerSetting[] | null;
+  acls(): Acl[];
+  /**
+   * Sets the link to another broker, replacing the previous one. Null: the link is cut. `delayMs` applies to everything
+   * sent. `endpoints`: the listeners of that broker.
+   */
+  attachBroker(id: number, port: MessagePort | null, delayMs: number, endpoints: readonly Endpoint[]): void;
+  metrics(): BrokerCounts;
+  /** One end of each partition's log. Null for partitions that it does not lead. */
+  endOffsets(partitions: readonly LogEnd[]): (number | null)[];
+  logEnds(): ReadonlyMap<string, number>;
+  writtenSince(ends: ReadonlyMap<string, number>): Written[];
+  /** Begins to record when the replicas of a partition receive new messages. */
+  recordCopies(partition: NamedPartition): void;
+  /** Null: this broker does not lead the partition, or the record began too late. */
+  describeCopies(partition: NamedPartition, offset: number): CopiedMessage | null;
+  /** Answers a request as it would answer a client. Neither has its length before it. */
+  exchange(request: Uint8Array): Promise<Uint8Array>;
+  /** Answers the requests on this port in the same way. */
+  attachRegistry(port: MessagePort): void;
+  /** Replaces the disturbances that were set before. */
+  disturb(disturbances: readonly Disturbance[], isRecording: boolean): void;
+  /** `isLast`: the broker is about to be ended. It does nothing more, so that its record is complete. */
+  takeRecord(isLast: boolean): readonly ClientRequest[];
+  stop(): void;
+}

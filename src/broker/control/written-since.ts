@@ -1,0 +1,46 @@
+/** What was written to the logs of a broker since a moment, for the report of a failed test. */
+import type { Broker } from '../broker.js';
+import type { PartitionKey } from '../log/partition-state.js';
+import type { Replica } from '../replication/replica.js';
+import type { NamedPartition } from '../log/partition-state.js';
+
+/** The messages that a partition has got since a moment. */
+export interface Written extends NamedPartition {
+  /** The first offset that counts. */
+  readonly from: number;
+  /** Those that consumers can read, or soon will. */
+  readonly messages: number;
+  readonly aborted: number;
+  /** Those of open transactions. */
+  readonly undecided: number;
+}
+
+export type LogEnds = ReadonlyMap<PartitionKey, number>;
+
+export function logEndsOf({ replicas }: Broker): LogEnds {
+  return new Map(Array.from(replicas, ({ state, log }) => [state.key, log.endOffset]));
+}
+
+/** Also for the partitions that it follows, since their leader may be dead. */
+export function writtenSince(broker: Broker, ends: LogEnds): Written[] {
+  return [...broker.replicas].flatMap((replica) => {
+    const { log, state } = replica;
+    const from = Math.max(log.startOffset, ends.get(state.key) ?? 0);
+    if (from >= log.endOffset || broker.offsetsTopic.isNamed(state.topic)) return [];
+    return broker.logs.attempt(replica, () => count(replica, from)) ?? [];
+  });
+}
+
+function count({ log, state }: Replica, from: number): Written {
+  const written = { topic: state.topic, partition: state.partition, from, messages: 0, aborted: 0, undecided: 0 };
+  for (const segment of log.segments.filter(({ endOffset }) => endOffset > from)) {
+    for (const batch of segment.batchesFrom(from)) {
+      if (batch.isControl) continue;
+      const isOpen =
+        batch.isTransactional && (log.transactions.startOf(batch.producerId) ?? Infinity) <= batch.baseOffset;
+      const kind = log.transactions.isAborted(batch) ? 'aborted' : 'messages';
+      written[isOpen ? 'undecided' : kind] += batch.count;
+    }
+  }
+  return written;
+}

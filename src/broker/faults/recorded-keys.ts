@@ -1,0 +1,16 @@
+/** What a record keeps of the keys of messages: enough to recognise them in a trace. */
+import { isBinary } from '../../text/printable.js';
+
+/** Of one batch, or of one call of `send()`. */
+export const MAX_RECORDED_KEYS = 8;
+const MAX_KEY_BYTES = 64;
+
+/** Bytes that are no text are written in hexadecimal. */
+export function keyText(key: Uint8Array | null): string | null {
+  if (key === null) return null;
+  const bytes = Buffer.from(key.subarray(0, MAX_KEY_BYTES));
+  const isCut = key.length > MAX_KEY_BYTES;
+  // The cut may split a character.
+  const text = isCut ? bytes.toString().replace(/\ufffd$/, '') : bytes.toString();
+  return `${isBinary(text) || text.includes('\ufffd') ? `0x${bytes.toString('hex')}` : text}${isCut ? '…' : ''}`;
+}

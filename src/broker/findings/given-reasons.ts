@@ -1,0 +1,62 @@
+/**
+ * The reasons that clients give in JoinGroup and LeaveGroup (KIP-800). They are not in the log of the metadata. Brokers
+ * pass them to the host, which keeps them beyond the end of a broker, and adds them to the causes of rebalances.
+ */
+import type { RebalanceCause, RecordedRebalance } from '../../metadata/groups/recorded-rebalance.js';
+import { setNewest } from '../../collections/recent-map.js';
+import { keptText } from './kept-text.js';
+
+export type Rebalance = RecordedRebalance<
+  RebalanceCause & {
+    /** What the client has written in JoinGroup or LeaveGroup, as the Java client does. */
+    readonly clientReason: string | null;
+  }
+>;
+
+export interface GivenReason {
+  readonly kind: 'reason';
+  readonly request: 'join' | 'leave';
+  readonly groupId: string;
+  /** The instance id of a static member, and otherwise the member id. */
+  readonly member: string;
+  /** Null: the client could have given one, and has not. */
+  readonly text: string | null;
+  readonly unixMs: number;
+}
+
+const MAX_MEMBERS = 2_000;
+const MAX_REASONS_OF_MEMBER = 20;
+
+const REQUESTS: Partial<Record<RebalanceCause['kind'], GivenReason['request']>> = {
+  joined: 'join',
+  left: 'leave',
+  'subscription-changed': 'join',
+  'partitions-revoked': 'join',
+  'leader-rejoined': 'join',
+  'member-rejoined': 'join',
+};
+
+export class GivenReasons {
+  /** For each member the newest first. The member that was silent longest comes first. */
+  readonly #known = new Map<string, readonly GivenReason[]>();
+
+  add(reason: GivenReason): void {
+    const key = JSON.stringify([reason.request, reason.groupId, reason.member]);
+    const known = this.#known.get(key) ?? [];
+    if (reason.text === (known[0]?.text ?? null)) return;
+    setNewest(this.#known, key, [reason, ...known].slice(0, MAX_REASONS_OF_MEMBER), MAX_MEMBERS);
+  }
+
+  /** The reason in the member's last request before the cause took effect. */
+  find(groupId: string, { kind, memberId, instanceId, at }: RebalanceCause): string | null {
+    const [byInstance, byId] = [instanceId, memberId].map((member) => {
+      const key = JSON.stringify([REQUESTS[kind], keptText(groupId), member && keptText(member)]);
+      return this.#known.get(key)?.find(({ unixMs }) => unixMs <= at);
+    });
+    return (byId ?? byInstance)?.text ?? null;
+  }
+
+  reset(): void {
+    this.#known.clear();
+  }
+}

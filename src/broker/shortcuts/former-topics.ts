@@ -1,0 +1,49 @@
+/**
+ * What consumers were reading when a reset deleted the topics. One that went on at its old position in the new topic of
+ * the same name would silently skip messages. Its first such fetch is out of range instead, so it takes a new position.
+ */
+import type { PartitionState } from '../log/partition-state.js';
+import { partitionId } from '../../metadata/model.js';
+
+/** A consumer has fetched again by then. A later request for the same offset comes from a seek. */
+const REMEMBERED_MS = 10_000;
+
+export interface FormerPosition {
+  readonly topicId: string;
+  /** The consumer has asked for `from`, and may have received the messages before `to`. */
+  readonly from: number;
+  readonly to: number;
+}
+
+/** By the ids of partitions. */
+export type FormerPositions = Map<string, FormerPosition>;
+
+export class FormerTopics {
+  /** From the preparation of a reset to its end. */
+  isResetting = false;
+  #positions: ReadonlyMap<object, FormerPositions> = new Map();
+  #until = 0;
+
+  /** Call this before a reset. `positions`: by connection. */
+  note(positions: ReadonlyMap<object, FormerPositions>, now: number): void {
+    this.isResetting = true;
+    this.#positions = positions;
+    this.#until = now + REMEMBERED_MS;
+  }
+
+  /** Only the connection's first read of the new partition can be outdated. */
+  takeOutdated(connection: object | undefined, state: PartitionState, offset: number, now: number): boolean {
+    const positions = connection && now < this.#until ? this.#positions.get(connection) : undefined;
+    if (positions === undefined) return false;
+    const id = partitionId(state.topic, state.partition);
+    const former = positions.get(id);
+    if (former === undefined || former.topicId === state.topicId) return false;
+    positions.delete(id);
+    return offset > 0 && offset >= former.from && offset <= former.to;
+  }
+
+  /** The consumer looks up a new position. */
+  forget(connection: object, topic: string, partition: number): void {
+    this.#positions.get(connection)?.delete(partitionId(topic, partition));
+  }
+}

@@ -1,0 +1,68 @@
+/**
+ * The option `rejoinTimeoutMs` of `cluster.reset()`: waits for the consumers that were reading. Loaded by the first
+ * call.
+ */
+import { clientOf } from '../../broker/apis/shared/member-ids.js';
+import { subscriptionOf } from '../../metadata/groups/readers.js';
+import { partitionId } from '../../metadata/model.js';
+import { deadlineIn, type Deadline } from '../../store/waiting.js';
+import { watchFetches } from '../waits/consumer-positions.js';
+import { lookAtConsumers, repeatUntil, type WatchedCluster } from '../waits/idle.js';
+
+/** A consumer that has not fetched for longer is not polled any more, and would not join again. */
+const READING_MS = 2_000;
+/** Without a quorum the groups cannot be read, and the reset must bring that back. */
+const LOOK_MS = 500;
+
+export async function resetAndRejoin(
+  cluster: WatchedCluster,
+  reset: () => Promise<void>,
+  timeoutMs: number,
+): Promise<void> {
+  const groupIds = await findReadingGroups(cluster);
+  await reset();
+  await waitForRejoin(cluster, groupIds, deadlineIn(timeoutMs, null, 'consumers'));
+}
+
+async function findReadingGroups(cluster: WatchedCluster): Promise<string[]> {
+  let reading: string[] = [];
+  if (!cluster.brokers.clientUses().hasClients) return reading;
+  await repeatUntil(cluster, deadlineIn(LOOK_MS, null, 'groups'), async () => {
+    const consumers = await lookAtConsumers(cluster);
+    const { groups, unixMs } = consumers.facts;
+    const unsettled = consumers.findUnsettled();
+    const reads = (clientId: string): boolean => unixMs - consumers.lastFetchOf(clientId) < READING_MS;
+    const active = groups.filter((group) =>
+      consumers.presentIn(group).some((member) => group.type === 'share' || reads(clientOf(member).id)),
+    );
+    reading = [...new Set([...unsettled.keys(), ...active.map(({ groupId }) => groupId)])];
+    return true;
+  });
+  return reading;
+}
+
+/** It creates no topic, and does not wait for a client that disconnects or does not react. */
+async function waitForRejoin(cluster: WatchedCluster, groupIds: readonly string[], deadline: Deadline): Promise<void> {
+  const { store, brokers } = cluster;
+  const watches = new Map(groupIds.map((groupId) => [groupId, watchFetches(brokers, store.groups, groupId)]));
+  if (watches.size === 0) return;
+  await repeatUntil(cluster, deadline, async () => {
+    const consumers = await lookAtConsumers(cluster);
+    const unsettled = consumers.findUnsettled();
+    for (const [groupId, findMissing] of watches) {
+      if (unsettled.has(groupId)) return false;
+      const group = consumers.facts.groups.find((each) => each.groupId === groupId);
+      if (group === undefined || consumers.presentIn(group).length === 0) continue;
+      const partitions = await listPartitions(cluster, subscriptionOf(group));
+      if ((await findMissing(group.members.length, partitions)) !== null) return false;
+    }
+    return true;
+  });
+}
+
+async function listPartitions({ store }: WatchedCluster, topics: ReadonlySet<string>): Promise<string[]> {
+  const existing = (await store.listTopics()).filter(({ name }) => topics.has(name));
+  return existing.flatMap(({ name, numPartitions: length }) =>
+    Array.from({ length }, (_, partition) => partitionId(name, partition)),
+  );
+}

@@ -1,0 +1,133 @@
+/**
+ * Proves that the consumers of this process's brokers have their positions. A stable group is not enough: a consumer
+ * looks up its offsets after it has received its assignment, and with `auto.offset.reset=latest` it misses what is sent
+ * before that. Its next Fetch is the proof. A Fetch names no group, so it is matched to a member by the client id.
+ */
+import { clientOf } from '../../broker/apis/shared/member-ids.js';
+import type { ConsumerActivity } from '../../broker/clients/activity.js';
+import type { GroupDescription } from '../../metadata/groups/queries.js';
+import { readersOf } from '../../metadata/groups/readers.js';
+import { partitionId } from '../../metadata/model.js';
+import { Date } from '../../time/real-time.js';
+import type { GroupApi } from '../../store/group-calls.js';
+import type { RunningBrokers } from '../hosts/running-brokers.js';
+
+/** How long the leader of a group has to notice new partitions by itself. */
+const ASSIGNMENT_TIMEOUT_MS = 1_000;
+
+/** The result takes the number of members and the ids of partitions, and returns what is missing. Null: nothing. */
+export function watchFetches(
+  brokers: Pick<RunningBrokers, 'consumerActivity'>,
+  groups: GroupApi,
+  groupId: string,
+): (members: number, partitions: readonly string[]) => Promise<string | null> {
+  let positions: Positions | null = null;
+  const rebalance = createRebalancer(groups);
+  return async (members, partitions) => {
+    const group = await groups.describe(groupId);
+    if (group?.state !== 'Stable' || group.members.length !== members) return 'it is rebalancing';
+    if (group.type === 'share') return findUnstarted(groups, group, partitions);
+    if (positions?.holdFor(group) !== true) positions = new Positions(group);
+    if (positions.isOverdue(partitions)) await rebalance(group);
+    const activity = await brokers.consumerActivity();
+    const all = await describeAll(groups);
+    return positions.findMissing(partitions, activity, all);
+  };
+}
+
+/** The first fetch of a share group fixes its start offset, from which on it gets every message. */
+async function findUnstarted(
+  groups: GroupApi,
+  group: GroupDescription,
+  partitions: readonly string[],
+): Promise<string | null> {
+  const offsets = await groups.fetchOffsets(group.groupId);
+  const started = new Set(
+    offsets.filter(({ offset }) => offset >= 0).map(({ topic, partition }) => partitionId(topic, partition)),
+  );
+  const readers = readersOf(group);
+  const missing = partitions.find((id) => !readers.has(id) || !started.has(id));
+  return missing === undefined ? null : whyMissing(missing, readers);
+}
+
+function whyMissing(id: string, readers: ReadonlyMap<string, string>): string {
+  return `partition ${id} ${readers.has(id) ? 'has not been fetched yet' : 'is not assigned to a member'}`;
+}
+
+/**
+ * A leader that joined while a topic was missing may look for it only minutes later. The returned function removes the
+ * leader, so that it joins and assigns again. It acts once, since an assignor may leave partitions out on purpose.
+ */
+function createRebalancer(groups: GroupApi): (group: GroupDescription) => Promise<void> {
+  let isUsed = false;
+  return async ({ groupId, leader, type }) => {
+    // In all other types of group the server assigns.
+    if (isUsed || type !== undefined) return;
+    isUsed = true;
+    // If the leader has left meanwhile, the group rebalances anyway.
+    await groups.leave({ groupId, memberId: leader }).catch(() => undefined);
+  };
+}
+
+/** Members of share groups send no Fetch. */
+async function describeAll(groups: GroupApi): Promise<GroupDescription[]> {
+  const active = (await groups.list()).filter(({ state, type }) => state !== 'Empty' && type !== 'share');
+  const described = await Promise.all(active.map(({ groupId }) => groups.describe(groupId)));
+  return described.filter((group) => group !== undefined);
+}
+
+/** The positions that are proven within one generation of a group. */
+class Positions {
+  readonly #group: GroupDescription;
+  /** The members had their assignments by this time at the latest. */
+  readonly #seenAt = Date.now();
+  /** The ids of partitions. A single Fetch need not name all partitions of its consumer. */
+  readonly #taken = new Set<string>();
+
+  constructor(group: GroupDescription) {
+    this.#group = group;
+  }
+
+  holdFor({ groupId, state, generation, leader }: GroupDescription): boolean {
+    const known = this.#group;
+    return (
+      groupId === known.groupId && state === 'Stable' && generation === known.generation && leader === known.leader
+    );
+  }
+
+  /** Whether one of these partitions has been without a member for too long. */
+  isOverdue(partitions: readonly string[]): boolean {
+    const readers = readersOf(this.#group);
+    return Date.now() - this.#seenAt > ASSIGNMENT_TIMEOUT_MS && partitions.some((id) => !readers.has(id));
+  }
+
+  /** Null: all positions are taken. `groups`: all that have members, described after the activity. */
+  findMissing(
+    partitions: readonly string[],
+    activity: ConsumerActivity,
+    groups: readonly GroupDescription[],
+  ): string | null {
+    if (!groups.some((group) => this.holdFor(group))) return 'it is rebalancing';
+    const readers = readersOf(this.#group);
+    const clients = clientsOf(this.#group);
+    const clientsOfAll = groups.map(clientsOf);
+    const fetches = activity.fetches.map((fetch) => ({ ...fetch, partitions: new Set(fetch.partitions) }));
+    const syncs = activity.syncs.filter(({ generation }) => generation === this.#group.generation);
+    const assignedAt = new Map(syncs.map(({ memberId, at }) => [memberId, at]));
+    for (const [id, memberId] of readers) {
+      const clientId = clients.get(id);
+      const since = assignedAt.get(memberId) ?? this.#seenAt;
+      const seen = fetches.filter((each) => each.clientId === clientId && each.at >= since && each.partitions.has(id));
+      // Consumers of other groups may have the same client id. Then each of them must fetch.
+      if (seen.length >= clientsOfAll.filter((each) => each.get(id) === clientId).length) this.#taken.add(id);
+    }
+    const missing = partitions.find((id) => !this.#taken.has(id));
+    return missing === undefined ? null : whyMissing(missing, readers);
+  }
+}
+
+/** Client ids by partition. */
+function clientsOf(group: GroupDescription): ReadonlyMap<string, string | undefined> {
+  const byMember = new Map(group.members.map((member) => [member.memberId, clientOf(member).id]));
+  return new Map(Array.from(readersOf(group), ([id, memberId]) => [id, byMember.get(memberId)]));
+}

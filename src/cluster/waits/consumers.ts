@@ -1,0 +1,101 @@
+/** The groups and consumers of this process's brokers at one moment, and what that shows about their members. Pure. */
+import { clientOf } from '../../broker/apis/shared/member-ids.js';
+import type { ConsumerActivity, Membership } from '../../broker/clients/activity.js';
+import type { GroupDescription, GroupMemberDescription } from '../../metadata/groups/queries.js';
+import { isSettled } from '../../metadata/groups/readers.js';
+
+/** A member that was removed learns of that at its next heartbeat, and may pause before it joins. */
+const RETURN_MS = 15_000;
+/** A consumer that is polled joins at once after a refusal. */
+const REACTION_MS = 1_500;
+
+export interface ConsumerFacts {
+  readonly unixMs: number;
+  /** Those with members. */
+  readonly groups: readonly GroupDescription[];
+  readonly activity: ConsumerActivity;
+  readonly hasClient: (clientId: string) => boolean;
+}
+
+export class Consumers {
+  readonly facts: ConsumerFacts;
+  /** The latest news of each member, by `keyOf`. */
+  readonly #latest = new Map<string, Membership>();
+
+  constructor(facts: ConsumerFacts) {
+    this.facts = facts;
+    const rankOf = ({ state, at }: Membership): number => (state === 'accepted' ? Infinity : at);
+    for (const each of facts.activity.memberships) {
+      const key = keyOf(each.groupId, each.memberId);
+      const known = this.#latest.get(key);
+      if (known === undefined || rankOf(each) >= rankOf(known)) this.#latest.set(key, each);
+    }
+  }
+
+  /** The members that are Kafka clients and have not disconnected. */
+  presentIn(group: GroupDescription): GroupMemberDescription[] {
+    return group.members.filter((member) => isKafkaClient(member) && !this.#isGone(group, member));
+  }
+
+  /**
+   * The members whose client has disconnected without leaving. They would hold their partitions until their session
+   * ends.
+   */
+  goneFrom(group: GroupDescription): GroupMemberDescription[] {
+    return group.members.filter((member) => isKafkaClient(member) && this.#isGone(group, member));
+  }
+
+  #isGone({ groupId }: GroupDescription, member: GroupMemberDescription): boolean {
+    const state = this.#latest.get(keyOf(groupId, member.memberId))?.state;
+    // A static member of the consumer protocol that has left keeps its place.
+    if (state === 'disconnected' || (member.consumer?.memberEpoch ?? 0) < 0) return true;
+    return state === undefined && !this.facts.hasClient(clientOf(member).id);
+  }
+
+  /** Why members may still lose their partitions or fail to commit, by the ids of their groups. */
+  findUnsettled(): Map<string, string> {
+    const found = this.findReturning();
+    for (const group of this.facts.groups) {
+      const { groupId, state } = group;
+      const present = this.presentIn(group);
+      const lost = present.find(({ memberId }) => this.#latest.get(keyOf(groupId, memberId))?.state !== 'accepted');
+      // A streams group without its topics waits for the test to create them.
+      if (present.length > 0 && !isSettled(group) && state !== 'NotReady')
+        found.set(groupId, `group ${groupId} is rebalancing`);
+      else if (lost !== undefined)
+        found.set(groupId, `client ${clientOf(lost).id} has not reached the coordinator of group ${groupId}`);
+    }
+    return found;
+  }
+
+  /** The same for the connected clients that their group does not have, and that are expected to join it. */
+  findReturning(): Map<string, string> {
+    const { groups, unixMs } = this.facts;
+    const known = new Set(
+      groups.flatMap(({ groupId, members }) => members.map((each) => keyOf(groupId, each.memberId))),
+    );
+    const found = new Map<string, string>();
+    for (const [key, { groupId, clientId, state, at }] of this.#latest) {
+      const isExpected = state !== 'disconnected' && unixMs - at < (state === 'refused' ? REACTION_MS : RETURN_MS);
+      if (isExpected && !known.has(key)) found.set(groupId, `client ${clientId} is about to join group ${groupId}`);
+    }
+    return found;
+  }
+
+  /** When a client with this id last asked for messages. 0: never. */
+  lastFetchOf(clientId: string): number {
+    let latest = 0;
+    for (const fetch of this.facts.activity.fetches)
+      if (fetch.clientId === clientId) for (const { at } of fetch.positions) latest = Math.max(latest, at);
+    return latest;
+  }
+}
+
+/** Others have joined through the store. */
+function isKafkaClient({ client }: GroupMemberDescription): boolean {
+  return client !== undefined && client.host !== '';
+}
+
+function keyOf(groupId: string, memberId: string): string {
+  return `${groupId.length} ${groupId}${memberId}`;
+}

@@ -1,0 +1,167 @@
+/** `waitForGroup()` and `waitForConsumers()`, for any cluster. Loaded by the first call. */
+import { invalid } from '../../errors/errors.js';
+import type { FoundTopic, KafkaClient } from '../../kafka/client/client.js';
+import { unlessGone } from '../../kafka/client/collecting.js';
+import { findEnd, findStart, readPartition } from '../../kafka/client/reading.js';
+import { MAX_GROUP_MEMBERS } from '../../metadata/limits.js';
+import { partitionId } from '../../metadata/model.js';
+import { performance } from '../../time/real-time.js';
+import { readOptions } from '../../store/options.js';
+import { integer } from '../../store/start-options.js';
+import { callerDeadline } from '../../store/waiting.js';
+import type { ConsumersWait } from '../cluster.js';
+import { waitWithClient, type GroupFacts, type PositionWatch, type ReachedCluster } from '../helpers/helper-client.js';
+import { topicNotFound } from '../helpers/topic-calls.js';
+import type { GroupWait } from '../helpers/topic-messages.js';
+
+/** A consumer notices a reset only at its next heartbeat, which may be several seconds away. */
+const CONSUMERS_TIMEOUT_MS = 30_000;
+/** How long a stable group has to subscribe to a topic that did not exist. A pattern may match it only now. */
+const SUBSCRIPTION_TIMEOUT_MS = 5_000;
+
+/** Resolves once the group has committed offsets behind all messages of its topics. */
+export async function waitForGroup(
+  cluster: ReachedCluster,
+  groupId: string,
+  options: GroupWait | undefined,
+): Promise<void> {
+  checkGroupId(groupId);
+  const wanted = readTopics(readOptions(options, ['topics'])['topics']);
+  const deadline = callerDeadline(options, cluster.timeoutMs, `group ${groupId} without unread messages`, ['topics']);
+  const waiting = waitWithClient(cluster, deadline, async (client) => {
+    const [missing] = await findMissing(client, wanted ?? []);
+    if (missing !== undefined) throw topicNotFound(missing);
+    const group = await cluster.describeGroup(client, groupId);
+    if (group === null) return 'there is no such group';
+    const withOffsets = wanted === undefined ? await cluster.readOffsets(client, groupId) : [];
+    const names = new Set(wanted ?? [...group.topics, ...withOffsets.map(({ topic }) => topic)]);
+    if (names.size === 0) return 'it has no topics yet';
+    const topics = new Map<string, FoundTopic | null>();
+    for (const topic of names) topics.set(topic, await client.findTopic(topic));
+    // The offsets are read after the ids, so that those of a deleted topic cannot count for a new one.
+    const offsets = await cluster.readOffsets(client, groupId);
+    const committed = new Map(offsets.map(({ topic, partition, offset }) => [partitionId(topic, partition), offset]));
+    for (const [topic, found] of topics) {
+      if (found === null) continue;
+      const unread = await unlessGone(client, topic, found.id, () => findUnread(client, topic, found, committed));
+      if (unread === null) return `topic ${topic} was deleted`;
+      if (unread !== '') return `${unread}${whyUnread(group, topic)}`;
+    }
+    return null;
+  });
+  await (cluster.explain?.({ kind: 'commits', groupId }, waiting) ?? waiting);
+}
+
+/** Returns '' if the group has read all of the topic. */
+async function findUnread(
+  client: KafkaClient,
+  topic: string,
+  { id: topicId, leaders }: FoundTopic,
+  committed: ReadonlyMap<string, number>,
+): Promise<string> {
+  for (const partition of leaders.keys()) {
+    const topicPartition = { topic, partition, topicId };
+    const from = Math.max(committed.get(partitionId(topic, partition)) ?? 0, await findStart(client, topicPartition));
+    // The outcomes of transactions have offsets too, which not every client commits.
+    for await (const messages of readPartition(client, topicPartition, from, await findEnd(client, topicPartition))) {
+      if (messages.length > 0) return `partition ${partition} of topic ${topic} has messages from offset ${from} on`;
+    }
+  }
+  return '';
+}
+
+function whyUnread({ members, topics }: GroupFacts, topic: string): string {
+  if (members.length === 0) return ', and the group has no members';
+  return topics.size === 0 || topics.has(topic) ? '' : ', and no member subscribes to that topic';
+}
+
+/** Resolves once the group is stable, and its consumers get every message that is sent from then on. */
+export async function waitForConsumers(
+  cluster: ReachedCluster,
+  groupId: string,
+  options: ConsumersWait | undefined,
+): Promise<void> {
+  checkGroupId(groupId);
+  const names = ['topics', 'members'];
+  const given = readOptions(options, names);
+  const topics = readTopics(given['topics']);
+  const members = integer(given['members'], 'members', 1, [1, MAX_GROUP_MEMBERS]);
+  const what = `position of the consumers of group ${groupId}`;
+  const deadline = callerDeadline(options, Math.max(CONSUMERS_TIMEOUT_MS, cluster.timeoutMs), what, names);
+  const watchFor = watchByTopics(cluster, groupId);
+  let checkSubscribed: ((group: GroupFacts | null) => void) | undefined;
+  const waiting = waitWithClient(cluster, deadline, async (client) => {
+    checkSubscribed ??= watchSubscription(groupId, members, await findMissing(client, topics ?? []));
+    const group = await cluster.describeGroup(client, groupId);
+    checkSubscribed(group);
+    // Some clients join only once their topics exist.
+    const listed = await listPartitions(client, topics ?? group?.topics ?? []);
+    if (group === null) return 'there is no such group';
+    if (group.members.length < members) return `it has ${group.members.length} of ${members} members`;
+    if (!group.isStable) return 'it is rebalancing';
+    if (typeof listed === 'string') return listed;
+    const { partitions, topicIds } = listed;
+    if (partitions.length === 0) return 'it has no topics yet';
+    return (await watchFor(topicIds))(client, group, partitions);
+  });
+  await (cluster.explain?.({ kind: 'consumers', groupId }, waiting) ?? waiting);
+}
+
+/** Other topic ids get a new watch, since a position in a deleted topic says nothing about a new one of that name. */
+function watchByTopics(cluster: ReachedCluster, groupId: string): (topicIds: string) => Promise<PositionWatch> {
+  let known: { readonly topicIds: string; readonly watch: Promise<PositionWatch> } | undefined;
+  return (topicIds) => {
+    if (known?.topicIds !== topicIds) known = { topicIds, watch: cluster.watchPositions(groupId) };
+    return known.watch;
+  };
+}
+
+/** A name is misspelt if its topic did not exist, and the complete group keeps reading only others. */
+function watchSubscription(
+  groupId: string,
+  members: number,
+  newTopics: readonly string[],
+): (group: GroupFacts | null) => void {
+  let sinceMs = performance.now();
+  return (group) => {
+    const isComplete = group !== null && group.isStable && group.members.length >= members && group.topics.size > 0;
+    const unread = isComplete ? newTopics.find((topic) => !group.topics.has(topic)) : undefined;
+    if (group === null || unread === undefined) sinceMs = performance.now();
+    else if (performance.now() - sinceMs > SUBSCRIPTION_TIMEOUT_MS) {
+      const read = [...group.topics].sort().slice(0, 10).join(', ') + (group.topics.size > 10 ? ' and others' : '');
+      throw invalid(`topic ${unread} did not exist, and group ${groupId} does not subscribe to it, but to ${read}`);
+    }
+  };
+}
+
+/** Returns their ids, and creates the topics that do not exist. A text says which one the brokers do not create. */
+async function listPartitions(
+  client: KafkaClient,
+  topics: Iterable<string>,
+): Promise<{ partitions: string[]; topicIds: string } | string> {
+  const listed = { partitions: [] as string[], topicIds: '' };
+  for (const topic of topics) {
+    const found = await client.findTopic(topic, true);
+    if (found === null) return `there is no topic ${topic}, and auto.create.topics.enable is false`;
+    listed.topicIds += found.id;
+    for (const partition of found.leaders.keys()) listed.partitions.push(partitionId(topic, partition));
+  }
+  return listed;
+}
+
+async function findMissing(client: KafkaClient, topics: readonly string[]): Promise<string[]> {
+  const missing: string[] = [];
+  for (const topic of topics) if ((await client.countPartitions(topic)) === null) missing.push(topic);
+  return missing;
+}
+
+export function checkGroupId(groupId: unknown): void {
+  if (typeof groupId !== 'string') throw invalid('the id of a group must be a text');
+}
+
+export function readTopics(given: unknown): readonly string[] | undefined {
+  if (given === undefined) return undefined;
+  const names: unknown[] = Array.isArray(given) ? Array.from(given) : [];
+  if (names.length > 0 && names.every((name) => typeof name === 'string' && name !== '')) return names as string[];
+  throw invalid("topics must be a list of names, such as ['orders']");
+}

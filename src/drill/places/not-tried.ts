@@ -1,0 +1,47 @@
+/** What a drill leaves untried, so that nobody takes a green one for more than it is. */
+import { counted } from '../../text/words.js';
+import type { Options } from '../options.js';
+import { testOfStep, type Plan, type Step } from './plan.js';
+import { byTest } from './test-spans.js';
+
+const OF_SERVICE = 'service-killed, service-stopped, service-doubled and service-frozen';
+
+/** One sentence each. `own`: how many places of the plan belong to this shard. */
+export function notTried({ steps, unchosen }: Plan, own: number, { selection, shard }: Options): string[] {
+  const namesOf = (isOptional: boolean): string =>
+    [
+      ...new Set(
+        unchosen.filter(({ fault }) => (fault.isOptional === true) === isOptional).map(({ fault }) => fault.name),
+      ),
+    ].join(', ');
+  const usual = namesOf(false);
+  const optional = selection.isAll ? '' : namesOf(true);
+  const sentences = [
+    [own < steps.length, `${counted(steps.length - own, 'place')} of the other ${counted(shard.count - 1, 'shard')}.`],
+    [usual !== '', `Places of ${usual} that the options leave out.`],
+    [
+      !selection.isAll,
+      `${optional === '' ? 'F' : `${optional}, and f`}aults at a middle and at the last message: --all tries them.`,
+    ],
+    [selection.owns === undefined, `${OF_SERVICE}: conclave drill --service tries them.`],
+    [true, `Several faults at once, and the failure of anything but Kafka${selection.owns ? ' and the service' : ''}.`],
+  ] as const;
+  const general = sentences.filter(([applies]) => applies).map(([, sentence]) => sentence);
+  return selection.isEachTest === true ? general : [...laterTests(steps), ...general];
+}
+
+/** A place without a test strikes only the first that has it. */
+function laterTests(steps: readonly Step[]): string[] {
+  const spots = [...new Set(steps.filter(({ place }) => place.test === undefined).map(({ spot }) => spot))];
+  const rule = 'only the first test with each client and topic or group is struck';
+  if (spots.some(({ traffic }) => traffic.tests?.length === 0))
+    return [`Later tests, if the command has several: ${rule}. With a launcher, --each-test tries them.`];
+  const testsOfSpots = spots.map(({ visits, traffic }) => [
+    ...byTest(visits, traffic, ({ request }) => request).keys(),
+  ]);
+  if (testsOfSpots.every(({ length }) => length < 2)) return [];
+  const struck = new Set(steps.map(testOfStep));
+  const spared = new Set(testsOfSpots.flat().filter((name) => !struck.has(name))).size;
+  const count = spared === 0 ? '' : `, so ${counted(spared, 'test', 'was')} not struck at all`;
+  return [`Later tests: ${rule}${count}. --each-test tries them.`];
+}

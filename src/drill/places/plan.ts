@@ -1,0 +1,294 @@
+/** Finds the places of all faults in the records of the quiet runs, and keeps those that the user has chosen. */
+import { invalid } from '../../errors/errors.js';
+import type { Fault } from '../faults/fault.js';
+import { laterMomentsAt, requestAt } from './moments.js';
+import { createLabeller, fits, labelOf, learnNaming, type Naming } from './names.js';
+import { covers, idOf, isExactly, type Choice, type Place } from './places.js';
+import type { Owns } from '../runs/service.js';
+import type { Site, Spot, Visit } from './request-kinds.js';
+import { byTest, keysOfTests, testNameAt, timeOfWork } from './test-spans.js';
+import { textIn, type Traffic } from '../recording.js';
+
+export type QuietRuns = readonly [Traffic, Traffic];
+export type Namings = Readonly<Record<'client' | 'test' | Site['subject'], Naming>>;
+
+export interface Selection {
+  readonly clients: readonly string[];
+  readonly only: readonly Choice[];
+  readonly skip: readonly Choice[];
+  /** Also optional faults, and later moments. */
+  readonly isAll: boolean;
+  /** Each test has places of its own. */
+  readonly isEachTest?: boolean;
+  /** Only its requests are places. Absent: the drill has no service. */
+  readonly owns?: Owns | undefined;
+}
+
+export interface Step {
+  readonly fault: Fault;
+  readonly place: Place;
+  readonly spot: Spot;
+  /** The user has named this very place. */
+  readonly isReplay: boolean;
+}
+
+/** A fault that cannot be injected. */
+export interface Gap {
+  readonly fault: string;
+  readonly reason: string;
+}
+
+export interface Plan {
+  readonly namings: Namings;
+  readonly steps: readonly Step[];
+  readonly gaps: readonly Gap[];
+  /** The steps at the first moment that the selection leaves out. */
+  readonly unchosen: readonly Step[];
+  /** The ids of all places that the test has, of any client. */
+  readonly places: readonly string[];
+}
+
+interface Found {
+  readonly place: Place;
+  /** One for each quiet run that had the place. */
+  readonly spots: readonly [Spot, ...Spot[]];
+}
+
+const MAX_LISTED = 12;
+
+/** Throws `InvalidArgument` if there is nothing to drill, or if the selection names what the test does not have. */
+export function planDrill(all: readonly Fault[], quiet: QuietRuns, selection: Selection, brokers: number): Plan {
+  const { owns } = selection;
+  const faults = all.filter(({ needsService }) => needsService !== true || owns !== undefined);
+  const namings = namingsOf(quiet);
+  const isDrilled = clientFilter(quiet, namings.client, selection.clients);
+  if (selection.isEachTest === true && quiet.every(({ tests = [] }) => tests.length === 0))
+    throw invalid("--each-test needs tests that get their cluster from one of Conclave's launchers, which marks them");
+  const found = new Map<Site, Found[]>();
+  for (const { site } of faults) {
+    if (!found.has(site)) found.set(site, findPlaces(site, quiet, namings, owns));
+  }
+  if ([...found.values()].every((places) => !places.some(isDrilled))) {
+    const who = selection.clients.length > 0 ? 'the chosen clients' : `the ${owns ? 'service' : 'test'}'s clients`;
+    throw invalid(`${who} connect, but neither write nor read a message, so there is nothing to drill`);
+  }
+  const everywhere = faults.flatMap(
+    (fault) => placeFault(fault, found.get(fault.site) ?? [], brokers, selection).steps,
+  );
+  const parts = faults.map((fault) =>
+    placeFault(fault, found.get(fault.site)?.filter(isDrilled) ?? [], brokers, selection),
+  );
+  const offered = parts.flatMap((part) => part.steps);
+  const usual = chosen(offered, selection);
+  // `service-killed` also reaches a service that has places only for the optional kills.
+  const ofService = offered.filter(({ fault, place }) => fault.needsService === true && place.moment === 'first');
+  const isVain = usual.length === 0 && selection.only.length > 0 && selection.only.every(isGeneral);
+  const steps = isVain ? chosen(ofService, { ...selection, isAll: true }) : usual;
+  const gaps = parts.flatMap(({ fault, reason }) =>
+    reason !== null && isWanted(fault, selection) ? [{ fault: fault.name, reason }] : [],
+  );
+  if (steps.length + gaps.length === 0) throw invalid('every fault is skipped, so there is nothing to drill');
+  const openId = ({ fault, place }: Step): string =>
+    idOf(fault.name, { ...place, partition: null, offset: null, moment: 'first' });
+  const tried = new Set(steps.map(openId));
+  const unchosen = everywhere.filter(
+    (step) => step.place.moment === 'first' && isInScope(step, selection) && !tried.has(openId(step)),
+  );
+  return { namings, steps, gaps, unchosen, places: everywhere.map(openId) };
+}
+
+/** The name of the test that the step would have struck in a quiet run. Null: none, or no launcher has marked it. */
+export function testOfStep({ fault, place, spot }: Step): string | null {
+  const request = requestAt(fault.site, spot, fault.moments === undefined ? place.moment : 'first');
+  return request === undefined ? null : testNameAt(spot.traffic, timeOfWork(request));
+}
+
+function namingsOf([first, second]: QuietRuns): Namings {
+  const learn = (names: (traffic: Traffic) => string[]): Naming => learnNaming(names(first), names(second));
+  const field = (name: string): Naming => learn(({ requests }) => requests.map((request) => textIn(request, name)));
+  return {
+    client: learn(({ requests }) => requests.map(({ clientId }) => clientId ?? '')),
+    test: learn(({ tests = [] }) => tests.map(({ name }) => name)),
+    topic: learn(({ topics }) => topics.map(({ name }) => name)),
+    group: field('groupId'),
+    transactionalId: field('transactionalId'),
+  };
+}
+
+function clientFilter(quiet: QuietRuns, naming: Naming, wanted: readonly string[]): (found: Found) => boolean {
+  if (wanted.length === 0) return () => true;
+  const ids = [...new Set(quiet.flatMap(({ requests }) => requests.map(({ clientId }) => clientId ?? '')))];
+  const labels = wanted.flatMap((pattern) => {
+    const meant = ids.filter((id) => fits(pattern, id) || pattern === labelOf(naming, id));
+    if (meant.length > 0) return meant.map((id) => labelOf(naming, id));
+    const known = listed(ids.map((id) => JSON.stringify(labelOf(naming, id))));
+    throw invalid(`no client has the id ${JSON.stringify(pattern)}; the test has ${known}`);
+  });
+  return ({ place }) => labels.includes(place.client);
+}
+
+/** Topics are numbered in the order of their creation, and other subjects in that of their first request. */
+export function labellerFor(
+  site: Site,
+  namings: Namings,
+  { topics }: Pick<Traffic, 'topics'>,
+): (name: string) => string {
+  const label = createLabeller(namings[site.subject]);
+  if (site.subject === 'topic') for (const { name } of topics) label(name);
+  return label;
+}
+
+function findPlaces(site: Site, quiet: QuietRuns, namings: Namings, owns: Owns = () => true): Found[] {
+  const found = new Map<string, Found>();
+  const add = (place: Place, spot: Spot): void => {
+    const key = idOf('', place);
+    found.set(key, { place, spots: [spot, ...(found.get(key)?.spots ?? [])] });
+  };
+  for (const traffic of quiet) {
+    const label = labellerFor(site, namings, traffic);
+    const requests = traffic.requests.filter(owns);
+    const all = site.visits({ ...traffic, requests });
+    for (const { place, visits } of byPlace(all, namings, (_, subject) => label(subject)))
+      add(place, spotOf(site, visits, traffic, requests));
+    const labelOfTest = createLabeller(namings.test);
+    const keys = keysOfTests((traffic.tests ?? []).map(({ name }) => labelOfTest(name)));
+    const requestsByTest = byTest(requests, traffic, (request) => request);
+    for (const [name, inTest] of byTest(all, traffic, ({ request }) => request)) {
+      const test = labelOfTest(name);
+      for (const { place, visits } of byPlace(inTest, namings, labellerInTest(site, namings)))
+        add(
+          { ...place, test: keys.get(test) ?? '' },
+          { ...spotOf(site, visits, traffic, requestsByTest.get(name) ?? []), test },
+        );
+    }
+  }
+  return [...found.values()];
+}
+
+/**
+ * In a test, each client numbers its subjects by their first request, so that the order of the tests does not matter.
+ */
+export function labellerInTest(site: Site, namings: Namings): (client: string, subject: string) => string {
+  const labellers = new Map<string, (name: string) => string>();
+  return (client, subject) => {
+    const label = labellers.get(client) ?? createLabeller(namings[site.subject]);
+    labellers.set(client, label);
+    return label(subject);
+  };
+}
+
+function byPlace(
+  visits: readonly Visit[],
+  namings: Namings,
+  label: (client: string, subject: string) => string,
+): Iterable<{ place: Place; visits: Visit[] }> {
+  const entries = new Map<string, { place: Place; visits: Visit[] }>();
+  for (const visit of visits) {
+    const client = labelOf(namings.client, visit.request.clientId ?? '');
+    const subject = label(client, visit.subject);
+    const place = { client, subject, partition: null, offset: null, moment: 'first' } as const;
+    const entry = entries.get(idOf('', place)) ?? { place, visits: [] as Visit[] };
+    entries.set(idOf('', place), entry);
+    entry.visits.push(visit);
+  }
+  return entries.values();
+}
+
+function spotOf(site: Site, visits: readonly Visit[], traffic: Traffic, own: Spot['own']): Spot {
+  const { topics, keys } = traffic;
+  const messages = new Map<number | null, number>();
+  for (const visit of visits) messages.set(visit.partition, (messages.get(visit.partition) ?? 0) + visit.messages);
+  const topic = site.subject === 'topic' ? topics.findLast(({ name }) => name === visits[0]?.subject) : undefined;
+  return { visits, traffic, own, messages, topic, keys: keys.get(topic?.name ?? '') ?? [] };
+}
+
+function placeFault(
+  fault: Fault,
+  found: readonly Found[],
+  brokers: number,
+  selection: Selection,
+): { fault: Fault; steps: Step[]; reason: string | null } {
+  const obstacleAt = ({ spots: [spot] }: Found): string | null =>
+    fault.needsBrokers === true && brokers < 2 ? 'the cluster has only one broker' : (fault.obstacle?.(spot) ?? null);
+  const steps = found
+    .filter((each) => obstacleAt(each) === null)
+    .flatMap(({ place, spots }) => {
+      const [spot] = spots;
+      const partition = fault.choosesPartition === true ? busiestPartition(spots) : null;
+      const later = (fault.moments?.(spot) ?? laterMomentsAt(fault.site, spot)).map((moment) => ({ ...place, moment }));
+      return [{ ...place, partition }, ...later].map((each) => ({ fault, place: each, spot, isReplay: false }));
+    });
+  const first = found.find(({ place }) => (place.test !== undefined) === (selection.isEachTest === true)) ?? found[0];
+  const reason = first === undefined ? fault.site.absence : obstacleAt(first);
+  return { fault, steps, reason: steps.some((step) => isInScope(step, selection)) ? null : reason };
+}
+
+/** Null: there is only one, or the messages go elsewhere in each run. */
+function busiestPartition([one, other]: Found['spots']): number | null {
+  const counts = [...one.messages].sort(([a, ofA], [b, ofB]) => ofB - ofA || (a ?? 0) - (b ?? 0));
+  const isStable = other?.messages.size === counts.length && counts.every(([at, n]) => other.messages.get(at) === n);
+  return isStable && counts.length > 1 ? (counts[0]?.[0] ?? null) : null;
+}
+
+function chosen(all: readonly Step[], selection: Selection): Step[] {
+  const { only, skip, isAll } = selection;
+  const named = only.flatMap((choice) => {
+    const namesTest = choice.test !== undefined;
+    const open = all.filter((step) => (namesTest ? step.place.test !== undefined : isInScope(step, selection)));
+    const isForEachTest = selection.isEachTest === true && !namesTest;
+    const exact = isForEachTest ? [] : open.filter(({ fault, place }) => isExactly(choice, fault.name, place));
+    const meant = exact.length > 0 ? exact : open.filter((step) => isChosen(choice, step, isAll));
+    if (meant.length === 0 && !isGeneral(choice)) throw noSuchPlace(choice, open);
+    return meant.map((step) => movedTo(choice, { ...step, isReplay: exact.length > 0 }));
+  });
+  const isUsual = ({ fault, place }: Step): boolean => fault.isOptional !== true && place.moment === 'first';
+  const wanted = only.length > 0 ? named : all.filter((step) => isInScope(step, selection) && (isAll || isUsual(step)));
+  const kept = wanted.filter(({ fault, place }) => !skip.some((choice) => covers(choice, fault.name, place)));
+  // The later moments come after all first ones.
+  const ordered = kept.toSorted((a, b) => Number(a.place.moment !== 'first') - Number(b.place.moment !== 'first'));
+  return [...new Map(ordered.map((step) => [idOf(step.fault.name, step.place), step])).values()];
+}
+
+/**
+ * Where each test has its own places, one without a test remains only if it strikes between the tests, as in a set-up.
+ */
+function isInScope(step: Step, { isEachTest = false }: Selection): boolean {
+  if (step.place.test !== undefined) return isEachTest;
+  return !isEachTest || testOfStep(step) === null;
+}
+
+function isChosen(choice: Choice, { fault, place }: Step, isAll: boolean): boolean {
+  const isNamed = (fault.isOptional !== true || choice.fault === fault.name) && place.moment === choice.moment;
+  return covers(choice, fault.name, place) && (isAll || isNamed);
+}
+
+function movedTo({ partition, offset, text }: Choice, step: Step): Step {
+  const isOpen = partition === null && offset === null;
+  if (isOpen && !step.isReplay) return step;
+  if (isOpen || step.fault.site.api.includes('Produce'))
+    return { ...step, place: { ...step.place, partition, offset } };
+  throw invalid(`${text}: only the faults of writes take a partition or an offset`);
+}
+
+function isGeneral({ client, subject, test }: Choice): boolean {
+  return client === '*' && subject === '*' && test === undefined;
+}
+
+function isWanted({ name, isOptional, site }: Fault, { only, skip, isAll }: Selection): boolean {
+  if (skip.some((choice) => isGeneral(choice) && fits(choice.fault, name))) return false;
+  if (site.isRare === true || (isOptional === true && !isAll)) return only.some(({ fault }) => fault === name);
+  return only.length === 0 || only.some((choice) => isGeneral(choice) && fits(choice.fault, name));
+}
+
+function noSuchPlace(choice: Choice, all: readonly Step[]): Error {
+  const ids = all.filter(({ fault }) => fits(choice.fault, fault.name)).map((s) => idOf(s.fault.name, s.place));
+  return invalid(
+    `the test has no place ${choice.text}; it has ${ids.length === 0 ? 'none for this fault' : listed(ids)}`,
+  );
+}
+
+function listed(texts: readonly string[]): string {
+  const distinct = [...new Set(texts)];
+  const more = distinct.length > MAX_LISTED ? ` and ${distinct.length - MAX_LISTED} more` : '';
+  return distinct.slice(0, MAX_LISTED).join(', ') + more;
+}

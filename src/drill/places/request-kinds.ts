@@ -1,0 +1,191 @@
+/** The kinds of requests at which faults strike, and where a quiet run has them. */
+import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
+import type { Acknowledged } from '../../broker/share/deliveries.js';
+import type { TopicInfo } from '../../metadata/model.js';
+import {
+  COMMIT_APIS,
+  finishedBy,
+  isCommit,
+  isSignOfLife,
+  succeeded,
+  textIn,
+  writesOf,
+  type Traffic,
+} from '../recording.js';
+
+/** What one request did with one topic, group or transactional id. */
+export interface Visit {
+  readonly request: ClientRequest;
+  readonly subject: string;
+  /** Null: the subject is not a topic. */
+  readonly partition: number | null;
+  readonly messages: number;
+}
+
+/** All visits of one client to one subject in a quiet run. */
+export interface Spot {
+  readonly visits: readonly Visit[];
+  /** The label of the test to which the visits and `own` are limited. Absent: they are those of all tests. */
+  readonly test?: string;
+  /** Of that whole run. */
+  readonly traffic: Traffic;
+  /** Its requests of the service, or all of them if the drill has no service. */
+  readonly own: readonly ClientRequest[];
+  /** Undefined: the subject is not a topic. */
+  readonly topic: TopicInfo | undefined;
+  /** Some of its keys, if it is compacted. */
+  readonly keys: readonly string[];
+  /** How many messages each partition had. */
+  readonly messages: ReadonlyMap<number | null, number>;
+}
+
+export interface Site {
+  readonly api: readonly string[];
+  /** The member of `RequestFault` that selects the subject. */
+  readonly subject: 'topic' | 'group' | 'transactionalId';
+  /** What shows how far a client has come. */
+  readonly progress: 'messages' | 'offsets' | 'requests';
+  /** Why a fault of this site has no place. */
+  readonly absence: string;
+  /** Few tests have it, so a report does not mention that it is absent. */
+  readonly isRare?: true;
+  visits(traffic: Traffic): Visit[];
+  /** The subjects of a request that waits at a broker. Empty: it does not belong to the site. */
+  subjectsOf(request: Pick<ClientRequest, 'request'> & { readonly partitions: readonly NamedOffset[] }): string[];
+}
+
+interface NamedOffset {
+  readonly topic: string;
+  readonly offset: number | null;
+}
+
+export const WRITES: Site = {
+  api: ['Produce'],
+  subject: 'topic',
+  progress: 'messages',
+  absence: 'no client writes messages',
+  visits: (traffic) =>
+    writesOf(traffic)
+      .filter(({ error }) => error === null)
+      .map(({ request, topic, partition, count }) => ({ request, subject: topic, partition, messages: count })),
+  subjectsOf: ({ partitions }) => partitions.map(({ topic }) => topic),
+};
+
+export const READS: Site = {
+  api: ['Fetch'],
+  subject: 'topic',
+  progress: 'offsets',
+  absence: 'no client reads messages',
+  visits: ({ requests }) =>
+    requests.flatMap((request) =>
+      request.delivered.map(({ topic, partition, from, to }) => ({
+        request,
+        subject: topic,
+        partition,
+        messages: to - from,
+      })),
+    ),
+  subjectsOf: (request) => WRITES.subjectsOf(request),
+};
+
+/** Reads of clients as members of a group. One with the same id may read other topics by assignment. */
+export const GROUP_READS: Site = {
+  ...READS,
+  absence: 'no member of a group reads messages',
+  visits(traffic) {
+    const key = ({ clientId }: ClientRequest, name: string): string => JSON.stringify([clientId, name]);
+    const joined = new Set(
+      traffic.requests.filter(isSignOfLife).map((request) => key(request, textIn(request, 'groupId'))),
+    );
+    const subscribed = new Set(
+      traffic.requests.flatMap((request) =>
+        topicsByGroup(request).flatMap(([group, topic]) =>
+          joined.has(key(request, group)) ? [key(request, topic)] : [],
+        ),
+      ),
+    );
+    return READS.visits(traffic).filter(({ request, subject }) => subscribed.has(key(request, subject)));
+  },
+};
+
+interface AskedGroup {
+  readonly groupId?: string;
+  readonly topics?: readonly { readonly name?: string }[] | null;
+  readonly groups?: readonly AskedGroup[];
+  readonly subscribedTopicNames?: readonly string[] | null;
+}
+
+/** The record lacks the subscription in JoinGroup, but a member asks for the offsets of its topics. */
+function topicsByGroup({ api, request, commits }: ClientRequest): (readonly [group: string, topic: string])[] {
+  const asked = request as AskedGroup;
+  return [asked, ...(api === 'OffsetFetch' ? (asked.groups ?? []) : [])].flatMap(({ groupId = '', topics }) => {
+    const fetched = api === 'OffsetFetch' ? (topics ?? []).map(({ name = '' }) => name) : [];
+    const names = [...fetched, ...commits.map(({ topic }) => topic), ...(asked.subscribedTopicNames ?? [])];
+    return names.map((name) => [groupId, name] as const);
+  });
+}
+
+/** Some clients commit the offset 0 before they have read anything. That does not count. */
+export const COMMITS: Site = {
+  api: COMMIT_APIS,
+  subject: 'group',
+  progress: 'offsets',
+  absence: 'no client commits offsets',
+  visits: ({ requests }) =>
+    requests
+      .filter((request) => isCommit(request) && succeeded(request))
+      .flatMap((request) => visitsOf(COMMITS, request, request.commits)),
+  subjectsOf: (request) =>
+    request.partitions.some(({ offset }) => (offset ?? 0) > 0) ? [textIn(request, 'groupId')] : [],
+};
+
+export const TRANSACTION_COMMITS: Site = {
+  api: ['EndTxn'],
+  subject: 'transactionalId',
+  progress: 'requests',
+  absence: 'no client commits a transaction',
+  visits: ({ requests }) =>
+    requests
+      .filter((request) => request.api === 'EndTxn' && succeeded(request))
+      .flatMap((request) => visitsOf(TRANSACTION_COMMITS, request, [])),
+  subjectsOf: (request) => (request.request['committed'] === true ? [textIn(request, 'transactionalId')] : []),
+};
+
+const ACCEPT = 1;
+const REJECT = 3;
+
+interface Acknowledging {
+  readonly topics?: readonly {
+    readonly partitions: readonly { readonly acknowledgementBatches: readonly Acknowledged[] }[];
+  }[];
+}
+
+/** A member of a share group accepts or rejects messages, in a request of its own or with its next fetch. */
+export const ACCEPTANCES: Site = {
+  api: ['ShareFetch', 'ShareAcknowledge'],
+  subject: 'group',
+  progress: 'requests',
+  absence: 'no member of a share group accepts messages',
+  isRare: true,
+  visits: ({ requests }) =>
+    requests
+      .filter((request) => finishedBy(request).length > 0 && succeeded(request))
+      .flatMap((request) => visitsOf(ACCEPTANCES, request, [])),
+  subjectsOf(request) {
+    const { topics = [] } = request.request as Acknowledging;
+    const batches = topics.flatMap(({ partitions }) => partitions).flatMap((each) => each.acknowledgementBatches);
+    const types = batches.flatMap(({ acknowledgeTypes }) => acknowledgeTypes);
+    const finishes = types.includes(ACCEPT) || types.includes(REJECT);
+    return finishes ? [textIn(request, 'groupId')] : [];
+  },
+};
+
+function visitsOf(site: Site, request: ClientRequest, partitions: readonly NamedOffset[]): Visit[] {
+  const subjects = site.subjectsOf({ request: request.request, partitions });
+  return subjects.map((subject) => ({ request, subject, partition: null, messages: 0 }));
+}
+
+/** The `acks` of the first write: -1 (all), 0 or 1. */
+export function acksAt({ visits }: Spot): number {
+  return Number(visits[0]?.request.request['acks']);
+}

@@ -1,0 +1,75 @@
+/** Which places of a plan this drill tries, in which order, and how long that takes. */
+import { FAULTS } from '../faults/list.js';
+import { LATER_MOMENTS } from './moments.js';
+import type { Options } from '../options.js';
+import { idOf } from './places.js';
+import type { Plan, Step } from './plan.js';
+
+/** A reset, the collection of the record, and a client's first retry. */
+const RUN_OVERHEAD_MS = 500;
+
+/**
+ * Each machine makes its own plan, and plans can differ by chance. So the shard of a place follows from its names
+ * alone, and not from its position. The faults of one client and subject go to the shards in turn.
+ */
+export function shardOf(plan: Plan, { index, count }: Options['shard']): Plan {
+  const { steps, gaps } = plan;
+  const turnOf = (fault: string): number => FAULTS.findIndex(({ name }) => name === fault);
+  const isOwn = (turn: number): boolean => turn % count === index - 1;
+  const hashOf = (text: string): number => Buffer.from(text).reduce((hash, byte) => (hash * 31 + byte) % 1_000_003, 0);
+  return {
+    ...plan,
+    steps: steps.filter(({ fault, place: { client, subject, test, moment } }) =>
+      isOwn(
+        hashOf(`${client}:${subject}${test ?? ''}`) +
+          FAULTS.indexOf(fault) +
+          LATER_MOMENTS.findIndex((each) => each === moment) +
+          1,
+      ),
+    ),
+    gaps: gaps.filter(({ fault }) => isOwn(turnOf(fault))),
+  };
+}
+
+/**
+ * The first round has one place of each kind of fault, and the rest also takes the kinds in turn. Each kind begins at
+ * another place, so that a short budget is not spent on the first client alone. The faults of the service lead each
+ * round, and all their first moments belong to the first, so that neither Kafka's faults nor their repetitions use up
+ * their time.
+ */
+export function inRounds(steps: readonly Step[]): [first: Step[], rest: Step[]] {
+  const kinds = [...new Set(steps.map(({ fault }) => fault))];
+  const ranked = kinds.flatMap((kind, turn) => {
+    const own = steps.filter(({ fault }) => fault === kind);
+    const firsts = own.filter(({ place }) => place.moment === 'first');
+    const start = turn % (firsts.length || 1);
+    const inTurn = [
+      ...firsts.slice(start),
+      ...firsts.slice(0, start),
+      ...own.filter(({ place }) => place.moment !== 'first'),
+    ];
+    return inTurn.map((step, round) => ({ step, round }));
+  });
+  const rank = ({ fault }: Step): number => (fault.needsService === true ? 0 : 1);
+  const ordered = ranked
+    .sort((one, other) => one.round - other.round || rank(one.step) - rank(other.step))
+    .map(({ step }) => step);
+  const isFirst = ({ fault, place }: Step, at: number): boolean =>
+    at < kinds.length || (fault.needsService === true && place.moment === 'first');
+  return [ordered.filter(isFirst), ordered.filter((step, at) => !isFirst(step, at))];
+}
+
+/** What must be left of a budget for a run to begin. A guess at the time of a restart must not keep a crash out. */
+export function neededFor(step: Step, quietMs: number, outageMs: number): number {
+  return step.fault.needsService === true ? quietMs : estimateOf(step, quietMs, outageMs);
+}
+
+/** For a run that passes. */
+export function estimateOf({ fault }: Step, quietMs: number, outageMs: number): number {
+  const { takesMs = 0 } = fault;
+  return Math.round(quietMs + RUN_OVERHEAD_MS + (takesMs === 'outage' ? outageMs : takesMs));
+}
+
+export function idOfStep({ fault, place }: Step): string {
+  return idOf(fault.name, place);
+}

@@ -1,0 +1,89 @@
+/** Which test a request belongs to, and what stands for a test in the id of a place. */
+import { createHash } from 'node:crypto';
+import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
+import { labelOf, type Naming } from './names.js';
+import type { TestSpan, Traffic } from '../recording.js';
+
+const MAX_KEY_LENGTH = 100;
+
+/** Leaves out the tests around a subtest, whose name continues theirs. */
+export function innermostOf<Test extends { readonly name: string }>(running: readonly Test[]): Test[] {
+  const isAround = (outer: Test, { name }: Test): boolean =>
+    name.startsWith(outer.name) && /^[/(]|^ > /.test(name.slice(outer.name.length));
+  return running.filter((test) => !running.some((other) => isAround(test, other)));
+}
+
+/** Several only if they ran side by side. */
+function testsAt({ tests = [] }: Pick<Traffic, 'tests'>, at: number): TestSpan[] {
+  return innermostOf(tests.filter(({ startedAt, endedAt }) => startedAt <= at && at <= endedAt));
+}
+
+/** Null: it is a time of set-up, or no launcher has marked the tests. */
+export function testNameAt(traffic: Pick<Traffic, 'tests'>, at: number): string | null {
+  const names = testsAt(traffic, at).map(({ name }) => name);
+  return names.length === 0 ? null : names.join(' or ');
+}
+
+/** A Fetch may wait from one test into the next. */
+export function timeOfWork({ at, answeredAt, delivered }: ClientRequest): number {
+  return delivered.length > 0 ? answeredAt : at;
+}
+
+/** By the name of the test. What happened between the tests is left out. */
+export function byTest<Item>(
+  items: readonly Item[],
+  traffic: Pick<Traffic, 'tests'>,
+  requestOf: (item: Item) => ClientRequest,
+): Map<string, Item[]> {
+  const groups = new Map<string, Item[]>();
+  for (const item of items) {
+    const request = requestOf(item);
+    for (const { name } of testsAt(traffic, timeOfWork(request))) {
+      const group = groups.get(name) ?? [];
+      groups.set(name, group);
+      group.push(item);
+    }
+  }
+  return groups;
+}
+
+/**
+ * By the label of each test: its letters, digits and dots, which need no quotes in a shell or in a file. A digest keeps
+ * apart the tests that differ only in what is left out.
+ */
+export function keysOfTests(labels: Iterable<string>): Map<string, string> {
+  const wordsOf = (label: string): string => label.replace(/[^\p{L}\p{N}_.]+/gu, '-').replace(/^-|-$/g, '');
+  const all = [...new Set(labels)];
+  const uses = new Map<string, number>();
+  for (const words of all.map(wordsOf)) uses.set(words, (uses.get(words) ?? 0) + 1);
+  const keyOf = (label: string): string => {
+    const words = wordsOf(label);
+    if (words !== '' && words.length <= MAX_KEY_LENGTH && uses.get(words) === 1) return words;
+    const digest = createHash('sha256').update(label).digest('hex').slice(0, 6);
+    return `${Array.from(words).slice(0, MAX_KEY_LENGTH).join('')}-${digest}`;
+  };
+  return new Map(all.map((label) => [label, keyOf(label)]));
+}
+
+/**
+ * A quiet run without the tests that did not begin in another run. The time after a test counts as part of it, since
+ * its work may go on. In doubt a request stays: all tests of one pattern stay if one has begun.
+ */
+export function withoutUnbegun(quiet: Traffic, run: Traffic, naming: Naming): Traffic {
+  const { tests = [] } = quiet;
+  const labelOfTest = ({ name }: TestSpan): string => labelOf(naming, name);
+  const known = new Set(tests.map(labelOfTest));
+  const begun = new Set(run.tests?.map(labelOfTest));
+  // A test under a new name could be any of them.
+  if (begun.size === known.size || [...begun].some((label) => !known.has(label))) return quiet;
+  const kept = new Set(tests.filter((test) => begun.has(labelOfTest(test))));
+  const lastEnd = tests.reduce((last, { endedAt }) => Math.max(last, endedAt), 0);
+  const stays = (request: ClientRequest): boolean => {
+    const at = timeOfWork(request);
+    const latest = tests.findLast(({ startedAt }) => startedAt <= at);
+    if (latest === undefined || kept.has(latest)) return true;
+    // A runner that stops early still tears its session down.
+    return at > lastEnd ? request.batches.length > 0 : testsAt(quiet, at).some((test) => kept.has(test));
+  };
+  return { ...quiet, tests: [...kept], requests: quiet.requests.filter(stays) };
+}

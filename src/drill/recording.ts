@@ -1,0 +1,182 @@
+/** What the clients did in one run of the test, and the questions that the drill asks about it. */
+import type { ClientRequest, DeliveredRange } from '../broker/faults/recorded-requests.js';
+import type { HelperCall } from '../cluster/report/call-log.js';
+import type { TopicInfo } from '../metadata/model.js';
+
+/** By these a member of a group with epochs joins, stays and leaves. */
+export const EPOCH_HEARTBEATS: readonly string[] = ['ConsumerGroupHeartbeat', 'StreamsGroupHeartbeat'];
+
+/** A test as its launcher has marked it. */
+export interface TestSpan {
+  /** Printable, and no other test of the run has it. */
+  readonly name: string;
+  readonly startedAt: number;
+  /** For a test that was still running, the end of the run. */
+  readonly endedAt: number;
+}
+
+export interface Traffic {
+  /** In the order of their arrival. */
+  readonly requests: readonly ClientRequest[];
+  /** The record has lost older requests. */
+  readonly isCut?: boolean;
+  /** Those of the test's helpers. */
+  readonly calls?: readonly HelperCall[];
+  readonly serviceStarts?: readonly { readonly at: number; readonly number: number }[] | undefined;
+  /** In the order of their creation, including those that the test has deleted. */
+  readonly topics: readonly TopicInfo[];
+  /** Some keys of each compacted topic that is left at the end, as Latin-1 text. Only quiet runs have them. */
+  readonly keys: ReadonlyMap<string, readonly string[]>;
+  /** In the order of their start. Absent or empty: no launcher has marked any. */
+  readonly tests?: readonly TestSpan[];
+  /** Milliseconds since 1970, like all times here. */
+  readonly startedAt: number;
+  readonly endedAt: number;
+}
+
+/** The request, or the response, with which a fault began. */
+export interface Hit {
+  readonly at: number;
+  /** The id under which the record marks the disturbed requests. */
+  readonly faultId: number;
+  readonly broker: number;
+  readonly clientId: string | null;
+  readonly listener: string;
+  /** The topic, group or transactional id under its name in this run. */
+  readonly subject: string;
+  /** The group whose member was disturbed. Null: the fault was not about a member. */
+  readonly group: string | null;
+  /** The offsets of the tombstones that the fault has written, by partition. */
+  readonly tombstones: ReadonlyMap<number, number>;
+  /** When the fault was over. Null: the test ended first. */
+  readonly overAt: number | null;
+  /** When the broker was killed. What it had written since the hit had reached no follower. */
+  readonly killedAt: number | null;
+  /**
+   * When an instance of the service was killed, had exited after SIGTERM, or was frozen. Empty for a fault of Kafka.
+   */
+  readonly ended: readonly { readonly at: number; readonly how: 'killed' | 'stopped' | 'frozen' }[];
+}
+
+export interface Aftermath extends Traffic {
+  readonly hit: Hit;
+}
+
+export type Write = ClientRequest['batches'][number] & { readonly request: ClientRequest };
+
+export const COMMIT_APIS = ['OffsetCommit', 'TxnOffsetCommit'];
+
+export function writesOf({ requests }: Pick<Traffic, 'requests'>): Write[] {
+  return requests.flatMap((request) => request.batches.map((batch) => ({ ...batch, request })));
+}
+
+export function isTransactional({ request }: Write): boolean {
+  return textIn(request, 'transactionalId') !== '';
+}
+
+export function isCompacted({ config }: TopicInfo): boolean {
+  return config.extra['cleanup.policy']?.includes('compact') === true;
+}
+
+export function succeeded({ error, closed }: ClientRequest): boolean {
+  return error === null && !closed;
+}
+
+export function isCommit(request: ClientRequest): boolean {
+  return COMMIT_APIS.includes(request.api) && request.commits.length > 0;
+}
+
+/** To a consumer, or to a member of a share group. */
+export function deliveredBy({ delivered, shared = [] }: ClientRequest): DeliveredRange[] {
+  return [...delivered, ...shared.filter(({ deliveryCount }) => deliveryCount > 0)];
+}
+
+/** What a member of a share group has accepted or rejected. */
+export function finishedBy({ shared = [] }: ClientRequest): DeliveredRange[] {
+  return shared.filter(({ deeds }) => deeds.includes('accepted') || deeds.includes('rejected'));
+}
+
+export function textIn({ request }: Pick<ClientRequest, 'request'>, field: string): string {
+  const value = request[field];
+  return typeof value === 'string' ? value : '';
+}
+
+/** Whether a member asks to join, or says that it is still there. */
+export function isSignOfLife(request: ClientRequest): boolean {
+  if (request.api === 'JoinGroup') return true;
+  return (
+    ['SyncGroup', 'Heartbeat', ...EPOCH_HEARTBEATS].includes(request.api) && !isLeave(request) && request.error === null
+  );
+}
+
+export function isJoin({ api, request }: ClientRequest): boolean {
+  return api === 'JoinGroup' || (EPOCH_HEARTBEATS.includes(api) && request['memberEpoch'] === 0);
+}
+
+export function isLeave({ api, request }: ClientRequest): boolean {
+  return api === 'LeaveGroup' || (api.endsWith('GroupHeartbeat') && Number(request['memberEpoch']) < 0);
+}
+
+/** The writes that consumers with `read_committed` get, with a repetition of an idempotent producer only once. */
+export function lastingWrites(traffic: Traffic & { readonly hit?: Hit }): Write[] {
+  const isCommitted = committedRequests(traffic.requests);
+  const seen = new Set<string>();
+  return writesOf(traffic).filter((write) => {
+    if (write.offset === null || isDiscarded(write, traffic.hit) || !isCommitted(write.request)) return false;
+    const key = `${write.topic} ${write.partition} ${write.offset} ${write.producerId} ${write.digests[0] ?? ''}`;
+    const isNew = write.producerId === -1 || !seen.has(key);
+    seen.add(key);
+    return isNew;
+  });
+}
+
+export function isDiscarded({ request }: Write, hit: Hit | undefined): boolean {
+  if (hit?.killedAt === undefined || hit.killedAt === null || request.broker !== hit.broker) return false;
+  if (request.request['acks'] === -1 && succeeded(request)) return false;
+  return request.fault === hit.faultId || (request.at >= hit.at && request.at <= hit.killedAt);
+}
+
+/** Returns whether a request is outside of transactions, or in one that was committed. */
+export function committedRequests(requests: readonly ClientRequest[]): (request: ClientRequest) => boolean {
+  const open = new Map<string, ClientRequest[]>();
+  const committed = new Set<ClientRequest>();
+  for (const request of requests) {
+    const id = textIn(request, 'transactionalId');
+    if (id === '') continue;
+    const members = open.get(id) ?? [];
+    open.set(id, members);
+    if (request.api !== 'EndTxn' && request.api !== 'InitProducerId') members.push(request);
+    else if (request.error === null) {
+      if (request.request['committed'] === true) for (const each of members) committed.add(each);
+      open.delete(id);
+    }
+  }
+  return (request) => textIn(request, 'transactionalId') === '' || committed.has(request);
+}
+
+export function hasOpenTransaction(requests: readonly ClientRequest[]): boolean {
+  const last = new Map(requests.map((request) => [textIn(request, 'transactionalId'), request.api]));
+  return [...last].some(([id, api]) => id !== '' && api !== 'EndTxn' && api !== 'InitProducerId');
+}
+
+/** When a client last wrote a new message, committed a new offset, or got further in a share group. 0: none has. */
+export function lastProgressAt(requests: readonly ClientRequest[]): number {
+  const seen = new Set<string>();
+  let lastAt = 0;
+  for (const { at, batches, commits, shared = [] } of requests) {
+    const before = seen.size;
+    for (const { topic, offset, digests } of batches) {
+      if (offset !== null) for (const digest of digests) seen.add(`${topic} ${digest}`);
+    }
+    for (const { topic, partition, offset, error } of commits) {
+      if (error === null) seen.add(`${topic} ${partition} ${offset}`);
+    }
+    for (const { topic, partition, to, deeds } of shared) seen.add(`${topic} ${partition} ${to} ${deeds.join()}`);
+    if (seen.size > before) lastAt = at;
+  }
+  return lastAt;
+}
+
+export function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, each) => total + each, 0);
+}

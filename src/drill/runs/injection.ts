@@ -1,0 +1,271 @@
+/** One fault at work in one run: it sets the fault's traps at its place, and notes when they struck. */
+import { must } from '../../errors/assert.js';
+import type { CaughtRequest } from '../../broker/faults/fault-messages.js';
+import type { Cluster } from '../../cluster/cluster.js';
+import type { RequestFault, RequestRecord } from '../../cluster/faults/disturbed-requests.js';
+import { ClusterError } from '../../errors/errors.js';
+import { Date } from '../../time/real-time.js';
+import type { MetadataStore } from '../../store/metadata-store.js';
+import { MAX_DELAY_MS } from '../../store/start-options.js';
+import type { Caught, Scene, Sprung, Stage, Trap } from '../faults/fault.js';
+import { createMeter, thresholdOf, type Moment } from '../places/moments.js';
+import { createLabeller, labelOf } from '../places/names.js';
+import { labellerFor, labellerInTest, type Namings, type Step } from '../places/plan.js';
+import type { Owns, Service } from './service.js';
+import type { Spot, Visit } from '../places/request-kinds.js';
+import { sleep } from './sleep.js';
+import { Supervisor } from './supervisor.js';
+import type { TestMarks } from './test-marks.js';
+import { timeOfWork } from '../places/test-spans.js';
+import type { TopicWatch } from './topic-watch.js';
+import type { Hit } from '../recording.js';
+
+/** A Fetch that already waits at a broker passes a new trap by. Clients let it wait for 500 ms by default. */
+const WAITING_FETCH_MS = 600;
+
+export interface Assignment {
+  readonly step: Step;
+  readonly namings: Namings;
+  readonly outageMs: number;
+}
+
+export class Injection implements Scene {
+  readonly cluster: Cluster;
+  readonly store: MetadataStore;
+  readonly record: RequestRecord;
+  readonly spot: Spot;
+  readonly moment: Moment;
+  readonly outageMs: number;
+  readonly wait: Scene['wait'];
+  readonly tombstones = new Map<number, number>();
+  readonly owns: Owns | null;
+  unmet: string | null = null;
+  hit: Hit | null = null;
+  /** Why the fault could not be completed while the test ran. */
+  trouble: string | null = null;
+  readonly #assignment: Assignment;
+  readonly #supervisor: Supervisor | null;
+  readonly #topics: TopicWatch;
+  readonly #label: (subject: string) => string;
+  readonly #ended = new AbortController();
+  /** What must settle before the cluster is used again. */
+  readonly #running: Promise<unknown>[] = [];
+  readonly #handles: Sprung['handle'][] = [];
+  #onNewTopic: (name: string, partitions: number) => void = () => undefined;
+  #onArmed: () => void = () => undefined;
+  /** These two limit a place to its test. */
+  #isInTest: () => boolean = () => true;
+  #since = 0;
+
+  constructor({ cluster, store, record }: Stage, topics: TopicWatch, assignment: Assignment, service: Service | null) {
+    this.#supervisor = service && new Supervisor(cluster, record, service);
+    this.owns = service?.owns ?? null;
+    this.cluster = cluster;
+    this.store = store;
+    this.record = record;
+    this.spot = assignment.step.spot;
+    this.moment = assignment.step.place.moment;
+    this.outageMs = assignment.outageMs;
+    this.wait = { signal: this.#ended.signal, timeoutMs: MAX_DELAY_MS };
+    this.#assignment = assignment;
+    this.#topics = topics;
+    const { fault, place } = assignment.step;
+    const inTest = labellerInTest(fault.site, assignment.namings);
+    this.#label =
+      place.test === undefined
+        ? labellerFor(fault.site, assignment.namings, topics)
+        : (name) => inTest(place.client, name);
+    // In a test, a topic with a random name is recognized only by the requests for it.
+    const isTopic = (name: string): boolean =>
+      place.test === undefined ? this.#isSubject(name) : name === place.subject && this.#isInTest();
+    topics.onTopic = ({ name, numPartitions }) => {
+      if (fault.site.subject === 'topic' && isTopic(name)) this.#onNewTopic(name, numPartitions);
+    };
+  }
+
+  get supervisor(): Supervisor {
+    return must(this.#supervisor ?? undefined, 'a service');
+  }
+
+  /** What has come of the fault so far. */
+  outcome(): { hit: Hit | null; trouble: string | null; remarks: string[] } {
+    const { ended = [], remarks = [] } = this.#supervisor ?? {};
+    const hit = this.unmet === null && this.hit !== null ? { ...this.hit, ended: [...ended] } : null;
+    return { hit, trouble: this.unmet ?? this.trouble, remarks: [...remarks] };
+  }
+
+  /**
+   * Resolves once the command may start. The traps of a place in one test are set when that begins, and it waits for
+   * them.
+   */
+  async begin(tests?: TestMarks): Promise<void> {
+    if (this.spot.test === undefined || tests === undefined) return this.#arm();
+    const { namings, step } = this.#assignment;
+    const label = createLabeller(namings.test);
+    tests.onBegin = async (name) => {
+      if (label(name) !== this.spot.test || this.wait.signal.aborted) return;
+      this.#isInTest = () => tests.running.includes(name);
+      this.#since = Date.now();
+      await this.#arm();
+      if (step.fault.site.api.includes('Fetch')) await this.#track(this.sleep(WAITING_FETCH_MS));
+    };
+  }
+
+  async #arm(): Promise<void> {
+    const armed = new Promise<void>((resolve) => (this.#onArmed = resolve));
+    const injected = this.#assignment.step.fault.inject(this).then(() => {
+      if (!this.wait.signal.aborted) this.markOver(Date.now());
+    });
+    const earlier = [...this.#running];
+    await Promise.race([armed, this.#track(injected)]);
+    await Promise.all(earlier);
+  }
+
+  async end(): Promise<void> {
+    this.#ended.abort();
+    for (const handle of this.#handles) handle.end();
+    await Promise.all(this.#running);
+  }
+
+  async watch(trap: Trap): Promise<Sprung> {
+    const { request, handle } = await this.#set(() => this.#faultOf(trap));
+    return { request: this.#caught(request) ?? { ...request, subject: '' }, handle };
+  }
+
+  intercept({ when, ...rest }: RequestFault): ReturnType<Scene['intercept']> {
+    return this.#set(() => ({
+      ...rest,
+      when: (each) => this.#isInTest() && this.supervisor.owns(each) && (when?.(each) ?? true),
+    }));
+  }
+
+  async visits(): Promise<Visit[]> {
+    const { fault, spot } = this.#assignment.step;
+    const visits = fault.site.visits({ ...spot.traffic, requests: await this.supervisor.requests() });
+    return visits.filter(
+      ({ request, subject }) =>
+        timeOfWork(request) >= this.#since && this.#isInTest() && this.#isClient(request) && this.#isSubject(subject),
+    );
+  }
+
+  async #set(faultOf: () => RequestFault): ReturnType<Scene['intercept']> {
+    for (;;) {
+      const handle = await this.cluster.disturbRequests(faultOf());
+      this.#handles.push(handle);
+      this.#onArmed();
+      try {
+        return { request: await handle.fired(this.wait), handle };
+      } catch (error) {
+        // Many tests begin with a reset, which ends the trap. It is then set again.
+        if (this.wait.signal.aborted || handle.hits > 0 || handle.left > 0) throw error;
+      }
+    }
+  }
+
+  async strike(trap: Trap): Promise<Sprung> {
+    const { hold } = trap;
+    let done: (held: Promise<unknown>) => void = () => undefined;
+    const held = new Promise((resolve) => (done = resolve));
+    // The news of a hit takes a moment. Until then the request waits, or the test could fail before the fault counts.
+    let onMarked: () => void = () => undefined;
+    const marked = new Promise<void>((resolve) => (onMarked = resolve));
+    const sprung = await this.watch({
+      ...trap,
+      ...(hold !== undefined && {
+        hold(request) {
+          done(hold(request));
+          return Promise.all([held, marked]);
+        },
+      }),
+    }).finally(onMarked);
+    this.mark(sprung, this.#assignment.step.fault.site.subject === 'group' ? sprung.request.subject : null);
+    if (hold !== undefined) await held;
+    return sprung;
+  }
+
+  mark({ request, handle }: Parameters<Scene['mark']>[0], group: string | null): void {
+    const { broker, clientId, listener, subject } = request;
+    // A Fetch may have waited for long.
+    const at = request.api === 'Fetch' ? Date.now() : request.at;
+    const { tombstones } = this;
+    const later = { overAt: null, killedAt: null, ended: [] };
+    this.hit = { at, faultId: handle.id, broker, clientId, listener, subject, group, tombstones, ...later };
+  }
+
+  markKilled(): void {
+    if (this.hit !== null) this.hit = { ...this.hit, killedAt: Date.now() };
+  }
+
+  markOver(at: number): void {
+    if (this.hit?.overAt === null) this.hit = { ...this.hit, overAt: Math.max(at, this.hit.at) };
+  }
+
+  onTopic(act: (name: string, partitions: number) => Promise<void>): void {
+    const actIfThere = async (name: string, partitions: number): Promise<void> => {
+      // The watch also has the topics that earlier tests have deleted.
+      if (this.spot.test === undefined || (await this.store.getTopic(name)) !== undefined) await act(name, partitions);
+    };
+    this.#onNewTopic = (name, partitions) => void this.#track(actIfThere(name, partitions));
+    for (const topic of this.#topics.topics) this.#topics.onTopic(topic);
+  }
+
+  sleep(ms: number): Promise<void> {
+    return sleep(ms, this.wait.signal);
+  }
+
+  #faultOf({ when, hold, ...effects }: Trap): RequestFault {
+    const { namings, step } = this.#assignment;
+    const { client, subject, partition, offset } = step.place;
+    const { site } = step.fault;
+    const isDue = this.#timer();
+    return {
+      api: site.api,
+      // Known names spare the other requests the way through this thread.
+      ...(client !== '' && namings.client.stable.has(client) && { clientId: client }),
+      ...(namings[site.subject].stable.has(subject) && { [site.subject]: subject }),
+      ...(partition !== null && { partition }),
+      ...(offset !== null && { offset }),
+      ...effects,
+      when: (request) => {
+        const caught = this.#caught(request);
+        return caught !== null && isDue(caught) && (when?.(caught) ?? true);
+      },
+      ...(hold !== undefined && { hold: (request) => hold(this.#caught(request) ?? { ...request, subject }) }),
+    };
+  }
+
+  /** The returned function takes each request at the place, and says whether the moment has come. */
+  #timer(): (request: Caught) => boolean {
+    const { fault, spot } = this.#assignment.step;
+    const threshold = fault.moments === undefined ? thresholdOf(fault.site, spot, this.moment) : 0;
+    const meter = createMeter(fault.site);
+    return ({ partitions, subject }) =>
+      meter(partitions.filter(({ topic }) => fault.site.subject !== 'topic' || topic === subject)) >= threshold;
+  }
+
+  /** Null: the request is not at the place. */
+  #caught(request: CaughtRequest): Caught | null {
+    if (this.owns?.(request) === false) return null;
+    if (this.spot.test !== undefined && !(this.#isInTest() && this.#isClient(request))) return null;
+    const subject = this.#assignment.step.fault.site.subjectsOf(request).find((name) => this.#isSubject(name));
+    return subject !== undefined && this.#isClient(request) ? { ...request, subject } : null;
+  }
+
+  #isClient({ clientId }: Pick<CaughtRequest, 'clientId'>): boolean {
+    const { namings, step } = this.#assignment;
+    return labelOf(namings.client, clientId ?? '') === step.place.client;
+  }
+
+  #isSubject(name: string): boolean {
+    return this.#label(name) === this.#assignment.step.place.subject;
+  }
+
+  /** The returned promise never rejects. */
+  #track(work: Promise<unknown>): Promise<unknown> {
+    const settled = work.catch((error: unknown) => {
+      if (!this.wait.signal.aborted) this.trouble ??= error instanceof ClusterError ? error.message : String(error);
+    });
+    this.#running.push(settled);
+    return settled;
+  }
+}

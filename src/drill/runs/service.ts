@@ -1,0 +1,258 @@
+/** The instances of the user's service on one cluster: starts them, waits until the first is ready, and ends them. */
+import type { ArrivedRequest } from '../../broker/faults/recorded-requests.js';
+import type { Cluster } from '../../cluster/cluster.js';
+import { Date } from '../../time/real-time.js';
+import { sleep } from './sleep.js';
+import { seconds } from '../words.js';
+
+export const SERVICE_LISTENER = 'CONCLAVE_SERVICE';
+const POLL_INTERVAL_MS = 25;
+/** A service is ready once it has sent no new kind of request for this time. Without a Fetch, one may still come. */
+const SETTLING_MS = { fetching: 100, other: 1_000 };
+/** Between SIGTERM and SIGKILL, when the service is no longer needed. */
+const LAST_GRACE_MS = 2_000;
+/** The port of an instance that has ended may stay open for a moment, as that of a container does. */
+const CLOSING_MS = 2_000;
+const ASKING_INTERVAL_MS = 100;
+
+/** Whether a request is one of the service. */
+export type Owns = (sender: Pick<ArrivedRequest, 'listener' | 'clientId'>) => boolean;
+
+/** One run of the service's command, with all processes that it starts. */
+export interface ServiceProcess {
+  /** Resolves with words such as "exited with 1" once all are gone. */
+  readonly ended: Promise<string>;
+  /** The last line of its output that names an error, or else the last of all. */
+  lastError(): string;
+  signal(signal: 'SIGSTOP' | 'SIGCONT' | 'SIGKILL'): void;
+  /** Sends SIGTERM at once, and SIGKILL after this time. */
+  end(graceMs: number): void;
+}
+
+export interface Instance {
+  /** 1, or 2 for one beside it. A successor has the same number. */
+  readonly number: number;
+  readonly process: ServiceProcess;
+  readonly startedAt: number;
+  /** `dismissed`: it is meant to end. `spare`: it may end, and needs no successor. */
+  state: 'needed' | 'spare' | 'frozen' | 'dismissed';
+}
+
+/** A port or URL of the service. */
+export interface ReadyCheck {
+  readonly name: string;
+  /** Resolves with words such as "it answered with 503", or with null if it is ready. Rejects if it is aborted. */
+  ask(signal: AbortSignal): Promise<string | null>;
+}
+
+/** Watches the cluster from each start of the service. Its promises never reject. */
+export interface Freshness {
+  noteStart(): Promise<void>;
+  noteReady(): Promise<void>;
+  /** Whether a reset and another start would lead to the present state. */
+  isUntouched(): Promise<boolean>;
+}
+
+export interface ServiceSetting {
+  readonly cluster: Cluster;
+  readonly launch: (number: number) => ServiceProcess;
+  readonly owns: Owns;
+  /** False: it shares the listener with the test. */
+  readonly hasListener: boolean;
+  /** Null: it is ready once it has connected. */
+  readonly readyCheck: ReadyCheck | null;
+  readonly freshness: Freshness;
+  readonly connectTimeoutMs: number;
+  /** How to lead a client to the brokers. */
+  readonly addressAdvice: string;
+}
+
+export class Service {
+  /** In the order of their start, also those that have ended. */
+  readonly instances: Instance[] = [];
+  /** Is called if an instance ends by itself. */
+  onExit: (instance: Instance, how: string, isNeeded: boolean) => void = (_, how) =>
+    this.#fail(
+      this.connectMs === null
+        ? `the service ${how} before it ${this.#setting.readyCheck === null ? 'had connected' : 'was ready'}; it must stay in the foreground, and run until it is stopped`
+        : `the service ${how} while the test ran; it must run until it is stopped`,
+    );
+  /** How long it took to be ready. Null: it is not yet. */
+  connectMs: number | null = null;
+  readonly #setting: ServiceSetting;
+  readonly #failure = new AbortController();
+  readonly #stopped = new AbortController();
+  /** The instance that the last `begin()` has started. */
+  #begun: Instance | null = null;
+  #lastTurn: Promise<unknown> = Promise.resolve();
+
+  constructor(setting: ServiceSetting) {
+    this.#setting = setting;
+  }
+
+  get starts(): { at: number; number: number }[] {
+    return this.instances.map(({ startedAt, number }) => ({ at: startedAt, number }));
+  }
+
+  get owns(): Owns {
+    return this.#setting.owns;
+  }
+
+  /** Is aborted if the test cannot go on. Its reason is a sentence. */
+  get failure(): AbortSignal {
+    return this.#failure.signal;
+  }
+
+  /** Throws if it has failed. */
+  check(errorOf: (problem: string) => Error): void {
+    if (this.failure.aborted) throw errorOf(String(this.failure.reason));
+  }
+
+  /** Starts the first instance. Resolves with whether it has become ready. */
+  async begin(given?: AbortSignal): Promise<boolean> {
+    const { connectTimeoutMs, freshness } = this.#setting;
+    const signal = AbortSignal.any([this.failure, this.#stopped.signal, ...(given === undefined ? [] : [given])]);
+    this.connectMs = null;
+    await Promise.all([this.#checkVacancy(signal).catch(() => undefined), freshness.noteStart()]);
+    if (this.failure.aborted || this.#stopped.signal.aborted) return false;
+    this.#begun = this.start(1);
+    const { startedAt } = this.#begun;
+    const deadline = startedAt + connectTimeoutMs;
+    const refusal = await this.#untilAnswering(deadline, signal);
+    const isReady = refusal === null && (await this.#untilSettled(deadline, signal).catch(() => false));
+    const tookMs = Date.now() - startedAt;
+    if (isReady) this.connectMs = tookMs;
+    else this.#fail(this.#whyNotReady(tookMs, refusal));
+    if (isReady) await freshness.noteReady();
+    return isReady;
+  }
+
+  /** Whether it has a readiness check, and passes it. */
+  async answers(signal: AbortSignal): Promise<boolean> {
+    return (await this.#setting.readyCheck?.ask(signal)) === null;
+  }
+
+  /** Returns the instance with this number, which it starts unless one runs. Throws after `stop()`. */
+  start(number: number): Instance {
+    this.#stopped.signal.throwIfAborted();
+    const running = this.instances.find((each) => each.number === number && each.state !== 'dismissed');
+    if (running !== undefined) return running;
+    const instance: Instance = {
+      number,
+      startedAt: Date.now(),
+      process: this.#setting.launch(number),
+      state: 'needed',
+    };
+    this.instances.push(instance);
+    void instance.process.ended.then((how) => {
+      const { state } = instance;
+      instance.state = 'dismissed';
+      if (state !== 'dismissed') this.onExit(instance, how, state === 'needed');
+    });
+    return instance;
+  }
+
+  /**
+   * A reset takes the topics, offsets and members from under a running service. So it starts afresh after one. If
+   * nothing has happened since its start, both are left out, unless the reset `addsParts`.
+   */
+  around(reset: () => Promise<void>, addsParts = false): Promise<void> {
+    const done = this.#lastTurn.then(async () => {
+      const isAlone = this.#begun?.state === 'needed' && this.instances.at(-1) === this.#begun;
+      if (!addsParts && isAlone && (await this.#setting.freshness.isUntouched())) return;
+      await this.#endAll();
+      try {
+        await reset();
+      } finally {
+        if (!this.#stopped.signal.aborted) await this.begin();
+      }
+    });
+    this.#lastTurn = done.catch(() => undefined);
+    return done;
+  }
+
+  async stop(): Promise<void> {
+    this.#stopped.abort();
+    await this.#endAll();
+  }
+
+  async #endAll(): Promise<void> {
+    for (const instance of this.instances) {
+      if (instance.state === 'frozen') instance.process.signal('SIGKILL');
+      instance.state = 'dismissed';
+      instance.process.end(LAST_GRACE_MS);
+    }
+    await Promise.all(this.instances.map(({ process }) => process.ended));
+  }
+
+  #fail(problem: string): void {
+    if (!this.#stopped.signal.aborted) this.#failure.abort(problem);
+  }
+
+  #whyNotReady(tookMs: number, refusal: string | null): string {
+    const { readyCheck, addressAdvice } = this.#setting;
+    const within = `within ${seconds(tookMs)}`;
+    if (readyCheck === null)
+      return `the service did not connect to the brokers ${within}; ${addressAdvice}; if it connects only on demand, name its own port with --ready`;
+    if (refusal === null) return `the service answered at ${readyCheck.name}, but had not settled ${within}`;
+    return `the service was not ready at ${readyCheck.name} ${within}: ${refusal}; check --ready, or raise --timeout`;
+  }
+
+  /** The test would otherwise talk to another program, such as an instance that the user has left running. */
+  async #checkVacancy(signal: AbortSignal): Promise<void> {
+    const deadline = Date.now() + CLOSING_MS;
+    while (this.instances.every(({ state }) => state === 'dismissed') && (await this.answers(signal))) {
+      if (Date.now() >= deadline) {
+        this.#fail(
+          `something answers at ${this.#setting.readyCheck?.name} before the service has started; stop it, or give the service and --ready another port`,
+        );
+        return;
+      }
+      await sleep(ASKING_INTERVAL_MS, signal);
+    }
+  }
+
+  /** Resolves with the last refusal, or with null once there is none. */
+  async #untilAnswering(deadline: number, signal: AbortSignal): Promise<string | null> {
+    const { readyCheck } = this.#setting;
+    if (readyCheck === null) return null;
+    let refusal = 'it did not answer';
+    while (!signal.aborted && Date.now() < deadline) {
+      const answer = await readyCheck.ask(signal).catch(() => refusal);
+      if (answer === null) return null;
+      refusal = answer;
+      await sleep(ASKING_INTERVAL_MS, signal).catch(() => undefined);
+    }
+    return refusal;
+  }
+
+  /**
+   * A consumer that begins at the end would miss what is written before it fetches. But one without a topic never
+   * fetches. A service that has passed its readiness check gets the same time to connect, and need not do so.
+   */
+  async #untilSettled(deadline: number, signal: AbortSignal): Promise<boolean> {
+    const { cluster, hasListener, readyCheck } = this.#setting;
+    const store = cluster.store();
+    const seen = new Set<string>();
+    try {
+      for (let activeAt = Date.now(), hasFetched = false; ;) {
+        const [all, groups] = await Promise.all([cluster.clients(), store.groups.list()]);
+        const clients = all.filter(
+          (each) =>
+            each.leftAt === null && each.lastRequest !== null && (!hasListener || each.listener === SERVICE_LISTENER),
+        );
+        const before = seen.size;
+        for (const { clientId, lastRequest } of clients) seen.add(`${lastRequest?.api} ${clientId}`);
+        hasFetched ||= clients.some(({ lastRequest }) => /^(Share)?Fetch$/.test(lastRequest?.api ?? ''));
+        if (seen.size > before || groups.some(({ state }) => state !== 'Stable' && state !== 'Empty'))
+          activeAt = Date.now();
+        const readyAt = Math.min(deadline, activeAt + SETTLING_MS[hasFetched ? 'fetching' : 'other']);
+        const isThere = clients.length > 0 || readyCheck !== null;
+        if (Date.now() >= (isThere ? readyAt : deadline)) return isThere;
+        await sleep(POLL_INTERVAL_MS, signal);
+      }
+    } finally {
+      await store.close();
+    }
+  }
+}

@@ -1,0 +1,57 @@
+/** Which results fail a drill: flaky tests, known failures and what at-least-once delivery permits need not. */
+import type { KnownFailures } from './known.js';
+import type { Options } from '../options.js';
+import type { DrillReport, DrillResult } from '../report.js';
+import { isBroken } from './verdict.js';
+
+interface Rules {
+  readonly failOn: Options['failOn'];
+  readonly known: Pick<KnownFailures, 'has'>;
+}
+
+/** The test broke once, and the brokers saw no cause. Only further runs can tell whether the fault was one. */
+export function isUnproven(result: DrillResult): boolean {
+  return isBroken(result) && result.failures === 1 && !result.hasEvidence;
+}
+
+/** `results`: after all runs of each place. */
+export function gated(results: readonly DrillResult[], { failOn, known }: Rules): DrillResult[] {
+  const all = results.map((judged): DrillResult => {
+    const isUnnoticed = failOn === 'harm' && judged.hasLoss && !isBroken(judged);
+    const result: DrillResult = isUnnoticed ? { ...judged, outcome: 'failed' } : judged;
+    if (isUnproven(result) && result.runs > 1) return { ...result, outcome: 'flaky', remedy: null };
+    if (!isBroken(result)) return result;
+    if (known.has(result.id)) return { ...result, excused: 'known' };
+    return failOn === 'harm' && result.permitted !== null && !result.hasLoss
+      ? { ...result, excused: 'permitted' }
+      : result;
+  });
+  return withCauses(all);
+}
+
+export function fails(result: DrillResult): boolean {
+  return isBroken(result) && result.excused === null;
+}
+
+export function hasStruck({ results }: Pick<DrillReport, 'results'>): boolean {
+  return results.some(({ outcome }) => outcome !== 'not-reached');
+}
+
+/**
+ * Gives each failure the id of the first one with the same cause: the same remedy for the same client, or else the
+ * same weightiest evidence apart from its numbers.
+ */
+function withCauses(results: readonly DrillResult[]): DrillResult[] {
+  const firsts = new Map<string, string>();
+  return results.map((result) => {
+    const { id, remedy, evidence, excused, permitted } = result;
+    if (!isBroken(result) || !result.hasEvidence) return result;
+    // Clients without an id may be different ones.
+    const [, client, subject] = id.split(/[:/@]/);
+    const fact = evidence[0]?.split('. ')[0]?.replace(/\d+ (\w+?)s?( was| were)?\b/g, '$1');
+    const key = JSON.stringify([remedy === null ? fact : [remedy, client || subject], excused, permitted]);
+    const sameCauseAs = firsts.get(key) ?? null;
+    firsts.set(key, sameCauseAs ?? id);
+    return { ...result, sameCauseAs };
+  });
+}

@@ -1,0 +1,57 @@
+/** Why a run without a fault shows that the test cannot be drilled. */
+import type { Traffic } from '../recording.js';
+import type { Trial } from './verdict.js';
+import { seconds } from '../words.js';
+
+/** What differs between the command and the library. */
+export interface Advice {
+  /** How to lead a client to the brokers. */
+  readonly addressAdvice: string;
+  /** How to give topics one partition. Null: the user has chosen their number. */
+  readonly onePartition: string | null;
+}
+
+const DRILL_PARTITIONS = 3;
+const OWN_CLUSTER =
+  'the test started a cluster of its own with startCluster(), and no client connected to the brokers of the drill; take the cluster from testCluster() of conclave/vitest, conclave/jest or conclave/node-test, which borrows that of the drill, or give the test to drill() of the library';
+
+/** Null: it can be drilled. `step`: 1 or 2. */
+export function problemOf(
+  { end, traffic, hasOwnCluster = false }: Trial,
+  step: number,
+  { onePartition, addressAdvice }: Advice,
+): string | null {
+  const { requests, startedAt, endedAt } = traffic;
+  if (hasOwnCluster && requests.length === 0) return OWN_CLUSTER;
+  const unconnected = `no Kafka client connected to the brokers of the drill; if the test has one, ${addressAdvice}`;
+  if (end === 'passed') {
+    return requests.length > 0
+      ? null
+      : `${unconnected}; its result must not come from a cache, as with go test without -count=1`;
+  }
+  const broke = `the test ${end === 'failed' ? 'failed' : `did not end within ${seconds(endedAt - startedAt)}`} without any fault`;
+  if (requests.length === 0) return `${broke}, and ${unconnected}`;
+  if (step > 1)
+    return `${broke}; it passed the first time, so it is flaky or must clean up, since only Kafka is reset between runs`;
+  const topic = topicWithDefault(traffic);
+  if (onePartition === null || topic === undefined) return broke;
+  return `${broke}; a drill gives topics such as ${topic} three partitions, since one hides bugs; if the test needs one, use ${onePartition}`;
+}
+
+/** A topic that a client has used, and whose number of partitions no client has chosen. */
+function topicWithDefault({ requests, topics }: Traffic): string | undefined {
+  const listed = (api: string): { name: string; numPartitions?: number; assignments?: unknown[] }[] =>
+    requests.flatMap((each) => (each.api === api ? (each.request['topics'] as []) : []));
+  const chosen = [
+    ...listed('CreateTopics').filter(
+      ({ numPartitions, assignments = [] }) => numPartitions !== -1 || assignments.length > 0,
+    ),
+    ...listed('CreatePartitions'),
+  ].map(({ name }) => name);
+  const used = new Set(
+    requests.flatMap(({ batches, delivered }) => [...batches, ...delivered].map(({ topic }) => topic)),
+  );
+  return topics.find(
+    ({ name, numPartitions }) => numPartitions === DRILL_PARTITIONS && used.has(name) && !chosen.includes(name),
+  )?.name;
+}

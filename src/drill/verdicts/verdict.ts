@@ -1,0 +1,168 @@
+/** Turns what happened in one run with a fault into its result. */
+import { counted } from '../../text/words.js';
+import { Account } from '../evidence/account.js';
+import { SILENCE_MS, type Evidence } from '../evidence/comparison.js';
+import { evidenceIn } from '../evidence/evidence.js';
+import { idOf } from '../places/places.js';
+import type { Namings, Gap, Step } from '../places/plan.js';
+import type { DrillOutcome, DrillResult } from '../report.js';
+import { testNameAt, withoutUnbegun } from '../places/test-spans.js';
+import { lastProgressAt, type Hit, type Traffic } from '../recording.js';
+import { seconds } from '../words.js';
+
+export interface Trial {
+  readonly end: 'passed' | 'failed' | 'timed-out';
+  readonly output: string;
+  readonly outputFile?: string | undefined;
+  /** The test has called `startCluster`. Only known of a quiet run. */
+  readonly hasOwnCluster?: boolean | undefined;
+  readonly traffic: Traffic;
+  /** Null: the fault did not strike. */
+  readonly hit: Hit | null;
+  /** Why the fault could not be completed. */
+  readonly trouble: string | null;
+}
+
+export interface Background {
+  /** The second quiet run, and the first. */
+  readonly quiet: Traffic;
+  readonly earlier: Traffic;
+  readonly namings: Namings;
+  readonly outageMs: number;
+  readonly replayOf: (id: string, isUnnoticedLoss: boolean) => string;
+}
+
+/** The quiet runs are sorted once for a whole drill. */
+const accounts = new WeakMap<Background, [Account, Account]>();
+const NOUNS = { topic: 'topic', group: 'group', transactionalId: 'transactional id' } as const;
+
+export function isBroken({ outcome }: Pick<DrillResult, 'outcome'>): boolean {
+  return outcome === 'failed' || outcome === 'timed-out';
+}
+
+export function judge(step: Step, trial: Trial, background: Background): DrillResult {
+  const { fault, place } = step;
+  const { traffic, hit } = trial;
+  const id = idOf(fault.name, place);
+  const outcome = outcomeOf(step, trial);
+  const hasBroken = isBroken({ outcome });
+  const seen = hit === null || outcome === 'not-reached' ? [] : evidenceOf({ ...trial, hit }, background);
+  const losses = seen.filter(({ kind }) => kind === 'lost');
+  const shown = hasBroken ? seen : acceptedIn(seen, outcome);
+  return {
+    fault: fault.name,
+    id,
+    outcome,
+    description: outcome === 'not-reached' ? whyNotReached(trial) : descriptionOf(step, background.outageMs),
+    test: struckTest(trial, outcome),
+    evidence: shown.map(({ text }) => text),
+    hasEvidence: shown.slice(0, 1).some(({ kind }) => kind !== 'short' && kind !== 'note'),
+    hasLoss: losses.length > 0,
+    excused: null,
+    sameCauseAs: null,
+    permitted: hasBroken && fault.permitsNothing !== true ? permittedBy(seen, outcome) : null,
+    remedy: remedyIn(hasBroken ? seen : losses),
+    output: trial.end === 'passed' ? '' : trial.output,
+    outputFile: trial.outputFile ?? null,
+    traceFile: null,
+    replay: background.replayOf(id, losses.length > 0 && !hasBroken),
+    runs: 1,
+    failures: hasBroken ? 1 : 0,
+    durationMs: Math.round(traffic.endedAt - traffic.startedAt),
+  };
+}
+
+function struckTest({ traffic, hit }: Trial, outcome: DrillOutcome): string | null {
+  return hit === null || outcome === 'not-reached' ? null : testNameAt(traffic, hit.at);
+}
+
+export function descriptionOf({ fault, place }: Step, outageMs: number): string {
+  const client = place.client === '' ? 'a client without an id' : `client ${place.client}`;
+  const subject = `${NOUNS[fault.site.subject]} ${place.subject}`;
+  const sentence = fault.describe({ client, subject, outage: seconds(outageMs) });
+  if (place.moment === 'first') return sentence;
+  return `${sentence} That was at ${place.moment === 'last' ? 'the last' : 'a middle'} message.`;
+}
+
+function outcomeOf({ fault }: Step, { end, hit, trouble, traffic }: Trial): DrillOutcome {
+  if (hit === null || hit.at > traffic.endedAt) return 'not-reached';
+  if (end !== 'passed') return end;
+  if (trouble !== null) return 'not-reached';
+  return fault.hasRecovered({ ...traffic, hit }) ? 'passed' : 'ended-before-recovery';
+}
+
+/** Harm is worth knowing even if the test does not check for it. */
+function acceptedIn(seen: readonly Evidence[], outcome: DrillOutcome): Evidence[] {
+  const kinds = outcome === 'passed' ? ['lost', 'harm', 'duplicates'] : ['lost'];
+  return seen.filter(({ kind }) => kinds.includes(kind));
+}
+
+/** That of the weightiest evidence. A remedy for duplicates would mislead where messages may be lost. */
+function remedyIn(evidence: readonly Evidence[]): string | null {
+  return evidence.find(({ kind, remedy }) => kind === evidence[0]?.kind && remedy !== undefined)?.remedy ?? null;
+}
+
+function whyNotReached({ end, trouble }: Trial): string {
+  if (trouble !== null) return `The fault could not be injected: ${trouble}.`;
+  if (end === 'passed') return 'The request that it waited for did not come in this run.';
+  return `The test ${end === 'failed' ? 'failed' : 'timed out'} before the fault: it is flaky, or an earlier run has left something behind.`;
+}
+
+function evidenceOf({ traffic, hit, end }: Trial & { hit: Hit }, background: Background): Evidence[] {
+  const accountOf = (each: Traffic & { hit?: Hit }): Account => new Account(each, background.namings);
+  // A runner may stop at the first failure, and the later tests then miss nothing.
+  const comparable = (whole: Traffic): Traffic =>
+    end === 'passed' ? whole : withoutUnbegun(whole, traffic, background.namings.test);
+  const second = comparable(background.quiet);
+  const first = comparable(background.earlier);
+  const isWhole = second === background.quiet && first === background.earlier;
+  const quiet = (isWhole ? accounts.get(background) : undefined) ?? [accountOf(second), accountOf(first)];
+  if (isWhole) accounts.set(background, quiet);
+  const activeAt = Math.max(lastProgressAt(traffic.requests), hit.overAt ?? traffic.endedAt);
+  const hasHung = end === 'timed-out' && traffic.endedAt - activeAt > SILENCE_MS;
+  const evidence = evidenceIn({ run: accountOf({ ...traffic, hit }), quiet, hit, hasHung });
+  const unbegun = countTests(background.quiet) - countTests(second);
+  if (unbegun === 0 || evidence.length === 0) return evidence;
+  return [
+    ...evidence,
+    { kind: 'note', text: `The accounts leave out ${counted(unbegun, 'test')} that did not begin.` },
+  ];
+}
+
+function countTests({ tests = [] }: Traffic): number {
+  return tests.length;
+}
+
+/** Nothing is permitted while anything is missing. Duplicates do not explain a test that hangs. */
+function permittedBy(evidence: readonly Evidence[], outcome: DrillOutcome): DrillResult['permitted'] {
+  const kinds = new Set(evidence.map(({ kind }) => kind));
+  if ((['lost', 'harm', 'unfinished', 'short'] as const).some((kind) => kinds.has(kind))) return null;
+  if (kinds.has('duplicates')) return outcome === 'failed' ? 'duplicates' : null;
+  return kinds.has('delay') ? 'delay' : null;
+}
+
+export function resultOfGap({ fault, reason }: Gap): DrillResult {
+  const ran = { outcome: 'not-reached', runs: 0, failures: 0, durationMs: 0 } as const;
+  const seen = { evidence: [], hasEvidence: false, hasLoss: false, permitted: null, excused: null, remedy: null };
+  const left = { output: '', outputFile: null, traceFile: null, replay: null, sameCauseAs: null };
+  return { fault, id: fault, description: reason, test: null, ...ran, ...seen, ...left };
+}
+
+/** Adds a later run. The one that shows most is described, so that a permitted failure never stands for another. */
+export function withRun(earlier: DrillResult, later: DrillResult): DrillResult {
+  const rank = (result: DrillResult): number => {
+    if (isBroken(result))
+      return 4 + Number(result.permitted === null) + Number(result.permitted === null && result.hasEvidence);
+    return result.hasLoss ? 3 : ['not-reached', 'ended-before-recovery', 'passed'].indexOf(result.outcome);
+  };
+  const described = rank(later) > rank(earlier) ? later : earlier;
+  const traceFile = described.traceFile ?? earlier.traceFile;
+  const hasLoss = earlier.hasLoss || later.hasLoss;
+  return {
+    ...described,
+    traceFile,
+    hasLoss,
+    runs: earlier.runs + later.runs,
+    failures: earlier.failures + later.failures,
+  };
+}
