@@ -61,7 +61,7 @@ import { freeMemory } from '../src/runtime/free-memory.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import { certificateOf, readChunks, SocketServer, writeChunks } from '../src/runtime/socket-server.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
-import type { StoreAnswer, StoreCall } from '../src/store/broker-calls.js';
+import type { StoreAnswer } from '../src/store/broker-calls.js';
 import { BrokerStore } from '../src/store/broker-store.js';
 
 const SALT_BYTES = 16;
@@ -134,9 +134,8 @@ class BrokerActor implements BrokerControl {
           this.#input(() => done(error ? [] : found.map(({ address }) => address))),
         );
       },
-      callStore: (method, parameters, done) => {
-        this.#callStore({ method, parameters }, done as (answer: StoreAnswer) => void);
-      },
+      callStore: (method, parameters, done) => this.#awaitStore(this.#store.call(method, parameters), done),
+      callGroups: (method, parameters, done) => this.#awaitStore(this.#store.callGroups(method, parameters), done),
     });
     this.#copies = new CopyRecords(this.#broker);
     this.#consumers = new ConsumerRequests(this.#broker);
@@ -411,8 +410,8 @@ class BrokerActor implements BrokerControl {
 
   // ------------------------------------------------------------ other threads
 
-  #callStore(request: StoreCall, done: (answer: StoreAnswer) => void): void {
-    const answered = (answer: StoreAnswer): void => {
+  #awaitStore<Value>(call: Promise<StoreAnswer<Value>>, done: (answer: StoreAnswer<Value>) => void): void {
+    const answered = (answer: StoreAnswer<Value>): void => {
       this.#flushSoon();
       done(answer);
     };
@@ -420,7 +419,7 @@ class BrokerActor implements BrokerControl {
       this.#report(error);
       answered({ error: { code: 'OutcomeUnknown', message: String(error) } });
     };
-    this.#store.call(request).then(this.#guard.bind(answered), this.#guard.bind(failed));
+    call.then(this.#guard.bind(answered), this.#guard.bind(failed));
   }
 
   #sendToBroker(id: number, message: PeerMessage): void {

@@ -4,7 +4,7 @@ import type { GivenReason } from './findings/given-reasons.js';
 import type { AuthorizationConfig } from './security/access-rules.js';
 import type { GivenTopicDefaults } from './settings/topic-defaults.js';
 import type { PeerMessage } from './replication/peer-messages.js';
-import type { CallStore } from '../store/broker-calls.js';
+import type { CallGroups, CallStore } from '../store/broker-calls.js';
 
 export const HEARTBEATS_PER_SESSION = 4;
 
@@ -66,4 +66,6 @@ export interface BrokerShell {
   lookUp?(host: string, done: (addresses: readonly string[]) => void): void;
   /** Calls the metadata store. */
   readonly callStore: CallStore;
+  /** Calls the consumer groups in the metadata store. */
+  readonly callGroups: CallGroups;
 }

@@ -1,4 +1,4 @@
-/** The calls of a broker to the metadata store, as plain data. */
+/** The calls of a broker to the metadata store. Types only. */
 import type { GroupApi } from './group-calls.js';
 import type { MetadataStore } from './metadata-store.js';
 import type { ErrorValue } from '../errors/errors.js';
@@ -36,18 +36,12 @@ export interface Quorum {
   readonly askedAt: number;
 }
 
-/** By name. The methods of `store.groups` have the prefix `groups.`. */
-export type StoreCalls = OfStore & { readonly [Name in keyof GroupApi as `groups.${Name}`]: GroupApi[Name] } & {
-  describeQuorum(): Promise<Quorum>;
-};
+export type StoreCalls = OfStore & { describeQuorum(): Promise<Quorum> };
 export type StoreMethod = keyof StoreCalls;
-
-export interface StoreCall<Method extends StoreMethod = StoreMethod> {
-  readonly method: Method;
-  readonly parameters: Parameters<StoreCalls[Method]>;
-}
+export type GroupMethod = keyof GroupApi;
 
 export type StoreValue<Method extends StoreMethod> = Awaited<ReturnType<StoreCalls[Method]>>;
+export type GroupValue<Method extends GroupMethod> = Awaited<ReturnType<GroupApi[Method]>>;
 export type StoreAnswer<Value = unknown> = { readonly value: Value } | { readonly error: ErrorValue };
 
 /** `done` is called exactly once. */
@@ -55,4 +49,11 @@ export type CallStore = <Method extends StoreMethod>(
   method: Method,
   parameters: Parameters<StoreCalls[Method]>,
   done: (answer: StoreAnswer<StoreValue<Method>>) => void,
+) => void;
+
+/** The same for the methods of `store.groups`. */
+export type CallGroups = <Method extends GroupMethod>(
+  method: Method,
+  parameters: Parameters<GroupApi[Method]>,
+  done: (answer: StoreAnswer<GroupValue<Method>>) => void,
 ) => void;

@@ -3,12 +3,21 @@
  * go on while the host's thread is blocked.
  */
 import type { MessagePort } from 'node:worker_threads';
-import { must } from '../errors/assert.js';
-import type { Quorum, QuorumNode, StoreAnswer, StoreCall } from './broker-calls.js';
+import type {
+  GroupMethod,
+  GroupValue,
+  Quorum,
+  QuorumNode,
+  StoreAnswer,
+  StoreCalls,
+  StoreMethod,
+  StoreValue,
+} from './broker-calls.js';
 import { ClusterError, toErrorValue } from '../errors/errors.js';
 import type { NodeToHost } from '../ports/messages.js';
 import type { Member } from '../consensus/raft/messages.js';
 import { Date } from '../time/real-time.js';
+import type { GroupApi } from './group-calls.js';
 import type { MetadataStore } from './metadata-store.js';
 import { createMetadataStore } from './routed-store.js';
 import { Router, type RouterOptions } from './router.js';
@@ -17,15 +26,23 @@ import { deadlineIn, endsBy } from './waiting.js';
 
 type NodeStatus = Extract<NodeToHost, { kind: 'status' }>['status'];
 
+// In this form the compiler ties the name of a method to its parameters and its result.
+type StoreTable = {
+  [Method in StoreMethod]: (...parameters: Parameters<StoreCalls[Method]>) => Promise<StoreValue<Method>>;
+};
+type GroupTable = {
+  [Method in GroupMethod]: (...parameters: Parameters<GroupApi[Method]>) => Promise<GroupValue<Method>>;
+};
+
 export class BrokerStore {
   readonly #router: Router;
-  readonly #store: MetadataStore;
+  readonly #store: MetadataStore & StoreCalls;
   readonly #feed: ViewFeed;
   readonly #quorumWaits = new Set<(quorum: Quorum) => void>();
 
   constructor(options: RouterOptions, onImage: ViewFeed['onImage']) {
     this.#router = new Router(options);
-    this.#store = createMetadataStore(this.#router);
+    this.#store = Object.assign(createMetadataStore(this.#router), { describeQuorum: () => this.#describeQuorum() });
     this.#feed = this.#router.views.join({ close: () => undefined }, null);
     this.#feed.onImage = onImage;
     // Otherwise each offset commit would wake every broker.
@@ -48,13 +65,21 @@ export class BrokerStore {
   }
 
   /** Rejects only because of a bug. */
-  async call(call: StoreCall): Promise<StoreAnswer> {
-    try {
-      return { value: await this.#send(call) };
-    } catch (error) {
-      if (error instanceof ClusterError) return { error: toErrorValue(error) };
-      throw error;
-    }
+  call<Method extends StoreMethod>(
+    method: Method,
+    parameters: Parameters<StoreCalls[Method]>,
+  ): Promise<StoreAnswer<StoreValue<Method>>> {
+    const store: StoreTable = this.#store;
+    return answerOf(() => store[method](...parameters));
+  }
+
+  /** Rejects only because of a bug. */
+  callGroups<Method extends GroupMethod>(
+    method: Method,
+    parameters: Parameters<GroupApi[Method]>,
+  ): Promise<StoreAnswer<GroupValue<Method>>> {
+    const groups: GroupTable = this.#store.groups;
+    return answerOf(() => groups[method](...parameters));
   }
 
   /** Returns true once all earlier writes are applied, including those that had to read first. False: no quorum. */
@@ -74,14 +99,6 @@ export class BrokerStore {
     this.#router.stop();
   }
 
-  #send({ method, parameters }: StoreCall): Promise<unknown> {
-    if (method === 'describeQuorum') return this.#describeQuorum();
-    const [, ofGroups] = /^groups\.(.+)$/.exec(method) ?? [];
-    const [target, name] = ofGroups === undefined ? [this.#store, method] : [this.#store.groups, ofGroups];
-    const call = (target as unknown as Record<string, (...given: readonly unknown[]) => Promise<unknown>>)[name];
-    return must(call, method).apply(target, [...parameters]);
-  }
-
   /** As in Kafka, the leader describes all nodes. */
   #describeQuorum(): Promise<Quorum> {
     if (this.#router.leader() === null) throw this.#router.neverSent('Timeout');
@@ -93,6 +110,15 @@ export class BrokerStore {
     this.#router.requestLeaderStatus();
     const deadline = deadlineIn(this.#router.options.proposalTimeoutMs, null, 'status of the leader');
     return endsBy(described, deadline).finally(() => this.#quorumWaits.delete(wait));
+  }
+}
+
+async function answerOf<Value>(call: () => Promise<Value>): Promise<StoreAnswer<Value>> {
+  try {
+    return { value: await call() };
+  } catch (error) {
+    if (error instanceof ClusterError) return { error: toErrorValue(error) };
+    throw error;
   }
 }
 

@@ -94,6 +94,7 @@ export class BrokerNetwork {
       sendToBroker: (to, message) => {
         this.#send(id, to, message);
       },
+      callGroups: () => undefined,
       callStore: (method, [given], done) => {
         if (method === 'query' && (given as { type: string }).type === 'list_transactions') {
           this.#deliver(id, () => done({ value: this.metadata.machine.query(given) } as never));

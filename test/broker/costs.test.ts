@@ -55,7 +55,10 @@ test('without a delay for the first rebalance, a new member joins at once and re
   network.settle();
   const broker = network.broker(1);
   const calls: string[] = [];
-  Object.assign(broker.shell, { callStore: (method: string) => void calls.push(method) });
+  Object.assign(broker.shell, {
+    callStore: (method: string) => void calls.push(method),
+    callGroups: (method: string) => void calls.push(`groups.${method}`),
+  });
   const message = {
     groupId: 'billing',
     memberId: '',

@@ -38,6 +38,7 @@ export function startLife(world: BrokerWorld, seat: Seat): void {
     unixMs: () => Math.floor(world.queue.nowMs),
     log: (_level, message) => log(world, () => `broker ${seat.id}: ${message}`),
     sendToBroker: (id, message) => sendToBroker(world, life, id, message),
+    callGroups: () => undefined,
     callStore: (method, [given], done) => {
       callStore(world, life, { method, given }, done as (answer: StoreAnswer) => void);
     },

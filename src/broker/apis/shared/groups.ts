@@ -3,6 +3,7 @@ import type { ErrorValue } from '../../../errors/errors.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
 import type { Assignment } from '../../../metadata/groups/assignors.js';
 import type { GroupListing } from '../../../metadata/groups/queries.js';
+import type { GroupValue } from '../../../store/broker-calls.js';
 import type { GroupApi } from '../../../store/group-calls.js';
 import type { Broker } from '../../broker.js';
 import { refusesLikeKafka } from '../../findings/findings.js';
@@ -40,18 +41,16 @@ function errorOfArgument(details: ErrorValue['details'], method: keyof GroupApi)
   return isOfId ? ErrorCode.INVALID_GROUP_ID : ErrorCode.INCONSISTENT_GROUP_PROTOCOL;
 }
 
-type ValueOf<Method extends keyof GroupApi> = Awaited<ReturnType<GroupApi[Method]>>;
-
 /** `value`: the result of that method of `store.groups`. Null after an error. */
 export function callGroups<Method extends keyof GroupApi>(
   broker: Broker,
   method: Method,
   parameters: Parameters<GroupApi[Method]>,
-  done: Callback<ValueOf<Method>>,
+  done: Callback<GroupValue<Method>>,
 ): void {
-  broker.shell.callStore(`groups.${method}`, parameters as never, (result) => {
+  broker.shell.callGroups(method, parameters, (result) => {
     if ('error' in result) done(groupErrorOf(result.error, method), null, result.error);
-    else done(ErrorCode.NONE, result.value as ValueOf<Method>);
+    else done(ErrorCode.NONE, result.value);
   });
 }
 
@@ -62,7 +61,7 @@ export function callWithClaims<
   exchange: RequestContext,
   method: Method,
   parameters: Parameters<GroupApi[Method]>,
-  done: Callback<ValueOf<Method>>,
+  done: Callback<GroupValue<Method>>,
 ): void {
   callGroups(exchange.broker, method, parameters, (errorCode, value, error) => {
     const rule = error?.details?.['rule'];
