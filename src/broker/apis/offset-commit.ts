@@ -1,4 +1,5 @@
 /** OffsetCommit: stores the offsets of a consumer group. */
+import type { ErrorValue } from '../../errors/errors.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
 import { offsetCommit } from '../../kafka/protocol/schemas/groups.js';
@@ -59,13 +60,16 @@ export const offsetCommitHandler = defineHandler({
       broker,
       { groupId, memberId, groupInstanceId: request.groupInstanceId, isCommit: true },
       commit,
-      (errorCode, refused, error) => {
-        const isMissing = errorCode === ErrorCode.GROUP_ID_NOT_FOUND && error?.details?.['type'] === undefined;
-        const isNews = isMissing && header.version < KNOWS_MISSING_GROUPS;
-        const older =
-          errorCode === ErrorCode.STALE_MEMBER_EPOCH && isClassic ? ErrorCode.UNSUPPORTED_VERSION : errorCode;
-        done(isNews ? ErrorCode.ILLEGAL_GENERATION : older, refused ?? []);
-      },
+      (errorCode, refused, error) => done(errorForVersion(header.version, errorCode, error), refused ?? []),
     );
   },
 });
+
+/** Replaces an error that clients of this version do not know with the one that Kafka sends them. */
+function errorForVersion(version: number, errorCode: ErrorNumber, error: ErrorValue | undefined): ErrorNumber {
+  // An error that names a type is about a group that exists, but is of another type.
+  const isGroupMissing = errorCode === ErrorCode.GROUP_ID_NOT_FOUND && error?.details?.['type'] === undefined;
+  if (isGroupMissing && version < KNOWS_MISSING_GROUPS) return ErrorCode.ILLEGAL_GENERATION;
+  if (errorCode === ErrorCode.STALE_MEMBER_EPOCH && version < KNOWS_MEMBER_EPOCHS) return ErrorCode.UNSUPPORTED_VERSION;
+  return errorCode;
+}
