@@ -1,8 +1,9 @@
 /**
  * Encodes an operation as the bytes of a log entry: JSON in UTF-8, in one of two forms that differ in the first byte.
- * Any operation can be written as an object, `{"type":…,"data":{…},"timestamp":…}`. The most frequent ones are written
- * as a list, `["update_leader","orders",3,2,5,1700000000000]`, which takes half the space, and half the time to write
- * and read.
+ * Any operation can be written as an object, `{"type":…,"data":{…},"timestamp":…}`. Three also have the form of a list,
+ * `["update_leader","orders",3,2,5,1700000000000]`, which takes half the space, and half the time to write and read.
+ * They are those of a program that manages partitions itself, through the store's `updateLeader`, `updateIsr` and
+ * `updateReplicas`. The brokers send none of them: their operations, such as commits of offsets, are objects.
  */
 import type { OperationData } from './operations.js';
 
