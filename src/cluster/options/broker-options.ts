@@ -300,7 +300,9 @@ function sharedOptions(
 /** Another class is left unread, so that a warning names it. Consumers then get the same messages from the leader. */
 function selectsByRack(given: SettingReader): boolean {
   const name = 'replica.selector.class';
-  return given.texts.get(name) === RACK_AWARE_SELECTOR && given.text(name) !== undefined;
+  if (given.texts.get(name) !== RACK_AWARE_SELECTOR) return false;
+  given.markRead(name);
+  return true;
 }
 
 function releaseOption(given: unknown): { readonly kafkaVersion?: string } {
@@ -327,7 +329,7 @@ function folderOf(settings: SettingReader, dataDir: unknown): string | undefined
   const name = settings.texts.has('log.dirs') ? 'log.dirs' : 'log.dir';
   const [folder] = listIn(settings.texts.get(name));
   if (folder === undefined || (dataDir ?? folder) !== folder) return undefined;
-  settings.text(name);
+  settings.markRead(name);
   if (!existsSync(join(folder, 'meta.properties'))) return folder;
   throw wrongSetting(
     name,

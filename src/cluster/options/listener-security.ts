@@ -157,7 +157,7 @@ function readStore<Content>(
   inline: readonly string[],
   read: (file: Buffer) => Content,
 ): Content | undefined {
-  own.text(`ssl.${kind}.type`);
+  own.all.markRead(own.nameOf(`ssl.${kind}.type`));
   const given = inline.filter((name) => own.text(name) !== undefined);
   const name = given[0] ?? `ssl.${kind}.location`;
   const path = own.text(name);

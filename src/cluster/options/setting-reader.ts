@@ -40,8 +40,13 @@ export class SettingReader {
     return [...this.texts.keys()].filter((name) => !this.#taken.has(name));
   }
 
-  text(name: string): string | undefined {
+  /** Counts the setting as one that has an effect, so that no warning names it. */
+  markRead(name: string): void {
     this.#taken.add(name);
+  }
+
+  text(name: string): string | undefined {
+    this.markRead(name);
     return this.texts.get(name);
   }
 

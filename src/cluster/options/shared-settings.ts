@@ -53,10 +53,10 @@ export function checkTexts(settings: SettingReader): void {
   if (problem !== null) throw wrongSetting(overrides, problem);
   settings.flag('log.cleaner.enable');
   settings.flag('errors.deadletterqueue.auto.create.topics.enable');
-  settings.text('errors.deadletterqueue.topic.name.prefix');
-  settings.text('group.coordinator.rebalance.protocols');
-  settings.text('group.streams.rack.aware.assignment.tags');
-  for (const name of ASSIGNMENT_BOUNDS) settings.text(name);
+  settings.markRead('errors.deadletterqueue.topic.name.prefix');
+  settings.markRead('group.coordinator.rebalance.protocols');
+  settings.markRead('group.streams.rack.aware.assignment.tags');
+  for (const name of ASSIGNMENT_BOUNDS) settings.markRead(name);
   const known: readonly string[] = ASSIGNOR_NAMES;
   if (!assignorsIn(settings.text('group.consumer.assignors')).every((name) => known.includes(name))) {
     throw wrongSetting(
