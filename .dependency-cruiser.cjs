@@ -79,6 +79,9 @@ const parts = {
 /** The folders of `src/broker`, from the bottom up. None imports a later one. */
 const brokerParts = ['log', 'replication', 'security', 'apis', 'connection'];
 
+/** The folders of `src/drill`, in the same order. */
+const drillParts = ['service', 'places', 'faults', 'plan', 'evidence', 'verdicts', 'output', 'trace', 'runs'];
+
 const pathOf = (part) => `^src/${part}[/.]`;
 
 function rulesOf([part, { may = [], types = [] }], place) {
@@ -124,6 +127,11 @@ const folders = [
     name: `imports-of-broker/${part}`,
     from: { path: pathOf(`broker/${part}`) },
     to: { path: brokerParts.slice(place + 1).map((later) => pathOf(`broker/${later}`)) },
+  })),
+  ...drillParts.slice(0, -1).map((part, place) => ({
+    name: `imports-of-drill/${part}`,
+    from: { path: pathOf(`drill/${part}`) },
+    to: { path: drillParts.slice(place + 1).map((later) => pathOf(`drill/${later}`)) },
   })),
   only({
     name: 'leaves-import-leaves',

@@ -5,7 +5,7 @@ import { integer, MAX_DELAY_MS, signalOption } from '../store/start-options.js';
 import { FAULTS } from './faults/list.js';
 import { fits } from './places/names.js';
 import { readChoice } from './places/places.js';
-import type { Selection } from './places/plan.js';
+import type { Selection } from './plan/plan.js';
 import type { CommonDrillOptions, DrillProgress } from './report.js';
 
 export interface Options {

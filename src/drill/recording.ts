@@ -15,7 +15,7 @@ export interface TestSpan {
   readonly endedAt: number;
 }
 
-export interface Traffic {
+export interface Recording {
   /** In the order of their arrival. */
   readonly requests: readonly ClientRequest[];
   /** The record has lost older requests. */
@@ -58,7 +58,7 @@ export interface Hit {
   readonly ended: readonly { readonly at: number; readonly how: 'killed' | 'stopped' | 'frozen' }[];
 }
 
-export interface Aftermath extends Traffic {
+export interface Aftermath extends Recording {
   readonly hit: Hit;
 }
 
@@ -66,7 +66,7 @@ export type Write = ClientRequest['batches'][number] & { readonly request: Clien
 
 export const COMMIT_APIS = ['OffsetCommit', 'TxnOffsetCommit'];
 
-export function writesOf({ requests }: Pick<Traffic, 'requests'>): Write[] {
+export function writesOf({ requests }: Pick<Recording, 'requests'>): Write[] {
   return requests.flatMap((request) => request.batches.map((batch) => ({ ...batch, request })));
 }
 
@@ -118,11 +118,11 @@ export function isLeave({ api, request }: ClientRequest): boolean {
 }
 
 /** The writes that consumers with `read_committed` get, with a repetition of an idempotent producer only once. */
-export function lastingWrites(traffic: Traffic & { readonly hit?: Hit }): Write[] {
-  const isCommitted = committedRequests(traffic.requests);
+export function lastingWrites(recording: Recording & { readonly hit?: Hit }): Write[] {
+  const isCommitted = committedRequests(recording.requests);
   const seen = new Set<string>();
-  return writesOf(traffic).filter((write) => {
-    if (write.offset === null || isDiscarded(write, traffic.hit) || !isCommitted(write.request)) return false;
+  return writesOf(recording).filter((write) => {
+    if (write.offset === null || isDiscarded(write, recording.hit) || !isCommitted(write.request)) return false;
     const key = `${write.topic} ${write.partition} ${write.offset} ${write.producerId} ${write.digests[0] ?? ''}`;
     const isNew = write.producerId === -1 || !seen.has(key);
     seen.add(key);

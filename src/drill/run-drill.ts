@@ -9,14 +9,14 @@ import { FAULTS } from './faults/list.js';
 import { fails, gated, hasStruck, isUnproven } from './verdicts/gate.js';
 import { KnownFailures } from './verdicts/known.js';
 import { QUIET_TIMEOUT_MS, readOptions, type GivenOptions, type Options } from './options.js';
-import { planDrill, testOfStep, type Plan, type Step } from './places/plan.js';
+import { planDrill, testOfStep, type Plan, type Step } from './plan/plan.js';
 import { problemOf, type Advice } from './verdicts/quiet-runs.js';
 import { Rehearsals, type Limits, type Rehearsed, type Rig } from './runs/rehearsals.js';
 import type { DrillReport, DrillResult } from './report.js';
-import { estimateOf, idOfStep, inRounds, neededFor, shardOf } from './places/schedule.js';
-import type { Owns } from './runs/service.js';
-import { sleep } from './runs/sleep.js';
-import { notTried } from './places/not-tried.js';
+import { estimateOf, idOfStep, inRounds, neededFor, shardOf } from './plan/schedule.js';
+import type { Owns } from './service/service.js';
+import { sleep } from './sleep.js';
+import { notTried } from './plan/not-tried.js';
 import {
   descriptionOf,
   isBroken,
@@ -138,18 +138,18 @@ class Course {
 
   constructor(setting: Setting, [first, second]: readonly [QuietTrial, QuietTrial]) {
     const { runner, options, jobs } = (this.#setting = setting);
-    this.#whole = planDrill(FAULTS, [first.traffic, second.traffic], options.selection, jobs[0]?.brokers ?? 0);
+    this.#whole = planDrill(FAULTS, [first.recording, second.recording], options.selection, jobs[0]?.brokers ?? 0);
     this.#rules = { failOn: options.failOn, known: new KnownFailures(options.known, this.#whole.places, hostname()) };
     this.#plan = shardOf(this.#whole, options.shard);
-    const durations = [first, second].map(({ traffic }) => traffic.endedAt - traffic.startedAt);
+    const durations = [first, second].map(({ recording }) => recording.endedAt - recording.startedAt);
     this.#quietMs = Math.max(...durations);
     this.#usualMs = Math.min(...durations);
     const { namings } = this.#plan;
-    const accounts = [new Account(first.traffic, namings), new Account(second.traffic, namings)] as const;
+    const accounts = [new Account(first.recording, namings), new Account(second.recording, namings)] as const;
     this.#findings = [...second.findings, ...earlyCommits(accounts)];
     this.#background = {
-      quiet: second.traffic,
-      earlier: first.traffic,
+      quiet: second.recording,
+      earlier: first.recording,
       namings,
       outageMs: options.outageMs,
       replayOf: (id, isUnnoticedLoss) => runner.replayOf(id, isUnnoticedLoss),

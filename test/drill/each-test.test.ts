@@ -4,32 +4,32 @@ import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
 import { junitXml } from '../../src/drill/output/junit.js';
 import { KnownFailures } from '../../src/drill/verdicts/known.js';
-import { notTried } from '../../src/drill/places/not-tried.js';
+import { notTried } from '../../src/drill/plan/not-tried.js';
 import { readOptions } from '../../src/drill/options.js';
-import { testOfStep, type QuietRuns } from '../../src/drill/places/plan.js';
+import { testOfStep, type QuietRuns } from '../../src/drill/plan/plan.js';
 import { failureLines } from '../../src/drill/output/report-text.js';
 import { TestMarks } from '../../src/drill/runs/test-marks.js';
 import { testNameAt } from '../../src/drill/places/test-spans.js';
-import type { Traffic } from '../../src/drill/recording.js';
+import type { Recording } from '../../src/drill/recording.js';
 import { judge } from '../../src/drill/verdicts/verdict.js';
 import type { ClientRequest, DrillResult } from '../../src/index.js';
-import { idsOf, plan, traffic, write } from './records.js';
+import { idsOf, plan, recordingOf, write } from './records.js';
 
 const test = suite('the tests of a drill');
 const EACH = { only: ['ack-lost'], isEachTest: true };
 
 /** The first test lasts from 100 to 190, the second from 200 to 290, and so on. */
-function withTests(names: string[], requests: ClientRequest[], topics?: string[]): Traffic {
+function withTests(names: string[], requests: ClientRequest[], topics?: string[]): Recording {
   const tests = names.map((name, at) => ({ name, startedAt: 100 * at + 100, endedAt: 100 * at + 190 }));
-  return { ...traffic(requests, 1_000, topics), tests };
+  return { ...recordingOf(requests, 1_000, topics), tests };
 }
 
-const oneWriteEach = (...names: string[]): Traffic =>
+const oneWriteEach = (...names: string[]): Recording =>
   withTests(
     names,
     names.map((_, at) => write(100 * at + 110, 'abcdef'.charAt(at), { offset: at })),
   );
-const twice = (run: Traffic): QuietRuns => [run, run];
+const twice = (run: Recording): QuietRuns => [run, run];
 const THREE = twice(oneWriteEach('a.py::one', 'a.py::two[x y]', 'a.py::three'));
 
 test('only the first test is struck, and the report counts the others', () => {
@@ -59,7 +59,7 @@ test('a write of the set-up keeps its place, and unmarked tests are refused', ()
 });
 
 test('ids depend neither on the order of the tests nor on random names, and similar names stay apart', () => {
-  const run = (random: string, names: string[]): Traffic => {
+  const run = (random: string, names: string[]): Recording => {
     const topics = names.map((_, at) => `t-${random}${at}`);
     return withTests(
       names,
@@ -89,7 +89,7 @@ function judged(quiet: QuietRuns, begun: string[]): DrillResult {
   const requests = [write(110, 'a', { offset: 0 }, { fault: 1, closed: true }), write(120, 'a', { offset: 1 })];
   const who = { faultId: 1, broker: 1, clientId: 'billing', listener: 'PLAINTEXT', subject: 'bills', group: null };
   const hit = { ...who, at: 110, overAt: 110, killedAt: null, ended: [], tombstones: new Map() };
-  const trial = { end: 'failed', output: '', traffic: withTests(begun, requests), hit, trouble: null } as const;
+  const trial = { end: 'failed', output: '', recording: withTests(begun, requests), hit, trouble: null } as const;
   const background = { quiet: quiet[1], earlier: quiet[0], namings, outageMs: 0, replayOf: String };
   return judge(must(steps[0], 'step'), trial, background);
 }

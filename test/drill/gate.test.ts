@@ -6,10 +6,10 @@ import { fails, gated } from '../../src/drill/verdicts/gate.js';
 import { KnownFailures } from '../../src/drill/verdicts/known.js';
 import { reportText } from '../../src/drill/output/report-text.js';
 import { junitXml } from '../../src/drill/output/junit.js';
-import { inRounds, neededFor, shardOf } from '../../src/drill/places/schedule.js';
+import { inRounds, neededFor, shardOf } from '../../src/drill/plan/schedule.js';
 import { resultOfGap } from '../../src/drill/verdicts/verdict.js';
 import type { ClientRequest, DrillResult } from '../../src/index.js';
-import { commit, fetch, idsOf, plan, QUIET, request, traffic, write } from './records.js';
+import { commit, fetch, idsOf, plan, QUIET, request, recordingOf, write } from './records.js';
 
 const test = suite('the gate of a drill');
 
@@ -18,7 +18,7 @@ function result(id: string, more: Partial<DrillResult>): DrillResult {
 }
 
 function planOf(requests: ClientRequest[], given: Parameters<typeof plan>[1] = {}): ReturnType<typeof plan> {
-  return plan([traffic(requests), traffic(requests)], given);
+  return plan([recordingOf(requests), recordingOf(requests)], given);
 }
 
 const writers = (...ids: string[]): ClientRequest[] =>

@@ -7,10 +7,10 @@ import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
-import type { Traffic } from '../../src/drill/recording.js';
+import type { Recording } from '../../src/drill/recording.js';
 import { judge } from '../../src/drill/verdicts/verdict.js';
 import type { ClientRequest, DrillResult } from '../../src/index.js';
-import { commit, fetch, plan, request, traffic, write } from './records.js';
+import { commit, fetch, plan, request, recordingOf, write } from './records.js';
 
 const LOSS = /never sent again|lost|committed all its input|committed past/;
 const OUTAGE_MS = 4_000;
@@ -145,10 +145,10 @@ function bystandersOf({ bystanders }: World): ClientRequest[] {
 }
 
 function verdictOn(world: World, bug: Bug): DrillResult {
-  const recordOf = (run: Run, own = serviceOf(world, run, null)): Traffic => {
+  const recordOf = (run: Run, own = serviceOf(world, run, null)): Recording => {
     const all = [...feederOf(world, run), ...own, ...bystandersOf(world)].sort((one, other) => one.at - other.at);
     const endedAt = must(own.at(-1), 'a request').at + world.exitMs;
-    return traffic(
+    return recordingOf(
       all.filter(({ at }) => at <= Math.max(endedAt, START_MS + 2_000)),
       endedAt,
     );
@@ -182,7 +182,7 @@ function verdictOn(world: World, bug: Bug): DrillResult {
   const trial = {
     end: 'failed',
     output: '',
-    traffic: recordOf('fault', [...seen, ...closing]),
+    recording: recordOf('fault', [...seen, ...closing]),
     hit,
     trouble: null,
   } as const;

@@ -3,11 +3,11 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { unusedKeys } from '../../src/drill/faults/unused-keys.js';
 import { learnNaming } from '../../src/drill/places/names.js';
-import type { Traffic } from '../../src/drill/recording.js';
-import { idsOf, plan, QUIET, request, traffic, write } from './records.js';
+import type { Recording } from '../../src/drill/recording.js';
+import { idsOf, plan, QUIET, request, recordingOf, write } from './records.js';
 
 const test = suite('the plan of a drill');
-const twice = (run: Traffic): [Traffic, Traffic] => [run, run];
+const twice = (run: Recording): [Recording, Recording] => [run, run];
 
 test('each fault is placed where it applies, and the others say why they do not', () => {
   const planned = plan(twice(QUIET));
@@ -25,22 +25,22 @@ test('each fault is placed where it applies, and the others say why they do not'
 });
 
 test('what Kafka could not do is not planned', () => {
-  const unacknowledged = traffic([write(1, 'a', { offset: 0 }, { request: { acks: 0 } })]);
+  const unacknowledged = recordingOf([write(1, 'a', { offset: 0 }, { request: { acks: 0 } })]);
   assert.match(plan(twice(unacknowledged), { only: ['ack-lost'] }).gaps[0]?.reason ?? '', 'acks=0');
   assert.match(plan(twice(QUIET), { only: ['leader-lost'] }, 1).gaps[0]?.reason ?? '', 'one broker');
 });
 
 test('random names get the same id in each drill, and the id finds its place again', () => {
-  const run = (random: string): Traffic => {
+  const run = (random: string): Recording => {
     const topics = [`t-${random}a`, `t-${random}b`];
     const writes = topics.map((topic) => write(1, 'a', { topic, offset: 0 }, { clientId: `a:b-${random}` }));
-    return traffic(writes.reverse(), 1_000, topics);
+    return recordingOf(writes.reverse(), 1_000, topics);
   };
   const ids = idsOf(plan([run('17'), run('18')], { only: ['outage'] }));
   assert.equal(ids, ['outage:a%3Ab-*:t-*#2', 'outage:a%3Ab-*:t-*#1']);
   const { steps } = plan([run('xy'), run('zz')], { only: ids.slice(0, 1) });
   assert.equal(
-    steps.map(({ spot, isReplay }) => [spot.topic?.name, isReplay]),
+    steps.map(({ placeRequests, isReplay }) => [placeRequests.topic?.name, isReplay]),
     [['t-zzb', true]],
   );
 });
@@ -51,15 +51,15 @@ test('a pattern keeps no part of a time', () => {
 });
 
 test('the partition with most messages is named only if both quiet runs agree', () => {
-  const run = (partition: number): Traffic =>
-    traffic([write(1, 'a', { offset: 0 }), write(2, 'bc', { partition, offset: 0 })]);
+  const run = (partition: number): Recording =>
+    recordingOf([write(1, 'a', { offset: 0 }), write(2, 'bc', { partition, offset: 0 })]);
   assert.equal(idsOf(plan([run(2), run(2)], { only: ['ack-lost'] })), ['ack-lost:billing:bills/2']);
   assert.equal(idsOf(plan([run(1), run(2)], { only: ['ack-lost'] })), ['ack-lost:billing:bills']);
   assert.equal(idsOf(plan([run(2), run(2)], { only: ['ack-lost:billing:bills/0@3'] })), ['ack-lost:billing:bills/0@3']);
 });
 
 test('clients and faults can be chosen and skipped', () => {
-  const both = twice(traffic([write(1, 'a', { offset: 0 }), write(2, 'b', { offset: 1 }, { clientId: 'test' })]));
+  const both = twice(recordingOf([write(1, 'a', { offset: 0 }), write(2, 'b', { offset: 1 }, { clientId: 'test' })]));
   assert.equal(idsOf(plan(both, { clients: ['bill*'], only: ['leader-*'], skip: ['leader-moved'] })), [
     'leader-lost:billing:bills',
   ]);
@@ -68,7 +68,7 @@ test('clients and faults can be chosen and skipped', () => {
 
 test('with a service, only its requests are places, and service-killed names three faults', () => {
   const own = QUIET.requests.map((each) => ({ ...each, listener: 'OWN' }));
-  const quiet = twice(traffic([write(0, 'xy', { topic: 'orders', offset: 0 }), ...own]));
+  const quiet = twice(recordingOf([write(0, 'xy', { topic: 'orders', offset: 0 }), ...own]));
   const ids = (given: Parameters<typeof plan>[1]): string[] =>
     idsOf(plan(quiet, { ...given, owns: ({ listener }) => listener === 'OWN' }));
   assert.equal(ids({ only: ['ack-lost'] }), ['ack-lost:billing:bills']);
@@ -88,7 +88,7 @@ test('with a service, only its requests are places, and service-killed names thr
 });
 
 test('a service that only writes is crashed with all, or if nothing else is named', () => {
-  const quiet = twice(traffic([write(1, 'a', { offset: 0 })]));
+  const quiet = twice(recordingOf([write(1, 'a', { offset: 0 })]));
   const crashes = (given: Parameters<typeof plan>[1]): string[] =>
     idsOf(plan(quiet, { ...given, owns: () => true })).filter((id) => id.startsWith('service'));
   const kills = ['service-killed-before-write:billing:bills', 'service-killed-after-write:billing:bills'];
@@ -106,7 +106,7 @@ test('a drill that would check nothing is refused', () => {
   assert.throws(() => plan(twice(QUIET), { only: ['outage:billing:bils'] }), /it has outage:billing:bills/);
   assert.throws(() => plan(twice(QUIET), { only: ['ack-lsot'] }), /the nearest is ack-lost/);
   assert.throws(() => plan(twice(QUIET), { skip: ['*'] }), /every fault is skipped/);
-  assert.throws(() => plan(twice(traffic([request(1, 'Metadata')]))), /neither write nor read/);
+  assert.throws(() => plan(twice(recordingOf([request(1, 'Metadata')]))), /neither write nor read/);
 });
 
 test('the key of a tombstone is new, and has the form of the others', () => {

@@ -1,9 +1,9 @@
 /** Records of requests that are made up, for the pure parts of the drill. */
 import { FAULTS } from '../../src/drill/faults/list.js';
 import { idOf, readChoice } from '../../src/drill/places/places.js';
-import { planDrill, type Plan, type QuietRuns } from '../../src/drill/places/plan.js';
-import type { Owns } from '../../src/drill/runs/service.js';
-import type { Traffic } from '../../src/drill/recording.js';
+import { planDrill, type Plan, type QuietRuns } from '../../src/drill/plan/plan.js';
+import type { Owns } from '../../src/drill/service/service.js';
+import type { Recording } from '../../src/drill/recording.js';
 import { defaultTopicConfig, type ClientRequest } from '../../src/index.js';
 
 type Batch = ClientRequest['batches'][number];
@@ -37,7 +37,7 @@ export function commit(at: number, offset: number, error: string | null = null):
   return request(at, 'OffsetCommit', { request: { groupId: 'g', memberId: 'm' }, commits, error, fault });
 }
 
-export function traffic(requests: ClientRequest[], endedAt = 1_000, names = ['orders', 'bills']): Traffic {
+export function recordingOf(requests: ClientRequest[], endedAt = 1_000, names = ['orders', 'bills']): Recording {
   const topics = names.map((name) => {
     return { name, numPartitions: 3, replicationFactor: 3, config: defaultTopicConfig(), createdAt: 0, modifiedAt: 0 };
   });
@@ -45,7 +45,7 @@ export function traffic(requests: ClientRequest[], endedAt = 1_000, names = ['or
 }
 
 /** A service reads two orders, writes a bill for each, and commits. */
-export const QUIET = traffic([
+export const QUIET = recordingOf([
   request(1, 'JoinGroup'),
   fetch(2, 0, 2),
   write(10, 'a', { offset: 0 }),

@@ -1,16 +1,16 @@
 /** From the records of two runs to a trace: its lanes, its first difference, and what it must not have. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SERVICE_LISTENER } from '../../src/drill/runs/service.js';
-import type { Traffic } from '../../src/drill/recording.js';
+import { SERVICE_LISTENER } from '../../src/drill/service/service.js';
+import type { Recording } from '../../src/drill/recording.js';
 import type { ClientRequest } from '../../src/index.js';
-import { commit, fetch, QUIET, request, traffic, write } from './records.js';
+import { commit, fetch, QUIET, request, recordingOf, write } from './records.js';
 import { traceOf } from './traces.js';
 
 const test = suite('drill: trace');
 
 /** The first request is at 1, so the times of a trace are 1 less than those of its requests. */
-const after = (...more: ClientRequest[]): Traffic => traffic([...QUIET.requests, ...more]);
+const after = (...more: ClientRequest[]): Recording => recordingOf([...QUIET.requests, ...more]);
 const differenceOf = (...given: Parameters<typeof traceOf>): string => traceOf(...given).difference?.text ?? '';
 
 test('each listener and client id has a lane, with that of the quiet run below it, and idle requests are only counted', () => {
@@ -102,7 +102,7 @@ test('messages that the test always repeats neither hide a duplicate nor take it
 });
 
 test('if the run only lacks something, the first request that it lacks is shown in the quiet run', () => {
-  const { difference, events, lanes, marks } = traceOf(traffic(QUIET.requests.slice(0, 3)));
+  const { difference, events, lanes, marks } = traceOf(recordingOf(QUIET.requests.slice(0, 3)));
   assert.is(difference?.text, '1 message was written to topic bills, against 2 in the quiet run.');
   const event = events[difference?.event ?? -1];
   assert.equal(
@@ -112,7 +112,7 @@ test('if the run only lacks something, the first request that it lacks is shown 
 });
 
 test('random names, partitions, batches, shares of members, times and errors before the fault are no difference', () => {
-  const runOf = (id: string, sizes: number[], pace: number): Traffic => {
+  const runOf = (id: string, sizes: number[], pace: number): Recording => {
     const topic = `bills-${id}`;
     const more = { request: { groupId: `g-${id}` } };
     const requests = sizes.flatMap((size, partition) => {
@@ -129,7 +129,7 @@ test('random names, partitions, batches, shares of members, times and errors bef
         }),
       ];
     });
-    return traffic(
+    return recordingOf(
       [
         request(1, 'Metadata', { clientId: `billing-${id}0`, error: pace > 10 ? 'LEADER_NOT_AVAILABLE' : null }),
         ...requests,
@@ -152,7 +152,7 @@ test('random names, partitions, batches, shares of members, times and errors bef
 });
 
 test('a record that was cut is not compared', () => {
-  const { isCut, difference } = traceOf({ ...traffic(QUIET.requests.slice(3)), isCut: true });
+  const { isCut, difference } = traceOf({ ...recordingOf(QUIET.requests.slice(3)), isCut: true });
   assert.equal([isCut, difference], [true, { text: 'The runs are not compared, since a record was cut.', event: -1 }]);
 });
 

@@ -3,13 +3,13 @@ import { gunzipSync } from 'node:zlib';
 import { createHider } from '../../src/cli/run/secrets.js';
 import type { Trace } from '../../src/drill/trace/model.js';
 import { traceOfFailure } from '../../src/drill/trace/trace.js';
-import type { Hit, Traffic } from '../../src/drill/recording.js';
+import type { Hit, Recording } from '../../src/drill/recording.js';
 import { resultOfGap } from '../../src/drill/verdicts/verdict.js';
 import type { DrillResult } from '../../src/index.js';
 import { plan, QUIET } from './records.js';
 
 interface Given {
-  readonly quiet?: readonly [Traffic, Traffic];
+  readonly quiet?: readonly [Recording, Recording];
   readonly hit?: Partial<Hit>;
   readonly result?: Partial<DrillResult>;
   readonly secrets?: readonly string[];
@@ -29,10 +29,10 @@ const HIT: Hit = {
   tombstones: new Map(),
 };
 
-export function traceOf(run: Traffic, { quiet = [QUIET, QUIET], hit, result, secrets = [] }: Given = {}): Trace {
+export function traceOf(run: Recording, { quiet = [QUIET, QUIET], hit, result, secrets = [] }: Given = {}): Trace {
   return traceOfFailure(
     { ...resultOfGap({ fault: 'evicted', reason: 'It was evicted.' }), outcome: 'failed', ...result },
-    { end: 'failed', output: '', trouble: null, traffic: run, hit: { ...HIT, ...hit } },
+    { end: 'failed', output: '', trouble: null, recording: run, hit: { ...HIT, ...hit } },
     { quiet: quiet[1], namings: plan(quiet).namings },
     createHider(secrets),
   );

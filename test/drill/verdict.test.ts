@@ -5,12 +5,12 @@ import { must } from '../../src/errors/assert.js';
 import { Account } from '../../src/drill/evidence/account.js';
 import { earlyCommits } from '../../src/drill/evidence/early-commits.js';
 import { fails, gated } from '../../src/drill/verdicts/gate.js';
-import { SERVICE_LISTENER } from '../../src/drill/runs/service.js';
+import { SERVICE_LISTENER } from '../../src/drill/service/service.js';
 import { reportText } from '../../src/drill/output/report-text.js';
-import type { Hit, Traffic } from '../../src/drill/recording.js';
+import type { Hit, Recording } from '../../src/drill/recording.js';
 import { judge, withRun, type Trial } from '../../src/drill/verdicts/verdict.js';
 import type { ClientRequest, DrillResult } from '../../src/index.js';
-import { commit, fetch, plan, QUIET, request, traffic, write } from './records.js';
+import { commit, fetch, plan, QUIET, request, recordingOf, write } from './records.js';
 
 const test = suite('the verdict of a drill');
 const HIT = { fault: 1 };
@@ -25,9 +25,9 @@ function judged(
     end?: Trial['end'];
     at?: number;
     hit?: Partial<Hit> | null;
-    quiet?: Traffic;
-    topics?: Traffic['topics'];
-    calls?: Traffic['calls'];
+    quiet?: Recording;
+    topics?: Recording['topics'];
+    calls?: Recording['calls'];
   } = {},
 ): DrillResult {
   const { quiet = QUIET, topics = quiet.topics } = more;
@@ -52,14 +52,14 @@ function judged(
   const trial = {
     end: more.end ?? 'failed',
     output: 'wrong',
-    traffic: { ...traffic(requests, more.at), topics, calls: more.calls ?? [] },
+    recording: { ...recordingOf(requests, more.at), topics, calls: more.calls ?? [] },
     hit,
     trouble: null,
   };
   return judge(step, trial, { quiet, earlier: quiet, namings, outageMs: 4_000, replayOf: (id) => `again ${id}` });
 }
 
-function compacted(name: string): Traffic['topics'] {
+function compacted(name: string): Recording['topics'] {
   const extra = { 'cleanup.policy': 'compact' };
   return QUIET.topics.map((topic) => (topic.name === name ? { ...topic, config: { ...topic.config, extra } } : topic));
 }
@@ -130,7 +130,7 @@ test('losses and a changed order are not permitted', () => {
 
 test('a message that is still tried during the fault is late, but only if nothing else is missing', () => {
   const attempts = [10, 1_000, 3_000].map((at) => write(at, 'a', REFUSED, HIT));
-  const during = { at: 3_500, hit: { overAt: null }, quiet: traffic([write(10, 'a', { offset: 0 })]) };
+  const during = { at: 3_500, hit: { overAt: null }, quiet: recordingOf([write(10, 'a', { offset: 0 })]) };
   assertSeen(
     judged('outage', attempts, during),
     'still trying. The last attempt got NOT_ENOUGH_REPLICAS, 3 s after',
@@ -157,7 +157,7 @@ test('a consumer that has left for good is never permitted, although it worked o
   assert.match(result.remedy ?? '', 'keep polling');
   assertSeen(judged('evicted', [...WORKED, ...closing], { at: 4_500 }), 'delivered again', 'duplicates');
   const ofService = (all: readonly ClientRequest[]) => all.map((each) => ({ ...each, listener: SERVICE_LISTENER }));
-  const quiet = traffic(ofService(QUIET.requests));
+  const quiet = recordingOf(ofService(QUIET.requests));
   assertSeen(judged('evicted', ofService([...WORKED, ...closing]), { at: 4_500, quiet }), 'Its last member left', null);
 });
 
@@ -180,7 +180,7 @@ test('a group that begins again at the end for lack of an offset is named as tha
 });
 
 test('one request in flight is advised only if two were in flight together', () => {
-  const quiet = traffic([write(10, 'ab', { offset: 0 })]);
+  const quiet = recordingOf([write(10, 'ab', { offset: 0 })]);
   const remedyOf = (answeredAt: number): string => {
     const run = [
       write(10, 'a', REFUSED, { ...HIT, answeredAt }),
@@ -194,7 +194,7 @@ test('one request in flight is advised only if two were in flight together', () 
 });
 
 test('a lost message fails the gate harm, although the test has passed or ended early', () => {
-  const quiet = traffic([write(10, 'a', { offset: 0 })]);
+  const quiet = recordingOf([write(10, 'a', { offset: 0 })]);
   const taken = write(10, 'a', { offset: 0 }, { ...HIT, request: { acks: 1 } });
   const result = judged('leader-lost', [taken], { quiet, hit: { killedAt: 50 }, end: 'passed' });
   const fates = (['any', 'harm'] as const).map((failOn) => gated([result], { failOn, known: new Set() }).map(fails));
@@ -211,7 +211,7 @@ test('a permitted run does not stand for a later one in which something is missi
 test('a copy in the log does not make up for a message that a reader has not got', () => {
   const read = (to: number): ClientRequest =>
     request(50, 'Fetch', { clientId: 'test', delivered: [{ topic: 'bills', partition: 0, from: 0, to }] });
-  const quiet = traffic([write(10, 'ab', { offset: 0 }), read(2)]);
+  const quiet = recordingOf([write(10, 'ab', { offset: 0 }), read(2)]);
   const written = [write(10, 'a', { offset: 0 }, { ...HIT, closed: true }), write(20, 'ab', { offset: 1 })];
   assertSeen(judged('ack-lost', [...written, read(2)], { quiet }), 'Client test did not get 1 message', null);
   assertSeen(judged('ack-lost', [...written, read(3)], { quiet }), 'written twice', 'duplicates');
@@ -278,7 +278,7 @@ test('two readers get a message once each, also if they share an id', () => {
     ['shop', 'audit'],
     ['rdkafka', 'rdkafka'],
   ]) {
-    const quiet = traffic([...QUIET.requests, ...readers(ids, 2)]);
+    const quiet = recordingOf([...QUIET.requests, ...readers(ids, 2)]);
     const { evidence } = judged('ack-lost', [...QUIET.requests, ...readers(ids, 3)], { quiet });
     assert.equal(evidence, []);
     const twice = judged('ack-lost', [...QUIET.requests, ...readers([...ids, ids[0] ?? ''], 2)], { quiet });
@@ -287,14 +287,14 @@ test('two readers get a message once each, also if they share an id', () => {
 });
 
 test('a further delivery counts although the test itself reads one message twice', () => {
-  const quiet = traffic([...READ, commit(12, 1), fetch(20, 1, 2)]);
+  const quiet = recordingOf([...READ, commit(12, 1), fetch(20, 1, 2)]);
   const run = [...READ, commit(12, 1, 'UNKNOWN_MEMBER_ID'), fetch(20, 0, 2), commit(30, 1)];
   assertSeen(judged('evicted', run, { quiet }), '1 message was delivered again', 'duplicates');
 });
 
 test('commits that come before the writes are a finding, unless another client or an earlier test made them', () => {
   const findingsOf = (...requests: ClientRequest[]): string[] => {
-    const run = traffic(requests);
+    const run = recordingOf(requests);
     const account = new Account(run, plan([run, run]).namings);
     return earlyCommits([account, account]).map(({ rule, clientId }) => `${rule} ${String(clientId)}`);
   };
@@ -314,7 +314,7 @@ test('a refused write is no delay once the test has come to read it', () => {
     const delivered = to === 0 ? [] : [{ topic: 'bills', partition: 0, from: 0, to }];
     return request(at, 'Fetch', { clientId: 'test', connection: '2', delivered });
   };
-  const quiet = traffic([write(10, 'a', { offset: 0 }), reader(20, 1)]);
+  const quiet = recordingOf([write(10, 'a', { offset: 0 }), reader(20, 1)]);
   const attempts = [10, 300, 700].map((at) => write(at, 'a', REFUSED, HIT));
   const after = judged('outage', [...attempts, reader(1_300, 0)], { quiet, at: 1_400, hit: { overAt: null } });
   assertSeen(after, '1 message was refused and not sent again. The last attempt', null);
@@ -340,7 +340,7 @@ test('a consumer whose record ends at a refused commit is not late, with either 
 });
 
 test('the loss of one among equal messages is named, and is no delay', () => {
-  const quiet = traffic([0, 1, 2].map((offset) => write(10 + offset, 'a', { offset })));
+  const quiet = recordingOf([0, 1, 2].map((offset) => write(10 + offset, 'a', { offset })));
   const rest = [write(2_000, 'a', { offset: 0 }, { broker: 2 }), write(2_001, 'a', { offset: 1 }, { broker: 2 })];
   const taken = write(10, 'a', { offset: 0 }, { ...HIT, request: { acks: 1 } });
   const hit = { killedAt: 50 };
@@ -385,7 +385,7 @@ test('too few messages are a loss only if all input is committed, and the output
     judged('evicted', requests, { quiet, topics }).remedy;
   const short = [...WORKED.slice(0, 3), commit(12, 1, 'UNKNOWN_MEMBER_ID'), request(13, 'JoinGroup')];
   assert.match(remedyOf([...short, commit(20, 2)]) ?? '', 'Commit a message only');
-  const lagging = traffic([...WORKED, commit(12, 1)]);
+  const lagging = recordingOf([...WORKED, commit(12, 1)]);
   assert.is(remedyOf([...short, commit(20, 1)], lagging), null);
   assert.is(remedyOf([...short, commit(20, 2)], QUIET, compacted('bills')), null);
   assert.is(remedyOf([...short, { ...commit(20, 2), closed: true, answer: null }]), null);
@@ -395,7 +395,7 @@ test('duplicates do not excuse missing output of a producer that has another id 
   const apart = (requests: readonly ClientRequest[]): ClientRequest[] =>
     requests.map((each) => (each.api === 'Produce' ? { ...each, clientId: 'producer-1' } : each));
   const run = [...WORKED.slice(0, 3), commit(12, 1, 'UNKNOWN_MEMBER_ID'), fetch(20, 0, 2), commit(30, 2)];
-  const result = judged('evicted', apart(run), { quiet: traffic(apart(QUIET.requests)) });
+  const result = judged('evicted', apart(run), { quiet: recordingOf(apart(QUIET.requests)) });
   assertSeen(result, 'it has 1, and 2 without the fault. Group g has committed all', null);
 });
 
@@ -408,12 +408,16 @@ test('a transactional service is not blamed for a duplicate in its input', () =>
     request(31, 'EndTxn', { request: { transactionalId: 't', committed: true } }),
   ];
   const run = [feed(1, 0, { ...HIT, closed: true }), feed(2, 1), ...bill('aa')];
-  assertSeen(judged('ack-lost', run, { quiet: traffic([feed(1, 0), ...bill('a')]) }), 'twice to bills', 'duplicates');
+  assertSeen(
+    judged('ack-lost', run, { quiet: recordingOf([feed(1, 0), ...bill('a')]) }),
+    'twice to bills',
+    'duplicates',
+  );
 });
 
 test('a commit past messages that were never delivered is named, unless compaction may have removed them', () => {
   const run = [request(1, 'JoinGroup'), fetch(2, 0, 1), commit(12, 1, 'UNKNOWN_MEMBER_ID'), commit(20, 2)];
-  const quiet = traffic([...READ, commit(12, 2)]);
+  const quiet = recordingOf([...READ, commit(12, 2)]);
   assertSeen(judged('evicted', run, { quiet }), 'committed past 1 message that it never got', null);
   assert.not.match(judged('evicted', run, { quiet, topics: compacted('orders') }).evidence.join(), 'committed past');
 });
@@ -427,7 +431,7 @@ test('a recreated topic has new messages at its old offsets', () => {
     [0, 1],
     [1, 0],
   ] as const) {
-    const quiet = traffic([...round(10, 0), ...round(20, usual)]);
+    const quiet = recordingOf([...round(10, 0), ...round(20, usual)]);
     assert.equal(judged('leader-moved', [...round(10, 0, HIT), ...round(20, now)], { quiet }).evidence, []);
   }
 });
@@ -440,7 +444,7 @@ test('a reader is compared with itself, although a later group with its id is mi
     commits: [{ topic: 'other', partition: 0, offset: 1, error: null }],
   };
   const run = twice.map((each, at) => (at === 2 ? { ...each, ...HIT } : each));
-  assert.equal(judged('leader-moved', run, { quiet: traffic([...twice, later]) }).evidence, []);
+  assert.equal(judged('leader-moved', run, { quiet: recordingOf([...twice, later]) }).evidence, []);
 });
 
 test('a record that lacks requests or digests proves nothing', () => {
@@ -463,7 +467,13 @@ test('a hang without a cause in the record still says what the clients last did'
 
 test('a duplicate elsewhere does not explain a group that waited in vain for a message in the log', () => {
   const feed = write(3, 'o', { topic: 'orders', offset: 0 });
-  const quiet = traffic([request(1, 'JoinGroup'), write(2, 'a', { offset: 0 }), feed, fetch(4, 0, 1), commit(5, 1)]);
+  const quiet = recordingOf([
+    request(1, 'JoinGroup'),
+    write(2, 'a', { offset: 0 }),
+    feed,
+    fetch(4, 0, 1),
+    commit(5, 1),
+  ]);
   const twice = [
     request(0, 'JoinGroup'),
     write(1, 'a', { offset: 0 }, { ...HIT, closed: true }),
@@ -479,7 +489,10 @@ test('a duplicate elsewhere does not explain a group that waited in vain for a m
 test('the evidence stays short for a test with many topics', () => {
   const round = (at: number, offset: number): ClientRequest[] =>
     Array.from({ length: 50 }, (_, number) => write(at, 'a', { topic: `t${number}`, offset }, offset === 0 ? {} : HIT));
-  assert.is(judged('ack-lost', [...round(1, 0), ...round(2, 1)], { quiet: traffic(round(1, 0)) }).evidence.length, 5);
+  assert.is(
+    judged('ack-lost', [...round(1, 0), ...round(2, 1)], { quiet: recordingOf(round(1, 0)) }).evidence.length,
+    5,
+  );
 });
 
 test('a write that dies with its service was not refused, and the early commit is to blame', () => {

@@ -8,7 +8,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { traceFile } from '../../src/cli/run/trace-file.js';
 import { moved, ticksOf, zoomed } from '../../src/page/state/time-window.js';
-import { fetch, QUIET, traffic, write } from '../drill/records.js';
+import { fetch, QUIET, recordingOf, write } from '../drill/records.js';
 import { traceOf } from '../drill/traces.js';
 import { findChromium, openBrowser, press, withPage } from '../support/browser.js';
 
@@ -73,7 +73,7 @@ inBrowser('hostile names stay text, nothing is loaded, and mouse, keys and filte
     write(600 + offset, '', { topic: HOSTILE, offset, count: 1 }, { clientId: HOSTILE }),
   );
   const result = { id: HOSTILE, evidence: [HOSTILE], output: HOSTILE, replay: HOSTILE };
-  const trace = traceOf(traffic([...QUIET.requests, fetch(501, 0, 2), ...writes], 3_000), { result });
+  const trace = traceOf(recordingOf([...QUIET.requests, fetch(501, 0, 2), ...writes], 3_000), { result });
   const folder = mkdtempSync(join(tmpdir(), 'conclave-trace-'));
   const browser = await openBrowser(chromium ?? '');
   try {

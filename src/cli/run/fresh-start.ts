@@ -2,7 +2,7 @@
 
 import { listFaults } from '../../cluster/faults/faults-in-force.js';
 import { contentOf } from '../../cluster/isolation/baseline.js';
-import type { Freshness } from '../../drill/runs/service.js';
+import type { Freshness } from '../../drill/service/service.js';
 import type { Baseline, Cluster } from '../../index.js';
 import { baselinesOf } from '../../service/baselines.js';
 import { SCHEMAS_TOPIC } from '../../service/inventory.js';

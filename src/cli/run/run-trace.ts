@@ -1,5 +1,5 @@
 /** Records requests for a trace: those at all clusters of `conclave run --report`, or those of a launcher's test. */
-import type { Service } from '../../drill/runs/service.js';
+import type { Service } from '../../drill/service/service.js';
 import type { TestMarks } from '../../drill/runs/test-marks.js';
 import { traceOfCommand } from '../../drill/trace/trace.js';
 import type { Cluster, RequestRecord } from '../../index.js';

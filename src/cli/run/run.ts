@@ -2,7 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { isatty } from 'node:tty';
-import type { Service } from '../../drill/runs/service.js';
+import type { Service } from '../../drill/service/service.js';
 import { ClusterError } from '../../errors/errors.js';
 import type { Cluster } from '../../index.js';
 import { GRACE_MS, startChild, type Child, type ChildEnd } from './child.js';

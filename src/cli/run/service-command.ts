@@ -1,6 +1,6 @@
 /** Runs the command of `--service` in a shell, with the variables of the test and the addresses of its own listener. */
 
-import { SERVICE_LISTENER, Service, type Owns, type ServiceProcess } from '../../drill/runs/service.js';
+import { SERVICE_LISTENER, Service, type Owns, type ServiceProcess } from '../../drill/service/service.js';
 import { excerptOf } from '../../drill/output/excerpt.js';
 import { messageOf } from '../../errors/errors.js';
 import type { GivenCluster } from '../launch/cluster-pool.js';

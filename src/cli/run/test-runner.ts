@@ -9,7 +9,7 @@ import { excerptOf, isWhole } from '../../drill/output/excerpt.js';
 import { fits } from '../../drill/places/names.js';
 import type { Run, TestEnd } from '../../drill/runs/rehearsals.js';
 import type { TestRunner } from '../../drill/run-drill.js';
-import { SERVICE_LISTENER, type Owns } from '../../drill/runs/service.js';
+import { SERVICE_LISTENER, type Owns } from '../../drill/service/service.js';
 import { invalid } from '../../errors/errors.js';
 import { commandLine } from '../../platform/shell.js';
 import { startGiven, type GivenCluster } from '../launch/cluster-pool.js';

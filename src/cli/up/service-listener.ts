@@ -1,7 +1,7 @@
 /**
  * The listener that `run` and `drill` add for the user's service, so that its requests differ from those of the test.
  */
-import { SERVICE_LISTENER } from '../../drill/runs/service.js';
+import { SERVICE_LISTENER } from '../../drill/service/service.js';
 import type { Security } from './broker-security.js';
 import type { ClusterRequest } from './up-command.js';
 import type { UpConfig } from './up-config.js';

@@ -4,8 +4,8 @@
  */
 import type { ClientRequest, DeliveredRange } from '../../broker/faults/recorded-requests.js';
 import { createLabeller, labelOf } from '../places/names.js';
-import { labellerFor, type Namings } from '../places/plan.js';
-import { SERVICE_LISTENER } from '../runs/service.js';
+import { labellerFor, type Namings } from '../plan/plan.js';
+import { SERVICE_LISTENER } from '../service/service.js';
 import { WRITES } from '../places/request-kinds.js';
 import {
   committedRequests,
@@ -18,7 +18,7 @@ import {
   textIn,
   writesOf,
   type Hit,
-  type Traffic,
+  type Recording,
   type Write,
 } from '../recording.js';
 import { createLocator, type Locate } from './positions.js';
@@ -71,7 +71,7 @@ export function keyOf({ client, listener }: Party): string {
 }
 
 export class Account {
-  readonly traffic: Traffic;
+  readonly recording: Recording;
   /** These three are by topic, and in the order of the requests. */
   readonly attempts = new Map<string, Write[]>();
   readonly stored = new Map<string, Stored[]>();
@@ -85,18 +85,18 @@ export class Account {
   readonly locate: Locate;
   readonly #namings: Namings;
 
-  constructor(traffic: Traffic & { readonly hit?: Hit }, namings: Namings) {
-    const { requests } = traffic;
-    const lasting = lastingWrites(traffic);
-    this.traffic = traffic;
+  constructor(recording: Recording & { readonly hit?: Hit }, namings: Namings) {
+    const { requests } = recording;
+    const lasting = lastingWrites(recording);
+    this.recording = recording;
     this.#namings = namings;
-    this.topicLabel = labellerFor(WRITES, namings, traffic);
+    this.topicLabel = labellerFor(WRITES, namings, recording);
     this.groupLabel = createLabeller(namings.group);
-    this.compacted = new Set(traffic.topics.filter(isCompacted).map(({ name }) => this.topicLabel(name)));
+    this.compacted = new Set(recording.topics.filter(isCompacted).map(({ name }) => this.topicLabel(name)));
     const fetches = requests.filter(({ api }) => api === 'Fetch').reverse();
     this.firstFetches = [...new Map(fetches.map((fetch) => [fetch.connection, fetch])).values()];
     this.locate = createLocator(requests, lasting);
-    for (const write of writesOf(traffic)) append(this.attempts, this.topicLabel(write.topic), write);
+    for (const write of writesOf(recording)) append(this.attempts, this.topicLabel(write.topic), write);
     for (const write of lasting) {
       const { log, position } = this.locate(write, Number(write.offset), write.request.at);
       for (const [index, digest] of write.digests.entries())

@@ -1,7 +1,7 @@
 /** The account of what each group has committed: messages that it skipped, and those that it left unfinished. */
 import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
 import { counted } from '../../text/words.js';
-import { SERVICE_LISTENER } from '../runs/service.js';
+import { SERVICE_LISTENER } from '../service/service.js';
 import { finishedBy, isCommit, isJoin, isLeave, isSignOfLife, succeeded, sum, textIn } from '../recording.js';
 import { depthsOf, type Account, type Group, type Range } from './account.js';
 import type { Balance } from './balance.js';
@@ -138,7 +138,7 @@ interface Members {
 function membersOf(comparison: Comparison, name: string): Members {
   const { run, quiet } = comparison;
   const activeIn = ({ groups }: Account): number => groups.get(name)?.requests.findLast(isActive)?.at ?? -Infinity;
-  const silenceIn = (account: Account): number => account.traffic.endedAt - activeIn(account);
+  const silenceIn = (account: Account): number => account.recording.endedAt - activeIn(account);
   const activeAt = activeIn(run);
   if (activeAt === -Infinity) return { sentence: 'It had no member.', activeAt, isGone: true };
   const leave = run.groups.get(name)?.requests.findLast((request) => isLeave(request) && request.at >= activeAt);
@@ -160,7 +160,7 @@ export function ofShareGroups(comparison: Comparison): Evidence[] {
     if (open <= 0) return [];
     const fact = `Share group ${name} left ${counted(open, 'message')} not accepted or rejected.`;
     if (hit.group === null || run.groupLabel(hit.group) !== name) return [{ kind: 'short', text: fact }];
-    const last = run.traffic.requests.findLast(
+    const last = run.recording.requests.findLast(
       (each) => each.api === 'ShareFetch' && textIn(each, 'groupId') === hit.group && each.at >= hit.at && !each.fault,
     );
     if (last !== undefined)
@@ -177,7 +177,7 @@ export function ofShareGroups(comparison: Comparison): Evidence[] {
 
 function finishedIn(account: Account): Map<string, number> {
   const counts = new Map<string, number>();
-  for (const request of account.traffic.requests.filter(succeeded)) {
+  for (const request of account.recording.requests.filter(succeeded)) {
     for (const range of finishedBy(request)) {
       const { from, to } = account.rangeOf(range, request.at);
       const name = account.groupLabel(textIn(request, 'groupId'));

@@ -42,7 +42,7 @@ export function usualOf({ quiet }: Pick<Comparison, 'quiet'>, count: (account: A
 /** Such as "2 s after the fault began, and 12 s before the run ended". */
 export function timeOf({ run, hit }: Comparison, at: number): string {
   const since = at < hit.at ? 'before the fault' : `${seconds(at - hit.at)} after the fault began`;
-  return `${since}, and ${seconds(Math.max(0, run.traffic.endedAt - at))} before the run ended`;
+  return `${since}, and ${seconds(Math.max(0, run.recording.endedAt - at))} before the run ended`;
 }
 
 export function nameOf(client: string): string {
@@ -57,7 +57,8 @@ export function capital(text: string): string {
 export function errorOfBystander({ run, quiet, hit }: Comparison): ClientRequest | undefined {
   const errorOf = (account: Account, request: ClientRequest): string =>
     `${keyOf(account.partyOf(request))} ${request.api} ${String(request.error)}`;
-  const failuresOf = ({ traffic }: Account): ClientRequest[] => traffic.requests.filter(({ error }) => error !== null);
+  const failuresOf = ({ recording }: Account): ClientRequest[] =>
+    recording.requests.filter(({ error }) => error !== null);
   const usual = new Set(quiet.flatMap((account) => failuresOf(account).map((request) => errorOf(account, request))));
   const struck = keyOf(run.partyOf(hit));
   return failuresOf(run).findLast(

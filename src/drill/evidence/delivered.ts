@@ -41,7 +41,7 @@ export function ofDeliveries(
   };
 }
 
-function remedyForRepeats({ traffic: { requests } }: Account): string | undefined {
+function remedyForRepeats({ recording: { requests } }: Account): string | undefined {
   if (requests.some(({ shared = [] }) => shared.some(({ deliveryCount }) => deliveryCount > 1)))
     return REMEDIES.expectShared;
   return requests.some(({ api }) => api === 'TxnOffsetCommit') ? undefined : REMEDIES.expectAgain;

@@ -15,7 +15,7 @@ const MAX_OF_KIND = 5;
 
 /** The weightiest comes first. */
 export function evidenceIn(comparison: Comparison): Evidence[] {
-  if ([comparison.run, ...comparison.quiet].some(({ traffic }) => traffic.isCut))
+  if ([comparison.run, ...comparison.quiet].some(({ recording }) => recording.isCut))
     return [{ kind: 'short', text: 'A run made more requests than the record keeps, so the runs cannot be compared.' }];
   const balances = balancesOf(comparison);
   const { evidence: delivered, repeated } = ofDeliveries(comparison, balances);
@@ -31,8 +31,8 @@ export function evidenceIn(comparison: Comparison): Evidence[] {
   return KINDS.flatMap((kind) => all.filter((each) => each.kind === kind).slice(0, MAX_OF_KIND));
 }
 
-function silence({ run: { traffic }, hasHung }: Comparison): Evidence[] {
-  const ms = traffic.endedAt - (traffic.requests.at(-1)?.at ?? 0);
+function silence({ run: { recording }, hasHung }: Comparison): Evidence[] {
+  const ms = recording.endedAt - (recording.requests.at(-1)?.at ?? 0);
   const text = `No client sent a request in the last ${seconds(ms)}, although the test had not ended.`;
   return hasHung && ms > SILENCE_MS ? [{ kind: 'note', text }] : [];
 }

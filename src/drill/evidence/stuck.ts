@@ -52,7 +52,7 @@ function begunAtEnd(comparison: Comparison, group: Group): Evidence[] {
 
 /** The messages before each end from which a member has begun. */
 function passedBy(account: Account, group: Group): (Range & { at: number; topic: string })[] {
-  const own = account.traffic.requests.filter((each) => group.parties.has(keyOf(account.partyOf(each))));
+  const own = account.recording.requests.filter((each) => group.parties.has(keyOf(account.partyOf(each))));
   const ends = own.filter(({ api }) => api === 'ListOffsets').flatMap(endsIn);
   // Clients also ask for the end to report their lag, and some ask for both ends before they choose.
   const fetched = new Set(own.filter(({ api }) => api === 'Fetch').flatMap(fetchOffsetsIn));
@@ -99,7 +99,7 @@ function endsIn({ request, answer, at }: ClientRequest): (NamedPartition & { at:
 }
 
 function ofStruckClient({ run, hit }: Comparison): ClientRequest[] {
-  return run.traffic.requests.filter(
+  return run.recording.requests.filter(
     ({ clientId, listener }) => clientId === hit.clientId && listener === hit.listener,
   );
 }

@@ -1,6 +1,6 @@
 /** The account of what was written to one topic: lost, missing, doubled, reordered and late messages. */
 import { counted } from '../../text/words.js';
-import { SERVICE_LISTENER } from '../runs/service.js';
+import { SERVICE_LISTENER } from '../service/service.js';
 import { isCommit, isDiscarded, isTransactional, textIn, type Write } from '../recording.js';
 import { seconds } from '../words.js';
 import { append, keyOf, type Account, type Group } from './account.js';
@@ -156,12 +156,12 @@ function isStillTried(
   const attempts = new Map<string, number[]>();
   for (const { digests, request } of failed) for (const digest of digests) append(attempts, digest, request.at);
   const lastAt = failed.at(-1)?.request.at ?? 0;
-  const reads = [...run.firstFetches, ...(run.traffic.calls ?? []).filter(({ name }) => name === 'messages')];
+  const reads = [...run.firstFetches, ...(run.recording.calls ?? []).filter(({ name }) => name === 'messages')];
   if (reads.some(({ at }) => at > lastAt)) return false;
   return [...absent].every((digest) => {
     const times = attempts.get(digest) ?? [];
     const longest = times.reduce((most, at, index) => Math.max(most, at - (times[index - 1] ?? at)), 0);
-    return run.traffic.endedAt - (times.at(-1) ?? 0) < 2 * longest;
+    return run.recording.endedAt - (times.at(-1) ?? 0) < 2 * longest;
   });
 }
 
@@ -226,9 +226,9 @@ function afterResponse(
   first: Write,
   second: Write,
 ): [string, string | undefined] {
-  const between = run.traffic.requests.filter(({ at }) => at >= first.request.at && at <= second.request.at);
+  const between = run.recording.requests.filter(({ at }) => at >= first.request.at && at <= second.request.at);
   if (between.some(({ api, closed }) => api === 'EndTxn' && closed)) return ['', REMEDIES.commitAgain];
-  const isNameless = run.traffic.requests.some(
+  const isNameless = run.recording.requests.some(
     (each) => each.api === 'TxnOffsetCommit' && textIn(each, 'memberId') === '',
   );
   if (isNameless) return ['', REMEDIES.nameMember];

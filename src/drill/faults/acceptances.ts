@@ -8,26 +8,26 @@ import { succeeded, textIn } from '../recording.js';
 
 export const acceptanceLost: Fault = {
   name: 'acceptance-lost',
-  site: ACCEPTANCES,
+  requestKind: ACCEPTANCES,
   describe: ({ client, subject }) =>
     `The connection of ${client} closed before it could accept messages for ${subject}, which released them.`,
-  async inject(scene) {
-    await scene.strike({ disconnect: true });
+  async inject(context) {
+    await context.strike({ disconnect: true });
   },
   hasRecovered: hasAcceptedAgain,
 };
 
 export const lockExpired: Fault = {
   name: 'lock-expired',
-  site: ACCEPTANCES,
+  requestKind: ACCEPTANCES,
   describe: ({ client, subject }) =>
     `The locks of ${client} in ${subject} expired just before it accepted their messages, as after slow work.`,
-  async inject(scene) {
-    await scene.strike({
+  async inject(context) {
+    await context.strike({
       async hold({ subject }) {
-        const fetches = await scene.record.requests('ShareFetch');
+        const fetches = await context.record.requests('ShareFetch');
         const { answer } = fetches.findLast((each) => textIn(each, 'groupId') === subject && succeeded(each)) ?? {};
-        await scene.cluster.age(Number(answer?.['acquisitionLockTimeoutMs'] ?? 0), scene.wait);
+        await context.cluster.age(Number(answer?.['acquisitionLockTimeoutMs'] ?? 0), context.wait);
       },
     });
   },

@@ -5,13 +5,13 @@ import { acksAt, WRITES } from '../places/request-kinds.js';
 
 export const ackLost: Fault = {
   name: 'ack-lost',
-  site: WRITES,
+  requestKind: WRITES,
   choosesPartition: true,
-  obstacle: (spot) => (acksAt(spot) === 0 ? 'with acks=0 there is no acknowledgement to lose' : null),
+  obstacle: (placeRequests) => (acksAt(placeRequests) === 0 ? 'with acks=0 there is no acknowledgement to lose' : null),
   describe: ({ client, subject }) =>
     `A write of ${client} to ${subject} took effect, but the connection closed before the acknowledgement.`,
-  async inject(scene) {
-    await scene.strike({ afterEffect: true, disconnect: true });
+  async inject(context) {
+    await context.strike({ afterEffect: true, disconnect: true });
   },
   hasRecovered: hasWrittenAgain,
 };

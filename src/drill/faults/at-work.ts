@@ -3,11 +3,11 @@
  */
 import { hasSettled } from '../../cluster/faults/group-faults.js';
 import { Date } from '../../time/real-time.js';
-import type { Scene } from './fault.js';
+import type { FaultContext } from './fault.js';
 import { createMeter, laterMomentsAt, thresholdOf, type Moment } from '../places/moments.js';
-import type { Instance } from '../runs/service.js';
-import { WRITES, type Spot, type Visit } from '../places/request-kinds.js';
-import { memberOf } from '../runs/supervisor.js';
+import type { Instance } from '../service/service.js';
+import { WRITES, type PlaceRequests, type Occurrence } from '../places/request-kinds.js';
+import { memberOf } from '../service/supervisor.js';
 import { COMMIT_APIS, sum, textIn } from '../recording.js';
 import { groupsOf } from './delivery.js';
 
@@ -17,20 +17,23 @@ export const NOTICE_MS = 100;
 
 export interface Work {
   /** The Fetch with which the work began, or with which it reached the moment. */
-  readonly delivery: Visit;
+  readonly delivery: Occurrence;
   /** The id of the fault that holds a request of the service. 0: none is held. */
   readonly faultId: number;
 }
 
 /** The steps of the work in a quiet run: what the service wrote after the first delivery, or else the deliveries. */
-function stepsOf(spot: Spot): Spot {
-  const from = spot.visits[0]?.request.answeredAt ?? 0;
-  const writes = WRITES.visits({ ...spot.traffic, requests: spot.own.filter(({ at }) => at >= from) });
-  return writes.length > 0 ? { ...spot, visits: writes } : spot;
+function stepsOf(placeRequests: PlaceRequests): PlaceRequests {
+  const from = placeRequests.occurrences[0]?.request.answeredAt ?? 0;
+  const writes = WRITES.occurrences({
+    ...placeRequests.recording,
+    requests: placeRequests.own.filter(({ at }) => at >= from),
+  });
+  return writes.length > 0 ? { ...placeRequests, occurrences: writes } : placeRequests;
 }
 
-export function momentsOfWork(spot: Spot): Moment[] {
-  return laterMomentsAt(WRITES, stepsOf(spot));
+export function momentsOfWork(placeRequests: PlaceRequests): Moment[] {
+  return laterMomentsAt(WRITES, stepsOf(placeRequests));
 }
 
 /**
@@ -39,28 +42,29 @@ export function momentsOfWork(spot: Spot): Moment[] {
  * With `isWritten`, a write takes effect first, and its response is held.
  */
 export async function atWork<Result>(
-  scene: Scene,
-  { since = 0, moment = scene.moment, disconnect = false, isWritten = false },
+  context: FaultContext,
+  { since = 0, moment = context.moment, disconnect = false, isWritten = false },
   act: (work: Work) => Promise<Result>,
 ): Promise<Result> {
-  const steps = stepsOf(scene.spot);
-  const isWriter = steps !== scene.spot;
+  const steps = stepsOf(context.placeRequests);
+  const isWriter = steps !== context.placeRequests;
   const due = thresholdOf(WRITES, steps, moment);
   const meter = createMeter(WRITES);
-  let delivery: Visit | undefined;
-  const findDelivery = async (): Promise<Visit | undefined> => {
-    const visits = delivery === undefined ? (await scene.visits()).filter(({ request }) => request.at >= since) : [];
-    if (isWriter || sum(visits.map(({ messages }) => messages)) >= due) delivery ??= visits.at(-1);
+  let delivery: Occurrence | undefined;
+  const findDelivery = async (): Promise<Occurrence | undefined> => {
+    const occurrences =
+      delivery === undefined ? (await context.occurrences()).filter(({ request }) => request.at >= since) : [];
+    if (isWriter || sum(occurrences.map(({ messages }) => messages)) >= due) delivery ??= occurrences.at(-1);
     return delivery;
   };
   const polling = async (): Promise<number> => {
-    while ((await findDelivery()) === undefined) await scene.sleep(POLL_INTERVAL_MS);
+    while ((await findDelivery()) === undefined) await context.sleep(POLL_INTERVAL_MS);
     return 0;
   };
   let isOver = false;
   let release = (): void => undefined;
   const released = new Promise<void>((resolve) => (release = resolve));
-  const holding = scene.intercept({
+  const holding = context.intercept({
     api: isWriter ? WRITES.api : COMMIT_APIS,
     hold: () => released,
     ...(disconnect && { disconnect }),
@@ -71,17 +75,20 @@ export async function atWork<Result>(
   try {
     const faultId = await Promise.race([holding.then(({ handle }) => handle.id), ...(isWriter ? [] : [polling()])]);
     isOver = true;
-    return await act({ delivery: delivery as Visit, faultId });
+    return await act({ delivery: delivery as Occurrence, faultId });
   } finally {
     release();
   }
 }
 
 /** Makes the work the hit, and resolves with the group. */
-export async function markWork(scene: Scene, { delivery: { request, subject }, faultId }: Work): Promise<string> {
+export async function markWork(
+  context: FaultContext,
+  { delivery: { request, subject }, faultId }: Work,
+): Promise<string> {
   const caught = { ...request, subject, partitions: [] };
-  const [group = ''] = await groupsOf(scene, caught);
-  scene.mark({ request: caught, handle: { id: faultId } }, group);
+  const [group = ''] = await groupsOf(context, caught);
+  context.mark({ request: caught, handle: { id: faultId } }, group);
   return group;
 }
 
@@ -89,28 +96,32 @@ export async function markWork(scene: Scene, { delivery: { request, subject }, f
  * Call this before a new instance starts. The returned function resolves once that has joined the group, the group is
  * stable, and its partitions have readers again. Its result is the last time at which that was not yet so.
  */
-export async function expectMember(scene: Scene, groupId: string): Promise<() => Promise<number>> {
-  const { groups } = scene.store;
+export async function expectMember(context: FaultContext, groupId: string): Promise<() => Promise<number>> {
+  const { groups } = context.store;
   const before = await groups.describe(groupId);
   const known = before?.members.map(({ memberId }) => memberId);
   const hasJoined = async (): Promise<boolean> => {
     const group = await groups.describe(groupId);
     if (group === undefined || !hasSettled(group, before)) return false;
     const added = group.members.map(({ memberId }) => memberId).filter((id) => known?.includes(id) !== true);
-    const requests = added.length === 0 ? [] : await scene.supervisor.requests();
+    const requests = added.length === 0 ? [] : await context.supervisor.requests();
     return requests.some((each) => textIn(each, 'groupId') === groupId && added.includes(memberOf(each)));
   };
   return async () => {
     for (let earlier = Date.now(), now = Date.now(); ; earlier = now, now = Date.now()) {
       if (await hasJoined()) return earlier;
-      await scene.sleep(POLL_INTERVAL_MS);
+      await context.sleep(POLL_INTERVAL_MS);
     }
   };
 }
 
 /** Starts a successor once the instance has ended. The fault is over when that has joined the group of the hit. */
-export async function restart(scene: Scene, group: string, ended: Instance | Promise<Instance>): Promise<void> {
-  const joined = await expectMember(scene, group);
-  await scene.supervisor.replace(await ended);
-  scene.markOver(await joined());
+export async function restart(
+  context: FaultContext,
+  group: string,
+  ended: Instance | Promise<Instance>,
+): Promise<void> {
+  const joined = await expectMember(context, group);
+  await context.supervisor.replace(await ended);
+  context.markOver(await joined());
 }

@@ -4,30 +4,31 @@
  */
 import { hasSignals } from '../../platform/system.js';
 import { Date } from '../../time/real-time.js';
-import type { Fault, Scene } from './fault.js';
+import type { Fault, FaultContext } from './fault.js';
 import { hasSuccessorIdled, hasWrittenAgain, hasWrittenSinceEnd } from './recovery.js';
-import type { Instance } from '../runs/service.js';
+import type { Instance } from '../service/service.js';
 import { acksAt, WRITES } from '../places/request-kinds.js';
 import { NOTICE_MS, POLL_INTERVAL_MS } from './at-work.js';
 
-const AT_WRITE = { site: WRITES, isOptional: true, needsService: true, takesMs: 2_000 } as const;
+const AT_WRITE = { requestKind: WRITES, isOptional: true, needsService: true, takesMs: 2_000 } as const;
 
 export const killedBeforeWrite: Fault = {
   ...AT_WRITE,
   name: 'service-killed-before-write',
   describe: ({ client, subject }) =>
     `The service was killed at a write of ${client} to ${subject}, which did not take effect, and was restarted.`,
-  inject: (scene) => killAtWrite(scene, false),
+  inject: (context) => killAtWrite(context, false),
   hasRecovered: hasWrittenSinceEnd,
 };
 
 export const killedAfterWrite: Fault = {
   ...AT_WRITE,
   name: 'service-killed-after-write',
-  obstacle: (spot) => (acksAt(spot) === 0 ? 'with acks=0 the service waits for no acknowledgement' : null),
+  obstacle: (placeRequests) =>
+    acksAt(placeRequests) === 0 ? 'with acks=0 the service waits for no acknowledgement' : null,
   describe: ({ client, subject }) =>
     `The service was killed between a write of ${client} to ${subject} and its acknowledgement, and was restarted.`,
-  inject: (scene) => killAtWrite(scene, true),
+  inject: (context) => killAtWrite(context, true),
   hasRecovered: (aftermath) => hasWrittenSinceEnd(aftermath) || hasSuccessorIdled(aftermath),
 };
 
@@ -37,24 +38,24 @@ export const stoppedAtWrite: Fault = {
   obstacle: () => (hasSignals ? null : 'Windows has no SIGTERM'),
   describe: ({ client, subject }) =>
     `The service got SIGTERM during a write of ${client} to ${subject}, and was restarted.`,
-  async inject(scene) {
+  async inject(context) {
     let stop = (): void => undefined;
-    const ended = new Promise<void>((resolve) => (stop = resolve)).then(() => scene.supervisor.terminate());
-    await scene.strike({
+    const ended = new Promise<void>((resolve) => (stop = resolve)).then(() => context.supervisor.terminate());
+    await context.strike({
       hold() {
         stop();
-        return scene.sleep(NOTICE_MS);
+        return context.sleep(NOTICE_MS);
       },
     });
-    await succeed(scene, await ended);
+    await succeed(context, await ended);
   },
   hasRecovered: (aftermath) => hasWrittenAgain(aftermath) || hasSuccessorIdled(aftermath),
 };
 
-async function killAtWrite(scene: Scene, afterEffect: boolean): Promise<void> {
+async function killAtWrite(context: FaultContext, afterEffect: boolean): Promise<void> {
   let kill = (): void => undefined;
-  const killed = new Promise<void>((resolve) => (kill = resolve)).then(() => scene.supervisor.kill());
-  await scene.strike({
+  const killed = new Promise<void>((resolve) => (kill = resolve)).then(() => context.supervisor.kill());
+  await context.strike({
     afterEffect,
     disconnect: true,
     hold() {
@@ -62,20 +63,20 @@ async function killAtWrite(scene: Scene, afterEffect: boolean): Promise<void> {
       return killed;
     },
   });
-  await succeed(scene, await killed);
+  await succeed(context, await killed);
 }
 
 /**
  * The fault is over once the successor has sent a request. One that connects only on demand passes its readiness check.
  */
-async function succeed(scene: Scene, instance: Instance): Promise<void> {
-  const { supervisor } = scene;
+async function succeed(context: FaultContext, instance: Instance): Promise<void> {
+  const { supervisor } = context;
   await supervisor.replace(instance);
   const startedAt = Date.now();
   for (;;) {
     const first = (await supervisor.requests()).find(({ at }) => at > startedAt);
-    if (first !== undefined) scene.markOver(first.at);
-    if (first !== undefined || (await supervisor.service.answers(scene.wait.signal))) return;
-    await scene.sleep(POLL_INTERVAL_MS);
+    if (first !== undefined) context.markOver(first.at);
+    if (first !== undefined || (await supervisor.service.answers(context.wait.signal))) return;
+    await context.sleep(POLL_INTERVAL_MS);
   }
 }

@@ -1,6 +1,6 @@
 /** A commit gets NOT_COORDINATOR, and the next coordinator first loads the group. It exposes crashes at commits. */
 import type { RequestFault } from '../../cluster/faults/disturbed-requests.js';
-import type { Fault, Scene } from './fault.js';
+import type { Fault, FaultContext } from './fault.js';
 import { hasReadOn } from './recovery.js';
 import { COMMITS } from '../places/request-kinds.js';
 import { EPOCH_HEARTBEATS } from '../recording.js';
@@ -18,17 +18,17 @@ const LATE = ['JoinGroup', 'OffsetFetch'];
 
 export const coordinatorMoved: Fault = {
   name: 'coordinator-moved',
-  site: COMMITS,
+  requestKind: COMMITS,
   takesMs: 2_000,
   needsBrokers: true,
   describe: ({ client, subject }) =>
     `The coordinator of ${subject} moved just before a commit of ${client}, and the next one loaded the group for half a second.`,
-  async inject(scene) {
-    await scene.strike({
+  async inject(context) {
+    await context.strike({
       async hold({ subject: group, clientId }) {
-        const broker = await moveBetweenRequests(scene, group);
-        const client = scene.owns === null ? clientId !== null && { clientId } : { when: scene.owns };
-        await beginLoading(scene, { broker, group, ...client });
+        const broker = await moveBetweenRequests(context, group);
+        const client = context.owns === null ? clientId !== null && { clientId } : { when: context.owns };
+        await beginLoading(context, { broker, group, ...client });
       },
     });
   },
@@ -36,9 +36,9 @@ export const coordinatorMoved: Fault = {
 };
 
 /** A test that asks for the group's offsets again and again would otherwise get NOT_COORDINATOR now and then. */
-async function moveBetweenRequests(scene: Scene, group: string): Promise<number> {
-  const { cluster } = scene;
-  const moved = scene.sleep(UNDER_WAY_MS).then(() => cluster.moveCoordinator({ group }));
+async function moveBetweenRequests(context: FaultContext, group: string): Promise<number> {
+  const { cluster } = context;
+  const moved = context.sleep(UNDER_WAY_MS).then(() => cluster.moveCoordinator({ group }));
   const searches = cluster.disturbRequests({ api: 'FindCoordinator', group, count: Infinity, hold: () => moved });
   const [broker, held] = await Promise.all([moved, searches]);
   held.end();
@@ -46,8 +46,8 @@ async function moveBetweenRequests(scene: Scene, group: string): Promise<number>
 }
 
 /** The time counts from the client's first request, so that a slow client meets the loading too. */
-async function beginLoading(scene: Scene, requests: RequestFault): Promise<void> {
-  const { cluster, wait } = scene;
+async function beginLoading(context: FaultContext, requests: RequestFault): Promise<void> {
+  const { cluster, wait } = context;
   const error = 'COORDINATOR_LOAD_IN_PROGRESS';
   const refusal = await cluster.disturbRequests({ ...requests, api: REFUSED, error, count: Infinity });
   const late = await cluster.disturbRequests({ ...requests, api: LATE, hold: () => loaded, count: Infinity });
@@ -56,6 +56,6 @@ async function beginLoading(scene: Scene, requests: RequestFault): Promise<void>
     late.end();
   };
   const loaded = Promise.any([refusal.fired(wait), late.fired(wait)])
-    .then(() => scene.sleep(LOADING_MS))
+    .then(() => context.sleep(LOADING_MS))
     .then(end, end);
 }

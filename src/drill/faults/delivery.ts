@@ -1,42 +1,42 @@
 /**
  * Pauses the delivery between two messages. Otherwise a small test gets all at once, and has finished before the fault.
  */
-import type { Caught, Scene, Sprung } from './fault.js';
+import type { Caught, FaultContext, FiredFault } from './fault.js';
 import { LATER_MOMENTS, type Moment } from '../places/moments.js';
-import type { Spot } from '../places/request-kinds.js';
+import type { PlaceRequests } from '../places/request-kinds.js';
 import { isSignOfLife, textIn } from '../recording.js';
 
 /** In this time the consumer passes the first message on to the service. */
 const HANDING_MS = 50;
 
-export function momentsOfPause(spot: Spot): Moment[] {
+export function momentsOfPause(placeRequests: PlaceRequests): Moment[] {
   return LATER_MOMENTS.filter(
-    (moment, at) => countBefore(spot, moment) > countBefore(spot, at === 0 ? 'first' : 'middle'),
+    (moment, at) => countBefore(placeRequests, moment) > countBefore(placeRequests, at === 0 ? 'first' : 'middle'),
   );
 }
 
 /** The pause is the hit, and lasts until `act` has settled. That gets the groups of the client. */
-export async function whilePaused(scene: Scene, act: (groups: string[]) => Promise<unknown>): Promise<void> {
-  let pausing: Promise<Sprung['handle']> | undefined;
-  const { request, handle } = await scene.watch({
+export async function whilePaused(context: FaultContext, act: (groups: string[]) => Promise<unknown>): Promise<void> {
+  let pausing: Promise<FiredFault['handle']> | undefined;
+  const { request, handle } = await context.watch({
     count: Infinity,
-    when: async (fetch) => (await groupsOf(scene, fetch)).length > 0,
-    hold: (fetch) => (pausing ??= pauseAfterFirst(scene, fetch)),
+    when: async (fetch) => (await groupsOf(context, fetch)).length > 0,
+    hold: (fetch) => (pausing ??= pauseAfterFirst(context, fetch)),
   });
-  const pause = await (pausing ??= pauseAfterFirst(scene, request));
+  const pause = await (pausing ??= pauseAfterFirst(context, request));
   handle.end();
   try {
-    const paused = await pause.fired(scene.wait).catch((error: unknown) => {
-      if (scene.wait.signal.aborted || pause.left > 0) throw error;
+    const paused = await pause.fired(context.wait).catch((error: unknown) => {
+      if (context.wait.signal.aborted || pause.left > 0) throw error;
     });
     // A service fetches before the test begins, and a reset by the test ends the pause.
     if (paused === undefined) {
-      await whilePaused(scene, act);
+      await whilePaused(context, act);
       return;
     }
-    const groups = await groupsOf(scene, request);
-    scene.mark({ request: { ...paused, subject: request.subject }, handle: pause }, groups[0] ?? null);
-    await scene.sleep(HANDING_MS);
+    const groups = await groupsOf(context, request);
+    context.mark({ request: { ...paused, subject: request.subject }, handle: pause }, groups[0] ?? null);
+    await context.sleep(HANDING_MS);
     await act(groups);
   } finally {
     pause.end();
@@ -44,18 +44,21 @@ export async function whilePaused(scene: Scene, act: (groups: string[]) => Promi
 }
 
 /** How many messages of a partition are delivered before the pause. */
-function countBefore({ messages }: Spot, moment: Moment): number {
+function countBefore({ messages }: PlaceRequests, moment: Moment): number {
   const most = Math.max(...messages.values());
   return { first: Math.min(1, most - 1), middle: Math.floor(most / 2), last: most - 1 }[moment];
 }
 
-function pauseAfterFirst(scene: Scene, { clientId, subject, partitions }: Caught): Promise<Sprung['handle']> {
+function pauseAfterFirst(
+  context: FaultContext,
+  { clientId, subject, partitions }: Caught,
+): Promise<FiredFault['handle']> {
   const first = Math.min(...partitions.filter(({ topic }) => topic === subject).map(({ offset }) => offset ?? 0));
-  return scene.cluster.disturbRequests({
+  return context.cluster.disturbRequests({
     // The instances of a service may have different client ids.
-    ...(scene.owns === null ? clientId !== null && { clientId } : { when: scene.owns }),
+    ...(context.owns === null ? clientId !== null && { clientId } : { when: context.owns }),
     topic: subject,
-    endFetchAt: first + countBefore(scene.spot, scene.moment),
+    endFetchAt: first + countBefore(context.placeRequests, context.moment),
     count: Infinity,
   });
 }
@@ -63,7 +66,7 @@ function pauseAfterFirst(scene: Scene, { clientId, subject, partitions }: Caught
 /**
  * A Fetch names no group. These are the groups that read the topic and have a member with its client id and listener.
  */
-export async function groupsOf({ store: { groups }, record }: Scene, fetch: Caught): Promise<string[]> {
+export async function groupsOf({ store: { groups }, record }: FaultContext, fetch: Caught): Promise<string[]> {
   const joined = (await record.requests())
     .filter((each) => isSignOfLife(each) && each.clientId === fetch.clientId && each.listener === fetch.listener)
     .map((each) => textIn(each, 'groupId'));

@@ -5,11 +5,11 @@ import { TRANSACTION_COMMITS } from '../places/request-kinds.js';
 
 export const endTxnLost: Fault = {
   name: 'end-txn-lost',
-  site: TRANSACTION_COMMITS,
+  requestKind: TRANSACTION_COMMITS,
   describe: ({ client, subject }) =>
     `A transaction of ${client} with the ${subject} was committed, but the connection closed before the response to EndTxn.`,
-  async inject(scene) {
-    await scene.strike({ afterEffect: true, disconnect: true });
+  async inject(context) {
+    await context.strike({ afterEffect: true, disconnect: true });
   },
   hasRecovered: hasResumedTransactions,
 };

@@ -6,16 +6,18 @@ import { textIn } from '../recording.js';
 
 export const evicted: Fault = {
   name: 'evicted',
-  site: COMMITS,
+  requestKind: COMMITS,
   takesMs: 2_000,
-  obstacle: ({ visits }) =>
-    visits.some(({ request }) => textIn(request, 'memberId') !== '') ? null : 'no commit names a member of its group',
+  obstacle: ({ occurrences }) =>
+    occurrences.some(({ request }) => textIn(request, 'memberId') !== '')
+      ? null
+      : 'no commit names a member of its group',
   describe: ({ client, subject }) =>
     `The member of ${client} was removed from ${subject} just before its commit, as after a long pause.`,
-  async inject(scene) {
-    await scene.strike({
+  async inject(context) {
+    await context.strike({
       when: (request) => textIn(request, 'memberId') !== '',
-      hold: (request) => scene.cluster.evictMember(request.subject, textIn(request, 'memberId')),
+      hold: (request) => context.cluster.evictMember(request.subject, textIn(request, 'memberId')),
     });
   },
   hasRecovered: hasReadOn,

@@ -4,14 +4,14 @@ import type { Cluster } from '../../cluster/cluster.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from '../../cluster/faults/disturbed-requests.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import type { Moment } from '../places/moments.js';
-import type { Owns } from '../runs/service.js';
-import type { Site, Spot, Visit } from '../places/request-kinds.js';
-import type { Supervisor } from '../runs/supervisor.js';
+import type { Owns } from '../service/service.js';
+import type { RequestKind, PlaceRequests, Occurrence } from '../places/request-kinds.js';
+import type { Supervisor } from '../service/supervisor.js';
 import type { Aftermath, Hit } from '../recording.js';
 
 export interface Fault {
   readonly name: string;
-  readonly site: Site;
+  readonly requestKind: RequestKind;
   /** It runs only with `all`, or if `only` names it. */
   readonly isOptional?: true;
   /** It strikes the partition with the most messages, if that is the same in each run. */
@@ -25,19 +25,19 @@ export interface Fault {
   /** About how much longer it makes a run, with the defaults of clients. */
   readonly takesMs?: number | 'outage';
   /** It chooses its moment within a request. Default: those moments that fall on requests of their own. */
-  moments?(spot: Spot): Moment[];
+  moments?(placeRequests: PlaceRequests): Moment[];
   /** Why Kafka could not bring this fault here. Null: it could. */
-  obstacle?(spot: Spot): string | null;
+  obstacle?(placeRequests: PlaceRequests): string | null;
   /** One sentence. The words come with their nouns, as in "client billing" and "topic bills". */
   describe(words: { client: string; subject: string; outage: string }): string;
-  /** Runs beside the test, which starts once the first trap is set. Resolves when the fault is over. */
-  inject(scene: Scene): Promise<void>;
+  /** Runs beside the test, which starts once the first disturbance is in force. Resolves when the fault is over. */
+  inject(context: FaultContext): Promise<void>;
   /** Whether the test lasted long enough to show how the client goes on. */
   hasRecovered(aftermath: Aftermath): boolean;
 }
 
-/** What happens to a request. The scene adds the selectors of the place. */
-export interface Trap extends Omit<RequestFault, 'hold' | 'when'> {
+/** What happens to a request. The context adds the selectors of the place. */
+export interface Disturbance extends Omit<RequestFault, 'hold' | 'when'> {
   readonly when?: (request: Caught) => boolean | Promise<boolean>;
   readonly hold?: (request: Caught) => Promise<unknown>;
 }
@@ -47,20 +47,22 @@ export interface Caught extends CaughtRequest {
   readonly subject: string;
 }
 
-export interface Sprung {
+/** A disturbance that has caught a request. */
+export interface FiredFault {
   readonly request: Caught;
   readonly handle: DisturbedRequests;
 }
 
 /** The cluster of one run, and what observes it. */
-export interface Stage {
+export interface RecordedCluster {
   readonly cluster: Cluster;
   readonly store: MetadataStore;
   readonly record: RequestRecord;
 }
 
-export interface Scene extends Stage {
-  readonly spot: Spot;
+/** What a fault can see and do during one run. */
+export interface FaultContext extends RecordedCluster {
+  readonly placeRequests: PlaceRequests;
   readonly moment: Moment;
   readonly outageMs: number;
   /** The offsets of the tombstones that the fault has written, by partition. */
@@ -74,15 +76,15 @@ export interface Scene extends Stage {
   /** While it has a reason, the fault counts as not reached, whatever becomes of the test. */
   unmet: string | null;
   /** What has happened at the place in this run so far. */
-  visits(): Promise<Visit[]>;
-  /** Sets a trap for any request of the service, and resolves once it has caught one. */
-  intercept(trap: RequestFault): Promise<{ request: CaughtRequest; handle: DisturbedRequests }>;
-  /** Sets a trap at the place, and resolves once it has caught a request. */
-  watch(trap: Trap): Promise<Sprung>;
+  occurrences(): Promise<Occurrence[]>;
+  /** Disturbs any request of the service, and resolves once it has caught one. */
+  intercept(disturbance: RequestFault): Promise<{ request: CaughtRequest; handle: DisturbedRequests }>;
+  /** Disturbs requests at the place, and resolves once it has caught one. */
+  watch(disturbance: Disturbance): Promise<FiredFault>;
   /** Like `watch`, and the caught request is the hit. Resolves once its callback has run. */
-  strike(trap: Trap): Promise<Sprung>;
-  /** Records the hit, for a fault that does not begin with its trap. */
-  mark(sprung: { request: Caught; handle: { id: number } }, group: Hit['group']): void;
+  strike(disturbance: Disturbance): Promise<FiredFault>;
+  /** Records the hit, for a fault that does not begin with its disturbance. */
+  mark(fired: { request: Caught; handle: { id: number } }, group: Hit['group']): void;
   markKilled(): void;
   /** For a fault that notices only afterwards that it is over. */
   markOver(at: number): void;

@@ -9,28 +9,28 @@ const LAST_RESPONSE_MS = 150;
 
 export const leaderLost: Fault = {
   name: 'leader-lost',
-  site: WRITES,
+  requestKind: WRITES,
   takesMs: 1_000,
   choosesPartition: true,
   needsBrokers: true,
   describe: ({ client, subject }) =>
     `The leader of a partition of ${subject} was cut off from its followers, took a write of ${client}, and died.`,
-  async inject(scene) {
-    const { cluster, wait } = scene;
+  async inject(context) {
+    const { cluster, wait } = context;
     const linksOf = (broker: number): ReturnType<typeof cluster.brokerLink>[] =>
       cluster.brokerIds.filter((id) => id !== broker).map((id) => cluster.brokerLink(broker, id));
-    const { request, handle } = await scene.strike({
+    const { request, handle } = await context.strike({
       async hold(caught) {
-        await withFollowers(scene, caught);
+        await withFollowers(context, caught);
         await Promise.all(linksOf(caught.broker).map((link) => link.cut()));
       },
     });
     // With acks=all there will be no response.
     if (request.request['acks'] !== -1) await handle.answered(wait);
-    await scene.sleep(LAST_RESPONSE_MS);
+    await context.sleep(LAST_RESPONSE_MS);
     const broker = cluster.broker(request.broker);
     await broker.kill();
-    scene.markKilled();
+    context.markKilled();
     await Promise.all(linksOf(broker.id).map((link) => link.heal()));
     await broker.restart();
   },

@@ -1,6 +1,6 @@
 /** One partition changes its leader just before a write. It exposes the handling of batches that fail in part. */
 import type { PartitionInfo } from '../../metadata/model.js';
-import type { Caught, Fault, Scene } from './fault.js';
+import type { Caught, Fault, FaultContext } from './fault.js';
 import { hasWrittenAgain } from './recovery.js';
 import { WRITES } from '../places/request-kinds.js';
 import { withFollowers } from './replicas.js';
@@ -11,15 +11,15 @@ const POLL_INTERVAL_MS = 50;
 
 export const leaderMoved: Fault = {
   name: 'leader-moved',
-  site: WRITES,
+  requestKind: WRITES,
   choosesPartition: true,
   needsBrokers: true,
   describe: ({ client, subject }) => `A partition of ${subject} changed its leader just before a write of ${client}.`,
-  async inject(scene) {
-    await scene.strike({
+  async inject(context) {
+    await context.strike({
       async hold(request) {
-        const info = await withFollowers(scene, request);
-        await scene.cluster.moveLeader(info, await followerThatHasResponded(scene, request, info));
+        const info = await withFollowers(context, request);
+        await context.cluster.moveLeader(info, await followerThatHasResponded(context, request, info));
       },
     });
   },
@@ -28,15 +28,15 @@ export const leaderMoved: Fault = {
 
 /** A client is most likely to go wrong if the new leader has already responded to it. Undefined: none has. */
 async function followerThatHasResponded(
-  scene: Scene,
+  context: FaultContext,
   { clientId }: Caught,
   { leader, isr }: PartitionInfo,
 ): Promise<number | undefined> {
   const followers = isr.filter((id) => id !== leader);
-  for (let polls = scene.spot.messages.size > 1 ? POLLS : 0; polls > 0; polls -= 1) {
-    const writes = await scene.record.requests('Produce');
+  for (let polls = context.placeRequests.messages.size > 1 ? POLLS : 0; polls > 0; polls -= 1) {
+    const writes = await context.record.requests('Produce');
     const found = writes.findLast((write) => write.clientId === clientId && followers.includes(write.broker));
-    await scene.sleep(POLL_INTERVAL_MS);
+    await context.sleep(POLL_INTERVAL_MS);
     if (found !== undefined) return found.broker;
   }
   return undefined;

@@ -5,7 +5,7 @@
  */
 import type { Caught, Fault } from './fault.js';
 import { hasReadOn } from './recovery.js';
-import { COMMITS, type Spot } from '../places/request-kinds.js';
+import { COMMITS, type PlaceRequests } from '../places/request-kinds.js';
 import { textIn } from '../recording.js';
 import { evicted } from './evicted.js';
 
@@ -14,20 +14,21 @@ const LEAST_OFFSET = 2;
 
 export const offsetExpired: Fault = {
   name: 'offset-expired',
-  site: COMMITS,
+  requestKind: COMMITS,
   isOptional: true,
   takesMs: evicted.takesMs ?? 0,
-  obstacle: (spot) => evicted.obstacle?.(spot) ?? (topicsOf(spot).length > 0 ? null : NO_TOPIC),
+  obstacle: (placeRequests) =>
+    evicted.obstacle?.(placeRequests) ?? (topicsOf(placeRequests).length > 0 ? null : NO_TOPIC),
   describe: ({ client, subject }) =>
     `Retention deleted the message at the committed offset of ${subject}, and ${client} had to start from that offset.`,
-  async inject(scene) {
-    const { cluster, store, spot } = scene;
-    const others = new Set(readByOthers(spot));
+  async inject(context) {
+    const { cluster, store, placeRequests } = context;
+    const others = new Set(readByOthers(placeRequests));
     const partitionsOf = ({ api, partitions }: Caught): Caught['partitions'] =>
       partitions.filter(
         ({ topic, offset }) => api === 'OffsetCommit' && (offset ?? 0) >= LEAST_OFFSET && !others.has(topic),
       );
-    await scene.strike({
+    await context.strike({
       when: (request) => textIn(request, 'memberId') !== '' && partitionsOf(request).length > 0,
       async hold(request) {
         const [{ topic, partition } = { topic: '', partition: 0 }] = partitionsOf(request);
@@ -47,17 +48,19 @@ export const offsetExpired: Fault = {
 
 const NO_TOPIC = 'no group commits two messages of a partition, outside a transaction, that it alone reads';
 
-function topicsOf(spot: Spot): string[] {
-  const others = readByOthers(spot);
-  const commits = spot.visits.flatMap(({ request }) => (request.api === 'OffsetCommit' ? request.commits : []));
+function topicsOf(placeRequests: PlaceRequests): string[] {
+  const others = readByOthers(placeRequests);
+  const commits = placeRequests.occurrences.flatMap(({ request }) =>
+    request.api === 'OffsetCommit' ? request.commits : [],
+  );
   return commits
     .filter(({ topic, offset }) => offset >= LEAST_OFFSET && !others.includes(topic))
     .map(({ topic }) => topic);
 }
 
 /** The deleted message could be one that another reader still needs. */
-function readByOthers({ visits: [first], traffic }: Spot): string[] {
-  return traffic.requests.flatMap((request) => {
+function readByOthers({ occurrences: [first], recording }: PlaceRequests): string[] {
+  return recording.requests.flatMap((request) => {
     if (request.commits.length > 0)
       return textIn(request, 'groupId') === first?.subject ? [] : request.commits.map(({ topic }) => topic);
     const isOwn = request.clientId === first?.request.clientId && request.listener === first.request.listener;

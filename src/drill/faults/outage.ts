@@ -6,12 +6,12 @@ import { refusalAt } from './refusal.js';
 
 export const outage: Fault = {
   name: 'outage',
-  site: WRITES,
+  requestKind: WRITES,
   takesMs: 'outage',
   describe: ({ client, subject, outage: time }) => `All writes of ${client} to ${subject} failed for ${time}.`,
-  async inject(scene) {
-    await scene.strike({ ...refusalAt(scene.spot), count: Infinity, durationMs: scene.outageMs });
-    await scene.sleep(scene.outageMs);
+  async inject(context) {
+    await context.strike({ ...refusalAt(context.placeRequests), count: Infinity, durationMs: context.outageMs });
+    await context.sleep(context.outageMs);
   },
   hasRecovered: hasWrittenAgain,
 };

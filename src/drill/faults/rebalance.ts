@@ -9,7 +9,7 @@ import { momentsOfPause, whilePaused } from './delivery.js';
 
 export const rebalance: Fault = {
   name: 'rebalance',
-  site: GROUP_READS,
+  requestKind: GROUP_READS,
   takesMs: 5_000,
   moments: momentsOfPause,
   obstacle: ({ messages }) =>
@@ -17,7 +17,7 @@ export const rebalance: Fault = {
       ? null
       : 'no partition has two messages, between which the group could rebalance',
   describe: ({ client, subject }) => `The group of ${client} rebalanced between two messages of ${subject}.`,
-  inject: (scene) =>
-    whilePaused(scene, (groups) => Promise.all(groups.map((id) => scene.cluster.rebalanceGroup(id, scene.wait)))),
+  inject: (context) =>
+    whilePaused(context, (groups) => Promise.all(groups.map((id) => context.cluster.rebalanceGroup(id, context.wait)))),
   hasRecovered: hasReadOn,
 };

@@ -1,10 +1,10 @@
 /** How Kafka refuses a write for the moment. That depends on the producer's `acks`. */
-import type { Trap } from './fault.js';
-import { acksAt, type Spot } from '../places/request-kinds.js';
+import type { Disturbance } from './fault.js';
+import { acksAt, type PlaceRequests } from '../places/request-kinds.js';
 
-export function refusalAt(spot: Spot): Trap {
-  const acks = acksAt(spot);
-  const when: Trap['when'] = ({ request }) => request['acks'] === acks;
+export function refusalAt(placeRequests: PlaceRequests): Disturbance {
+  const acks = acksAt(placeRequests);
+  const when: Disturbance['when'] = ({ request }) => request['acks'] === acks;
   // Without a response, a broker reports an error by closing the connection.
   if (acks === 0) return { when, disconnect: true };
   return { when, error: acks === -1 ? 'NOT_ENOUGH_REPLICAS' : 'NOT_LEADER_OR_FOLLOWER' };

@@ -1,13 +1,13 @@
 /** Tests often create topics with one replica, and production does not. A fault of leaders first adds the others. */
 import type { PartitionInfo } from '../../metadata/model.js';
-import type { Caught, Scene } from './fault.js';
+import type { Caught, FaultContext } from './fault.js';
 
 const REPLICAS = 3;
 const POLL_INTERVAL_MS = 10;
 
 /** Resolves with the partition of the caught write, once it has a follower in sync. */
-export async function withFollowers(scene: Scene, { partitions, subject }: Caught): Promise<PartitionInfo> {
-  const { cluster, store, wait } = scene;
+export async function withFollowers(context: FaultContext, { partitions, subject }: Caught): Promise<PartitionInfo> {
+  const { cluster, store, wait } = context;
   const partition = partitions.find(({ topic }) => topic === subject)?.partition ?? 0;
   for (;;) {
     const info = await store.getPartition(subject, partition, wait);
@@ -16,6 +16,6 @@ export async function withFollowers(scene: Scene, { partitions, subject }: Caugh
       const replicas = [...new Set([...info.replicas, ...cluster.brokerIds])].slice(0, REPLICAS);
       await store.alterReassignments([{ topic: subject, partition, replicas }], wait);
     }
-    await scene.sleep(POLL_INTERVAL_MS);
+    await context.sleep(POLL_INTERVAL_MS);
   }
 }

@@ -1,8 +1,8 @@
 /** Starts a second instance of the service beside the first. One that cannot run twice makes the fault void. */
 import type { CaughtRequest } from '../../broker/faults/fault-messages.js';
 import { Date } from '../../time/real-time.js';
-import type { Scene } from './fault.js';
-import type { Instance } from '../runs/service.js';
+import type { FaultContext } from './fault.js';
+import type { Instance } from '../service/service.js';
 import { EPOCH_HEARTBEATS, textIn } from '../recording.js';
 import { seconds } from '../words.js';
 import { expectMember } from './at-work.js';
@@ -22,21 +22,21 @@ export interface Arrival {
 /**
  * Resolves with the time at which it had joined the group or crashed in the attempt, or with null if the fault is void.
  */
-export async function joinSecond(scene: Scene, group: string, arrival: Arrival): Promise<number | null> {
-  const { service } = scene.supervisor;
-  scene.unmet = 'the test ended before a second instance had asked to join the group';
-  const joined = await expectMember(scene, group);
+export async function joinSecond(context: FaultContext, group: string, arrival: Arrival): Promise<number | null> {
+  const { service } = context.supervisor;
+  context.unmet = 'the test ended before a second instance had asked to join the group';
+  const joined = await expectMember(context, group);
   let stage = 'starting' as 'starting' | 'admitted' | 'void';
   const refuse = (reason: string): null => {
     if (stage !== 'void') {
       stage = 'void';
-      scene.unmet = `the service cannot run twice: ${reason}`;
+      context.unmet = `the service cannot run twice: ${reason}`;
     }
     second.state = 'dismissed';
     second.process.signal('SIGKILL');
     return null;
   };
-  const refused = scene.intercept({
+  const refused = context.intercept({
     api: ['JoinGroup', ...EPOCH_HEARTBEATS, ...(arrival.api ?? [])],
     disconnect: true,
     async when(request) {
@@ -45,7 +45,7 @@ export async function joinSecond(scene: Scene, group: string, arrival: Arrival):
       if (reason !== null) refuse(reason);
       else if (textIn(request, 'groupId') === group && second.state === 'spare') {
         stage = 'admitted';
-        scene.unmet = null;
+        context.unmet = null;
         second.state = 'needed';
       }
       return reason !== null;
@@ -57,11 +57,11 @@ export async function joinSecond(scene: Scene, group: string, arrival: Arrival):
     return stage === 'admitted' && !PORT_IN_USE.test(error) ? Date.now() : refuse(`a second one ${how} (${error})`);
   });
   const limitMs = JOINING_MS + 2 * (service.connectMs ?? 0);
-  const late = scene
+  const late = context
     .sleep(limitMs)
     .then(() => (stage === 'starting' ? refuse(`a second one did not join within ${seconds(limitMs)}`) : ended));
   const joinedAt = await Promise.race([joined(), ended, late, refused.then(() => null)]);
-  if (joinedAt === null) await scene.supervisor.evict(second);
+  if (joinedAt === null) await context.supervisor.evict(second);
   return joinedAt;
 }
 

@@ -16,16 +16,16 @@ const IDENTITIES = {
 
 export const serviceDoubled: Fault = {
   name: 'service-doubled',
-  site: GROUP_READS,
+  requestKind: GROUP_READS,
   needsService: true,
   takesMs: 5_000,
   moments: momentsOfPause,
   describe: ({ client, subject }) =>
     `A second instance of the service joined the group of ${client} during the work on ${subject}.`,
-  async inject(scene) {
-    await whilePaused(scene, async ([group = '']) => {
-      const known = new Set((await scene.supervisor.requests()).flatMap(identitiesOf));
-      await joinSecond(scene, group, {
+  async inject(context) {
+    await whilePaused(context, async ([group = '']) => {
+      const known = new Set((await context.supervisor.requests()).flatMap(identitiesOf));
+      await joinSecond(context, group, {
         api: ['InitProducerId'],
         admit(request) {
           const same = identitiesOf(request).find((each) => known.has(each));

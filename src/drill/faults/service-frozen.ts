@@ -1,9 +1,9 @@
 /** The service stands still until a second instance has its partitions, and then goes on. It exposes missing fences. */
 import { hasSignals } from '../../platform/system.js';
 import { Date } from '../../time/real-time.js';
-import type { Fault, Scene } from './fault.js';
+import type { Fault, FaultContext } from './fault.js';
 import { hasWorkedOn } from './recovery.js';
-import type { Instance } from '../runs/service.js';
+import type { Instance } from '../service/service.js';
 import { GROUP_READS } from '../places/request-kinds.js';
 import { atWork, markWork, momentsOfWork } from './at-work.js';
 import { joinSecond } from './second-instance.js';
@@ -15,37 +15,37 @@ const ZOMBIE_MS = 500;
 
 export const serviceFrozen: Fault = {
   name: 'service-frozen',
-  site: GROUP_READS,
+  requestKind: GROUP_READS,
   needsService: true,
   takesMs: 4_000,
   obstacle: () => (hasSignals ? null : 'Windows has no SIGSTOP'),
   moments: momentsOfWork,
   describe: ({ client, subject }) =>
     `The service stood still while ${client} was at work on ${subject}, until a second instance had its partitions. Then it went on.`,
-  async inject(scene) {
-    const { supervisor } = scene;
-    const { zombie, group } = await atWork(scene, {}, async (work) => ({
+  async inject(context) {
+    const { supervisor } = context;
+    const { zombie, group } = await atWork(context, {}, async (work) => ({
       zombie: supervisor.freeze(),
-      group: await markWork(scene, work),
+      group: await markWork(context, work),
     }));
     // It keeps its partitions until it is clear that a second instance can run.
-    const joining = joinSecond(scene, group, { admit: () => supervisor.evict(zombie).then(() => null) });
+    const joining = joinSecond(context, group, { admit: () => supervisor.evict(zombie).then(() => null) });
     let waking: Promise<void> | undefined;
-    const wake = (): Promise<void> => (waking ??= joining.then((joinedAt) => thaw(scene, zombie, joinedAt)));
+    const wake = (): Promise<void> => (waking ??= joining.then((joinedAt) => thaw(context, zombie, joinedAt)));
     await Promise.race([
-      atWork(scene, { since: Date.now(), moment: 'first', isWritten: true }, wake),
-      joining.then((joinedAt) => scene.sleep(joinedAt === null ? 0 : IDLE_MS)).then(wake),
+      atWork(context, { since: Date.now(), moment: 'first', isWritten: true }, wake),
+      joining.then((joinedAt) => context.sleep(joinedAt === null ? 0 : IDLE_MS)).then(wake),
     ]);
   },
   hasRecovered: hasWorkedOn,
 };
 
 /** `joinedAt`: null if no second instance runs. Otherwise a zombie that ends needs no successor. */
-async function thaw(scene: Scene, zombie: Instance, joinedAt: number | null): Promise<void> {
+async function thaw(context: FaultContext, zombie: Instance, joinedAt: number | null): Promise<void> {
   if (zombie.state !== 'frozen') return;
   zombie.state = joinedAt === null ? 'needed' : 'spare';
   zombie.process.signal('SIGCONT');
   if (joinedAt === null) return;
-  scene.markOver(joinedAt);
-  await scene.sleep(ZOMBIE_MS);
+  context.markOver(joinedAt);
+  await context.sleep(ZOMBIE_MS);
 }

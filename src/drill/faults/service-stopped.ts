@@ -9,20 +9,20 @@ import { atWork, markWork, momentsOfWork, NOTICE_MS, restart } from './at-work.j
 
 export const serviceStopped: Fault = {
   name: 'service-stopped',
-  site: GROUP_READS,
+  requestKind: GROUP_READS,
   needsService: true,
   takesMs: 2_000,
   obstacle: () => (hasSignals ? null : 'Windows has no SIGTERM'),
   moments: momentsOfWork,
   describe: ({ client, subject }) =>
     `The service got SIGTERM while ${client} was at work on messages of ${subject}, and was restarted.`,
-  async inject(scene) {
-    const { group, ended } = await atWork(scene, {}, async (work) => {
-      const stopping = { ended: scene.supervisor.terminate(), group: await markWork(scene, work) };
-      await scene.sleep(NOTICE_MS);
+  async inject(context) {
+    const { group, ended } = await atWork(context, {}, async (work) => {
+      const stopping = { ended: context.supervisor.terminate(), group: await markWork(context, work) };
+      await context.sleep(NOTICE_MS);
       return stopping;
     });
-    await restart(scene, group, ended);
+    await restart(context, group, ended);
   },
   hasRecovered: hasWorkedOn,
 };

@@ -6,13 +6,13 @@ import { unusedKeys } from './unused-keys.js';
 
 export const tombstone: Fault = {
   name: 'tombstone',
-  site: READS,
+  requestKind: READS,
   permitsNothing: true,
   obstacle: ({ topic }) => (topic !== undefined && isCompacted(topic) ? null : 'no client reads a compacted topic'),
   describe: ({ client, subject }) => `The compacted ${subject}, which ${client} reads, got a new key without a value.`,
-  async inject(scene) {
-    const { cluster, spot, tombstones, wait } = scene;
-    const keys = unusedKeys(spot.keys);
+  async inject(context) {
+    const { cluster, placeRequests, tombstones, wait } = context;
+    const keys = unusedKeys(placeRequests.keys);
     const write = async (topic: string, partitions: readonly number[]): Promise<void> => {
       const messages = partitions.map((partition) => ({
         partition,
@@ -23,8 +23,9 @@ export const tombstone: Fault = {
     };
     // The tombstones precede the test's own messages. Otherwise the test could pass before the service crashes.
     let writing: Promise<void> | undefined;
-    if (scene.moment === 'first') scene.onTopic((topic, count) => (writing = write(topic, [...Array(count).keys()])));
-    await scene.strike({
+    if (context.moment === 'first')
+      context.onTopic((topic, count) => (writing = write(topic, [...Array(count).keys()])));
+    await context.strike({
       async hold({ subject, partitions }) {
         await writing;
         // A consumer that begins at the end would miss those.

@@ -5,11 +5,11 @@ import { TRANSACTION_COMMITS } from '../places/request-kinds.js';
 
 export const transactionExpired: Fault = {
   name: 'transaction-expired',
-  site: TRANSACTION_COMMITS,
+  requestKind: TRANSACTION_COMMITS,
   describe: ({ client, subject }) =>
     `A transaction of ${client} with the ${subject} expired just before its commit, and was aborted.`,
-  async inject(scene) {
-    await scene.strike({ hold: ({ subject }) => scene.cluster.expireTransaction(subject) });
+  async inject(context) {
+    await context.strike({ hold: ({ subject }) => context.cluster.expireTransaction(subject) });
   },
   hasRecovered: hasResumedTransactions,
 };

@@ -8,14 +8,14 @@ import { acksAt, WRITES } from '../places/request-kinds.js';
 
 export const writeDenied: Fault = {
   name: 'write-denied',
-  site: WRITES,
+  requestKind: WRITES,
   isOptional: true,
   choosesPartition: true,
-  obstacle: (spot) => (acksAt(spot) === 0 ? 'with acks=0 the producer learns of no error' : null),
+  obstacle: (placeRequests) => (acksAt(placeRequests) === 0 ? 'with acks=0 the producer learns of no error' : null),
   describe: ({ client, subject }) =>
     `One write of ${client} to ${subject} got TOPIC_AUTHORIZATION_FAILED, which clients do not retry.`,
-  async inject(scene) {
-    await scene.strike({ error: 'TOPIC_AUTHORIZATION_FAILED' });
+  async inject(context) {
+    await context.strike({ error: 'TOPIC_AUTHORIZATION_FAILED' });
   },
   hasRecovered: hasWrittenAgain,
 };

@@ -1,5 +1,5 @@
 /** One write gets a retriable error, and later ones pass. It exposes a changed order, and missing retries. */
-import type { Caught, Fault, Scene } from './fault.js';
+import type { Caught, Fault, FaultContext } from './fault.js';
 import { hasWrittenAgain } from './recovery.js';
 import { WRITES } from '../places/request-kinds.js';
 import { refusalAt } from './refusal.js';
@@ -9,15 +9,15 @@ const DELAY_MS = 150;
 
 export const writeRefused: Fault = {
   name: 'write-refused',
-  site: WRITES,
+  requestKind: WRITES,
   choosesPartition: true,
   describe: ({ client, subject }) =>
     `One write of ${client} to ${subject} was refused with a retriable error, and later ones passed.`,
-  async inject(scene) {
-    const refusal = refusalAt(scene.spot);
+  async inject(context) {
+    const refusal = refusalAt(context.placeRequests);
     const when = async (request: Caught): Promise<boolean> =>
-      (await refusal.when?.(request)) === true && !(await beginsSequence(scene, request));
-    await scene.strike({ ...refusal, when, delayMs: DELAY_MS });
+      (await refusal.when?.(request)) === true && !(await beginsSequence(context, request));
+    await context.strike({ ...refusal, when, delayMs: DELAY_MS });
   },
   hasRecovered: hasWrittenAgain,
 };
@@ -26,8 +26,11 @@ export const writeRefused: Fault = {
  * Whether this is the first of several batches of an idempotent producer. Kafka takes any sequence number from a
  * producer that it does not know yet, so the second could overtake it however careful the service is.
  */
-async function beginsSequence({ spot, record }: Scene, { clientId, subject, partitions }: Caught): Promise<boolean> {
-  const quiet = spot.visits.flatMap(({ request, subject: topic }) =>
+async function beginsSequence(
+  { placeRequests, record }: FaultContext,
+  { clientId, subject, partitions }: Caught,
+): Promise<boolean> {
+  const quiet = placeRequests.occurrences.flatMap(({ request, subject: topic }) =>
     request.batches.filter((at) => at.topic === topic),
   );
   const continued = partitions.filter(

@@ -1,6 +1,6 @@
 /** The moments at which a fault can strike: the first message of its place, a middle one, or the last. */
 import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
-import type { Site, Spot } from './request-kinds.js';
+import type { RequestKind, PlaceRequests } from './request-kinds.js';
 import { sum } from '../recording.js';
 
 export const LATER_MOMENTS = ['middle', 'last'] as const;
@@ -17,7 +17,7 @@ interface Part {
 /**
  * The returned function takes the requests of one place in their order, and says how far the client has come with each.
  */
-export function createMeter({ progress }: Site): (parts: readonly Part[]) => number {
+export function createMeter({ progress }: RequestKind): (parts: readonly Part[]) => number {
   const offsets = new Map<string, number>();
   let count = 0;
   return (parts) => {
@@ -28,43 +28,48 @@ export function createMeter({ progress }: Site): (parts: readonly Part[]) => num
 }
 
 /** How far the client had come with each of its requests in the quiet run. */
-function courseOf(site: Site, { visits }: Spot): number[] {
+function courseOf(requestKind: RequestKind, { occurrences }: PlaceRequests): number[] {
   const byRequest = new Map<object, Part[]>();
-  for (const { request, subject, messages } of visits) {
+  for (const { request, subject, messages } of occurrences) {
     const parts = byRequest.get(request) ?? [];
     byRequest.set(request, parts);
-    if (site.progress === 'messages') parts.push({ topic: subject, partition: 0, offset: null, count: messages });
+    if (requestKind.progress === 'messages')
+      parts.push({ topic: subject, partition: 0, offset: null, count: messages });
     else if (parts.length === 0) {
       const delivered = request.delivered.filter(({ topic }) => topic === subject);
       const ends = [...request.commits, ...delivered.map((range) => ({ ...range, offset: range.to }))];
       parts.push(...ends.map((end) => ({ ...end, count: 0 })));
     }
   }
-  return [...byRequest.values()].map(createMeter(site));
+  return [...byRequest.values()].map(createMeter(requestKind));
 }
 
 /** A fault strikes the first request with which the client has come this far. */
-export function thresholdOf(site: Site, spot: Spot, moment: Moment): number {
-  const course = moment === 'first' ? [] : courseOf(site, spot);
+export function thresholdOf(requestKind: RequestKind, placeRequests: PlaceRequests, moment: Moment): number {
+  const course = moment === 'first' ? [] : courseOf(requestKind, placeRequests);
   const end = course.at(-1) ?? 0;
   // Offsets may go on from the test before.
-  const start = spot.test !== undefined && site.progress === 'offsets' ? (course[0] ?? 0) : 0;
+  const start = placeRequests.test !== undefined && requestKind.progress === 'offsets' ? (course[0] ?? 0) : 0;
   return moment === 'middle' ? Math.floor((start + end) / 2) + 1 : end;
 }
 
 /** The request of the quiet run that a fault at this moment would have struck. */
-export function requestAt(site: Site, spot: Spot, moment: Moment): ClientRequest | undefined {
-  if (moment === 'first') return spot.visits[0]?.request;
-  const threshold = thresholdOf(site, spot, moment);
-  const requests = [...new Set(spot.visits.map(({ request }) => request))];
-  return requests[courseOf(site, spot).findIndex((reached) => reached >= threshold)];
+export function requestAt(
+  requestKind: RequestKind,
+  placeRequests: PlaceRequests,
+  moment: Moment,
+): ClientRequest | undefined {
+  if (moment === 'first') return placeRequests.occurrences[0]?.request;
+  const threshold = thresholdOf(requestKind, placeRequests, moment);
+  const requests = [...new Set(placeRequests.occurrences.map(({ request }) => request))];
+  return requests[courseOf(requestKind, placeRequests).findIndex((reached) => reached >= threshold)];
 }
 
 /** Those that fall on a request of their own. With all messages in one batch there is none. */
-export function laterMomentsAt(site: Site, spot: Spot): Moment[] {
-  const course = courseOf(site, spot);
+export function laterMomentsAt(requestKind: RequestKind, placeRequests: PlaceRequests): Moment[] {
+  const course = courseOf(requestKind, placeRequests);
   const [middle = 0, last = 0] = LATER_MOMENTS.map((moment) => {
-    const threshold = thresholdOf(site, spot, moment);
+    const threshold = thresholdOf(requestKind, placeRequests, moment);
     return course.findIndex((reached) => reached >= threshold);
   });
   return LATER_MOMENTS.filter((moment) => (moment === 'middle' ? middle > 0 && middle < last : last > 0));

@@ -10,11 +10,11 @@ import {
   succeeded,
   textIn,
   writesOf,
-  type Traffic,
+  type Recording,
 } from '../recording.js';
 
 /** What one request did with one topic, group or transactional id. */
-export interface Visit {
+export interface Occurrence {
   readonly request: ClientRequest;
   readonly subject: string;
   /** Null: the subject is not a topic. */
@@ -22,13 +22,13 @@ export interface Visit {
   readonly messages: number;
 }
 
-/** All visits of one client to one subject in a quiet run. */
-export interface Spot {
-  readonly visits: readonly Visit[];
-  /** The label of the test to which the visits and `own` are limited. Absent: they are those of all tests. */
+/** The requests of one client about one subject in a quiet run. */
+export interface PlaceRequests {
+  readonly occurrences: readonly Occurrence[];
+  /** The label of the test to which the occurrences and `own` are limited. Absent: they are those of all tests. */
   readonly test?: string;
-  /** Of that whole run. */
-  readonly traffic: Traffic;
+  /** The whole quiet run. */
+  readonly recording: Recording;
   /** Its requests of the service, or all of them if the drill has no service. */
   readonly own: readonly ClientRequest[];
   /** Undefined: the subject is not a topic. */
@@ -39,18 +39,19 @@ export interface Spot {
   readonly messages: ReadonlyMap<number | null, number>;
 }
 
-export interface Site {
+/** The requests at which a fault can strike, such as writes or commits. */
+export interface RequestKind {
   readonly api: readonly string[];
   /** The member of `RequestFault` that selects the subject. */
   readonly subject: 'topic' | 'group' | 'transactionalId';
   /** What shows how far a client has come. */
   readonly progress: 'messages' | 'offsets' | 'requests';
-  /** Why a fault of this site has no place. */
+  /** Why a fault has no place if the test sends no such request. */
   readonly absence: string;
   /** Few tests have it, so a report does not mention that it is absent. */
   readonly isRare?: true;
-  visits(traffic: Traffic): Visit[];
-  /** The subjects of a request that waits at a broker. Empty: it does not belong to the site. */
+  occurrences(recording: Recording): Occurrence[];
+  /** The subjects of a request that waits at a broker. Empty: it is not of this kind. */
   subjectsOf(request: Pick<ClientRequest, 'request'> & { readonly partitions: readonly NamedOffset[] }): string[];
 }
 
@@ -59,24 +60,24 @@ interface NamedOffset {
   readonly offset: number | null;
 }
 
-export const WRITES: Site = {
+export const WRITES: RequestKind = {
   api: ['Produce'],
   subject: 'topic',
   progress: 'messages',
   absence: 'no client writes messages',
-  visits: (traffic) =>
-    writesOf(traffic)
+  occurrences: (recording) =>
+    writesOf(recording)
       .filter(({ error }) => error === null)
       .map(({ request, topic, partition, count }) => ({ request, subject: topic, partition, messages: count })),
   subjectsOf: ({ partitions }) => partitions.map(({ topic }) => topic),
 };
 
-export const READS: Site = {
+export const READS: RequestKind = {
   api: ['Fetch'],
   subject: 'topic',
   progress: 'offsets',
   absence: 'no client reads messages',
-  visits: ({ requests }) =>
+  occurrences: ({ requests }) =>
     requests.flatMap((request) =>
       request.delivered.map(({ topic, partition, from, to }) => ({
         request,
@@ -89,22 +90,22 @@ export const READS: Site = {
 };
 
 /** Reads of clients as members of a group. One with the same id may read other topics by assignment. */
-export const GROUP_READS: Site = {
+export const GROUP_READS: RequestKind = {
   ...READS,
   absence: 'no member of a group reads messages',
-  visits(traffic) {
+  occurrences(recording) {
     const key = ({ clientId }: ClientRequest, name: string): string => JSON.stringify([clientId, name]);
     const joined = new Set(
-      traffic.requests.filter(isSignOfLife).map((request) => key(request, textIn(request, 'groupId'))),
+      recording.requests.filter(isSignOfLife).map((request) => key(request, textIn(request, 'groupId'))),
     );
     const subscribed = new Set(
-      traffic.requests.flatMap((request) =>
+      recording.requests.flatMap((request) =>
         topicsByGroup(request).flatMap(([group, topic]) =>
           joined.has(key(request, group)) ? [key(request, topic)] : [],
         ),
       ),
     );
-    return READS.visits(traffic).filter(({ request, subject }) => subscribed.has(key(request, subject)));
+    return READS.occurrences(recording).filter(({ request, subject }) => subscribed.has(key(request, subject)));
   },
 };
 
@@ -126,28 +127,28 @@ function topicsByGroup({ api, request, commits }: ClientRequest): (readonly [gro
 }
 
 /** Some clients commit the offset 0 before they have read anything. That does not count. */
-export const COMMITS: Site = {
+export const COMMITS: RequestKind = {
   api: COMMIT_APIS,
   subject: 'group',
   progress: 'offsets',
   absence: 'no client commits offsets',
-  visits: ({ requests }) =>
+  occurrences: ({ requests }) =>
     requests
       .filter((request) => isCommit(request) && succeeded(request))
-      .flatMap((request) => visitsOf(COMMITS, request, request.commits)),
+      .flatMap((request) => occurrencesOf(COMMITS, request, request.commits)),
   subjectsOf: (request) =>
     request.partitions.some(({ offset }) => (offset ?? 0) > 0) ? [textIn(request, 'groupId')] : [],
 };
 
-export const TRANSACTION_COMMITS: Site = {
+export const TRANSACTION_COMMITS: RequestKind = {
   api: ['EndTxn'],
   subject: 'transactionalId',
   progress: 'requests',
   absence: 'no client commits a transaction',
-  visits: ({ requests }) =>
+  occurrences: ({ requests }) =>
     requests
       .filter((request) => request.api === 'EndTxn' && succeeded(request))
-      .flatMap((request) => visitsOf(TRANSACTION_COMMITS, request, [])),
+      .flatMap((request) => occurrencesOf(TRANSACTION_COMMITS, request, [])),
   subjectsOf: (request) => (request.request['committed'] === true ? [textIn(request, 'transactionalId')] : []),
 };
 
@@ -161,16 +162,16 @@ interface Acknowledging {
 }
 
 /** A member of a share group accepts or rejects messages, in a request of its own or with its next fetch. */
-export const ACCEPTANCES: Site = {
+export const ACCEPTANCES: RequestKind = {
   api: ['ShareFetch', 'ShareAcknowledge'],
   subject: 'group',
   progress: 'requests',
   absence: 'no member of a share group accepts messages',
   isRare: true,
-  visits: ({ requests }) =>
+  occurrences: ({ requests }) =>
     requests
       .filter((request) => finishedBy(request).length > 0 && succeeded(request))
-      .flatMap((request) => visitsOf(ACCEPTANCES, request, [])),
+      .flatMap((request) => occurrencesOf(ACCEPTANCES, request, [])),
   subjectsOf(request) {
     const { topics = [] } = request.request as Acknowledging;
     const batches = topics.flatMap(({ partitions }) => partitions).flatMap((each) => each.acknowledgementBatches);
@@ -180,12 +181,16 @@ export const ACCEPTANCES: Site = {
   },
 };
 
-function visitsOf(site: Site, request: ClientRequest, partitions: readonly NamedOffset[]): Visit[] {
-  const subjects = site.subjectsOf({ request: request.request, partitions });
+function occurrencesOf(
+  requestKind: RequestKind,
+  request: ClientRequest,
+  partitions: readonly NamedOffset[],
+): Occurrence[] {
+  const subjects = requestKind.subjectsOf({ request: request.request, partitions });
   return subjects.map((subject) => ({ request, subject, partition: null, messages: 0 }));
 }
 
 /** The `acks` of the first write: -1 (all), 0 or 1. */
-export function acksAt({ visits }: Spot): number {
-  return Number(visits[0]?.request.request['acks']);
+export function acksAt({ occurrences }: PlaceRequests): number {
+  return Number(occurrences[0]?.request.request['acks']);
 }

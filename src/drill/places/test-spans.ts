@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
 import { labelOf, type Naming } from './names.js';
-import type { TestSpan, Traffic } from '../recording.js';
+import type { TestSpan, Recording } from '../recording.js';
 
 const MAX_KEY_LENGTH = 100;
 
@@ -14,13 +14,13 @@ export function innermostOf<Test extends { readonly name: string }>(running: rea
 }
 
 /** Several only if they ran side by side. */
-function testsAt({ tests = [] }: Pick<Traffic, 'tests'>, at: number): TestSpan[] {
+function testsAt({ tests = [] }: Pick<Recording, 'tests'>, at: number): TestSpan[] {
   return innermostOf(tests.filter(({ startedAt, endedAt }) => startedAt <= at && at <= endedAt));
 }
 
 /** Null: it is a time of set-up, or no launcher has marked the tests. */
-export function testNameAt(traffic: Pick<Traffic, 'tests'>, at: number): string | null {
-  const names = testsAt(traffic, at).map(({ name }) => name);
+export function testNameAt(recording: Pick<Recording, 'tests'>, at: number): string | null {
+  const names = testsAt(recording, at).map(({ name }) => name);
   return names.length === 0 ? null : names.join(' or ');
 }
 
@@ -32,13 +32,13 @@ export function timeOfWork({ at, answeredAt, delivered }: ClientRequest): number
 /** By the name of the test. What happened between the tests is left out. */
 export function byTest<Item>(
   items: readonly Item[],
-  traffic: Pick<Traffic, 'tests'>,
+  recording: Pick<Recording, 'tests'>,
   requestOf: (item: Item) => ClientRequest,
 ): Map<string, Item[]> {
   const groups = new Map<string, Item[]>();
   for (const item of items) {
     const request = requestOf(item);
-    for (const { name } of testsAt(traffic, timeOfWork(request))) {
+    for (const { name } of testsAt(recording, timeOfWork(request))) {
       const group = groups.get(name) ?? [];
       groups.set(name, group);
       group.push(item);
@@ -69,7 +69,7 @@ export function keysOfTests(labels: Iterable<string>): Map<string, string> {
  * A quiet run without the tests that did not begin in another run. The time after a test counts as part of it, since
  * its work may go on. In doubt a request stays: all tests of one pattern stay if one has begun.
  */
-export function withoutUnbegun(quiet: Traffic, run: Traffic, naming: Naming): Traffic {
+export function withoutUnbegun(quiet: Recording, run: Recording, naming: Naming): Recording {
   const { tests = [] } = quiet;
   const labelOfTest = ({ name }: TestSpan): string => labelOf(naming, name);
   const known = new Set(tests.map(labelOfTest));

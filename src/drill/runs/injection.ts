@@ -1,4 +1,4 @@
-/** One fault at work in one run: it sets the fault's traps at its place, and notes when they struck. */
+/** One fault at work in one run: it disturbs the requests at the fault's place, and notes when it struck. */
 import { must } from '../../errors/assert.js';
 import type { CaughtRequest } from '../../broker/faults/fault-messages.js';
 import type { Cluster } from '../../cluster/cluster.js';
@@ -7,20 +7,20 @@ import { ClusterError } from '../../errors/errors.js';
 import { Date } from '../../time/real-time.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
-import type { Caught, Scene, Sprung, Stage, Trap } from '../faults/fault.js';
+import type { Caught, FaultContext, FiredFault, RecordedCluster, Disturbance } from '../faults/fault.js';
 import { createMeter, thresholdOf, type Moment } from '../places/moments.js';
 import { createLabeller, labelOf } from '../places/names.js';
-import { labellerFor, labellerInTest, type Namings, type Step } from '../places/plan.js';
-import type { Owns, Service } from './service.js';
-import type { Spot, Visit } from '../places/request-kinds.js';
-import { sleep } from './sleep.js';
-import { Supervisor } from './supervisor.js';
+import { labellerFor, labellerInTest, type Namings, type Step } from '../plan/plan.js';
+import type { Owns, Service } from '../service/service.js';
+import type { PlaceRequests, Occurrence } from '../places/request-kinds.js';
+import { sleep } from '../sleep.js';
+import { Supervisor } from '../service/supervisor.js';
 import type { TestMarks } from './test-marks.js';
 import { timeOfWork } from '../places/test-spans.js';
 import type { TopicWatch } from './topic-watch.js';
 import type { Hit } from '../recording.js';
 
-/** A Fetch that already waits at a broker passes a new trap by. Clients let it wait for 500 ms by default. */
+/** A Fetch that already waits at a broker escapes a new disturbance. Clients let it wait for 500 ms by default. */
 const WAITING_FETCH_MS = 600;
 
 export interface Assignment {
@@ -29,14 +29,14 @@ export interface Assignment {
   readonly outageMs: number;
 }
 
-export class Injection implements Scene {
+export class Injection implements FaultContext {
   readonly cluster: Cluster;
   readonly store: MetadataStore;
   readonly record: RequestRecord;
-  readonly spot: Spot;
+  readonly placeRequests: PlaceRequests;
   readonly moment: Moment;
   readonly outageMs: number;
-  readonly wait: Scene['wait'];
+  readonly wait: FaultContext['wait'];
   readonly tombstones = new Map<number, number>();
   readonly owns: Owns | null;
   unmet: string | null = null;
@@ -50,36 +50,41 @@ export class Injection implements Scene {
   readonly #ended = new AbortController();
   /** What must settle before the cluster is used again. */
   readonly #running: Promise<unknown>[] = [];
-  readonly #handles: Sprung['handle'][] = [];
+  readonly #handles: FiredFault['handle'][] = [];
   #onNewTopic: (name: string, partitions: number) => void = () => undefined;
   #onArmed: () => void = () => undefined;
   /** These two limit a place to its test. */
   #isInTest: () => boolean = () => true;
   #since = 0;
 
-  constructor({ cluster, store, record }: Stage, topics: TopicWatch, assignment: Assignment, service: Service | null) {
+  constructor(
+    { cluster, store, record }: RecordedCluster,
+    topics: TopicWatch,
+    assignment: Assignment,
+    service: Service | null,
+  ) {
     this.#supervisor = service && new Supervisor(cluster, record, service);
     this.owns = service?.owns ?? null;
     this.cluster = cluster;
     this.store = store;
     this.record = record;
-    this.spot = assignment.step.spot;
+    this.placeRequests = assignment.step.placeRequests;
     this.moment = assignment.step.place.moment;
     this.outageMs = assignment.outageMs;
     this.wait = { signal: this.#ended.signal, timeoutMs: MAX_DELAY_MS };
     this.#assignment = assignment;
     this.#topics = topics;
     const { fault, place } = assignment.step;
-    const inTest = labellerInTest(fault.site, assignment.namings);
+    const inTest = labellerInTest(fault.requestKind, assignment.namings);
     this.#label =
       place.test === undefined
-        ? labellerFor(fault.site, assignment.namings, topics)
+        ? labellerFor(fault.requestKind, assignment.namings, topics)
         : (name) => inTest(place.client, name);
     // In a test, a topic with a random name is recognized only by the requests for it.
     const isTopic = (name: string): boolean =>
       place.test === undefined ? this.#isSubject(name) : name === place.subject && this.#isInTest();
     topics.onTopic = ({ name, numPartitions }) => {
-      if (fault.site.subject === 'topic' && isTopic(name)) this.#onNewTopic(name, numPartitions);
+      if (fault.requestKind.subject === 'topic' && isTopic(name)) this.#onNewTopic(name, numPartitions);
     };
   }
 
@@ -95,19 +100,19 @@ export class Injection implements Scene {
   }
 
   /**
-   * Resolves once the command may start. The traps of a place in one test are set when that begins, and it waits for
-   * them.
+   * Resolves once the command may start. A place in one test is disturbed only when that test begins, and the test
+   * waits until the disturbance is in force.
    */
   async begin(tests?: TestMarks): Promise<void> {
-    if (this.spot.test === undefined || tests === undefined) return this.#arm();
+    if (this.placeRequests.test === undefined || tests === undefined) return this.#arm();
     const { namings, step } = this.#assignment;
     const label = createLabeller(namings.test);
     tests.onBegin = async (name) => {
-      if (label(name) !== this.spot.test || this.wait.signal.aborted) return;
+      if (label(name) !== this.placeRequests.test || this.wait.signal.aborted) return;
       this.#isInTest = () => tests.running.includes(name);
       this.#since = Date.now();
       await this.#arm();
-      if (step.fault.site.api.includes('Fetch')) await this.#track(this.sleep(WAITING_FETCH_MS));
+      if (step.fault.requestKind.api.includes('Fetch')) await this.#track(this.sleep(WAITING_FETCH_MS));
     };
   }
 
@@ -127,28 +132,31 @@ export class Injection implements Scene {
     await Promise.all(this.#running);
   }
 
-  async watch(trap: Trap): Promise<Sprung> {
-    const { request, handle } = await this.#set(() => this.#faultOf(trap));
+  async watch(disturbance: Disturbance): Promise<FiredFault> {
+    const { request, handle } = await this.#set(() => this.#faultOf(disturbance));
     return { request: this.#caught(request) ?? { ...request, subject: '' }, handle };
   }
 
-  intercept({ when, ...rest }: RequestFault): ReturnType<Scene['intercept']> {
+  intercept({ when, ...rest }: RequestFault): ReturnType<FaultContext['intercept']> {
     return this.#set(() => ({
       ...rest,
       when: (each) => this.#isInTest() && this.supervisor.owns(each) && (when?.(each) ?? true),
     }));
   }
 
-  async visits(): Promise<Visit[]> {
-    const { fault, spot } = this.#assignment.step;
-    const visits = fault.site.visits({ ...spot.traffic, requests: await this.supervisor.requests() });
-    return visits.filter(
+  async occurrences(): Promise<Occurrence[]> {
+    const { fault, placeRequests } = this.#assignment.step;
+    const occurrences = fault.requestKind.occurrences({
+      ...placeRequests.recording,
+      requests: await this.supervisor.requests(),
+    });
+    return occurrences.filter(
       ({ request, subject }) =>
         timeOfWork(request) >= this.#since && this.#isInTest() && this.#isClient(request) && this.#isSubject(subject),
     );
   }
 
-  async #set(faultOf: () => RequestFault): ReturnType<Scene['intercept']> {
+  async #set(faultOf: () => RequestFault): ReturnType<FaultContext['intercept']> {
     for (;;) {
       const handle = await this.cluster.disturbRequests(faultOf());
       this.#handles.push(handle);
@@ -156,21 +164,21 @@ export class Injection implements Scene {
       try {
         return { request: await handle.fired(this.wait), handle };
       } catch (error) {
-        // Many tests begin with a reset, which ends the trap. It is then set again.
+        // Many tests begin with a reset, which ends the disturbance. It is then set again.
         if (this.wait.signal.aborted || handle.hits > 0 || handle.left > 0) throw error;
       }
     }
   }
 
-  async strike(trap: Trap): Promise<Sprung> {
-    const { hold } = trap;
+  async strike(disturbance: Disturbance): Promise<FiredFault> {
+    const { hold } = disturbance;
     let done: (held: Promise<unknown>) => void = () => undefined;
     const held = new Promise((resolve) => (done = resolve));
     // The news of a hit takes a moment. Until then the request waits, or the test could fail before the fault counts.
     let onMarked: () => void = () => undefined;
     const marked = new Promise<void>((resolve) => (onMarked = resolve));
-    const sprung = await this.watch({
-      ...trap,
+    const fired = await this.watch({
+      ...disturbance,
       ...(hold !== undefined && {
         hold(request) {
           done(hold(request));
@@ -178,12 +186,12 @@ export class Injection implements Scene {
         },
       }),
     }).finally(onMarked);
-    this.mark(sprung, this.#assignment.step.fault.site.subject === 'group' ? sprung.request.subject : null);
+    this.mark(fired, this.#assignment.step.fault.requestKind.subject === 'group' ? fired.request.subject : null);
     if (hold !== undefined) await held;
-    return sprung;
+    return fired;
   }
 
-  mark({ request, handle }: Parameters<Scene['mark']>[0], group: string | null): void {
+  mark({ request, handle }: Parameters<FaultContext['mark']>[0], group: string | null): void {
     const { broker, clientId, listener, subject } = request;
     // A Fetch may have waited for long.
     const at = request.api === 'Fetch' ? Date.now() : request.at;
@@ -203,7 +211,8 @@ export class Injection implements Scene {
   onTopic(act: (name: string, partitions: number) => Promise<void>): void {
     const actIfThere = async (name: string, partitions: number): Promise<void> => {
       // The watch also has the topics that earlier tests have deleted.
-      if (this.spot.test === undefined || (await this.store.getTopic(name)) !== undefined) await act(name, partitions);
+      if (this.placeRequests.test === undefined || (await this.store.getTopic(name)) !== undefined)
+        await act(name, partitions);
     };
     this.#onNewTopic = (name, partitions) => void this.#track(actIfThere(name, partitions));
     for (const topic of this.#topics.topics) this.#topics.onTopic(topic);
@@ -213,16 +222,16 @@ export class Injection implements Scene {
     return sleep(ms, this.wait.signal);
   }
 
-  #faultOf({ when, hold, ...effects }: Trap): RequestFault {
+  #faultOf({ when, hold, ...effects }: Disturbance): RequestFault {
     const { namings, step } = this.#assignment;
     const { client, subject, partition, offset } = step.place;
-    const { site } = step.fault;
+    const { requestKind } = step.fault;
     const isDue = this.#timer();
     return {
-      api: site.api,
+      api: requestKind.api,
       // Known names spare the other requests the way through this thread.
       ...(client !== '' && namings.client.stable.has(client) && { clientId: client }),
-      ...(namings[site.subject].stable.has(subject) && { [site.subject]: subject }),
+      ...(namings[requestKind.subject].stable.has(subject) && { [requestKind.subject]: subject }),
       ...(partition !== null && { partition }),
       ...(offset !== null && { offset }),
       ...effects,
@@ -236,18 +245,18 @@ export class Injection implements Scene {
 
   /** The returned function takes each request at the place, and says whether the moment has come. */
   #timer(): (request: Caught) => boolean {
-    const { fault, spot } = this.#assignment.step;
-    const threshold = fault.moments === undefined ? thresholdOf(fault.site, spot, this.moment) : 0;
-    const meter = createMeter(fault.site);
+    const { fault, placeRequests } = this.#assignment.step;
+    const threshold = fault.moments === undefined ? thresholdOf(fault.requestKind, placeRequests, this.moment) : 0;
+    const meter = createMeter(fault.requestKind);
     return ({ partitions, subject }) =>
-      meter(partitions.filter(({ topic }) => fault.site.subject !== 'topic' || topic === subject)) >= threshold;
+      meter(partitions.filter(({ topic }) => fault.requestKind.subject !== 'topic' || topic === subject)) >= threshold;
   }
 
   /** Null: the request is not at the place. */
   #caught(request: CaughtRequest): Caught | null {
     if (this.owns?.(request) === false) return null;
-    if (this.spot.test !== undefined && !(this.#isInTest() && this.#isClient(request))) return null;
-    const subject = this.#assignment.step.fault.site.subjectsOf(request).find((name) => this.#isSubject(name));
+    if (this.placeRequests.test !== undefined && !(this.#isInTest() && this.#isClient(request))) return null;
+    const subject = this.#assignment.step.fault.requestKind.subjectsOf(request).find((name) => this.#isSubject(name));
     return subject !== undefined && this.#isClient(request) ? { ...request, subject } : null;
   }
 

@@ -5,14 +5,14 @@ import { ClusterError, invalid } from '../../errors/errors.js';
 import type { TopicInfo } from '../../metadata/model.js';
 import { Date } from '../../time/real-time.js';
 import type { WakingClock } from './clock.js';
-import type { Stage } from '../faults/fault.js';
+import type { RecordedCluster } from '../faults/fault.js';
 import { Injection, type Assignment } from './injection.js';
-import { idOfStep } from '../places/schedule.js';
-import type { Service } from './service.js';
-import { sleep } from './sleep.js';
+import { idOfStep } from '../plan/schedule.js';
+import type { Service } from '../service/service.js';
+import { sleep } from '../sleep.js';
 import type { TestMarks } from './test-marks.js';
 import { TopicWatch } from './topic-watch.js';
-import { hasOpenTransaction, isCompacted, lastProgressAt, type Traffic } from '../recording.js';
+import { hasOpenTransaction, isCompacted, lastProgressAt, type Recording } from '../recording.js';
 import type { Trial } from '../verdicts/verdict.js';
 
 /** A running cluster, and the test that uses it. */
@@ -93,29 +93,29 @@ export class Rehearsals {
     const rig = await this.#prepare();
     const { cluster, tests } = rig;
     tests?.clear();
-    const stage = { cluster, store: cluster.store(), record: await cluster.recordRequests() };
-    const watch = new TopicWatch(stage.store, this.#topics);
+    const recorded = { cluster, store: cluster.store(), record: await cluster.recordRequests() };
+    const watch = new TopicWatch(recorded.store, this.#topics);
     const run = rig.prepare(assignment === null ? 'quiet' : idOfStep(assignment.step));
-    const injection = assignment && new Injection(stage, watch, assignment, run.service);
+    const injection = assignment && new Injection(recorded, watch, assignment, run.service);
     const finish = (): Promise<unknown> => Promise.all([injection?.end(), run.service?.stop()]);
     try {
       await injection?.begin(tests);
       this.#checkGoesOn();
       const overdue = (ended: AbortSignal): Promise<void> =>
-        untilOverdue(stage, injection, { ...limits, clock: this.#clock }, ended);
+        untilOverdue(recorded, injection, { ...limits, clock: this.#clock }, ended);
       const { end, output, outputFile, hasOwnCluster, ...times } = await this.#test(run, overdue);
       // The fault's last steps may still be under way, but they have come too late.
       const outcome = injection?.outcome() ?? { hit: null, trouble: null, remarks: [] };
       const findings = cluster.findings();
-      const calls = stage.record.calls();
+      const calls = recorded.record.calls();
       await finish();
       this.#checkGoesOn();
       if (injection === null) run.service?.check((problem) => invalid(problem, { output, outputFile }));
-      const requests = await this.#requestsUntil(times.endedAt, stage);
+      const requests = await this.#requestsUntil(times.endedAt, recorded);
       const keys = await keysIn(cluster, assignment === null ? watch.topics.filter(isCompacted) : []);
-      const traffic = {
+      const recording = {
         requests,
-        isCut: stage.record.isCut,
+        isCut: recorded.record.isCut,
         calls,
         serviceStarts: run.service?.starts,
         topics: watch.topics,
@@ -125,17 +125,19 @@ export class Rehearsals {
       };
       // A test that breaks may leave clients behind. They do not find the next cluster.
       this.#isReusable = end === 'passed';
-      return { end, output, outputFile, hasOwnCluster, traffic, findings, ...outcome };
+      return { end, output, outputFile, hasOwnCluster, recording, findings, ...outcome };
     } finally {
       await finish();
-      await Promise.allSettled([stage.record.stop(), stage.store.close()]);
+      await Promise.allSettled([recorded.record.stop(), recorded.store.close()]);
     }
   }
 
   async #test(
     run: Run,
     overdue: (ended: AbortSignal) => Promise<void>,
-  ): Promise<Pick<Trial, 'end' | 'output' | 'outputFile' | 'hasOwnCluster'> & Pick<Traffic, 'startedAt' | 'endedAt'>> {
+  ): Promise<
+    Pick<Trial, 'end' | 'output' | 'outputFile' | 'hasOwnCluster'> & Pick<Recording, 'startedAt' | 'endedAt'>
+  > {
     const ended = new AbortController();
     const abort = (): void => ended.abort();
     this.#signal.addEventListener('abort', abort);
@@ -152,7 +154,7 @@ export class Rehearsals {
   }
 
   /** A test may see the messages of a transaction, and end, before the commit has its response and is recorded. */
-  async #requestsUntil(endedAt: number, { record }: Stage): Promise<Traffic['requests']> {
+  async #requestsUntil(endedAt: number, { record }: RecordedCluster): Promise<Recording['requests']> {
     for (let looks = 1; ; looks += 1) {
       const requests = (await record.requests()).filter(({ at }) => at <= endedAt);
       if (looks === LAST_COMMIT.looks || !hasOpenTransaction(requests)) return requests;
@@ -216,7 +218,7 @@ async function keysIn(cluster: Cluster, topics: readonly TopicInfo[]): Promise<M
 
 /** Resolves once the run must end. A fault in progress, and a group that waits for a member, count as progress. */
 async function untilOverdue(
-  { store, record }: Stage,
+  { store, record }: RecordedCluster,
   injection: Injection | null,
   { timeoutMs, patienceMs, clock }: Limits & { clock: WakingClock },
   signal: AbortSignal,

@@ -6,7 +6,7 @@ import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
 import { counted } from '../../text/words.js';
 import { add } from '../evidence/account.js';
 import { createLabeller, labelOf } from '../places/names.js';
-import type { Namings } from '../places/plan.js';
+import type { Namings } from '../plan/plan.js';
 import {
   lastingWrites,
   succeeded,
@@ -14,7 +14,7 @@ import {
   writesOf,
   type Aftermath,
   type Hit,
-  type Traffic,
+  type Recording,
   type Write,
   EPOCH_HEARTBEATS,
 } from '../recording.js';
@@ -53,7 +53,7 @@ const OF_ONE_CLIENT: readonly Action[] = ['doubled', 'resent', 'redelivered', 'r
 type Action = keyof typeof ACTIONS;
 
 interface Run {
-  readonly traffic: Traffic & { readonly hit?: Hit };
+  readonly recording: Recording & { readonly hit?: Hit };
   /** Of topics. */
   readonly label: (name: string) => string;
   readonly writes: readonly Write[];
@@ -77,7 +77,7 @@ interface Tally extends Count {
   readonly isRough: boolean;
 }
 
-export function firstDifference(run: Aftermath, quiet: Traffic, namings: Namings): Difference | null {
+export function firstDifference(run: Aftermath, quiet: Recording, namings: Namings): Difference | null {
   const faulty = runOf(run, namings);
   const usualRun = runOf(quiet, namings);
   // Many tests write the same message several times.
@@ -117,13 +117,13 @@ function clientOf({ clientId }: ClientRequest): string {
   return clientId === null || clientId === '' ? 'A client without an id' : `Client ${clientId}`;
 }
 
-function runOf(traffic: Traffic & { readonly hit?: Hit }, namings: Namings): Run {
+function runOf(recording: Recording & { readonly hit?: Hit }, namings: Namings): Run {
   const label = createLabeller(namings.topic);
-  for (const { name } of traffic.topics) label(name);
-  const writes = writesOf(traffic);
+  for (const { name } of recording.topics) label(name);
+  const writes = writesOf(recording);
   const copies = new Map<string, number>();
   for (const { topic, digests } of writes) for (const digest of digests) add(copies, `${label(topic)} ${digest}`, 1);
-  return { traffic, label, writes, copies };
+  return { recording, label, writes, copies };
 }
 
 /** Sorted by time. `usualCopies`: how often a message may be written before that is a repetition. */
@@ -139,7 +139,7 @@ function talliesOf(run: Run, namings: Namings, usualCopies: (message: string) =>
       : labelOf(namings.group, textIn(request, 'groupId'));
     return action === 'joined' ? who : `${action === 'refused' ? name : run.label(name)} ${who}`;
   };
-  return [...writesIn(run, usualCopies), ...readsIn(run.traffic), ...troublesIn(run.traffic)]
+  return [...writesIn(run, usualCopies), ...readsIn(run.recording), ...troublesIn(run.recording)]
     .filter(({ amount }) => amount > 0)
     .sort((one, other) => momentOf(one.request) - momentOf(other.request))
     .map((count) => {
@@ -150,8 +150,8 @@ function talliesOf(run: Run, namings: Namings, usualCopies: (message: string) =>
     });
 }
 
-function* writesIn({ traffic, label, writes }: Run, usualCopies: (message: string) => number): Generator<Count> {
-  const lasting = lastingWrites(traffic);
+function* writesIn({ recording, label, writes }: Run, usualCopies: (message: string) => number): Generator<Count> {
+  const lasting = lastingWrites(recording);
   for (const action of ['doubled', 'resent'] as const) {
     const copies = new Map<string, number>();
     for (const { topic, digests, request } of action === 'doubled' ? lasting : writes) {
@@ -166,7 +166,7 @@ function* writesIn({ traffic, label, writes }: Run, usualCopies: (message: strin
   for (const { topic, count, request } of lasting) yield { action: 'written', name: topic, request, amount: count };
 }
 
-function* readsIn({ requests }: Traffic): Generator<Count> {
+function* readsIn({ requests }: Recording): Generator<Count> {
   /** The latest offsets without a gap that each client has received. */
   const received = new Map<string, { from: number; to: number }>();
   const committed = new Map<string, number>();
@@ -189,7 +189,7 @@ function* readsIn({ requests }: Traffic): Generator<Count> {
 }
 
 /** The errors that the fault has injected are the fault, and no difference. */
-function* troublesIn({ requests }: Traffic): Generator<Count> {
+function* troublesIn({ requests }: Recording): Generator<Count> {
   for (const request of requests) {
     const { api, fault, closed } = request;
     const error = errorOf(request);

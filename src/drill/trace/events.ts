@@ -2,7 +2,7 @@
 import type { ClientRequest, DeliveredRange } from '../../broker/faults/recorded-requests.js';
 import { counted } from '../../text/words.js';
 import { append } from '../evidence/account.js';
-import { isLeave, textIn, writesOf, type Traffic } from '../recording.js';
+import { isLeave, textIn, writesOf, type Recording } from '../recording.js';
 import type { EventKind, TraceEvent } from './model.js';
 
 export type Hide = (text: string) => string;
@@ -59,7 +59,7 @@ export function keysText(keys: readonly (string | null)[], count: number, hide: 
 }
 
 /** A reset lets later messages have the same offsets. */
-export function createKeyFinder({ requests, calls = [] }: Pick<Traffic, 'requests' | 'calls'>): FindKeys {
+export function createKeyFinder({ requests, calls = [] }: Pick<Recording, 'requests' | 'calls'>): FindKeys {
   const written = new Map<string, { at: number; key: string | null }[]>();
   for (const { topic, partition, offset, keys = [], request } of writesOf({ requests })) {
     if (offset === null) continue;

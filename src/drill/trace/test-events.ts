@@ -4,7 +4,7 @@
  */
 import type { HelperCall } from '../../cluster/report/call-log.js';
 import { counted } from '../../text/words.js';
-import type { Traffic } from '../recording.js';
+import type { Recording } from '../recording.js';
 import { keysText, type Hide } from './events.js';
 import type { TraceEvent } from './model.js';
 
@@ -12,7 +12,7 @@ import type { TraceEvent } from './model.js';
 export type TestEvent = Pick<TraceEvent, 'at' | 'ms' | 'kind' | 'api' | 'text'>;
 
 export function testEventsOf(
-  run: Pick<Traffic, 'calls' | 'tests' | 'serviceStarts' | 'endedAt'>,
+  run: Pick<Recording, 'calls' | 'tests' | 'serviceStarts' | 'endedAt'>,
   hide: Hide,
 ): TestEvent[] {
   const { calls = [], tests = [], serviceStarts = [], endedAt } = run;

@@ -2,8 +2,8 @@
 import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
 import { createLabeller } from '../places/names.js';
 import type { DrillResult } from '../report.js';
-import { SERVICE_LISTENER } from '../runs/service.js';
-import type { Hit, Traffic } from '../recording.js';
+import { SERVICE_LISTENER } from '../service/service.js';
+import type { Hit, Recording } from '../recording.js';
 import type { Background, Trial } from '../verdicts/verdict.js';
 import { firstDifference } from './difference.js';
 import { bodiesOf, createKeyFinder, isIdle, kindOf, momentOf, textOf, type FindKeys, type Hide } from './events.js';
@@ -11,9 +11,9 @@ import { testEventsOf } from './test-events.js';
 import type { Heading, Lane, Mark, Trace, TraceEvent } from './model.js';
 
 /** The requests of one run at one cluster. */
-export type Recording = Pick<Traffic, 'requests' | 'endedAt' | 'isCut' | 'tests' | 'calls' | 'serviceStarts'>;
+export type TracedRun = Pick<Recording, 'requests' | 'endedAt' | 'isCut' | 'tests' | 'calls' | 'serviceStarts'>;
 
-interface Source extends Recording {
+interface Source extends TracedRun {
   /** The first request or call of its run. Programs take different times to start, which would shift two runs apart. */
   readonly startedAt: number;
   readonly isQuiet: boolean;
@@ -32,7 +32,7 @@ const NO_DIFFERENCE =
 const NOT_COMPARED = 'The runs are not compared, since a record was cut.';
 const ENDINGS = { killed: 'Service killed', stopped: 'Service stopped', frozen: 'Service frozen' };
 
-export function traceOfCommand(title: string, outcome: string, recordings: readonly Recording[], hide: Hide): Trace {
+export function traceOfCommand(title: string, outcome: string, recordings: readonly TracedRun[], hide: Hide): Trace {
   const startedAt = Math.min(...recordings.map(startOf));
   const sources = recordings.map((recording, at) => {
     return {
@@ -50,22 +50,22 @@ export function traceOfCommand(title: string, outcome: string, recordings: reado
 
 export function traceOfFailure(
   result: DrillResult,
-  { traffic, hit }: Trial,
+  { recording, hit }: Trial,
   background: Pick<Background, 'quiet' | 'namings'>,
   hide: Hide,
 ): Trace {
   const { quiet, namings } = background;
-  const sourceOf = (recording: Recording, isQuiet: boolean): Source => {
+  const sourceOf = (recording: TracedRun, isQuiet: boolean): Source => {
     return { ...recording, startedAt: startOf(recording), isQuiet, cluster: '', label: createLabeller(namings.client) };
   };
-  const run = sourceOf(traffic, false);
+  const run = sourceOf(recording, false);
   const usual = sourceOf(quiet, true);
-  const found = hit === null || isCut([run, usual]) ? null : firstDifference({ ...traffic, hit }, quiet, namings);
+  const found = hit === null || isCut([run, usual]) ? null : firstDifference({ ...recording, hit }, quiet, namings);
   const since = (at: number): number => rounded(at - run.startedAt);
   const { trace, laneOf, eventOf } = layOut([run, usual], since((found ?? hit ?? { at: Infinity }).at), hide);
-  const marks = hit === null ? [] : marksOf(hit, traffic.endedAt, laneOf(run, hit));
+  const marks = hit === null ? [] : marksOf(hit, recording.endedAt, laneOf(run, hit));
   if (found !== null) {
-    const lane = laneOf(traffic.requests.includes(found.request) ? run : usual, found.request);
+    const lane = laneOf(recording.requests.includes(found.request) ? run : usual, found.request);
     marks.push({ kind: 'difference', text: 'First difference', from: found.at, to: found.at, lane });
   }
   const text = found?.text ?? (trace.isCut ? NOT_COMPARED : NO_DIFFERENCE);
@@ -77,11 +77,11 @@ export function traceOfFailure(
   };
 }
 
-function isCut(recordings: readonly Recording[]): boolean {
+function isCut(recordings: readonly TracedRun[]): boolean {
   return recordings.some((recording) => recording.isCut === true);
 }
 
-function startOf({ requests, calls = [], tests = [], endedAt }: Recording): number {
+function startOf({ requests, calls = [], tests = [], endedAt }: TracedRun): number {
   return Math.min(requests[0]?.at ?? endedAt, calls[0]?.at ?? endedAt, tests[0]?.startedAt ?? endedAt);
 }
 

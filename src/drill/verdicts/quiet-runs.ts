@@ -1,5 +1,5 @@
 /** Why a run without a fault shows that the test cannot be drilled. */
-import type { Traffic } from '../recording.js';
+import type { Recording } from '../recording.js';
 import type { Trial } from './verdict.js';
 import { seconds } from '../words.js';
 
@@ -17,11 +17,11 @@ const OWN_CLUSTER =
 
 /** Null: it can be drilled. `step`: 1 or 2. */
 export function problemOf(
-  { end, traffic, hasOwnCluster = false }: Trial,
+  { end, recording, hasOwnCluster = false }: Trial,
   step: number,
   { onePartition, addressAdvice }: Advice,
 ): string | null {
-  const { requests, startedAt, endedAt } = traffic;
+  const { requests, startedAt, endedAt } = recording;
   if (hasOwnCluster && requests.length === 0) return OWN_CLUSTER;
   const unconnected = `no Kafka client connected to the brokers of the drill; if the test has one, ${addressAdvice}`;
   if (end === 'passed') {
@@ -33,13 +33,13 @@ export function problemOf(
   if (requests.length === 0) return `${broke}, and ${unconnected}`;
   if (step > 1)
     return `${broke}; it passed the first time, so it is flaky or must clean up, since only Kafka is reset between runs`;
-  const topic = topicWithDefault(traffic);
+  const topic = topicWithDefault(recording);
   if (onePartition === null || topic === undefined) return broke;
   return `${broke}; a drill gives topics such as ${topic} three partitions, since one hides bugs; if the test needs one, use ${onePartition}`;
 }
 
 /** A topic that a client has used, and whose number of partitions no client has chosen. */
-function topicWithDefault({ requests, topics }: Traffic): string | undefined {
+function topicWithDefault({ requests, topics }: Recording): string | undefined {
   const listed = (api: string): { name: string; numPartitions?: number; assignments?: unknown[] }[] =>
     requests.flatMap((each) => (each.api === api ? (each.request['topics'] as []) : []));
   const chosen = [

@@ -4,10 +4,10 @@ import { Account } from '../evidence/account.js';
 import { SILENCE_MS, type Evidence } from '../evidence/comparison.js';
 import { evidenceIn } from '../evidence/evidence.js';
 import { idOf } from '../places/places.js';
-import type { Namings, Gap, Step } from '../places/plan.js';
+import type { Namings, Gap, Step } from '../plan/plan.js';
 import type { DrillOutcome, DrillResult } from '../report.js';
 import { testNameAt, withoutUnbegun } from '../places/test-spans.js';
-import { lastProgressAt, type Hit, type Traffic } from '../recording.js';
+import { lastProgressAt, type Hit, type Recording } from '../recording.js';
 import { seconds } from '../words.js';
 
 export interface Trial {
@@ -16,7 +16,7 @@ export interface Trial {
   readonly outputFile?: string | undefined;
   /** The test has called `startCluster`. Only known of a quiet run. */
   readonly hasOwnCluster?: boolean | undefined;
-  readonly traffic: Traffic;
+  readonly recording: Recording;
   /** Null: the fault did not strike. */
   readonly hit: Hit | null;
   /** Why the fault could not be completed. */
@@ -25,8 +25,8 @@ export interface Trial {
 
 export interface Background {
   /** The second quiet run, and the first. */
-  readonly quiet: Traffic;
-  readonly earlier: Traffic;
+  readonly quiet: Recording;
+  readonly earlier: Recording;
   readonly namings: Namings;
   readonly outageMs: number;
   readonly replayOf: (id: string, isUnnoticedLoss: boolean) => string;
@@ -42,7 +42,7 @@ export function isBroken({ outcome }: Pick<DrillResult, 'outcome'>): boolean {
 
 export function judge(step: Step, trial: Trial, background: Background): DrillResult {
   const { fault, place } = step;
-  const { traffic, hit } = trial;
+  const { recording, hit } = trial;
   const id = idOf(fault.name, place);
   const outcome = outcomeOf(step, trial);
   const hasBroken = isBroken({ outcome });
@@ -68,27 +68,27 @@ export function judge(step: Step, trial: Trial, background: Background): DrillRe
     replay: background.replayOf(id, losses.length > 0 && !hasBroken),
     runs: 1,
     failures: hasBroken ? 1 : 0,
-    durationMs: Math.round(traffic.endedAt - traffic.startedAt),
+    durationMs: Math.round(recording.endedAt - recording.startedAt),
   };
 }
 
-function struckTest({ traffic, hit }: Trial, outcome: DrillOutcome): string | null {
-  return hit === null || outcome === 'not-reached' ? null : testNameAt(traffic, hit.at);
+function struckTest({ recording, hit }: Trial, outcome: DrillOutcome): string | null {
+  return hit === null || outcome === 'not-reached' ? null : testNameAt(recording, hit.at);
 }
 
 export function descriptionOf({ fault, place }: Step, outageMs: number): string {
   const client = place.client === '' ? 'a client without an id' : `client ${place.client}`;
-  const subject = `${NOUNS[fault.site.subject]} ${place.subject}`;
+  const subject = `${NOUNS[fault.requestKind.subject]} ${place.subject}`;
   const sentence = fault.describe({ client, subject, outage: seconds(outageMs) });
   if (place.moment === 'first') return sentence;
   return `${sentence} That was at ${place.moment === 'last' ? 'the last' : 'a middle'} message.`;
 }
 
-function outcomeOf({ fault }: Step, { end, hit, trouble, traffic }: Trial): DrillOutcome {
-  if (hit === null || hit.at > traffic.endedAt) return 'not-reached';
+function outcomeOf({ fault }: Step, { end, hit, trouble, recording }: Trial): DrillOutcome {
+  if (hit === null || hit.at > recording.endedAt) return 'not-reached';
   if (end !== 'passed') return end;
   if (trouble !== null) return 'not-reached';
-  return fault.hasRecovered({ ...traffic, hit }) ? 'passed' : 'ended-before-recovery';
+  return fault.hasRecovered({ ...recording, hit }) ? 'passed' : 'ended-before-recovery';
 }
 
 /** Harm is worth knowing even if the test does not check for it. */
@@ -108,19 +108,19 @@ function whyNotReached({ end, trouble }: Trial): string {
   return `The test ${end === 'failed' ? 'failed' : 'timed out'} before the fault: it is flaky, or an earlier run has left something behind.`;
 }
 
-function evidenceOf({ traffic, hit, end }: Trial & { hit: Hit }, background: Background): Evidence[] {
-  const accountOf = (each: Traffic & { hit?: Hit }): Account => new Account(each, background.namings);
+function evidenceOf({ recording, hit, end }: Trial & { hit: Hit }, background: Background): Evidence[] {
+  const accountOf = (each: Recording & { hit?: Hit }): Account => new Account(each, background.namings);
   // A runner may stop at the first failure, and the later tests then miss nothing.
-  const comparable = (whole: Traffic): Traffic =>
-    end === 'passed' ? whole : withoutUnbegun(whole, traffic, background.namings.test);
+  const comparable = (whole: Recording): Recording =>
+    end === 'passed' ? whole : withoutUnbegun(whole, recording, background.namings.test);
   const second = comparable(background.quiet);
   const first = comparable(background.earlier);
   const isWhole = second === background.quiet && first === background.earlier;
   const quiet = (isWhole ? accounts.get(background) : undefined) ?? [accountOf(second), accountOf(first)];
   if (isWhole) accounts.set(background, quiet);
-  const activeAt = Math.max(lastProgressAt(traffic.requests), hit.overAt ?? traffic.endedAt);
-  const hasHung = end === 'timed-out' && traffic.endedAt - activeAt > SILENCE_MS;
-  const evidence = evidenceIn({ run: accountOf({ ...traffic, hit }), quiet, hit, hasHung });
+  const activeAt = Math.max(lastProgressAt(recording.requests), hit.overAt ?? recording.endedAt);
+  const hasHung = end === 'timed-out' && recording.endedAt - activeAt > SILENCE_MS;
+  const evidence = evidenceIn({ run: accountOf({ ...recording, hit }), quiet, hit, hasHung });
   const unbegun = countTests(background.quiet) - countTests(second);
   if (unbegun === 0 || evidence.length === 0) return evidence;
   return [
@@ -129,7 +129,7 @@ function evidenceOf({ traffic, hit, end }: Trial & { hit: Hit }, background: Bac
   ];
 }
 
-function countTests({ tests = [] }: Traffic): number {
+function countTests({ tests = [] }: Recording): number {
   return tests.length;
 }
 

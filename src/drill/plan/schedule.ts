@@ -1,8 +1,8 @@
 /** Which places of a plan this drill tries, in which order, and how long that takes. */
 import { FAULTS } from '../faults/list.js';
-import { LATER_MOMENTS } from './moments.js';
+import { LATER_MOMENTS } from '../places/moments.js';
 import type { Options } from '../options.js';
-import { idOf } from './places.js';
+import { idOf } from '../places/places.js';
 import type { Plan, Step } from './plan.js';
 
 /** A reset, the collection of the record, and a client's first retry. */

@@ -1,16 +1,16 @@
 /** Finds the places of all faults in the records of the quiet runs, and keeps those that the user has chosen. */
 import { invalid } from '../../errors/errors.js';
 import type { Fault } from '../faults/fault.js';
-import { laterMomentsAt, requestAt } from './moments.js';
-import { createLabeller, fits, labelOf, learnNaming, type Naming } from './names.js';
-import { covers, idOf, isExactly, type Choice, type Place } from './places.js';
-import type { Owns } from '../runs/service.js';
-import type { Site, Spot, Visit } from './request-kinds.js';
-import { byTest, keysOfTests, testNameAt, timeOfWork } from './test-spans.js';
-import { textIn, type Traffic } from '../recording.js';
+import { laterMomentsAt, requestAt } from '../places/moments.js';
+import { createLabeller, fits, labelOf, learnNaming, type Naming } from '../places/names.js';
+import { covers, idOf, isExactly, type Choice, type Place } from '../places/places.js';
+import type { Owns } from '../service/service.js';
+import type { RequestKind, PlaceRequests, Occurrence } from '../places/request-kinds.js';
+import { byTest, keysOfTests, testNameAt, timeOfWork } from '../places/test-spans.js';
+import { textIn, type Recording } from '../recording.js';
 
-export type QuietRuns = readonly [Traffic, Traffic];
-export type Namings = Readonly<Record<'client' | 'test' | Site['subject'], Naming>>;
+export type QuietRuns = readonly [Recording, Recording];
+export type Namings = Readonly<Record<'client' | 'test' | RequestKind['subject'], Naming>>;
 
 export interface Selection {
   readonly clients: readonly string[];
@@ -27,7 +27,7 @@ export interface Selection {
 export interface Step {
   readonly fault: Fault;
   readonly place: Place;
-  readonly spot: Spot;
+  readonly placeRequests: PlaceRequests;
   /** The user has named this very place. */
   readonly isReplay: boolean;
 }
@@ -51,7 +51,7 @@ export interface Plan {
 interface Found {
   readonly place: Place;
   /** One for each quiet run that had the place. */
-  readonly spots: readonly [Spot, ...Spot[]];
+  readonly inQuietRuns: readonly [PlaceRequests, ...PlaceRequests[]];
 }
 
 const MAX_LISTED = 12;
@@ -64,19 +64,19 @@ export function planDrill(all: readonly Fault[], quiet: QuietRuns, selection: Se
   const isDrilled = clientFilter(quiet, namings.client, selection.clients);
   if (selection.isEachTest === true && quiet.every(({ tests = [] }) => tests.length === 0))
     throw invalid("--each-test needs tests that get their cluster from one of Conclave's launchers, which marks them");
-  const found = new Map<Site, Found[]>();
-  for (const { site } of faults) {
-    if (!found.has(site)) found.set(site, findPlaces(site, quiet, namings, owns));
+  const found = new Map<RequestKind, Found[]>();
+  for (const { requestKind } of faults) {
+    if (!found.has(requestKind)) found.set(requestKind, findPlaces(requestKind, quiet, namings, owns));
   }
   if ([...found.values()].every((places) => !places.some(isDrilled))) {
     const who = selection.clients.length > 0 ? 'the chosen clients' : `the ${owns ? 'service' : 'test'}'s clients`;
     throw invalid(`${who} connect, but neither write nor read a message, so there is nothing to drill`);
   }
   const everywhere = faults.flatMap(
-    (fault) => placeFault(fault, found.get(fault.site) ?? [], brokers, selection).steps,
+    (fault) => placeFault(fault, found.get(fault.requestKind) ?? [], brokers, selection).steps,
   );
   const parts = faults.map((fault) =>
-    placeFault(fault, found.get(fault.site)?.filter(isDrilled) ?? [], brokers, selection),
+    placeFault(fault, found.get(fault.requestKind)?.filter(isDrilled) ?? [], brokers, selection),
   );
   const offered = parts.flatMap((part) => part.steps);
   const usual = chosen(offered, selection);
@@ -98,13 +98,13 @@ export function planDrill(all: readonly Fault[], quiet: QuietRuns, selection: Se
 }
 
 /** The name of the test that the step would have struck in a quiet run. Null: none, or no launcher has marked it. */
-export function testOfStep({ fault, place, spot }: Step): string | null {
-  const request = requestAt(fault.site, spot, fault.moments === undefined ? place.moment : 'first');
-  return request === undefined ? null : testNameAt(spot.traffic, timeOfWork(request));
+export function testOfStep({ fault, place, placeRequests }: Step): string | null {
+  const request = requestAt(fault.requestKind, placeRequests, fault.moments === undefined ? place.moment : 'first');
+  return request === undefined ? null : testNameAt(placeRequests.recording, timeOfWork(request));
 }
 
 function namingsOf([first, second]: QuietRuns): Namings {
-  const learn = (names: (traffic: Traffic) => string[]): Naming => learnNaming(names(first), names(second));
+  const learn = (names: (recording: Recording) => string[]): Naming => learnNaming(names(first), names(second));
   const field = (name: string): Naming => learn(({ requests }) => requests.map((request) => textIn(request, name)));
   return {
     client: learn(({ requests }) => requests.map(({ clientId }) => clientId ?? '')),
@@ -129,36 +129,36 @@ function clientFilter(quiet: QuietRuns, naming: Naming, wanted: readonly string[
 
 /** Topics are numbered in the order of their creation, and other subjects in that of their first request. */
 export function labellerFor(
-  site: Site,
+  requestKind: RequestKind,
   namings: Namings,
-  { topics }: Pick<Traffic, 'topics'>,
+  { topics }: Pick<Recording, 'topics'>,
 ): (name: string) => string {
-  const label = createLabeller(namings[site.subject]);
-  if (site.subject === 'topic') for (const { name } of topics) label(name);
+  const label = createLabeller(namings[requestKind.subject]);
+  if (requestKind.subject === 'topic') for (const { name } of topics) label(name);
   return label;
 }
 
-function findPlaces(site: Site, quiet: QuietRuns, namings: Namings, owns: Owns = () => true): Found[] {
+function findPlaces(requestKind: RequestKind, quiet: QuietRuns, namings: Namings, owns: Owns = () => true): Found[] {
   const found = new Map<string, Found>();
-  const add = (place: Place, spot: Spot): void => {
+  const add = (place: Place, placeRequests: PlaceRequests): void => {
     const key = idOf('', place);
-    found.set(key, { place, spots: [spot, ...(found.get(key)?.spots ?? [])] });
+    found.set(key, { place, inQuietRuns: [placeRequests, ...(found.get(key)?.inQuietRuns ?? [])] });
   };
-  for (const traffic of quiet) {
-    const label = labellerFor(site, namings, traffic);
-    const requests = traffic.requests.filter(owns);
-    const all = site.visits({ ...traffic, requests });
-    for (const { place, visits } of byPlace(all, namings, (_, subject) => label(subject)))
-      add(place, spotOf(site, visits, traffic, requests));
+  for (const recording of quiet) {
+    const label = labellerFor(requestKind, namings, recording);
+    const requests = recording.requests.filter(owns);
+    const all = requestKind.occurrences({ ...recording, requests });
+    for (const { place, occurrences } of byPlace(all, namings, (_, subject) => label(subject)))
+      add(place, placeRequestsOf(requestKind, occurrences, recording, requests));
     const labelOfTest = createLabeller(namings.test);
-    const keys = keysOfTests((traffic.tests ?? []).map(({ name }) => labelOfTest(name)));
-    const requestsByTest = byTest(requests, traffic, (request) => request);
-    for (const [name, inTest] of byTest(all, traffic, ({ request }) => request)) {
+    const keys = keysOfTests((recording.tests ?? []).map(({ name }) => labelOfTest(name)));
+    const requestsByTest = byTest(requests, recording, (request) => request);
+    for (const [name, inTest] of byTest(all, recording, ({ request }) => request)) {
       const test = labelOfTest(name);
-      for (const { place, visits } of byPlace(inTest, namings, labellerInTest(site, namings)))
+      for (const { place, occurrences } of byPlace(inTest, namings, labellerInTest(requestKind, namings)))
         add(
           { ...place, test: keys.get(test) ?? '' },
-          { ...spotOf(site, visits, traffic, requestsByTest.get(name) ?? []), test },
+          { ...placeRequestsOf(requestKind, occurrences, recording, requestsByTest.get(name) ?? []), test },
         );
     }
   }
@@ -168,38 +168,48 @@ function findPlaces(site: Site, quiet: QuietRuns, namings: Namings, owns: Owns =
 /**
  * In a test, each client numbers its subjects by their first request, so that the order of the tests does not matter.
  */
-export function labellerInTest(site: Site, namings: Namings): (client: string, subject: string) => string {
+export function labellerInTest(
+  requestKind: RequestKind,
+  namings: Namings,
+): (client: string, subject: string) => string {
   const labellers = new Map<string, (name: string) => string>();
   return (client, subject) => {
-    const label = labellers.get(client) ?? createLabeller(namings[site.subject]);
+    const label = labellers.get(client) ?? createLabeller(namings[requestKind.subject]);
     labellers.set(client, label);
     return label(subject);
   };
 }
 
 function byPlace(
-  visits: readonly Visit[],
+  occurrences: readonly Occurrence[],
   namings: Namings,
   label: (client: string, subject: string) => string,
-): Iterable<{ place: Place; visits: Visit[] }> {
-  const entries = new Map<string, { place: Place; visits: Visit[] }>();
-  for (const visit of visits) {
-    const client = labelOf(namings.client, visit.request.clientId ?? '');
-    const subject = label(client, visit.subject);
+): Iterable<{ place: Place; occurrences: Occurrence[] }> {
+  const entries = new Map<string, { place: Place; occurrences: Occurrence[] }>();
+  for (const occurrence of occurrences) {
+    const client = labelOf(namings.client, occurrence.request.clientId ?? '');
+    const subject = label(client, occurrence.subject);
     const place = { client, subject, partition: null, offset: null, moment: 'first' } as const;
-    const entry = entries.get(idOf('', place)) ?? { place, visits: [] as Visit[] };
+    const entry = entries.get(idOf('', place)) ?? { place, occurrences: [] as Occurrence[] };
     entries.set(idOf('', place), entry);
-    entry.visits.push(visit);
+    entry.occurrences.push(occurrence);
   }
   return entries.values();
 }
 
-function spotOf(site: Site, visits: readonly Visit[], traffic: Traffic, own: Spot['own']): Spot {
-  const { topics, keys } = traffic;
+function placeRequestsOf(
+  requestKind: RequestKind,
+  occurrences: readonly Occurrence[],
+  recording: Recording,
+  own: PlaceRequests['own'],
+): PlaceRequests {
+  const { topics, keys } = recording;
   const messages = new Map<number | null, number>();
-  for (const visit of visits) messages.set(visit.partition, (messages.get(visit.partition) ?? 0) + visit.messages);
-  const topic = site.subject === 'topic' ? topics.findLast(({ name }) => name === visits[0]?.subject) : undefined;
-  return { visits, traffic, own, messages, topic, keys: keys.get(topic?.name ?? '') ?? [] };
+  for (const occurrence of occurrences)
+    messages.set(occurrence.partition, (messages.get(occurrence.partition) ?? 0) + occurrence.messages);
+  const topic =
+    requestKind.subject === 'topic' ? topics.findLast(({ name }) => name === occurrences[0]?.subject) : undefined;
+  return { occurrences, recording, own, messages, topic, keys: keys.get(topic?.name ?? '') ?? [] };
 }
 
 function placeFault(
@@ -208,23 +218,30 @@ function placeFault(
   brokers: number,
   selection: Selection,
 ): { fault: Fault; steps: Step[]; reason: string | null } {
-  const obstacleAt = ({ spots: [spot] }: Found): string | null =>
-    fault.needsBrokers === true && brokers < 2 ? 'the cluster has only one broker' : (fault.obstacle?.(spot) ?? null);
+  const obstacleAt = ({ inQuietRuns: [first] }: Found): string | null =>
+    fault.needsBrokers === true && brokers < 2 ? 'the cluster has only one broker' : (fault.obstacle?.(first) ?? null);
   const steps = found
     .filter((each) => obstacleAt(each) === null)
-    .flatMap(({ place, spots }) => {
-      const [spot] = spots;
-      const partition = fault.choosesPartition === true ? busiestPartition(spots) : null;
-      const later = (fault.moments?.(spot) ?? laterMomentsAt(fault.site, spot)).map((moment) => ({ ...place, moment }));
-      return [{ ...place, partition }, ...later].map((each) => ({ fault, place: each, spot, isReplay: false }));
+    .flatMap(({ place, inQuietRuns }) => {
+      const [placeRequests] = inQuietRuns;
+      const partition = fault.choosesPartition === true ? busiestPartition(inQuietRuns) : null;
+      const later = (fault.moments?.(placeRequests) ?? laterMomentsAt(fault.requestKind, placeRequests)).map(
+        (moment) => ({ ...place, moment }),
+      );
+      return [{ ...place, partition }, ...later].map((each) => ({
+        fault,
+        place: each,
+        placeRequests,
+        isReplay: false,
+      }));
     });
   const first = found.find(({ place }) => (place.test !== undefined) === (selection.isEachTest === true)) ?? found[0];
-  const reason = first === undefined ? fault.site.absence : obstacleAt(first);
+  const reason = first === undefined ? fault.requestKind.absence : obstacleAt(first);
   return { fault, steps, reason: steps.some((step) => isInScope(step, selection)) ? null : reason };
 }
 
 /** Null: there is only one, or the messages go elsewhere in each run. */
-function busiestPartition([one, other]: Found['spots']): number | null {
+function busiestPartition([one, other]: Found['inQuietRuns']): number | null {
   const counts = [...one.messages].sort(([a, ofA], [b, ofB]) => ofB - ofA || (a ?? 0) - (b ?? 0));
   const isStable = other?.messages.size === counts.length && counts.every(([at, n]) => other.messages.get(at) === n);
   return isStable && counts.length > 1 ? (counts[0]?.[0] ?? null) : null;
@@ -265,7 +282,7 @@ function isChosen(choice: Choice, { fault, place }: Step, isAll: boolean): boole
 function movedTo({ partition, offset, text }: Choice, step: Step): Step {
   const isOpen = partition === null && offset === null;
   if (isOpen && !step.isReplay) return step;
-  if (isOpen || step.fault.site.api.includes('Produce'))
+  if (isOpen || step.fault.requestKind.api.includes('Produce'))
     return { ...step, place: { ...step.place, partition, offset } };
   throw invalid(`${text}: only the faults of writes take a partition or an offset`);
 }
@@ -274,9 +291,9 @@ function isGeneral({ client, subject, test }: Choice): boolean {
   return client === '*' && subject === '*' && test === undefined;
 }
 
-function isWanted({ name, isOptional, site }: Fault, { only, skip, isAll }: Selection): boolean {
+function isWanted({ name, isOptional, requestKind }: Fault, { only, skip, isAll }: Selection): boolean {
   if (skip.some((choice) => isGeneral(choice) && fits(choice.fault, name))) return false;
-  if (site.isRare === true || (isOptional === true && !isAll)) return only.some(({ fault }) => fault === name);
+  if (requestKind.isRare === true || (isOptional === true && !isAll)) return only.some(({ fault }) => fault === name);
   return only.length === 0 || only.some((choice) => isGeneral(choice) && fits(choice.fault, name));
 }
 

@@ -2,7 +2,7 @@
 import { counted } from '../../text/words.js';
 import type { Options } from '../options.js';
 import { testOfStep, type Plan, type Step } from './plan.js';
-import { byTest } from './test-spans.js';
+import { byTest } from '../places/test-spans.js';
 
 const OF_SERVICE = 'service-killed, service-stopped, service-doubled and service-frozen';
 
@@ -32,16 +32,18 @@ export function notTried({ steps, unchosen }: Plan, own: number, { selection, sh
 
 /** A place without a test strikes only the first that has it. */
 function laterTests(steps: readonly Step[]): string[] {
-  const spots = [...new Set(steps.filter(({ place }) => place.test === undefined).map(({ spot }) => spot))];
+  const places = [
+    ...new Set(steps.filter(({ place }) => place.test === undefined).map(({ placeRequests }) => placeRequests)),
+  ];
   const rule = 'only the first test with each client and topic or group is struck';
-  if (spots.some(({ traffic }) => traffic.tests?.length === 0))
+  if (places.some(({ recording }) => recording.tests?.length === 0))
     return [`Later tests, if the command has several: ${rule}. With a launcher, --each-test tries them.`];
-  const testsOfSpots = spots.map(({ visits, traffic }) => [
-    ...byTest(visits, traffic, ({ request }) => request).keys(),
+  const testsOfPlaces = places.map(({ occurrences, recording }) => [
+    ...byTest(occurrences, recording, ({ request }) => request).keys(),
   ]);
-  if (testsOfSpots.every(({ length }) => length < 2)) return [];
+  if (testsOfPlaces.every(({ length }) => length < 2)) return [];
   const struck = new Set(steps.map(testOfStep));
-  const spared = new Set(testsOfSpots.flat().filter((name) => !struck.has(name))).size;
+  const spared = new Set(testsOfPlaces.flat().filter((name) => !struck.has(name))).size;
   const count = spared === 0 ? '' : `, so ${counted(spared, 'test', 'was')} not struck at all`;
   return [`Later tests: ${rule}${count}. --each-test tries them.`];
 }
