@@ -23,7 +23,7 @@ export interface Disturbance {
   readonly afterEffect: boolean | null;
   readonly endFetchAt: number | null;
   readonly durationMs: number | null;
-  /** All brokers share this memory. See `connection/fault-counts.ts`. */
+  /** All brokers share this memory. See `fault-counts.ts`. */
   readonly counts: BigInt64Array;
 }
 
