@@ -53,10 +53,9 @@ import type { GroupWait } from './helpers/topic-messages.js';
 import { waitForHealthy } from './wait-for-healthy.js';
 import { MAX_AGE_MS } from '../metadata/ages.js';
 import type { AgedCluster } from './helpers/ageing.js';
+import { CLIENT_WAIT_TIMEOUT_MS } from '../time/default-timeouts.js';
 
 const DEFAULT_QUIET_MS = 100;
-/** A group may have to rebalance first. */
-const IDLE_TIMEOUT_MS = 30_000;
 const ERROR_GRACE_MS = 100;
 
 export class RunningCluster implements Cluster {
@@ -192,7 +191,7 @@ export class RunningCluster implements Cluster {
 
   async waitForIdle(options?: IdleWait): Promise<void> {
     const quietMs = readQuietMs(readOptions(options, ['quietMs']));
-    const timeoutMs = Math.min(Math.max(IDLE_TIMEOUT_MS, this.#reached.timeoutMs) + quietMs, MAX_DELAY_MS);
+    const timeoutMs = Math.min(Math.max(CLIENT_WAIT_TIMEOUT_MS, this.#reached.timeoutMs) + quietMs, MAX_DELAY_MS);
     const deadline = callerDeadline(options, timeoutMs, 'idle cluster', ['quietMs']);
     const { waitForIdle } = await import('./waits/idle.js');
     return this.#calls.note({ name: 'waitForIdle', subject: '' }, waitForIdle(this.#watched(), quietMs, deadline));

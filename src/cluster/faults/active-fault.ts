@@ -7,11 +7,10 @@ import type { Wait } from '../../store/options.js';
 import { callerDeadline, type Deadline } from '../../store/waiting.js';
 import type { DisturbedRequests } from './disturbed-requests.js';
 import type { CheckedFault } from './request-faults.js';
+import { CLIENT_WAIT_TIMEOUT_MS } from '../../time/default-timeouts.js';
 
 /** Resolves with the first value of `poll` that is not null. Rejects when the cluster stops. */
 export type Until = <T>(poll: () => T | null, deadline: Deadline) => Promise<T>;
-
-const WAIT_TIMEOUT_MS = 30_000;
 
 export class ActiveFault {
   readonly broker: number | null;
@@ -72,7 +71,7 @@ export class ActiveFault {
   handle(until: Until): DisturbedRequests {
     const { id, counts } = this.disturbance;
     const wait = async (options: Wait | undefined, what: string, isDone: () => boolean): Promise<CaughtRequest> =>
-      until(() => this.#poll(isDone()), callerDeadline(options, WAIT_TIMEOUT_MS, what));
+      until(() => this.#poll(isDone()), callerDeadline(options, CLIENT_WAIT_TIMEOUT_MS, what));
     return {
       id,
       fault: this.#checked.given,

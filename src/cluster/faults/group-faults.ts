@@ -13,8 +13,8 @@ import { textOption } from '../../store/start-options.js';
 import { callerDeadline, checkDeadline, type Deadline } from '../../store/waiting.js';
 import { checkGroupId } from '../waits/group-waits.js';
 import type { ReachedCluster } from '../helpers/helper-client.js';
+import { CLIENT_WAIT_TIMEOUT_MS } from '../../time/default-timeouts.js';
 
-const REBALANCE_TIMEOUT_MS = 30_000;
 /** If the process ends in between, the guests expire after this time. */
 const GUEST_SESSION_MS = 60_000;
 const GUEST = { id: GUEST_CLIENT_ID, host: '' };
@@ -51,7 +51,7 @@ export async function rebalanceGroup(
   options: Wait | undefined,
 ): Promise<void> {
   await describeActive(store, groupId);
-  const deadline = callerDeadline(options, REBALANCE_TIMEOUT_MS, `end of the rebalance of group ${groupId}`);
+  const deadline = callerDeadline(options, CLIENT_WAIT_TIMEOUT_MS, `end of the rebalance of group ${groupId}`);
   const rebalance = { cluster, store, groupId, deadline };
   const group = await waitFor(rebalance, isSettled);
   if (group === null) return;

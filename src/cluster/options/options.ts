@@ -14,6 +14,7 @@ import {
 } from '../../store/start-options.js';
 import { brokerOptions, type BrokerOptions, type ResolvedBrokerOptions } from './broker-options.js';
 import { registryOptions, type SchemaRegistryOptions } from './registry-options.js';
+import { DEFAULT_TIMEOUT_MS } from '../../time/default-timeouts.js';
 
 export interface ClusterOptions {
   /** The number of voters, 1 to 9. Default: 3, or as stored in an existing `dataDir`. */
@@ -139,7 +140,7 @@ export function resolveOptions(given: unknown): ResolvedOptions {
     electionTimeoutMs,
     heartbeatIntervalMs,
     startTimeoutMs: startLimit(options.startTimeoutMs),
-    proposalTimeoutMs: integer(options.proposalTimeoutMs, 'proposalTimeoutMs', 5_000, [1, MAX_DELAY_MS]),
+    proposalTimeoutMs: integer(options.proposalTimeoutMs, 'proposalTimeoutMs', DEFAULT_TIMEOUT_MS, [1, MAX_DELAY_MS]),
     brokerSessionTimeoutMs: integer(
       options.brokerSessionTimeoutMs,
       'brokerSessionTimeoutMs',

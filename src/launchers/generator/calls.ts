@@ -54,6 +54,8 @@ export interface Method {
   readonly opens: { readonly handle: string; readonly by: 'id' | 'ids' | null } | null;
   /** Each launcher puts a method of its own in front, which turns the language's values into bytes. */
   readonly isWrapped: boolean;
+  /** Null: the call does not wait for the tested code. */
+  readonly defaultWaitMs: number | null;
 }
 
 const HANDLES: Readonly<Record<string, readonly [path: string, about: string]>> = {
@@ -131,6 +133,7 @@ function methodOf(given: string, operation: Operation, call: Call): Method & { h
     does,
     sends,
     isWrapped: WRAPPED.includes(call.name),
+    defaultWaitMs: operation.defaultWaitMs ?? null,
     route: route.replace(/:\w+/g, '{}'),
     args: Object.fromEntries(args),
     inPath: Object.keys(inPath),

@@ -24,6 +24,18 @@ import type { Client } from './client.js';`;
   return `${[head, ...declarations].join('\n\n')}\n`;
 }
 
+export function nodeWaits(handles: readonly Handle[]): string {
+  const rows = handles
+    .flatMap(({ methods }) => methods)
+    .flatMap(({ route, defaultWaitMs }) => (defaultWaitMs === null ? [] : [`  '${route}': ${defaultWaitMs},\n`]));
+  return `/** ${NOTICE} */
+
+/** The routes that wait for the tested code, with the time that the service allows by default. */
+export const DEFAULT_WAITS_MS: Readonly<Record<string, number>> = {
+${[...new Set(rows)].join('')}};
+`;
+}
+
 function typeOf(shape: Shape, isGiven: boolean): string {
   const orNull = shape.isNullable === true ? ' | null' : '';
   const inner = (of: Shape): string => typeOf(of, isGiven);

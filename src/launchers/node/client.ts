@@ -6,6 +6,7 @@ import { types } from 'node:util';
 import { directRequest } from '../../cli/launch/direct-request.js';
 import { ClusterError, invalid, messageOf, type ErrorValue } from '../../errors/errors.js';
 import { setTimeout } from '../../time/real-time.js';
+import { DEFAULT_WAITS_MS } from './default-waits.js';
 
 interface Address {
   readonly url: string;
@@ -19,15 +20,6 @@ interface Sent {
   readonly body: string;
 }
 
-/** The routes that wait for the tested code, with the time that the service allows by default. */
-const DEFAULT_WAITS_MS: Readonly<Record<string, number>> = {
-  'POST /v1/topics/{}/read': 5_000,
-  'POST /v1/groups/{}/wait': 5_000,
-  'POST /v1/idle/wait': 30_000,
-  'POST /v1/groups/{}/wait-for-consumers': 30_000,
-  'POST /v1/groups/{}/rebalance': 30_000,
-  'POST /v1/disturbances/{}/wait': 30_000,
-};
 const TOO_MANY_REQUESTS = 429;
 const RETRY_MS = 100;
 

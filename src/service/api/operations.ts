@@ -3,6 +3,7 @@
  * calls are generated from it.
  */
 import type { BrokerChange, NewBroker } from '../../index.js';
+import { CLIENT_WAIT_TIMEOUT_MS, DEFAULT_TIMEOUT_MS } from '../../time/default-timeouts.js';
 import * as is from './records.js';
 import {
   any,
@@ -35,6 +36,8 @@ export interface Operation {
   readonly isPassedOn?: boolean;
   /** Callers choose how long they wait, with the header `Conclave-Timeout-Ms`. */
   readonly waits?: boolean;
+  /** Only for routes that wait for the tested code: how long they wait without that header. */
+  readonly defaultWaitMs?: number;
   /** Absent: the response has the status 204. A text: the media type of one that is not JSON. */
   readonly gives?: Shape | string;
   readonly status?: 201;
@@ -144,6 +147,7 @@ const ofCluster: Record<string, Operation> = {
     does: 'waits until consumers have taken all messages, no transaction or rebalance is open, and nobody writes',
     body: { quietMs },
     waits: true,
+    defaultWaitMs: CLIENT_WAIT_TIMEOUT_MS,
     calls: ['waitForIdle'],
   },
   'POST /v1/clear': {
@@ -349,6 +353,7 @@ const ofMessages: Record<string, Operation> = {
     does: 'returns the messages that consumers can read, uncut and sorted by partition and offset',
     body: is.SELECTION,
     waits: true,
+    defaultWaitMs: DEFAULT_TIMEOUT_MS,
     gives: listOf(is.MESSAGE),
     calls: ['topic.messages'],
   },
@@ -402,12 +407,14 @@ const ofGroups: Record<string, Operation> = {
     does: 'waits until the group has committed every message of its topics',
     body: { topics: is.topics },
     waits: true,
+    defaultWaitMs: DEFAULT_TIMEOUT_MS,
     calls: ['waitForGroup'],
   },
   'POST /v1/groups/:id/wait-for-consumers': {
     does: 'waits until the consumers of the group get every message that is sent',
     body: { topics: is.topics, members: described(whole, 'The group must have this many. Default: 1.') },
     waits: true,
+    defaultWaitMs: CLIENT_WAIT_TIMEOUT_MS,
     calls: ['waitForConsumers'],
   },
   'POST /v1/groups/:id/reset-offsets': {
@@ -426,6 +433,7 @@ const ofGroups: Record<string, Operation> = {
   'POST /v1/groups/:id/rebalance': {
     does: 'makes the group rebalance, and waits until it is stable',
     waits: true,
+    defaultWaitMs: CLIENT_WAIT_TIMEOUT_MS,
     calls: ['rebalanceGroup'],
   },
   'POST /v1/transactions/:id/expire': {
@@ -475,6 +483,7 @@ const ofRequests: Record<string, Operation> = {
     does: 'waits for the first request that the fault hits, and returns it',
     body: { answered: described(flag, 'Also waits until that request is answered, or its connection is closed.') },
     waits: true,
+    defaultWaitMs: CLIENT_WAIT_TIMEOUT_MS,
     gives: is.CAUGHT,
     calls: [
       { name: 'disturbedRequests.fired', sends: { answered: false } },
