@@ -43,7 +43,7 @@ const parts = {
     ],
   },
   etcd: { may: ['consensus', 'metadata', 'runtime', 'store', 'cluster', 'offline'], types: ['ports', 'metrics'] },
-  drill: { may: ['cluster', 'store'], types: ['broker', 'metadata'] },
+  drill: { may: ['cluster', 'store', 'kafka/protocol/member-apis'], types: ['broker', 'metadata'] },
   index: {
     may: ['cluster', 'drill', 'etcd', 'offline', 'store', 'metadata'],
     types: ['broker', 'consensus', 'ports', 'metrics', 'runtime', 'registry'],
@@ -76,8 +76,12 @@ const parts = {
   build: {},
 };
 
-/** The folders of `src/broker`, from the bottom up. None imports a later one. */
-const brokerParts = ['log', 'replication', 'security', 'apis', 'connection'];
+/**
+ * The folders of `src/broker`, from the bottom up. None imports a later one, and the files at its top import none of
+ * the instruments. So no handler of a request knows what watches or disturbs it.
+ */
+const instruments = ['clients', 'faults', 'control'];
+const brokerParts = ['log', 'replication', 'security', 'findings', 'shortcuts', 'apis', 'connection', ...instruments];
 
 /** The folders of `src/drill`, in the same order. */
 const drillParts = ['service', 'places', 'faults', 'plan', 'evidence', 'verdicts', 'output', 'trace', 'runs'];
@@ -92,6 +96,15 @@ function rulesOf([part, { may = [], types = [] }], place) {
   const imports = only({ name: `imports-of-${part}`, from, may: [...may, ...types].map(pathOf) });
   const to = { path: types.map(pathOf), dependencyTypesNot: ['type-only'] };
   return types.length === 0 ? [imports] : [imports, { name: `types-of-${part}`, from: { path: from }, to }];
+}
+
+/** No folder in `parent` imports a later one of `names`. */
+function inOrder(parent, names) {
+  return names.slice(0, -1).map((name, place) => ({
+    name: `imports-of-${parent}/${name}`,
+    from: { path: pathOf(`${parent}/${name}`) },
+    to: { path: names.slice(place + 1).map((later) => pathOf(`${parent}/${later}`)) },
+  }));
 }
 
 /** The part of the command that works with a cluster, or with the files of one. */
@@ -123,16 +136,13 @@ const folders = [
     from: { path: '^src/', pathNot: [leaves, ...Object.keys(parts).map(pathOf)] },
     to: {},
   },
-  ...brokerParts.slice(0, -1).map((part, place) => ({
-    name: `imports-of-broker/${part}`,
-    from: { path: pathOf(`broker/${part}`) },
-    to: { path: brokerParts.slice(place + 1).map((later) => pathOf(`broker/${later}`)) },
-  })),
-  ...drillParts.slice(0, -1).map((part, place) => ({
-    name: `imports-of-drill/${part}`,
-    from: { path: pathOf(`drill/${part}`) },
-    to: { path: drillParts.slice(place + 1).map((later) => pathOf(`drill/${later}`)) },
-  })),
+  ...inOrder('broker', brokerParts),
+  ...inOrder('drill', drillParts),
+  {
+    name: 'broker-knows-no-instrument',
+    from: { path: '^src/broker/([^/]+$|share/|settings/)' },
+    to: { path: instruments.map((part) => pathOf(`broker/${part}`)) },
+  },
   only({
     name: 'leaves-import-leaves',
     from: leaves,

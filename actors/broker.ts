@@ -7,40 +7,20 @@ import { lookup } from 'node:dns';
 import type { Socket } from 'node:net';
 import type { MessagePort } from 'node:worker_threads';
 import { must } from '../src/errors/assert.js';
-import { APIS } from '../src/broker/apis/handlers.js';
-import { findLogEnd, type LogEnd } from '../src/broker/apis/list-offsets.js';
-import { listSettings, type BrokerSetting } from '../src/broker/apis/shared/broker-configs.js';
-import { Broker } from '../src/broker/broker.js';
-import { cleanUp } from '../src/broker/control/clean-up.js';
-import type { ClearedOffsets } from '../src/broker/shortcuts/cleared-offsets.js';
-import type { ClientInfo } from '../src/broker/clients/client-info.js';
-import { ClientWatch } from '../src/broker/clients/client-watch.js';
-import { ConnectionLimits } from '../src/broker/connection/connection-limits.js';
-import { ConsumerRequests } from '../src/broker/clients/consumer-requests.js';
-import { dispatch } from '../src/broker/connection/dispatch.js';
-import { DisturbedClients } from '../src/broker/faults/disturbance.js';
-import { ExceptionGuard } from '../src/broker/connection/exception-guard.js';
-import { MemberRequests } from '../src/broker/clients/member-requests.js';
-import { ServedConnection, type Serving, type Transport } from '../src/broker/connection/served-connection.js';
-import { UseWatch } from '../src/broker/clients/use-watch.js';
-import { LoneStarts } from '../src/broker/clients/lone-starts.js';
-import { WriteRequests } from '../src/broker/clients/write-requests.js';
-import { CopyRecords, type CopiedMessage } from '../src/broker/control/copy-records.js';
-import { boundTo, cannotListen, type Endpoint } from '../src/broker/endpoints.js';
-import { type Acl, rulesInWords } from '../src/broker/security/access-rules.js';
-import type {
-  BrokerConfig,
-  BrokerControl,
-  BrokerCounts,
-  ChangedTopicDefaults,
-  Listener,
-  NodePorts,
+import type { Broker } from '../src/broker/broker.js';
+import { ControlledBroker } from '../src/broker/control/controlled-broker.js';
+import {
+  answer,
+  type BrokerConfig,
+  type BrokerControl,
+  type BrokerCounts,
+  type Listener,
+  type NodePorts,
 } from '../src/broker/control/host-messages.js';
-import type { ClientRequest } from '../src/broker/faults/recorded-requests.js';
-import type { ConsumerActivity } from '../src/broker/clients/activity.js';
-import type { Disturbance, FaultReply } from '../src/broker/faults/fault-messages.js';
-import type { NamedPartition } from '../src/broker/log/partition-state.js';
-import { type Written, logEndsOf, writtenSince, type LogEnds } from '../src/broker/control/written-since.js';
+import type { FaultReply } from '../src/broker/faults/fault-messages.js';
+import { ExceptionGuard } from '../src/broker/connection/exception-guard.js';
+import { ServedConnection, type Transport } from '../src/broker/connection/served-connection.js';
+import { boundTo, cannotListen, type Endpoint } from '../src/broker/endpoints.js';
 import { flatten, unflatten, type FlatMessage } from '../src/broker/replication/flat-messages.js';
 import type { PeerMessage } from '../src/broker/replication/peer-messages.js';
 import { SaslUsers } from '../src/broker/security/sasl-users.js';
@@ -49,7 +29,6 @@ import { lockKeeper } from '../src/consensus/storage/lock-file.js';
 import { createNodeDisk, spaceOfDisk } from '../src/consensus/storage/node-disk.js';
 import { createSharedDisk } from '../src/consensus/storage/shared-disk.js';
 import { ClusterError } from '../src/errors/errors.js';
-import { readRequest, writeResponse } from '../src/kafka/protocol/frames.js';
 import type { ScramMechanism } from '../src/kafka/protocol/scram-proof.js';
 import { buffersToMove } from '../src/ports/messages.js';
 import { agedSince } from '../src/metadata/ages.js';
@@ -88,16 +67,10 @@ class BrokerActor implements BrokerControl {
   readonly #guard = new ExceptionGuard((error) => this.#report(error));
   /** Null: there is no data folder. */
   readonly #keepLock: (() => void) | null;
+  readonly #controlled: ControlledBroker;
   readonly #broker: Broker;
   readonly #servers: SocketServer[] = [];
   readonly #brokers = new Map<number, PeerPort>();
-  readonly #serving: Serving;
-  readonly #copies: CopyRecords;
-  readonly #consumers: ConsumerRequests;
-  readonly #members: MemberRequests;
-  readonly #writes: WriteRequests;
-  readonly #watch: ClientWatch;
-  readonly #limits: ConnectionLimits;
   readonly #deadlines = createDeadlines<'flush'>(() => {
     setImmediate(() => {
       if (this.#deadlines.takeDue() !== null) this.#flush();
@@ -116,62 +89,33 @@ class BrokerActor implements BrokerControl {
     this.#keepLock = lock === null ? null : lockKeeper(lock);
     const disk = memory === null ? createNodeDisk({ lock: must(lock, 'a lock') }) : createSharedDisk(memory);
     const host = context.port('host');
-    this.#broker = new Broker(options, disk, {
+    this.#controlled = new ControlledBroker(options, disk, {
+      guard: this.#guard,
+      notify: (notice) => host.postMessage(notice),
+      flushSoon: () => this.#flushSoon(),
+      nextTurn: () => new Promise((resolve) => setImmediate(resolve)),
+      drainStore: () => this.#store.drain(options.id),
       now: () => performance.now(),
       unixMs: () => Date.now(),
       log: context.log,
       diskSpace: () => spaceOfDisk(options.folder),
       sendToBroker: (id, message) => this.#sendToBroker(id, message),
-      sendReason: (reason) => host.postMessage(reason),
       wantImage: (index) => this.#store.wantImage(index),
-      onSettings: (index) => {
-        const values = this.#broker.settings.changedTopicDefaults;
-        host.postMessage({ kind: 'topicDefaults', index, values } satisfies ChangedTopicDefaults);
-        this.#limits.review();
-      },
       lookUp: (name, done) => {
         lookup(name, { all: true }, (error, found) =>
-          this.#input(() => done(error ? [] : found.map(({ address }) => address))),
+          this.#controlled.input(() => done(error ? [] : found.map(({ address }) => address))),
         );
       },
       callStore: (method, parameters, done) => this.#awaitStore(this.#store.call(method, parameters), done),
       callGroups: (method, parameters, done) => this.#awaitStore(this.#store.callGroups(method, parameters), done),
     });
-    this.#copies = new CopyRecords(this.#broker);
-    this.#consumers = new ConsumerRequests(this.#broker);
-    this.#members = new MemberRequests(this.#broker, (notice) => host.postMessage(notice));
-    this.#writes = new WriteRequests(this.#broker);
-    this.#watch = new ClientWatch(this.#broker);
-    this.#limits = new ConnectionLimits(this.#broker);
-    this.#broker.deadlines.guard = (callback) => this.#guard.bind(callback);
+    this.#broker = this.#controlled.broker;
     const store = { proposalTimeoutMs, random: createRandom(seed), refuseMalformed: null };
     this.#store = new BrokerStore(store, (image, index) => {
-      this.#input(() => this.#broker.learn(image, index));
+      this.#controlled.input(() => this.#broker.learn(image, index));
     });
-    this.#broker.findings.onNew = (finding) => host.postMessage(finding);
-    this.#broker.findings.onExemption = (exemption) => host.postMessage(exemption);
-    this.#broker.sightings.onNew = (sighting) => host.postMessage(sighting);
-    this.#watch.onFirst = (notice) => host.postMessage(notice);
-    this.#serving = {
-      broker: this.#broker,
-      guard: this.#guard,
-      faults: new DisturbedClients(this.#broker, (notice) => host.postMessage(notice)),
-      observers: [
-        this.#consumers,
-        this.#members,
-        this.#writes,
-        new UseWatch(this.#broker, (notice) => host.postMessage(notice)),
-        this.#watch,
-        this.#limits,
-        ...(options.eager === true ? [this.#broker.waits] : []),
-        ...(options.eager === true && options.advice ? [new LoneStarts(this.#broker)] : []),
-      ],
-      flushSoon: () => this.#flushSoon(),
-      resets: 0,
-      connections: 0,
-    };
     host.on('message', (message: NodePorts | FaultReply) => {
-      if ('ticket' in message) this.#input(() => this.#serving.faults.onHostReply(message));
+      if ('ticket' in message) this.#controlled.input(() => this.#controlled.faults.onHostReply(message));
       else this.#store.attachNode(message.id, message.life, message.nodePort, message.storePort);
     });
   }
@@ -204,7 +148,7 @@ class BrokerActor implements BrokerControl {
     };
     const users = sasl === null ? null : new SaslUsers(sasl, sources);
     const refused = (socket: Socket, reason: string): void => {
-      this.#watch.turnedAway(hostOf(socket.remoteAddress, bound), name, reason);
+      this.#controlled.connections.turnedAway(hostOf(socket.remoteAddress, bound), name, reason);
       this.#logClosed(socket, reason);
     };
     return new SocketServer({
@@ -216,7 +160,7 @@ class BrokerActor implements BrokerControl {
         const transport = this.#transportOf(socket, name, bound);
         const serve = (): void => {
           if (socket.destroyed) return;
-          const connection = new ServedConnection(this.#serving, transport, users);
+          const connection = new ServedConnection(this.#controlled.serving, transport, users);
           socket.on('close', () => connection.onClosed());
           readChunks(socket, (chunk) => this.#inOwnTurn(() => connection.onData(chunk)));
         };
@@ -224,7 +168,8 @@ class BrokerActor implements BrokerControl {
           refused(socket, reason);
           socket.destroy();
         };
-        const admit = (): void => this.#input(() => this.#limits.admit({ ...transport, serve, refuse }));
+        const admit = (): void =>
+          this.#controlled.input(() => this.#controlled.limits.admit({ ...transport, serve, refuse }));
         if (this.#isServing) admit();
         else this.#beginnings.push(admit);
       },
@@ -246,105 +191,16 @@ class BrokerActor implements BrokerControl {
         for (const begin of this.#beginnings.splice(0)) setImmediate(begin);
         this.#flushSoon();
       };
-      this.#input(() => this.#broker.register(brokerEpoch, registered));
+      this.#controlled.input(() => this.#broker.register(brokerEpoch, registered));
     });
   }
 
-  prepareReset(deletesTopics: boolean): Promise<boolean> {
-    if (deletesTopics) this.#consumers.expectReset();
-    this.#serving.resets += 1;
-    this.#input(() => this.#serving.faults.releaseAll());
-    for (const joins of this.#broker.gatheredJoins.values()) for (const join of joins.splice(0)) this.#input(join);
-    return this.#store.drain(this.#broker.options.id);
-  }
-
-  reach(index: number): Promise<void> {
-    return new Promise((resolve) => this.#broker.awaitImage(this.#broker.reaching(index), resolve));
-  }
-
-  async cleanUp(index: number, topic: string | null): Promise<void> {
-    await this.reach(index);
-    await new Promise<void>((resolve) => this.#input(() => cleanUp(this.#broker, topic, resolve)));
-  }
-
-  async completeReset(index: number): Promise<void> {
-    await this.reach(index);
-    // The turn that has learned of the reset still answers the fetches that were waiting.
-    await new Promise((resolve) => setImmediate(resolve));
-    this.#consumers.reset();
-    this.#resetCounters();
-  }
-
-  clear(cleared: ClearedOffsets): boolean {
-    let isDone = false;
-    this.#input(() => (isDone = this.#broker.clear(cleared)));
-    this.#resetCounters();
-    return isDone;
-  }
-
-  learnCleared(cleared: ClearedOffsets): void {
-    this.#broker.cleared = cleared;
-  }
-
-  #resetCounters(): void {
-    const { traffic, quotas, findings, sightings } = this.#broker;
-    for (const part of [traffic, quotas, findings, sightings, this.#watch, this.#consumers.starts]) part.reset();
-  }
-
-  problems(): readonly string[] {
-    return this.#broker.problems;
-  }
-
-  consumerActivity(): ConsumerActivity {
-    const { messages: written } = this.#broker.traffic.written;
-    return {
-      ...this.#consumers.describe(),
-      memberships: this.#members.describe(),
-      writes: this.#writes.describe(),
-      written,
-    };
-  }
-
-  clients(): readonly ClientInfo[] {
-    return this.#watch.describe();
-  }
-
-  settings(id: number): BrokerSetting[] | null {
-    return listSettings(this.#broker, id);
-  }
-
-  acls(): Acl[] {
-    return rulesInWords(this.#broker.image);
-  }
-
-  exchange(frame: Uint8Array): Promise<Uint8Array> {
-    return new Promise((resolve, reject) => {
-      const fail = (): void => reject(new Error('the broker could not handle the request'));
-      const handle = (): void => {
-        const request = readRequest(frame, APIS);
-        const respond = (message: object): void => {
-          const [, ...chunks] = writeResponse(request, message);
-          resolve(new Uint8Array(Buffer.concat(chunks)));
-        };
-        this.#flushSoon();
-        dispatch(this.#broker, { ...request, isOwn: true }, this.#guard.bind(respond));
-      };
-      // The image with the host's last write may still wait in another port.
-      setImmediate(() => this.#guard.run(fail, handle));
-    });
+  ask(...[question, parameters]: Parameters<BrokerControl['ask']>): unknown {
+    return answer(this.#controlled, question, parameters);
   }
 
   attachRegistry(port: MessagePort): void {
-    serveExchanges(port, (frame) => this.exchange(frame));
-  }
-
-  disturb(disturbances: readonly Disturbance[], isRecording: boolean): void {
-    this.#serving.faults.disturb(disturbances, isRecording);
-  }
-
-  takeRecord(isLast: boolean): readonly ClientRequest[] {
-    if (isLast) this.#guard.close();
-    return this.#serving.faults.takeRecord(isLast);
+    serveExchanges(port, (frame) => this.#controlled.exchange(frame));
   }
 
   attachBroker(id: number, port: MessagePort | null, delayMs: number, endpoints: readonly Endpoint[]): void {
@@ -358,32 +214,12 @@ class BrokerActor implements BrokerControl {
       this.#inOwnTurn(() => this.#guard.run(null, () => this.#broker.onPeerMessage(id, message)));
       freeMemory(recordsIn(message));
     });
-    this.#input(() => this.#broker.meet(id));
+    this.#controlled.input(() => this.#broker.meet(id));
   }
 
   metrics(): BrokerCounts {
     const { traffic, partitionsLed } = this.#broker;
     return { ...traffic.report(performance.now()), partitionsLed, thread: this.#thread.read() };
-  }
-
-  endOffsets(partitions: readonly LogEnd[]): (number | null)[] {
-    return partitions.map((partition) => findLogEnd(this.#broker, partition));
-  }
-
-  logEnds(): LogEnds {
-    return logEndsOf(this.#broker);
-  }
-
-  writtenSince(ends: LogEnds): Written[] {
-    return writtenSince(this.#broker, ends);
-  }
-
-  recordCopies(partition: NamedPartition): void {
-    this.#copies.begin(partition, performance.now());
-  }
-
-  describeCopies(partition: NamedPartition, offset: number): CopiedMessage | null {
-    return this.#copies.describe(partition, offset, performance.now());
   }
 
   stop(): void {
@@ -457,12 +293,6 @@ class BrokerActor implements BrokerControl {
 
   // ------------------------------------------------------------ turns
 
-  /** For work that belongs to no connection. */
-  #input(work: () => void): void {
-    this.#guard.run(null, work);
-    this.#flushSoon();
-  }
-
   /** For work that someone waits for. But before any timer is handled, the other ports must be read. */
   #inOwnTurn(work: () => void): void {
     const isScheduled = this.#isFlushing;
@@ -486,8 +316,7 @@ class BrokerActor implements BrokerControl {
       this.#nextFlushAt = performance.now() + FLUSH_RETRY_MS;
       try {
         this.#renewLock();
-        this.#nextFlushAt = this.#broker.flush();
-        this.#copies.sample(performance.now());
+        this.#nextFlushAt = this.#controlled.flush();
       } finally {
         this.#deadlines.start('flush', this.#nextFlushAt - performance.now());
       }

@@ -308,7 +308,7 @@ export class RunningCluster implements Cluster {
   }
 
   findings(): Finding[] {
-    this.#host.registry.takeFindings();
+    this.#host.registry.drainNotices();
     return this.#host.brokers.findings();
   }
 

@@ -2,9 +2,7 @@
 import type { ClientRequest, DeliveredRange } from '../broker/faults/recorded-requests.js';
 import type { HelperCall } from '../cluster/report/call-log.js';
 import type { TopicInfo } from '../metadata/model.js';
-
-/** By these a member of a group with epochs joins, stays and leaves. */
-export const EPOCH_HEARTBEATS: readonly string[] = ['ConsumerGroupHeartbeat', 'StreamsGroupHeartbeat'];
+import { EPOCH_HEARTBEATS } from '../kafka/protocol/member-apis.js';
 
 /** A test as its launcher has marked it. */
 export interface TestSpan {

@@ -4,7 +4,7 @@
  */
 import { must } from '../../src/errors/assert.js';
 import type { AuthorizationConfig, Client } from '../../src/broker/security/access-rules.js';
-import { Broker } from '../../src/broker/broker.js';
+import type { Broker } from '../../src/broker/broker.js';
 import { flatten, unflatten } from '../../src/broker/replication/flat-messages.js';
 import type { PeerMessage } from '../../src/broker/replication/peer-messages.js';
 import { dispatch } from '../../src/broker/connection/dispatch.js';
@@ -23,12 +23,16 @@ import { ViewImage } from '../../src/metadata/watching/view-image.js';
 import { FaultyDisk } from '../../src/simulation/disk/faulty-disk.js';
 import { contentOf } from './text-batch.js';
 import { createTester, type MetadataTester } from '../metadata/metadata-tester.js';
+import { ExceptionGuard } from '../../src/broker/connection/exception-guard.js';
+import { ControlledBroker } from '../../src/broker/control/controlled-broker.js';
+import type { BrokerNotice } from '../../src/broker/control/host-messages.js';
 
 const TICK_MS = 500;
 const MAX_STEPS = 100_000;
 
 interface Life {
   readonly broker: Broker;
+  readonly controlled: ControlledBroker;
   /** Messages that have not arrived yet, in order. */
   readonly inbox: (() => void)[];
 }
@@ -48,6 +52,7 @@ interface ProduceAnswer {
 export class BrokerNetwork {
   readonly metadata: MetadataTester = createTester();
   readonly lives = new Map<number, Life>();
+  readonly notices: BrokerNotice[] = [];
   now = 1_000;
   /** For brokers that start from now on. */
   maxLogBytes = 1e9;
@@ -87,7 +92,14 @@ export class BrokerNetwork {
       authorization: this.#authorization,
     };
     const inbox: (() => void)[] = [];
-    const broker = new Broker({ ...options, ...automatic }, this.disk(id), {
+    const controlled = new ControlledBroker({ ...options, ...automatic }, this.disk(id), {
+      guard: new ExceptionGuard((error) => {
+        throw error;
+      }),
+      notify: (notice) => this.notices.push(notice),
+      flushSoon: () => undefined,
+      nextTurn: () => Promise.resolve(),
+      drainStore: () => Promise.resolve(true),
       now: () => this.now,
       log: () => undefined,
       unixMs: () => this.now,
@@ -110,7 +122,8 @@ export class BrokerNetwork {
         });
       },
     });
-    this.lives.set(id, { broker, inbox });
+    const { broker } = controlled;
+    this.lives.set(id, { broker, controlled, inbox });
     this.metadata.accept('register_broker', {
       id,
       addr: `broker-${id}:9092`,
@@ -151,6 +164,10 @@ export class BrokerNetwork {
 
   broker(id: number): Broker {
     return must(this.lives.get(id), 'a running broker').broker;
+  }
+
+  controlled(id: number): ControlledBroker {
+    return must(this.lives.get(id), 'a running broker').controlled;
   }
 
   /** Deletes the logs of a broker that does not run. */

@@ -1,9 +1,8 @@
 /** Records that have reached their limit say so. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { MAX_UNTAKEN_REQUESTS } from '../../src/broker/clients/client-info.js';
+import { MAX_UNTAKEN_REQUESTS, type ClientRequest } from '../../src/broker/faults/recorded-requests.js';
 import { Findings } from '../../src/broker/findings/findings.js';
-import type { ClientRequest } from '../../src/broker/faults/recorded-requests.js';
 import { ClientDisturbances } from '../../src/cluster/faults/client-disturbances.js';
 
 const test = suite('limits of records');

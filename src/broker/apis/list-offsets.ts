@@ -59,6 +59,7 @@ export const listOffsetsHandler = defineHandler({
       name: string,
       { partitionIndex, currentLeaderEpoch, timestamp }: RequestedPartition,
     ): ListedPartition => {
+      broker.formerTopics.forget(exchange.connection, name, partitionIndex);
       const since = timestamp >= 0 ? 0 : (SINCE[timestamp] ?? Infinity);
       if (header.version < since && release.has('checksSpecialTimes'))
         return { partitionIndex, errorCode: ErrorCode.UNSUPPORTED_VERSION };

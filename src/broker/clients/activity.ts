@@ -1,45 +1,32 @@
-/** What the connected clients are doing, as the waits and reports ask for it. Types only. */
+/** What a broker has recorded of each connection, as the waits and the reports get it. Times are in Unix ms. */
 import type { NamedPartition } from '../log/partition-state.js';
 
-/** The latest requests of the consumers that are connected to one broker. Times are in Unix ms. */
-export interface ConsumerActivity {
-  /** When members received their assignments. */
-  readonly syncs: readonly { readonly memberId: string; readonly generation: number; readonly at: number }[];
-  /** One for each connection. `partitions`: the ids of those that it requested at a valid offset. */
-  readonly fetches: readonly {
-    readonly clientId: string;
-    readonly partitions: readonly string[];
-    readonly at: number;
-    readonly positions: readonly FetchPosition[];
-  }[];
-  readonly memberships: readonly Membership[];
-  readonly writes: readonly LastWrite[];
+/** A consumer that has not fetched for longer is not polled any more. It may be idle between two tests. */
+export const POLLED_MS = 2_000;
+
+export interface Activity {
+  readonly connections: readonly ConnectionRecord[];
   readonly lateStarts: readonly LateStart[];
   /** How many messages were written since the last reset. */
   readonly written: number;
 }
 
-/** A consumer has begun to read a partition at its end. */
-export interface LateStart extends NamedPartition {
+/** Clients may share an id, and each has several connections. So nothing here is merged by that id. */
+export interface ConnectionRecord {
+  /** Unique in the cluster. */
+  readonly id: string;
+  /** '' if the client has not named itself. */
   readonly clientId: string;
-  readonly offset: number;
-  readonly at: number;
-}
-
-export interface LastWrite {
-  readonly clientId: string;
-  /** `open`: it has no response yet. `done`: it will not be repeated. Otherwise the name of its error. */
-  readonly outcome: string;
-  readonly at: number;
-}
-
-/** The offset that a connection has last asked for. */
-export interface FetchPosition extends NamedPartition {
-  readonly offset: number;
-  /** Until when it has asked for the partition. */
-  readonly at: number;
-  /** This broker responds with messages, so the consumer need not look for another. */
-  readonly isServed: boolean;
+  /** Null: it is open. A closed connection has no memberships, fetch or write. */
+  readonly closedAt: number | null;
+  /** The last one that it has named. */
+  readonly transactionalId: string | null;
+  readonly memberships: readonly Membership[];
+  readonly lastSync: Sync | null;
+  readonly lastFetch: LastFetch | null;
+  readonly lastWrite: LastWrite | null;
+  /** Those with messages or commits since the last reset or clear. */
+  readonly partitions: readonly PartitionRecord[];
 }
 
 /** The outcome of a connection's last request as a member of a group. */
@@ -52,5 +39,77 @@ export interface Membership {
    * closed.
    */
   readonly state: 'joining' | 'accepted' | 'refused' | 'misplaced' | 'disconnected';
+  readonly at: number;
+}
+
+/** A member of a classic group has received its assignment. */
+export interface Sync {
+  readonly memberId: string;
+  readonly generation: number;
+  readonly at: number;
+}
+
+export interface LastFetch {
+  readonly at: number;
+  /** The ids of the partitions that it has requested at a valid offset. */
+  readonly partitions: readonly string[];
+  /** Also those of earlier fetches. */
+  readonly positions: readonly FetchPosition[];
+}
+
+/** The offset that a connection has last asked for. */
+export interface FetchPosition extends NamedPartition {
+  readonly offset: number;
+  /** Until when it has asked for the partition. */
+  readonly at: number;
+  /** This broker responds with messages, so the consumer need not look for another. */
+  readonly isServed: boolean;
+}
+
+export interface LastWrite {
+  /** `open`: it has no response yet. `done`: it will not be repeated. Otherwise the name of its error. */
+  readonly outcome: string;
+  readonly at: number;
+}
+
+/** What has passed through one connection for one partition. Each list has the oldest entry first. */
+export interface PartitionRecord extends NamedPartition {
+  /** What the broker has acknowledged. A write whose response a fault has taken is missing. */
+  readonly written: readonly Span[];
+  readonly delivered: readonly Delivery[];
+  /** Only the latest are kept. */
+  readonly commits: readonly Commit[];
+}
+
+/** The messages of one response. The oldest responses are merged, and may then have gaps or repeats. */
+export interface Span {
+  readonly from: number;
+  /** The offset after the last message. */
+  readonly to: number;
+  readonly count: number;
+  readonly firstAt: number;
+  readonly lastAt: number;
+}
+
+export interface Delivery extends Span {
+  /** Null: it is unknown. A ShareFetch names its group, but a Fetch does not. */
+  readonly groupId: string | null;
+}
+
+/** An offset that the broker has accepted. */
+export interface Commit {
+  readonly groupId: string;
+  readonly offset: number;
+  /** It takes effect only with its transaction. */
+  readonly isTransactional: boolean;
+  readonly firstAt: number;
+  /** Later than `firstAt` if the client has repeated the offset. */
+  readonly lastAt: number;
+}
+
+/** A consumer has begun to read a partition at its end. */
+export interface LateStart extends NamedPartition {
+  readonly clientId: string;
+  readonly offset: number;
   readonly at: number;
 }

@@ -59,8 +59,6 @@ export interface ClientInfo {
 export const MAX_NAMES = 100;
 const MAX_ERRORS = 20;
 export const MAX_LEFT_CLIENTS = 200;
-/** Of a record of requests, until the host takes them from the broker. Older ones are forgotten. */
-export const MAX_UNTAKEN_REQUESTS = 10_000;
 
 export function keyOfClient({ clientId, host, listener, principal, software }: ClientInfo): string {
   return JSON.stringify([clientId, host, listener, principal, software?.name, software?.version]);

@@ -1,6 +1,6 @@
-/** How the parts that keep records about clients follow their connections. */
+/** How the parts that watch or disturb clients follow their connections. */
 import type { Entrance } from '../endpoints.js';
-import type { ReceivedRequest } from './dispatch.js';
+import type { ReceivedRequest, Respond } from './dispatch.js';
 
 export interface Connection {
   /** Unique in the cluster. */
@@ -25,4 +25,14 @@ export interface ConnectionObserver<Request = ReceivedRequest> {
   /** The broker is about to close the connection. `loginError`: a login has failed with this code. */
   refused?(connection: Connection, reason: string, loginError?: number): void;
   closed?(connection: Connection): void;
+}
+
+/** Lets a request take effect. */
+export type Handle = (request: ReceivedRequest, respond: Respond) => void;
+
+/** Stands between each request and its handler. */
+export interface Interceptor {
+  /** Requests take effect at once, and nothing keeps them. */
+  readonly isIdle: boolean;
+  receive(request: ReceivedRequest, connection: Connection, handle: Handle, send: Respond): void;
 }

@@ -13,9 +13,8 @@ import type { SaslUsers } from '../security/sasl-users.js';
 import { brokerSetting, isForListener, MAX_INT } from '../settings/catalog.js';
 import { ClientConnection, ClientRefused, type ClientSocket, type HandleFrame } from './connection.js';
 import { dispatch, listIn, type ReceivedRequest, type Values } from './dispatch.js';
-import type { DisturbedClients, Handle } from '../faults/disturbance.js';
 import type { ExceptionGuard } from './exception-guard.js';
-import type { Connection, ConnectionObserver } from './observer.js';
+import type { Connection, ConnectionObserver, Handle, Interceptor } from './observer.js';
 import { SaslSession, type DisturbLogin, type Refuses } from './sasl-session.js';
 
 /** A client that has not authenticated by then is disconnected. */
@@ -27,7 +26,7 @@ const LIFE_DIGITS = 8;
 export interface Serving {
   readonly broker: Broker;
   readonly guard: ExceptionGuard;
-  readonly faults: DisturbedClients;
+  readonly faults: Interceptor;
   readonly observers: readonly ConnectionObserver[];
   readonly flushSoon: () => void;
   /** How many resets of the cluster and how many connections there have been. */

@@ -11,12 +11,16 @@ import type { SaslConfig } from '../security/sasl-users.js';
 import type { BrokerTraffic } from '../traffic.js';
 import type { LogEnd } from '../apis/list-offsets.js';
 import type { BrokerSetting } from '../apis/shared/broker-configs.js';
-import type { ConsumerActivity } from '../clients/activity.js';
-import type { Disturbance } from '../faults/fault-messages.js';
+import type { Activity } from '../clients/activity.js';
+import type { Disturbance, FaultNotice } from '../faults/fault-messages.js';
 import type { ClientRequest } from '../faults/recorded-requests.js';
 import type { NamedPartition } from '../log/partition-state.js';
 import type { CopiedMessage } from './copy-records.js';
-import type { Written } from './written-since.js';
+import type { LogEnds, Written } from './written-since.js';
+import type { ClientNotice } from '../clients/client-notices.js';
+import type { Exemption, Finding } from '../findings/findings.js';
+import type { GivenReason } from '../findings/given-reasons.js';
+import type { Sighting } from '../findings/sightings.js';
 
 /** The broker's own ports to a new life of a node. */
 export interface NodePorts {
@@ -72,11 +76,18 @@ export interface ChangedTopicDefaults {
   readonly values: Readonly<Record<string, string>>;
 }
 
-export interface BrokerControl {
-  /** `endpoints`: its listeners, with the ports that they have got. */
-  hello(): { readonly endpoints: readonly Endpoint[]; readonly logsId: string };
-  /** Resolves once the broker knows the metadata up to this index, which is also the epoch of its registration. */
-  register(brokerEpoch: number): Promise<void>;
+/** What a broker posts by itself. It does so before it responds to the client that has caused it. */
+export type BrokerNotice =
+  | ClientNotice
+  | { readonly kind: 'finding'; readonly finding: Finding }
+  | Exemption
+  | Sighting
+  | GivenReason
+  | ChangedTopicDefaults
+  | FaultNotice;
+
+/** What the host can ask any broker, be it in a thread or simulated. */
+export interface BrokerQuestions {
   /**
    * Begins the requests that are held back, so that none takes effect after a reset. Resolves with true once their
    * writes to the metadata are applied, and with false if there is no quorum.
@@ -94,33 +105,54 @@ export interface BrokerControl {
   cleanUp(index: number, topic: string | null): Promise<void>;
   /** Sentences for the status. */
   problems(): readonly string[];
-  consumerActivity(): ConsumerActivity;
+  /** The record of its open connections, and on request of those that have closed since the last reset or clear. */
+  activity(withClosed: boolean): Activity;
   /** Its part of each client. */
   clients(): readonly ClientInfo[];
   /** Those of any broker. Null: the metadata does not have that one. */
   settings(id: number): BrokerSetting[] | null;
   acls(): Acl[];
-  /**
-   * Sets the link to another broker, replacing the previous one. Null: the link is cut. `delayMs` applies to everything
-   * sent. `endpoints`: the listeners of that broker.
-   */
-  attachBroker(id: number, port: MessagePort | null, delayMs: number, endpoints: readonly Endpoint[]): void;
-  metrics(): BrokerCounts;
   /** One end of each partition's log. Null for partitions that it does not lead. */
   endOffsets(partitions: readonly LogEnd[]): (number | null)[];
-  logEnds(): ReadonlyMap<string, number>;
-  writtenSince(ends: ReadonlyMap<string, number>): Written[];
+  logEnds(): LogEnds;
+  writtenSince(ends: LogEnds): Written[];
   /** Begins to record when the replicas of a partition receive new messages. */
   recordCopies(partition: NamedPartition): void;
   /** Null: this broker does not lead the partition, or the record began too late. */
   describeCopies(partition: NamedPartition, offset: number): CopiedMessage | null;
   /** Answers a request as it would answer a client. Neither has its length before it. */
   exchange(request: Uint8Array): Promise<Uint8Array>;
-  /** Answers the requests on this port in the same way. */
-  attachRegistry(port: MessagePort): void;
   /** Replaces the disturbances that were set before. */
   disturb(disturbances: readonly Disturbance[], isRecording: boolean): void;
   /** `isLast`: the broker is about to be ended. It does nothing more, so that its record is complete. */
   takeRecord(isLast: boolean): readonly ClientRequest[];
+}
+
+export type Question = keyof BrokerQuestions;
+export type Answer<Asked extends Question> = Awaited<ReturnType<BrokerQuestions[Asked]>>;
+
+export function answer<Asked extends Question>(
+  broker: BrokerQuestions,
+  question: Asked,
+  parameters: Parameters<BrokerQuestions[Asked]>,
+): Answer<Asked> | Promise<Answer<Asked>> {
+  return (broker[question] as (...given: unknown[]) => Answer<Asked>)(...parameters);
+}
+
+/** The calls of a broker's thread. */
+export interface BrokerControl {
+  /** `endpoints`: its listeners, with the ports that they have got. */
+  hello(): { readonly endpoints: readonly Endpoint[]; readonly logsId: string };
+  /** Resolves once the broker knows the metadata up to this index, which is also the epoch of its registration. */
+  register(brokerEpoch: number): Promise<void>;
+  /**
+   * Sets the link to another broker, replacing the previous one. Null: the link is cut. `delayMs` applies to everything
+   * sent. `endpoints`: the listeners of that broker.
+   */
+  attachBroker(id: number, port: MessagePort | null, delayMs: number, endpoints: readonly Endpoint[]): void;
+  metrics(): BrokerCounts;
+  /** Answers the requests on this port as `exchange` does. */
+  attachRegistry(port: MessagePort): void;
+  ask(question: Question, parameters: Parameters<BrokerQuestions[Question]>): unknown;
   stop(): void;
 }

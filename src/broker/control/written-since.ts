@@ -1,8 +1,7 @@
 /** What was written to the logs of a broker since a moment, for the report of a failed test. */
 import type { Broker } from '../broker.js';
-import type { PartitionKey } from '../log/partition-state.js';
+import type { NamedPartition, PartitionKey } from '../log/partition-state.js';
 import type { Replica } from '../replication/replica.js';
-import type { NamedPartition } from '../log/partition-state.js';
 
 /** The messages that a partition has got since a moment. */
 export interface Written extends NamedPartition {

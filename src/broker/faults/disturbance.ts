@@ -16,6 +16,7 @@ import { endFetch, hasRecords } from './fetch-ends.js';
 import { changeEntries, entriesIn, findErrorIn, requestPath, responsePath } from './partition-entries.js';
 import { isShareRequest, withFailed, withSessionPartitions } from './share-requests.js';
 import { describeArrival, RequestLog, type Call } from './request-record.js';
+import type { Handle, Interceptor } from '../connection/observer.js';
 
 /** Kafka responds to a Produce with these only if the batch is in the leader's log. */
 const MEAN_WRITTEN: readonly (number | null)[] = [
@@ -25,9 +26,6 @@ const MEAN_WRITTEN: readonly (number | null)[] = [
 ];
 /** A fetch that a fault has emptied waits this long, so that its consumer does not spin. */
 const EMPTY_FETCH_WAIT_MS = 100;
-
-/** Lets a request take effect. */
-export type Handle = (request: ReceivedRequest, respond: Respond) => void;
 
 interface DisturbedCall extends Call {
   request: ReceivedRequest;
@@ -43,7 +41,7 @@ interface Catch {
   readonly partitions: readonly CaughtPartition[];
 }
 
-export class DisturbedClients {
+export class DisturbedClients implements Interceptor {
   readonly #broker: Broker;
   readonly #sendToHost: (notice: FaultNotice) => void;
   /** Sorted by id. */
@@ -64,7 +62,6 @@ export class DisturbedClients {
     this.#log = isRecording ? (this.#log ?? new RequestLog(this.#broker)) : null;
   }
 
-  /** Requests take effect at once, and nothing keeps them. */
   get isIdle(): boolean {
     return this.#faults.length === 0 && this.#log === null;
   }

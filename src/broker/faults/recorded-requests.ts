@@ -1,6 +1,9 @@
 /** The requests of clients as `cluster.recordRequests()` returns them. */
 import type { NamedPartition } from '../log/partition-state.js';
 
+/** Of a record of requests, until the host takes them from the broker. Older ones are forgotten. */
+export const MAX_UNTAKEN_REQUESTS = 10_000;
+
 export interface ArrivedRequest {
   /** Milliseconds since 1970. */
   readonly at: number;

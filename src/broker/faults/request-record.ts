@@ -1,13 +1,18 @@
 /** One broker's record of requests: what each wrote, delivered and committed, and what became of its response. */
 import { crc32 } from 'node:zlib';
 import type { Request } from '../../kafka/protocol/frames.js';
-import { batchesIn, problemOf, readHeader } from '../../kafka/protocol/record-batch.js';
+import { messagesIn, problemOf, readHeader } from '../../kafka/protocol/record-batch.js';
 import { openValidRecords, type StoredRecord } from '../../kafka/protocol/stored-records.js';
 import { xxhash32 } from '../../kafka/protocol/xxhash32.js';
 import { wantsResponse } from '../apis/produce.js';
 import type { Broker } from '../broker.js';
-import { MAX_UNTAKEN_REQUESTS } from '../clients/client-info.js';
-import type { ArrivedRequest, ClientRequest, DeliveredRange, RecordedBatch } from './recorded-requests.js';
+import {
+  MAX_UNTAKEN_REQUESTS,
+  type ArrivedRequest,
+  type ClientRequest,
+  type DeliveredRange,
+  type RecordedBatch,
+} from './recorded-requests.js';
 import { keyText, MAX_RECORDED_KEYS } from './recorded-keys.js';
 import type { Values } from '../connection/dispatch.js';
 import { recordsOf } from './fetch-ends.js';
@@ -140,12 +145,8 @@ function findDelivered(broker: Broker, request: Request, response: object): Deli
   const filled = entriesIn(broker, response, responsePath(request)).filter((entry) => recordsOf(entry).length > 0);
   const offsets = filled.length === 0 ? null : fetchOffsetsOf(broker, request);
   return filled.flatMap((entry) => {
-    const headers = Array.from(batchesIn(recordsOf(entry)), (batch) => readHeader(batch) ?? [])
-      .flat()
-      .filter(({ isControl, count }) => !isControl && count > 0);
-    const from = Math.max(offsets?.get(entry.id) ?? 0, headers[0]?.baseOffset ?? 0);
-    const to = (headers.at(-1)?.lastOffset ?? -1) + 1;
-    return from < to ? [{ topic: entry.topic, partition: entry.partition, from, to }] : [];
+    const found = messagesIn(recordsOf(entry), offsets?.get(entry.id) ?? 0);
+    return found === null ? [] : [{ topic: entry.topic, partition: entry.partition, from: found.from, to: found.to }];
   });
 }
 

@@ -59,7 +59,6 @@ interface Writer {
 }
 
 export interface WrittenBatch extends Seen {
-  /** Any object that stands for the connection, and lives as long. */
   readonly connection: object;
   readonly batch: Uint8Array;
   readonly state: PartitionState;

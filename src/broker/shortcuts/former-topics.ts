@@ -2,13 +2,16 @@
  * What consumers were reading when a reset deleted the topics. One that went on at its old position in the new topic of
  * the same name would silently skip messages. Its first such fetch is out of range instead, so it takes a new position.
  */
-import type { PartitionState } from '../log/partition-state.js';
-import { partitionId } from '../../metadata/model.js';
+import type { NamedPartition, PartitionState } from '../log/partition-state.js';
+import { partitionId, type TopicInfo } from '../../metadata/model.js';
+import type { ViewImage } from '../../metadata/watching/view-image.js';
+import type { Replica } from '../replication/replica.js';
+import type { BrokerShell } from '../shell.js';
 
 /** A consumer has fetched again by then. A later request for the same offset comes from a seek. */
 const REMEMBERED_MS = 10_000;
 
-export interface FormerPosition {
+interface FormerPosition {
   readonly topicId: string;
   /** The consumer has asked for `from`, and may have received the messages before `to`. */
   readonly from: number;
@@ -16,7 +19,17 @@ export interface FormerPosition {
 }
 
 /** By the ids of partitions. */
-export type FormerPositions = Map<string, FormerPosition>;
+type FormerPositions = Map<string, FormerPosition>;
+
+interface Position extends NamedPartition {
+  readonly offset: number;
+}
+
+interface Broker {
+  readonly image: ViewImage;
+  readonly shell: BrokerShell;
+  replicaOf(topic: Readonly<TopicInfo>, partition: number): Replica | undefined;
+}
 
 export class FormerTopics {
   /** From the preparation of a reset to its end. */
@@ -25,10 +38,10 @@ export class FormerTopics {
   #until = 0;
 
   /** Call this before a reset. `positions`: by connection. */
-  note(positions: ReadonlyMap<object, FormerPositions>, now: number): void {
+  note(broker: Broker, positions: ReadonlyMap<object, readonly Position[]>): void {
     this.isResetting = true;
-    this.#positions = positions;
-    this.#until = now + REMEMBERED_MS;
+    this.#positions = new Map(Array.from(positions, ([connection, each]) => [connection, formerOf(broker, each)]));
+    this.#until = broker.shell.now() + REMEMBERED_MS;
   }
 
   /** Only the connection's first read of the new partition can be outdated. */
@@ -43,7 +56,19 @@ export class FormerTopics {
   }
 
   /** The consumer looks up a new position. */
-  forget(connection: object, topic: string, partition: number): void {
-    this.#positions.get(connection)?.delete(partitionId(topic, partition));
+  forget(connection: object | undefined, topic: string, partition: number): void {
+    if (connection !== undefined) this.#positions.get(connection)?.delete(partitionId(topic, partition));
   }
+}
+
+function formerOf(broker: Broker, positions: readonly Position[]): FormerPositions {
+  const former: FormerPositions = new Map();
+  for (const { topic, partition, offset } of positions) {
+    const info = broker.image.findTopic(topic)?.info;
+    const replica = info && broker.replicaOf(info, partition);
+    if (replica === undefined) continue;
+    const { state, log } = replica;
+    former.set(partitionId(topic, partition), { topicId: state.topicId, from: offset, to: log.endOffset });
+  }
+  return former;
 }

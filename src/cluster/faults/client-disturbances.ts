@@ -1,7 +1,6 @@
 /** Disturbs and records the requests of Kafka clients at all brokers of this process, also at those started later. */
-import { MAX_UNTAKEN_REQUESTS } from '../../broker/clients/client-info.js';
-import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
-import type { Disturbance, FaultNotice } from '../../broker/faults/fault-messages.js';
+import { MAX_UNTAKEN_REQUESTS, type ClientRequest } from '../../broker/faults/recorded-requests.js';
+import type { Disturbance, FaultNotice, FaultReply } from '../../broker/faults/fault-messages.js';
 import { ClusterError } from '../../errors/errors.js';
 import { ActiveFault, type Until } from './active-fault.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from './disturbed-requests.js';
@@ -49,8 +48,11 @@ export class ClientDisturbances {
   }
 
   /** See `ActiveFault.onNotice`. */
-  async onNotice(notice: FaultNotice): Promise<boolean> {
-    return (await this.#faults.find(({ disturbance }) => disturbance.id === notice.fault)?.onNotice(notice)) ?? false;
+  onNotice(notice: FaultNotice, reply: (reply: FaultReply) => void): void {
+    const fault = this.#faults.find(({ disturbance }) => disturbance.id === notice.fault);
+    void Promise.resolve(fault?.onNotice(notice) ?? false).then((isWanted) => {
+      if (notice.kind !== 'answered' && notice.ticket !== null) reply({ ticket: notice.ticket, isWanted });
+    });
   }
 
   /** The thread of this broker has ended. */

@@ -6,29 +6,19 @@ import { isDeepStrictEqual } from 'node:util';
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import { must } from '../../errors/assert.js';
 import { addressText, advertisedText, type BrokerListener, type Endpoint } from '../../broker/endpoints.js';
-import type { FirstClient } from '../../broker/clients/client-watch.js';
-import type { Disconnection } from '../../broker/clients/member-requests.js';
-import type { UseNotice } from '../../broker/clients/use-watch.js';
 import type { ClearedOffsets } from '../../broker/shortcuts/cleared-offsets.js';
-import type { ClientInfo } from '../../broker/clients/client-info.js';
-import type { Exemption, Finding } from '../../broker/findings/findings.js';
-import type { GivenReason } from '../../broker/findings/given-reasons.js';
-import type { Sighting } from '../../broker/findings/sightings.js';
-import type { LogEnds, Written } from '../../broker/control/written-since.js';
-import { wipeLogs } from '../../broker/log/checkpoints.js';
-import type { Acl } from '../../broker/security/access-rules.js';
 import type {
+  Answer,
   BrokerConfig,
   BrokerControl,
-  ChangedTopicDefaults,
+  BrokerNotice,
+  BrokerQuestions,
   Listener,
+  Question,
 } from '../../broker/control/host-messages.js';
-import type { BrokerSetting } from '../../broker/apis/shared/broker-configs.js';
+import { wipeLogs } from '../../broker/log/checkpoints.js';
 import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
-import type { Disturbance, FaultNotice, FaultReply } from '../../broker/faults/fault-messages.js';
-import type { ConsumerActivity } from '../../broker/clients/activity.js';
-import type { CopiedMessage } from '../../broker/control/copy-records.js';
-import type { NamedPartition } from '../../broker/log/partition-state.js';
+import type { Disturbance, FaultReply } from '../../broker/faults/fault-messages.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
 import { patiently } from '../../store/waiting.js';
@@ -46,6 +36,8 @@ import type { BrokerMetrics } from '../metrics/metrics.js';
 import type { NodeHost } from './node-host.js';
 import { randomUuid } from '../../random/random-uuid.js';
 
+/** The longest delay that a silent broker can cause. */
+const ANSWER_TIMEOUT_MS = 1_000;
 /** Longer than any request of the host waits at a broker. */
 const EXCHANGE_TIMEOUT_MS = 35_000;
 
@@ -53,18 +45,6 @@ const EXCHANGE_TIMEOUT_MS = 35_000;
 type HostedBrokerConfig = Omit<BrokerConfig, 'options'> & {
   readonly options: Omit<BrokerConfig['options'], 'incarnationId'>;
 };
-
-/** What a broker posts by itself. */
-type BrokerNotice =
-  | UseNotice
-  | Disconnection
-  | Finding
-  | Exemption
-  | Sighting
-  | GivenReason
-  | FirstClient
-  | ChangedTopicDefaults
-  | FaultNotice;
 
 export interface BrokerHostOptions {
   readonly system: ActorSystem;
@@ -78,19 +58,20 @@ export interface BrokerHostOptions {
   /** Returns the broker's end of a new channel to the schema registry. Undefined: there is no registry. */
   readonly connectRegistry: (id: number) => MessagePort | undefined;
   readonly faultsTo: (id: number) => BrokerLinkFaults;
-  readonly disturbances: Pick<ClientDisturbances, 'restore' | 'collect' | 'onNotice' | 'loseBroker'>;
+  readonly disturbances: Pick<ClientDisturbances, 'restore' | 'collect' | 'loseBroker'>;
   /** What the last `cluster.clear()` has deleted. */
   readonly cleared: () => ClearedOffsets;
   /** A life has ended, and its connections with it. */
   readonly lost: () => void;
-  readonly found: (found: Exclude<BrokerNotice, FaultNotice>) => void;
+  /** `reply` continues a request that a fault holds. */
+  readonly onNotice: (notice: BrokerNotice, reply: (reply: FaultReply) => void) => void;
 }
 
 export class BrokerHost {
   readonly id: number;
   readonly #options: BrokerHostOptions;
   #actor: Actor<BrokerControl> | null = null;
-  /** Carries the ports of nodes, findings, and the messages about faults. It closes with the thread. */
+  /** Carries the ports of nodes, the notices, and the replies about faults. It closes with the thread. */
   #channel: MessagePort | null = null;
   /** From the first life on, they have the ports that it has got. */
   #listeners: readonly Listener[];
@@ -115,7 +96,7 @@ export class BrokerHost {
   /** Another broker tried to connect while this one was paused. */
   #hasMissedLinks = false;
   /** What `disturb` got while the broker was paused. */
-  #missedFaults: Parameters<BrokerControl['disturb']> | null = null;
+  #missedFaults: Parameters<BrokerQuestions['disturb']> | null = null;
   /** Settles once the cluster knows that the previous life has ended. */
   #fenced: Promise<void> = Promise.resolve();
 
@@ -282,54 +263,42 @@ export class BrokerHost {
     );
   }
 
-  async prepareReset(deletesTopics: boolean): Promise<void> {
-    const isDrained = await this.#running().call('prepareReset', [deletesTopics], this.#options.callTimeoutMs);
-    if (!isDrained) throw new ClusterError('Timeout', `broker ${this.id} does not reach the metadata`);
+  /**
+   * Resolves with `fallback` if the broker does not serve clients, or does not answer in time. It learns what it has
+   * missed when it comes back.
+   */
+  async ask<Asked extends Question, Fallback>(
+    question: Asked,
+    parameters: Parameters<BrokerQuestions[Asked]>,
+    fallback: Fallback,
+    timeoutMs = ANSWER_TIMEOUT_MS,
+  ): Promise<Answer<Asked> | Fallback> {
+    return this.isServing ? this.demand(question, parameters, timeoutMs).catch(() => fallback) : fallback;
   }
 
-  async completeReset(index: number): Promise<void> {
-    await this.#running().call('completeReset', [index], this.#options.callTimeoutMs);
-  }
-
-  async clear(): Promise<void> {
-    const isDone = await this.#running().call('clear', [this.#options.cleared()], this.#options.callTimeoutMs);
-    if (!isDone) throw new ClusterError('StorageFailed', `broker ${this.id} cannot delete its messages; see status()`);
+  /** Rejects if the broker does not answer. A paused one does so when it resumes. */
+  async demand<Asked extends Question>(
+    question: Asked,
+    parameters: Parameters<BrokerQuestions[Asked]>,
+    timeoutMs = this.#options.callTimeoutMs,
+  ): Promise<Answer<Asked>> {
+    return (await this.#running().call('ask', [question, parameters], timeoutMs)) as Answer<Asked>;
   }
 
   /** A paused broker gets the call when it resumes, and an ended one when it starts. */
   shareCleared(): void {
-    this.#actor?.call('learnCleared', [this.#options.cleared()], MAX_DELAY_MS).catch(() => undefined);
-  }
-
-  /** Resolves once it knows the metadata up to this index, or does not serve any more. */
-  async reach(index: number): Promise<void> {
-    await this.#serving()
-      ?.call('reach', [index], this.#options.callTimeoutMs)
-      .catch((error: unknown) => this.#rethrowIfServing(error));
-  }
-
-  async cleanUp(index: number, topic: string | null): Promise<void> {
-    await this.#serving()
-      ?.call('cleanUp', [index, topic], MAX_DELAY_MS)
-      .catch((error: unknown) => this.#rethrowIfServing(error));
-  }
-
-  /** A broker that was ended or paused during a call learns what it has missed when it comes back. */
-  #rethrowIfServing(error: unknown): void {
-    if (this.isServing) throw error;
+    this.demand('learnCleared', [this.#options.cleared()], MAX_DELAY_MS).catch(() => undefined);
   }
 
   /** Lines for the status. A broker that does not respond keeps its last ones. */
-  async problems(timeoutMs: number): Promise<string[]> {
-    const reported = await this.#serving()
-      ?.call('problems', [], timeoutMs)
-      .catch(() => undefined);
-    if (reported !== undefined && this.isServing) this.#problems = reported;
+  async problems(): Promise<string[]> {
+    const reported = await this.ask('problems', [], null);
+    if (reported !== null && this.isServing) this.#problems = reported;
     return this.#problems.map((problem) => `broker ${this.id}: ${problem}`);
   }
 
-  /** Takes the findings that are still on their way. A broker posts each before it responds to the client. */
-  takeFindings(): void {
+  /** Takes the notices that are still on their way. */
+  drainNotices(): void {
     while (this.#channel !== null) {
       const received = receiveMessageOnPort(this.#channel);
       if (received === undefined) return;
@@ -337,54 +306,8 @@ export class BrokerHost {
     }
   }
 
-  #onNotice(channel: MessagePort, message: BrokerNotice): void {
-    if (!('fault' in message)) {
-      this.#options.found(message);
-      return;
-    }
-    void this.#options.disturbances.onNotice(message).then((isWanted) => {
-      const ticket = 'ticket' in message ? message.ticket : null;
-      if (ticket !== null) channel.postMessage({ ticket, isWanted } satisfies FaultReply);
-    });
-  }
-
-  async consumerActivity(timeoutMs: number): Promise<ConsumerActivity> {
-    const activity = await this.#serving()
-      ?.call('consumerActivity', [], timeoutMs)
-      .catch(() => null);
-    return activity ?? { syncs: [], fetches: [], memberships: [], writes: [], lateStarts: [], written: 0 };
-  }
-
-  async clients(timeoutMs: number): Promise<readonly ClientInfo[]> {
-    const clients = await this.#serving()
-      ?.call('clients', [], timeoutMs)
-      .catch(() => null);
-    return clients ?? [];
-  }
-
-  async logEnds(timeoutMs: number): Promise<LogEnds> {
-    const ends = await this.#serving()
-      ?.call('logEnds', [], timeoutMs)
-      .catch(() => null);
-    return ends ?? new Map();
-  }
-
-  async writtenSince(ends: LogEnds, timeoutMs: number): Promise<readonly Written[]> {
-    const written = await this.#serving()
-      ?.call('writtenSince', [ends], timeoutMs)
-      .catch(() => null);
-    return written ?? [];
-  }
-
-  /** Those of any broker. */
-  async settings(id: number): Promise<BrokerSetting[]> {
-    const settings = await this.#running().call('settings', [id], this.#options.callTimeoutMs);
-    if (settings === null) throw new ClusterError('BrokerNotFound', `broker ${id} is not registered`);
-    return settings;
-  }
-
-  acls(): Promise<Acl[]> {
-    return this.#running().call('acls', [], this.#options.callTimeoutMs);
+  #onNotice(channel: MessagePort, notice: BrokerNotice): void {
+    this.#options.onNotice(notice, (reply) => channel.postMessage(reply));
   }
 
   /** Like kill -9. */
@@ -451,72 +374,39 @@ export class BrokerHost {
     if (this.#missedFaults !== null) this.disturb(...this.#missedFaults).catch(() => undefined);
   }
 
-  async metrics(timeoutMs: number): Promise<BrokerMetrics> {
+  async metrics(): Promise<BrokerMetrics> {
     const counts = await this.#answering()
-      ?.call('metrics', [], timeoutMs)
+      ?.call('metrics', [], ANSWER_TIMEOUT_MS)
       .catch(() => null);
     return { broker: this.id, address: this.address, state: this.#state, counts: counts ?? null };
   }
 
-  /**
-   * The end of each partition's committed messages. Null for partitions that this broker does not lead, and if it does
-   * not answer.
-   */
-  async endOffsets(partitions: readonly NamedPartition[], timeoutMs: number): Promise<readonly (number | null)[]> {
-    const ends = await this.#answering()
-      ?.call('endOffsets', [partitions], timeoutMs)
-      .catch(() => null);
-    return ends ?? partitions.map(() => null);
-  }
-
   /** Asks the broker as a Kafka client would, but inside the process. Rejects if the broker does not answer. */
   async exchange(request: Uint8Array): Promise<Uint8Array> {
-    const actor = this.#serving();
-    if (actor === null) throw new ClusterError('Stopped', `broker ${this.id} does not serve clients now`);
+    if (!this.isServing) throw new ClusterError('Stopped', `broker ${this.id} does not serve clients now`);
     return new Promise((resolve, reject) => {
       this.#exchanges.add(reject);
-      void actor
-        .call('exchange', [request], EXCHANGE_TIMEOUT_MS)
+      void this.demand('exchange', [request], EXCHANGE_TIMEOUT_MS)
         .then(resolve, reject)
         .finally(() => this.#exchanges.delete(reject));
     });
   }
 
-  async recordCopies(topicPartition: NamedPartition): Promise<void> {
-    await this.#answering()
-      ?.call('recordCopies', [topicPartition], this.#options.callTimeoutMs)
-      .catch(() => undefined);
-  }
-
-  async describeCopies(topicPartition: NamedPartition, offset: number): Promise<CopiedMessage | null> {
-    const reported = await this.#answering()
-      ?.call('describeCopies', [topicPartition, offset], this.#options.callTimeoutMs)
-      .catch(() => null);
-    return reported ?? null;
-  }
-
   async disturb(disturbances: readonly Disturbance[], isRecording: boolean): Promise<void> {
     this.#missedFaults = this.#state === 'paused' ? [disturbances, isRecording] : null;
-    await this.#answering()
-      ?.call('disturb', [disturbances, isRecording], this.#options.callTimeoutMs)
-      .catch((error: unknown) => this.#rethrowIfServing(error));
+    if (this.#answering() === null) return;
+    await this.demand('disturb', [disturbances, isRecording]).catch((error: unknown) => {
+      if (this.isServing) throw error;
+    });
   }
 
-  async takeRecord(isLast: boolean): Promise<readonly ClientRequest[]> {
-    return (
-      (await this.#answering()
-        ?.call('takeRecord', [isLast], this.#options.callTimeoutMs)
-        .catch(() => [])) ?? []
-    );
+  takeRecord(isLast: boolean): Promise<readonly ClientRequest[]> {
+    return this.ask('takeRecord', [isLast], [], this.#options.callTimeoutMs);
   }
 
   /** Null while the broker cannot answer calls. */
   #answering(): Actor<BrokerControl> | null {
     return this.#state === 'running' ? this.#actor : null;
-  }
-
-  #serving(): Actor<BrokerControl> | null {
-    return this.isServing ? this.#actor : null;
   }
 
   #running(): Actor<BrokerControl> {

@@ -2,8 +2,7 @@
  * What the connected clients use, so that `cluster.clear()` can keep it. Kafka's protocol has no identity of a client,
  * and many clients share a default id. So a use belongs to its connection, and ends when the client closes that.
  */
-import type { Disconnection } from '../../broker/clients/member-requests.js';
-import type { UseKind, UseNotice } from '../../broker/clients/use-watch.js';
+import type { Disconnection, UseKind, UseNotice } from '../../broker/clients/client-notices.js';
 import type { Membership } from '../../broker/clients/activity.js';
 import { setNewest } from '../../collections/recent-map.js';
 

@@ -99,7 +99,7 @@ export class RegistryHost {
   }
 
   /** Takes the findings that are still on their way. The registry posts each before it responds. */
-  takeFindings(): void {
+  drainNotices(): void {
     for (let received; (received = this.#findings && receiveMessageOnPort(this.#findings));)
       this.#brokers.addFinding(received.message as RegistryFinding);
   }
@@ -120,7 +120,7 @@ export class RegistryHost {
     const baseline = given.length > 0 ? given : this.#loaded;
     const announce = (): void => void this.#actor?.call('expectReset', [baseline], MAX_DELAY_MS).catch(() => undefined);
     announce();
-    this.takeFindings();
+    this.drainNotices();
     await deleteTopics();
     if (this.#address === null) return;
     if (this.#actor !== null) return open(this.#actor);

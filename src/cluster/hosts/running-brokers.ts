@@ -5,8 +5,13 @@ import { listClients, type ClientInfo } from '../../broker/clients/client-info.j
 import { Findings, type Finding } from '../../broker/findings/findings.js';
 import { GivenReasons } from '../../broker/findings/given-reasons.js';
 import type { AccessControl } from '../../broker/security/access-rules.js';
-import type { ChangedTopicDefaults } from '../../broker/control/host-messages.js';
-import type { ConsumerActivity } from '../../broker/clients/activity.js';
+import type {
+  BrokerNotice,
+  BrokerQuestions,
+  ChangedTopicDefaults,
+  Question,
+} from '../../broker/control/host-messages.js';
+import type { Activity } from '../../broker/clients/activity.js';
 import type { CopiedMessage } from '../../broker/control/copy-records.js';
 import type { LogEnd } from '../../broker/apis/list-offsets.js';
 import type { NamedPartition } from '../../broker/log/partition-state.js';
@@ -37,11 +42,11 @@ import { MAX_PORT } from '../options/listener-options.js';
 import type { BrokerMetrics } from '../metrics/metrics.js';
 import type { NodeHost } from './node-host.js';
 import type { ResolvedOptions } from '../options/options.js';
+import type { FaultReply } from '../../broker/faults/fault-messages.js';
+import type { BrokerSetting } from '../../broker/apis/shared/broker-configs.js';
 
 /** The limit for the messages that one broker keeps in memory. */
 const MAX_BYTES_IN_MEMORY = 1024 ** 3;
-/** The longest delay that a silent broker can cause. */
-const ANSWER_TIMEOUT_MS = 1_000;
 
 export interface RunningBrokersOptions extends Pick<BrokerHostOptions, 'connectRegistry'> {
   readonly system: ActorSystem;
@@ -101,7 +106,7 @@ export class RunningBrokers {
 
   /** The defaults of topics that hold on all brokers, and which of them clients have set. */
   get topicDefaults(): Pick<TopicDefaults, 'settings' | 'changed'> {
-    for (const host of this.#hosts.values()) host.takeFindings();
+    this.#drainNotices();
     const { values } = this.#changed;
     const changed = Object.keys(values).sort();
     const settings = { ...this.#options.options.brokers.settings.topicDefaults, ...values };
@@ -130,7 +135,7 @@ export class RunningBrokers {
 
   /** Lines for the status, sorted by broker. */
   async problems(): Promise<string[]> {
-    return (await Promise.all(this.ids.map((id) => this.#hostOf(id).problems(ANSWER_TIMEOUT_MS)))).flat();
+    return (await Promise.all(this.ids.map((id) => this.#hostOf(id).problems()))).flat();
   }
 
   /** One of the schema registry, which reports each rule once for a subject. */
@@ -139,40 +144,38 @@ export class RunningBrokers {
   }
 
   findings(): Finding[] {
-    for (const host of this.#hosts.values()) host.takeFindings();
+    this.#drainNotices();
     this.advisor.conclude();
     return this.#findings.list();
   }
 
   hasHadClients(): boolean {
-    for (const host of this.#hosts.values()) host.takeFindings();
+    this.#drainNotices();
     return this.#hasHadClients;
   }
 
   givenReasons(): GivenReasons {
-    for (const host of this.#hosts.values()) host.takeFindings();
+    this.#drainNotices();
     return this.#reasons;
   }
 
-  async consumerActivity(): Promise<ConsumerActivity> {
-    const all = await Promise.all(this.#each((host) => host.consumerActivity(ANSWER_TIMEOUT_MS)));
+  /** Of the open connections, and on request of the closed ones too. What a silent broker knows is missing. */
+  async activity(withClosed = false): Promise<Activity> {
+    const all = (await Promise.all(this.#each((host) => host.ask('activity', [withClosed], [])))).flat();
     return {
-      syncs: all.flatMap(({ syncs }) => syncs),
-      fetches: all.flatMap(({ fetches }) => fetches),
-      memberships: [...this.clientUses().disconnectedMembers, ...all.flatMap(({ memberships }) => memberships)],
-      writes: all.flatMap(({ writes }) => writes),
+      connections: all.flatMap(({ connections }) => connections),
       lateStarts: all.flatMap(({ lateStarts }) => lateStarts),
       written: all.reduce((sum, { written }) => sum + written, 0),
     };
   }
 
   clientUses(): ClientUses {
-    for (const host of this.#hosts.values()) host.takeFindings();
+    this.#drainNotices();
     return this.#uses;
   }
 
   async clients(): Promise<ClientInfo[]> {
-    return listClients((await Promise.all(this.#each((host) => host.clients(ANSWER_TIMEOUT_MS)))).flat());
+    return listClients((await Promise.all(this.#each((host) => host.ask('clients', [], [])))).flat());
   }
 
   async acls(): Promise<AccessControl> {
@@ -181,7 +184,7 @@ export class RunningBrokers {
       isEnabled: authorization !== null,
       superUsers: [...(authorization?.superUsers ?? [])],
       allowsEveryoneIfNoAclFound: authorization?.isOpen ?? true,
-      acls: authorization === null ? [] : await this.#anyServing().acls(),
+      acls: authorization === null ? [] : await this.#anyServing().demand('acls', []),
     };
   }
 
@@ -234,23 +237,36 @@ export class RunningBrokers {
 
   /** Resolves once all that serve know the metadata up to this index. */
   async reach(index: number): Promise<void> {
-    await Promise.all(this.#each((host) => host.reach(index)));
+    await this.#demandOfServing('reach', [index]);
   }
 
   /** Resolves once all that serve have cleaned their logs, with the metadata of this index. */
   async cleanUp(index: number, topic: string | null, deadline: Deadline): Promise<void> {
-    await endsBy(Promise.all(this.#each((host) => host.cleanUp(index, topic))), deadline);
+    await endsBy(this.#demandOfServing('cleanUp', [index, topic], MAX_DELAY_MS), deadline);
+  }
+
+  /** A broker that is ended or paused during the call learns what it has missed when it comes back. */
+  async #demandOfServing<Asked extends Question>(
+    question: Asked,
+    parameters: Parameters<BrokerQuestions[Asked]>,
+    timeoutMs?: number,
+  ): Promise<void> {
+    const demand = (host: BrokerHost): Promise<unknown> =>
+      host.demand(question, parameters, timeoutMs).catch((error: unknown) => {
+        if (host.isServing) throw error;
+      });
+    await Promise.all(this.servingIds.map((id) => demand(this.#hostOf(id))));
   }
 
   /** Sorted by id. */
   async metrics(): Promise<BrokerMetrics[]> {
-    const all = await Promise.all(this.#each((host) => host.metrics(ANSWER_TIMEOUT_MS)));
+    const all = await Promise.all(this.#each((host) => host.metrics()));
     return all.sort((one, other) => one.broker - other.broker);
   }
 
   /** The end of each partition's committed messages. Null if no broker in this process leads the partition. */
   async endOffsets(partitions: readonly LogEnd[]): Promise<(number | null)[]> {
-    const all = await Promise.all(this.#each((host) => host.endOffsets(partitions, ANSWER_TIMEOUT_MS)));
+    const all = await Promise.all(this.#each((host) => host.ask('endOffsets', [partitions], [])));
     return partitions.map((_, index) => {
       // A broker that has not learned of the next leader yet may still report an older end.
       const known = all.map((ends) => ends[index] ?? -1);
@@ -276,14 +292,14 @@ export class RunningBrokers {
   /** The highest end that any replica has. */
   async logEnds(): Promise<LogEnds> {
     const highest = new Map<string, number>();
-    for (const ends of await Promise.all(this.#each((host) => host.logEnds(ANSWER_TIMEOUT_MS))))
+    for (const ends of await Promise.all(this.#each((host) => host.ask('logEnds', [], []))))
       for (const [key, end] of ends) highest.set(key, Math.max(end, highest.get(key) ?? 0));
     return highest;
   }
 
   /** For each partition, what the replica with the most messages has. */
   async writtenSince(ends: LogEnds): Promise<Written[]> {
-    const all = (await Promise.all(this.#each((host) => host.writtenSince(ends, ANSWER_TIMEOUT_MS)))).flat();
+    const all = (await Promise.all(this.#each((host) => host.ask('writtenSince', [ends], [])))).flat();
     const totalOf = ({ messages, aborted, undecided }: Written): number => messages + aborted + undecided;
     all.sort((one, other) => totalOf(one) - totalOf(other) || other.undecided - one.undecided);
     return [...new Map(all.map((each) => [partitionId(each.topic, each.partition), each])).values()];
@@ -291,12 +307,14 @@ export class RunningBrokers {
 
   /** The leader records when the replicas of the partition receive new messages. */
   async recordCopies(topicPartition: NamedPartition): Promise<void> {
-    await Promise.all(this.#each((host) => host.recordCopies(topicPartition)));
+    await Promise.all(this.#each((host) => host.ask('recordCopies', [topicPartition], null)));
   }
 
   /** Null: the leader has changed meanwhile. */
   async describeCopies(topicPartition: NamedPartition, offset: number): Promise<CopiedMessage | null> {
-    const reported = await Promise.all(this.#each((host) => host.describeCopies(topicPartition, offset)));
+    const reported = await Promise.all(
+      this.#each((host) => host.ask('describeCopies', [topicPartition, offset], null)),
+    );
     return reported.find((copies) => copies !== null) ?? null;
   }
 
@@ -332,8 +350,8 @@ export class RunningBrokers {
       kill: () => fault(this.#track(host.kill())),
       stop: () => fault(this.#track(host.stop())),
       restart: (options) => this.#restart(host, options),
-      metrics: () => host.metrics(ANSWER_TIMEOUT_MS),
-      settings: async () => (host.isServing ? host : this.#anyServing()).settings(id),
+      metrics: () => host.metrics(),
+      settings: () => this.#settingsOf(host),
       pause: () => fault(host.pause()),
       resume() {
         host.resume();
@@ -342,19 +360,26 @@ export class RunningBrokers {
     };
   }
 
+  /** Any broker knows those of the others. */
+  async #settingsOf(host: BrokerHost): Promise<BrokerSetting[]> {
+    const settings = await (host.isServing ? host : this.#anyServing()).demand('settings', [host.id]);
+    if (settings === null) throw new ClusterError('BrokerNotFound', `broker ${host.id} is not registered`);
+    return settings;
+  }
+
   /** Brings every broker back, empties the metadata, and waits until all brokers know that. Needs a quorum. */
   async reset(baseline?: MetadataBaseline): Promise<void> {
     const broken = await this.#endFaults();
     if (broken.length > 0) {
       const running = [...this.#hosts.values()].filter((host) => !broken.includes(host));
-      await Promise.all(running.map((host) => host.prepareReset(true)));
+      await Promise.all(running.map((host) => prepareReset(host, true)));
       // Without the old topics a broker starts at once, whatever state its files were in.
       await this.#resetMetadata(baseline);
       await Promise.all(broken.map((host) => this.#track(this.#replace(host, true))));
     }
-    await Promise.all(this.#each((host) => host.prepareReset(true)));
+    await Promise.all(this.#each((host) => prepareReset(host, true)));
     const { index } = await this.#resetMetadata(baseline);
-    await Promise.all(this.#each((host) => host.completeReset(index)));
+    await Promise.all(this.#each((host) => host.demand('completeReset', [index])));
     this.#resetFindings();
   }
 
@@ -362,14 +387,18 @@ export class RunningBrokers {
   async revive(): Promise<boolean> {
     const broken = await this.#endFaults();
     await Promise.all(broken.map((host) => this.#track(this.#replace(host, false))));
-    await Promise.all(this.#each((host) => host.prepareReset(false)));
+    await Promise.all(this.#each((host) => prepareReset(host, false)));
     return broken.length > 0;
   }
 
   /** Deletes the messages before these ends on every replica. */
   async clear(cleared: ClearedOffsets): Promise<void> {
     this.#cleared = cleared;
-    await Promise.all(this.#each((host) => host.clear()));
+    const clear = async (host: BrokerHost): Promise<void> => {
+      if (await host.demand('clear', [cleared])) return;
+      throw new ClusterError('StorageFailed', `broker ${host.id} cannot delete its messages; see status()`);
+    };
+    await Promise.all(this.#each(clear));
     this.#resetFindings();
   }
 
@@ -390,7 +419,7 @@ export class RunningBrokers {
   }
 
   #resetFindings(): void {
-    for (const host of this.#hosts.values()) host.takeFindings();
+    this.#drainNotices();
     this.#findings.reset();
     this.#reasons.reset();
     this.advisor.reset();
@@ -434,6 +463,46 @@ export class RunningBrokers {
     throw new ClusterError('BrokerNotFound', `no broker ${String(id)} runs here: ${advice}`);
   }
 
+  #drainNotices(): void {
+    for (const host of this.#hosts.values()) host.drainNotices();
+  }
+
+  #onNotice(notice: BrokerNotice, reply: (reply: FaultReply) => void): void {
+    switch (notice.kind) {
+      case 'firstClient':
+        this.#hasHadClients = true;
+        return;
+      case 'connected':
+      case 'used':
+      case 'closed':
+      case 'disconnection':
+        this.#uses.learn(notice);
+        return;
+      case 'finding':
+        this.#findings.add(notice.finding.rule, notice.finding.clientId, () => notice.finding.message);
+        return;
+      case 'exemption':
+        this.#findings.exempt(notice.rule, notice.clientId);
+        return;
+      case 'keys':
+      case 'write':
+      case 'generation':
+        this.advisor.see(notice);
+        return;
+      case 'reason':
+        this.#reasons.add(notice);
+        return;
+      case 'topicDefaults':
+        if (notice.index >= this.#changed.index) this.#changed = notice;
+        return;
+      case 'asked':
+      case 'firedFirst':
+      case 'fired':
+      case 'answered':
+        this.disturbances.onNotice(notice, reply);
+    }
+  }
+
   #each<Result>(act: (host: BrokerHost) => Result): Result[] {
     return Array.from(this.#hosts.values(), act);
   }
@@ -453,16 +522,7 @@ export class RunningBrokers {
       disturbances: this.disturbances,
       cleared: () => this.#cleared,
       lost: () => this.#uses.loseBroker(id),
-      found: (found) => {
-        if (!('kind' in found)) this.#findings.add(found.rule, found.clientId, () => found.message);
-        else if ('connection' in found || found.kind === 'disconnection') this.#uses.learn(found);
-        else if (found.kind === 'exemption') this.#findings.exempt(found.rule, found.clientId);
-        else if (found.kind === 'reason') this.#reasons.add(found);
-        else if (found.kind === 'firstClient') this.#hasHadClients = true;
-        else if (found.kind === 'topicDefaults')
-          this.#changed = found.index >= this.#changed.index ? found : this.#changed;
-        else this.advisor.see(found);
-      },
+      onNotice: (notice, reply) => this.#onNotice(notice, reply),
       connectRegistry: this.#options.connectRegistry,
       faultsTo: (other) => this.#links.faultsBetween(id, other),
       config: {
@@ -486,4 +546,9 @@ export class RunningBrokers {
     this.#plans.set(id, { index, plan });
     return host;
   }
+}
+
+async function prepareReset(host: BrokerHost, deletesTopics: boolean): Promise<void> {
+  const isDrained = await host.demand('prepareReset', [deletesTopics]);
+  if (!isDrained) throw new ClusterError('Timeout', `broker ${host.id} does not reach the metadata`);
 }

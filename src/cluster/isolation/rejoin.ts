@@ -3,14 +3,13 @@
  * call.
  */
 import { clientOf } from '../../broker/apis/shared/member-ids.js';
+import { POLLED_MS } from '../../broker/clients/activity.js';
 import { subscriptionOf } from '../../metadata/groups/readers.js';
 import { partitionId } from '../../metadata/model.js';
 import { deadlineIn, type Deadline } from '../../store/waiting.js';
 import { watchFetches } from '../waits/consumer-positions.js';
 import { lookAtConsumers, repeatUntil, type WatchedCluster } from '../waits/idle.js';
 
-/** A consumer that has not fetched for longer is not polled any more, and would not join again. */
-const READING_MS = 2_000;
 /** Without a quorum the groups cannot be read, and the reset must bring that back. */
 const LOOK_MS = 500;
 
@@ -31,7 +30,7 @@ async function findReadingGroups(cluster: WatchedCluster): Promise<string[]> {
     const consumers = await lookAtConsumers(cluster);
     const { groups, unixMs } = consumers.facts;
     const unsettled = consumers.findUnsettled();
-    const reads = (clientId: string): boolean => unixMs - consumers.lastFetchOf(clientId) < READING_MS;
+    const reads = (clientId: string): boolean => unixMs - consumers.lastFetchOf(clientId) < POLLED_MS;
     const active = groups.filter((group) =>
       consumers.presentIn(group).some((member) => group.type === 'share' || reads(clientOf(member).id)),
     );

@@ -56,7 +56,7 @@ export async function gatherSeen(reported: ReportedCluster, since: Beginning, li
     orNone(brokers.clients()),
     orNone(listGroups(reported)),
     orNone(store.query({ type: 'list_transactions' }).then(({ value }) => value as DescribedTransaction[])),
-    orNone(brokers.consumerActivity().then((activity) => activity.lateStarts)),
+    orNone(brokers.activity().then((activity) => activity.lateStarts)),
     orNone(consumers.then((found) => findBusy(reported, found, 0))),
     orNone(readFaults(cluster)),
   ]);

@@ -1,23 +1,24 @@
 /**
  * Proves that the consumers of this process's brokers have their positions. A stable group is not enough: a consumer
  * looks up its offsets after it has received its assignment, and with `auto.offset.reset=latest` it misses what is sent
- * before that. Its next Fetch is the proof. A Fetch names no group, so it is matched to a member by the client id.
+ * before that. Its next Fetch is the proof.
  */
-import { clientOf } from '../../broker/apis/shared/member-ids.js';
-import type { ConsumerActivity } from '../../broker/clients/activity.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { readersOf } from '../../metadata/groups/readers.js';
 import { partitionId } from '../../metadata/model.js';
 import { Date } from '../../time/real-time.js';
 import type { GroupApi } from '../../store/group-calls.js';
 import type { RunningBrokers } from '../hosts/running-brokers.js';
+import type { Consumers } from './consumers.js';
+import { consumersOf, describeGroups } from './looks.js';
+import { Readers } from './readers.js';
 
 /** How long the leader of a group has to notice new partitions by itself. */
 const ASSIGNMENT_TIMEOUT_MS = 1_000;
 
 /** The result takes the number of members and the ids of partitions, and returns what is missing. Null: nothing. */
 export function watchFetches(
-  brokers: Pick<RunningBrokers, 'consumerActivity'>,
+  brokers: Pick<RunningBrokers, 'activity' | 'clientUses'>,
   groups: GroupApi,
   groupId: string,
 ): (members: number, partitions: readonly string[]) => Promise<string | null> {
@@ -29,9 +30,9 @@ export function watchFetches(
     if (group.type === 'share') return findUnstarted(groups, group, partitions);
     if (positions?.holdFor(group) !== true) positions = new Positions(group);
     if (positions.isOverdue(partitions)) await rebalance(group);
-    const activity = await brokers.consumerActivity();
-    const all = await describeAll(groups);
-    return positions.findMissing(partitions, activity, all);
+    // The groups are read last, so that every member whose fetch was seen is counted.
+    const activity = await brokers.activity();
+    return positions.findMissing(partitions, consumersOf(brokers, await describeGroups(groups), activity));
   };
 }
 
@@ -69,13 +70,6 @@ function createRebalancer(groups: GroupApi): (group: GroupDescription) => Promis
   };
 }
 
-/** Members of share groups send no Fetch. */
-async function describeAll(groups: GroupApi): Promise<GroupDescription[]> {
-  const active = (await groups.list()).filter(({ state, type }) => state !== 'Empty' && type !== 'share');
-  const described = await Promise.all(active.map(({ groupId }) => groups.describe(groupId)));
-  return described.filter((group) => group !== undefined);
-}
-
 /** The positions that are proven within one generation of a group. */
 class Positions {
   readonly #group: GroupDescription;
@@ -101,33 +95,20 @@ class Positions {
     return Date.now() - this.#seenAt > ASSIGNMENT_TIMEOUT_MS && partitions.some((id) => !readers.has(id));
   }
 
-  /** Null: all positions are taken. `groups`: all that have members, described after the activity. */
-  findMissing(
-    partitions: readonly string[],
-    activity: ConsumerActivity,
-    groups: readonly GroupDescription[],
-  ): string | null {
+  /** Null: all positions are taken. */
+  findMissing(partitions: readonly string[], consumers: Consumers): string | null {
+    const { groups, activity } = consumers.facts;
     if (!groups.some((group) => this.holdFor(group))) return 'it is rebalancing';
-    const readers = readersOf(this.#group);
-    const clients = clientsOf(this.#group);
-    const clientsOfAll = groups.map(clientsOf);
-    const fetches = activity.fetches.map((fetch) => ({ ...fetch, partitions: new Set(fetch.partitions) }));
-    const syncs = activity.syncs.filter(({ generation }) => generation === this.#group.generation);
+    const { groupId, generation } = this.#group;
+    const syncs = activity.connections.flatMap(({ lastSync }) => (lastSync?.generation === generation ? lastSync : []));
     const assignedAt = new Map(syncs.map(({ memberId, at }) => [memberId, at]));
-    for (const [id, memberId] of readers) {
-      const clientId = clients.get(id);
-      const since = assignedAt.get(memberId) ?? this.#seenAt;
-      const seen = fetches.filter((each) => each.clientId === clientId && each.at >= since && each.partitions.has(id));
-      // Consumers of other groups may have the same client id. Then each of them must fetch.
-      if (seen.length >= clientsOfAll.filter((each) => each.get(id) === clientId).length) this.#taken.add(id);
+    const readers = new Readers(consumers);
+    for (const member of readers.members.filter(({ group }) => group.groupId === groupId)) {
+      const since = assignedAt.get(member.memberId) ?? this.#seenAt;
+      if (readers.provenFor(member, ({ validAt }) => validAt) >= since)
+        this.#taken.add(partitionId(member.topic, member.partition));
     }
     const missing = partitions.find((id) => !this.#taken.has(id));
-    return missing === undefined ? null : whyMissing(missing, readers);
+    return missing === undefined ? null : whyMissing(missing, readersOf(this.#group));
   }
-}
-
-/** Client ids by partition. */
-function clientsOf(group: GroupDescription): ReadonlyMap<string, string | undefined> {
-  const byMember = new Map(group.members.map((member) => [member.memberId, clientOf(member).id]));
-  return new Map(Array.from(readersOf(group), ([id, memberId]) => [id, byMember.get(memberId)]));
 }

@@ -1,6 +1,6 @@
 /** The groups and consumers of this process's brokers at one moment, and what that shows about their members. Pure. */
 import { clientOf } from '../../broker/apis/shared/member-ids.js';
-import type { ConsumerActivity, Membership } from '../../broker/clients/activity.js';
+import type { Activity, Membership } from '../../broker/clients/activity.js';
 import type { GroupDescription, GroupMemberDescription } from '../../metadata/groups/queries.js';
 import { isSettled } from '../../metadata/groups/readers.js';
 
@@ -13,7 +13,9 @@ export interface ConsumerFacts {
   readonly unixMs: number;
   /** Those with members. */
   readonly groups: readonly GroupDescription[];
-  readonly activity: ConsumerActivity;
+  readonly activity: Activity;
+  /** The members whose client has closed its connection without leaving. */
+  readonly disconnected: readonly Membership[];
   readonly hasClient: (clientId: string) => boolean;
 }
 
@@ -25,7 +27,10 @@ export class Consumers {
   constructor(facts: ConsumerFacts) {
     this.facts = facts;
     const rankOf = ({ state, at }: Membership): number => (state === 'accepted' ? Infinity : at);
-    for (const each of facts.activity.memberships) {
+    for (const each of [
+      ...facts.disconnected,
+      ...facts.activity.connections.flatMap(({ memberships }) => memberships),
+    ]) {
       const key = keyOf(each.groupId, each.memberId);
       const known = this.#latest.get(key);
       if (known === undefined || rankOf(each) >= rankOf(known)) this.#latest.set(key, each);
@@ -85,8 +90,9 @@ export class Consumers {
   /** When a client with this id last asked for messages. 0: never. */
   lastFetchOf(clientId: string): number {
     let latest = 0;
-    for (const fetch of this.facts.activity.fetches)
-      if (fetch.clientId === clientId) for (const { at } of fetch.positions) latest = Math.max(latest, at);
+    for (const each of this.facts.activity.connections)
+      if (each.clientId === clientId)
+        for (const { at } of each.lastFetch?.positions ?? []) latest = Math.max(latest, at);
     return latest;
   }
 }

@@ -9,8 +9,9 @@ import { Date, performance } from '../../time/real-time.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
 import type { RunningBrokers } from '../hosts/running-brokers.js';
-import { Consumers, type ConsumerFacts } from './consumers.js';
+import type { Consumers, ConsumerFacts } from './consumers.js';
 import { findUnread, topicsRead, type PartitionRange } from './unread.js';
+import { consumersOf, describeGroups } from './looks.js';
 
 const MAX_NAMED = 5;
 /** The Java client, librdkafka and kafka-go pause for up to a second before they repeat a write. */
@@ -78,12 +79,8 @@ export async function repeatUntil(
 }
 
 export async function lookAtConsumers({ store, brokers }: WatchedCluster): Promise<Consumers> {
-  const listed = (await store.groups.list()).filter(({ state }) => state !== 'Empty');
-  const described = await Promise.all(listed.map(({ groupId }) => store.groups.describe(groupId)));
-  const activity = await brokers.consumerActivity();
-  const uses = brokers.clientUses();
-  const groups = described.filter((group) => group !== undefined);
-  return new Consumers({ unixMs: Date.now(), groups, activity, hasClient: (clientId) => uses.hasClient(clientId) });
+  const groups = await describeGroups(store.groups);
+  return consumersOf(brokers, groups, await brokers.activity());
 }
 
 export async function findBusy(cluster: WatchedCluster, consumers: Consumers, activeSince: number): Promise<string[]> {
@@ -109,7 +106,10 @@ export async function findBusy(cluster: WatchedCluster, consumers: Consumers, ac
   ];
 }
 
-function findUnwritten({ activity: { writes }, unixMs }: ConsumerFacts): string[] {
+function findUnwritten({ activity, unixMs }: ConsumerFacts): string[] {
+  const writes = activity.connections.flatMap(({ clientId, lastWrite }) =>
+    lastWrite ? { clientId, ...lastWrite } : [],
+  );
   const doneAt = new Map<string, number>();
   for (const { clientId, outcome, at } of writes)
     if (outcome === 'done') doneAt.set(clientId, Math.max(at, doneAt.get(clientId) ?? 0));

@@ -10,7 +10,6 @@ import { WRITES } from '../places/request-kinds.js';
 import {
   committedRequests,
   deliveredBy,
-  EPOCH_HEARTBEATS,
   isCompacted,
   isLeave,
   isSignOfLife,
@@ -21,6 +20,7 @@ import {
   type Recording,
   type Write,
 } from '../recording.js';
+import { MEMBER_APIS } from '../../kafka/protocol/member-apis.js';
 import { createLocator, type Locate } from './positions.js';
 
 /** Clients with one id are still two if they use different listeners. */
@@ -63,8 +63,6 @@ export interface Group {
   /** Whether the client is part of the same program: it has the id of a member, or both belong to the service. */
   includes(party: Party): boolean;
 }
-
-const MEMBER_APIS = ['JoinGroup', 'SyncGroup', 'Heartbeat', 'LeaveGroup', ...EPOCH_HEARTBEATS];
 
 export function keyOf({ client, listener }: Party): string {
   return `${listener} ${client}`;
@@ -110,7 +108,9 @@ export class Account {
       }
     }
     const byGroup = new Map<string, ClientRequest[]>();
-    for (const request of requests.filter(({ commits, api }) => commits.length > 0 || MEMBER_APIS.includes(api)))
+    for (const request of requests.filter(
+      ({ commits, api }) => commits.length > 0 || MEMBER_APIS.has(api) || api === 'LeaveGroup',
+    ))
       append(byGroup, this.groupLabel(textIn(request, 'groupId')), request);
     const isCommitted = committedRequests(requests);
     for (const [name, own] of byGroup) this.groups.set(name, this.#groupOf(name, own, isCommitted));

@@ -3,7 +3,7 @@ import type { RequestFault } from '../../cluster/faults/disturbed-requests.js';
 import type { Fault, FaultContext } from './fault.js';
 import { hasReadOn } from './recovery.js';
 import { COMMITS } from '../places/request-kinds.js';
-import { EPOCH_HEARTBEATS } from '../recording.js';
+import { EPOCH_HEARTBEATS } from '../../kafka/protocol/member-apis.js';
 
 const LOADING_MS = 500;
 /** In this time a client that has just found the coordinator sends its request there. */

@@ -3,7 +3,8 @@ import type { CaughtRequest } from '../../broker/faults/fault-messages.js';
 import { Date } from '../../time/real-time.js';
 import type { FaultContext } from './fault.js';
 import type { Instance } from '../service/service.js';
-import { EPOCH_HEARTBEATS, textIn } from '../recording.js';
+import { EPOCH_HEARTBEATS } from '../../kafka/protocol/member-apis.js';
+import { textIn } from '../recording.js';
 import { seconds } from '../words.js';
 import { expectMember } from './at-work.js';
 

@@ -16,8 +16,8 @@ import {
   type Hit,
   type Recording,
   type Write,
-  EPOCH_HEARTBEATS,
 } from '../recording.js';
+import { EPOCH_HEARTBEATS } from '../../kafka/protocol/member-apis.js';
 import { errorOf, momentOf } from './events.js';
 
 export interface Difference {

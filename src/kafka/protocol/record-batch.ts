@@ -106,6 +106,21 @@ export function* batchesIn(batches: Uint8Array): Generator<Uint8Array, void, voi
   }
 }
 
+/** The offsets and the number of the messages from `start` on, in batches of a log. Null: there are none. */
+export function messagesIn(batches: Uint8Array, start: number): { from: number; to: number; count: number } | null {
+  const found = { from: -1, to: -1, count: 0 };
+  for (let at = 0, header = readHeader(batches); header !== null; header = readHeader(batches, at)) {
+    const { baseOffset, lastOffset, bytes, count, isControl } = header;
+    at += bytes;
+    if (at > batches.length) break;
+    if (isControl || count === 0 || lastOffset < start) continue;
+    if (found.count === 0) found.from = Math.max(start, baseOffset);
+    found.to = lastOffset + 1;
+    found.count += Math.min(count, found.to - start);
+  }
+  return found.count === 0 ? null : found;
+}
+
 /** The offset after complete batches. `start`: if there are none. */
 export function endOfBatches(batches: Uint8Array, start: number): number {
   let end = start;

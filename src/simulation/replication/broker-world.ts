@@ -1,5 +1,6 @@
 /** The complete state of one simulation of brokers. */
 import type { Broker } from '../../broker/broker.js';
+import type { ControlledBroker } from '../../broker/control/controlled-broker.js';
 import type { PartitionKey } from '../../broker/log/partition-state.js';
 import type { Random } from '../../random/random.js';
 import { EMPTY_DIGEST } from '../digest.js';
@@ -24,6 +25,7 @@ export interface Life {
   readonly seat: Seat;
   readonly number: number;
   readonly broker: Broker;
+  readonly controlled: ControlledBroker;
   /** Keyed by the other broker's id. */
   readonly links: Map<number, Link>;
   /** Inputs that arrived while the broker is paused. Null: it is not paused. */

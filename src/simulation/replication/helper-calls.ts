@@ -186,8 +186,8 @@ function clear({ world, fates }: Run, done: () => void): void {
   const partitions = metadata.partitions();
   askLeaders(world, partitions, (committed) => {
     const ends = new Map(partitions.map((info, index) => [keyOf(world, info), committed[index] ?? 0]));
-    const remove = ({ broker }: Life, removed: () => void): void => {
-      broker.clear({ ends, groups: new Set() });
+    const remove = ({ broker, controlled }: Life, removed: () => void): void => {
+      controlled.clear({ ends, groups: new Set() });
       for (const replica of broker.replicas) fates.checkCleared(replica, endOf(replica, ends));
       removed();
     };

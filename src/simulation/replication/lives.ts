@@ -1,5 +1,6 @@
 /** How the life of a simulated broker begins, how it receives the metadata, and what happens to its reports. */
-import { Broker } from '../../broker/broker.js';
+import { ExceptionGuard } from '../../broker/connection/exception-guard.js';
+import { ControlledBroker } from '../../broker/control/controlled-broker.js';
 import type { BrokerOptions } from '../../broker/shell.js';
 import type { StoreAnswer, StoreMethod } from '../../store/broker-calls.js';
 import type { AlterIsr } from '../../metadata/operations.js';
@@ -33,7 +34,16 @@ const PATIENCE = 20;
 export function startLife(world: BrokerWorld, seat: Seat): void {
   world.lives += 1;
   seat.disk.makeFolder(LOG_FOLDER);
-  const broker = new Broker({ id: seat.id, incarnationId: String(world.lives), ...CLUSTER }, seat.disk, {
+  const options = { id: seat.id, incarnationId: String(world.lives), ...CLUSTER };
+  const controlled = new ControlledBroker(options, seat.disk, {
+    guard: new ExceptionGuard((error) => {
+      throw error;
+    }),
+    notify: () => undefined,
+    // Every input is followed by a flush.
+    flushSoon: () => undefined,
+    nextTurn: () => new Promise((resolve) => deliver(world, life, resolve)),
+    drainStore: () => Promise.resolve(true),
     now: () => world.queue.nowMs,
     unixMs: () => Math.floor(world.queue.nowMs),
     log: (_level, message) => log(world, () => `broker ${seat.id}: ${message}`),
@@ -43,10 +53,12 @@ export function startLife(world: BrokerWorld, seat: Seat): void {
       callStore(world, life, { method, given }, done as (answer: StoreAnswer) => void);
     },
   });
+  const { broker } = controlled;
   const life: Life = {
     seat,
     number: world.lives,
     broker,
+    controlled,
     links: new Map(),
     waiting: null,
     isFlushDue: false,

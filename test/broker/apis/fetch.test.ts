@@ -2,7 +2,6 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/errors/assert.js';
-import { ConsumerRequests } from '../../../src/broker/clients/consumer-requests.js';
 import { FetchSessions, wantedIn } from '../../../src/broker/fetch-sessions.js';
 import type { RequestOf, ResponseOf } from '../../../src/kafka/protocol/api.js';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
@@ -41,7 +40,7 @@ function createScene() {
   };
   const write = (topic: string): void => network.produce(1, topic, batchOf(['message']), () => undefined);
   const sessionId = must(send(requestOf({ a: 0, b: 0, c: 0 }, { sessionEpoch: 0 }))?.sessionId, 'a session');
-  return { broker, clients, responses, send, write, sessionId };
+  return { broker, controlled: network.controlled(1), clients, responses, send, write, sessionId };
 }
 
 function topicsIn(response: ResponseOf<typeof fetch> | undefined): string[] {
@@ -71,13 +70,14 @@ test('a fault reaches a partition that only the session names, and ends the sess
   assert.equal([response.sessionId, errors], [0, ['a 0', 'c 0', 'b 6']]);
 });
 
-test('a consumer counts as positioned in all partitions of its session, and a reset ends the session', () => {
-  const { broker, send, sessionId } = createScene();
-  const consumers = new ConsumerRequests(broker);
+test('a consumer counts as positioned in all partitions of its session, and a reset ends the session', async () => {
+  const { controlled, send, sessionId } = createScene();
+  const connection = { id: 'only', host: '', entrance: { listener: 'MAIN' }, session: null, isClosed: false };
+  controlled.connections.opened(connection);
   const request = requestOf({}, { sessionId, sessionEpoch: 1 });
-  consumers.received(request, { isClosed: false });
-  assert.is(consumers.describe().fetches[0]?.partitions.length, TOPICS.length);
-  consumers.reset();
+  controlled.connections.received(request, connection);
+  assert.is(controlled.activity(false).connections[0]?.lastFetch?.partitions.length, TOPICS.length);
+  await controlled.completeReset(0);
   assert.is(send(request)?.errorCode, ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
 });
 

@@ -4,7 +4,11 @@ import { DisturbedClients } from '../../../src/broker/faults/disturbance.js';
 import { ExceptionGuard } from '../../../src/broker/connection/exception-guard.js';
 import type { Serving, Transport } from '../../../src/broker/connection/served-connection.js';
 
-export function servingOf(broker: Broker, observers: Serving['observers'], report: (error: unknown) => void): Serving {
+export function servingOf(
+  broker: Broker,
+  observers: Serving['observers'],
+  report: (error: unknown) => void,
+): Serving & { faults: DisturbedClients } {
   return {
     broker,
     observers,

@@ -12,9 +12,9 @@ const MAX_SHOWN_SUBSCRIPTION = 200;
 
 /** Call this for a batch that is new in the log. */
 export function noteWrite(exchange: RequestContext, acks: number, state: PartitionState, batch: Uint8Array): void {
-  const { broker, header, access } = exchange;
+  const { broker, header, connection } = exchange;
   const { clientId } = header;
-  if (!broker.options.advice || access.entrance === undefined) return;
+  if (!broker.options.advice || connection === undefined) return;
   if (acks >= 0) {
     broker.findings.add('weak-acks', clientId, () => {
       const loss = acks === 0 ? 'it never learns of a lost message' : 'a leader that fails loses acknowledged messages';
@@ -27,7 +27,7 @@ export function noteWrite(exchange: RequestContext, acks: number, state: Partiti
   broker.sightings.wrote({
     clientId,
     unixMs: broker.shell.unixMs(),
-    connection: access.entrance,
+    connection,
     batch,
     state,
     partitions,

@@ -1,0 +1,297 @@
+/**
+ * All that a broker knows about one connection: its client, its members and its transaction, what has passed through
+ * it, and its errors. It is updated for every request, so it only sets fields then. `connections.ts` has the views.
+ */
+import { setNewest } from '../../collections/recent-map.js';
+import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
+import { ErrorCode, errorName } from '../../kafka/protocol/error-codes.js';
+import { JOINING_APIS, MEMBER_APIS } from '../../kafka/protocol/member-apis.js';
+import type { apiVersions } from '../../kafka/protocol/schemas/cluster.js';
+import type { offsetCommit, syncGroup } from '../../kafka/protocol/schemas/groups.js';
+import type { fetch, produce } from '../../kafka/protocol/schemas/records.js';
+import type { Broker } from '../broker.js';
+import type { ReceivedRequest } from '../connection/dispatch.js';
+import type { Connection } from '../connection/observer.js';
+import { keptText } from '../findings/kept-text.js';
+import type { LastWrite, Membership, Sync } from './activity.js';
+import { MAX_NAMES, RecentErrors, type ClientError, type ClientInfo } from './client-info.js';
+import type { ClientNotice, UseKind } from './client-notices.js';
+import type { ConsumerStarts } from './consumer-starts.js';
+import type { ReceivedFetch } from './fetch-positions.js';
+import { infoOf, PartitionRecords, type NamedTopic } from './partition-records.js';
+import { findErrors } from './response-errors.js';
+
+const MAX_GROUPS = 1_000;
+const MAX_USED_NAMES = 100_000;
+const NO_SUBJECT = { topic: null, partition: null, group: null };
+/** Besides those of members. */
+const GROUP_APIS: ReadonlySet<string> = new Set(['ShareFetch', 'OffsetCommit', 'TxnOffsetCommit', 'AddOffsetsToTxn']);
+/** The errors after which a producer sends the same messages again. */
+const REPEATED: readonly number[] = [
+  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  ErrorCode.UNKNOWN_TOPIC_ID,
+  ErrorCode.LEADER_NOT_AVAILABLE,
+  ErrorCode.NOT_LEADER_OR_FOLLOWER,
+  ErrorCode.REQUEST_TIMED_OUT,
+  ErrorCode.NOT_ENOUGH_REPLICAS,
+  ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+  ErrorCode.KAFKA_STORAGE_ERROR,
+];
+const ROLES: ReadonlyMap<string, Role> = new Map([
+  ['Produce', 'producer'],
+  ['Fetch', 'consumer'],
+  ['ShareFetch', 'consumer'],
+  ...Array.from(JOINING_APIS, (api) => [api, 'member'] as const),
+  ['TxnOffsetCommit', 'transactional'],
+  ['EndTxn', 'transactional'],
+]);
+
+type Role = ClientInfo['roles'][number];
+
+export interface Origin extends Pick<Connection, 'id' | 'host' | 'session' | 'isClosed'> {
+  readonly entrance: { readonly listener: string };
+}
+
+/** What the connections of a broker share. */
+export interface Recorder {
+  readonly broker: Broker;
+  readonly starts: ConsumerStarts;
+  readonly notify: (notice: ClientNotice) => void;
+}
+
+/** The fields by which requests of any API name what they use. */
+interface Naming {
+  readonly topicData?: readonly NamedTopic[];
+  readonly topics?: readonly NamedTopic[];
+  readonly groupId?: string | null;
+  readonly transactionalId?: string | null;
+}
+
+interface Outcome {
+  readonly errorCode?: number | undefined;
+}
+
+export class ConnectionState {
+  readonly origin: Origin;
+  /** In Unix ms, like all times here. */
+  readonly connectedAt: number;
+  closedAt: number | null = null;
+  /** The broker has closed it, so the client will come back on another connection. */
+  isRefused = false;
+  clientId: string | null = null;
+  /** Only on a listener without SASL. */
+  principal: string | null = null;
+  software: ClientInfo['software'] = null;
+  transactionalId: string | null = null;
+  /** Null: no request has been read. */
+  lastApi: string | null = null;
+  lastAt = 0;
+  lastSync: Sync | null = null;
+  lastFetch: ReceivedFetch | null = null;
+  lastWrite: LastWrite | null = null;
+  errors: RecentErrors | null = null;
+  readonly roles = new Set<Role>();
+  /** By group. The metadata know the members, but not whether their clients agree. */
+  readonly memberships = new Map<string, Membership>();
+  readonly partitions: PartitionRecords;
+  /** What it has used with success since the last reset or clear. */
+  readonly names = { writes: new Set<string>(), reads: new Set<string>(), groups: new Set<string>() };
+  /** What it has asked for in its whole life. Null: the host does not know the connection yet. */
+  uses: Readonly<Record<UseKind, Set<string>>> | null = null;
+  readonly #recorder: Recorder;
+
+  constructor(recorder: Recorder, origin: Origin) {
+    this.#recorder = recorder;
+    this.origin = origin;
+    this.connectedAt = recorder.broker.shell.unixMs();
+    this.partitions = new PartitionRecords(recorder.broker);
+  }
+
+  /** Such as a check whether the port is open. */
+  get isSilent(): boolean {
+    return this.lastApi === null && this.errors === null;
+  }
+
+  received(request: ReceivedRequest): void {
+    const { api, header, message, client } = request;
+    const at = this.#recorder.broker.shell.unixMs();
+    this.clientId = header.clientId;
+    this.lastApi = api.name;
+    this.lastAt = at;
+    if (this.origin.session === null) this.principal ??= client?.principal ?? null;
+    const role = ROLES.get(api.name);
+    if (role !== undefined) this.roles.add(role);
+    if (message === null) return;
+    this.transactionalId = (message as Naming).transactionalId ?? this.transactionalId;
+    if (!this.origin.isClosed) this.#noteUses(api.name, message as Naming);
+    switch (api.name) {
+      case 'Produce':
+        this.lastWrite = { outcome: 'open', at };
+        this.partitions.sent(message as RequestOf<typeof produce>);
+        return;
+      case 'Fetch':
+        this.#noteFetch({ version: header.version, request: message as RequestOf<typeof fetch>, at, answeredAt: null });
+        return;
+      case 'JoinGroup':
+        this.#noteMembership(request, 'joining', null);
+        return;
+      case 'InitProducerId':
+        if (typeof (message as Naming).transactionalId === 'string') this.roles.add('transactional');
+        return;
+      case 'ApiVersions': {
+        const { clientSoftwareName: name, clientSoftwareVersion: version } = message as RequestOf<typeof apiVersions>;
+        if (name !== '') this.software = { name: keptText(name), version: keptText(version) };
+      }
+    }
+  }
+
+  responded(request: ReceivedRequest, response: object): void {
+    if (this.#noteResponse(request, response)) return;
+    for (const found of findErrors(this.#recorder.broker, request, response))
+      this.#addError({ kind: 'refused', api: request.api.name, ...found });
+  }
+
+  refused(reason: string, loginError?: number): void {
+    const cause =
+      loginError === undefined
+        ? ({ kind: 'closed', api: null, error: null } as const)
+        : ({ kind: 'login', api: this.lastApi, error: errorName(loginError) } as const);
+    this.#addError({ ...cause, message: keptText(reason), ...NO_SUBJECT });
+    this.isRefused = true;
+    this.memberships.clear();
+  }
+
+  /** Forgets what belongs to the test that has ended. */
+  reset(): void {
+    for (const names of Object.values(this.names)) names.clear();
+    this.errors = null;
+    this.partitions.reset();
+  }
+
+  #noteUses(api: string, { topicData, topics, groupId, transactionalId }: Naming): void {
+    const { broker, notify } = this.#recorder;
+    if (this.uses === null) {
+      this.uses = { topic: new Set(), group: new Set(), transactionalId: new Set() };
+      notify({
+        kind: 'connected',
+        connection: this.origin.id,
+        broker: broker.options.id,
+        clientId: this.clientId ?? '',
+      });
+    }
+    if (api === 'Produce' || api === 'Fetch' || api === 'ShareFetch')
+      for (const topic of topicData ?? topics ?? []) this.#use('topic', infoOf(broker, topic)?.info.name);
+    if (MEMBER_APIS.has(api) || GROUP_APIS.has(api)) this.#use('group', groupId);
+    this.#use('transactionalId', transactionalId);
+  }
+
+  #use(what: UseKind, name: string | null | undefined): void {
+    const known = this.uses?.[what];
+    if (typeof name !== 'string' || known === undefined || known.has(name) || known.size >= MAX_USED_NAMES) return;
+    known.add(name);
+    this.#recorder.notify({ kind: 'used', connection: this.origin.id, what, name });
+  }
+
+  #noteFetch(received: ReceivedFetch): void {
+    if (this.origin.isClosed) return;
+    const { request, at } = received;
+    this.lastFetch = received;
+    this.partitions.asked(request, at, ({ topic, partition }, offset) =>
+      this.#recorder.starts.began({ clientId: this.clientId ?? '', topic, partition, offset, at }),
+    );
+  }
+
+  /** Returns true if the response surely has no error. This spares the frequent APIs the general search. */
+  #noteResponse(request: ReceivedRequest, response: object): boolean {
+    const { api, message } = request;
+    const at = this.#recorder.broker.shell.unixMs();
+    switch (api.name) {
+      case 'Produce':
+        return this.#noteWrites(message ?? {}, response as ResponseOf<typeof produce>, at);
+      case 'Fetch':
+        return this.#noteReads(response as ResponseOf<typeof fetch>, at);
+      case 'ShareFetch':
+        for (const topic of (message as Naming).topics ?? []) this.#noteTopic(this.names.reads, topic, []);
+        if (!this.origin.isClosed) this.partitions.acquired((message as Naming).groupId ?? null, response, at);
+        return false;
+      case 'OffsetCommit':
+      case 'TxnOffsetCommit':
+        return this.#noteCommits(message as RequestOf<typeof offsetCommit>, response as never, at);
+      default:
+        if (api.name === 'LeaveGroup' || MEMBER_APIS.has(api.name)) this.#noteMember(request, response, at);
+        return false;
+    }
+  }
+
+  #noteWrites(request: object, response: ResponseOf<typeof produce>, at: number): boolean {
+    let isClean = true;
+    let repeated: number | undefined;
+    for (const topic of response.responses) {
+      if (this.#noteTopic(this.names.writes, topic, topic.partitionResponses)) continue;
+      isClean = false;
+      repeated ??= topic.partitionResponses.find(({ errorCode }) => REPEATED.includes(errorCode))?.errorCode;
+    }
+    this.lastWrite = { outcome: repeated === undefined ? 'done' : errorName(repeated), at };
+    this.partitions.acknowledged(request, response, at);
+    return isClean;
+  }
+
+  #noteReads(response: ResponseOf<typeof fetch>, at: number): boolean {
+    if (this.lastFetch !== null) this.lastFetch.answeredAt = at;
+    if (!this.origin.isClosed) this.partitions.fetched(response, at);
+    let isClean = isGood(response);
+    for (const topic of response.responses)
+      isClean = this.#noteTopic(this.names.reads, topic, topic.partitions) && isClean;
+    return isClean;
+  }
+
+  #noteCommits(
+    request: RequestOf<typeof offsetCommit>,
+    response: ResponseOf<typeof offsetCommit>,
+    at: number,
+  ): boolean {
+    addName(this.names.groups, request.groupId);
+    this.partitions.committed(request, response, at);
+    return response.topics.every(({ partitions }) => partitions.every(isGood));
+  }
+
+  #noteTopic(names: Set<string>, named: NamedTopic, partitions: readonly Outcome[]): boolean {
+    const isClean = partitions.every(isGood);
+    if (isClean || partitions.some(isGood)) addName(names, infoOf(this.#recorder.broker, named)?.info.name);
+    return isClean;
+  }
+
+  #noteMember(request: ReceivedRequest, response: object, at: number): void {
+    const { name } = request.api;
+    const { groupId, memberEpoch = 0 } = request.message as { groupId: string; memberEpoch?: number };
+    const { memberId: givenId = null } = response as { memberId?: string | null };
+    if (JOINING_APIS.has(name)) addName(this.names.groups, groupId);
+    if (name === 'LeaveGroup' || memberEpoch < 0) this.memberships.delete(groupId);
+    else if (name === 'JoinGroup') this.#noteMembership(request, 'joining', givenId);
+    else this.#noteMembership(request, isGood(response) ? 'accepted' : 'refused', givenId);
+    if (name !== 'SyncGroup' || this.origin.isClosed) return;
+    const { memberId, generationId: generation } = request.message as RequestOf<typeof syncGroup>;
+    this.lastSync = { memberId, generation, at };
+  }
+
+  #noteMembership({ header, message }: ReceivedRequest, state: Membership['state'], givenId: string | null): void {
+    if (this.isRefused) return;
+    const { groupId, memberId } = message as { groupId: string; memberId: string };
+    const at = this.#recorder.broker.shell.unixMs();
+    const known = { groupId, memberId: givenId || memberId, clientId: header.clientId ?? '', state, at };
+    setNewest(this.memberships, groupId, known, MAX_GROUPS);
+  }
+
+  #addError(error: Omit<ClientError, 'at' | 'broker' | 'count'>): void {
+    const { shell, options } = this.#recorder.broker;
+    (this.errors ??= new RecentErrors()).add({ at: shell.unixMs(), broker: options.id, ...error, count: 1 });
+  }
+}
+
+function isGood({ errorCode = ErrorCode.NONE }: Outcome): boolean {
+  return errorCode === ErrorCode.NONE;
+}
+
+function addName(names: Set<string>, name: string | undefined): void {
+  if (name !== undefined && names.size < MAX_NAMES && !names.has(name)) names.add(keptText(name));
+}

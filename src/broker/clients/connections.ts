@@ -1,0 +1,175 @@
+/** Keeps a `ConnectionState` for each connection of a broker, and gives the views of them. It changes no response. */
+import { setNewest } from '../../collections/recent-map.js';
+import type { ResponseOf } from '../../kafka/protocol/api.js';
+import { listOffsets } from '../../kafka/protocol/schemas/records.js';
+import { compareCodeUnits } from '../../metadata/code-units.js';
+import type { Broker } from '../broker.js';
+import type { ReceivedRequest } from '../connection/dispatch.js';
+import type { ConnectionObserver } from '../connection/observer.js';
+import { keptText } from '../findings/kept-text.js';
+import type { Activity, ConnectionRecord, FetchPosition, LastFetch, Membership } from './activity.js';
+import { keyOfClient, MAX_LEFT_CLIENTS, mergeClient, mergeClients, type ClientInfo } from './client-info.js';
+import { ConnectionState, type Origin, type Recorder } from './connection-state.js';
+import { ConsumerStarts } from './consumer-starts.js';
+import { describeFetch } from './fetch-positions.js';
+
+/** franz-go and kafka-go close a connection that has been idle for 20 to 30 seconds, and open another when they need it. */
+const IDLE_MS = 15_000;
+const MAX_CLOSED_CONNECTIONS = 1_000;
+
+export class Connections implements ConnectionObserver {
+  readonly #broker: Broker;
+  readonly #recorder: Recorder;
+  /** A client may leave requests behind, so this includes closed ones. */
+  readonly #states = new WeakMap<Origin, ConnectionState>();
+  readonly #open = new Set<ConnectionState>();
+  /** Those that have been used, by id, beginning with the one that closed first. */
+  readonly #closed = new Map<string, ConnectionState>();
+  /** The closed connections of each client, merged, since a client may open one for each message. */
+  readonly #left = new Map<string, ClientInfo>();
+  #hasHadClient = false;
+
+  constructor(broker: Broker, notify: Recorder['notify']) {
+    this.#broker = broker;
+    this.#recorder = { broker, notify, starts: new ConsumerStarts() };
+  }
+
+  opened(origin: Origin): void {
+    const state = new ConnectionState(this.#recorder, origin);
+    this.#states.set(origin, state);
+    this.#open.add(state);
+  }
+
+  received(request: ReceivedRequest, origin: Origin): void {
+    this.#noteClient();
+    this.#states.get(origin)?.received(request);
+  }
+
+  responded(request: ReceivedRequest, response: object, origin: Origin): void {
+    if (request.api.key === listOffsets.key)
+      this.#recorder.starts.listed(request, response as ResponseOf<typeof listOffsets>);
+    this.#states.get(origin)?.responded(request, response);
+  }
+
+  refused(origin: Origin, reason: string, loginError?: number): void {
+    this.#noteClient();
+    this.#states.get(origin)?.refused(reason, loginError);
+  }
+
+  closed(origin: Origin): void {
+    const state = this.#states.get(origin);
+    if (state === undefined || !this.#open.delete(state) || state.isSilent) return;
+    const leftAt = (state.closedAt = this.#broker.shell.unixMs());
+    const part = { ...this.#clientOf(state), connections: [], roles: [], leftAt };
+    const known = this.#left.get(keyOfClient(part));
+    setNewest(this.#left, keyOfClient(part), known === undefined ? part : mergeClient(known, part), MAX_LEFT_CLIENTS);
+    if (state.uses === null) return;
+    setNewest(this.#closed, origin.id, state, MAX_CLOSED_CONNECTIONS);
+    const { notify } = this.#recorder;
+    // After a refusal a client may close the connection only to look for the coordinator.
+    for (const each of this.#membershipsOf(state).filter((membership) => membership.state === 'accepted'))
+      notify({ kind: 'disconnection', membership: { ...each, state: 'disconnected', at: leftAt } });
+    const client = leftAt - state.lastAt > IDLE_MS ? 'idleClient' : 'client';
+    notify({ kind: 'closed', connection: origin.id, by: state.isRefused ? 'broker' : client });
+  }
+
+  /** A TLS handshake or a limit has refused a client. */
+  turnedAway(host: string, listener: string, reason: string): void {
+    const origin = { id: '', host, entrance: { listener }, session: null, isClosed: true };
+    this.opened(origin);
+    this.refused(origin, reason);
+    this.closed(origin);
+  }
+
+  /** Forgets all but the open connections, and what has passed through these. */
+  reset(): void {
+    for (const part of [this.#closed, this.#left]) part.clear();
+    for (const part of [...this.#open, this.#recorder.starts]) part.reset();
+  }
+
+  /** The generations of groups begin again after a reset. */
+  forgetSyncs(): void {
+    for (const state of this.#open) state.lastSync = null;
+  }
+
+  // ------------------------------------------------------------ views
+
+  clients(): ClientInfo[] {
+    const open = [...this.#open].filter(({ isSilent }) => !isSilent);
+    return mergeClients([...this.#left.values(), ...open.map((state) => this.#clientOf(state))]);
+  }
+
+  activity(withClosed: boolean): Activity {
+    const states = [...(withClosed ? this.#closed.values() : []), ...this.#open].filter(({ uses }) => uses !== null);
+    return {
+      connections: states.map((state) => this.#recordOf(state)),
+      lateStarts: this.#recorder.starts.list(),
+      written: this.#broker.traffic.written.messages,
+    };
+  }
+
+  /** By the open connections that have fetched. */
+  positions(): Map<object, readonly FetchPosition[]> {
+    return new Map(Array.from(this.#open, (state) => [state.origin, this.#fetchOf(state)?.positions ?? []]));
+  }
+
+  #recordOf(state: ConnectionState): ConnectionRecord {
+    const { origin, clientId, closedAt, transactionalId, lastSync, lastWrite } = state;
+    const isOpen = closedAt === null;
+    return {
+      id: origin.id,
+      clientId: clientId ?? '',
+      closedAt,
+      transactionalId,
+      memberships: isOpen ? this.#membershipsOf(state) : [],
+      lastSync,
+      lastFetch: isOpen ? this.#fetchOf(state) : null,
+      lastWrite: isOpen ? lastWrite : null,
+      partitions: state.partitions.describe(),
+    };
+  }
+
+  #fetchOf({ lastFetch, partitions }: ConnectionState): LastFetch | null {
+    return lastFetch && describeFetch(this.#broker, lastFetch, partitions.entries);
+  }
+
+  #membershipsOf({ memberships }: ConnectionState): Membership[] {
+    const { coordinators, options } = this.#broker;
+    return Array.from(memberships.values(), (known) => {
+      const id = coordinators.find('group', known.groupId)?.id ?? options.id;
+      const refuses = id !== options.id && (options.strict || id === coordinators.chosenId('group', known.groupId));
+      return known.state === 'accepted' && refuses ? { ...known, state: 'misplaced' } : known;
+    });
+  }
+
+  #clientOf(state: ConnectionState): ClientInfo {
+    const { origin, clientId, names, lastApi } = state;
+    const user = origin.session?.user ?? null;
+    const principal = user === null ? state.principal : `User:${user}`;
+    return {
+      clientId: clientId && keptText(clientId),
+      host: origin.host,
+      listener: origin.entrance.listener,
+      principal: principal && keptText(principal),
+      software: state.software,
+      connections: [{ broker: this.#broker.options.id, count: 1 }],
+      connectedAt: state.connectedAt,
+      leftAt: null,
+      lastRequest: lastApi === null ? null : { api: lastApi, at: state.lastAt },
+      writes: sorted(names.writes),
+      reads: sorted(names.reads),
+      groups: sorted(names.groups),
+      errors: state.errors?.list() ?? [],
+      roles: sorted(state.roles),
+    };
+  }
+
+  #noteClient(): void {
+    if (!this.#hasHadClient) this.#recorder.notify({ kind: 'firstClient' });
+    this.#hasHadClient = true;
+  }
+}
+
+function sorted<Name extends string>(names: ReadonlySet<Name>): Name[] {
+  return [...names].sort(compareCodeUnits);
+}

@@ -1,0 +1,77 @@
+/**
+ * Where a connection stands in the partitions that it reads. A consumer that fetches a partition has taken its position
+ * there, and the offset of its fetch shows how much it has taken.
+ */
+import type { RequestOf } from '../../kafka/protocol/api.js';
+import type { fetch } from '../../kafka/protocol/schemas/records.js';
+import { partitionId } from '../../metadata/model.js';
+import { NAMES_RACK } from '../apis/shared/follower-reads.js';
+import { findLed, findTopic } from '../apis/shared/topics.js';
+import type { Broker } from '../broker.js';
+import { isIncremental, wantedIn, type WantedPartition } from '../fetch-sessions.js';
+import { skipCleared } from '../shortcuts/cleared-offsets.js';
+import type { LastFetch } from './activity.js';
+import type { PartitionEntry } from './partition-records.js';
+
+export interface ReceivedFetch {
+  readonly version: number;
+  readonly request: RequestOf<typeof fetch>;
+  readonly at: number;
+  /** Null: the request still waits. */
+  answeredAt: number | null;
+}
+
+export function describeFetch(broker: Broker, last: ReceivedFetch, entries: readonly PartitionEntry[]): LastFetch {
+  const { request, answeredAt, version } = last;
+  const session = isIncremental(request) ? broker.fetchSessions.find(request.sessionId) : undefined;
+  const wanted = session === undefined ? wantedIn(request) : [...session.partitions.values()];
+  const epochs = new Map(
+    wanted.map(({ topic, request: { partition, currentLeaderEpoch } }) => [
+      partitionId(findTopic(broker, topic)?.info.name ?? '', partition),
+      currentLeaderEpoch,
+    ]),
+  );
+  const positions = entries.flatMap(({ topic, partition, asked }) => {
+    if (asked === null) return [];
+    const epoch = epochs.get(partitionId(topic, partition));
+    const at = epoch === undefined ? asked.at : (answeredAt ?? broker.shell.unixMs());
+    return {
+      topic,
+      partition,
+      offset: asked.offset,
+      at,
+      isServed: serves(broker, { topic, partition, epoch, version }),
+    };
+  });
+  // A request outside a session may have waited since there was an earlier topic of the same name.
+  const askedIds = new Set(entries.filter(({ asked }) => asked !== null).map(({ topicId }) => topicId));
+  const isMeant = (topicId: string): boolean => isIncremental(request) || askedIds.has(topicId);
+  return { at: last.at, positions, partitions: wanted.flatMap((each) => idIfValid(broker, each, isMeant)) };
+}
+
+/** A consumer whose offset is out of range will take another position. */
+function idIfValid(broker: Broker, { topic, request }: WantedPartition, isMeant: (id: string) => boolean): string[] {
+  const { partition, currentLeaderEpoch, fetchOffset } = request;
+  const led = findLed(broker, topic, partition, currentLeaderEpoch);
+  if (typeof led === 'number') return [];
+  const { log, state } = led.replica;
+  const offset = skipCleared(broker.cleared, led.replica, fetchOffset);
+  const isValid = offset >= log.startOffset && offset <= log.endOffset;
+  return isValid && isMeant(state.topicId) ? [partitionId(state.topic, partition)] : [];
+}
+
+interface Asked extends Pick<PartitionEntry, 'topic' | 'partition'> {
+  readonly version: number;
+  /** Undefined: the last fetch has left the partition out. */
+  readonly epoch: number | undefined;
+}
+
+/** As in Kafka, a follower serves a newer consumer that names no outdated epoch, which then never looks for the leader. */
+function serves(broker: Broker, { topic, partition, epoch, version }: Asked): boolean {
+  const info = broker.image.findTopic(topic)?.info;
+  const replica = info && broker.replicaOf(info, partition);
+  if (replica === undefined) return false;
+  const isLeader = replica.leadership !== null;
+  if (epoch === undefined) return isLeader;
+  return (epoch === -1 || epoch === replica.state.leaderEpoch) && (isLeader || version >= NAMES_RACK);
+}

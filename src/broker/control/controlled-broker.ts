@@ -1,0 +1,215 @@
+/**
+ * A broker with its test instruments: the faults, the record of its connections, and the steps of a reset and a clear.
+ * A thread and the simulator run it alike. They give it its clients, its peers and its turns.
+ */
+import type { Disk } from '../../consensus/storage/disk.js';
+import { readRequest, writeResponse } from '../../kafka/protocol/frames.js';
+import { APIS } from '../apis/handlers.js';
+import { findLogEnd, type LogEnd } from '../apis/list-offsets.js';
+import { listSettings, type BrokerSetting } from '../apis/shared/broker-configs.js';
+import { Broker } from '../broker.js';
+import { POLLED_MS, type Activity, type FetchPosition } from '../clients/activity.js';
+import type { ClientInfo } from '../clients/client-info.js';
+import { Connections } from '../clients/connections.js';
+import { LoneStarts } from '../clients/lone-starts.js';
+import { ConnectionLimits } from '../connection/connection-limits.js';
+import { dispatch } from '../connection/dispatch.js';
+import type { ExceptionGuard } from '../connection/exception-guard.js';
+import type { Serving } from '../connection/served-connection.js';
+import { DisturbedClients } from '../faults/disturbance.js';
+import type { Disturbance } from '../faults/fault-messages.js';
+import type { ClientRequest } from '../faults/recorded-requests.js';
+import type { NamedPartition } from '../log/partition-state.js';
+import { rulesInWords, type Acl } from '../security/access-rules.js';
+import type { BrokerOptions, BrokerShell } from '../shell.js';
+import type { ClearedOffsets } from '../shortcuts/cleared-offsets.js';
+import { cleanUp } from './clean-up.js';
+import { CopyRecords, type CopiedMessage } from './copy-records.js';
+import type { BrokerNotice, BrokerQuestions } from './host-messages.js';
+import { logEndsOf, writtenSince, type LogEnds, type Written } from './written-since.js';
+
+export interface ControlShell extends Omit<BrokerShell, 'sendReason' | 'onSettings'> {
+  readonly guard: ExceptionGuard;
+  readonly notify: (notice: BrokerNotice) => void;
+  /** Asks for a call of `flush` once everything that has arrived by now is handled. */
+  readonly flushSoon: () => void;
+  /** Resolves after the present turn, and after the inputs that are waiting. */
+  readonly nextTurn: () => Promise<void>;
+  /** Resolves with true once the broker's writes to the metadata are applied, and with false if there is no quorum. */
+  readonly drainStore: () => Promise<boolean>;
+}
+
+export class ControlledBroker implements BrokerQuestions {
+  readonly broker: Broker;
+  readonly connections: Connections;
+  readonly limits: ConnectionLimits;
+  readonly faults: DisturbedClients;
+  /** For each `ServedConnection`. */
+  readonly serving: Serving;
+  readonly #shell: ControlShell;
+  readonly #copies: CopyRecords;
+
+  constructor(options: BrokerOptions, disk: Disk, shell: ControlShell) {
+    const { guard, notify, flushSoon } = shell;
+    const broker = new Broker(options, disk, {
+      ...shell,
+      sendReason: notify,
+      onSettings: (index) => {
+        notify({ kind: 'topicDefaults', index, values: broker.settings.changedTopicDefaults });
+        this.limits.review();
+      },
+    });
+    broker.deadlines.guard = (callback) => guard.bind(callback);
+    broker.findings.onNew = (finding) => notify({ kind: 'finding', finding });
+    broker.findings.onExemption = notify;
+    broker.sightings.onNew = notify;
+    this.broker = broker;
+    this.#shell = shell;
+    this.#copies = new CopyRecords(broker);
+    this.connections = new Connections(broker, notify);
+    this.limits = new ConnectionLimits(broker);
+    this.faults = new DisturbedClients(broker, notify);
+    const observers = [
+      this.connections,
+      this.limits,
+      ...(options.eager === true ? [broker.waits] : []),
+      ...(options.eager === true && options.advice ? [new LoneStarts(broker)] : []),
+    ];
+    this.serving = { broker, guard, faults: this.faults, observers, flushSoon, resets: 0, connections: 0 };
+  }
+
+  /** For work that belongs to no connection. */
+  input(work: () => void): void {
+    this.#shell.guard.run(null, work);
+    this.#shell.flushSoon();
+  }
+
+  /** Ends a turn. Returns when it must be called again at the latest. */
+  flush(): number {
+    const nextAt = this.broker.flush();
+    this.#copies.sample(this.#shell.now());
+    return nextAt;
+  }
+
+  // ------------------------------------------------------------ between tests
+
+  prepareReset(deletesTopics: boolean): Promise<boolean> {
+    const { formerTopics, gatheredJoins } = this.broker;
+    if (deletesTopics && !formerTopics.isResetting) formerTopics.note(this.broker, this.#polledPositions());
+    this.serving.resets += 1;
+    this.input(() => this.faults.releaseAll());
+    for (const joins of gatheredJoins.values()) for (const join of joins.splice(0)) this.input(join);
+    return this.#shell.drainStore();
+  }
+
+  /** A consumer that is not polled may seek before it goes on. */
+  #polledPositions(): Map<object, FetchPosition[]> {
+    const since = this.#shell.unixMs() - POLLED_MS;
+    const polled = (positions: readonly FetchPosition[]): FetchPosition[] => positions.filter(({ at }) => at >= since);
+    return new Map(Array.from(this.connections.positions(), ([key, positions]) => [key, polled(positions)]));
+  }
+
+  async completeReset(index: number): Promise<void> {
+    await this.reach(index);
+    // The turn that has learned of the reset still answers the fetches that were waiting.
+    await this.#shell.nextTurn();
+    this.broker.formerTopics.isResetting = false;
+    this.broker.fetchSessions.reset();
+    this.connections.forgetSyncs();
+    this.#resetCounters();
+  }
+
+  clear(cleared: ClearedOffsets): boolean {
+    let isDone = false;
+    this.input(() => (isDone = this.broker.clear(cleared)));
+    this.#resetCounters();
+    return isDone;
+  }
+
+  learnCleared(cleared: ClearedOffsets): void {
+    this.broker.cleared = cleared;
+  }
+
+  #resetCounters(): void {
+    const { traffic, quotas, findings, sightings } = this.broker;
+    for (const part of [traffic, quotas, findings, sightings, this.connections]) part.reset();
+  }
+
+  // ------------------------------------------------------------ other calls of the host
+
+  reach(index: number): Promise<void> {
+    return new Promise((resolve) => this.broker.awaitImage(this.broker.reaching(index), resolve));
+  }
+
+  async cleanUp(index: number, topic: string | null): Promise<void> {
+    await this.reach(index);
+    await new Promise<void>((resolve) => this.input(() => cleanUp(this.broker, topic, resolve)));
+  }
+
+  async exchange(frame: Uint8Array): Promise<Uint8Array> {
+    const { guard, flushSoon, nextTurn } = this.#shell;
+    // The image with the host's last write may still wait in another port.
+    await nextTurn();
+    return new Promise((resolve, reject) => {
+      const fail = (): void => reject(new Error('the broker could not handle the request'));
+      guard.run(fail, () => {
+        const request = readRequest(frame, APIS);
+        const respond = (message: object): void => {
+          const [, ...chunks] = writeResponse(request, message);
+          resolve(new Uint8Array(Buffer.concat(chunks)));
+        };
+        flushSoon();
+        dispatch(this.broker, { ...request, isOwn: true }, guard.bind(respond));
+      });
+    });
+  }
+
+  problems(): readonly string[] {
+    return this.broker.problems;
+  }
+
+  activity(withClosed: boolean): Activity {
+    return this.connections.activity(withClosed);
+  }
+
+  clients(): readonly ClientInfo[] {
+    return this.connections.clients();
+  }
+
+  settings(id: number): BrokerSetting[] | null {
+    return listSettings(this.broker, id);
+  }
+
+  acls(): Acl[] {
+    return rulesInWords(this.broker.image);
+  }
+
+  endOffsets(partitions: readonly LogEnd[]): (number | null)[] {
+    return partitions.map((partition) => findLogEnd(this.broker, partition));
+  }
+
+  logEnds(): LogEnds {
+    return logEndsOf(this.broker);
+  }
+
+  writtenSince(ends: LogEnds): Written[] {
+    return writtenSince(this.broker, ends);
+  }
+
+  recordCopies(partition: NamedPartition): void {
+    this.#copies.begin(partition, this.#shell.now());
+  }
+
+  describeCopies(partition: NamedPartition, offset: number): CopiedMessage | null {
+    return this.#copies.describe(partition, offset, this.#shell.now());
+  }
+
+  disturb(disturbances: readonly Disturbance[], isRecording: boolean): void {
+    this.faults.disturb(disturbances, isRecording);
+  }
+
+  takeRecord(isLast: boolean): readonly ClientRequest[] {
+    if (isLast) this.#shell.guard.close();
+    return this.faults.takeRecord(isLast);
+  }
+}

@@ -1,0 +1,82 @@
+/**
+ * Which fetches may belong to which member. A Fetch names no group, and many clients share a default id. So a member's
+ * fetch is one of those with its client id for its partition, and which one is unknown. Something is proven of the
+ * member only if it holds for as many of these fetches as there are such members. Pure.
+ */
+import { clientOf } from '../../broker/apis/shared/member-ids.js';
+import type { FetchPosition } from '../../broker/clients/activity.js';
+import type { NamedPartition } from '../../broker/log/partition-state.js';
+import { groupBy } from '../../collections/group-by.js';
+import type { GroupDescription } from '../../metadata/groups/queries.js';
+import { readPartitionsOf } from '../../metadata/groups/readers.js';
+import { partitionId } from '../../metadata/model.js';
+import type { Consumers } from './consumers.js';
+
+export interface Reader extends NamedPartition {
+  readonly clientId: string;
+}
+
+/** One partition of a member that is connected. */
+export interface MemberReader extends Reader {
+  readonly group: GroupDescription;
+  readonly memberId: string;
+}
+
+/** One partition of a connection that fetches. */
+export interface Fetcher extends Reader, FetchPosition {
+  /** When its last fetch arrived, if that asks for the partition at a valid offset. Otherwise -1. */
+  readonly validAt: number;
+}
+
+export class Readers {
+  readonly members: readonly MemberReader[];
+  readonly fetchers: readonly Fetcher[];
+  /** Both by `keyOf`. */
+  readonly #namesakes: ReadonlyMap<string, readonly MemberReader[]>;
+  readonly #fetchers: ReadonlyMap<string, readonly Fetcher[]>;
+
+  constructor(consumers: Consumers) {
+    const { groups, activity } = consumers.facts;
+    this.members = groups.flatMap((group) => readersIn(consumers, group));
+    this.fetchers = activity.connections.flatMap(({ clientId, lastFetch }) => {
+      if (lastFetch === null) return [];
+      const valid = new Set(lastFetch.partitions);
+      return lastFetch.positions.map((position) => {
+        const isValid = valid.has(partitionId(position.topic, position.partition));
+        return { clientId, ...position, validAt: isValid ? lastFetch.at : -1 };
+      });
+    });
+    // Members of share groups send no Fetch.
+    this.#namesakes = groupBy(
+      this.members.filter(({ group }) => group.type !== 'share'),
+      keyOf,
+    );
+    this.#fetchers = groupBy(this.fetchers, keyOf);
+  }
+
+  /** With the same client id and partition. */
+  fetchersLike(reader: Reader): readonly Fetcher[] {
+    return this.#fetchers.get(keyOf(reader)) ?? [];
+  }
+
+  /** The value that the member's own fetch is proven to reach. -1: it may have none. */
+  provenFor(member: MemberReader, valueOf: (fetcher: Fetcher) => number): number {
+    const namesakes = this.#namesakes.get(keyOf(member))?.length ?? 0;
+    const highestFirst = this.fetchersLike(member)
+      .map(valueOf)
+      .sort((one, other) => other - one);
+    return member.group.type === 'share' ? -1 : (highestFirst[namesakes - 1] ?? -1);
+  }
+}
+
+function readersIn(consumers: Consumers, group: GroupDescription): MemberReader[] {
+  const clients = new Map(consumers.presentIn(group).map((member) => [member.memberId, clientOf(member).id]));
+  return [...readPartitionsOf(group)].flatMap((read) => {
+    const clientId = clients.get(read.memberId);
+    return clientId === undefined ? [] : { ...read, clientId, group };
+  });
+}
+
+function keyOf({ clientId, topic, partition }: Reader): string {
+  return `${partitionId(topic, partition)} ${clientId}`;
+}
