@@ -29,18 +29,17 @@ test('on threads: every acknowledged transfer happened exactly once', async (con
   context.after(() => cluster.stop());
 
   const books = { alice: 100, bob: 100, carol: 100 }; // the expected balances, from the answers alone
+  async function pay(from, to, amount) {
+    const { result } = await cluster.propose(transfer(from, to, amount), { timeoutMs: 60_000 });
+    if (result.refused !== undefined) return;
+    books[from] -= amount;
+    books[to] += amount;
+  }
+
   let transfers = 0;
   let chaos = true;
   async function trade() {
-    for (; chaos; transfers += 1) {
-      const from = people[transfers % 3];
-      const to = people[(transfers + 1) % 3];
-      const amount = 1 + (transfers % 40);
-      const { result } = await cluster.propose(transfer(from, to, amount), { timeoutMs: 60_000 });
-      if (result.refused !== undefined) continue;
-      books[from] -= amount;
-      books[to] += amount;
-    }
+    for (; chaos; transfers += 1) await pay(people[transfers % 3], people[(transfers + 1) % 3], 1 + (transfers % 40));
   }
   const trading = trade();
 
@@ -48,7 +47,8 @@ test('on threads: every acknowledged transfer happened exactly once', async (con
     const leader = await cluster.waitForLeader();
     if (fault === 'cut') await cluster.partition([[leader.id], cluster.nodeIds.filter((id) => id !== leader.id)]);
     else await leader[fault]();
-    await cluster.propose(transfer('carol', 'carol', 1), { timeoutMs: 60_000 }); // the other nodes continue
+    await pay('carol', 'alice', 1); // the other nodes continue
+    assert.notEqual((await cluster.waitForLeader()).id, leader.id);
     if (fault === 'kill') await leader.restart();
     if (fault === 'pause') await leader.resume();
     await cluster.heal();
@@ -58,6 +58,5 @@ test('on threads: every acknowledged transfer happened exactly once', async (con
   await trading;
 
   assert.deepEqual(await cluster.query(new Uint8Array()), books);
-  assert.equal(total(books), 300);
   assert.ok(transfers > 10);
 });

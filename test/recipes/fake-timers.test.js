@@ -4,7 +4,7 @@
  */
 import { afterEach, expect, test, vi } from 'vitest';
 
-const everything = ['setTimeout', 'setInterval', 'setImmediate', 'nextTick', 'queueMicrotask', 'performance', 'Date'];
+const toFake = ['setTimeout', 'setInterval', 'setImmediate', 'nextTick', 'queueMicrotask', 'performance', 'Date'];
 
 afterEach(() => vi.useRealTimers());
 
@@ -20,8 +20,8 @@ async function createTopics() {
   return topics;
 }
 
-test('in 1970, with all that Vitest can fake', async () => {
-  vi.useFakeTimers({ toFake: everything, now: 0 });
+test('the cluster keeps real time while the test is in 1970', async () => {
+  vi.useFakeTimers({ toFake, now: 0 });
   const [{ createdAt }] = await createTopics();
   expect(Date.now()).toBe(0);
   expect(createdAt).toBeGreaterThan(Date.parse('2020'));

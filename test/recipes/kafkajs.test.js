@@ -18,16 +18,13 @@ test('orders are neither lost nor repeated when the leading broker is killed', a
   const [{ leader }] = await cluster.listPartitions({ topic: 'orders' });
   await cluster.broker(leader).kill();
   await producer.send({ topic: 'orders', messages: [{ value: 'second' }] });
+  const [partition] = await cluster.listPartitions({ topic: 'orders' });
+  assert.notEqual(partition.leader, leader);
 
   await consumer.connect();
   await consumer.subscribe({ topics: ['orders'], fromBeginning: true });
   const read = [];
-  await new Promise((resolve) => {
-    const eachMessage = async ({ message }) => {
-      read.push(String(message.value));
-      if (read.length === 2) resolve();
-    };
-    void consumer.run({ eachMessage });
-  });
+  await consumer.run({ eachMessage: async ({ message }) => void read.push(String(message.value)) });
+  await cluster.waitForGroup('billing', { topics: ['orders'] }); // to the end of the topic, where a repetition would be
   assert.deepEqual(read, ['first', 'second']);
 });

@@ -33,11 +33,12 @@ test('a leader without a majority acknowledges nothing, and the others continue'
 test('a bad network loses no acknowledged write', async (context) => {
   const cluster = await clusterOf(context, 3);
   const store = cluster.store();
-  await cluster.link(1, 2).setFaults({ dropRate: 0.2, delayMs: [1, 5], duplicateRate: 0.1 });
+  const links = [cluster.link(1, 2), cluster.link(1, 3), cluster.link(2, 3)]; // any node may lead
+  for (const link of links) await link.setFaults({ dropRate: 0.2, delayMs: [1, 5], duplicateRate: 0.1 });
   await store.registerBroker({ id: 1, addr: 'a:9092' });
-  await Promise.all(
-    Array.from({ length: 50 }, (_, at) => store.createTopic(`topic-${at}`, { partitions: 2, replicationFactor: 1 })),
-  );
+  for (let at = 0; at < 50; at += 1) await store.createTopic(`topic-${at}`, { partitions: 2, replicationFactor: 1 });
+  assert.ok((await cluster.status()).links.some(({ dropped }) => dropped > 0));
+
   await cluster.heal();
   await cluster.waitForHealthy();
   for (const id of cluster.nodeIds) {

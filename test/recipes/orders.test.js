@@ -16,4 +16,6 @@ test('an order outlives a broker', async () => {
   await cluster.broker(leader).kill(); // like kill -9
   const [order] = await cluster.topic('orders').messages();
   assert.equal(order.value, 'tea');
+  const [partition] = await cluster.listPartitions({ topic: 'orders' });
+  assert.notEqual(partition.leader, leader); // another broker has taken over
 });

@@ -92,7 +92,7 @@ kafka('topics are created, described, and their settings altered', async () => {
   }
 });
 
-kafka('a partition is moved, and the move seen', async () => {
+kafka('the move of a partition is started, and seen in progress', async () => {
   const file = join(folder, 'moves.json');
   const move = { topic: 'orders', partition: 0, replicas: [3, 2, 1] };
   writeFileSync(file, JSON.stringify({ version: 1, partitions: [move] }));
@@ -112,8 +112,11 @@ kafka('offsets of a group are set and printed', async () => {
 });
 
 kafka('what is refused is one line and exit code 1', async () => {
-  const message = await admin('kafka-topics', '--delete', '--topic', 'nothing').then(String, String);
-  assert.match(message, /Command failed[^\n]*\nError: TopicNotFound: [^\n]+\n$/);
+  const failure: unknown = await admin('kafka-topics', '--delete', '--topic', 'nothing').catch(
+    (error: unknown) => error,
+  );
+  assert.match(String(failure), /Command failed[^\n]*\nError: TopicNotFound: [^\n]+\n$/);
+  assert.is((failure as { cause: { code: number } }).cause.code, 1);
 });
 
 recipes.run();

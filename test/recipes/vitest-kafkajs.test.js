@@ -34,7 +34,7 @@ test.each(['tea', 'milk'])('%s is billed', async (order) => {
 });
 
 test('water is free', async () => {
-  await cluster.topic('orders').send('water');
-  await cluster.waitForIdle(); // no message will come that the test could wait for
-  expect(await cluster.topic('bills').messages()).toEqual([]);
+  await cluster.topic('orders').send(['tea', 'water']); // the bill for tea shows that the service runs
+  await cluster.waitForIdle(); // for water, no message will come that the test could wait for
+  expect(await cluster.topic('bills').messages({ atLeast: 1 })).toMatchObject([{ value: 'bill for tea' }]);
 });

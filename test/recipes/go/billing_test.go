@@ -47,14 +47,16 @@ func TestBilling(t *testing.T) {
 
 	t.Run("water is free", func(t *testing.T) {
 		cluster.BeginTest(t)
-		if _, err := cluster.Topic("orders").Send("water"); err != nil {
+		// The bill for tea shows that the service runs.
+		if _, err := cluster.Topic("orders").Send([]string{"tea", "water"}); err != nil {
 			t.Fatal(err)
 		}
-		// No message will come that the test could wait for.
+		// For water, no message will come that the test could wait for.
 		if err := cluster.WaitForIdle(); err != nil {
 			t.Fatal(err)
 		}
-		if bills, err := cluster.Topic("bills").Messages(); err != nil || len(bills) != 0 {
+		bills, err := cluster.Topic("bills").Messages(conclavetest.MessagesOptions{AtLeast: 1})
+		if err != nil || len(bills) != 1 || bills[0].Value != "bill for tea" {
 			t.Fatal(bills, err)
 		}
 	})

@@ -41,6 +41,6 @@ def test_an_order_is_billed(kafka_cluster, order):
 
 
 def test_water_is_free(kafka_cluster):
-    kafka_cluster.topic("orders").send("water")
-    kafka_cluster.wait_for_idle()  # No message will come that the test could wait for.
-    assert kafka_cluster.topic("bills").messages() == []
+    kafka_cluster.topic("orders").send(["tea", "water"])  # The bill for tea shows that the service runs.
+    kafka_cluster.wait_for_idle()  # For water, no message will come that the test could wait for.
+    assert [bill.value for bill in kafka_cluster.topic("bills").messages(at_least=1)] == ["bill for tea"]

@@ -14,9 +14,11 @@ def place_order(order):
 
 def test_an_order_is_placed_while_a_broker_is_down(kafka_cluster):
     kafka_cluster.create_topic("orders", replication_factor=3)
-    kafka_cluster.broker(1).kill()
+    leader = kafka_cluster.list_partitions(topic="orders")[0].leader
+    kafka_cluster.broker(leader).kill()
     place_order("tea")
     assert [message.value for message in kafka_cluster.topic("orders").messages()] == ["tea"]
+    assert kafka_cluster.list_partitions(topic="orders")[0].leader != leader
 
 
 def test_an_order_is_written_once_although_its_response_is_lost(kafka_cluster):
