@@ -61,7 +61,9 @@ const rangesOf = (spans: readonly { from: number; to: number; count: number }[] 
 
 test('connections with one client id stay apart, and the group of a fetch is unknown', () => {
   const { network, controlled, connect } = createScene();
-  const [writer, early, late] = [connect(), connect(), connect()];
+  const writer = connect();
+  const early = connect();
+  const late = connect();
   const writtenAt = network.now;
   writer.write(['a', 'b', 'c']);
   early.read(0);
@@ -116,7 +118,8 @@ test('old responses are merged, so the record stays small and loses no message',
 
 test('the record outlasts its connection until a clear, which leaves an open one only its positions', () => {
   const { controlled, connect } = createScene();
-  const [writer, reader] = [connect(), connect()];
+  const writer = connect();
+  const reader = connect();
   writer.write(['a']);
   writer.close();
   reader.read(0);

@@ -13,7 +13,7 @@ import { ConnectionState, type Origin, type Recorder } from './connection-state.
 import { ConsumerStarts } from './consumer-starts.js';
 import { describeFetch } from './fetch-positions.js';
 
-/** franz-go and kafka-go close a connection that has been idle for 20 to 30 seconds, and open another when they need it. */
+/** franz-go and kafka-go close a connection after 20 to 30 idle seconds, and open another when they need it. */
 const IDLE_MS = 15_000;
 const MAX_CLOSED_CONNECTIONS = 1_000;
 

@@ -66,7 +66,7 @@ interface Asked extends Pick<PartitionEntry, 'topic' | 'partition'> {
   readonly epoch: number | undefined;
 }
 
-/** As in Kafka, a follower serves a newer consumer that names no outdated epoch, which then never looks for the leader. */
+/** As in Kafka, a follower serves a newer consumer that names no outdated epoch, which then stays with it. */
 function serves(broker: Broker, { topic, partition, epoch, version }: Asked): boolean {
   const info = broker.image.findTopic(topic)?.info;
   const replica = info && broker.replicaOf(info, partition);

@@ -5,6 +5,7 @@ import { unlessGone } from '../../kafka/client/collecting.js';
 import { findEnd, findStart, readPartition } from '../../kafka/client/reading.js';
 import { MAX_GROUP_MEMBERS } from '../../metadata/limits.js';
 import { partitionId } from '../../metadata/model.js';
+import { CLIENT_WAIT_TIMEOUT_MS } from '../../time/default-timeouts.js';
 import { performance } from '../../time/real-time.js';
 import { readOptions } from '../../store/options.js';
 import { integer } from '../../store/start-options.js';
@@ -14,8 +15,6 @@ import { waitWithClient, type GroupFacts, type PositionWatch, type ReachedCluste
 import { topicNotFound } from '../helpers/topic-calls.js';
 import type { GroupWait } from '../helpers/topic-messages.js';
 
-/** A consumer notices a reset only at its next heartbeat, which may be several seconds away. */
-const CONSUMERS_TIMEOUT_MS = 30_000;
 /** How long a stable group has to subscribe to a topic that did not exist. A pattern may match it only now. */
 const SUBSCRIPTION_TIMEOUT_MS = 5_000;
 
@@ -87,7 +86,7 @@ export async function waitForConsumers(
   const topics = readTopics(given['topics']);
   const members = integer(given['members'], 'members', 1, [1, MAX_GROUP_MEMBERS]);
   const what = `position of the consumers of group ${groupId}`;
-  const deadline = callerDeadline(options, Math.max(CONSUMERS_TIMEOUT_MS, cluster.timeoutMs), what, names);
+  const deadline = callerDeadline(options, Math.max(CLIENT_WAIT_TIMEOUT_MS, cluster.timeoutMs), what, names);
   const watchFor = watchByTopics(cluster, groupId);
   let checkSubscribed: ((group: GroupFacts | null) => void) | undefined;
   const waiting = waitWithClient(cluster, deadline, async (client) => {

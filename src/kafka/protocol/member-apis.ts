@@ -1,4 +1,4 @@
-/** The names of the APIs by which a client joins a group and stays in it. Others only read a group, or commit for it. */
+/** The APIs by which a client joins a group and stays in it. Others only read a group, or commit for it. */
 
 /** In these protocols the server assigns, and a member acknowledges its partitions in a later heartbeat. */
 export const EPOCH_HEARTBEATS: readonly string[] = ['ConsumerGroupHeartbeat', 'StreamsGroupHeartbeat'];
