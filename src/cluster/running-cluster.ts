@@ -53,6 +53,7 @@ import type { GroupWait } from './helpers/topic-messages.js';
 import { waitForHealthy } from './wait-for-healthy.js';
 import { MAX_AGE_MS } from '../metadata/ages.js';
 import type { AgedCluster } from './helpers/ageing.js';
+import { REAL_CLOCK } from '../time/clock.js';
 import { CLIENT_WAIT_TIMEOUT_MS } from '../time/default-timeouts.js';
 
 const DEFAULT_QUIET_MS = 100;
@@ -208,7 +209,7 @@ export class RunningCluster implements Cluster {
       return changes.next(deadline);
     };
     this.#checkRuns();
-    return { store: (this.#helperStore ??= this.store()), brokers, rest };
+    return { store: (this.#helperStore ??= this.store()), brokers, clock: REAL_CLOCK, rest };
   }
 
   setBaseline(earlier?: Baseline): Promise<Baseline>;
@@ -232,7 +233,13 @@ export class RunningCluster implements Cluster {
 
   #aged(options: Wait | undefined, what: string): AgedCluster {
     const deadline = callerDeadline(options, this.#reached.timeoutMs, what);
-    return { store: this.store(), brokers: this.#host.brokers, deadline, until: (poll) => this.#until(poll, deadline) };
+    return {
+      store: this.store(),
+      brokers: this.#host.brokers,
+      clock: REAL_CLOCK,
+      deadline,
+      until: (poll) => this.#until(poll, deadline),
+    };
   }
 
   #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {

@@ -6,7 +6,8 @@ import { readCallArguments, unreadable, type Wait } from './options.js';
 import { MAX_DELAY_MS } from './start-options.js';
 import { Allowance } from '../time/allowance.js';
 import { ClusterError, type ErrorCode } from '../errors/errors.js';
-import { clearTimeout, performance, setImmediate, setTimeout } from '../time/real-time.js';
+import { REAL_CLOCK, type Clock } from '../time/clock.js';
+import { clearTimeout, performance, setTimeout } from '../time/real-time.js';
 
 const POLL_INTERVAL_MS = 10;
 
@@ -17,6 +18,8 @@ export interface Deadline {
   readonly what: string;
   /** Default: 'within the time given'. */
   readonly within?: string;
+  /** That of `at`. Default: the real one. */
+  readonly clock?: Clock;
 }
 
 const WITHIN = 'within the time given';
@@ -106,17 +109,17 @@ export function callerDeadline(
   }
 }
 
-export function deadlineIn(timeoutMs: number, signal: AbortSignal | null, what: string): Deadline {
-  return { at: performance.now() + timeoutMs, signal, what };
+export function deadlineIn(timeoutMs: number, signal: AbortSignal | null, what: string, clock = REAL_CLOCK): Deadline {
+  return { at: clock.now() + timeoutMs, signal, what, clock };
 }
 
-export function remainingMs(deadline: Deadline): number {
-  return Math.max(0, deadline.at - performance.now());
+export function remainingMs({ at, clock = REAL_CLOCK }: Deadline): number {
+  return Math.max(0, at - clock.now());
 }
 
 /** Throws `Aborted` or `Timeout` once the wait must end. */
 export function checkDeadline(deadline: Deadline): void {
-  if (deadline.signal?.aborted === true || performance.now() >= deadline.at) throw overdue(deadline);
+  if (deadline.signal?.aborted === true || remainingMs(deadline) === 0) throw overdue(deadline);
 }
 
 function overdue({ signal, what, within = WITHIN }: Deadline): ClusterError {
@@ -126,25 +129,23 @@ function overdue({ signal, what, within = WITHIN }: Deadline): ClusterError {
 
 /** Settles with the promise, unless the wait must end first. */
 export function endsBy<T>(promise: Promise<T>, deadline: Deadline): Promise<T> {
-  const { signal } = deadline;
+  const { signal, clock = REAL_CLOCK } = deadline;
   return new Promise((resolve, reject) => {
     const end = (): void => reject(overdue(deadline));
     // The deadline may have been extended in the meantime.
     const check = (): void => {
       if (isSettled) return;
       if (remainingMs(deadline) === 0) end();
-      else timeout = arm();
+      else cancel = arm();
     };
-    // A response that arrived while this thread was blocked must win, so the ports are polled first.
-    const wake = (): void => void setImmediate(check);
     let isSettled = false;
-    const arm = (): NodeJS.Timeout => setTimeout(wake, Math.min(remainingMs(deadline), MAX_DELAY_MS));
-    let timeout = arm();
+    const arm = (): (() => void) => clock.after(Math.min(remainingMs(deadline), MAX_DELAY_MS), check);
+    let cancel = arm();
     if (signal?.aborted === true) end();
     signal?.addEventListener('abort', end, { once: true });
     void promise.then(resolve, reject).finally(() => {
       isSettled = true;
-      clearTimeout(timeout);
+      cancel();
       signal?.removeEventListener('abort', end);
     });
   });

@@ -3,10 +3,10 @@
  */
 import { ClusterError, invalid } from '../../errors/errors.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
-import type { RunningBrokers } from '../hosts/running-brokers.js';
+import type { BrokerSet } from '../hosts/broker-set.js';
 
 export async function moveLeader(
-  brokers: Pick<RunningBrokers, 'servingIds' | 'reach'>,
+  brokers: Pick<BrokerSet, 'servingIds' | 'reach'>,
   store: MetadataStore,
   topicPartition: unknown,
   brokerId: number | undefined,

@@ -4,16 +4,17 @@ import { ClusterError, invalid } from '../../errors/errors.js';
 import type { AgedMetadata, AgeMessages } from '../../metadata/ages.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
 import { isEnding } from '../../metadata/transactions/transaction.js';
-import { Date } from '../../time/real-time.js';
+import type { Clock } from '../../time/clock.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import type { Deadline } from '../../store/waiting.js';
-import type { RunningBrokers } from '../hosts/running-brokers.js';
+import type { BrokerSet } from '../hosts/broker-set.js';
 import { effectiveSettingsOf, type TopicDefaults } from './effective-settings.js';
 import { topicNotFound } from './topic-calls.js';
 
 export interface AgedCluster {
   readonly store: MetadataStore;
-  readonly brokers: RunningBrokers;
+  readonly brokers: BrokerSet;
+  readonly clock: Clock;
   readonly deadline: Deadline;
   readonly until: <Result>(poll: () => Result | null | Promise<Result | null>) => Promise<Result>;
 }
@@ -32,7 +33,7 @@ export async function age(cluster: AgedCluster, ms: number): Promise<void> {
   const { index } = await store.propose({ type: 'age_messages', data: { ms, topics } });
   await brokers.cleanUp(index, null, deadline);
   // What happens within the same millisecond would be older too.
-  await until(() => Date.now() >= before || null);
+  await until(() => cluster.clock.unixMs() >= before || null);
 }
 
 /** Null: a leader has not answered. */

@@ -2,6 +2,7 @@
 import { ClusterError } from '../../errors/errors.js';
 import { isSettled, readersOf, subscriptionOf } from '../../metadata/groups/readers.js';
 import type { GroupApi } from '../../store/group-calls.js';
+import { REAL_CLOCK } from '../../time/clock.js';
 import type { ClusterHost } from '../hosts/cluster-host.js';
 import type { ReachedCluster } from './helper-client.js';
 
@@ -28,7 +29,7 @@ export function reachOwnCluster(host: ClusterHost, groups: () => GroupApi): Reac
     readOffsets: (_, groupId) => groups().fetchOffsets(groupId),
     async watchPositions(groupId) {
       const { watchFetches } = await import('../waits/consumer-positions.js');
-      const findMissing = watchFetches(brokers, groups(), groupId);
+      const findMissing = watchFetches(brokers, groups(), groupId, REAL_CLOCK);
       return (_, { members }, partitions) => findMissing(members.length, partitions);
     },
   };

@@ -6,7 +6,6 @@ import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { subscriptionOf } from '../../metadata/groups/readers.js';
 import type { ClusterMetadata, PartitionInfo } from '../../metadata/model.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
-import { Date } from '../../time/real-time.js';
 import { deadlineIn, remainingMs, type Deadline } from '../../store/waiting.js';
 import type { RegistryHost } from '../hosts/registry-host.js';
 import type { BaselineContent } from './baseline.js';
@@ -21,7 +20,7 @@ const PARTITIONS_PER_OPERATION = 2_000;
 const STREAMS_TOPIC = /-(changelog|repartition)$/;
 
 export interface Clearing extends WatchedCluster {
-  readonly registry: RegistryHost;
+  readonly registry: Pick<RegistryHost, 'topics' | 'resetWith'>;
   readonly baseline: BaselineContent | null;
   readonly idleTimeoutMs: number;
   readonly quietMs: number;
@@ -52,12 +51,12 @@ export async function clearCluster(clearing: Clearing): Promise<string[]> {
 function awaitWork(clearing: Clearing): Promise<string[]> {
   const { brokers, idleTimeoutMs, quietMs, deadline } = clearing;
   if (idleTimeoutMs === 0 || !brokers.clientUses().hasClients) return Promise.resolve([]);
-  const idleness = { quietMs, activeSince: Date.now() - idleTimeoutMs };
+  const idleness = { quietMs, activeSince: clearing.clock.unixMs() - idleTimeoutMs };
   return findBusyAt(clearing, idleness, within(deadline, idleTimeoutMs));
 }
 
 function within(deadline: Deadline, ms: number): Deadline {
-  return deadlineIn(Math.min(ms, remainingMs(deadline)), deadline.signal, deadline.what);
+  return deadlineIn(Math.min(ms, remainingMs(deadline)), deadline.signal, deadline.what, deadline.clock);
 }
 
 async function clearMetadata(clearing: Clearing): Promise<void> {
@@ -140,7 +139,7 @@ function late({ what }: Deadline, reason: string): ClusterError {
 async function awaitMembers(clearing: Clearing, haveLeadersMoved: boolean): Promise<boolean> {
   const { brokers, stuckGroups, deadline } = clearing;
   if (!brokers.clientUses().hasClients) return false;
-  const since = Date.now();
+  const since = clearing.clock.unixMs();
   let hasWaited = false;
   let unsettled: string[] = [];
   await repeatUntil(clearing, within(deadline, Math.min(SETTLE_MS, remainingMs(deadline) / 2)), async () => {

@@ -20,13 +20,13 @@ export async function resetAndRejoin(
 ): Promise<void> {
   const groupIds = await findReadingGroups(cluster);
   await reset();
-  await waitForRejoin(cluster, groupIds, deadlineIn(timeoutMs, null, 'consumers'));
+  await waitForRejoin(cluster, groupIds, deadlineIn(timeoutMs, null, 'consumers', cluster.clock));
 }
 
 async function findReadingGroups(cluster: WatchedCluster): Promise<string[]> {
   let reading: string[] = [];
   if (!cluster.brokers.clientUses().hasClients) return reading;
-  await repeatUntil(cluster, deadlineIn(LOOK_MS, null, 'groups'), async () => {
+  await repeatUntil(cluster, deadlineIn(LOOK_MS, null, 'groups', cluster.clock), async () => {
     const consumers = await lookAtConsumers(cluster);
     const { groups, unixMs } = consumers.facts;
     const unsettled = consumers.findUnsettled();
@@ -42,8 +42,8 @@ async function findReadingGroups(cluster: WatchedCluster): Promise<string[]> {
 
 /** It creates no topic, and does not wait for a client that disconnects or does not react. */
 async function waitForRejoin(cluster: WatchedCluster, groupIds: readonly string[], deadline: Deadline): Promise<void> {
-  const { store, brokers } = cluster;
-  const watches = new Map(groupIds.map((groupId) => [groupId, watchFetches(brokers, store.groups, groupId)]));
+  const { store, brokers, clock } = cluster;
+  const watches = new Map(groupIds.map((groupId) => [groupId, watchFetches(brokers, store.groups, groupId, clock)]));
   if (watches.size === 0) return;
   await repeatUntil(cluster, deadline, async () => {
     const consumers = await lookAtConsumers(cluster);

@@ -6,9 +6,9 @@
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { readersOf } from '../../metadata/groups/readers.js';
 import { partitionId } from '../../metadata/model.js';
-import { Date } from '../../time/real-time.js';
+import type { Clock } from '../../time/clock.js';
 import type { GroupApi } from '../../store/group-calls.js';
-import type { RunningBrokers } from '../hosts/running-brokers.js';
+import type { BrokerSet } from '../hosts/broker-set.js';
 import type { Consumers } from './consumers.js';
 import { consumersOf, describeGroups } from './looks.js';
 import { Readers } from './readers.js';
@@ -18,9 +18,10 @@ const ASSIGNMENT_TIMEOUT_MS = 1_000;
 
 /** The result takes the number of members and the ids of partitions, and returns what is missing. Null: nothing. */
 export function watchFetches(
-  brokers: Pick<RunningBrokers, 'activity' | 'clientUses'>,
+  brokers: Pick<BrokerSet, 'activity' | 'clientUses'>,
   groups: GroupApi,
   groupId: string,
+  clock: Clock,
 ): (members: number, partitions: readonly string[]) => Promise<string | null> {
   let positions: Positions | null = null;
   const rebalance = createRebalancer(groups);
@@ -28,11 +29,14 @@ export function watchFetches(
     const group = await groups.describe(groupId);
     if (group?.state !== 'Stable' || group.members.length !== members) return 'it is rebalancing';
     if (group.type === 'share') return findUnstarted(groups, group, partitions);
-    if (positions?.holdFor(group) !== true) positions = new Positions(group);
-    if (positions.isOverdue(partitions)) await rebalance(group);
+    if (positions?.holdFor(group) !== true) positions = new Positions(group, clock.unixMs());
+    if (positions.isOverdue(partitions, clock.unixMs())) await rebalance(group);
     // The groups are read last, so that every member whose fetch was seen is counted.
     const activity = await brokers.activity();
-    return positions.findMissing(partitions, consumersOf(brokers, await describeGroups(groups), activity));
+    return positions.findMissing(
+      partitions,
+      consumersOf(brokers, await describeGroups(groups), activity, clock.unixMs()),
+    );
   };
 }
 
@@ -74,11 +78,12 @@ function createRebalancer(groups: GroupApi): (group: GroupDescription) => Promis
 class Positions {
   readonly #group: GroupDescription;
   /** The members had their assignments by this time at the latest. */
-  readonly #seenAt = Date.now();
+  readonly #seenAt: number;
   /** The ids of partitions. A single Fetch need not name all partitions of its consumer. */
   readonly #taken = new Set<string>();
 
-  constructor(group: GroupDescription) {
+  constructor(group: GroupDescription, seenAt: number) {
+    this.#seenAt = seenAt;
     this.#group = group;
   }
 
@@ -90,9 +95,9 @@ class Positions {
   }
 
   /** Whether one of these partitions has been without a member for too long. */
-  isOverdue(partitions: readonly string[]): boolean {
+  isOverdue(partitions: readonly string[], unixMs: number): boolean {
     const readers = readersOf(this.#group);
-    return Date.now() - this.#seenAt > ASSIGNMENT_TIMEOUT_MS && partitions.some((id) => !readers.has(id));
+    return unixMs - this.#seenAt > ASSIGNMENT_TIMEOUT_MS && partitions.some((id) => !readers.has(id));
   }
 
   /** Null: all positions are taken. */

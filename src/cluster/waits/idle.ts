@@ -5,10 +5,10 @@ import { ClusterError } from '../../errors/errors.js';
 import { partitionId } from '../../metadata/model.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
 import { isEnding } from '../../metadata/transactions/transaction.js';
-import { Date, performance } from '../../time/real-time.js';
+import type { Clock } from '../../time/clock.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
-import type { RunningBrokers } from '../hosts/running-brokers.js';
+import type { BrokerSet } from '../hosts/broker-set.js';
 import type { Consumers, ConsumerFacts } from './consumers.js';
 import { findUnread, topicsRead, type PartitionRange } from './unread.js';
 import { consumersOf, describeGroups } from './looks.js';
@@ -19,7 +19,8 @@ const BACK_OFF_MS = 1_500;
 
 export interface WatchedCluster {
   readonly store: MetadataStore;
-  readonly brokers: RunningBrokers;
+  readonly brokers: BrokerSet;
+  readonly clock: Clock;
   /** Waits before the next look. Rejects once the cluster has stopped. */
   readonly rest: (deadline: Deadline) => Promise<void>;
 }
@@ -42,14 +43,14 @@ export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, de
   let busy = [`the ${quietMs} ms of quietMs have not passed`];
   let quiet: { readonly sinceMs: number; readonly written: number } | null = null;
   const isIdle = await repeatUntil(cluster, deadline, async () => {
-    const lookedAtMs = performance.now();
+    const lookedAtMs = cluster.clock.now();
     const consumers = await lookAtConsumers(cluster);
     const { written } = consumers.facts.activity;
     const found = await findBusy(cluster, consumers, idleness.activeSince);
     if (found.length === 0 && quiet?.written === written) return lookedAtMs - quiet.sinceMs >= quietMs;
     if (found.length > 0) busy = found;
     else if (quiet !== null) busy = [await describeWriters(cluster, quietMs)];
-    quiet = found.length === 0 ? { sinceMs: performance.now(), written } : null;
+    quiet = found.length === 0 ? { sinceMs: cluster.clock.now(), written } : null;
     return false;
   });
   if (isIdle) return [];
@@ -78,9 +79,9 @@ export async function repeatUntil(
   }
 }
 
-export async function lookAtConsumers({ store, brokers }: WatchedCluster): Promise<Consumers> {
+export async function lookAtConsumers({ store, brokers, clock }: WatchedCluster): Promise<Consumers> {
   const groups = await describeGroups(store.groups);
-  return consumersOf(brokers, groups, await brokers.activity());
+  return consumersOf(brokers, groups, await brokers.activity(), clock.unixMs());
 }
 
 export async function findBusy(cluster: WatchedCluster, consumers: Consumers, activeSince: number): Promise<string[]> {
@@ -145,8 +146,8 @@ function orMalformed(error: unknown): undefined {
   throw error;
 }
 
-async function describeWriters({ brokers }: WatchedCluster, quietMs: number): Promise<string> {
-  const since = Date.now() - Math.max(quietMs, 1_000);
+async function describeWriters({ brokers, clock }: WatchedCluster, quietMs: number): Promise<string> {
+  const since = clock.unixMs() - Math.max(quietMs, 1_000);
   const writers = (await brokers.clients()).filter(
     ({ writes, lastRequest }) => writes.length > 0 && (lastRequest?.at ?? 0) >= since,
   );

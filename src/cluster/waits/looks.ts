@@ -2,8 +2,7 @@
 import type { Activity } from '../../broker/clients/activity.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import type { GroupApi } from '../../store/group-calls.js';
-import { Date } from '../../time/real-time.js';
-import type { RunningBrokers } from '../hosts/running-brokers.js';
+import type { BrokerSet } from '../hosts/broker-set.js';
 import { Consumers } from './consumers.js';
 
 /** Those with members. */
@@ -14,11 +13,12 @@ export async function describeGroups(groups: GroupApi): Promise<GroupDescription
 }
 
 export function consumersOf(
-  brokers: Pick<RunningBrokers, 'clientUses'>,
+  brokers: Pick<BrokerSet, 'clientUses'>,
   groups: readonly GroupDescription[],
   activity: Activity,
+  unixMs: number,
 ): Consumers {
   const uses = brokers.clientUses();
   const disconnected = [...uses.disconnectedMembers];
-  return new Consumers({ unixMs: Date.now(), groups, activity, disconnected, hasClient: (id) => uses.hasClient(id) });
+  return new Consumers({ unixMs, groups, activity, disconnected, hasClient: (id) => uses.hasClient(id) });
 }

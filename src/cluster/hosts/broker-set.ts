@@ -1,0 +1,331 @@
+/**
+ * The brokers of a cluster as one: it merges their answers, takes their notices, and orders the steps of a reset and a
+ * clear. It knows no thread, so simulated brokers run it too.
+ */
+import { NOTHING_CLEARED, type ClearedOffsets } from '../../broker/shortcuts/cleared-offsets.js';
+import { listClients, type ClientInfo } from '../../broker/clients/client-info.js';
+import { Findings, type Finding } from '../../broker/findings/findings.js';
+import { GivenReasons } from '../../broker/findings/given-reasons.js';
+import type {
+  BrokerNotice,
+  BrokerQuestions,
+  ChangedTopicDefaults,
+  Question,
+} from '../../broker/control/host-messages.js';
+import type { Activity } from '../../broker/clients/activity.js';
+import type { LogEnd } from '../../broker/apis/list-offsets.js';
+import type { NamedPartition } from '../../broker/log/partition-state.js';
+import type { Written, LogEnds } from '../../broker/control/written-since.js';
+import { ClusterError } from '../../errors/errors.js';
+import type { MetadataBaseline } from '../../metadata/baseline.js';
+import { partitionId } from '../../metadata/model.js';
+import type { MetadataStore } from '../../store/metadata-store.js';
+import { MAX_DELAY_MS } from '../../store/start-options.js';
+import { endsBy, type Deadline } from '../../store/waiting.js';
+import { Advisor } from '../report/advisor.js';
+import type { BrokerHost } from './broker-host.js';
+import { ClientUses } from './client-uses.js';
+import { ClientDisturbances } from '../faults/client-disturbances.js';
+import type { FaultReply } from '../../broker/faults/fault-messages.js';
+
+/** What the set needs of each broker. A simulated one has the same. */
+export type ReachedBroker = Pick<
+  BrokerHost,
+  | 'id'
+  | 'isServing'
+  | 'ask'
+  | 'demand'
+  | 'exchange'
+  | 'disturb'
+  | 'takeRecord'
+  | 'drainNotices'
+  | 'shareCleared'
+  | 'restoreRegistration'
+  | 'resume'
+  | 'kill'
+  | 'wipe'
+>;
+
+export interface LogRange {
+  readonly start: number;
+  readonly committed: number;
+  readonly written: number;
+}
+
+export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
+  protected readonly hosts = new Map<number, Host>();
+  readonly #findings = new Findings();
+  readonly #reasons = new GivenReasons();
+  readonly advisor = new Advisor(this.#findings);
+  readonly disturbances = new ClientDisturbances(() => [...this.hosts.values()]);
+  /** The starts and stops in progress. */
+  readonly #transitions = new Set<Promise<unknown>>();
+  protected readonly uses = new ClientUses();
+  protected cleared = NOTHING_CLEARED;
+  #hasHadClients = false;
+  protected changed: ChangedTopicDefaults = { kind: 'topicDefaults', index: -1, values: {} };
+  readonly #store: MetadataStore;
+
+  constructor(store: MetadataStore, found: (finding: Finding) => void) {
+    this.#store = store;
+    this.#findings.onNew = found;
+  }
+
+  /** Starts a new life of a broker that has ended. */
+  protected abstract restart(host: Host, options: { wipe: boolean }): Promise<void>;
+
+  get ids(): readonly number[] {
+    return [...this.hosts.keys()].sort((a, b) => a - b);
+  }
+
+  get servingIds(): readonly number[] {
+    return this.ids.filter((id) => this.hostOf(id).isServing);
+  }
+
+  /** One of the schema registry, which reports each rule once for a subject. */
+  addFinding({ rule, subject, message }: Omit<Finding, 'clientId'> & { readonly subject: string }): void {
+    this.#findings.add(rule, null, () => message, subject);
+  }
+
+  findings(): Finding[] {
+    this.drainNotices();
+    this.advisor.conclude();
+    return this.#findings.list();
+  }
+
+  hasHadClients(): boolean {
+    this.drainNotices();
+    return this.#hasHadClients;
+  }
+
+  givenReasons(): GivenReasons {
+    this.drainNotices();
+    return this.#reasons;
+  }
+
+  /** Of the open connections, and on request of the closed ones too. What a silent broker knows is missing. */
+  async activity(withClosed = false): Promise<Activity> {
+    const all = (await Promise.all(this.each((host) => host.ask('activity', [withClosed], [])))).flat();
+    return {
+      connections: all.flatMap(({ connections }) => connections),
+      lateStarts: all.flatMap(({ lateStarts }) => lateStarts),
+      written: all.reduce((sum, { written }) => sum + written, 0),
+    };
+  }
+
+  clientUses(): ClientUses {
+    this.drainNotices();
+    return this.uses;
+  }
+
+  async clients(): Promise<ClientInfo[]> {
+    return listClients((await Promise.all(this.each((host) => host.ask('clients', [], [])))).flat());
+  }
+
+  /** Resolves once all that serve know the metadata up to this index. */
+  async reach(index: number): Promise<void> {
+    await this.#demandOfServing('reach', [index]);
+  }
+
+  /** Resolves once all that serve have cleaned their logs, with the metadata of this index. */
+  async cleanUp(index: number, topic: string | null, deadline: Deadline): Promise<void> {
+    await endsBy(this.#demandOfServing('cleanUp', [index, topic], MAX_DELAY_MS), deadline);
+  }
+
+  /** A broker that is ended or paused during the call learns what it has missed when it comes back. */
+  async #demandOfServing<Asked extends Question>(
+    question: Asked,
+    parameters: Parameters<BrokerQuestions[Asked]>,
+    timeoutMs?: number,
+  ): Promise<void> {
+    const demand = (host: Host): Promise<unknown> =>
+      host.demand(question, parameters, timeoutMs).catch((error: unknown) => {
+        if (host.isServing) throw error;
+      });
+    await Promise.all(this.servingIds.map((id) => demand(this.hostOf(id))));
+  }
+
+  /** The end of each partition's committed messages. Null if no broker in this process leads the partition. */
+  async endOffsets(partitions: readonly LogEnd[]): Promise<(number | null)[]> {
+    const all = await Promise.all(this.each((host) => host.ask('endOffsets', [partitions], [])));
+    return partitions.map((_, index) => {
+      // A broker that has not learned of the next leader yet may still report an older end.
+      const known = all.map((ends) => ends[index] ?? -1);
+      const end = Math.max(-1, ...known);
+      return end === -1 ? null : end;
+    });
+  }
+
+  /** Null for a partition whose leader does not know its committed messages, or does not run here. */
+  async ranges(partitions: readonly NamedPartition[]): Promise<(LogRange | null)[]> {
+    const sides = partitions.flatMap(({ topic, partition }): LogEnd[] => [
+      { topic, partition, side: 'start' },
+      { topic, partition },
+      { topic, partition, side: 'written' },
+    ]);
+    const offsets = await this.endOffsets(sides);
+    return partitions.map((_, index) => {
+      const [start = null, committed = null, written = null] = offsets.slice(3 * index, 3 * index + 3);
+      return start === null || committed === null || written === null ? null : { start, committed, written };
+    });
+  }
+
+  /** The highest end that any replica has. */
+  async logEnds(): Promise<LogEnds> {
+    const highest = new Map<string, number>();
+    for (const ends of await Promise.all(this.each((host) => host.ask('logEnds', [], []))))
+      for (const [key, end] of ends) highest.set(key, Math.max(end, highest.get(key) ?? 0));
+    return highest;
+  }
+
+  /** For each partition, what the replica with the most messages has. */
+  async writtenSince(ends: LogEnds): Promise<Written[]> {
+    const all = (await Promise.all(this.each((host) => host.ask('writtenSince', [ends], [])))).flat();
+    const totalOf = ({ messages, aborted, undecided }: Written): number => messages + aborted + undecided;
+    all.sort((one, other) => totalOf(one) - totalOf(other) || other.undecided - one.undecided);
+    return [...new Map(all.map((each) => [partitionId(each.topic, each.partition), each])).values()];
+  }
+
+  /** Asks a broker as a Kafka client would. `id` null: any that serves clients. */
+  async exchange(id: number | null, request: Uint8Array): Promise<Uint8Array> {
+    const host = id === null ? this.each((each) => each).find(({ isServing }) => isServing) : this.hosts.get(id);
+    if (host === undefined) throw new ClusterError('BrokerNotFound', 'no broker runs here');
+    return host.exchange(request);
+  }
+
+  /** Brings every broker back, empties the metadata, and waits until all brokers know that. Needs a quorum. */
+  async reset(baseline?: MetadataBaseline): Promise<void> {
+    const broken = await this.#endFaults();
+    if (broken.length > 0) {
+      const running = [...this.hosts.values()].filter((host) => !broken.includes(host));
+      await Promise.all(running.map((host) => prepareReset(host, true)));
+      // Without the old topics a broker starts at once, whatever state its files were in.
+      await this.#resetMetadata(baseline);
+      await Promise.all(broken.map((host) => this.track(this.#replace(host, true))));
+    }
+    await Promise.all(this.each((host) => prepareReset(host, true)));
+    const { index } = await this.#resetMetadata(baseline);
+    await Promise.all(this.each((host) => host.demand('completeReset', [index])));
+    this.#resetFindings();
+  }
+
+  /** Brings every broker back with its messages. Needs a quorum. Returns whether one had to be started. */
+  async revive(): Promise<boolean> {
+    const broken = await this.#endFaults();
+    await Promise.all(broken.map((host) => this.track(this.#replace(host, false))));
+    await Promise.all(this.each((host) => prepareReset(host, false)));
+    return broken.length > 0;
+  }
+
+  /** Deletes the messages before these ends on every replica. */
+  async clear(cleared: ClearedOffsets): Promise<void> {
+    this.cleared = cleared;
+    const clear = async (host: Host): Promise<void> => {
+      if (await host.demand('clear', [cleared])) return;
+      throw new ClusterError('StorageFailed', `broker ${host.id} cannot delete its messages; see status()`);
+    };
+    await Promise.all(this.each(clear));
+    this.#resetFindings();
+  }
+
+  /** Returns the brokers that need a new life. */
+  async #endFaults(): Promise<Host[]> {
+    this.disturbances.end();
+    for (const host of this.hosts.values()) host.resume();
+    await Promise.allSettled(this.#transitions);
+    const hosts = [...this.hosts.values()];
+    const records = new Map((await this.#store.listBrokers()).map((record) => [record.id, record]));
+    const restored = await Promise.all(hosts.map((host) => host.restoreRegistration(records.get(host.id))));
+    return hosts.filter((_, index) => restored[index] !== true);
+  }
+
+  async #replace(host: Host, wipe: boolean): Promise<void> {
+    await host.kill();
+    await this.restart(host, { wipe });
+  }
+
+  #resetFindings(): void {
+    this.drainNotices();
+    this.#findings.reset();
+    this.#reasons.reset();
+    this.advisor.reset();
+  }
+
+  /**
+   * A broker that is only a record would get replicas of the next topics, which no client could reach. Where no broker
+   * runs, the records are the members of the cluster, and stay.
+   */
+  #resetMetadata(baseline?: MetadataBaseline): Promise<{ index: number }> {
+    const data = this.hosts.size === 0 ? {} : { brokers: this.ids.map((brokerId) => ({ brokerId })) };
+    return this.#store.propose({ type: 'reset_metadata', data: { ...data, ...(baseline && { baseline }) } });
+  }
+
+  protected track<Result>(transition: Promise<Result>): Promise<Result> {
+    this.#transitions.add(transition);
+    return transition.finally(() => this.#transitions.delete(transition));
+  }
+
+  /** The offsets of a partition may begin again, and commits below a cleared end are then right. */
+  protected wipe(host: Host): void {
+    host.wipe();
+    if (this.cleared.groups.size === 0) return;
+    this.cleared = { ends: this.cleared.ends, groups: new Set() };
+    for (const each of this.hosts.values()) each.shareCleared();
+  }
+
+  protected hostOf(id: number): Host {
+    const host = this.hosts.get(id);
+    if (host !== undefined) return host;
+    const advice = this.hosts.size === 0 ? 'start the cluster with the option brokers, or add one' : 'see brokerIds';
+    throw new ClusterError('BrokerNotFound', `no broker ${String(id)} runs here: ${advice}`);
+  }
+
+  protected drainNotices(): void {
+    for (const host of this.hosts.values()) host.drainNotices();
+  }
+
+  protected onNotice(notice: BrokerNotice, reply: (reply: FaultReply) => void): void {
+    switch (notice.kind) {
+      case 'firstClient':
+        this.#hasHadClients = true;
+        return;
+      case 'connected':
+      case 'used':
+      case 'closed':
+      case 'disconnection':
+        this.uses.learn(notice);
+        return;
+      case 'finding':
+        this.#findings.add(notice.finding.rule, notice.finding.clientId, () => notice.finding.message);
+        return;
+      case 'exemption':
+        this.#findings.exempt(notice.rule, notice.clientId);
+        return;
+      case 'keys':
+      case 'write':
+      case 'generation':
+        this.advisor.see(notice);
+        return;
+      case 'reason':
+        this.#reasons.add(notice);
+        return;
+      case 'topicDefaults':
+        if (notice.index >= this.changed.index) this.changed = notice;
+        return;
+      case 'asked':
+      case 'firedFirst':
+      case 'fired':
+      case 'answered':
+        this.disturbances.onNotice(notice, reply);
+    }
+  }
+
+  protected each<Result>(act: (host: Host) => Result): Result[] {
+    return Array.from(this.hosts.values(), act);
+  }
+}
+
+async function prepareReset(host: ReachedBroker, deletesTopics: boolean): Promise<void> {
+  const isDrained = await host.demand('prepareReset', [deletesTopics]);
+  if (!isDrained) throw new ClusterError('Timeout', `broker ${host.id} does not reach the metadata`);
+}

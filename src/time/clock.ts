@@ -1,0 +1,20 @@
+/** The time as an input, so that the same code waits in a real cluster and in a simulated one. */
+import { clearTimeout, Date, performance, setImmediate, setTimeout } from './real-time.js';
+
+export interface Clock {
+  /** In ms. It never goes back. */
+  now(): number;
+  unixMs(): number;
+  /** Calls `work` after this time, and after the inputs that have arrived by then. The result cancels that. */
+  after(ms: number, work: () => void): () => void;
+}
+
+export const REAL_CLOCK: Clock = {
+  now: () => performance.now(),
+  unixMs: () => Date.now(),
+  after(ms, work) {
+    // A response that arrived while this thread was blocked must win, so the ports are polled first.
+    const timeout = setTimeout(() => void setImmediate(work), ms);
+    return () => clearTimeout(timeout);
+  },
+};
