@@ -49,8 +49,17 @@ const parts = {
     types: ['broker', 'consensus', 'ports', 'metrics', 'runtime', 'registry'],
   },
   service: {
-    may: ['cluster/faults/faults-in-force', 'cluster/broker-health', 'index', 'registry/files'],
-    types: ['registry/formats', 'registry/host-messages'],
+    may: [
+      'cluster/faults/faults-in-force',
+      'cluster/broker-health',
+      'cluster/isolation/baseline',
+      'index',
+      'metadata/topic-id',
+      'registry/files',
+      'registry/contexts',
+      'registry/records',
+    ],
+    types: ['metadata', 'registry/formats', 'registry/host-messages'],
   },
   page: {
     may: ['cluster/faults/link-fault-text'],
@@ -69,6 +78,7 @@ const parts = {
       'kafka',
       'metadata',
       'registry/files',
+      'registry/records',
     ],
   },
   'launchers/generator': { may: ['service/api'], types: ['cli/launch'] },

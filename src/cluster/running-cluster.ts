@@ -36,7 +36,7 @@ import type { ClusterEvent } from './events.js';
 import { CallLog, type HelperCall } from './report/call-log.js';
 import { gatherMetrics } from './metrics/gather.js';
 import { createLinkHandle, createNodeHandle } from './handles.js';
-import { contentOf, takeBaseline, type BaselineContent } from './isolation/baseline.js';
+import { contentOf, noteInForce, takeBaseline, type BaselineContent } from './isolation/baseline.js';
 import type { TopicDefaults } from './helpers/effective-settings.js';
 import type { ReachedCluster } from './helpers/helper-client.js';
 import { dismiss, enlist } from './hosts/membership.js';
@@ -219,6 +219,7 @@ export class RunningCluster implements Cluster {
       this.#checkRuns();
       const baseline = earlier === undefined ? await takeBaseline(this.#host, this.store()) : earlier;
       this.#baseline = baseline === null ? null : contentOf(baseline);
+      noteInForce(this, baseline);
       return baseline;
     });
   }

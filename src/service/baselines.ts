@@ -1,27 +1,27 @@
 /**
- * The baseline of a served cluster, and the scopes that launchers open around a class, a module or a fixture. A cluster
- * does not say which baseline it has, so everything that sets one for launchers does it here.
+ * What launchers do to the baseline of a served cluster. A set-up adds its changes, and a scope around a class, a module
+ * or a fixture takes them back.
  */
+import { baselineInForce, contentOf, makeBaseline } from '../cluster/isolation/baseline.js';
 import type { Baseline, Cluster, MetadataStore } from '../index.js';
+import { topicIdOf } from '../metadata/topic-id.js';
+import { SCHEMAS_TOPIC } from '../registry/records.js';
+import { changesOf, differences, joinParts, partsOf, takingOver, topicOf, type Parts } from './baseline-parts.js';
 import { invalid, Refusal } from './error-response.js';
-import { takeInventory, type Inventory, type Removal } from './inventory.js';
 import { serviceLimits } from './limits.js';
-
-interface KnownBaseline {
-  readonly baseline: Baseline | null;
-  /** Its parts, without those that have ended. */
-  readonly parts: Inventory;
-  /** Removes the parts that belong to scopes which have ended. */
-  readonly ended: readonly Removal[];
-}
 
 interface Scope {
   readonly id: number;
   /** The baseline that was in force when the scope was opened. */
-  before: KnownBaseline;
+  before: Baseline | null;
 }
 
-const NONE: KnownBaseline = { baseline: null, parts: new Map(), ended: [] };
+interface State {
+  readonly parts: Parts;
+  /** The names of the topics, by id. A topic that was deleted and created again has another id. */
+  readonly topics: ReadonlyMap<string, string>;
+}
+
 const known = new WeakMap<Cluster, Baselines>();
 
 export function baselinesOf(cluster: Cluster): Baselines {
@@ -34,9 +34,14 @@ class Baselines {
   readonly #cluster: Cluster;
   /** It ends with the cluster. */
   readonly #store: MetadataStore;
-  #present = NONE;
   /** The oldest is first. */
   #scopes: Scope[] = [];
+  /** By the id of each open set-up: the state in which it began. */
+  readonly #setUps = new Map<number, State>();
+  /** The baseline before the first set-up. */
+  #original: Parts | null = null;
+  /** The topics of scopes that have ended before later ones. */
+  #endedTopics: string[] = [];
   #lastId = 0;
 
   constructor(cluster: Cluster) {
@@ -45,46 +50,68 @@ class Baselines {
   }
 
   get baseline(): Baseline | null {
-    return this.#present.baseline;
+    return baselineInForce(this.#cluster);
   }
 
   /** Makes the present state of the cluster its baseline. */
   async take(): Promise<void> {
-    const baseline = await this.#cluster.setBaseline();
-    this.#present = { baseline, parts: await takeInventory(this.#cluster, this.#store), ended: [] };
+    await this.#cluster.setBaseline();
   }
 
-  /** For the next user of the cluster, who inherits no scope. */
-  async replace(baseline: Baseline | null, parts: Inventory = NONE.parts): Promise<void> {
+  /** For the next user of the cluster, who inherits no scope and no set-up. */
+  async replace(baseline: Baseline | null): Promise<void> {
     this.#scopes = [];
-    await this.#use({ ...NONE, baseline, parts });
+    this.#setUps.clear();
+    this.#original = null;
+    this.#endedTopics = [];
+    await this.#cluster.setBaseline(baseline);
   }
 
   /** A baseline of the present state, which is not put in force. */
   async snapshot(): Promise<Baseline> {
+    const { baseline } = this;
     const state = await this.#cluster.setBaseline();
-    await this.#cluster.setBaseline(this.#present.baseline);
+    await this.#cluster.setBaseline(baseline);
     return state;
   }
 
-  /**
-   * The state after the next reset. Null: an empty cluster. Undefined: parts of the baseline are still to be removed.
-   */
-  get next(): Baseline | null | undefined {
-    return this.#present.ended.length === 0 ? this.#present.baseline : undefined;
+  async beginSetUp(): Promise<number> {
+    const state = await this.#state();
+    // A launcher cannot end a set-up while the cluster is broken, so a refusal would punish a later one.
+    const [oldest = 0] = this.#setUps.keys();
+    if (this.#setUps.size >= serviceLimits.setUps) this.#setUps.delete(oldest);
+    this.#original ??= partsIn(this.baseline);
+    this.#lastId += 1;
+    this.#setUps.set(this.#lastId, state);
+    return this.#lastId;
+  }
+
+  /** The baseline gets what has changed since the set-up began. A teardown changes only what set-ups have changed. */
+  async endSetUp(id: number, isTeardown: boolean): Promise<void> {
+    const before = this.#setUps.get(id);
+    if (before === undefined) throw new Refusal('NotFound', `there is no open set-up ${id}`);
+    this.#setUps.delete(id);
+    const after = await this.#state();
+    const baseline = partsIn(this.baseline);
+    const created = [...after.topics].filter(([topicId]) => !before.topics.has(topicId)).map(([, name]) => name);
+    const prepared = isTeardown ? differences(this.#original ?? baseline, baseline) : null;
+    const changes = [...changesOf(baseline, before.parts, after.parts, created)].filter(
+      (key) => prepared?.has(key) ?? true,
+    );
+    if (changes.length > 0) await this.#cluster.setBaseline(baselineWith(takingOver(baseline, changes, after.parts)));
   }
 
   open(): number {
     if (this.#scopes.length >= serviceLimits.scopes)
       throw invalid(`${serviceLimits.scopes} scopes are open; end some with DELETE /v1/scopes/ID`);
     this.#lastId += 1;
-    this.#scopes.push({ id: this.#lastId, before: this.#present });
+    this.#scopes.push({ id: this.#lastId, before: this.baseline });
     return this.#lastId;
   }
 
   /**
    * A scope may end before a later one, as when pytest first needs a fixture of the session in the middle of a module.
-   * The later baselines then lose what was added between the two openings.
+   * The later baselines then lose what changed between the two openings, unless it has changed again.
    */
   async close(id: number): Promise<void> {
     const at = this.#scopes.findIndex((each) => each.id === id);
@@ -92,29 +119,44 @@ class Baselines {
     if (scope === undefined) throw new Refusal('NotFound', `there is no open scope ${id}`);
     this.#scopes.splice(at, 1);
     const [next] = later;
-    if (next === undefined) return this.#use(scope.before);
-    const added = without(next.before.parts, scope.before.parts);
-    for (const each of later) each.before = ending(each.before, added);
-    this.#present = ending(this.#present, added);
+    if (next === undefined) return void (await this.#cluster.setBaseline(scope.before));
+    const without = partsIn(scope.before);
+    const within = partsIn(next.before);
+    // The registry's topic belongs to no scope.
+    const changes = [...differences(without, within)].filter((key) => topicOf(within, key) !== SCHEMAS_TOPIC);
+    const undo = (baseline: Baseline | null): Baseline => {
+      const parts = partsIn(baseline);
+      const changedAgain = differences(within, parts);
+      const own = changes.filter((key) => !changedAgain.has(key));
+      return baselineWith(takingOver(parts, own, without));
+    };
+    this.#endedTopics.push(...changes.flatMap((key) => topicOf(within, key) ?? []));
+    for (const each of later) each.before = undo(each.before);
+    await this.#cluster.setBaseline(undo(this.baseline));
   }
 
-  /** Call it after each reset or clear, while the cluster is at its baseline. */
+  /** Call it after each reset or clear. It deletes the topics of such a scope even if they are in use. */
   async removeEnded(): Promise<void> {
-    if (this.#present.ended.length === 0) return;
-    for (const remove of this.#present.ended) await remove();
-    await this.take();
+    if (this.#endedTopics.length === 0) return;
+    const kept = topicsIn(this.baseline);
+    for (const name of this.#endedTopics.splice(0))
+      if (!kept.has(name) && (await this.#store.getTopic(name)) !== undefined) await this.#store.deleteTopic(name);
   }
 
-  async #use(next: KnownBaseline): Promise<void> {
-    this.#present = next;
-    await this.#cluster.setBaseline(next.baseline);
+  async #state(): Promise<State> {
+    const parts = partsIn(await this.snapshot());
+    return { parts, topics: new Map((await this.#store.listTopics()).map((topic) => [topicIdOf(topic), topic.name])) };
   }
 }
 
-function ending({ baseline, parts, ended }: KnownBaseline, added: Inventory): KnownBaseline {
-  return { baseline, parts: without(parts, added), ended: [...added.values(), ...ended] };
+export function topicsIn(baseline: Baseline | null): Set<string> {
+  return new Set(baseline === null ? [] : contentOf(baseline).metadata.topics.map(({ name }) => name));
 }
 
-function without(all: Inventory, others: Inventory): Inventory {
-  return new Map([...all].filter(([key]) => !others.has(key)));
+function partsIn(baseline: Baseline | null): Parts {
+  return baseline === null ? new Map() : partsOf(contentOf(baseline));
+}
+
+function baselineWith(parts: Parts): Baseline {
+  return makeBaseline(joinParts(parts));
 }

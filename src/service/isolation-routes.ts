@@ -105,6 +105,16 @@ function addBaselineRoutes(app: App, { served: { cluster } }: Parts): void {
     await baselinesOf(resettable(cluster)).take();
     return context.body(null, 204);
   });
+  app.post('/v1/set-ups', async (context) =>
+    context.json({ id: await baselinesOf(resettable(cluster)).beginSetUp() }, 201),
+  );
+  app.post('/v1/set-ups/:id/end', async (context) => {
+    const { isTeardown = false } = context.var.body;
+    if (typeof isTeardown !== 'boolean') throw invalid('isTeardown must be true or false');
+    const id = readWhole(context.req.param('id'), 'the id of a set-up');
+    await baselinesOf(resettable(cluster)).endSetUp(id, isTeardown);
+    return context.body(null, 204);
+  });
   app.post('/v1/scopes', (context) => context.json({ id: baselinesOf(resettable(cluster)).open() }, 201));
   app.delete('/v1/scopes/:id', async (context) => {
     await baselinesOf(resettable(cluster)).close(readWhole(context.req.param('id'), 'the id of a scope'));

@@ -25,6 +25,8 @@ export const serviceLimits = {
   disturbances: 1_000,
   /** Open scopes of the baseline. */
   scopes: 1_000,
+  /** Set-ups that have begun and not ended. The oldest gives way. */
+  setUps: 100,
   /** Open event streams. */
   subscribers: 64,
   /** A stream or large answer ends if its socket accepts nothing for this long. */

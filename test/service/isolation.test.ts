@@ -29,13 +29,20 @@ async function call<Body>(what: string, body?: object): Promise<Body> {
 const notesOf = async (body?: object): Promise<string[]> =>
   (await call<{ notes: string[] }>('POST /v1/tests', body)).notes;
 
-/** Opens a scope with a topic, a subject and a client's settings of this name, and returns its id. */
-async function prepare(name: string): Promise<number> {
-  const { id } = await call<{ id: number }>('POST /v1/scopes');
+const topics = async (): Promise<string[]> => (await cluster.store().listTopics()).map(({ name }) => name).sort();
+
+/** A topic, a subject and a client's settings of this name. */
+async function create(name: string): Promise<void> {
   await call('POST /v1/topics', { name });
   await call(`POST /v1/schemas/${name}`, { schema: '"int"', schemaType: 'AVRO' });
   const changes = [{ setting: 'producer_byte_rate', value: '1000000' }];
   await cluster.store().propose({ type: 'alter_settings', data: { kind: 'client', name, changes } });
+}
+
+/** Opens a scope with these three, and returns its id. */
+async function prepare(name: string): Promise<number> {
+  const { id } = await call<{ id: number }>('POST /v1/scopes');
+  await create(name);
   await call('POST /v1/baseline');
   return id;
 }
@@ -68,6 +75,55 @@ for (const betweenTests of ['reset', 'clear']) {
     assert.is((await ask(service, `DELETE /v1/scopes/${second}`)).status, 404);
   });
 }
+
+async function setUp(work: () => Promise<unknown>, body = {}): Promise<void> {
+  const { id } = await call<{ id: number }>('POST /v1/set-ups');
+  await work();
+  await call(`POST /v1/set-ups/${id}/end`, body);
+  assert.is((await ask(service, `POST /v1/set-ups/${id}/end`)).status, 404);
+}
+
+test('the baseline gets what a set-up has changed, and a teardown can only undo that', async () => {
+  const { id } = await call<{ id: number }>('POST /v1/scopes');
+  await setUp(() => create('a'));
+  await create('left');
+  await setUp(() => create('b'));
+  await expectInNextTest('clear', ['a', 'b']);
+  await setUp(() => create('late').then(() => call('DELETE /v1/topics/b')), { isTeardown: true });
+  await notesOf();
+  assert.equal(await topics(), ['_schemas', 'a']);
+  await call(`DELETE /v1/scopes/${id}`);
+  await expectInNextTest('clear', []);
+});
+
+test('a set-up takes a leftover that it alters, creates again or refers to, and no other setting of a topic', async () => {
+  const store = cluster.store();
+  const { id } = await call<{ id: number }>('POST /v1/scopes');
+  await store.createTopic('kept', { partitions: 1, replicationFactor: 1 });
+  await cluster.setBaseline();
+  for (const name of ['altered', 'renewed', 'left']) await call('POST /v1/topics', { name });
+  await store.alterTopicConfigs('kept', [{ op: 'set', key: 'retention.ms', value: '1000' }]);
+  await call('POST /v1/schemas/inner', { schema: '{"type":"fixed","name":"I","size":1}', schemaType: 'AVRO' });
+  await setUp(async () => {
+    for (const name of ['kept', 'altered'])
+      await store.alterTopicConfigs(name, [{ op: 'set', key: 'retention.bytes', value: '2000' }]);
+    await call('DELETE /v1/topics/renewed');
+    await call('POST /v1/topics', { name: 'renewed' });
+    const references = [{ name: 'I', subject: 'inner', version: 1 }];
+    const body = JSON.stringify({ schema: '{"type":"array","items":"I"}', references });
+    const headers = { 'Content-Type': 'application/json' };
+    assert.ok(
+      (await fetch(`${cluster.schemaRegistryUrl}/subjects/outer/versions`, { method: 'POST', headers, body })).ok,
+    );
+  });
+  await notesOf();
+  assert.equal(await topics(), ['_schemas', 'altered', 'kept', 'renewed']);
+  const { config } = (await store.getTopic('kept')) ?? {};
+  assert.equal([config?.retentionMs === 1000, config?.retentionBytes], [false, 2000]);
+  assert.equal(await (await fetch(`${cluster.schemaRegistryUrl}/subjects`)).json(), ['inner', 'outer']);
+  await call(`DELETE /v1/scopes/${id}`);
+  await notesOf();
+});
 
 test('a transactional producer is named once, and only while it is connected', async () => {
   const kafka = new Kafka({ clientId: 'shop', brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING });

@@ -9,8 +9,7 @@ import { TestMarks } from '../../drill/runs/test-marks.js';
 import { invalid, messageOf } from '../../errors/errors.js';
 import type { Baseline, Cluster, TopicInfo } from '../../index.js';
 import { isObject } from '../../input/objects.js';
-import { baselinesOf } from '../../service/baselines.js';
-import { keyOfTopic, takeInventory, type Inventory } from '../../service/inventory.js';
+import { baselinesOf, topicsIn } from '../../service/baselines.js';
 import type { AroundReset, Lending } from '../../service/parts.js';
 import type { Terminal } from '../output/terminal.js';
 import { RUN_DEFAULTS, type TestCommand } from '../run/run-command.js';
@@ -54,11 +53,6 @@ type Naming = Pick<TestCommand, 'cluster' | 'variables'> & {
   readonly hide?: (text: string) => string;
 };
 
-interface FirstState {
-  readonly baseline: Baseline;
-  readonly parts: Inventory;
-}
-
 interface Loan {
   /** Null: an older launcher does not say. */
   readonly borrower: string | null;
@@ -71,7 +65,7 @@ interface Loan {
 interface PooledCluster {
   readonly served: ServedCluster;
   /** The state before the command began, or why a launcher cannot use the cluster. */
-  readonly before: FirstState | string;
+  readonly before: Baseline | string;
   readonly tests: TestMarks;
   /** All are of one borrower. The last has the cluster. */
   readonly loans: Loan[];
@@ -203,7 +197,7 @@ class ClusterPool {
     return launchedOf(pooled.served, this.#naming, true);
   }
 
-  async #prepare(cluster: Cluster, first: FirstState, wanted: Wanted, topics: readonly NamedTopic[]): Promise<void> {
+  async #prepare(cluster: Cluster, first: Baseline, wanted: Wanted, topics: readonly NamedTopic[]): Promise<void> {
     const baselines = baselinesOf(cluster);
     const lacksRegistry = wanted.schemaRegistry === true && cluster.schemaRegistryUrl === undefined;
     const meetOptions = async (): Promise<void> => {
@@ -211,8 +205,9 @@ class ClusterPool {
       if (lacksRegistry) await cluster.startSchemaRegistry();
       await provide(cluster, topics);
     };
-    await baselines.replace(first.baseline, first.parts);
-    if (!lacksRegistry && topics.every(({ name }) => first.parts.has(keyOfTopic(name)))) {
+    await baselines.replace(first);
+    const present = topicsIn(first);
+    if (!lacksRegistry && topics.every(({ name }) => present.has(name))) {
       // There is nothing to add, so a service that has just started can go on.
       await this.aroundReset(() => cluster.reset());
       return meetOptions();
@@ -280,11 +275,10 @@ function isLeftBy({ loans, tests }: PooledCluster, borrower: string | null): boo
 }
 
 /** Until a launcher asks, a reset goes on deleting all topics. */
-async function stateOf(cluster: Cluster): Promise<FirstState> {
+async function stateOf(cluster: Cluster): Promise<Baseline> {
   const baseline = await cluster.setBaseline();
   await cluster.setBaseline(null);
-  const store = cluster.store();
-  return { baseline, parts: await takeInventory(cluster, store).finally(() => store.close()) };
+  return baseline;
 }
 
 function topicsOf({ topics = [] }: Wanted): NamedTopic[] {

@@ -4,8 +4,8 @@ import { listFaults } from '../../cluster/faults/faults-in-force.js';
 import { contentOf } from '../../cluster/isolation/baseline.js';
 import type { Freshness } from '../../drill/service/service.js';
 import type { Baseline, Cluster } from '../../index.js';
+import { SCHEMAS_TOPIC } from '../../registry/records.js';
 import { baselinesOf } from '../../service/baselines.js';
-import { SCHEMAS_TOPIC } from '../../service/inventory.js';
 
 /** Equal states have equal texts. */
 interface State {
@@ -45,9 +45,8 @@ export class FreshStart implements Freshness {
 
   async isUntouched(): Promise<boolean> {
     const ready = this.#ready;
-    const { next } = baselinesOf(this.#cluster);
-    if (ready === null || next === undefined || ![this.#partsBefore, ready.parts].includes(describe(next)))
-      return false;
+    const { baseline } = baselinesOf(this.#cluster);
+    if (ready === null || ![this.#partsBefore, ready.parts].includes(describe(baseline))) return false;
     try {
       // Under a new fault, the other questions might wait for long.
       if ((await this.#faults()) !== ready.faults) return false;

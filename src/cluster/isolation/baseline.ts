@@ -5,7 +5,7 @@ import type { Change } from '../../registry/records.js';
 import { clientLimits } from '../../store/limits.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { patiently } from '../../store/waiting.js';
-import type { Baseline } from '../cluster.js';
+import type { Baseline, Cluster } from '../cluster.js';
 import type { ClusterHost } from '../hosts/cluster-host.js';
 
 export interface BaselineContent {
@@ -17,13 +17,27 @@ export interface BaselineContent {
 const MAX_BYTES = clientLimits.maxOperationBytes - 8 * 1024;
 
 const contents = new WeakMap<Baseline, BaselineContent>();
+const inForce = new WeakMap<Cluster, Baseline | null>();
 
 export async function takeBaseline(host: ClusterHost, store: MetadataStore): Promise<Baseline> {
   const ask = (timeoutMs: number): Promise<{ value: unknown }> => store.query({ type: 'baseline' }, { timeoutMs });
   const { value } = await patiently(host.options.proposalTimeoutMs, ask).finally(() => store.close());
+  return makeBaseline({ metadata: value as MetadataBaseline, schemas: await host.registry.describe() });
+}
+
+export function makeBaseline({ metadata, schemas }: BaselineContent): Baseline {
   const baseline: Baseline = Object.freeze({ [Symbol.toStringTag]: 'Baseline' as const });
-  contents.set(baseline, { metadata: fitted(value as MetadataBaseline), schemas: await host.registry.describe() });
+  contents.set(baseline, { metadata: fitted(metadata), schemas });
   return baseline;
+}
+
+export function noteInForce(cluster: Cluster, baseline: Baseline | null): void {
+  inForce.set(cluster, baseline);
+}
+
+/** The public interface of a cluster does not say which baseline it has. */
+export function baselineInForce(cluster: Cluster): Baseline | null {
+  return inForce.get(cluster) ?? null;
 }
 
 export function contentOf(baseline: Baseline): BaselineContent {

@@ -190,6 +190,15 @@ const ofCluster: Record<string, Operation> = {
     query: { name: described(text, 'The name of the test.') },
     gives: some('TestTrace', { file: text, html: text }),
   },
+  'POST /v1/set-ups': {
+    does: 'notes the state in which a set-up begins',
+    gives: some('SetUp', { id: whole }),
+    status: 201,
+  },
+  'POST /v1/set-ups/:id/end': {
+    does: 'adds to the baseline what has changed since the set-up began',
+    body: { isTeardown: described(flag, 'Only changes to what earlier set-ups have changed count.') },
+  },
   'POST /v1/scopes': {
     does: 'remembers the baseline until the scope ends',
     gives: some('Scope', { id: whole }),
@@ -620,6 +629,6 @@ export const OPERATIONS = new Map(Object.values(SUBJECTS).flatMap((operations) =
 
 /** The parameters in a path. The ids of groups and transactions are texts, and the others numbers. */
 export function parametersOf(path: string): Members {
-  const isNumbered = /^\/v1\/(brokers|nodes|disturbances|scopes|links|broker-links)\//.test(path);
+  const isNumbered = /^\/v1\/(brokers|nodes|disturbances|scopes|set-ups|links|broker-links)\//.test(path);
   return Object.fromEntries(Array.from(path.matchAll(/:(\w+)/g), ([, name = '']) => [name, isNumbered ? whole : text]));
 }

@@ -19,7 +19,12 @@ export const LIMIT_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
     'service/limits requestsPerSecond',
     'service/limits burstRequests',
   ],
-  'scopes of the baseline': ['service/limits scopes', 'service/limits subscribers', 'service/limits drainMs'],
+  'scopes of the baseline': [
+    'service/limits scopes',
+    'service/limits setUps',
+    'service/limits subscribers',
+    'service/limits drainMs',
+  ],
   '| findings': ['findings/findings MAX_FINDINGS'],
   '| advice': ['findings/sightings MAX_READ_MESSAGES'],
   '| requests': ['client-info MAX_UNTAKEN_REQUESTS', 'client-disturbances MAX_RECORDED', 'request-record MAX_DIGESTS'],
