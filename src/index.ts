@@ -22,6 +22,7 @@ export type {
   ConsumersWait,
   IdleWait,
   ResetOptions,
+  TestOptions,
   TestWatch,
   KafkaHelpers,
   LinkHandle,

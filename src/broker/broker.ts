@@ -263,6 +263,7 @@ export class Broker {
   /** Deletes the messages before these ends. Returns false if the disk has failed. */
   clear(cleared: ClearedOffsets): boolean {
     this.cleared = cleared;
+    this.sharePartitions.forgetLost();
     let isDone = true;
     for (const [key, end] of cleared.ends) {
       const replica = this.#replicas.get(key);
@@ -562,6 +563,7 @@ export class Broker {
   /** `before`: the previous record of the topic. */
   #learnTopic(record: TopicRecord, before: TopicRecord | undefined, origin: Origin): void {
     this.#topicNames.set(topicIdOf(record.info), record.info.name);
+    if (before !== undefined && before.info.config !== record.info.config) this.shell.onAltered?.(before.info);
     const own = this.options.id;
     const now = this.shell.now();
     const topic = { ...record.info, config: this.#topicDefaults.apply(record.info.config) };

@@ -41,8 +41,11 @@ export class Flow {
 export class Traffic {
   written = new Flow();
   read = new Flow();
+  /** The number of messages that were written, by the name of each topic. */
+  readonly byTopic = new Map<string, number>();
 
   reset(): void {
+    this.byTopic.clear();
     this.written = new Flow();
     this.read = new Flow();
   }

@@ -38,10 +38,14 @@ export interface ResetOptions {
   rejoinTimeoutMs?: number;
 }
 
-export interface IdleWait extends Wait {
+export interface TestOptions {
   /** How long nothing may be written. Default: 100. */
   quietMs?: number;
+  /** Topics whose messages a clear keeps, and for which nothing waits. In a name, `*` stands for any text. */
+  keptTopics?: readonly string[];
 }
+
+export interface IdleWait extends Wait, TestOptions {}
 
 export interface ClearOptions extends IdleWait {
   /** How long to wait at most for work in flight first, as `waitForIdle()` does. Default: 0. */
@@ -210,10 +214,12 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
   clear(options?: ClearOptions): Promise<Cleared>;
   /**
    * Resolves once all connected consumers have taken every message, no transaction or rebalance is open, and nothing
-   * was written for `quietMs`. It needs no commit. No broker sees what a service still does with messages that it has
-   * fetched.
+   * was written for `quietMs`. A group that commits as it works must also have committed. No broker sees what another
+   * service still does with messages that it has fetched.
    */
   waitForIdle(options?: IdleWait): Promise<void>;
+  /** Replaces the defaults of `clear()` and `waitForIdle()`. An absent option returns to its first default. */
+  setTestOptions(options: TestOptions): void;
   /** Marks the beginning of a test, and costs next to nothing. Ask the result for a report if the test fails. */
   watchTest(): TestWatch;
   /**

@@ -28,6 +28,7 @@ import type {
   MovedOffset,
   NodeHandle,
   OffsetReset,
+  TestOptions,
   TestWatch,
   TopicHandle,
 } from './cluster.js';
@@ -55,8 +56,9 @@ import { MAX_AGE_MS } from '../metadata/ages.js';
 import type { AgedCluster } from './helpers/ageing.js';
 import { REAL_CLOCK } from '../time/clock.js';
 import { CLIENT_WAIT_TIMEOUT_MS } from '../time/default-timeouts.js';
+import { fits } from '../text/wildcards.js';
+import { DEFAULT_TEST_OPTIONS, readTestOptions, TEST_OPTION_NAMES } from './isolation/test-options.js';
 
-const DEFAULT_QUIET_MS = 100;
 const ERROR_GRACE_MS = 100;
 
 export class RunningCluster implements Cluster {
@@ -68,6 +70,7 @@ export class RunningCluster implements Cluster {
   /** Resets and changes of the baseline run one after the other. Never rejects. */
   #lastTurn: Promise<unknown> = Promise.resolve();
   #baseline: BaselineContent | null = null;
+  #testOptions = DEFAULT_TEST_OPTIONS;
   #helperStore: MetadataStore | undefined;
   readonly #reports = new TestReports(() => ({ ...this.#watched(), cluster: this }));
   readonly #calls = new CallLog();
@@ -167,10 +170,10 @@ export class RunningCluster implements Cluster {
 
   async clear(...more: unknown[]): Promise<Cleared> {
     const given = optionsOfHook(more);
-    const names = ['idleTimeoutMs', 'quietMs'];
+    const names = ['idleTimeoutMs', ...TEST_OPTION_NAMES];
     const options = readOptions(given, names);
     const idleTimeoutMs = integer(options['idleTimeoutMs'], 'idleTimeoutMs', 0, [0, MAX_DELAY_MS]);
-    const quietMs = readQuietMs(options);
+    const { quietMs, keptTopics } = readTestOptions(options, this.#testOptions);
     const timeoutMs = Math.min(RETRY_TIMEOUT_MS + 2 * idleTimeoutMs, MAX_DELAY_MS);
     const deadline = callerDeadline(given, timeoutMs, 'cleared cluster', names);
     const { registry, brokers } = this.#host;
@@ -180,7 +183,7 @@ export class RunningCluster implements Cluster {
       brokers.clientUses().forgetAbsent();
       const state = { registry, baseline: this.#baseline, stuckGroups: this.#stuckGroups };
       const clear = (): Promise<string[]> =>
-        clearCluster({ ...this.#watched(), ...state, idleTimeoutMs, quietMs, deadline });
+        clearCluster({ ...this.#watched(keptTopics), ...state, idleTimeoutMs, quietMs, deadline });
       const busy = await onRevivedNodes(this, this.#host, deadline, clear);
       this.#reports.restart();
       return { busy };
@@ -191,25 +194,33 @@ export class RunningCluster implements Cluster {
   }
 
   async waitForIdle(options?: IdleWait): Promise<void> {
-    const quietMs = readQuietMs(readOptions(options, ['quietMs']));
+    const { quietMs, keptTopics } = readTestOptions(readOptions(options, TEST_OPTION_NAMES), this.#testOptions);
     const timeoutMs = Math.min(Math.max(CLIENT_WAIT_TIMEOUT_MS, this.#reached.timeoutMs) + quietMs, MAX_DELAY_MS);
-    const deadline = callerDeadline(options, timeoutMs, 'idle cluster', ['quietMs']);
+    const deadline = callerDeadline(options, timeoutMs, 'idle cluster', TEST_OPTION_NAMES);
     const { waitForIdle } = await import('./waits/idle.js');
-    return this.#calls.note({ name: 'waitForIdle', subject: '' }, waitForIdle(this.#watched(), quietMs, deadline));
+    return this.#calls.note(
+      { name: 'waitForIdle', subject: '' },
+      waitForIdle(this.#watched(keptTopics), quietMs, deadline),
+    );
+  }
+
+  setTestOptions(options: TestOptions): void {
+    this.#testOptions = readTestOptions(readOptions(options, TEST_OPTION_NAMES), DEFAULT_TEST_OPTIONS);
   }
 
   watchTest(): TestWatch {
     return this.#reports.watch();
   }
 
-  #watched(): WatchedCluster {
+  #watched(keptTopics = this.#testOptions.keptTopics): WatchedCluster {
     const { brokers, changes } = this.#host;
     const rest = (deadline: Deadline): Promise<void> => {
       this.#checkRuns();
       return changes.next(deadline);
     };
     this.#checkRuns();
-    return { store: (this.#helperStore ??= this.store()), brokers, clock: REAL_CLOCK, rest };
+    const isKept = (topic: string): boolean => keptTopics.some((pattern) => fits(pattern, topic));
+    return { store: (this.#helperStore ??= this.store()), brokers, clock: REAL_CLOCK, rest, isKept };
   }
 
   setBaseline(earlier?: Baseline): Promise<Baseline>;
@@ -534,11 +545,11 @@ export class RunningCluster implements Cluster {
 
 /** A test runner passes its own context to a function that is given to it as a hook. */
 function optionsOfHook([first]: readonly unknown[]): Wait | undefined {
+  if (Array.isArray(first) || typeof first === 'string')
+    throw invalid(
+      'reset() and clear() empty all topics; empty one with topic(name).empty(), or give clear() keptTopics',
+    );
   return first?.constructor === Object ? first : undefined;
-}
-
-function readQuietMs(options: Readonly<Record<string, unknown>>): number {
-  return integer(options['quietMs'], 'quietMs', DEFAULT_QUIET_MS, [0, MAX_DELAY_MS]);
 }
 
 /** Every pair of nodes from different groups. Checks all ids. */

@@ -3,7 +3,7 @@ import { invalid } from '../errors/errors.js';
 import { readFlag } from '../store/options.js';
 import { integer, MAX_DELAY_MS, signalOption } from '../store/start-options.js';
 import { FAULTS } from './faults/list.js';
-import { fits } from './places/names.js';
+import { fits } from '../text/wildcards.js';
 import { readChoice } from './places/places.js';
 import type { Selection } from './plan/plan.js';
 import type { CommonDrillOptions, DrillProgress } from './report.js';

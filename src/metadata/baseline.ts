@@ -2,16 +2,19 @@
  * The topics and settings that `reset_metadata` and `clear_metadata` put back: how they are taken from an image, read
  * and restored.
  */
+import { must } from '../errors/assert.js';
+import { has } from '../versions/rules.js';
 import { beginOn } from './broker-states.js';
-import { addTopic, replaceTopic } from './image-draft.js';
-import { collisionKey, findCollision, findPartition, listBrokers, listTopicRecords } from './image.js';
+import { addTopic, growTopic, replaceTopic } from './image-draft.js';
+import { collisionKey, findCollision, findPartition, findTopic, listBrokers, listTopicRecords } from './image.js';
 import type { Image, ImageDraft, TopicRecord } from './image.js';
 import type { InputReader } from './input-reader.js';
 import { MAX_BROKER_ID, MAX_REPLICAS_PER_OPERATION } from './limits.js';
-import { defaultTopicConfig, type ResourceSettings, type TopicConfig } from './model.js';
+import { defaultTopicConfig, type PartitionInfo, type ResourceSettings, type TopicConfig } from './model.js';
 import type { OperationContext } from './operation-handler.js';
 import { checkRegistered } from './partitions/assignment.js';
 import { newPartition } from './partitions/partition.js';
+import { writePartitions } from './partitions/partition-operations.js';
 import { isLasting, putSettings, readSettings } from './settings/resource-settings.js';
 import { mergeConfig } from './settings/topic-config.js';
 import { conflictIn } from './settings/topic-config-rules.js';
@@ -55,7 +58,7 @@ function describeTopic(record: TopicRecord): BaselineTopic {
 export interface CheckedBaseline {
   /** By the name of each topic. */
   readonly partitionCounts: ReadonlyMap<string, number>;
-  /** Puts it into the draft, and cannot fail. A topic that still exists only gets its settings back. */
+  /** Puts it into the draft, and cannot fail. A topic that still exists gets its settings and missing partitions back. */
   restore(): void;
 }
 
@@ -80,7 +83,11 @@ export function readBaseline(input: InputReader, draft: ImageDraft, context: Ope
     for (const [turn, topic] of topics.entries()) {
       const kept = findCollision(draft, topic.name);
       if (kept === undefined) restoreTopic(draft, topic, place(topic, brokers, turn), context);
-      else if (kept.info.name === topic.name) restoreConfig(draft, kept, topic.config, context);
+      else if (kept.info.name === topic.name) {
+        restoreConfig(draft, kept, topic.config, context);
+        if (has(draft.rules, 'clearRestores') && kept.info.numPartitions < topic.partitions)
+          restorePartitions(draft, topic, place(topic, brokers, turn), context);
+      }
     }
     for (const resource of settings) putSettings(draft, resource);
   };
@@ -113,13 +120,37 @@ function restoreTopic(
   { index, timestamp }: OperationContext,
 ): void {
   const { name, config } = topic;
-  const epoch = Math.max(topic.firstLeaderEpoch, draft.resetEpoch);
-  const partitions = places
-    .map((replicas, partition) => ({ topic: name, partition, replicas, ...beginOn(draft, replicas) }))
-    .filter(({ replicas }) => replicas.length > 0)
-    .map((beginning) => newPartition(beginning, timestamp, epoch));
+  const partitions = newPartitions(draft, topic, places, timestamp);
   const replicationFactor = partitions[0]?.replicas.length ?? topic.replicationFactor;
   // The new id makes the brokers discard the messages of the deleted topic.
   const info = { name, id: makeTopicId(name, index), numPartitions: places.length, replicationFactor, config };
   addTopic(draft, { ...info, createdAt: timestamp, modifiedAt: timestamp }, partitions);
+}
+
+/** A client has created the topic again, with fewer partitions. */
+function restorePartitions(
+  draft: ImageDraft,
+  topic: Required<BaselineTopic>,
+  places: readonly number[][],
+  { timestamp }: OperationContext,
+): void {
+  const kept = must(findTopic(draft, topic.name), 'the topic');
+  const added = newPartitions(draft, topic, places, timestamp).filter(
+    ({ partition }) => partition >= kept.info.numPartitions,
+  );
+  const { replicationFactor } = topic;
+  growTopic(draft, kept, { ...kept.info, numPartitions: places.length, replicationFactor, modifiedAt: timestamp });
+  writePartitions(draft, added);
+}
+
+function newPartitions(
+  draft: ImageDraft,
+  { name, firstLeaderEpoch }: Required<BaselineTopic>,
+  places: readonly number[][],
+  timestamp: number,
+): PartitionInfo[] {
+  return places
+    .map((replicas, partition) => ({ topic: name, partition, replicas, ...beginOn(draft, replicas) }))
+    .filter(({ replicas }) => replicas.length > 0)
+    .map((beginning) => newPartition(beginning, timestamp, Math.max(firstLeaderEpoch, draft.resetEpoch)));
 }

@@ -1,11 +1,12 @@
 /** The two operations of `cluster.clear()`. They do what a reset does, but keep what connected clients depend on. */
+import { has } from '../versions/rules.js';
 import { malformed, type OperationAnswer } from './answer.js';
 import { readBaseline } from './baseline.js';
 import { refusePartition } from './groups/commit.js';
 import { findGroup, listGroups, putGroup, removeGroup } from './groups/group-image.js';
 import { readGroupId } from './groups/group-input.js';
 import { GroupRecord } from './groups/group-record.js';
-import { findOffset, withOffsets } from './groups/offsets.js';
+import { findOffset, withOffsets, type CommittedOffset } from './groups/offsets.js';
 import { removeOffsetsOfTopic } from './groups/retention.js';
 import { eachTopicRecord, type ImageDraft } from './image.js';
 import type { InputReader } from './input-reader.js';
@@ -15,6 +16,8 @@ import { readTopicPartition } from './partitions/partition-operations.js';
 import { removeTopics } from './reset.js';
 import { removeSettings } from './settings/resource-settings.js';
 import { eachTransaction } from './transactions/transaction-image.js';
+import { decodeDeliveries, decodeRuns } from './groups/share/stored-deliveries.js';
+import { dropPending } from './transactions/pending-offsets.js';
 
 export function clearMetadata(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
   const topics = readNames(input, 'topics');
@@ -48,19 +51,32 @@ function readNames(input: InputReader, member: string): ReadonlySet<unknown> {
 
 export function advanceOffsets(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
   const groupId = readGroupId(input);
-  const given = input
-    .readers('offsets', MAX_OFFSETS_PER_COMMIT)
-    .map((each) => ({ ...readTopicPartition(each), offset: each.integer('offset', 0, Number.MAX_SAFE_INTEGER) }));
+  const restores = has(draft.rules, 'clearRestores');
+  const given = input.readers('offsets', MAX_OFFSETS_PER_COMMIT).map((each) => ({
+    ...readTopicPartition(each),
+    offset: each.integer('offset', 0, Number.MAX_SAFE_INTEGER),
+    former: restores && each.has('former') ? each.integer('former', 0, Number.MAX_SAFE_INTEGER) : null,
+  }));
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findGroup(draft, groupId);
   if (record === undefined) return { value: null };
   const { group, offsets } = record;
-  const raised = given.filter((each) => {
+  const isShared = group.type === 'share';
+  const moved = given.filter((each) => {
     const known = findOffset(offsets, each);
-    const isHigher = known === undefined || (group.type !== 'share' && known.offset < each.offset);
-    return isHigher && refusePartition(draft, each) === undefined;
+    const isBehind = known === undefined || (!isShared && known.offset < each.offset);
+    const isBeyond = known?.offset === each.former && reachOf(known, isShared) > each.offset;
+    return (isBehind || isBeyond) && refusePartition(draft, each) === undefined;
   });
-  const committed = raised.map((each) => ({ ...each, metadata: '', committedAt: context.timestamp }));
+  const committed = moved.map(({ former: _, ...each }) => ({ ...each, metadata: '', committedAt: context.timestamp }));
   if (committed.length > 0) putGroup(draft, new GroupRecord(group, withOffsets(offsets, committed)));
+  // While they are pending, a member that joins cannot read its offsets.
+  if (restores) dropPending(draft, groupId, given);
   return { value: null };
+}
+
+/** A share group also stores which messages after its offset it has had. */
+function reachOf({ offset, metadata }: CommittedOffset, isShared: boolean): number {
+  const runs = isShared ? decodeRuns(decodeDeliveries(metadata).runs) : [];
+  return runs.reduce((reach, { length }) => reach + length, offset);
 }

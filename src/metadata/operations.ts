@@ -246,11 +246,16 @@ export interface ClearMetadata {
 
 /**
  * Answer: null. Raises the offsets of a group to these, even while it has members. A share group only gets those that
- * it lacks, since its leaders own the others. Missing groups and partitions are skipped.
+ * it lacks, since its leaders own the others. Missing groups and partitions are skipped. Open transactions
+ * lose their offsets for these partitions.
  */
 export interface AdvanceOffsets {
   groupId: string;
-  offsets: readonly { topic: string; partition: number; offset: number }[];
+  /**
+   * `former`: what the group had before `offset` was read as the end. If it still has that, and so is beyond the end,
+   * the log has lost messages, and the group is moved back.
+   */
+  offsets: readonly { topic: string; partition: number; offset: number; former?: number }[];
 }
 
 /** The type of each operation's `data`. */

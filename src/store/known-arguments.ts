@@ -358,7 +358,12 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
   }),
   advance_offsets: shape<OperationData['advance_offsets']>({
     groupId: null,
-    offsets: shape<OperationData['advance_offsets']['offsets'][number]>({ topic: null, partition: null, offset: null }),
+    offsets: shape<OperationData['advance_offsets']['offsets'][number]>({
+      topic: null,
+      partition: null,
+      offset: null,
+      former: null,
+    }),
   }),
   write_share_state: shape<OperationData['write_share_state']>({
     writes: shape<OperationData['write_share_state']['writes'][number]>({

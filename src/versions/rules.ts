@@ -29,6 +29,7 @@ const VERSIONS = [
   'A reset can restore a baseline.',
   'Clients can read `__consumer_offsets`, data can be aged, there are share groups and streams groups, and brokers and topics have more settings that take effect.',
   'A cluster can be cleared around the topics, groups and transactions of connected clients, and the ages of messages name their leader epochs.',
+  'A clear gives topics the partitions of the baseline back, lowers offsets beyond the end, and drops those of open transactions.',
 ] as const;
 
 /** The version that introduced each rule. Those that begin with `kafka` replace an earlier rule with Kafka 4.4's. */
@@ -92,6 +93,7 @@ export const RULES = {
   internalSegmentBytes: 13,
   clearing: 14,
   agesOfEpochs: 14,
+  clearRestores: 15,
 } as const;
 
 export type RuleName = keyof typeof RULES;

@@ -33,8 +33,8 @@ export interface MetadataTester {
 
 export const TIME = 1_000;
 
-export function createTester(brokers = 0): MetadataTester {
-  const machine = createNewestMachine();
+export function createTester(brokers = 0, rules?: number): MetadataTester {
+  const machine = createNewestMachine(rules);
   let index = 0;
   const applyAny = (operation: unknown): OperationAnswer => {
     index += 1;

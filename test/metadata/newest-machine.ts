@@ -2,10 +2,10 @@
 import { createMetadataMachine, type MetadataMachine } from '../../src/metadata/metadata-state-machine.js';
 import { NEWEST_RULES } from '../../src/versions/rules.js';
 
-export function createNewestMachine(): MetadataMachine {
+export function createNewestMachine(rules = NEWEST_RULES): MetadataMachine {
   const machine = createMetadataMachine();
   machine.begin();
-  machine.useRules(NEWEST_RULES);
+  machine.useRules(rules);
   machine.end();
   return machine;
 }

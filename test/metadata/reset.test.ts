@@ -108,4 +108,30 @@ test('a clear keeps what it is given and groups with members, and offsets only a
   assert.equal(offsetsOf('ended'), []);
 });
 
+for (const [rules, partitions, offset] of [
+  [14, 1, 5],
+  [15, 3, 2],
+] as const)
+  test(`under rules ${rules}, a clear leaves ${partitions} partitions, and the offset ${offset}`, () => {
+    const metadata = createTester(1, rules);
+    metadata.accept('create_topic', { name: 'orders', partitions: 3, replicationFactor: 1 });
+    const baseline = metadata.ask('baseline', {});
+    metadata.accept('delete_topic', { name: 'orders' });
+    metadata.accept('create_topic', { name: 'orders', partitions: 1, replicationFactor: 1 });
+    const place = { topic: 'orders', partition: 0 };
+    metadata.accept('commit_offsets', { groupId: 'g', offsets: [{ ...place, offset: 5 }] });
+    metadata.accept('clear_metadata', {
+      baseline,
+      topics: ['orders'],
+      groups: ['g'],
+      transactionalIds: [],
+      renewedTopics: [],
+    });
+    // The group has committed since it had 4, so the first of these comes too late.
+    metadata.accept('advance_offsets', { groupId: 'g', offsets: [{ ...place, offset: 1, former: 4 }] });
+    metadata.accept('advance_offsets', { groupId: 'g', offsets: [{ ...place, offset: 2, former: 5 }] });
+    assert.is(metadata.ask('list_topics', {})[0]?.numPartitions, partitions);
+    assert.is(metadata.ask('fetch_offsets', { groupId: 'g' })[0]?.offset, offset);
+  });
+
 test.run();

@@ -68,7 +68,16 @@ async function checkAges(cluster: Cluster): Promise<void> {
   assert.equal(await read(), [['new'], []]);
 }
 
-for (const commit of ['6713551', 'a9abee24', '00084bd7'])
+/** Its clear is replayed under the rules of its time, which gave no partitions back. */
+async function checkClear(cluster: Cluster): Promise<void> {
+  assert.is((await cluster.store().getTopic('shrunk'))?.numPartitions, 1);
+  assert.equal(
+    (await cluster.topic('shrunk').messages(WAIT)).map(({ offset, value }) => [offset, value]),
+    [[1, 'kept']],
+  );
+}
+
+for (const commit of ['6713551', 'a9abee24', '00084bd7', 'cb6b2e9a'])
   test(`all that ${commit} wrote is there, and the folder takes more`, () =>
     withDataDir(async (dataDir) => {
       const fixture = new URL(`test/upgrade/brokers-${commit}.json.gz`, repositoryRoot);
@@ -91,7 +100,8 @@ for (const commit of ['6713551', 'a9abee24', '00084bd7'])
         if (commit !== '6713551') await checkSchemas(cluster);
         const [sent] = await cluster.topic('trimmed').send(['new'], WAIT);
         assert.is(sent?.offset, 20);
-        if (commit === '00084bd7') await checkAges(cluster);
+        if (commit === 'cb6b2e9a') await checkClear(cluster);
+        if (['00084bd7', 'cb6b2e9a'].includes(commit)) await checkAges(cluster);
       });
     }));
 

@@ -11,6 +11,7 @@ import kafkajs from 'kafkajs';
 import type { startCluster } from '../../src/index.js';
 import { withDataDir } from '../support/data-dirs.js';
 import { eventually } from '../support/deadline.js';
+import { PartitionClient } from '../support/partition-client.js';
 import { askRegistry, register } from '../support/registry.js';
 import { AGED, keepFiles, SCHEMAS } from './fixture.js';
 
@@ -30,6 +31,19 @@ await withDataDir(async (dataDir) => {
   }
   const create = (name: string, config: object, partitions = 1): Promise<unknown> =>
     cluster.store().createTopic(name, { partitions, replicationFactor: 3, config });
+  // Commit cb6b2e9a is the first that can clear. It left a topic in use with fewer partitions than its baseline.
+  if (Reflect.has(cluster, 'clear')) {
+    await create('shrunk', { retentionMs: -1 }, 3);
+    await cluster.setBaseline();
+    await cluster.store().deleteTopic('shrunk');
+    await create('shrunk', { retentionMs: -1 });
+    const user = await PartitionClient.open(cluster, 'shrunk');
+    await cluster.topic('shrunk').send('cleared');
+    await user.fetch(0);
+    await cluster.clear();
+    await cluster.topic('shrunk').send('kept');
+    user.connection.close();
+  }
   // Commit 00084bd7 is the first that can age. This comes first, so that nothing else is older.
   for (const [index, name] of Reflect.has(cluster, 'age') ? AGED.topics.entries() : []) {
     const shape = { partitions: 1, replicationFactor: 1, assignment: [[index + 1]] };

@@ -334,6 +334,8 @@ function append(
 /** A repeated batch is already in the log, and is not counted again. */
 function countWritten(broker: Broker, replica: Led['replica'], messages: number, bytes: number): void {
   if (messages === 0) return;
-  broker.traffic.written.add(messages, bytes, broker.shell.now());
+  const { written, byTopic } = broker.traffic;
+  written.add(messages, bytes, broker.shell.now());
+  byTopic.set(replica.state.topic, messages + (byTopic.get(replica.state.topic) ?? 0));
   broker.grew(replica, bytes);
 }

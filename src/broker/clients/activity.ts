@@ -7,8 +7,8 @@ export const POLLED_MS = 2_000;
 export interface Activity {
   readonly connections: readonly ConnectionRecord[];
   readonly lateStarts: readonly LateStart[];
-  /** How many messages were written since the last reset. */
-  readonly written: number;
+  /** How many messages were written since the last reset or clear, also by the helpers. A topic may have several entries. */
+  readonly written: readonly (readonly [topic: string, messages: number])[];
 }
 
 /** Clients may share an id, and each has several connections. So nothing here is merged by that id. */
@@ -69,6 +69,7 @@ export interface FetchPosition extends NamedPartition {
 export interface LastWrite {
   /** `open`: it has no response yet. `done`: it will not be repeated. Otherwise the name of its error. */
   readonly outcome: string;
+  readonly topics: readonly string[];
   readonly at: number;
 }
 

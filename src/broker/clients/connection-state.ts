@@ -126,8 +126,7 @@ export class ConnectionState {
     if (!this.origin.isClosed) this.#noteUses(api.name, message as Naming);
     switch (api.name) {
       case 'Produce':
-        this.lastWrite = { outcome: 'open', at };
-        this.partitions.sent(message as RequestOf<typeof produce>);
+        this.lastWrite = { outcome: 'open', at, topics: this.partitions.sent(message as RequestOf<typeof produce>) };
         return;
       case 'Fetch':
         this.#noteFetch({ version: header.version, request: message as RequestOf<typeof fetch>, at, answeredAt: null });
@@ -231,7 +230,11 @@ export class ConnectionState {
       isClean = false;
       repeated ??= topic.partitionResponses.find(({ errorCode }) => REPEATED.includes(errorCode))?.errorCode;
     }
-    this.lastWrite = { outcome: repeated === undefined ? 'done' : errorName(repeated), at };
+    this.lastWrite = {
+      outcome: repeated === undefined ? 'done' : errorName(repeated),
+      at,
+      topics: this.lastWrite?.topics ?? [],
+    };
     this.partitions.acknowledged(request, response, at);
     return isClean;
   }

@@ -104,7 +104,7 @@ export class Connections implements ConnectionObserver {
     return {
       connections: states.map((state) => this.#recordOf(state)),
       lateStarts: this.#recorder.starts.list(),
-      written: this.#broker.traffic.written.messages,
+      written: [...this.#broker.traffic.byTopic],
     };
   }
 

@@ -40,7 +40,7 @@ export function describeFetch(broker: Broker, last: ReceivedFetch, entries: read
       partition,
       offset: asked.offset,
       at,
-      isServed: serves(broker, { topic, partition, epoch, version }),
+      isServed: serves(broker, { topic, partition, epoch, version, offset: asked.offset }),
     };
   });
   // A request outside a session may have waited since there was an earlier topic of the same name.
@@ -62,15 +62,16 @@ function idIfValid(broker: Broker, { topic, request }: WantedPartition, isMeant:
 
 interface Asked extends Pick<PartitionEntry, 'topic' | 'partition'> {
   readonly version: number;
+  readonly offset: number;
   /** Undefined: the last fetch has left the partition out. */
   readonly epoch: number | undefined;
 }
 
 /** As in Kafka, a follower serves a newer consumer that names no outdated epoch, which then stays with it. */
-function serves(broker: Broker, { topic, partition, epoch, version }: Asked): boolean {
+function serves(broker: Broker, { topic, partition, epoch, version, offset }: Asked): boolean {
   const info = broker.image.findTopic(topic)?.info;
   const replica = info && broker.replicaOf(info, partition);
-  if (replica === undefined) return false;
+  if (replica === undefined || offset > replica.log.endOffset) return false;
   const isLeader = replica.leadership !== null;
   if (epoch === undefined) return isLeader;
   return (epoch === -1 || epoch === replica.state.leaderEpoch) && (isLeader || version >= NAMES_RACK);

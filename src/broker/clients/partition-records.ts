@@ -68,7 +68,8 @@ export class PartitionRecords {
     }
   }
 
-  sent(request: RequestOf<typeof produce>): void {
+  /** Returns the names of its topics. */
+  sent(request: RequestOf<typeof produce>): string[] {
     const counts = new Map<PartitionEntry, number>();
     for (const topic of request.topicData) {
       for (const { index, records } of topic.partitionData) {
@@ -77,6 +78,7 @@ export class PartitionRecords {
       }
     }
     this.#sent.set(request, counts);
+    return request.topicData.map((topic) => infoOf(this.#broker, topic)?.info.name ?? topic.name);
   }
 
   acknowledged(request: object, { responses }: ResponseOf<typeof produce>, at: number): void {
@@ -93,9 +95,9 @@ export class PartitionRecords {
 
   fetched({ responses }: ResponseOf<typeof fetch>, at: number): void {
     for (const topic of responses) {
-      for (const { partitionIndex, records } of topic.partitions) {
+      for (const { partitionIndex, records, abortedTransactions } of topic.partitions) {
         const entry = records?.length ? this.#entryOf(topic, partitionIndex) : undefined;
-        const found = entry && records && messagesIn(records, entry.asked?.offset ?? 0);
+        const found = entry && records && messagesIn(records, entry.asked?.offset ?? 0, abortedTransactions ?? []);
         if (entry && found) addSpan(entry.delivered, { ...found, groupId: null, firstAt: at, lastAt: at });
       }
     }

@@ -4,6 +4,7 @@
  */
 import type { Disk } from '../../consensus/storage/disk.js';
 import { readRequest, writeResponse } from '../../kafka/protocol/frames.js';
+import { topicIdOf } from '../../metadata/topic-id.js';
 import { APIS } from '../apis/handlers.js';
 import { findLogEnd, type LogEnd } from '../apis/list-offsets.js';
 import { listSettings, type BrokerSetting } from '../apis/shared/broker-configs.js';
@@ -28,7 +29,7 @@ import { CopyRecords, type CopiedMessage } from './copy-records.js';
 import type { BrokerNotice, BrokerQuestions } from './host-messages.js';
 import { logEndsOf, writtenSince, type LogEnds, type Written } from './written-since.js';
 
-export interface ControlShell extends Omit<BrokerShell, 'sendReason' | 'onSettings'> {
+export interface ControlShell extends Omit<BrokerShell, 'sendReason' | 'onSettings' | 'onAltered'> {
   readonly guard: ExceptionGuard;
   readonly notify: (notice: BrokerNotice) => void;
   /** Asks for a call of `flush` once everything that has arrived by now is handled. */
@@ -54,6 +55,7 @@ export class ControlledBroker implements BrokerQuestions {
     const broker = new Broker(options, disk, {
       ...shell,
       sendReason: notify,
+      onAltered: (former) => notify({ kind: 'topicAltered', topicId: topicIdOf(former), config: former.config }),
       onSettings: (index) => {
         notify({ kind: 'topicDefaults', index, values: broker.settings.changedTopicDefaults });
         this.limits.review();

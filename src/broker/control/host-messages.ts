@@ -21,6 +21,7 @@ import type { ClientNotice } from '../clients/client-notices.js';
 import type { Exemption, Finding } from '../findings/findings.js';
 import type { GivenReason } from '../findings/given-reasons.js';
 import type { Sighting } from '../findings/sightings.js';
+import type { TopicConfig } from '../../metadata/model.js';
 
 /** The broker's own ports to a new life of a node. */
 export interface NodePorts {
@@ -76,6 +77,13 @@ export interface ChangedTopicDefaults {
   readonly values: Readonly<Record<string, string>>;
 }
 
+/** The settings that a topic had before a change. */
+interface AlteredTopic {
+  readonly kind: 'topicAltered';
+  readonly topicId: string;
+  readonly config: Readonly<TopicConfig>;
+}
+
 /** What a broker posts by itself. It does so before it responds to the client that has caused it. */
 export type BrokerNotice =
   | ClientNotice
@@ -84,6 +92,7 @@ export type BrokerNotice =
   | Sighting
   | GivenReason
   | ChangedTopicDefaults
+  | AlteredTopic
   | FaultNotice;
 
 /** What the host can ask any broker, be it in a thread or simulated. */

@@ -22,6 +22,8 @@ interface Aborted extends Ended {
 }
 
 export class LogTransactions {
+  /** How many open transactions `forgetOpen` has forgotten. */
+  forgotten = 0;
   /** By producer: the first offset of its open transaction. */
   readonly #open = new Map<number, number>();
   /** Sorted by their markers, and kept until all in-sync replicas have these. */
@@ -115,7 +117,7 @@ export class LogTransactions {
 
   /** The producer's open transaction no longer holds readers back. Its next batch opens it again. */
   forgetOpen(producerId: number): void {
-    this.#open.delete(producerId);
+    if (this.#open.delete(producerId)) this.forgotten += 1;
   }
 
   forgetAll(): void {

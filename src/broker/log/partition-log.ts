@@ -316,6 +316,7 @@ export class PartitionLog {
       this.compactedTo = 0;
       while (this.#segments.length > 0) this.#dropLast();
       this.#forgetAll();
+      this.producers.isPartial = offset > 0;
       this.#startOffset = offset;
       this.#endOffset = offset;
       this.#bytes = 0;
@@ -429,6 +430,7 @@ export class PartitionLog {
 
   #countAll(): void {
     this.#endOffset = this.#segments[0]?.baseOffset ?? this.#startOffset;
+    this.producers.isPartial = this.#endOffset > 0;
     this.#bytes = 0;
     for (const segment of this.#segments) {
       for (const batch of segment.batchesFrom(0)) {

@@ -23,6 +23,8 @@ interface Producer {
   readonly batches: readonly KnownBatch[];
   /** Of its last batch, or of the end of its last transaction. */
   readonly lastTimestamp: number;
+  /** Only a marker is left of this epoch. Its batches may have been deleted, so any sequence number can be next. */
+  readonly mayHaveWritten?: boolean;
 }
 
 export interface DescribedProducer extends Pick<Producer, 'epoch' | 'lastTimestamp'> {
@@ -39,6 +41,8 @@ export type Verdict =
 const NEW: Verdict = { kind: 'new' };
 
 export class Producers {
+  /** The log had lost its beginning when these producers were read from it. Kafka keeps snapshots of them instead. */
+  isPartial = false;
   readonly #known = new Map<number, Producer>();
 
   judge(header: BatchHeader): Verdict {
@@ -58,6 +62,7 @@ export class Producers {
     );
     if (repeated !== undefined) return { kind: 'repeated', ...repeated };
     const last = producer.batches.at(-1);
+    if (producer.mayHaveWritten === true) return NEW;
     const isNext = baseSequence === (last === undefined ? 0 : (last.lastSequence + 1) % SEQUENCES);
     return isNext ? NEW : { kind: 'outOfOrder' };
   }
@@ -69,7 +74,14 @@ export class Producers {
     const earlier = producer?.epoch === producerEpoch ? producer.batches : [];
     // The end of a transaction may raise the epoch. It has no sequence number.
     if (header.isControl) {
-      this.#known.set(producerId, { epoch: producerEpoch, batches: earlier, lastTimestamp: maxTimestamp });
+      const mayHaveWritten =
+        producer === undefined ? this.isPartial : producer.epoch === producerEpoch && producer.mayHaveWritten === true;
+      this.#known.set(producerId, {
+        epoch: producerEpoch,
+        batches: earlier,
+        lastTimestamp: maxTimestamp,
+        mayHaveWritten,
+      });
       return;
     }
     const batch = {

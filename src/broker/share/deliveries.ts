@@ -233,6 +233,11 @@ export class Deliveries {
     this.#advance();
   }
 
+  /** Whether it knows of messages that a log with this end has lost. */
+  exceeds(end: number): boolean {
+    return this.#end > end;
+  }
+
   get start(): number {
     return this.#start;
   }

@@ -118,6 +118,15 @@ export class SharePartitions {
       if (partition.replica.leadership !== partition.leadership) this.#forget(partition);
   }
 
+  /** For `cluster.clear()`, which has moved the stored state back to the end of a log that has lost messages. */
+  forgetLost(): void {
+    for (const partition of this.#partitions.values()) {
+      if (partition.deliveries?.exceeds(partition.replica.log.endOffset) !== true) continue;
+      this.#forget(partition);
+      this.#host.grew(partition.replica, 0);
+    }
+  }
+
   #forget(partition: SharePartition): void {
     partition.deliveries = null;
     if (this.#partitions.get(partition.key) === partition && !this.#claims.has(partition))

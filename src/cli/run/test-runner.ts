@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { NOTE_VARIABLE } from '../../cluster/own-cluster-note.js';
 import { excerptOf, isWhole } from '../../drill/output/excerpt.js';
-import { fits } from '../../drill/places/names.js';
+import { fits } from '../../text/wildcards.js';
 import type { Run, TestEnd } from '../../drill/runs/rehearsals.js';
 import type { TestRunner } from '../../drill/run-drill.js';
 import { SERVICE_LISTENER, type Owns } from '../../drill/service/service.js';

@@ -32,8 +32,8 @@ export interface ReachedCluster extends Pick<Transport, 'exchange' | 'learn'> {
   explain?<Result>(awaited: WaitedFor, waiting: Promise<Result>): Promise<Result>;
   /** Only a cluster of this process keeps a record. */
   readonly note?: NoteCall;
-  /** Returns what proves, for one call of `waitForConsumers`, that consumers have their positions. */
-  watchPositions(groupId: string): Promise<PositionWatch>;
+  /** For one call of `waitForConsumers`. The result begins a proof that the consumers have their positions. */
+  watchPositions(groupId: string): Promise<() => PositionWatch>;
 }
 
 export interface GroupFacts {

@@ -50,7 +50,7 @@ export async function reachOtherCluster(
     },
     describeGroup: (client, groupId) => describeGroup(client, groupId, network, shareGroups),
     readOffsets: (client, groupId) => (shareGroups.has(groupId) ? readStartOffsets : readOffsets)(client, groupId),
-    watchPositions: (groupId) => Promise.resolve(watchAssignments(groupId)),
+    watchPositions: (groupId) => Promise.resolve(() => watchAssignments(groupId)),
     close: () => network.close(),
   };
 }

@@ -28,9 +28,13 @@ export function reachOwnCluster(host: ClusterHost, groups: () => GroupApi): Reac
     },
     readOffsets: (_, groupId) => groups().fetchOffsets(groupId),
     async watchPositions(groupId) {
-      const { watchFetches } = await import('../waits/consumer-positions.js');
-      const findMissing = watchFetches(brokers, groups(), groupId, REAL_CLOCK);
-      return (_, { members }, partitions) => findMissing(members.length, partitions);
+      const { createRebalancer, watchFetches } = await import('../waits/consumer-positions.js');
+      const cluster = { brokers, groups: groups(), clock: REAL_CLOCK };
+      const rebalance = createRebalancer(cluster.groups);
+      return () => {
+        const findMissing = watchFetches(cluster, groupId, rebalance);
+        return (_, { members }, partitions) => findMissing(members.length, partitions);
+      };
     },
   };
 }

@@ -18,7 +18,7 @@ import type { NamedPartition } from '../../broker/log/partition-state.js';
 import type { Written, LogEnds } from '../../broker/control/written-since.js';
 import { ClusterError } from '../../errors/errors.js';
 import type { MetadataBaseline } from '../../metadata/baseline.js';
-import { partitionId } from '../../metadata/model.js';
+import { partitionId, type TopicConfig } from '../../metadata/model.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
 import { endsBy, type Deadline } from '../../store/waiting.js';
@@ -27,6 +27,8 @@ import type { BrokerHost } from './broker-host.js';
 import { ClientUses } from './client-uses.js';
 import { ClientDisturbances } from '../faults/client-disturbances.js';
 import type { FaultReply } from '../../broker/faults/fault-messages.js';
+import { NO_CLEAR } from '../isolation/last-clear.js';
+import { CommitHabits } from '../waits/commit-habits.js';
 
 /** What the set needs of each broker. A simulated one has the same. */
 export type ReachedBroker = Pick<
@@ -46,6 +48,8 @@ export type ReachedBroker = Pick<
   | 'wipe'
 >;
 
+const MAX_FORMER_CONFIGS = 10_000;
+
 export interface LogRange {
   readonly start: number;
   readonly committed: number;
@@ -61,6 +65,10 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
   /** The starts and stops in progress. */
   readonly #transitions = new Set<Promise<unknown>>();
   protected readonly uses = new ClientUses();
+  readonly habits = new CommitHabits();
+  lastClear = NO_CLEAR;
+  /** By the ids of the topics that were altered since the last clear. */
+  readonly #formerConfigs = new Map<string, Readonly<TopicConfig>>();
   protected cleared = NOTHING_CLEARED;
   #hasHadClients = false;
   protected changed: ChangedTopicDefaults = { kind: 'topicDefaults', index: -1, values: {} };
@@ -109,8 +117,14 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     return {
       connections: all.flatMap(({ connections }) => connections),
       lateStarts: all.flatMap(({ lateStarts }) => lateStarts),
-      written: all.reduce((sum, { written }) => sum + written, 0),
+      written: all.flatMap(({ written }) => written),
     };
+  }
+
+  /** The settings that a topic had at the last clear, or else at its creation. Undefined: they have not changed. */
+  formerConfigOf(topicId: string): Readonly<TopicConfig> | undefined {
+    this.drainNotices();
+    return this.#formerConfigs.get(topicId);
   }
 
   clientUses(): ClientUses {
@@ -206,7 +220,8 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     await Promise.all(this.each((host) => prepareReset(host, true)));
     const { index } = await this.#resetMetadata(baseline);
     await Promise.all(this.each((host) => host.demand('completeReset', [index])));
-    this.#resetFindings();
+    this.lastClear = NO_CLEAR;
+    this.#forgetTest();
   }
 
   /** Brings every broker back with its messages. Needs a quorum. Returns whether one had to be started. */
@@ -225,7 +240,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
       throw new ClusterError('StorageFailed', `broker ${host.id} cannot delete its messages; see status()`);
     };
     await Promise.all(this.each(clear));
-    this.#resetFindings();
+    this.#forgetTest();
   }
 
   /** Returns the brokers that need a new life. */
@@ -244,8 +259,9 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     await this.restart(host, { wipe });
   }
 
-  #resetFindings(): void {
+  #forgetTest(): void {
     this.drainNotices();
+    this.#formerConfigs.clear();
     this.#findings.reset();
     this.#reasons.reset();
     this.advisor.reset();
@@ -311,6 +327,10 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
         return;
       case 'topicDefaults':
         if (notice.index >= this.changed.index) this.changed = notice;
+        return;
+      case 'topicAltered':
+        if (!this.#formerConfigs.has(notice.topicId) && this.#formerConfigs.size < MAX_FORMER_CONFIGS)
+          this.#formerConfigs.set(notice.topicId, notice.config);
         return;
       case 'asked':
       case 'firedFirst':

@@ -1,50 +1,33 @@
 /** `cluster.clear()`: empties the cluster around the clients that are connected. Loaded by the first call. */
-import { partitionKey } from '../../broker/log/partition-state.js';
 import { ClusterError } from '../../errors/errors.js';
-import type { AdvanceOffsets, ClearMetadata } from '../../metadata/operations.js';
+import type { MetadataBaseline } from '../../metadata/baseline.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { subscriptionOf } from '../../metadata/groups/readers.js';
-import type { ClusterMetadata, PartitionInfo } from '../../metadata/model.js';
+import type { TopicInfo } from '../../metadata/model.js';
+import type { ClearMetadata } from '../../metadata/operations.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
-import { deadlineIn, remainingMs, type Deadline } from '../../store/waiting.js';
-import type { RegistryHost } from '../hosts/registry-host.js';
-import type { BaselineContent } from './baseline.js';
-import { findBusyAt, lookAtConsumers, repeatUntil, type WatchedCluster } from '../waits/idle.js';
-import { planPlacement } from './placement.js';
+import { remainingMs, type Deadline } from '../../store/waiting.js';
+import { counts, findBusyAt, lookAtConsumers, repeatUntil } from '../waits/idle.js';
 import { findStrayGroups } from '../waits/unread.js';
+import { deleteMessages } from './clear-messages.js';
+import { inParts, late, markTopics, shapeOf, within, type Clearing } from './clearing.js';
+import { planPlacement } from './placement.js';
+import { findReadingGroups, waitForRejoin } from './rejoin.js';
 
 /** Members find a coordinator that has moved at their next heartbeat, and some clients pause before they join again. */
 const SETTLE_MS = 15_000;
-/** This many partitions with the longest names fit into one operation. */
-const PARTITIONS_PER_OPERATION = 2_000;
 const STREAMS_TOPIC = /-(changelog|repartition)$/;
-
-export interface Clearing extends WatchedCluster {
-  readonly registry: Pick<RegistryHost, 'topics' | 'resetWith'>;
-  readonly baseline: BaselineContent | null;
-  readonly idleTimeoutMs: number;
-  readonly quietMs: number;
-  readonly deadline: Deadline;
-  /** The groups for which an earlier call has waited in vain, and which have not settled since. */
-  readonly stuckGroups: Set<string>;
-}
-
-interface End {
-  readonly topic: string;
-  readonly partition: number;
-  readonly offset: number;
-}
 
 /** The nodes must run. Every step can be repeated. Returns who was still busy. */
 export async function clearCluster(clearing: Clearing): Promise<string[]> {
   const { brokers } = clearing;
   const hasRestarted = await brokers.revive();
   let busy = await awaitWork(clearing);
-  await clearMetadata(clearing);
+  const former = await clearMetadata(clearing);
   const hasMoved = (await restorePlacement(clearing)) || hasRestarted;
   // A consumer that was cut off has only now received what it had missed.
-  if ((await awaitMembers(clearing, hasMoved)) || hasMoved) busy = await awaitWork(clearing);
-  await deleteMessages(clearing, await clearing.store.metadata());
+  if ((await awaitMembers(clearing, former, hasMoved)) || hasMoved) busy = await awaitWork(clearing);
+  await deleteMessages(clearing, busy);
   return busy;
 }
 
@@ -55,11 +38,8 @@ function awaitWork(clearing: Clearing): Promise<string[]> {
   return findBusyAt(clearing, idleness, within(deadline, idleTimeoutMs));
 }
 
-function within(deadline: Deadline, ms: number): Deadline {
-  return deadlineIn(Math.min(ms, remainingMs(deadline)), deadline.signal, deadline.what, deadline.clock);
-}
-
-async function clearMetadata(clearing: Clearing): Promise<void> {
+/** Returns the topics as they were before. */
+async function clearMetadata(clearing: Clearing): Promise<TopicInfo[]> {
   const { store, brokers, registry, baseline } = clearing;
   const [consumers, registered] = await Promise.all([lookAtConsumers(clearing), store.listBrokers()]);
   // No client could reach the replicas of a broker that is only a record.
@@ -72,9 +52,12 @@ async function clearMetadata(clearing: Clearing): Promise<void> {
     if (gone.length < group.members.length) living.push(group);
   }
   const uses = brokers.clientUses().all();
+  const topics = await store.listTopics();
+  const isUsed = usedBy(uses.topic, living);
+  const staying = topics.filter(({ name }) => isUsed(name) || !counts(clearing, name));
   const data: ClearMetadata = {
-    ...(baseline && { baseline: baseline.metadata }),
-    topics: await findUsedTopics(clearing, uses.topic, living),
+    baseline: await withFormerSettings(clearing, staying),
+    topics: staying.map(({ name }) => name),
     groups: [...uses.group],
     transactionalIds: [...uses.transactionalId],
     renewedTopics: await registry.topics(),
@@ -82,6 +65,7 @@ async function clearMetadata(clearing: Clearing): Promise<void> {
   await registry.resetWith(async () => {
     await brokers.reach((await store.propose({ type: 'clear_metadata', data })).index);
   }, baseline?.schemas ?? []);
+  return topics;
 }
 
 function unlessGone(error: unknown): void {
@@ -89,17 +73,27 @@ function unlessGone(error: unknown): void {
 }
 
 /** Kafka Streams creates its internal topics only once, and may not have written to them yet. */
-async function findUsedTopics(
-  { store }: Clearing,
-  byConnections: ReadonlySet<string>,
-  groups: readonly GroupDescription[],
-): Promise<string[]> {
-  if (byConnections.size + groups.length === 0) return [];
+function usedBy(byConnections: ReadonlySet<string>, groups: readonly GroupDescription[]): (topic: string) => boolean {
   const subscribed = new Set(groups.flatMap((group) => [...subscriptionOf(group)]));
   const isInternal = (name: string): boolean =>
     STREAMS_TOPIC.test(name) && groups.some(({ groupId }) => name.startsWith(`${groupId}-`));
-  const names = (await store.listTopics()).map(({ name }) => name);
-  return names.filter((name) => byConnections.has(name) || subscribed.has(name) || isInternal(name));
+  return (name) => byConnections.has(name) || subscribed.has(name) || isInternal(name);
+}
+
+/** A topic in use outside the baseline stays, but loses the settings that a test has changed. */
+async function withFormerSettings(clearing: Clearing, staying: readonly TopicInfo[]): Promise<MetadataBaseline> {
+  const { store, brokers, baseline } = clearing;
+  const { topics = [], settings = [] } = baseline?.metadata ?? {};
+  const inBaseline = new Set(topics.map(({ name }) => name));
+  const others = staying.filter(({ name }) => !inBaseline.has(name) && counts(clearing, name));
+  // The brokers report a change once they know it.
+  if (others.length > 0) await brokers.reach((await store.query({ type: 'list_brokers' })).index);
+  const altered = others.flatMap((info) => {
+    const { name, numPartitions: partitions, replicationFactor } = info;
+    const config = brokers.formerConfigOf(topicIdOf(info));
+    return config === undefined ? [] : { name, partitions, replicationFactor, config };
+  });
+  return { topics: [...topics, ...altered], settings };
 }
 
 /**
@@ -109,7 +103,7 @@ async function restorePlacement(clearing: Clearing): Promise<boolean> {
   const { store, brokers, baseline, deadline } = clearing;
   let lacking = '';
   const isRestored = await repeatUntil(clearing, deadline, async () => {
-    const plan = planPlacement(partitionsOf(await store.metadata()), baseline?.metadata, brokers.ids);
+    const plan = planPlacement(Object.values((await store.metadata()).partitions), baseline?.metadata, brokers.ids);
     const [first] = plan.unfinished;
     if (first === undefined) return true;
     lacking = `partition ${first.partition} of topic ${first.topic} has not got its replicas and its leader back`;
@@ -124,27 +118,26 @@ async function restorePlacement(clearing: Clearing): Promise<boolean> {
   return true;
 }
 
-function partitionsOf({ partitions }: ClusterMetadata): PartitionInfo[] {
-  return Object.values(partitions);
-}
-
-function late({ what }: Deadline, reason: string): ClusterError {
-  return new ClusterError('Timeout', `no ${what} within the time given: ${reason}; reset() deletes the topic instead`);
-}
-
 /**
  * A member that joins again during the next test would get some of its messages twice, and one that still looks for a
- * leader would get them late. Returns whether there was any.
+ * leader or a position would get them late, or never. Returns whether there was any.
  */
-async function awaitMembers(clearing: Clearing, haveLeadersMoved: boolean): Promise<boolean> {
+async function awaitMembers(
+  clearing: Clearing,
+  former: readonly TopicInfo[],
+  haveLeadersMoved: boolean,
+): Promise<boolean> {
   const { brokers, stuckGroups, deadline } = clearing;
   if (!brokers.clientUses().hasClients) return false;
+  const settled = within(deadline, Math.min(SETTLE_MS, remainingMs(deadline) / 2));
+  const { reshaped, shaken } = await findChanged(clearing, former);
+  const isShaken = (topic: string): boolean => haveLeadersMoved || shaken.has(topic);
+  let hasWaited = await awaitAssignments(clearing, reshaped, settled);
   const since = clearing.clock.unixMs();
-  let hasWaited = false;
   let unsettled: string[] = [];
-  await repeatUntil(clearing, within(deadline, Math.min(SETTLE_MS, remainingMs(deadline) / 2)), async () => {
+  await repeatUntil(clearing, settled, async () => {
     const consumers = await lookAtConsumers(clearing);
-    unsettled = [...consumers.findUnsettled().keys(), ...(haveLeadersMoved ? findStrayGroups(consumers, since) : [])];
+    unsettled = [...consumers.findUnsettled().keys(), ...findStrayGroups(consumers, since, isShaken)];
     const isSettled = unsettled.every((groupId) => stuckGroups.has(groupId));
     hasWaited ||= !isSettled;
     return isSettled;
@@ -154,59 +147,31 @@ async function awaitMembers(clearing: Clearing, haveLeadersMoved: boolean): Prom
   return hasWaited;
 }
 
-async function deleteMessages(clearing: Clearing, metadata: ClusterMetadata): Promise<void> {
-  const { store, brokers } = clearing;
-  const [ends, groups] = await Promise.all([readEnds(clearing, metadata), store.groups.list()]);
-  const keyed = ends.flatMap(({ topic, partition, offset }) => {
-    const info = metadata.topics[topic];
-    return info === undefined || offset === 0 ? [] : [[partitionKey(topicIdOf(info), partition), offset] as const];
-  });
-  await Promise.all([
-    brokers.clear({ ends: new Map(keyed), groups: new Set(groups.map(({ groupId }) => groupId)) }),
-    ...groups.map(({ groupId }) => advanceOffsets(clearing, groupId, ends)),
-  ]);
+/** Since the last clear: the topics with another id or other partitions, and those with other leader epochs. */
+async function findChanged(
+  { store, brokers }: Clearing,
+  former: readonly TopicInfo[],
+): Promise<Record<'reshaped' | 'shaken', Set<string>>> {
+  const shapes = new Map(former.map((info) => [info.name, shapeOf(info)]));
+  const changed = { reshaped: new Set<string>(), shaken: new Set<string>() };
+  for (const [name, mark] of markTopics(await store.metadata())) {
+    const known = brokers.lastClear.topics.get(name) ?? mark;
+    if (known.shape !== mark.shape || shapes.get(name) !== mark.shape) changed.reshaped.add(name);
+    if (known.leaderEpochs !== mark.leaderEpochs) changed.shaken.add(name);
+  }
+  return changed;
 }
 
-/** Resolves once the messages that the leaders have now are committed, since no others may be deleted. */
-async function readEnds(clearing: Clearing, metadata: ClusterMetadata): Promise<End[]> {
-  const { brokers, registry, deadline } = clearing;
-  const renewed = await registry.topics();
-  let open = partitionsOf(metadata)
-    .filter(({ topic, leader }) => brokers.ids.includes(leader) && !renewed.includes(topic))
-    .map(({ topic, partition }) => ({ topic, partition, offset: Infinity }));
-  const ends: End[] = [];
-  await repeatUntil(clearing, deadline, async () => {
-    const ranges = await brokers.ranges(open);
-    const existing = ranges.includes(null) ? (await clearing.store.metadata()).topics : metadata.topics;
-    open = open.flatMap((known, index) => {
-      const range = ranges[index] ?? null;
-      if (range === null) return Object.hasOwn(existing, known.topic) ? known : [];
-      const end = { ...known, offset: Math.min(known.offset, range.written) };
-      if (range.committed < end.offset) return end;
-      ends.push(end);
-      return [];
-    });
-    return open.length === 0;
-  });
-  const [first] = open;
-  if (first === undefined) return ends;
-  throw late(
-    deadline,
-    `the leader of partition ${first.partition} of topic ${first.topic} does not commit its messages`,
+/** A group learns of other partitions only minutes later, unless it is made to. Returns whether any had to. */
+async function awaitAssignments(
+  clearing: Clearing,
+  reshaped: ReadonlySet<string>,
+  deadline: Deadline,
+): Promise<boolean> {
+  if (reshaped.size === 0) return false;
+  const groupIds = await findReadingGroups(clearing, (group) =>
+    [...subscriptionOf(group)].some((name) => reshaped.has(name)),
   );
-}
-
-/**
- * A consumer without a committed offset would begin at the end after a rebalance, and miss messages of the next test.
- */
-async function advanceOffsets({ store }: Clearing, groupId: string, ends: readonly End[]): Promise<void> {
-  const [group, committed] = await Promise.all([store.groups.describe(groupId), store.groups.fetchOffsets(groupId)]);
-  const topics = new Set([...(group ? subscriptionOf(group) : []), ...committed.map(({ topic }) => topic)]);
-  for (const offsets of inParts(ends.filter(({ topic }) => topics.has(topic))))
-    await store.propose({ type: 'advance_offsets', data: { groupId, offsets } satisfies AdvanceOffsets });
-}
-
-function* inParts<Item>(items: readonly Item[]): Generator<Item[], void, void> {
-  for (let from = 0; from < items.length; from += PARTITIONS_PER_OPERATION)
-    yield items.slice(from, from + PARTITIONS_PER_OPERATION);
+  await waitForRejoin(clearing, groupIds, deadline);
+  return groupIds.length > 0;
 }

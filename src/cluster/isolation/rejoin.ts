@@ -4,6 +4,7 @@
  */
 import { clientOf } from '../../broker/apis/shared/member-ids.js';
 import { POLLED_MS } from '../../broker/clients/activity.js';
+import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { subscriptionOf } from '../../metadata/groups/readers.js';
 import { partitionId } from '../../metadata/model.js';
 import { deadlineIn, type Deadline } from '../../store/waiting.js';
@@ -23,12 +24,17 @@ export async function resetAndRejoin(
   await waitForRejoin(cluster, groupIds, deadlineIn(timeoutMs, null, 'consumers', cluster.clock));
 }
 
-async function findReadingGroups(cluster: WatchedCluster): Promise<string[]> {
+/** Also those that are about to read. */
+export async function findReadingGroups(
+  cluster: WatchedCluster,
+  isWanted: (group: GroupDescription) => boolean = () => true,
+): Promise<string[]> {
   let reading: string[] = [];
   if (!cluster.brokers.clientUses().hasClients) return reading;
   await repeatUntil(cluster, deadlineIn(LOOK_MS, null, 'groups', cluster.clock), async () => {
     const consumers = await lookAtConsumers(cluster);
-    const { groups, unixMs } = consumers.facts;
+    const { unixMs } = consumers.facts;
+    const groups = consumers.facts.groups.filter(isWanted);
     const unsettled = consumers.findUnsettled();
     const reads = (clientId: string): boolean => unixMs - consumers.lastFetchOf(clientId) < POLLED_MS;
     const active = groups.filter((group) =>
@@ -40,10 +46,16 @@ async function findReadingGroups(cluster: WatchedCluster): Promise<string[]> {
   return reading;
 }
 
-/** It creates no topic, and does not wait for a client that disconnects or does not react. */
-async function waitForRejoin(cluster: WatchedCluster, groupIds: readonly string[], deadline: Deadline): Promise<void> {
+/** Waits for their positions. It creates no topic, and does not wait for a client that disconnects or does not react. */
+export async function waitForRejoin(
+  cluster: WatchedCluster,
+  groupIds: readonly string[],
+  deadline: Deadline,
+): Promise<void> {
   const { store, brokers, clock } = cluster;
-  const watches = new Map(groupIds.map((groupId) => [groupId, watchFetches(brokers, store.groups, groupId, clock)]));
+  const watches = new Map(
+    groupIds.map((groupId) => [groupId, watchFetches({ brokers, groups: store.groups, clock }, groupId)]),
+  );
   if (watches.size === 0) return;
   await repeatUntil(cluster, deadline, async () => {
     const consumers = await lookAtConsumers(cluster);

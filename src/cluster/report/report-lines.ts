@@ -29,6 +29,10 @@ export function reportLines(seen: Seen, wait: UnmetWait | null): string[] {
   const sections: Section[] = [
     { label: 'Waiting', lines: wait?.isOpen === true ? [waitText(wait.awaited)] : [] },
     { label: 'Likely', lines: causes },
+    {
+      label: 'Earlier',
+      lines: seen.earlierWork.map((work) => `work may have outlasted the last clear. Then: ${work}`),
+    },
     { label: 'Written', lines: writtenLines(seen) },
     { label: 'Refused', lines: refusals.filter(isNew) },
     { label: 'Group', lines: seen.groups.map(groupText) },

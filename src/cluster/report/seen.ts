@@ -32,6 +32,8 @@ export interface Seen {
   readonly lateStarts: readonly LateStart[];
   /** Sentences, as in the timeout of `waitForIdle()`. */
   readonly busy: readonly string[];
+  /** What may still have been in flight at the clear before the test. */
+  readonly earlierWork: readonly string[];
   readonly faults: readonly string[];
   readonly bootstrapServers: readonly string[];
 }
@@ -57,7 +59,9 @@ export async function gatherSeen(reported: ReportedCluster, since: Beginning, li
     orNone(listGroups(reported)),
     orNone(store.query({ type: 'list_transactions' }).then(({ value }) => value as DescribedTransaction[])),
     orNone(brokers.activity().then((activity) => activity.lateStarts)),
-    orNone(consumers.then((found) => findBusy(reported, found, 0))),
+    orNone(
+      consumers.then((found) => findBusy(reported, found, 0)).then(({ waiting, working }) => [...waiting, ...working]),
+    ),
     orNone(readFaults(cluster)),
   ]);
   const present = clients.filter(({ leftAt }) => leftAt === null || leftAt >= since.unixMs);
@@ -69,6 +73,7 @@ export async function gatherSeen(reported: ReportedCluster, since: Beginning, li
     openTransactions: transactions.filter(({ state }) => state === 'Ongoing').map((each) => each.transactionalId),
     lateStarts: lateStarts.filter(({ at }) => at >= since.unixMs),
     busy,
+    earlierWork: brokers.lastClear.possibleWork,
     faults,
     bootstrapServers: cluster.bootstrapServers,
   };

@@ -18,13 +18,11 @@ const ASSIGNMENT_TIMEOUT_MS = 1_000;
 
 /** The result takes the number of members and the ids of partitions, and returns what is missing. Null: nothing. */
 export function watchFetches(
-  brokers: Pick<BrokerSet, 'activity' | 'clientUses'>,
-  groups: GroupApi,
+  { brokers, groups, clock }: { brokers: BrokerSet; groups: GroupApi; clock: Clock },
   groupId: string,
-  clock: Clock,
+  rebalance = createRebalancer(groups),
 ): (members: number, partitions: readonly string[]) => Promise<string | null> {
   let positions: Positions | null = null;
-  const rebalance = createRebalancer(groups);
   return async (members, partitions) => {
     const group = await groups.describe(groupId);
     if (group?.state !== 'Stable' || group.members.length !== members) return 'it is rebalancing';
@@ -63,7 +61,7 @@ function whyMissing(id: string, readers: ReadonlyMap<string, string>): string {
  * A leader that joined while a topic was missing may look for it only minutes later. The returned function removes the
  * leader, so that it joins and assigns again. It acts once, since an assignor may leave partitions out on purpose.
  */
-function createRebalancer(groups: GroupApi): (group: GroupDescription) => Promise<void> {
+export function createRebalancer(groups: GroupApi): (group: GroupDescription) => Promise<void> {
   let isUsed = false;
   return async ({ groupId, leader, type }) => {
     // In all other types of group the server assigns.

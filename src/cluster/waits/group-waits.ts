@@ -108,9 +108,11 @@ export async function waitForConsumers(
 
 /** Other topic ids get a new watch, since a position in a deleted topic says nothing about a new one of that name. */
 function watchByTopics(cluster: ReachedCluster, groupId: string): (topicIds: string) => Promise<PositionWatch> {
-  let known: { readonly topicIds: string; readonly watch: Promise<PositionWatch> } | undefined;
-  return (topicIds) => {
-    if (known?.topicIds !== topicIds) known = { topicIds, watch: cluster.watchPositions(groupId) };
+  let begin: (() => PositionWatch) | undefined;
+  let known: { readonly topicIds: string; readonly watch: PositionWatch } | undefined;
+  return async (topicIds) => {
+    begin ??= await cluster.watchPositions(groupId);
+    if (known?.topicIds !== topicIds) known = { topicIds, watch: begin() };
     return known.watch;
   };
 }

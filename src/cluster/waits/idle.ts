@@ -2,7 +2,6 @@
  * `cluster.waitForIdle()`: looks at consumers, groups and transactions until all are quiet. Loaded by the first call.
  */
 import { ClusterError } from '../../errors/errors.js';
-import { partitionId } from '../../metadata/model.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
 import { isEnding } from '../../metadata/transactions/transaction.js';
 import type { Clock } from '../../time/clock.js';
@@ -11,16 +10,22 @@ import { checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
 import type { BrokerSet } from '../hosts/broker-set.js';
 import type { Consumers, ConsumerFacts } from './consumers.js';
 import { findUnread, topicsRead, type PartitionRange } from './unread.js';
-import { consumersOf, describeGroups } from './looks.js';
+import { consumersOf, describeGroups, readOffsets } from './looks.js';
+import { describeUncommitted, findUncommitted, type GroupOffsets } from './uncommitted.js';
+import { printable } from '../../text/printable.js';
 
 const MAX_NAMED = 5;
 /** The Java client, librdkafka and kafka-go pause for up to a second before they repeat a write. */
 const BACK_OFF_MS = 1_500;
+/** A group whose lag stands for longer is taken to skip commits. */
+const LONGEST_WORK_MS = 10_000;
 
 export interface WatchedCluster {
   readonly store: MetadataStore;
   readonly brokers: BrokerSet;
   readonly clock: Clock;
+  /** Whether a clear and the waits leave this topic alone. */
+  readonly isKept?: (topic: string) => boolean;
   /** Waits before the next look. Rejects once the cluster has stopped. */
   readonly rest: (deadline: Deadline) => Promise<void>;
 }
@@ -42,19 +47,35 @@ export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, de
   const { quietMs } = idleness;
   let busy = [`the ${quietMs} ms of quietMs have not passed`];
   let quiet: { readonly sinceMs: number; readonly written: number } | null = null;
+  // A commit that comes within the quiet time costs nothing more.
+  let hasLagOutlasted = false;
   const isIdle = await repeatUntil(cluster, deadline, async () => {
     const lookedAtMs = cluster.clock.now();
     const consumers = await lookAtConsumers(cluster);
-    const { written } = consumers.facts.activity;
-    const found = await findBusy(cluster, consumers, idleness.activeSince);
-    if (found.length === 0 && quiet?.written === written) return lookedAtMs - quiet.sinceMs >= quietMs;
+    const written = consumers.facts.activity.written.reduce(
+      (sum, [topic, count]) => sum + (counts(cluster, topic) ? count : 0),
+      0,
+    );
+    const { waiting, working } = await findBusy(cluster, consumers, idleness.activeSince);
+    const found = hasLagOutlasted ? [...waiting, ...working] : waiting;
+    if (found.length === 0 && quiet?.written === written) {
+      const hasPassed = lookedAtMs - quiet.sinceMs >= quietMs;
+      hasLagOutlasted ||= hasPassed && working.length > 0;
+      return hasPassed && working.length === 0;
+    }
     if (found.length > 0) busy = found;
     else if (quiet !== null) busy = [await describeWriters(cluster, quietMs)];
     quiet = found.length === 0 ? { sinceMs: cluster.clock.now(), written } : null;
     return false;
   });
   if (isIdle) return [];
-  return busy.length > MAX_NAMED ? [...busy.slice(0, MAX_NAMED), `and ${busy.length - MAX_NAMED} more`] : busy;
+  return firstOf(busy);
+}
+
+/** Clients choose their own names, which must not steer a terminal. */
+export function firstOf(sentences: readonly string[]): string[] {
+  const first = sentences.slice(0, MAX_NAMED).map(printable);
+  return sentences.length > MAX_NAMED ? [...first, `and ${sentences.length - MAX_NAMED} more`] : first;
 }
 
 /** Resolves with false if the time runs out first. It goes on while the metadata have no quorum. */
@@ -79,37 +100,74 @@ export async function repeatUntil(
   }
 }
 
-export async function lookAtConsumers({ store, brokers, clock }: WatchedCluster): Promise<Consumers> {
+export function counts({ isKept }: WatchedCluster, topic: string): boolean {
+  return isKept?.(topic) !== true;
+}
+
+export async function lookAtConsumers(cluster: WatchedCluster): Promise<Consumers> {
+  const { store, brokers, clock } = cluster;
   const groups = await describeGroups(store.groups);
-  return consumersOf(brokers, groups, await brokers.activity(), clock.unixMs());
+  const consumers = consumersOf(brokers, groups, await brokers.activity(), clock.unixMs());
+  brokers.habits.learn(consumers, (topic) => counts(cluster, topic));
+  return consumers;
 }
 
-export async function findBusy(cluster: WatchedCluster, consumers: Consumers, activeSince: number): Promise<string[]> {
-  const { store } = cluster;
+/** Both in sentences. */
+export interface Busy {
+  readonly waiting: string[];
+  /** The groups that commit as they work, and whose commits lag. */
+  readonly working: string[];
+}
+
+export async function findBusy(cluster: WatchedCluster, consumers: Consumers, activeSince: number): Promise<Busy> {
   const unsettled = consumers.findUnsettled();
-  if (unsettled.size > 0) return [...unsettled.values()];
-  const offsetsOf = async ({ groupId }: { groupId: string }): Promise<[string, Map<string, number>]> => {
-    const offsets = await store.groups.fetchOffsets(groupId);
-    return [groupId, new Map(offsets.map(({ topic, partition, offset }) => [partitionId(topic, partition), offset]))];
-  };
+  if (unsettled.size > 0) return { waiting: [...unsettled.values()], working: [] };
+  const read = [...topicsRead(consumers)].filter((topic) => counts(cluster, topic));
   const [transactions, ranges, committed] = await Promise.all([
-    store.query({ type: 'list_transactions' }),
-    readRanges(cluster, topicsRead(consumers)),
-    Promise.all(consumers.facts.groups.map(offsetsOf)),
+    listOpenTransactions(cluster),
+    readRanges(cluster, read),
+    readOffsets(cluster.store.groups, consumers.facts.groups),
   ]);
-  const open = (transactions.value as DescribedTransaction[]).filter(
-    (each) => each.state === 'Ongoing' || isEnding(each),
-  );
-  return [
+  const open = transactions.filter((each) => isAtWork(cluster, consumers.facts, each));
+  const waiting = [
     ...open.map(({ transactionalId }) => `producer ${transactionalId} has an open transaction`),
-    ...findUnwritten(consumers.facts),
-    ...findUnread({ consumers, ranges, committed: new Map(committed), activeSince }),
+    ...findUnwritten(cluster, consumers.facts),
+    ...findUnread({ consumers, ranges, committed, activeSince }),
   ];
+  return { waiting, working: findWorking(cluster, consumers, committed) };
 }
 
-function findUnwritten({ activity, unixMs }: ConsumerFacts): string[] {
+export async function listOpenTransactions({ store }: WatchedCluster): Promise<DescribedTransaction[]> {
+  const { value } = await store.query({ type: 'list_transactions' });
+  return (value as DescribedTransaction[]).filter((each) => each.state === 'Ongoing' || isEnding(each));
+}
+
+/** One that an earlier test has left open counts again once it writes. */
+function isAtWork(cluster: WatchedCluster, { activity }: ConsumerFacts, transaction: DescribedTransaction): boolean {
+  const { transactionalId, number, partitions } = transaction;
+  if (partitions.length > 0 && !partitions.some(({ topic }) => counts(cluster, topic))) return false;
+  if (isEnding(transaction) || cluster.brokers.lastClear.openTransactions.get(transactionalId) !== number) return true;
+  return activity.connections.some(
+    (each) => each.transactionalId === transactionalId && each.partitions.some(({ written }) => written.length > 0),
+  );
+}
+
+function findWorking(cluster: WatchedCluster, consumers: Consumers, committed: GroupOffsets): string[] {
+  const { habits } = cluster.brokers;
+  const { groups, unixMs } = consumers.facts;
+  if (groups.every(({ groupId }) => habits.leastLagOf(groupId) === Infinity)) return [];
+  const lagging = findUncommitted(consumers, committed).filter(
+    ({ topic, group, from, to }) => counts(cluster, topic) && to - from >= habits.leastLagOf(group.groupId),
+  );
+  const moving = new Set(lagging.filter(({ movedAt }) => unixMs - movedAt < LONGEST_WORK_MS).map(({ group }) => group));
+  for (const { group } of lagging) if (!moving.has(group)) habits.distrust(group.groupId);
+  const working = lagging.filter(({ group }) => moving.has(group));
+  return working.map(describeUncommitted);
+}
+
+function findUnwritten(cluster: WatchedCluster, { activity, unixMs }: ConsumerFacts): string[] {
   const writes = activity.connections.flatMap(({ clientId, lastWrite }) =>
-    lastWrite ? { clientId, ...lastWrite } : [],
+    lastWrite?.topics.some((topic) => counts(cluster, topic)) === true ? { clientId, ...lastWrite } : [],
   );
   const doneAt = new Map<string, number>();
   for (const { clientId, outcome, at } of writes)
@@ -146,11 +204,12 @@ function orMalformed(error: unknown): undefined {
   throw error;
 }
 
-async function describeWriters({ brokers, clock }: WatchedCluster, quietMs: number): Promise<string> {
+async function describeWriters(cluster: WatchedCluster, quietMs: number): Promise<string> {
+  const { brokers, clock } = cluster;
   const since = clock.unixMs() - Math.max(quietMs, 1_000);
-  const writers = (await brokers.clients()).filter(
-    ({ writes, lastRequest }) => writes.length > 0 && (lastRequest?.at ?? 0) >= since,
-  );
+  const writers = (await brokers.clients())
+    .map((client) => ({ ...client, writes: client.writes.filter((topic) => counts(cluster, topic)) }))
+    .filter(({ writes, lastRequest }) => writes.length > 0 && (lastRequest?.at ?? 0) >= since);
   const named = writers.slice(0, MAX_NAMED).map(({ clientId, writes }) => {
     return `client ${clientId ?? 'without an id'} (to ${writes.slice(0, MAX_NAMED).join(', ')})`;
   });

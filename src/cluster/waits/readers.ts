@@ -4,7 +4,7 @@
  * member only if it holds for as many of these fetches as there are such members. Pure.
  */
 import { clientOf } from '../../broker/apis/shared/member-ids.js';
-import type { FetchPosition } from '../../broker/clients/activity.js';
+import type { Delivery, FetchPosition } from '../../broker/clients/activity.js';
 import type { NamedPartition } from '../../broker/log/partition-state.js';
 import { groupBy } from '../../collections/group-by.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
@@ -26,6 +26,8 @@ export interface MemberReader extends Reader {
 export interface Fetcher extends Reader, FetchPosition {
   /** When its last fetch arrived, if that asks for the partition at a valid offset. Otherwise -1. */
   readonly validAt: number;
+  /** The last one since a clear. */
+  readonly delivery: Delivery | undefined;
 }
 
 export class Readers {
@@ -38,12 +40,18 @@ export class Readers {
   constructor(consumers: Consumers) {
     const { groups, activity } = consumers.facts;
     this.members = groups.flatMap((group) => readersIn(consumers, group));
-    this.fetchers = activity.connections.flatMap(({ clientId, lastFetch }) => {
+    this.fetchers = activity.connections.flatMap(({ clientId, lastFetch, partitions }) => {
       if (lastFetch === null) return [];
       const valid = new Set(lastFetch.partitions);
+      const deliveries = new Map(partitions.map((each) => [partitionId(each.topic, each.partition), each.delivered]));
       return lastFetch.positions.map((position) => {
-        const isValid = valid.has(partitionId(position.topic, position.partition));
-        return { clientId, ...position, validAt: isValid ? lastFetch.at : -1 };
+        const id = partitionId(position.topic, position.partition);
+        return {
+          clientId,
+          ...position,
+          validAt: valid.has(id) ? lastFetch.at : -1,
+          delivery: deliveries.get(id)?.at(-1),
+        };
       });
     });
     // Members of share groups send no Fetch.

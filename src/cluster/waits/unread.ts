@@ -8,6 +8,7 @@ import { readPartitionsOf, subscriptionOf } from '../../metadata/groups/readers.
 import { partitionId } from '../../metadata/model.js';
 import type { Consumers } from './consumers.js';
 import { Readers, type Fetcher, type Reader } from './readers.js';
+import type { GroupOffsets } from './uncommitted.js';
 
 /** A consumer without a group that has not asked for a partition for this long counts as no longer reading it. */
 const LONE_READER_MS = 5_000;
@@ -24,8 +25,7 @@ export interface ReadFacts {
   readonly consumers: Consumers;
   /** By topic and partition, for all topics that someone reads. Null: it has no leader that answers. */
   readonly ranges: ReadonlyMap<string, readonly (PartitionRange | null)[]>;
-  /** By the ids of groups and of partitions. */
-  readonly committed: ReadonlyMap<string, ReadonlyMap<string, number>>;
+  readonly committed: GroupOffsets;
   /** Members that have not fetched since this time in Unix ms are not waited for. */
   readonly activeSince: number;
 }
@@ -52,7 +52,7 @@ export function findUnread(facts: ReadFacts): string[] {
     if (!isActive(facts, reader)) return [];
     const fetched = readers.provenFor(reader, ({ offset }) => offset);
     const committed = facts.committed.get(reader.group.groupId)?.get(partitionId(reader.topic, reader.partition));
-    return describeUnread(facts, reader, Math.max(fetched, committed ?? 0));
+    return describeUnread(facts, reader, Math.max(fetched, committed?.offset ?? 0));
   });
   const unassigned = groups.flatMap((group) => findUnassigned(facts, group));
   const ofGroups = [...ofMembers, ...unassigned];
@@ -63,11 +63,13 @@ export function findUnread(facts: ReadFacts): string[] {
 /**
  * The ids of the groups with a partition that its member has not asked of the right broker since this time in Unix ms.
  */
-export function findStrayGroups(consumers: Consumers, since: number): string[] {
+export function findStrayGroups(consumers: Consumers, since: number, counts: (topic: string) => boolean): string[] {
   const readers = new Readers(consumers);
   const strays = readers.members.filter(
     (member) =>
-      member.group.type !== 'share' && readers.provenFor(member, ({ isServed, at }) => (isServed ? at : -1)) < since,
+      member.group.type !== 'share' &&
+      counts(member.topic) &&
+      readers.provenFor(member, ({ isServed, at }) => (isServed ? at : -1)) < since,
   );
   return [...new Set(strays.map(({ group }) => group.groupId))];
 }

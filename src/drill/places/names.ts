@@ -2,6 +2,7 @@
  * Recognizes clients, topics and groups from one run to the next, although many tests make up new names each time. A
  * name that both quiet runs used stands for itself. Any other gets a pattern, such as `orders-*`.
  */
+import { fits } from '../../text/wildcards.js';
 
 /** Only words that begin with a letter are kept, since dates and counters can be equal in two runs by chance. */
 const LEADING_WORDS = /^[^a-z\d]*(?:[a-z][a-z\d]*[^a-z\d]+)*/i;
@@ -41,21 +42,6 @@ function patternOf(one: string, other: string): string {
   const head = one.slice(0, start);
   const tail = one.slice(one.length - end);
   return `${LEADING_WORDS.exec(head)?.[0] ?? ''}*${TRAILING_WORDS.exec(tail)?.[0] ?? ''}`;
-}
-
-/** In the pattern, `*` stands for any text. */
-export function fits(pattern: string, name: string): boolean {
-  const [head = '', ...parts] = pattern.split('*');
-  const tail = parts.pop();
-  if (tail === undefined) return name === pattern;
-  if (!name.startsWith(head)) return false;
-  let from = head.length;
-  for (const part of parts) {
-    const at = name.indexOf(part, from);
-    if (at === -1) return false;
-    from = at + part.length;
-  }
-  return name.length - tail.length >= from && name.endsWith(tail);
 }
 
 /** The name, or its pattern. All clients of one pattern count as one. */

@@ -5,7 +5,7 @@
 import { invalid } from '../../errors/errors.js';
 import { unknownName } from '../../input/known-names.js';
 import { LATER_MOMENTS, type Moment } from './moments.js';
-import { fits } from './names.js';
+import { fits } from '../../text/wildcards.js';
 
 export interface Place {
   /** A label of `names.ts`, like `subject`. */

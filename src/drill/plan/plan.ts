@@ -2,7 +2,8 @@
 import { invalid } from '../../errors/errors.js';
 import type { Fault } from '../faults/fault.js';
 import { laterMomentsAt, requestAt } from '../places/moments.js';
-import { createLabeller, fits, labelOf, learnNaming, type Naming } from '../places/names.js';
+import { createLabeller, labelOf, learnNaming, type Naming } from '../places/names.js';
+import { fits } from '../../text/wildcards.js';
 import { covers, idOf, isExactly, type Choice, type Place } from '../places/places.js';
 import type { Owns } from '../service/service.js';
 import type { RequestKind, PlaceRequests, Occurrence } from '../places/request-kinds.js';

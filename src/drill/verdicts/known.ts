@@ -2,7 +2,7 @@
  * Which places the lines of known failures stand for. A line must fit on every machine, and after a library's upgrade.
  */
 import { FAULTS } from '../faults/list.js';
-import { fits } from '../places/names.js';
+import { fits } from '../../text/wildcards.js';
 import { covers, isExactly, readChoice, type Choice } from '../places/places.js';
 import type { DrillResult } from '../report.js';
 

@@ -75,7 +75,10 @@ export async function collectMessages(
   }
 }
 
-/** Null: the topic was deleted meanwhile, so the result or the error of `read` may be about another topic. */
+/**
+ * Null: the topic was deleted meanwhile, so the result or the error of `read` may be about another topic. Or its
+ * messages were deleted under the reader. Either way the caller has to begin again.
+ */
 export async function unlessGone<Result>(
   client: KafkaClient,
   topic: string,
@@ -86,6 +89,7 @@ export async function unlessGone<Result>(
     const result = await read();
     return (await client.isGone(topic, id)) ? null : result;
   } catch (error) {
+    if (error instanceof KafkaError && error.code === 'OFFSET_OUT_OF_RANGE') return null;
     if (error instanceof MissingTopic || (error instanceof KafkaError && (await client.isGone(topic, id)))) return null;
     throw error;
   }

@@ -106,14 +106,25 @@ export function* batchesIn(batches: Uint8Array): Generator<Uint8Array, void, voi
   }
 }
 
-/** The offsets and the number of the messages from `start` on, in batches of a log. Null: there are none. */
-export function messagesIn(batches: Uint8Array, start: number): { from: number; to: number; count: number } | null {
+/**
+ * The offsets and the number of the messages from `start` on, in batches of a log. Null: there are none. `aborted`: the
+ * transactions that the reader skips, as a Fetch lists them.
+ */
+export function messagesIn(
+  batches: Uint8Array,
+  start: number,
+  aborted: readonly { readonly producerId: number; readonly firstOffset: number }[] = [],
+): { from: number; to: number; count: number } | null {
+  const expected = aborted.toSorted((one, other) => other.firstOffset - one.firstOffset);
+  const skipped = new Set<number>();
   const found = { from: -1, to: -1, count: 0 };
   for (let at = 0, header = readHeader(batches); header !== null; header = readHeader(batches, at)) {
-    const { baseOffset, lastOffset, bytes, count, isControl } = header;
+    const { baseOffset, lastOffset, bytes, count, isControl, producerId } = header;
     at += bytes;
     if (at > batches.length) break;
-    if (isControl || count === 0 || lastOffset < start) continue;
+    while ((expected.at(-1)?.firstOffset ?? Infinity) <= lastOffset) skipped.add(expected.pop()?.producerId ?? -1);
+    if (isControl) skipped.delete(producerId);
+    if (isControl || skipped.has(producerId) || count === 0 || lastOffset < start) continue;
     if (found.count === 0) found.from = Math.max(start, baseOffset);
     found.to = lastOffset + 1;
     found.count += Math.min(count, found.to - start);

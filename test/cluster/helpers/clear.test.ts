@@ -225,6 +225,142 @@ withOrders('it waits for work in flight if asked to, and names who stays busy', 
   assert.is(await codeOf(cluster.clear({ signal: AbortSignal.abort() })), 'Aborted');
 });
 
+withOrders(
+  'a topic in use gets the partitions of the baseline back, and loses changed settings',
+  async (cluster, open) => {
+    const store = cluster.store();
+    await store.addPartitions('orders', 4);
+    await cluster.setBaseline();
+    await store.deleteTopic('orders');
+    await create(cluster, 'orders');
+    await store.createTopic('bills', {
+      partitions: 1,
+      replicationFactor: 1,
+      assignment: [[1]],
+      config: { retentionMs: 7_000_000 },
+    });
+    await cluster.topic('bills').send('a');
+    for (const topic of ['orders', 'bills']) await (await open(topic)).fetch(0);
+    await store.alterTopicConfigs('bills', [{ key: 'retention.ms', op: 'set', value: '5000000' }]);
+    await cluster.clear();
+    assert.is((await store.listPartitions('orders')).length, 4);
+    assert.is((await store.getTopic('bills'))?.config.retentionMs, 7_000_000, 'as at its creation');
+  },
+);
+
+withOrders(
+  'a transaction outlasts a clear and the restart of its broker, and no wait needs its end',
+  async (cluster, open) => {
+    const coordinator = await open('orders', 2);
+    const asked = { transactionalId: 'biller', transactionTimeoutMs: 600_000 };
+    const { producerId, producerEpoch } = await coordinator.connection.ask(kafka.initProducerId, asked);
+    const producer = { transactionalId: 'biller', producerId, producerEpoch };
+    const write = async (baseSequence: number) =>
+      (await open()).produce(kafka.batchOf(['a'], { ...producer, baseSequence, isTransactional: true }), 'biller');
+    assert.is(await write(0), 0);
+    await cluster.clear();
+    await cluster.waitForIdle({ quietMs: 0 });
+    assert.is(await write(1), 1);
+    assert.is(await codeOf(cluster.waitForIdle({ timeoutMs: 300 })), 'Timeout', 'it is at work again');
+    await cluster.clear();
+    await coordinator.connection.ask(kafka.endTxn, { ...producer, committed: true }, 4);
+    await cluster.broker(1).kill();
+    await cluster.clear();
+    assert.is(await write(2), 3);
+  },
+);
+
+withOrders('a group whose log has lost its messages moves back to the end', async (cluster, open) => {
+  await cluster.store().createTopic('single', { partitions: 1, replicationFactor: 1, assignment: [[1]] });
+  await cluster.setBaseline();
+  await cluster.topic('single').send(['a', 'b']);
+  const committer = await open('single', 2);
+  const topics = [{ name: 'single', topicId: kafka.NO_UUID, partitions: [{ partitionIndex: 0, committedOffset: 2 }] }];
+  await committer.connection.ask(kafka.offsetCommit, { groupId: 'billing', topics }, 8);
+  await cluster.broker(1).kill();
+  await cluster.broker(1).restart({ wipe: true });
+  await cluster.clear();
+  assert.equal(
+    (await cluster.store().groups.fetchOffsets('billing')).map(({ offset }) => offset),
+    [0],
+  );
+});
+
+withOrders('kept topics keep their messages, and nothing waits for them', async (cluster, open) => {
+  await create(cluster, 'prices-eu');
+  for (const topic of ['orders', 'prices-eu']) await cluster.topic(topic).send('a');
+  const reader = await open('prices-eu');
+  await reader.fetch(0);
+  assert.is(await codeOf(cluster.waitForIdle({ timeoutMs: 300 })), 'Timeout');
+  cluster.setTestOptions({ keptTopics: ['prices-*'] });
+  let isBeating = true;
+  const beat = async (): Promise<void> => {
+    await cluster.topic('prices-beats').send('beat');
+    if (isBeating) await beat();
+  };
+  const beating = beat();
+  try {
+    await cluster.waitForIdle();
+    await disconnect(cluster, reader);
+    await cluster.clear();
+    assert.equal(await cluster.countMessages(['orders', 'prices-eu']), [0, 1]);
+  } finally {
+    isBeating = false;
+    cluster.setTestOptions({});
+    await beating;
+  }
+  await cluster.clear();
+  assert.equal(await cluster.countMessages(['prices-eu']), [null]);
+  assert.is(await codeOf(cluster.clear({ keptTopics: 'prices' as never })), 'InvalidArgument');
+  assert.is(await codeOf(cluster.clear(['orders'] as never)), 'InvalidArgument');
+});
+
+withOrders(
+  'a group that commits as it works is busy while it lags, and the next report names what a clear has cut',
+  async (cluster, open) => {
+    const member = await open();
+    await member.join('billing', 'one');
+    const { generation = 0 } = (await cluster.store().groups.describe('billing')) ?? {};
+    const commit = (committedOffset: number) => {
+      const topics = [{ name: 'orders', topicId: kafka.NO_UUID, partitions: [{ partitionIndex: 0, committedOffset }] }];
+      return member.connection.ask(
+        kafka.offsetCommit,
+        { groupId: 'billing', memberId: 'one', generationIdOrMemberEpoch: generation, topics },
+        9,
+      );
+    };
+    await cluster.topic('orders').send(['a', 'b', 'c', 'd']);
+    for (const offset of [0, 4]) await member.fetch(offset);
+    await cluster.waitForIdle();
+    for (const offset of [1, 2]) await commit(offset);
+    const error = await cluster.waitForIdle({ timeoutMs: 1_500 }).catch((caught: unknown) => caught);
+    assert.match(
+      String(error),
+      'has received offsets 2 to 3 of partition 0 of topic orders, and has not committed that',
+    );
+    await cluster.clear();
+    assert.match((await cluster.watchTest().report()).join('\n'), /Earlier .* has received offsets 2 to 3/);
+    await cluster.topic('orders').send('e');
+    await member.fetch(4);
+    await commit(5);
+    await cluster.clear();
+    assert.not.match((await cluster.watchTest().report()).join('\n'), 'Earlier');
+  },
+);
+
+withOrders('messages can be read beside clears', async (cluster) => {
+  const orders = cluster.topic('orders');
+  for (let round = 0; round < 30; round += 1) {
+    await orders.send(['a', 'b']);
+    let isClearing = true;
+    const read = async (): Promise<void> => {
+      assert.ok([0, 2].includes((await orders.messages()).length));
+      if (isClearing) await read();
+    };
+    await Promise.all([read(), read(), cluster.clear().finally(() => (isClearing = false))]);
+  }
+});
+
 withOrders('a reset gives a waiting fetch an error from which librdkafka recovers', async (cluster, open) => {
   const { id: topicId = '' } = (await cluster.store().getTopic('orders')) ?? {};
   const waiting = (await open()).fetch(0, { maxWaitMs: 50_000, topicId });

@@ -91,7 +91,8 @@ export function isHeldUp(exchange: RequestContext, replica: Replica, bytes: Uint
 }
 
 function skipsBatch({ producers }: PartitionLog, batch: BatchHeader, tried: Attempts): boolean {
-  const mustBeFirst = tried.followsProtocol2 && producers.epochOf(batch.producerId) === undefined;
+  const mustBeFirst =
+    tried.followsProtocol2 && !producers.isPartial && producers.epochOf(batch.producerId) === undefined;
   return batch.baseSequence > (mustBeFirst ? 0 : tried.lowestSequence) && producers.judge(batch).kind === 'new';
 }
 
@@ -104,7 +105,7 @@ function refusesEarly(exchange: RequestContext, { state }: Replica, tried: Attem
 }
 
 function progressOf({ transactions }: PartitionLog, { producerId }: BatchHeader): string {
-  return `${transactions.lastNumberOf(producerId)} ${transactions.startOf(producerId) ?? -1}`;
+  return `${transactions.lastNumberOf(producerId)} ${transactions.startOf(producerId) ?? -1} ${transactions.forgotten}`;
 }
 
 function noteAttempt({ header }: RequestContext, log: PartitionLog, batch: BatchHeader): Attempts {

@@ -1,0 +1,52 @@
+/** What the steps of one clear share. */
+import { groupBy } from '../../collections/group-by.js';
+import { ClusterError } from '../../errors/errors.js';
+import type { ClusterMetadata, TopicInfo } from '../../metadata/model.js';
+import { topicIdOf } from '../../metadata/topic-id.js';
+import { deadlineIn, remainingMs, type Deadline } from '../../store/waiting.js';
+import type { RegistryHost } from '../hosts/registry-host.js';
+import type { WatchedCluster } from '../waits/idle.js';
+import type { BaselineContent } from './baseline.js';
+import type { TopicMark } from './last-clear.js';
+
+/** This many partitions with the longest names fit into one operation. */
+const PARTITIONS_PER_OPERATION = 2_000;
+
+export interface Clearing extends WatchedCluster {
+  readonly registry: Pick<RegistryHost, 'topics' | 'resetWith'>;
+  readonly baseline: BaselineContent | null;
+  readonly idleTimeoutMs: number;
+  readonly quietMs: number;
+  readonly deadline: Deadline;
+  /** The groups for which an earlier call has waited in vain, and which have not settled since. */
+  readonly stuckGroups: Set<string>;
+}
+
+export function within(deadline: Deadline, ms: number): Deadline {
+  return deadlineIn(Math.min(ms, remainingMs(deadline)), deadline.signal, deadline.what, deadline.clock);
+}
+
+export function late({ what }: Deadline, reason: string): ClusterError {
+  return new ClusterError('Timeout', `no ${what} within the time given: ${reason}; reset() deletes the topic instead`);
+}
+
+export function* inParts<Item>(items: readonly Item[]): Generator<Item[], void, void> {
+  for (let from = 0; from < items.length; from += PARTITIONS_PER_OPERATION)
+    yield items.slice(from, from + PARTITIONS_PER_OPERATION);
+}
+
+export function shapeOf(info: TopicInfo): string {
+  return `${topicIdOf(info)} ${info.numPartitions}`;
+}
+
+export function markTopics({ topics, partitions }: ClusterMetadata): Map<string, TopicMark> {
+  const byTopic = groupBy(Object.values(partitions), ({ topic }) => topic);
+  const epochsOf = (name: string): string =>
+    byTopic
+      .get(name)
+      ?.map(({ leaderEpoch }) => leaderEpoch)
+      .join() ?? '';
+  return new Map(
+    Object.values(topics).map((info) => [info.name, { shape: shapeOf(info), leaderEpochs: epochsOf(info.name) }]),
+  );
+}

@@ -1,0 +1,123 @@
+/**
+ * Which groups commit as they work. Their lag shows work in flight, while that of a group with a timer shows nothing. No
+ * request says which kind a group is, so this goes by when its commits have come. Pure.
+ */
+import type { Activity, Commit, PartitionRecord, Span } from '../../broker/clients/activity.js';
+import { groupBy } from '../../collections/group-by.js';
+import { partitionId } from '../../metadata/model.js';
+import type { Consumers } from './consumers.js';
+
+/** A commit that comes this soon after a sign of work is taken for the end of that work. */
+const PROMPT_MS = 75;
+/** A timer is prompt now and then by chance, so a late commit weighs more than a prompt one. */
+const LATE_WEIGHT = 2;
+const LOWEST_SCORE = -2;
+const HIGHEST_SCORE = 4;
+
+interface Habit {
+  /** Above 0: the group commits as it works. */
+  score: number;
+  /** The time of the last commit that was judged. */
+  judgedAt: number;
+  /** Some programs commit the offset of the last message instead of the next, and never catch up. */
+  hasCaughtUp: boolean;
+  /** It has left messages uncommitted for good, as some programs do with one that fails. */
+  skipsCommits: boolean;
+}
+
+interface SeenCommit extends Commit {
+  /** The offset of the commit before it, if the record has that. */
+  readonly former: Commit | undefined;
+  /** To the client id of the commit, before it. */
+  readonly deliveries: readonly Span[];
+}
+
+export class CommitHabits {
+  readonly #habits = new Map<string, Habit>();
+
+  /** How many uncommitted messages of a partition show that the group is at work. */
+  leastLagOf(groupId: string): number {
+    const habit = this.#habits.get(groupId);
+    if (habit === undefined || habit.score <= 0 || habit.skipsCommits) return Infinity;
+    return habit.hasCaughtUp ? 1 : 2;
+  }
+
+  /** Judges the commits that are new. `counts`: whether a write to this topic can be a sign of work. */
+  learn({ facts: { groups, activity } }: Consumers, counts: (topic: string) => boolean): void {
+    const present = new Set(groups.map(({ groupId }) => groupId));
+    for (const groupId of this.#habits.keys()) if (!present.has(groupId)) this.#habits.delete(groupId);
+    const isNew = ({ groupId, firstAt }: Commit): boolean =>
+      present.has(groupId) && firstAt > this.#habitOf(groupId).judgedAt;
+    const commits = findCommits(activity, isNew).sort((one, other) => one.firstAt - other.firstAt);
+    if (commits.length === 0) return;
+    const written = activity.connections.flatMap(({ partitions }) => partitions.filter(({ topic }) => counts(topic)));
+    const writtenAt = written.flatMap((each) => each.written.map(({ lastAt }) => lastAt));
+    for (const [groupId, own] of groupBy(commits, (commit) => commit.groupId)) {
+      const habit = this.#habitOf(groupId);
+      for (const [at, request] of groupBy(own, ({ firstAt }) => firstAt)) {
+        habit.judgedAt = at;
+        const advancing = request.filter((commit) => coveredBy(commit).length > 0);
+        if (advancing.length === 0) continue;
+        const hasWritten = writtenAt.some((time) => time <= at && at - time <= PROMPT_MS);
+        addScore(habit, advancing.some(isStep) || isPrompt(advancing, at, hasWritten) ? 1 : -LATE_WEIGHT);
+        habit.hasCaughtUp ||= advancing.some(({ offset, deliveries }) => deliveries.some(({ to }) => to === offset));
+      }
+    }
+  }
+
+  /** A test has ended before the group had committed its messages. */
+  missed(groupId: string): void {
+    addScore(this.#habitOf(groupId), -1);
+  }
+
+  /** The group has let its lag stand for too long. */
+  distrust(groupId: string): void {
+    this.#habitOf(groupId).skipsCommits = true;
+  }
+
+  #habitOf(groupId: string): Habit {
+    const habit = this.#habits.get(groupId) ?? { score: 0, judgedAt: 0, hasCaughtUp: false, skipsCommits: false };
+    this.#habits.set(groupId, habit);
+    return habit;
+  }
+}
+
+function addScore(habit: Habit, added: number): void {
+  habit.score = Math.min(Math.max(habit.score + added, LOWEST_SCORE), HIGHEST_SCORE);
+}
+
+function findCommits({ connections }: Activity, isWanted: (commit: Commit) => boolean): SeenCommit[] {
+  const records = connections.flatMap(({ clientId, partitions }) => partitions.map((each) => ({ clientId, ...each })));
+  const keyOf = ({ clientId, topic, partition }: PartitionRecord & { clientId: string }): string =>
+    `${partitionId(topic, partition)} ${clientId}`;
+  const byReader = groupBy(records, keyOf);
+  return records.flatMap((record) =>
+    record.commits.flatMap((commit, index) => {
+      if (!isWanted(commit)) return [];
+      const delivered = byReader.get(keyOf(record))?.flatMap((each) => each.delivered) ?? [];
+      const former = record.commits.slice(0, index).findLast(({ groupId }) => groupId === commit.groupId);
+      return { ...commit, former, deliveries: delivered.filter(({ firstAt }) => firstAt <= commit.firstAt) };
+    }),
+  );
+}
+
+/** The deliveries with messages that this commit is the first to cover. */
+function coveredBy({ offset, former, deliveries }: SeenCommit): Span[] {
+  return deliveries.filter(({ from, to }) => from < offset && to > (former?.offset ?? -1));
+}
+
+/** It covers one message of several that the consumer held, however long that has taken. */
+function isStep(commit: SeenCommit): boolean {
+  const { offset, former } = commit;
+  const covered = coveredBy(commit);
+  if (former === undefined) return covered.every(({ from, to }) => offset === from + 1 && to > offset);
+  return offset === former.offset + 1 && covered.some(({ lastAt }) => lastAt <= former.firstAt);
+}
+
+/** While messages flow, every commit of a timer follows one closely, but it covers many deliveries. */
+function isPrompt(commits: readonly SeenCommit[], at: number, hasWritten: boolean): boolean {
+  const covered = commits.flatMap(coveredBy);
+  const firstAt = covered.reduce((first, span) => Math.min(first, span.firstAt), at);
+  const lastAt = covered.reduce((last, span) => Math.max(last, span.lastAt), 0);
+  return lastAt - firstAt <= PROMPT_MS && (hasWritten || at - lastAt <= PROMPT_MS);
+}
