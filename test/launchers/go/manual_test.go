@@ -21,6 +21,9 @@ func TestAMessageIsSentAndRead(t *testing.T) {
 	if err != nil || found[0].Value != `{"total":5}` {
 		t.Fatal(found, err)
 	}
+	if found[0].Key != "a" {
+		t.Fatal(found)
+	}
 }
 
 func TestAValueHasASchema(t *testing.T) {
@@ -35,5 +38,8 @@ func TestAValueHasASchema(t *testing.T) {
 	found, err := orders.Messages(conclavetest.MessagesOptions{As: "schema"})
 	if err != nil || found[0].Value != `{"total":5}` {
 		t.Fatal(found, err)
+	}
+	if found[0].RawValue[0] != 0 {
+		t.Fatal("the value lacks the header with the id of its schema")
 	}
 }

@@ -33,6 +33,8 @@ def test_a_message_outlasts_its_leader(kafka_cluster):
     leader = kafka_cluster.move_leader("orders", 0)
     kafka_cluster.broker(leader).kill()
     assert [message.value for message in kafka_cluster.topic("orders").messages()] == ["tea"]
+    [partition] = kafka_cluster.list_partitions(topic="orders")
+    assert partition.leader != leader
 
 
 def test_a_value_has_a_schema(kafka_cluster):

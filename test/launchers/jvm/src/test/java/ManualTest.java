@@ -20,6 +20,7 @@ class ManualTest {
     orders.send(NewMessage.of(Map.of("total", 5)).key("a").header("trace", "1"));
     var order = orders.messages(only -> only.atLeast(1)).get(0);
     assertEquals("{\"total\":5}", order.value());
+    assertEquals("a", order.key());
   }
 
   @Test
@@ -29,6 +30,7 @@ class ManualTest {
     cluster.topic("bills").send("left over");
     cluster.reset();
     assertEquals(List.of(), cluster.topic("bills").messages());
+    assertEquals(2, cluster.getTopic("bills").numPartitions());
   }
 
   @Test
@@ -37,5 +39,6 @@ class ManualTest {
     cluster.topic("orders").send("{\"total\":5}", with -> with.subject("orders-value"));
     var order = cluster.topic("orders").messages(only -> only.as("schema")).get(0);
     assertEquals("{\"total\":5}", order.value());
+    assertEquals(0, order.rawValue()[0], "the value begins with the header that has the id of its schema");
   }
 }
