@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"strings"
-	"sync/atomic"
+	"sync"
 )
 
 // Cluster is a running cluster. Several goroutines may use it.
@@ -25,11 +25,14 @@ type Cluster struct {
 	wanted       string
 	betweenTests string
 	traces       string
-	// The number of tests that have begun. The cluster can report only on the last one.
-	tests atomic.Int64
-	// A test has ended since the cluster was last emptied, so its state is not the set-up of a parent.
-	hasLeftovers atomic.Bool
 	stop         func()
+
+	// It guards the fields below, and makes parallel tests begin one after the other.
+	mutex sync.Mutex
+	// The tests that have begun and not ended, with the parents of subtests.
+	tests []*begunTest
+	// Adds to the baseline what the last test to begin has prepared for its subtests. Nil once a test has ended.
+	keepSetUp func() error
 }
 
 // Ptr returns a pointer to the value, for the options in which 0 or false has a meaning.
@@ -75,6 +78,7 @@ func launch(wanted string) (*Cluster, error) {
 	}
 	cluster.BootstrapServers = strings.Split(launched.BootstrapServers, ",")
 	cluster.client = &client{cluster.URL, launched.Token}
+	cluster.keepSetUp = cluster.SetBaseline
 	return cluster, nil
 }
 

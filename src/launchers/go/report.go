@@ -16,20 +16,22 @@ import (
 const lastMoment = time.Second
 
 // reportFailure logs what the brokers saw if the test, which has just begun, fails.
-func (h *Cluster) reportFailure(t testing.TB) {
+func (h *Cluster) reportFailure(t testing.TB, test *begunTest) {
 	t.Helper()
-	number := h.tests.Load()
-	// A subtest that has called BeginTest has its own report.
-	isLatest := func() bool { return h.tests.Load() == number }
+	current := func() begunTest {
+		h.mutex.Lock()
+		defer h.mutex.Unlock()
+		return *test
+	}
 	beforeTimeout(t, func() {
-		if isLatest() {
-			fmt.Fprintf(os.Stderr, "%s is about to time out. %s\n", t.Name(), h.report(t.Name()))
+		if test := current(); !test.hasSubtests {
+			fmt.Fprintf(os.Stderr, "%s is about to time out. %s\n", t.Name(), h.report(t.Name())+test.sharing())
 		}
 	})
 	t.Cleanup(func() {
 		t.Helper()
-		if isLatest() && (t.Failed() || isPanicking()) {
-			t.Log(h.report(t.Name()))
+		if test := current(); !test.hasSubtests && (t.Failed() || isPanicking()) {
+			t.Log(h.report(t.Name()) + test.sharing())
 		}
 	})
 }

@@ -28,9 +28,9 @@ func Start(t testing.TB, options ...ClusterOptions) *Cluster {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { putIdle(cluster) })
-	cluster.openScope(t)
-	cluster.mark(t)
-	cluster.reportFailure(t)
+	cluster.mutex.Lock()
+	defer cluster.mutex.Unlock()
+	cluster.follow(t, nil)
 	return cluster
 }
 
@@ -48,24 +48,57 @@ func startForTest(options []ClusterOptions) (*Cluster, error) {
 
 // BeginTest empties a cluster that several tests use in turn: the subtests of the test that has called Start, or all
 // tests if TestMain has called StartCluster. The topics, schemas, users and ACLs that were prepared before the first of
-// these tests stay for all of them.
+// these tests stay for all of them. A subtest with a set-up of its own calls BeginTest before that.
+//
+// The cluster is not emptied for a parallel test while another one is using it. Such tests see each other's messages,
+// and their reports say so. With Start, each gets a cluster of its own.
 func (h *Cluster) BeginTest(t testing.TB) {
 	t.Helper()
-	if !h.hasLeftovers.Load() {
-		if err := h.SetBaseline(); err != nil {
+	h.mutex.Lock()
+	defer h.mutex.Unlock()
+	others := h.testsBeside(t)
+	if h.keepSetUp != nil && len(others) == 0 {
+		keep := h.keepSetUp
+		h.keepSetUp = nil
+		if err := keep(); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := h.begin(h.betweenTests); err != nil {
-		t.Fatal(err)
+	// While an ordinary test runs, the others wait in t.Parallel.
+	if len(others) == 0 || !isParallel(t) {
+		if err := h.begin(h.betweenTests); err != nil {
+			t.Fatal(err)
+		}
 	}
+	h.follow(t, others)
+}
+
+// follow takes care of a test until it ends. The caller holds the mutex.
+func (h *Cluster) follow(t testing.TB, others []*begunTest) {
+	t.Helper()
 	h.openScope(t)
+	h.keepSetUp = nil
+	if len(others) == 0 {
+		h.keepSetUp = h.beginSetUp()
+	}
+	test := h.addTest(t, others)
 	h.mark(t)
-	h.reportFailure(t)
+	h.reportFailure(t, test)
+}
+
+// beginSetUp returns the call that adds the changes since now to the baseline. An older command lacks the route.
+func (h *Cluster) beginSetUp() func() error {
+	setUp, err := call[struct{ ID int }](h.client, request{"POST /v1/set-ups", nil, nil, nil})
+	if err != nil {
+		return h.SetBaseline
+	}
+	return func() error {
+		_, err := call[any](h.client, request{"POST /v1/set-ups/{}/end", []any{setUp.ID}, nil, nil})
+		return err
+	}
 }
 
 func (h *Cluster) begin(betweenTests string) error {
-	h.tests.Add(1)
 	body := members{
 		"betweenTests": betweenTests,
 		"clearOption":  `BetweenTests: "clear" in ClusterOptions`,
@@ -97,9 +130,7 @@ func (h *Cluster) openScope(t testing.TB) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h.hasLeftovers.Store(false)
 	t.Cleanup(func() {
-		h.hasLeftovers.Store(true)
 		// The test may have stopped the cluster.
 		_, _ = call[any](h.client, request{"DELETE /v1/scopes/{}", []any{scope.ID}, nil, nil})
 	})

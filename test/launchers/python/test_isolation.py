@@ -108,6 +108,75 @@ def test_closes(kafka_cluster):
     consumers.pop().close()
 """
 
+OWN_FIXTURE = """
+import pytest
+
+@pytest.fixture(scope="SCOPE")
+def kafka_cluster(kafka_session_cluster):
+    kafka_session_cluster.create_topic("SCOPE")
+    return kafka_session_cluster
+
+@pytest.fixture(scope="SCOPE")
+def orders(kafka_cluster):
+    return kafka_cluster.topic("SCOPE")
+
+def test_sends(kafka_cluster):
+    kafka_cluster.topic("SCOPE").send("tea")
+
+def test_builds_on_that(orders):
+    assert len(orders.messages()) == 1
+
+def test_has_no_baseline(kafka_cluster):
+    kafka_cluster.reset()
+    assert [topic.name for topic in kafka_cluster.list_topics()] == ["orders"]
+"""
+
+OVERRIDES_IN_CLASSES = """
+import pytest
+
+@pytest.fixture(scope="class")
+def late(kafka_session_cluster):
+    kafka_session_cluster.create_topic("late")
+
+class TestOwn:
+    @pytest.fixture
+    def kafka_cluster(self, kafka_session_cluster):
+        return kafka_session_cluster
+
+    def test_sends(self, kafka_cluster):
+        kafka_cluster.topic("orders").send("tea")
+
+    def test_builds_on_that(self, late, kafka_cluster):
+        assert len(kafka_cluster.topic("orders").messages()) == 1
+
+class TestWrapped:
+    @pytest.fixture
+    def seeded(self, kafka_cluster):
+        kafka_cluster.topic("orders").send("seed")
+        return kafka_cluster
+
+    @pytest.fixture
+    def kafka_cluster(self, seeded):
+        return seeded
+
+    @pytest.mark.parametrize("run", [1, 2])
+    def test_is_emptied(self, late, kafka_cluster, topics, run):
+        assert [message.value for message in kafka_cluster.topic("orders").messages()] == ["seed"]
+        assert topics == ["late"]
+"""
+
+OWN_CLEAR = """
+import pytest
+
+@pytest.fixture
+def kafka_cluster(kafka_session_cluster):
+    kafka_session_cluster.clear()
+    return kafka_session_cluster
+
+def test_finds_the_set_up(of_session, topics):
+    assert topics == ["session"]
+"""
+
 
 def run_suite(folder, options, *modules):
     (folder / "conftest.py").write_text(f"OPTIONS = {options!r}\n{CONFTEST}")
@@ -123,6 +192,11 @@ def test_set_up_lasts_for_its_scope_and_no_longer(tmp_path):
     assert " 8 passed in " in run_suite(tmp_path, {}, SCOPES, NEXT_MODULE)
 
 
+def test_a_suite_that_overrides_kafka_cluster_decides_when_it_is_emptied(tmp_path):
+    modules = [OWN_FIXTURE.replace("SCOPE", scope) for scope in ["session", "module"]]
+    assert " 10 passed in " in run_suite(tmp_path, {}, *modules, OVERRIDES_IN_CLASSES)
+
+
 def test_a_client_that_a_reset_cannot_carry_over_is_named_once(tmp_path):
     output = run_suite(tmp_path, {}, f"SENDS = False\n{TRANSACTIONS}")
     assert " 3 passed, 1 warning in " in output
@@ -134,5 +208,6 @@ def test_a_consumer_without_a_group_is_named(tmp_path):
     assert 'The client "rdkafka" reads without a group' in run_suite(tmp_path, {}, WITHOUT_GROUP)
 
 
-def test_with_clear_that_client_goes_on(tmp_path):
-    assert " 3 passed in " in run_suite(tmp_path, {"between_tests": "clear"}, f"SENDS = True\n{TRANSACTIONS}")
+def test_with_clear_that_client_goes_on_and_an_own_kafka_cluster_finds_the_set_up(tmp_path):
+    modules = [f"SENDS = True\n{TRANSACTIONS}", OWN_CLEAR]
+    assert " 4 passed in " in run_suite(tmp_path, {"between_tests": "clear"}, *modules)

@@ -9,11 +9,11 @@ import { ALIVE, TABLE, type Runner, type Scenario } from './table.js';
 /** Runs a program in a folder, with the journal. Tests fail on purpose, so its exit code does not count. */
 export type Run = (folder: string, command: readonly string[]) => Promise<void>;
 
-/** `runScenarios` gets an empty folder, and calls `run` as often as it needs to. */
+/** `runScenarios` gets an empty folder, and calls `run` as often as it needs to. Resolves with the output. */
 export async function checkColumn(
   runner: Runner,
   runScenarios: (run: Run, scratch: string) => Promise<void>,
-): Promise<void> {
+): Promise<string> {
   const scratch = mkdtempSync(join(tmpdir(), 'conclave-runner-'));
   const journal = join(scratch, 'journal.txt');
   let output = '';
@@ -30,6 +30,7 @@ export async function checkColumn(
       return findFaults(scenario, runner, looks, output).map((fault) => `${name}: ${fault}`);
     });
     assert.ok(faults.length === 0, `${output}\n${runner} departs from the table:\n${faults.join('\n')}`);
+    return output;
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }

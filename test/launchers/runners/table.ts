@@ -79,11 +79,12 @@ export const TABLE: Readonly<Record<string, Scenario>> = {
   retry: {
     story: 'A test looks, leaves "left" and fails. It runs again, and looks.',
     sees: { first: EMPTY, again: EMPTY },
-    absent: ['node-test'],
+    absent: ['node-test', 'go'],
   },
   timeout: {
     story: 'A test leaves "left", and runs out of time. The next test looks.',
     sees: { next: EMPTY },
+    absent: ['go'],
   },
   'nested-groups': {
     story: 'A set-up leaves "outer", and a test "left". The set-up of a group inside leaves "inner". Its tests look.',
@@ -97,6 +98,7 @@ export const TABLE: Readonly<Record<string, Scenario>> = {
   concurrent: {
     story: 'Between ordinary tests, two run at once. Both leave "own", and one looks after the other has ended.',
     sees: { slower: 'own | own own', next: EMPTY },
+    absent: ['pytest'],
   },
   'same-name': {
     story: 'Two adjacent groups have one name. The set-up of the second leaves "prepared", and its two tests look.',

@@ -40,7 +40,7 @@ class KafkaCluster(ClusterCalls):
         self,
         process: subprocess.Popen[str],
         launched: Mapping[str, Any],
-        between_tests: str = "reset",
+        between_tests: str | None = None,
         traces: str | None = None,
     ) -> None:
         super().__init__(Client(launched["url"], launched["token"]))
@@ -63,7 +63,7 @@ class KafkaCluster(ClusterCalls):
 
     def begin_test(self) -> list[str]:
         """Empties the cluster as the option between_tests says, and returns notes for the user."""
-        return self._begin(self._between_tests)
+        return self._begin(self._between_tests or "reset")
 
     def report_test(self, name: str = "test") -> list[str]:
         """Says what the brokers have seen since begin_test(), and writes the trace if the option traces asks for it."""
@@ -117,7 +117,7 @@ def start_cluster(**options: Unpack[ClusterOptions]) -> KafkaCluster:
     """Starts a cluster, or borrows that of conclave run or drill, and returns once clients can use it."""
     process, launched = launch(to_json(options))
     traces = options.get("traces") or os.environ.get("CONCLAVE_TRACES")
-    cluster = KafkaCluster(process, launched, options.get("between_tests") or "reset", traces)
+    cluster = KafkaCluster(process, launched, options.get("between_tests"), traces)
     running.append(cluster)
     for observer in observers:
         observer.started(cluster)

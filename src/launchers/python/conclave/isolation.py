@@ -3,19 +3,18 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import warnings
-from collections.abc import Generator
+from collections.abc import Callable, Generator
 from typing import Any
 
 import pytest
 
 from .client import ConclaveError
 from .cluster import KafkaCluster
+from .fixture_graph import SESSION_FIXTURE, TEST_FIXTURE, is_emptied_for
 
 __tracebackhide__ = True
-
-SESSION_FIXTURE = "kafka_session_cluster"
-TEST_FIXTURE = "kafka_cluster"
 
 
 class Isolation:
@@ -27,9 +26,11 @@ class Isolation:
         """The names of the fixtures that take the cluster, directly or through others."""
         self._isolated: set[object] = set()
         """The tests that ask for an empty cluster, and the classes, modules and session around them."""
+        self._overriding: set[object] = set()
+        """The same for the tests whose kafka_cluster is the suite's own."""
         self._test: pytest.Item | None = None
-        self._has_begun = False
-        """The present test has got its empty cluster."""
+        self._begun_on: KafkaCluster | None = None
+        """The cluster that has been emptied for the present test."""
         self._has_leftovers = False
         self._scope_owner: object = None
         """The class or module to which the newest scope belongs. None: it belongs to a fixture."""
@@ -37,22 +38,25 @@ class Isolation:
     def pytest_collection_finish(self, session: pytest.Session) -> None:
         for item in session.items:
             if TEST_FIXTURE in getattr(item, "fixturenames", ()):
-                self._isolated.update(item.listchain())
+                (self._isolated if is_emptied_for(item) else self._overriding).update(item.listchain())
 
-    @pytest.hookimpl(hookwrapper=True)
-    def pytest_runtest_protocol(self, item: pytest.Item) -> Generator[None, Any, None]:
+    @pytest.hookimpl(tryfirst=True)
+    def pytest_runtest_setup(self, item: pytest.Item) -> None:
+        """This is called again for each retry of a test."""
         self._test = item
-        self._has_begun = False
-        yield
+        self._begun_on = None
         self._has_leftovers = self._cluster is not None
 
     @pytest.hookimpl(hookwrapper=True)
     def pytest_fixture_setup(
         self, fixturedef: pytest.FixtureDef[Any], request: pytest.FixtureRequest
     ) -> Generator[None, Any, None]:
-        if fixturedef.scope != "function" and self._cluster and not self._users.isdisjoint(fixturedef.argnames):
+        cluster, test = self._cluster, self._test
+        if test is not None and fixturedef.scope == "function":
+            self._begin_early(test)
+        elif test is not None and cluster is not None and self._is_set_up(fixturedef, cluster):
             self._users.add(fixturedef.argname)
-            yield from self._set_up(self._cluster, request)
+            yield from self._set_up(cluster, test, request)
             return
         outcome = yield
         if fixturedef.argname == SESSION_FIXTURE and outcome.excinfo is None:
@@ -62,33 +66,49 @@ class Isolation:
 
     def begin_test(self, cluster: KafkaCluster, test: pytest.Item) -> None:
         """A baseline that the test sets lasts until its class ends, or else its module."""
+        if self._begun_on is cluster:
+            return
         self._empty(cluster, test)
-        self._has_begun = True
+        self._begun_on = cluster
         self._has_leftovers = True
         if test.parent is not None and self._scope_owner is not test.parent:
             test.parent.addfinalizer(Scope(cluster).close)
             self._scope_owner = test.parent
 
-    def _set_up(self, cluster: KafkaCluster, request: pytest.FixtureRequest) -> Generator[None, Any, None]:
-        """Adds what a fixture prepares to the baseline, until that fixture ends."""
-        is_needed = request.node in self._isolated
-        test = self._test
-        scopes = contextlib.ExitStack()
+    def _begin_early(self, test: pytest.Item) -> None:
+        """Other fixtures of the test may come before kafka_cluster, and what they send must stay."""
+        cluster = getattr(test, "funcargs", {}).get(SESSION_FIXTURE)
+        if test in self._isolated and cluster is not None:
+            # kafka_cluster tries again, and reports the error.
+            with contextlib.suppress(ConclaveError):
+                self.begin_test(cluster, test)
+
+    def _is_set_up(self, fixture: pytest.FixtureDef[Any], cluster: KafkaCluster) -> bool:
+        is_left_alone = fixture.argname == TEST_FIXTURE and not _serves_overrides(cluster)
+        return not is_left_alone and not self._users.isdisjoint(fixture.argnames)
+
+    def _set_up(
+        self, cluster: KafkaCluster, test: pytest.Item, request: pytest.FixtureRequest
+    ) -> Generator[None, Any, None]:
+        """Adds what a fixture changes to the baseline, until that fixture ends."""
+        served = [self._isolated, self._overriding] if _serves_overrides(cluster) else [self._isolated]
+        keep = None
         # If a test has stopped or broken the cluster, the fixture's own calls report that.
         with contextlib.suppress(ConclaveError):
-            if self._has_leftovers and test is not None and test in self._isolated and not self._has_begun:
+            # Any other test may count on the leftovers.
+            if self._has_leftovers and test in self._isolated and self._begun_on is None:
                 self._empty(cluster, test)
-            elif self._has_leftovers and is_needed:
-                # The present test may count on the leftovers, so they stay. This scope keeps them out of the baseline.
-                scopes.callback(Scope(cluster).close)
-                cluster.set_baseline()
-            if self._isolated:
+            if any(served):
                 request.addfinalizer(Scope(cluster).close)
                 self._scope_owner = None
-        with scopes:
-            outcome = yield
-            if is_needed and test is not None and outcome.excinfo is None:
-                _keep_set_up(cluster, test, request.fixturename)
+            if any(request.node in nodes for nodes in served):
+                keep = _begin_set_up(cluster)
+        outcome = yield
+        if keep is not None and outcome.excinfo is None:
+            try:
+                keep()
+            except ConclaveError as error:
+                _show(f"Conclave cannot keep what the fixture {request.fixturename} has prepared: {error}", test)
 
     def _empty(self, cluster: KafkaCluster, test: pytest.Item) -> None:
         for note in cluster.begin_test():
@@ -109,11 +129,18 @@ class Scope:
             self._cluster.call(f"DELETE /v1/scopes/{self._id}")
 
 
-def _keep_set_up(cluster: KafkaCluster, test: pytest.Item, fixture: str | None) -> None:
+def _serves_overrides(cluster: KafkaCluster) -> bool:
+    """A suite with its own kafka_cluster also sets its own baseline, unless it has chosen between_tests."""
+    return getattr(cluster, "_between_tests", None) is not None
+
+
+def _begin_set_up(cluster: KafkaCluster) -> Callable[[], object]:
+    """Returns the call that adds the changes since now to the baseline."""
     try:
-        cluster.set_baseline()
-    except ConclaveError as error:
-        _show(f"Conclave cannot keep what the fixture {fixture} has prepared: {error}", test)
+        return functools.partial(cluster.call, f"POST /v1/set-ups/{cluster.call('POST /v1/set-ups')['id']}/end")
+    except ConclaveError:
+        # An older conclave run lacks the route.
+        return cluster.set_baseline
 
 
 def _show(note: str, test: pytest.Item) -> None:

@@ -12,7 +12,7 @@ import pytest
 
 from .client import ConclaveError
 from .cluster import KafkaCluster, observers, running
-from .isolation import SESSION_FIXTURE, TEST_FIXTURE
+from .fixture_graph import SESSION_FIXTURE, is_emptied_for
 from .report import Report
 
 LAST_MOMENT_S = 1.0
@@ -123,7 +123,7 @@ class Reporting:
                 self._mark(cluster)
 
     def _will_be_emptied(self, cluster: KafkaCluster) -> bool:
-        return self._owners.get(cluster) == SESSION_FIXTURE and TEST_FIXTURE in getattr(self._test, "fixturenames", ())
+        return self._owners.get(cluster) == SESSION_FIXTURE and is_emptied_for(self._test)
 
     def _mark(self, cluster: KafkaCluster) -> None:
         if self._test is not None and cluster not in self._marked:

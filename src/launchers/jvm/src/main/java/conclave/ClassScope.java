@@ -15,11 +15,15 @@ import org.junit.platform.commons.support.AnnotationSupport;
 final class ClassScope implements AutoCloseable, ExtensionContext.Store.CloseableResource {
   private static final String SERVERS = "spring.kafka.bootstrap-servers";
   private static final String SPRING = "org.springframework.test.context.junit.jupiter.SpringExtension";
+  private static final String CONCURRENT_WARNING = "conclave: WARNING: %s runs concurrently, so it has a cluster "
+      + "without the set-up of the class around it. Remove @Execution(CONCURRENT), or give it its own @BeforeAll.%n";
   private static final ExtensionContext.Namespace NAMESPACE = ExtensionContext.Namespace.create(ClassScope.class);
 
+  /** The thread that runs the class. A concurrent test, or a method with a timeout, may have another. */
+  final Thread thread = Thread.currentThread();
   private final ExtensionContext context;
-  private TestCluster held;
-  private boolean hasSetUp;
+  private volatile TestCluster held;
+  private volatile boolean hasSetUp;
 
   private ClassScope(ExtensionContext context) {
     this.context = context;
@@ -56,7 +60,24 @@ final class ClassScope implements AutoCloseable, ExtensionContext.Store.Closeabl
     if (hasSetUp) held.keepSetUp();
   }
 
+  /** It starts no cluster, and does nothing under Spring, which may still replace the context. */
+  void prepareTest() {
+    if (hasCluster() && !usesSpring()) hold().prepareTest();
+  }
+
+  /** Whether JUnit constructs a class around this one for each test, and so has prepared the cluster. */
+  boolean followsOuterConstructor() {
+    return outer().filter(scope -> scope.lifecycle() == Lifecycle.PER_METHOD && scope.held == held).isPresent();
+  }
+
   TestReport beginTest(String name) { return hold().beginTest(name); }
+
+  /** The constructor of a class around this one may have prepared another cluster. */
+  void endTest() {
+    TestCluster cluster = held;
+    if (cluster != null) cluster.endTest();
+    outer().ifPresent(ClassScope::endTest);
+  }
 
   /** Code may read such a system property at any time, and we cannot tell when. */
   boolean namesSystemProperty() {
@@ -102,7 +123,17 @@ final class ClassScope implements AutoCloseable, ExtensionContext.Store.Closeabl
     held = usesSpring() ? Clusters.take(SpringSupport.clusterOf(context), this) : Clusters.take(annotation(), this);
     if (!held.belongsToSpring()) SystemProperties.set(this, propertiesOf(held.test, held.cluster));
     held.enter(this);
+    if (!held.belongsToSpring() && outer().filter(scope -> scope.hasSetUpBeside(held)).isPresent()) {
+      System.err.printf(CONCURRENT_WARNING, context.getRequiredTestClass().getName());
+    }
     return held;
+  }
+
+  /** Whether this class, or one around it, has a set-up on another cluster with the same annotation. */
+  private boolean hasSetUpBeside(TestCluster other) {
+    TestCluster own = held;
+    return hasSetUp && own != null && own != other && own.test.equals(other.test)
+        || outer().filter(scope -> scope.hasSetUpBeside(other)).isPresent();
   }
 
   /** A nested class has that of the class around it. */

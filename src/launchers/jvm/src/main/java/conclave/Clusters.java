@@ -2,6 +2,7 @@ package conclave;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,7 +39,7 @@ final class Clusters {
 
   static synchronized TestCluster take(TestCluster cluster, ClassScope user) {
     var users = USERS.containsKey(cluster) ? USERS.remove(cluster) : new HashMap<ClassScope, Thread>();
-    users.put(user, Thread.currentThread());
+    users.put(user, user.thread);
     USERS.put(cluster, users);
     return cluster;
   }
@@ -46,8 +47,9 @@ final class Clusters {
   private static synchronized Optional<TestCluster> takeRunning(ConclaveTest test, ClassScope user) {
     return USERS.keySet().stream()
         .filter(known -> known.test.equals(test) && !known.belongsToSpring() && known.cluster.isRunning())
-        .filter(known -> !test.reset() || isOnlyUsedHere(known))
-        .findFirst()
+        .filter(known -> !test.reset() || isOnlyUsedOn(known, user.thread))
+        // A nested class needs the set-up of the classes around it.
+        .max(Comparator.comparing(known -> !isUnused(known)))
         .map(known -> take(known, user));
   }
 
@@ -63,7 +65,7 @@ final class Clusters {
     }
     String[] words = flagsOf(test, resolve);
     // The new class borrows the cluster of conclave run or drill next.
-    end(known -> known.cluster.isGiven() && !known.belongsToSpring() && isOnlyUsedHere(known));
+    end(known -> known.cluster.isGiven() && !known.belongsToSpring() && isOnlyUsedOn(known, Thread.currentThread()));
     endUnwanted();
     try {
       return KafkaCluster.start(options -> options.arguments(words).betweenTests(test.betweenTests()));
@@ -99,8 +101,8 @@ final class Clusters {
   private static boolean isUnused(TestCluster cluster) { return USERS.get(cluster).isEmpty(); }
 
   /** Its users, if any, are the classes around the present one. */
-  private static boolean isOnlyUsedHere(TestCluster cluster) {
-    return USERS.get(cluster).values().stream().allMatch(Thread.currentThread()::equals);
+  private static boolean isOnlyUsedOn(TestCluster cluster, Thread thread) {
+    return USERS.get(cluster).values().stream().allMatch(thread::equals);
   }
 
   private static String[] flagsOf(ConclaveTest test, UnaryOperator<String> resolve) {

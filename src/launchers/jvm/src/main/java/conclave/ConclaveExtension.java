@@ -3,17 +3,21 @@ package conclave;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ConditionEvaluationResult;
+import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
+import org.junit.jupiter.api.extension.TestWatcher;
 import org.opentest4j.TestAbortedException;
 
 /**
@@ -21,7 +25,7 @@ import org.opentest4j.TestAbortedException;
  * since a BeforeAll method or another extension may still prepare what the cluster or the Spring context reads.
  */
 final class ConclaveExtension implements BeforeAllCallback, BeforeEachCallback, AfterTestExecutionCallback,
-    AfterEachCallback, InvocationInterceptor, ParameterResolver {
+    AfterEachCallback, ExecutionCondition, InvocationInterceptor, ParameterResolver, TestWatcher {
   private static final ExtensionContext.Namespace NAMESPACE = ExtensionContext.Namespace.create(TestReport.class);
   private static final String MARKED = "marked";
   private static final String BROKER = "org.springframework.kafka.test.EmbeddedKafkaBroker";
@@ -56,9 +60,31 @@ final class ConclaveExtension implements BeforeAllCallback, BeforeEachCallback, 
       Invocation<T> invocation, ReflectiveInvocationContext<Constructor<T>> constructor, ExtensionContext context)
       throws Throwable {
     var scope = ClassScope.of(context);
-    if (scope.lifecycle() == Lifecycle.PER_METHOD && !scope.usesSpring()) scope.cluster();
-    else if (scope.namesSystemProperty()) scope.beginSetUp();
-    return invocation.proceed();
+    if (scope.lifecycle() == Lifecycle.PER_METHOD && !scope.usesSpring()) {
+      scope.cluster();
+      if (!scope.followsOuterConstructor()) scope.prepareTest();
+    } else if (scope.namesSystemProperty()) {
+      scope.beginSetUp();
+    }
+    try {
+      return invocation.proceed();
+    } catch (Throwable error) {
+      scope.endTest();
+      throw error;
+    }
+  }
+
+  @Override
+  public void testDisabled(ExtensionContext context, Optional<String> reason) {
+    ClassScope.of(context).endTest();
+  }
+
+  /** Without a constructor for each test, only this comes before the callbacks of extensions that precede ours. */
+  @Override
+  public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
+    var scope = ClassScope.of(context);
+    if (context.getTestMethod().isPresent() && scope.lifecycle() == Lifecycle.PER_CLASS) scope.prepareTest();
+    return ConditionEvaluationResult.enabled(null);
   }
 
   /** With one instance for the class, its constructor has run by now, and counts as set-up. */
@@ -101,6 +127,7 @@ final class ConclaveExtension implements BeforeAllCallback, BeforeEachCallback, 
     reportFailure(context);
     TestReport marked = context.getStore(NAMESPACE).remove(MARKED, TestReport.class);
     if (marked != null) marked.mark(true);
+    ClassScope.of(context).endTest();
   }
 
   private static void reportFailure(ExtensionContext context) {

@@ -1,11 +1,15 @@
 package conclave;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /** A cluster that test classes use in turn. It keeps their tests apart, and their set-up. */
 final class TestCluster {
   private static final String CLEAR_OPTION = "betweenTests = \"clear\" in @ConclaveTest";
+  private static final String SHARING_WARNING = "conclave: WARNING: %s runs beside another test on one cluster, so "
+      + "they see each other's messages. Remove @Execution(CONCURRENT) to keep them apart.%n";
 
   final ConclaveTest test;
   final KafkaCluster cluster;
@@ -14,7 +18,12 @@ final class TestCluster {
   private final Runnable endApplication;
   /** For each class, the id under which the HTTP service remembers the baseline that the class has found. */
   private final Map<ClassScope, Long> scopeIds = new HashMap<>();
+  /** The threads on which a test is running, or has had the cluster emptied. Concurrent tests share what is in it. */
+  private final Set<Thread> testThreads = new HashSet<>();
+  /** Adds to the baseline what has changed since the last call, or since the set-up began. */
+  private Runnable endSetUp = () -> {};
   private boolean hasHadClass;
+  private boolean hasNamedSharing;
   private boolean isUsed;
   private boolean hasOutdatedSetUp;
   /** A set-up may have added topics, and Spring 7 restarts the listeners of a cached context for its next class. */
@@ -45,19 +54,42 @@ final class TestCluster {
   }
 
   synchronized void beginSetUp() {
-    if (test.reset() && isUsed) empty(new TestReport(cluster, "", "set-up"));
+    if (!test.reset()) return;
+    endTest();
+    if (isUsed && testThreads.isEmpty()) empty(new TestReport(cluster, "", "set-up"));
+    noteState();
   }
 
   synchronized void keepSetUp() {
-    if (test.reset() && cluster.isRunning()) cluster.setBaseline();
+    if (test.reset() && cluster.isRunning()) {
+      endSetUp.run();
+      // The class may have further BeforeAll methods.
+      noteState();
+    }
     mayLackPositions = true;
+  }
+
+  /** Empties the cluster before the constructor of a test and before other extensions, so that what they send stays. */
+  synchronized void prepareTest() {
+    if (!test.reset() || belongsToSpring()) return;
+    endTest();
+    if (testThreads.isEmpty()) empty(new TestReport(cluster, test.traces(), "test"));
+    testThreads.add(Thread.currentThread());
+    isUsed = true;
   }
 
   synchronized TestReport beginTest(String name) {
     var report = new TestReport(cluster, test.traces(), name);
-    // The first test of an application finds the cluster as the start has left it.
-    if (test.reset() && (isUsed || !belongsToSpring())) empty(report);
-    else report.beginUnchanged();
+    if (testThreads.isEmpty()) {
+      // The first test of an application finds the cluster as the start has left it.
+      if (test.reset() && (isUsed || !belongsToSpring())) empty(report);
+      else report.beginUnchanged();
+    }
+    if (test.reset()) testThreads.add(Thread.currentThread());
+    if (testThreads.size() > 1 && !hasNamedSharing) {
+      System.err.printf(SHARING_WARNING, name);
+      hasNamedSharing = true;
+    }
     if (test.reset() && belongsToSpring() && mayLackPositions) spring.awaitPositions();
     mayLackPositions = false;
     isUsed = true;
@@ -65,7 +97,11 @@ final class TestCluster {
     return report;
   }
 
+  synchronized void endTest() { testThreads.remove(Thread.currentThread()); }
+
   synchronized void leave(ClassScope owner, boolean hadSetUp) {
+    // JUnit does not report the end of a test whose instance another extension has failed to prepare.
+    testThreads.clear();
     isUsed = true;
     hasOutdatedSetUp |= hadSetUp;
     Long id = scopeIds.remove(owner);
@@ -75,6 +111,16 @@ final class TestCluster {
   void end() {
     endApplication.run();
     cluster.close();
+  }
+
+  private void noteState() {
+    try {
+      long id = Json.pick(Long.class, cluster.call("POST /v1/set-ups", Map.of()), "id");
+      endSetUp = () -> cluster.call("POST /v1/set-ups/" + id + "/end", Map.of());
+    } catch (ConclaveException error) {
+      // An older command lacks the route.
+      endSetUp = cluster::setBaseline;
+    }
   }
 
   private void empty(TestReport next) {

@@ -1,0 +1,32 @@
+<!-- Run with -Djar=PATH. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>org.springframework.boot</groupId>
+    <artifactId>spring-boot-starter-parent</artifactId>
+    <version>3.5.16</version>
+    <relativePath/>
+  </parent>
+  <groupId>example</groupId>
+  <artifactId>scenarios</artifactId>
+  <version>1</version>
+  <dependencies>
+    <dependency>
+      <groupId>test.conclave</groupId>
+      <artifactId>conclave-junit</artifactId>
+      <version>0.1.0</version>
+      <scope>system</scope>
+      <systemPath>${jar}</systemPath>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-clients</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>
