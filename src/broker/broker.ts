@@ -264,6 +264,7 @@ export class Broker {
   clear(cleared: ClearedOffsets): boolean {
     this.cleared = cleared;
     this.sharePartitions.forgetLost();
+    for (const { log } of this.#replicas.values()) log.producers.survivors = cleared.producers;
     let isDone = true;
     for (const [key, end] of cleared.ends) {
       const replica = this.#replicas.get(key);
@@ -628,6 +629,7 @@ export class Broker {
       return;
     }
     this.#unopened.delete(key);
+    opened.log.producers.survivors = this.cleared.producers;
     opened.log.ages = messageAgesIn(this.#image.settings.get(agesKey(key)));
     const options = { brokerId: this.options.id, moved, isNew: origin === 'new', ...opened };
     this.#begin(new Replica(options, state, this.shell.now()), origin === 'again');

@@ -23,8 +23,8 @@ interface Producer {
   readonly batches: readonly KnownBatch[];
   /** Of its last batch, or of the end of its last transaction. */
   readonly lastTimestamp: number;
-  /** Only a marker is left of this epoch. Its batches may have been deleted, so any sequence number can be next. */
-  readonly mayHaveWritten?: boolean;
+  /** The log has only markers of it, all of one epoch. */
+  readonly isOnlyMarked?: boolean;
 }
 
 export interface DescribedProducer extends Pick<Producer, 'epoch' | 'lastTimestamp'> {
@@ -43,6 +43,8 @@ const NEW: Verdict = { kind: 'new' };
 export class Producers {
   /** The log had lost its beginning when these producers were read from it. Kafka keeps snapshots of them instead. */
   isPartial = false;
+  /** The ids of those that have lived through a clear, which may have replaced their topic. */
+  survivors: ReadonlySet<number> = new Set();
   readonly #known = new Map<number, Producer>();
 
   judge(header: BatchHeader): Verdict {
@@ -62,7 +64,7 @@ export class Producers {
     );
     if (repeated !== undefined) return { kind: 'repeated', ...repeated };
     const last = producer.batches.at(-1);
-    if (producer.mayHaveWritten === true) return NEW;
+    if (producer.isOnlyMarked === true && this.mayHaveLost(producerId)) return NEW;
     const isNext = baseSequence === (last === undefined ? 0 : (last.lastSequence + 1) % SEQUENCES);
     return isNext ? NEW : { kind: 'outOfOrder' };
   }
@@ -74,13 +76,13 @@ export class Producers {
     const earlier = producer?.epoch === producerEpoch ? producer.batches : [];
     // The end of a transaction may raise the epoch. It has no sequence number.
     if (header.isControl) {
-      const mayHaveWritten =
-        producer === undefined ? this.isPartial : producer.epoch === producerEpoch && producer.mayHaveWritten === true;
+      const isOnlyMarked =
+        producer === undefined || (producer.epoch === producerEpoch && producer.isOnlyMarked === true);
       this.#known.set(producerId, {
         epoch: producerEpoch,
         batches: earlier,
         lastTimestamp: maxTimestamp,
-        mayHaveWritten,
+        isOnlyMarked,
       });
       return;
     }
@@ -93,6 +95,11 @@ export class Producers {
     };
     const batches = [...earlier, batch].slice(-KEPT_BATCHES);
     this.#known.set(producerId, { epoch: producerEpoch, batches, lastTimestamp: maxTimestamp });
+  }
+
+  /** Whether earlier batches of this producer may be unknown, so that any sequence number can be its next. */
+  mayHaveLost(producerId: number): boolean {
+    return this.isPartial || this.survivors.has(producerId);
   }
 
   epochOf(producerId: number): number | undefined {

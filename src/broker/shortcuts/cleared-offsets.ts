@@ -9,9 +9,11 @@ export interface ClearedOffsets {
   readonly ends: ReadonlyMap<PartitionKey, number>;
   /** The groups that have lived through the call. Their members may still commit positions from before it. */
   readonly groups: ReadonlySet<string>;
+  /** The ids of the transactional producers that have lived through it. */
+  readonly producers: ReadonlySet<number>;
 }
 
-export const NOTHING_CLEARED: ClearedOffsets = { ends: new Map(), groups: new Set() };
+export const NOTHING_CLEARED: ClearedOffsets = { ends: new Map(), groups: new Set(), producers: new Set() };
 
 /** The offset from which a consumer at this position gets messages. */
 export function skipCleared({ ends }: ClearedOffsets, { log, state }: Replica, offset: number): number {

@@ -285,7 +285,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
   protected wipe(host: Host): void {
     host.wipe();
     if (this.cleared.groups.size === 0) return;
-    this.cleared = { ends: this.cleared.ends, groups: new Set() };
+    this.cleared = { ...this.cleared, groups: new Set() };
     for (const each of this.hosts.values()) each.shareCleared();
   }
 

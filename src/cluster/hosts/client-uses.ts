@@ -30,6 +30,8 @@ export class ClientUses {
   /** The number of open connections of each client id. */
   readonly #counts = new Map<string, number>();
   readonly #dormant = new Map<string, Dormant>();
+  /** Those of such connections. An idle producer connects again only when it has work, however many tests later. */
+  readonly #transactionalIds = new Map<string, true>();
   /** By member id. */
   readonly #disconnected = new Map<string, Membership>();
 
@@ -55,6 +57,7 @@ export class ClientUses {
     else {
       connection.uses[notice.what].add(notice.name);
       this.#dormant.get(connection.clientId)?.uses[notice.what].delete(notice.name);
+      if (notice.what === 'transactionalId') this.#transactionalIds.delete(notice.name);
     }
   }
 
@@ -74,7 +77,18 @@ export class ClientUses {
   all(): Uses {
     const all = noUses();
     for (const { uses } of [...this.#open.values(), ...this.#dormant.values()]) addUses(all, uses);
+    for (const id of this.#transactionalIds.keys()) all.transactionalId.add(id);
     return all;
+  }
+
+  /** What this client was using when it lost a connection, and has not used since. */
+  lostBy(clientId: string): Uses {
+    return this.#dormant.get(clientId)?.uses ?? noUses();
+  }
+
+  /** Whether a client has lost its connection to this group, and has not come back. */
+  isGroupCutOff(groupId: string): boolean {
+    return [...this.#dormant.values()].some(({ uses }) => uses.group.has(groupId));
   }
 
   /** Call this at the start of each clear. A client that was cut off has one test to come back. */
@@ -88,12 +102,14 @@ export class ClientUses {
 
   #close(key: string, { clientId, uses }: OpenConnection, by: 'client' | 'idleClient' | 'broker'): void {
     this.#open.delete(key);
+    for (const id of by === 'client' ? [] : uses.transactionalId)
+      setNewest(this.#transactionalIds, id, true, MAX_DORMANT_CLIENTS);
     const left = (this.#counts.get(clientId) ?? 1) - 1;
     if (left > 0) this.#counts.set(clientId, left);
     else this.#counts.delete(clientId);
     if (left === 0 && by !== 'broker') this.#dormant.delete(clientId);
     else if (by !== 'client') {
-      addUses(uses, this.#dormant.get(clientId)?.uses ?? noUses());
+      addUses(uses, this.lostBy(clientId));
       setNewest(this.#dormant, clientId, { uses, wasAbsent: false }, MAX_DORMANT_CLIENTS);
     }
   }

@@ -5,7 +5,7 @@ import { partitionId, type ClusterMetadata } from '../../metadata/model.js';
 import type { AdvanceOffsets } from '../../metadata/operations.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import type { Consumers } from '../waits/consumers.js';
-import { counts, firstOf, listOpenTransactions, lookAtConsumers, repeatUntil } from '../waits/idle.js';
+import { counts, firstOf, isOpen, listTransactions, lookAtConsumers, repeatUntil } from '../waits/idle.js';
 import { readOffsets } from '../waits/looks.js';
 import { describeUncommitted, findUncommitted, type GroupOffsets } from '../waits/uncommitted.js';
 import { inParts, late, markTopics, type Clearing } from './clearing.js';
@@ -23,7 +23,7 @@ export async function deleteMessages(clearing: Clearing, busy: readonly string[]
     store.metadata(),
     store.groups.list(),
     lookAtConsumers(clearing),
-    listOpenTransactions(clearing),
+    listTransactions(clearing),
   ]);
   // An offset that is read before the end can lie beyond it only if the log has lost messages.
   const offsets = await readOffsets(store.groups, groups);
@@ -33,10 +33,16 @@ export async function deleteMessages(clearing: Clearing, busy: readonly string[]
     return info === undefined || offset === 0 ? [] : [[partitionKey(topicIdOf(info), partition), offset] as const];
   });
   await Promise.all(groups.map(({ groupId }) => moveToEnds(clearing, groupId, { consumers, offsets, ends })));
-  await brokers.clear({ ends: new Map(keyed), groups: new Set(groups.map(({ groupId }) => groupId)) });
+  await brokers.clear({
+    ends: new Map(keyed),
+    groups: new Set(groups.map(({ groupId }) => groupId)),
+    producers: new Set(transactions.map(({ producerId }) => producerId)),
+  });
   brokers.lastClear = {
     topics: markTopics(metadata),
-    openTransactions: new Map(transactions.map(({ transactionalId, number }) => [transactionalId, number])),
+    openTransactions: new Map(
+      transactions.filter(isOpen).map(({ transactionalId, number }) => [transactionalId, number]),
+    ),
     possibleWork: notePossibleWork(clearing, busy, { consumers, offsets }),
   };
 }

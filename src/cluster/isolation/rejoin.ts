@@ -13,6 +13,8 @@ import { lookAtConsumers, repeatUntil, type WatchedCluster } from '../waits/idle
 
 /** Without a quorum the groups cannot be read, and the reset must bring that back. */
 const LOOK_MS = 500;
+/** A member that was cut off has this long to connect again. It may have ended while its broker was down. */
+const RECONNECT_MS = 5_000;
 
 export async function resetAndRejoin(
   cluster: WatchedCluster,
@@ -36,7 +38,9 @@ export async function findReadingGroups(
     const { unixMs } = consumers.facts;
     const groups = consumers.facts.groups.filter(isWanted);
     const unsettled = consumers.findUnsettled();
-    const reads = (clientId: string): boolean => unixMs - consumers.lastFetchOf(clientId) < POLLED_MS;
+    const reads = (clientId: string): boolean =>
+      unixMs - consumers.lastFetchOf(clientId) < POLLED_MS ||
+      cluster.brokers.clientUses().lostBy(clientId).topic.size > 0;
     const active = groups.filter((group) =>
       consumers.presentIn(group).some((member) => group.type === 'share' || reads(clientOf(member).id)),
     );
@@ -57,13 +61,16 @@ export async function waitForRejoin(
     groupIds.map((groupId) => [groupId, watchFetches({ brokers, groups: store.groups, clock }, groupId)]),
   );
   if (watches.size === 0) return;
+  const reconnectedAt = clock.now() + RECONNECT_MS;
   await repeatUntil(cluster, deadline, async () => {
     const consumers = await lookAtConsumers(cluster);
     const unsettled = consumers.findUnsettled();
     for (const [groupId, findMissing] of watches) {
       if (unsettled.has(groupId)) return false;
       const group = consumers.facts.groups.find((each) => each.groupId === groupId);
-      if (group === undefined || consumers.presentIn(group).length === 0) continue;
+      const isAbsent = group === undefined || consumers.presentIn(group).length === 0;
+      if (isAbsent && clock.now() < reconnectedAt && brokers.clientUses().isGroupCutOff(groupId)) return false;
+      if (isAbsent) continue;
       const partitions = await listPartitions(cluster, subscriptionOf(group));
       if ((await findMissing(group.members.length, partitions)) !== null) return false;
     }

@@ -124,11 +124,11 @@ export async function findBusy(cluster: WatchedCluster, consumers: Consumers, ac
   if (unsettled.size > 0) return { waiting: [...unsettled.values()], working: [] };
   const read = [...topicsRead(consumers)].filter((topic) => counts(cluster, topic));
   const [transactions, ranges, committed] = await Promise.all([
-    listOpenTransactions(cluster),
+    listTransactions(cluster),
     readRanges(cluster, read),
     readOffsets(cluster.store.groups, consumers.facts.groups),
   ]);
-  const open = transactions.filter((each) => isAtWork(cluster, consumers.facts, each));
+  const open = transactions.filter((each) => isOpen(each) && isAtWork(cluster, consumers.facts, each));
   const waiting = [
     ...open.map(({ transactionalId }) => `producer ${transactionalId} has an open transaction`),
     ...findUnwritten(cluster, consumers.facts),
@@ -137,9 +137,13 @@ export async function findBusy(cluster: WatchedCluster, consumers: Consumers, ac
   return { waiting, working: findWorking(cluster, consumers, committed) };
 }
 
-export async function listOpenTransactions({ store }: WatchedCluster): Promise<DescribedTransaction[]> {
+export async function listTransactions({ store }: WatchedCluster): Promise<DescribedTransaction[]> {
   const { value } = await store.query({ type: 'list_transactions' });
-  return (value as DescribedTransaction[]).filter((each) => each.state === 'Ongoing' || isEnding(each));
+  return value as DescribedTransaction[];
+}
+
+export function isOpen(transaction: DescribedTransaction): boolean {
+  return transaction.state === 'Ongoing' || isEnding(transaction);
 }
 
 /** One that an earlier test has left open counts again once it writes. */

@@ -187,7 +187,7 @@ function clear({ world, fates }: Run, done: () => void): void {
   askLeaders(world, partitions, (committed) => {
     const ends = new Map(partitions.map((info, index) => [keyOf(world, info), committed[index] ?? 0]));
     const remove = ({ broker, controlled }: Life, removed: () => void): void => {
-      controlled.clear({ ends, groups: new Set() });
+      controlled.clear({ ends, groups: new Set(), producers: new Set() });
       for (const replica of broker.replicas) fates.checkCleared(replica, endOf(replica, ends));
       removed();
     };

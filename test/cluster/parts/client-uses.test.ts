@@ -39,4 +39,16 @@ test('a use at a dead broker passes to the next connection that has it', () => {
   assert.equal([...uses.all().topic], ['service']);
 });
 
+test('the transactional id of a producer that was cut off outlasts any number of tests, but not its own close', () => {
+  const uses = connected('test');
+  uses.learn({ kind: 'used', connection: 'test', what: 'transactionalId', name: 'payer' });
+  uses.loseBroker('test'.length);
+  for (let tests = 0; tests < 3; tests += 1) uses.forgetAbsent();
+  assert.equal([...uses.all().transactionalId], ['payer']);
+  uses.learn({ kind: 'connected', connection: 'again', broker: 1, clientId: 'shared' });
+  uses.learn({ kind: 'used', connection: 'again', what: 'transactionalId', name: 'payer' });
+  uses.learn({ kind: 'closed', connection: 'again', by: 'client' });
+  assert.equal([...uses.all().transactionalId], []);
+});
+
 test.run();

@@ -92,7 +92,9 @@ export function isHeldUp(exchange: RequestContext, replica: Replica, bytes: Uint
 
 function skipsBatch({ producers }: PartitionLog, batch: BatchHeader, tried: Attempts): boolean {
   const mustBeFirst =
-    tried.followsProtocol2 && !producers.isPartial && producers.epochOf(batch.producerId) === undefined;
+    tried.followsProtocol2 &&
+    !producers.mayHaveLost(batch.producerId) &&
+    producers.epochOf(batch.producerId) === undefined;
   return batch.baseSequence > (mustBeFirst ? 0 : tried.lowestSequence) && producers.judge(batch).kind === 'new';
 }
 
