@@ -1,16 +1,18 @@
 /** The routes that keep tests apart: they empty the cluster, and set the baseline to which it returns. */
 import { createHash } from 'node:crypto';
 import type { Cleared, ClearOptions, Cluster, ResetOptions, TestWatch } from '../index.js';
+import { MAX_DELAY_MS } from '../store/start-options.js';
 import { baselinesOf } from './baselines.js';
 import { longWaitOf, readWhole } from './body.js';
 import { invalid, Refusal } from './error-response.js';
 import type { AroundReset, Parts } from './parts.js';
 import { TestNotes } from './test-notes.js';
+import { testOptionsOf, useTestOptions } from './test-options.js';
 import type { App } from './web.js';
 
 type Body = Readonly<Record<string, unknown>>;
 
-/** Before a test, work in flight gets this long. A service that is never idle delays every test by as much. */
+/** Before a test, work in flight gets this long, plus a chosen quiet time. A service that is never idle costs that. */
 const IDLE_TIMEOUT_MS = 3_000;
 /** Consumers notice a reset at their next heartbeat, which is due after 3 to 5 s by default. */
 const REJOIN_TIMEOUT_MS = 15_000;
@@ -19,6 +21,10 @@ const MAX_NAME_LENGTH = 100;
 export function addIsolationRoutes(app: App, parts: Parts): void {
   addEmptyingRoutes(app, parts);
   addBaselineRoutes(app, parts);
+  app.post('/v1/test-options', (context) => {
+    useTestOptions(resettable(parts.served.cluster), context.var.body);
+    return context.body(null, 204);
+  });
 }
 
 function addEmptyingRoutes(app: App, parts: Parts): void {
@@ -44,8 +50,10 @@ function addEmptyingRoutes(app: App, parts: Parts): void {
   ): Promise<string[]> => {
     if (typeof clearOption !== 'string') throw invalid('clearOption must be a text');
     if (betweenTests === 'keep') return [];
-    if (betweenTests === 'clear')
-      return notes.afterClear((await clear(own, { idleTimeoutMs: IDLE_TIMEOUT_MS })).busy, IDLE_TIMEOUT_MS);
+    if (betweenTests === 'clear') {
+      const idleTimeoutMs = Math.min(IDLE_TIMEOUT_MS + (testOptionsOf(own).quietMs ?? 0), MAX_DELAY_MS);
+      return notes.afterClear((await clear(own, { idleTimeoutMs })).busy, idleTimeoutMs, clearOption);
+    }
     if (betweenTests !== 'reset') throw invalid("betweenTests must be 'reset', 'clear' or 'keep'");
     await reset(own, { rejoinTimeoutMs: REJOIN_TIMEOUT_MS });
     return notes.afterReset(own, clearOption);

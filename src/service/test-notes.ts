@@ -40,12 +40,20 @@ export class TestNotes {
     return [`Conclave resets the cluster before each test. ${sentences.join(' ')} ${advice}`];
   }
 
-  afterClear(busy: readonly string[], waitedMs: number): string[] {
+  afterClear(busy: readonly string[], waitedMs: number, clearOption: string): string[] {
     if (this.#hasNamedBusy || busy.length === 0) return [];
     this.#hasNamedBusy = true;
     const problem = `Conclave cleared the cluster after waiting ${waitedMs} ms for work in flight: ${busy.join('; ')}.`;
+    const advice = 'Results of that work may reach the next test, so let each test wait until its service is idle.';
+    const [kept, quiet] = optionNames(clearOption);
     return [
-      `${problem} Results of that work may reach the next test, so let each test wait until its service is idle.`,
+      `${problem} ${advice} Name topics of heartbeats or metrics in the option ${kept}; ${quiet} sets the quiet time.`,
     ];
   }
+}
+
+/** A launcher spells these as it spells the option that chooses a clear. */
+function optionNames(clearOption: string): readonly [kept: string, quiet: string] {
+  if (clearOption.includes('between_tests')) return ['kept_topics', 'quiet_ms'];
+  return clearOption.includes('BetweenTests') ? ['KeptTopics', 'QuietMs'] : ['keptTopics', 'quietMs'];
 }

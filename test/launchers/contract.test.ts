@@ -66,6 +66,8 @@ test('the default is three strict and eager brokers and one node, of which a giv
   assert.equal([cluster.eager, (parse('launch', '--no-eager') as LaunchRequest).cluster.eager], [true, undefined]);
   assert.is(JSON.stringify(wanted), '{"schemaRegistry":false,"topics":[],"settings":{}}');
   assert.throws(() => parse('launch', '--options', '{"topics":"a"}'), /topics must be a list of texts/);
+  assert.throws(() => parse('launch', '--options', '{"quietMs":-1}'), /quietMs must be a whole number/);
+  assert.equal((parse('launch', '--options', '{"quietMs":0}') as LaunchRequest).wanted.testOptions, { quietMs: 0 });
   assert.throws(() => parse('launch', '--options', '{"broker":1}'), /no option "broker"/);
   assert.throws(() => parse('launch', '--options', '{"arguments":["--data=x"]}'), /empties .*: remove --data/);
 });
@@ -194,6 +196,33 @@ test('a process borrows the only cluster again once its tests have ended, and th
     await second.leave();
     await eventually(async () => (await topicsAt(first)).join() === 'a:1,first:1', 'the topics of the first loan');
     await first.leave();
+  }));
+
+test('the quiet time and the kept topics hold on an own cluster, and on a given one until its loan ends', () =>
+  withGiven('--topic=prices', 'a drill watches only one', async (given) => {
+    const options = { topics: ['prices'], keptTopics: ['pri*'], quietMs: 700 };
+    const keeps = async (service: { url: string }): Promise<boolean> => {
+      await ask(service, 'POST /v1/topics/prices/messages', { body: { messages: [{ value: 'tea' }] } });
+      const start = performance.now();
+      await ask(service, 'POST /v1/tests', { body: { betweenTests: 'clear' } });
+      await ask(service, 'POST /v1/idle/wait');
+      const { text: read } = await ask(service, 'GET /v1/topics/prices/messages');
+      const isKept = /tea|dGVh/.test(read);
+      assert.ok(!isKept || performance.now() - start >= options.quietMs);
+      return isKept;
+    };
+    const own = await launch({}, { ...options, brokers: 1 });
+    assert.ok(await keeps(own).finally(own.leave));
+    assert.match(await refusalOf(given.variables, { keptTopics: ['a b'] }), 'keptTopics must be a list');
+    const first = await launch(given.variables, options);
+    assert.ok(await keeps(first));
+    for (const hasEnded of [false, true]) await ask(given, 'POST /v1/tests/marks', { body: { name: 'a', hasEnded } });
+    const second = await launch(given.variables);
+    assert.not.ok(await keeps(second), 'a later loan has its own options');
+    await second.leave();
+    await eventually(() => keeps(first), 'the first loan has its options back');
+    await first.leave();
+    await eventually(async () => !(await keeps(given)), 'the options end with the loan');
   }));
 
 test('a given cluster with a data folder is never emptied', async () => {

@@ -149,7 +149,10 @@ test('with clear, a producer that stays busy is named once', async () => {
   await call('POST /v1/topics', { name: 'open' });
   await producer.connect();
   await (await producer.transaction()).send({ topic: 'open', messages: [{ value: 'a' }] });
-  assert.match((await notesOf({ betweenTests: 'clear' })).join(), /waiting 3000 ms for work in flight: .*slow/);
+  await call('POST /v1/test-options', { quietMs: 7 });
+  const notes = await notesOf({ betweenTests: 'clear', clearOption: '"between_tests": "clear"' });
+  await call('POST /v1/test-options', {});
+  assert.match(notes.join(), /waiting 3007 ms for work in flight: .*slow.*kept_topics; quiet_ms/);
   assert.equal(await notesOf({ betweenTests: 'clear' }), []);
   await producer.disconnect();
 });

@@ -6,6 +6,7 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import type { Cluster } from '../../index.js';
 import type { ErrorBody } from '../../service/error-response.js';
+import { useTestOptions } from '../../service/test-options.js';
 import { causeOf } from '../../errors/system-errors.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
 import type { Terminal } from '../output/terminal.js';
@@ -28,7 +29,7 @@ export function acquire(request: LaunchRequest, terminal: Terminal, borrower: st
   return given === '' ? startOwn(request, terminal) : borrow(given, request, terminal, borrower);
 }
 
-async function startOwn({ cluster: options }: LaunchRequest, terminal: Terminal): Promise<Acquired> {
+async function startOwn({ cluster: options, wanted }: LaunchRequest, terminal: Terminal): Promise<Acquired> {
   const [{ startServed }, { launchedOf, tracing }] = await Promise.all([
     import('../up/up.js'),
     import('./cluster-pool.js'),
@@ -39,6 +40,7 @@ async function startOwn({ cluster: options }: LaunchRequest, terminal: Terminal)
     isUnrefed: true,
   });
   try {
+    useTestOptions(served.cluster, wanted.testOptions ?? {});
     await baselinesOf(served.cluster).take();
   } catch (error) {
     await served.stop();

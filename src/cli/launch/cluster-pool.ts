@@ -7,10 +7,11 @@ import { EventEmitter, once } from 'node:events';
 import { resolve } from 'node:path';
 import { TestMarks } from '../../drill/runs/test-marks.js';
 import { invalid, messageOf } from '../../errors/errors.js';
-import type { Baseline, Cluster, TopicInfo } from '../../index.js';
+import type { Baseline, Cluster, TestOptions, TopicInfo } from '../../index.js';
 import { isObject } from '../../input/objects.js';
 import { baselinesOf, topicsIn } from '../../service/baselines.js';
 import type { AroundReset, Lending } from '../../service/parts.js';
+import { useTestOptions } from '../../service/test-options.js';
 import type { Terminal } from '../output/terminal.js';
 import { RUN_DEFAULTS, type TestCommand } from '../run/run-command.js';
 import { fillVariables } from '../run/address-templates.js';
@@ -60,6 +61,7 @@ interface Loan {
   testsBefore: number;
   /** Its baseline, while a later loan has the cluster. */
   baseline: Baseline | null;
+  readonly testOptions: TestOptions;
 }
 
 interface PooledCluster {
@@ -151,8 +153,9 @@ class ClusterPool {
         if (hasEnded) tests.end(name);
         else await tests.begin(name);
       },
-      lend: (wanted, returned, borrower) => {
-        const loan = this.#lend(wanted, returned, { borrower, testsBefore: Infinity, baseline: null });
+      lend: (wanted: Wanted, returned, borrower) => {
+        const { testOptions = {} } = wanted;
+        const loan = this.#lend(wanted, returned, { borrower, testsBefore: Infinity, baseline: null, testOptions });
         this.#loans.add(loan);
         return loan.finally(() => this.#loans.delete(loan));
       },
@@ -186,6 +189,7 @@ class ClusterPool {
     };
     try {
       if (typeof pooled.before === 'string') throw invalid(pooled.before);
+      useTestOptions(cluster, loan.testOptions);
       await this.#prepare(cluster, pooled.before, wanted, topics);
       returned.throwIfAborted();
     } catch (error) {
@@ -219,11 +223,12 @@ class ClusterPool {
     }, true);
   }
 
-  /** An earlier loan of the same borrower gets its set-up back. */
+  /** An earlier loan of the same borrower gets its set-up and its options back. */
   async #endLoan({ served: { cluster }, loans }: PooledCluster, loan: Loan): Promise<void> {
     try {
       if (loans.at(-1) !== loan) return;
       const earlier = loans.at(-2);
+      useTestOptions(cluster, earlier?.testOptions ?? {});
       await baselinesOf(cluster).replace(earlier?.baseline ?? null);
       if (earlier !== undefined) await this.aroundReset(() => cluster.reset());
     } finally {

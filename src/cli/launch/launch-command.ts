@@ -3,9 +3,11 @@
 import { resolve } from 'node:path';
 import { Command, CommanderError } from 'commander';
 import { must } from '../../errors/assert.js';
+import type { TestOptions } from '../../index.js';
 import { unknownName } from '../../input/known-names.js';
 import { isObject } from '../../input/objects.js';
 import { usageError } from '../errors.js';
+import { keptTopicOption, quietOption, testOptionsIn, type ParsedTestOptions } from '../remote/test-options.js';
 import { repeatable } from '../remote/verbs.js';
 import { parseSetting } from '../up/broker-config-options.js';
 import {
@@ -20,7 +22,7 @@ export interface LaunchRequest {
   command: 'launch';
   /** For a cluster of its own. */
   cluster: ClusterRequest;
-  /** For a cluster that is given. */
+  /** For a cluster that is given. Its `testOptions` hold for either. */
   wanted: Wanted;
   /** The flags that only a cluster of its own can follow. */
   ownFlags: string[];
@@ -29,7 +31,7 @@ export interface LaunchRequest {
 }
 
 /** What a launcher passes on from its user, as JSON. */
-export interface LaunchOptions {
+export interface LaunchOptions extends TestOptions {
   brokers?: number;
   strict?: boolean;
   schemaRegistry?: boolean;
@@ -53,9 +55,11 @@ export interface Wanted {
   /** Each as `--topic` takes it. */
   topics?: readonly string[];
   settings?: Readonly<Record<string, string>>;
+  /** Absent if there are none, since an older command refuses the member. */
+  testOptions?: TestOptions;
 }
 
-interface ParsedLaunchOptions extends ParsedClusterOptions {
+interface ParsedLaunchOptions extends ParsedClusterOptions, ParsedTestOptions {
   options?: string;
   fromStdin?: boolean;
   prefer?: (readonly [name: string, value: string])[];
@@ -67,7 +71,7 @@ export const LAUNCH_DEFAULTS: ClusterDefaults = { brokers: 3, hasSample: false, 
 
 /** A launcher empties its cluster. */
 const REFUSED = ['data', 'durability', 'wipe', 'read-only'];
-/** A given cluster is checked for the first ones, and the others do not change what a test sees. */
+/** A given cluster follows these, or is checked for them, or they do not change what a test sees. */
 const FOR_ANY = [
   'brokers',
   'strict',
@@ -79,6 +83,8 @@ const FOR_ANY = [
   'topic',
   'set',
   'prefer',
+  'quiet-for',
+  'kept-topic',
   'empty',
   'timeout',
   'log-level',
@@ -100,6 +106,8 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
     .option('--no-strict', 'only report what Apache Kafka refuses')
     .option('--no-eager', 'let clients wait as long as Apache Kafka does')
     .option('--prefer <name=value>', 'a setting that a given cluster need not have', repeatable(parseSetting))
+    .addOption(quietOption())
+    .addOption(keptTopicOption())
     .addHelpText('after', LAUNCH_HELP);
   const typed: string[] = [];
   const topics: string[] = [];
@@ -123,6 +131,7 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
     const { brokers, strict, schemaRegistry, schemas, set = [], prefer = [] } = options;
     const settings = Object.fromEntries(set);
     const preferred = prefer.filter(([name]) => !Object.hasOwn(settings, name));
+    const testOptions = testOptionsIn(options);
     ask({
       command: 'launch',
       cluster: clusterRequest({ nodes: 1, strict: true, eager: true, ...options, set: [...preferred, ...set] }),
@@ -133,6 +142,7 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
         ...(schemas !== undefined && { schemas: resolve(schemas) }),
         topics,
         settings,
+        ...(Object.keys(testOptions).length > 0 && { testOptions }),
       },
       ownFlags: typed.filter((name) => !FOR_ANY.includes(name)).map((name) => `--${name}`),
       isFromStdin,
@@ -161,6 +171,8 @@ function flagsOf(json: string): string[] {
     schemas,
     topics = [],
     settings = {},
+    quietMs,
+    keptTopics = [],
     arguments: words = [],
   } = readLaunchOptions(json);
   return [
@@ -170,6 +182,8 @@ function flagsOf(json: string): string[] {
     ...(schemas === undefined ? [] : [`--schemas=${schemas}`]),
     ...topics.map((topic) => `--topic=${topic}`),
     ...Object.entries(settings).map(([name, value]) => `--set=${name}=${String(value)}`),
+    ...(quietMs === undefined ? [] : [`--quiet-for=${quietMs}ms`]),
+    ...keptTopics.map((topic) => `--kept-topic=${topic}`),
     ...words,
   ];
 }
@@ -186,6 +200,8 @@ const FORMS: Readonly<Record<keyof LaunchOptions, readonly [string, (value: unkn
   arguments: ['a list of texts', isTexts],
   betweenTests: ['reset or clear', (value) => value === 'reset' || value === 'clear'],
   traces: ['the path of a folder', (value) => typeof value === 'string'],
+  quietMs: ['a whole number of milliseconds, 0 or more', (value) => Number.isInteger(value) && Number(value) >= 0],
+  keptTopics: ['a list of texts', isTexts],
 };
 
 function readLaunchOptions(json: string): LaunchOptions {

@@ -3,12 +3,12 @@ import { Option, type Command } from 'commander';
 import { remark } from '../errors.js';
 import { parseDuration } from '../options.js';
 import { done } from './answer.js';
+import { keptTopicOption, quietOption, testOptionsIn, type ParsedTestOptions } from './test-options.js';
 import { verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 
 const WAIT_MS = 60_000;
 
-interface IsolationOptions extends ParsedRemoteOptions {
-  quietFor?: number;
+interface IsolationOptions extends ParsedRemoteOptions, ParsedTestOptions {
   idleTimeout?: number;
   rejoinTimeout?: number;
 }
@@ -21,9 +21,10 @@ function clearCommand(ask: AskRemote): Command {
   return verb('clear', 'between tests: delete all messages and end all faults, while clients go on')
     .addOption(durationOption('--idle-timeout', 'first wait at most this long for work in flight'))
     .addOption(quietOption())
+    .addOption(keptTopicOption())
     .action((options: IsolationOptions) => {
       ask({ timeout: WAIT_MS, ...options }, async (remote, _, takeOver) => {
-        const body = { idleTimeoutMs: options.idleTimeout, quietMs: options.quietFor };
+        const body = { idleTimeoutMs: options.idleTimeout, ...testOptionsIn(options) };
         const { busy } = (await remote.send('POST', '/clear', body)) as { busy: string[] };
         for (const sentence of busy) remark(takeOver().stderr, `still busy: ${sentence}`);
         return done({ cleared: true, busy }, 'cluster cleared');
@@ -56,16 +57,13 @@ function baselineCommand(ask: AskRemote): Command {
 function waitForIdleCommand(ask: AskRemote): Command {
   return verb('wait-for-idle', 'wait until consumers have taken all messages, and nobody writes')
     .addOption(quietOption())
+    .addOption(keptTopicOption())
     .action((options: IsolationOptions) => {
       ask({ timeout: WAIT_MS, ...options }, async (remote) => {
-        await remote.send('POST', '/idle/wait', { quietMs: options.quietFor });
+        await remote.send('POST', '/idle/wait', testOptionsIn(options));
         return done({ idle: true }, 'cluster is idle');
       });
     });
-}
-
-function quietOption(): Option {
-  return durationOption('--quiet-for', 'for how long nothing must be written (default: 100ms)');
 }
 
 function durationOption(flag: string, description: string): Option {

@@ -83,6 +83,8 @@ const CLUSTER_OPTIONS = record<LaunchOptions>('ClusterOptions', {
   arguments: described(listOf(text), 'Further flags of conclave run.'),
   betweenTests: described(word('reset', 'clear'), 'With clear, a service can stay connected. Default: reset.'),
   traces: described(text, 'A folder that gets the trace of each failed test. Default: CONCLAVE_TRACES, or none.'),
+  quietMs: described(orZero(whole), 'For how long nothing must be written until the cluster is idle. Default: 100.'),
+  keptTopics: described(listOf(text), 'Topics that a clear and the waits leave alone; * stands for any text.'),
 });
 
 export const NOTICE = 'Code generated from the table of the HTTP API by npm run generate. DO NOT EDIT.';

@@ -356,6 +356,10 @@ type ClusterOptions struct {
 	BetweenTests string `json:"betweenTests,omitempty"`
 	// A folder that gets the trace of each failed test. Default: CONCLAVE_TRACES, or none.
 	Traces string `json:"traces,omitempty"`
+	// For how long nothing must be written until the cluster is idle. Default: 100.
+	QuietMs *int `json:"quietMs,omitempty"`
+	// Topics that a clear and the waits leave alone; * stands for any text.
+	KeptTopics []string `json:"keptTopics,omitempty"`
 }
 
 // WaitForHealthyOptions holds the options of a call.
@@ -368,8 +372,10 @@ type WaitForHealthyOptions struct {
 
 // WaitForIdleOptions holds the options of a call.
 type WaitForIdleOptions struct {
-	// For how long nothing must be written. Default: 100.
+	// For how long nothing must be written. Default: the cluster's, or 100.
 	QuietMs *int `json:"quietMs,omitempty"`
+	// Topics that a clear and the waits leave alone; * stands for any text. Default: the cluster's, or none.
+	KeptTopics []string `json:"keptTopics,omitempty"`
 	// How long the call may wait.
 	TimeoutMs int `json:"timeoutMs,omitempty"`
 }
@@ -378,8 +384,10 @@ type WaitForIdleOptions struct {
 type ClearOptions struct {
 	// First waits at most this long for work in flight. Default: 0.
 	IdleTimeoutMs int `json:"idleTimeoutMs,omitempty"`
-	// For how long nothing must be written. Default: 100.
+	// For how long nothing must be written. Default: the cluster's, or 100.
 	QuietMs *int `json:"quietMs,omitempty"`
+	// Topics that a clear and the waits leave alone; * stands for any text. Default: the cluster's, or none.
+	KeptTopics []string `json:"keptTopics,omitempty"`
 	// How long the call may wait.
 	TimeoutMs int `json:"timeoutMs,omitempty"`
 }

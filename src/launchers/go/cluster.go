@@ -25,6 +25,7 @@ type Cluster struct {
 	wanted       string
 	betweenTests string
 	traces       string
+	keptTopics   []string
 	stop         func()
 
 	// It guards the fields below, and makes parallel tests begin one after the other.
@@ -58,6 +59,7 @@ func StartCluster(options ...ClusterOptions) (*Cluster, error) {
 	for _, each := range options {
 		cluster.betweenTests = cmp.Or(each.BetweenTests, cluster.betweenTests)
 		cluster.traces = cmp.Or(each.Traces, cluster.traces)
+		cluster.keptTopics = append(cluster.keptTopics, each.KeptTopics...)
 	}
 	return cluster, nil
 }

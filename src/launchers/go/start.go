@@ -2,6 +2,7 @@
 package conclavetest
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"testing"
@@ -19,7 +20,7 @@ func Start(t testing.TB, options ...ClusterOptions) *Cluster {
 	cluster := takeIdle(wanted)
 	if cluster == nil {
 		cluster, err = startForTest(options)
-	} else if err = cluster.begin(cluster.betweenTests); err != nil {
+	} else if err = cluster.reuse(); err != nil {
 		// An earlier test may have stopped it.
 		cluster.Stop()
 		cluster, err = startForTest(options)
@@ -39,11 +40,29 @@ func startForTest(options []ClusterOptions) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := cluster.begin("keep"); err != nil {
+	if err := cmp.Or(cluster.checkKeptTopics(), cluster.begin("keep")); err != nil {
 		cluster.Stop()
 		return nil, err
 	}
 	return cluster, nil
+}
+
+// reuse also empties the kept topics, whose messages belong to the test that has had the cluster before.
+func (h *Cluster) reuse() error {
+	if len(h.keptTopics) > 0 {
+		if _, err := h.Call("POST /v1/clear", members{"keptTopics": []string{}}); err != nil {
+			return err
+		}
+	}
+	return h.begin(h.betweenTests)
+}
+
+func (h *Cluster) checkKeptTopics() error {
+	if len(h.keptTopics) == 0 || h.betweenTests == "clear" {
+		return nil
+	}
+	const advice = `set BetweenTests: "clear", or give them to WaitForIdle`
+	return &Error{"InvalidArgument", "the reset before each test empties KeptTopics too: " + advice}
 }
 
 // BeginTest empties a cluster that several tests use in turn: the subtests of the test that has called Start, or all
@@ -56,6 +75,9 @@ func (h *Cluster) BeginTest(t testing.TB) {
 	t.Helper()
 	h.mutex.Lock()
 	defer h.mutex.Unlock()
+	if err := h.checkKeptTopics(); err != nil {
+		t.Fatal(err)
+	}
 	others := h.testsBeside(t)
 	if h.keepSetUp != nil && len(others) == 0 {
 		keep := h.keepSetUp

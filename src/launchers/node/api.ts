@@ -325,6 +325,10 @@ export interface ClusterOptions {
   betweenTests?: 'reset' | 'clear';
   /** A folder that gets the trace of each failed test. Default: CONCLAVE_TRACES, or none. */
   traces?: string;
+  /** For how long nothing must be written until the cluster is idle. Default: 100. */
+  quietMs?: number;
+  /** Topics that a clear and the waits leave alone; * stands for any text. */
+  keptTopics?: ReadonlyArray<string>;
 }
 
 export interface WaitForHealthyOptions {
@@ -335,8 +339,10 @@ export interface WaitForHealthyOptions {
 }
 
 export interface WaitForIdleOptions {
-  /** For how long nothing must be written. Default: 100. */
+  /** For how long nothing must be written. Default: the cluster's, or 100. */
   quietMs?: number;
+  /** Topics that a clear and the waits leave alone; * stands for any text. Default: the cluster's, or none. */
+  keptTopics?: ReadonlyArray<string>;
   /** How long the call may wait. */
   timeoutMs?: number;
 }
@@ -344,8 +350,10 @@ export interface WaitForIdleOptions {
 export interface ClearOptions {
   /** First waits at most this long for work in flight. Default: 0. */
   idleTimeoutMs?: number;
-  /** For how long nothing must be written. Default: 100. */
+  /** For how long nothing must be written. Default: the cluster's, or 100. */
   quietMs?: number;
+  /** Topics that a clear and the waits leave alone; * stands for any text. Default: the cluster's, or none. */
+  keptTopics?: ReadonlyArray<string>;
   /** How long the call may wait. */
   timeoutMs?: number;
 }

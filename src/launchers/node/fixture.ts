@@ -117,6 +117,8 @@ export class Fixture {
     const { betweenTests = 'clear', ...options } = this.#options;
     if (!['clear', 'reset', 'keep'].includes(betweenTests))
       throw invalid('the option betweenTests must be clear, reset or keep');
+    if (betweenTests === 'reset' && (options.keptTopics?.length ?? 0) > 0)
+      throw invalid("a reset empties keptTopics too: set betweenTests to 'clear', or give them to waitForIdle()");
     const acquired = await launchHere(options);
     this.#formerVariables = setVariables(acquired.launched.variables);
     this.#acquired = acquired;

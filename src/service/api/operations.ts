@@ -2,7 +2,7 @@
  * Every route of the HTTP API in one table. It checks the requests, becomes the OpenAPI document, and the launchers'
  * calls are generated from it.
  */
-import type { BrokerChange, NewBroker } from '../../index.js';
+import type { BrokerChange, NewBroker, TestOptions } from '../../index.js';
 import { CLIENT_WAIT_TIMEOUT_MS, DEFAULT_TIMEOUT_MS } from '../../time/default-timeouts.js';
 import * as is from './records.js';
 import {
@@ -66,7 +66,13 @@ const list = listOf(object);
 const page = { find: text, offset: whole, limit: whole };
 const from = described(whole, 'Only the messages from this node.');
 const broker = described(whole, 'Default: the next one that can.');
-const quietMs = described(orZero(whole), 'For how long nothing must be written. Default: 100.');
+const TEST_OPTIONS: MembersOf<TestOptions> = {
+  quietMs: described(orZero(whole), "For how long nothing must be written. Default: the cluster's, or 100."),
+  keptTopics: described(
+    listOf(text),
+    "Topics that a clear and the waits leave alone; * stands for any text. Default: the cluster's, or none.",
+  ),
+};
 const onBroker = some('Moved', { broker: whole });
 const SCHEMA = {
   schema: text,
@@ -145,14 +151,17 @@ const ofCluster: Record<string, Operation> = {
   },
   'POST /v1/idle/wait': {
     does: 'waits until consumers have taken all messages, no transaction or rebalance is open, and nobody writes',
-    body: { quietMs },
+    body: TEST_OPTIONS,
     waits: true,
     defaultWaitMs: CLIENT_WAIT_TIMEOUT_MS,
     calls: ['waitForIdle'],
   },
   'POST /v1/clear': {
     does: 'ends all faults, and empties the cluster down to its baseline, while connected clients go on',
-    body: { idleTimeoutMs: described(whole, 'First waits at most this long for work in flight. Default: 0.'), quietMs },
+    body: {
+      idleTimeoutMs: described(whole, 'First waits at most this long for work in flight. Default: 0.'),
+      ...TEST_OPTIONS,
+    },
     waits: true,
     gives: some('Cleared', { busy: described(listOf(text), 'Who was still busy when the wait ran out.') }),
     calls: ['clear'],
@@ -167,11 +176,18 @@ const ofCluster: Record<string, Operation> = {
     does: 'makes the present topics, schemas, users and ACLs the state to which clear and reset return',
     calls: ['setBaseline'],
   },
+  'POST /v1/test-options': {
+    does: 'replaces both defaults of a clear and of the wait for idleness',
+    body: TEST_OPTIONS,
+  },
   'POST /v1/tests': {
     does: 'prepares the cluster for the next test, and returns the notes that the launcher should show',
     body: {
       betweenTests: described(word('reset', 'clear', 'keep'), 'Default: reset. With keep, nothing changes.'),
-      clearOption: described(text, 'How a user of the launcher chooses clear. Notes quote it.'),
+      clearOption: described(
+        text,
+        'How a user of the launcher chooses clear. Notes quote it, and follow its spelling.',
+      ),
       keepsTrace: described(flag, 'Records the requests of Kafka clients until the next test begins.'),
     },
     gives: some('BegunTest', { notes: listOf(text) }),
@@ -221,6 +237,7 @@ const ofCluster: Record<string, Operation> = {
       schemas: text,
       topics: listOf(text),
       settings: mapOf(text),
+      testOptions: record('TestOptions', TEST_OPTIONS),
     },
     gives: 'application/x-ndjson',
   },

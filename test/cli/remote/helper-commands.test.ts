@@ -53,6 +53,8 @@ test('clear empties a topic of the baseline in place, and wait-for-idle ends whe
   await cluster.topic('cleared').send('a');
   await cluster.setBaseline();
   assert.equal(await conclave('wait-for-idle --quiet-for 20ms'), { idle: true });
+  await conclave('clear --kept-topic other --kept-topic clear*');
+  assert.is((await cluster.topic('cleared').messages()).length, 1);
   const cleared = await conclave('clear --idle-timeout 30s').finally(() => cluster.setBaseline(null));
   assert.equal(cleared, { cleared: true, busy: [] });
   await cluster.topic('cleared').send('b');

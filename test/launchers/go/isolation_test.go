@@ -6,6 +6,7 @@ import (
 	"net"
 	"slices"
 	"testing"
+	"time"
 
 	"conclave.test/conclavetest"
 )
@@ -37,6 +38,26 @@ func TestSetUpLastsForTheSubtestsAndNoLonger(t *testing.T) {
 		}
 	})
 	expectTopics(t, conclavetest.Start(t, options), "kept")
+}
+
+func TestKeptTopicsLastUntilTheNextStart(t *testing.T) {
+	kept := conclavetest.ClusterOptions{Brokers: 1, BetweenTests: "clear", KeptTopics: []string{"pri*"}, QuietMs: conclavetest.Ptr(300)}
+	for range 2 {
+		t.Run("parent", func(t *testing.T) {
+			cluster := conclavetest.Start(t, kept)
+			must(cluster.Topic("prices").Send("tea"))
+			t.Run("subtest", func(t *testing.T) {
+				cluster.BeginTest(t)
+				start := time.Now()
+				if err := cluster.WaitForIdle(); err != nil || time.Since(start) < 300*time.Millisecond {
+					t.Fatal(err, time.Since(start))
+				}
+				if found := must(cluster.Topic("prices").Messages()); len(found) != 1 {
+					t.Fatal(found)
+				}
+			})
+		})
+	}
 }
 
 func TestAnIdleClusterGivesUpItsPort(t *testing.T) {

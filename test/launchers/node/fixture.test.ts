@@ -24,6 +24,13 @@ test('Vitest', () =>
 test("Node's own runner", () =>
   checkScenarios(['--test', '--test-reporter=spec', `${FOLDER}/in-node-test.js`], /pass 5\n. fail 1\n. cancelled 1\n/));
 
+test('kept topics outlast the clears, and are refused beside a reset', async () => {
+  const words = ['--test-reporter=spec', `${FOLDER}/kept-topics.js`];
+  const output = await runProgram(fileURLToPath(repositoryRoot), process.execPath, words).then(() => '', String);
+  assert.match(output, /pass 2\n/, output);
+  assert.match(output, 'a reset empties keptTopics too');
+});
+
 test('a drill breaks a test, whose helpers read the cluster of the drill', async () => {
   const words = [mainFile, 'drill', '--nodes=1', '--brokers=1', '--only=ack-lost:shop:orders/0', '--'];
   const command = [...words, process.execPath, '--test', `${FOLDER}/drilled.js`];

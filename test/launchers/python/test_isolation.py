@@ -3,6 +3,10 @@
 import subprocess
 import sys
 
+import pytest
+
+from conclave import ConclaveError, start_cluster
+
 CONFTEST = """
 import pytest
 
@@ -177,6 +181,39 @@ def test_finds_the_set_up(of_session, topics):
     assert topics == ["session"]
 """
 
+KEPT_TOPICS = """
+import threading, time
+import pytest
+from confluent_kafka import Producer
+
+@pytest.fixture(scope="module")
+def service(kafka_session_cluster):
+    kafka_session_cluster.topic("prices").send("tea")
+    producer = Producer({"bootstrap.servers": kafka_session_cluster.bootstrap_servers})
+    producer.produce("beats-1", "alive")
+    assert producer.flush(60) == 0
+    has_ended = threading.Event()
+
+    def beat():
+        while not has_ended.wait(0.02):
+            producer.produce("beats-1", "alive")
+
+    thread = threading.Thread(target=beat)
+    thread.start()
+    yield
+    has_ended.set()
+    thread.join()
+    producer.flush(60)
+
+@pytest.mark.parametrize("run", [1, 2])
+def test_kept(service, kafka_cluster, run):
+    start = time.monotonic()
+    kafka_cluster.wait_for_idle()
+    assert time.monotonic() - start >= 0.6
+    kafka_cluster.clear()
+    assert [message.value for message in kafka_cluster.topic("prices").messages()] == ["tea"]
+"""
+
 
 def run_suite(folder, options, *modules):
     (folder / "conftest.py").write_text(f"OPTIONS = {options!r}\n{CONFTEST}")
@@ -195,6 +232,16 @@ def test_set_up_lasts_for_its_scope_and_no_longer(tmp_path):
 def test_a_suite_that_overrides_kafka_cluster_decides_when_it_is_emptied(tmp_path):
     modules = [OWN_FIXTURE.replace("SCOPE", scope) for scope in ["session", "module"]]
     assert " 10 passed in " in run_suite(tmp_path, {}, *modules, OVERRIDES_IN_CLASSES)
+
+
+def test_reference_data_stays_and_nothing_waits_for_heartbeats(tmp_path):
+    options = {"between_tests": "clear", "kept_topics": ["prices", "beats-*"], "quiet_ms": 600}
+    assert " 2 passed in " in run_suite(tmp_path, options, KEPT_TOPICS)
+
+
+def test_kept_topics_are_refused_beside_a_reset():
+    with start_cluster(brokers=1, kept_topics=["a"]) as cluster, pytest.raises(ConclaveError, match="kept_topics"):
+        cluster.begin_test()
 
 
 def test_a_client_that_a_reset_cannot_carry_over_is_named_once(tmp_path):

@@ -368,6 +368,10 @@ class ClusterOptions(TypedDict, total=False):
     """With clear, a service can stay connected. Default: reset."""
     traces: str
     """A folder that gets the trace of each failed test. Default: CONCLAVE_TRACES, or none."""
+    quiet_ms: int
+    """For how long nothing must be written until the cluster is idle. Default: 100."""
+    kept_topics: Sequence[str]
+    """Topics that a clear and the waits leave alone; * stands for any text."""
 
 
 class WaitForHealthyOptions(TypedDict, total=False):
@@ -379,7 +383,9 @@ class WaitForHealthyOptions(TypedDict, total=False):
 
 class WaitForIdleOptions(TypedDict, total=False):
     quiet_ms: int
-    """For how long nothing must be written. Default: 100."""
+    """For how long nothing must be written. Default: the cluster's, or 100."""
+    kept_topics: Sequence[str]
+    """Topics that a clear and the waits leave alone; * stands for any text. Default: the cluster's, or none."""
     timeout_ms: int
     """How long the call may wait."""
 
@@ -388,7 +394,9 @@ class ClearOptions(TypedDict, total=False):
     idle_timeout_ms: int
     """First waits at most this long for work in flight. Default: 0."""
     quiet_ms: int
-    """For how long nothing must be written. Default: 100."""
+    """For how long nothing must be written. Default: the cluster's, or 100."""
+    kept_topics: Sequence[str]
+    """Topics that a clear and the waits leave alone; * stands for any text. Default: the cluster's, or none."""
     timeout_ms: int
     """How long the call may wait."""
 

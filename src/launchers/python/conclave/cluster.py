@@ -42,11 +42,13 @@ class KafkaCluster(ClusterCalls):
         launched: Mapping[str, Any],
         between_tests: str | None = None,
         traces: str | None = None,
+        has_kept_topics: bool = False,
     ) -> None:
         super().__init__(Client(launched["url"], launched["token"]))
         self._process = process
         self._is_given: bool = launched["isGiven"]
         self._between_tests = between_tests
+        self._has_kept_topics = has_kept_topics
         self._traces = Path(traces).absolute() if traces else None
         self.bootstrap_servers: str = launched["bootstrapServers"]
         """The addresses for a Kafka client, separated by commas."""
@@ -63,6 +65,9 @@ class KafkaCluster(ClusterCalls):
 
     def begin_test(self) -> list[str]:
         """Empties the cluster as the option between_tests says, and returns notes for the user."""
+        if self._has_kept_topics and self._between_tests != "clear":
+            advice = 'set "between_tests": "clear", or give them to wait_for_idle()'
+            raise ConclaveError(f"the reset before each test empties kept_topics too: {advice}", "InvalidArgument")
         return self._begin(self._between_tests or "reset")
 
     def report_test(self, name: str = "test") -> list[str]:
@@ -117,7 +122,7 @@ def start_cluster(**options: Unpack[ClusterOptions]) -> KafkaCluster:
     """Starts a cluster, or borrows that of conclave run or drill, and returns once clients can use it."""
     process, launched = launch(to_json(options))
     traces = options.get("traces") or os.environ.get("CONCLAVE_TRACES")
-    cluster = KafkaCluster(process, launched, options.get("between_tests"), traces)
+    cluster = KafkaCluster(process, launched, options.get("between_tests"), traces, bool(options.get("kept_topics")))
     running.append(cluster)
     for observer in observers:
         observer.started(cluster)

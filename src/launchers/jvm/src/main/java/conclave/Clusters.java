@@ -63,6 +63,10 @@ final class Clusters {
       String problem = "reset = false leaves the cluster as it is between tests: remove either that or betweenTests";
       throw new ConclaveException("InvalidArgument", problem, null);
     }
+    if (test.reset() && test.betweenTests().equals("reset") && test.keptTopics().length > 0) {
+      String advice = "set betweenTests = \"clear\", or give them to waitForIdle";
+      throw new ConclaveException("InvalidArgument", "a reset empties keptTopics too: " + advice, null);
+    }
     String[] words = flagsOf(test, resolve);
     // The new class borrows the cluster of conclave run or drill next.
     end(known -> known.cluster.isGiven() && !known.belongsToSpring() && isOnlyUsedOn(known, Thread.currentThread()));
@@ -113,6 +117,8 @@ final class Clusters {
     if (test.schemaRegistry()) words.add("--schema-registry");
     if (!test.schemas().isEmpty()) words.add("--schemas=" + resolve.apply(test.schemas()));
     for (String topic : test.topics()) words.add("--topic=" + resolve.apply(topic));
+    if (test.quietMs() != -1) words.add("--quiet-for=" + test.quietMs() + "ms");
+    for (String topic : test.keptTopics()) words.add("--kept-topic=" + resolve.apply(topic));
     Stream.of(test.brokerProperties()).map(resolve).filter(line -> !line.isBlank())
         .forEach(line -> words.add("--set=" + line));
     words.addAll(List.of(test.arguments()));

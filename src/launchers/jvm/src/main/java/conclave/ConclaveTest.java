@@ -45,6 +45,15 @@ public @interface ConclaveTest {
    */
   String betweenTests() default "reset";
 
+  /** For how long nothing must be written before a clear, or until waitForIdle returns. Default: 100. */
+  int quietMs() default -1;
+
+  /**
+   * Topics that a clear and the waits leave alone, such as reference data or heartbeats. In a name, * stands for any
+   * text. Without Spring, their messages end with the class.
+   */
+  String[] keptTopics() default {};
+
   /** A folder that gets the trace of each failed test. Default: the variable CONCLAVE_TRACES, or else no trace. */
   String traces() default "";
 

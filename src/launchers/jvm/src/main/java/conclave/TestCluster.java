@@ -48,6 +48,10 @@ final class TestCluster {
       spring.awaitPositions();
       cluster.setBaseline();
     }
+    if (test.reset() && !belongsToSpring() && hasHadClass && scopeIds.isEmpty() && test.keptTopics().length > 0) {
+      // Their messages belong to the class that has had the cluster before.
+      cluster.clear(options -> options.keptTopics());
+    }
     mayLackPositions = hasHadClass;
     hasHadClass = true;
     if (test.reset()) scopeIds.put(owner, Json.pick(Long.class, cluster.call("POST /v1/scopes", Map.of()), "id"));

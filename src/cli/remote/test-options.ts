@@ -1,0 +1,26 @@
+/** The flags that `clear`, `wait-for-idle` and `launch` share. */
+import { Option } from 'commander';
+import type { TestOptions } from '../../index.js';
+import { parseDuration } from '../options.js';
+import { repeatable } from './verbs.js';
+
+export interface ParsedTestOptions {
+  quietFor?: number;
+  keptTopic?: string[];
+}
+
+export function quietOption(): Option {
+  return new Option('--quiet-for <duration>', 'for how long nothing must be written (default: 100ms)').argParser(
+    (text) => (/^0(ms)?$/.test(text) ? 0 : parseDuration(text)),
+  );
+}
+
+export function keptTopicOption(): Option {
+  return new Option('--kept-topic <name>', 'leave this topic alone; * stands for any text; repeatable').argParser(
+    repeatable(String),
+  );
+}
+
+export function testOptionsIn({ quietFor, keptTopic }: ParsedTestOptions): TestOptions {
+  return { ...(quietFor !== undefined && { quietMs: quietFor }), ...(keptTopic && { keptTopics: keptTopic }) };
+}
