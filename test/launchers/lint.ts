@@ -25,7 +25,8 @@ const linters: Readonly<Record<string, () => Promise<unknown>>> = {
   async go() {
     const { stdout } = await run('.', 'gofmt', '-d', 'src', 'test');
     if (stdout !== '') throw new Error(stdout);
-    for (const module of ['src/launchers/go', 'test/launchers/go']) await run(module, 'go', 'vet', '.');
+    for (const module of ['src/launchers/go', 'test/launchers/go', 'test/launchers/runners/go'])
+      await run(module, 'go', 'vet', '.');
   },
   mvn() {
     const flags = ['--batch-mode', '--quiet', '-Dmaven.compiler.failOnWarning', `-Doutput=${scratch}`];

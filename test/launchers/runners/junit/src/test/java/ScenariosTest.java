@@ -41,14 +41,23 @@ class ScenariosTest {
     static final Scenario S = new Scenario("set-up");
     @BeforeAll static void setUp() { S.leave("prepared"); }
     @AfterAll static void tearDown() { S.look("teardown"); }
-    @Test void first() { S.look("first"); S.leave("left"); }
-    @Test void next() { S.look("next"); S.leave("left"); }
+    @Test void first() {
+      S.look("first");
+      S.leave("left");
+    }
+    @Test void next() {
+      S.look("next");
+      S.leave("left");
+    }
   }
 
   @Nested class HooksOfEachTest {
     static final Scenario S = new Scenario("hooks-of-each-test");
     @BeforeEach void before() { S.leave("own"); }
-    @AfterEach void after() { S.look("after"); S.leave("late"); }
+    @AfterEach void after() {
+      S.look("after");
+      S.leave("late");
+    }
     @Test void first() { S.look("first"); }
     @Test void next() { S.look("next"); }
   }
@@ -68,7 +77,10 @@ class ScenariosTest {
   @Nested class AutomaticFixture {
     static final Scenario S = new Scenario("automatic-fixture");
     AutomaticFixture() { S.leave("own"); }
-    @AfterEach void after() { S.look("after"); S.leave("late"); }
+    @AfterEach void after() {
+      S.look("after");
+      S.leave("late");
+    }
     @Disabled @Test void disabled() {}
     @Test void first() { S.look("first"); }
     @Test void next() { S.look("next"); }
@@ -77,14 +89,23 @@ class ScenariosTest {
   @Nested class CleanUpOfTest {
     static final Scenario S = new Scenario("clean-up-of-test");
     @AutoClose AutoCloseable cleanUp = () -> {};
-    @Test void first() { S.leave("own"); cleanUp = () -> { S.look("clean-up"); S.leave("late"); }; }
+    @Test void first() {
+      S.leave("own");
+      cleanUp = () -> {
+        S.look("clean-up");
+        S.leave("late");
+      };
+    }
     @Test void next() { S.look("next"); }
   }
 
   @Nested class SetUpThrows {
     static final Scenario S = new Scenario("set-up-throws");
     @Nested class First {
-      @BeforeAll static void setUp() { S.leave("left"); fail("on purpose"); }
+      @BeforeAll static void setUp() {
+        S.leave("left");
+        fail("on purpose");
+      }
       @Test void neverRuns() {}
     }
     @Nested class Next {
@@ -95,11 +116,17 @@ class ScenariosTest {
   @Nested class HookBeforeThrows {
     static final Scenario S = new Scenario("hook-before-throws");
     @Nested class First {
-      @BeforeEach void before() { S.leave("left"); fail("on purpose"); }
+      @BeforeEach void before() {
+        S.leave("left");
+        fail("on purpose");
+      }
       @Test void neverRuns() {}
     }
     @Nested class FirstInConstructor {
-      FirstInConstructor() { S.leave("left"); fail("on purpose"); }
+      FirstInConstructor() {
+        S.leave("left");
+        fail("on purpose");
+      }
       @Test void neverRuns() {}
     }
     @Nested class Next {
@@ -123,7 +150,10 @@ class ScenariosTest {
   @Nested class TeardownLeaves {
     static final Scenario S = new Scenario("teardown-leaves");
     @Nested class First {
-      @AfterAll static void tearDown() { S.leave("late"); fail("on purpose"); }
+      @AfterAll static void tearDown() {
+        S.leave("late");
+        fail("on purpose");
+      }
       @Test void passes() {}
     }
     @Nested class Next {
@@ -146,8 +176,15 @@ class ScenariosTest {
 
   @Nested class Skip {
     static final Scenario S = new Scenario("skip");
-    @Test void first() { S.leave("left"); Assumptions.abort(); }
-    @Test void next() { S.look("next"); S.leave("left"); Assumptions.abort(); }
+    @Test void first() {
+      S.leave("left");
+      Assumptions.abort();
+    }
+    @Test void next() {
+      S.look("next");
+      S.leave("left");
+      Assumptions.abort();
+    }
     @Nested class Later {
       @Test void later() { S.look("later"); }
     }
@@ -206,7 +243,10 @@ class ScenariosTest {
         S.look("slower");
       }
       /** These run one after the other, beside the first. */
-      @Test void second() throws Exception { SLOWER_HAS_SENT.await(); S.leave("own"); }
+      @Test void second() throws Exception {
+        SLOWER_HAS_SENT.await();
+        S.leave("own");
+      }
       @Test void secondHasEnded() { FASTER_HAS_ENDED.countDown(); }
     }
     @Nested class Next {
