@@ -37,6 +37,16 @@ export const TABLE: Readonly<Record<string, Scenario>> = {
     sees: { first: OWN, next: OWN, after: OWN },
     absent: ['jest', 'node-test', 'go'],
   },
+  'hooks-outside': {
+    story: 'A group has its own cluster. The group around it leaves "own" before each test, and looks after each.',
+    sees: { first: OWN, next: OWN, after: OWN },
+    absent: OUTSIDE_NODE,
+  },
+  'fixture-of-file': {
+    story: 'A fixture of the whole file, which the first test needs, leaves "prepared". The second test looks.',
+    sees: { next: PREPARED },
+    absent: ['jest', 'node-test', ...OUTSIDE_NODE],
+  },
   'clean-up-of-test': {
     story: 'A test leaves "own", and a clean-up that it or its hook has registered looks, and leaves "late".',
     sees: { 'clean-up': OWN, next: EMPTY },
@@ -99,6 +109,11 @@ export const TABLE: Readonly<Record<string, Scenario>> = {
     story: 'Between ordinary tests, two run at once. Both leave "own", and one looks after the other has ended.',
     sees: { slower: 'own | own own', next: EMPTY },
     absent: ['pytest'],
+  },
+  'concurrent-groups': {
+    story: 'Two groups run at once. A set-up leaves "prepared" before the other group ends. Its second test looks.',
+    sees: { next: PREPARED },
+    absent: ['jest', ...OUTSIDE_NODE],
   },
   'same-name': {
     story: 'Two adjacent groups have one name. The set-up of the second leaves "prepared", and its two tests look.',

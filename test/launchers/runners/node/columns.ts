@@ -1,0 +1,45 @@
+/** Runs the scenarios of this folder in a project that has Conclave and one of Node's runners. */
+import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { installWithNpm } from '../../../support/downloads.js';
+import { inRepository } from '../../programs.js';
+import { checkColumn } from '../column.js';
+
+const TIMEOUT_MS = 60_000;
+
+function writeProject(folder: string, packages: Readonly<Record<string, string>> = {}): void {
+  cpSync(inRepository('test/launchers/runners/node'), folder, { recursive: true });
+  writeFileSync(join(folder, 'package.json'), '{}');
+  mkdirSync(join(folder, 'node_modules'));
+  const all = { conclave: inRepository('.'), kafkajs: inRepository('node_modules/kafkajs'), ...packages };
+  for (const [name, path] of Object.entries(all)) symlinkSync(path, join(folder, 'node_modules', name));
+}
+
+/** `hooks`: its `sequence.hooks`. Without packages to install, it is the project's own Vitest. */
+export function checkVitest(hooks: string, ...packages: string[]): Promise<void> {
+  return checkColumn('vitest', async (run, folder) => {
+    const home = packages.length === 0 ? inRepository('.') : await installWithNpm(...packages);
+    writeProject(folder, { vitest: join(home, 'node_modules/vitest') });
+    // Vitest would transform a linked package, unlike an installed one.
+    const server = "{ deps: { external: [/\\/dist\\//, /\\.cjs$/] } }";
+    const settings = `include: ['in-vitest.mjs'], testTimeout: ${TIMEOUT_MS}, hookTimeout: ${TIMEOUT_MS}`;
+    writeFileSync(join(folder, 'vitest.config.mjs'), `export default { test: { ${settings}, server: ${server} } };`);
+    await run(folder, [process.execPath, 'node_modules/vitest/vitest.mjs', 'run', `--sequence.hooks=${hooks}`]);
+  });
+}
+
+export function checkJest(version: string): Promise<void> {
+  return checkColumn('jest', async (run, folder) => {
+    const jest = join(await installWithNpm(`jest@${version}`), 'node_modules/jest/bin/jest.js');
+    writeProject(folder);
+    const settings = ['--testMatch=**/in-jest.cjs', '--transform={}', `--testTimeout=${TIMEOUT_MS}`];
+    await run(folder, [process.execPath, jest, ...settings]);
+  });
+}
+
+export function checkNodeTest(node: string): Promise<void> {
+  return checkColumn('node-test', async (run, folder) => {
+    writeProject(folder);
+    await run(folder, [node, '--test-reporter=spec', 'in-node-test.mjs']);
+  });
+}
