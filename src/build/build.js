@@ -53,8 +53,11 @@ const library = {
     const launcher = (name) => `dist/src/launchers/node/${name}.js`;
     const launchers = ['jest', 'node-test', 'testcontainers'].map(launcher);
     const entries = ['dist/src/index.js', 'dist/src/simulation/testing.js', ...launchers];
-    const bundled = await bundleLibrary([...entries, launcher('fixture')], 'dist/src/cli/command.js');
-    // Only an ES module can import Vitest. In its new place, this one finds the bundled fixture.
+    const bundled = await bundleLibrary(
+      [...entries, launcher('fixture'), launcher('vitest-fixtures')],
+      'dist/src/cli/command.js',
+    );
+    // Only an ES module can import Vitest. In its new place, this one finds the bundles that it imports.
     const vitest = fs.readFileSync(launcher('vitest'), 'utf8').replace(/^\/\/# sourceMappingURL=.*/m, '');
     fs.writeFileSync('dist/library/vitest.js', vitest);
     return [...bundled, launcher('vitest'), ...copyTypes(entries, 'dist/commonjs')];

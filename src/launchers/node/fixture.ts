@@ -1,13 +1,11 @@
-/**
- * The life of a cluster among the tests of a file, whichever runner calls the hooks. The cluster is emptied after each
- * test, so whatever is new when a suite begins comes from a `beforeAll`, and joins the baseline.
- */
+/** The life of a cluster among the tests of a file, whichever runner calls the hooks. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Acquired } from '../../cli/launch/acquire.js';
 import { ClusterError, invalid, messageOf } from '../../errors/errors.js';
 import { blameCallerOf } from './caller-stack.js';
 import { Client } from './client.js';
+import { Isolation, type Hooks } from './isolation.js';
 import { launchHere } from './launch.js';
 import { TestCluster, type StartingCluster, type TestClusterOptions } from './test-cluster.js';
 
@@ -27,14 +25,15 @@ export class Fixture {
   #acquiring: Promise<Acquired> | null = null;
   #acquired: Acquired | null = null;
   #formerVariables: NodeJS.ProcessEnv = {};
-  /** More than one: subtests, or concurrent tests. They share what is in the cluster. */
-  readonly #running = new Set<object>();
+  readonly #isolation = new Isolation({
+    start: () => this.#acquire(),
+    empty: () => this.#mark(this.#options.betweenTests ?? 'clear'),
+    watchChanges: (hooks) => this.#watchChanges(hooks),
+  });
+  /** The beginning of each running test. More than one: subtests, or concurrent tests. */
+  readonly #running = new Map<object, Promise<void>>();
   /** The names of those that `conclave run` or `drill` knows to be running. */
   readonly #announced = new Map<object, string>();
-  /** The last step between tests. */
-  #step: Promise<void> = Promise.resolve();
-  #suite: unknown = null;
-  #isEmpty = false;
 
   /** `entry`: the function that the test file has called. */
   constructor(options: TestClusterOptions, entry: () => unknown) {
@@ -58,15 +57,32 @@ export class Fixture {
     await this.#acquire();
   }
 
-  /** `suite`: anything that is the same for the tests of one `describe`. */
-  async beginTest(test: object, name: string, suite: unknown, timeoutMs: number): Promise<void> {
-    this.#client.longestWaitMs = timeoutMs > 0 ? timeoutMs * (1 - SPARE_SHARE) : Infinity;
-    if (this.#running.size === 0) this.#step = this.#step.catch(() => undefined).then(() => this.#prepare(suite));
-    this.#running.add(test);
-    await this.#step;
-    if (this.#acquired?.launched.isGiven !== true || !this.#running.has(test)) return;
-    this.#announced.set(test, name);
-    await this.#announce({ name });
+  /** Call it before the `beforeAll` or the `afterAll` hooks of a group. It never rejects. */
+  beginHooks(token: object, hooks: Hooks): Promise<void> {
+    return this.#isolation.beginHooks(token, hooks);
+  }
+
+  endHooks(token: object): Promise<void> {
+    return this.#isolation.endHooks(token);
+  }
+
+  /** What changes before the next test joins the baseline, although no hooks are announced. */
+  expectSetUp(): Promise<void> {
+    return this.#isolation.expectSetUp();
+  }
+
+  /** `group`: anything that is the same for the tests of one `describe`. A second call gets the result of the first. */
+  beginTest(test: object, name: string, group: unknown, timeoutMs: number): Promise<void> {
+    const begin = async (): Promise<void> => {
+      this.#client.longestWaitMs = timeoutMs > 0 ? timeoutMs * (1 - SPARE_SHARE) : Infinity;
+      await this.#isolation.beginTest(test, group);
+      if (this.#acquired?.launched.isGiven !== true || !this.#running.has(test)) return;
+      this.#announced.set(test, name);
+      await this.#announce({ name });
+    };
+    const begun = this.#running.get(test) ?? begin();
+    this.#running.set(test, begun);
+    return begun;
   }
 
   /** The lines to show with a failed test. It never rejects, since that would hide the test's own error. */
@@ -83,16 +99,14 @@ export class Fixture {
 
   /** Call it after the test's own teardown. */
   async endTest(test: object): Promise<void> {
-    const forgotten = this.forgetTest(test);
-    if (this.#running.size > 0 || this.#acquired === null || this.#isEmpty) return forgotten;
-    // If it fails, the next test tries again, and fails with the reason.
-    this.#step = forgotten.then(() => this.#empty()).catch(() => undefined);
-    await this.#step;
+    await this.forgetTest(test);
+    await this.#isolation.emptyIfIdle();
   }
 
   /** For a test whose hooks may be skipped. */
   async forgetTest(test: object): Promise<void> {
     this.#running.delete(test);
+    this.#isolation.forgetTest(test);
     if (this.#running.size === 0) this.#client.longestWaitMs = Infinity;
     const name = this.#announced.get(test);
     this.#announced.delete(test);
@@ -122,25 +136,24 @@ export class Fixture {
     const acquired = await launchHere(options);
     this.#formerVariables = setVariables(acquired.launched.variables);
     this.#acquired = acquired;
+    const client = new Client(() => Promise.resolve(acquired.launched));
     // A failed `beforeAll` gets a report too.
-    await this.#mark('keep', new Client(() => Promise.resolve(acquired.launched)));
+    await this.#mark('keep', client);
+    this.#isolation.noteStart(await this.#watchChanges('set-up', client));
     return acquired;
   }
 
-  async #prepare(suite: unknown): Promise<void> {
-    const { betweenTests = 'clear' } = this.#options;
-    const isNewSuite = suite !== this.#suite;
-    const isReady = this.#isEmpty && !isNewSuite;
-    this.#isEmpty = false;
-    if (isReady) return;
-    if (isNewSuite && betweenTests !== 'keep') await this.cluster.setBaseline();
-    this.#suite = suite;
-    await this.#mark(betweenTests);
-  }
-
-  async #empty(): Promise<void> {
-    await this.#mark(this.#options.betweenTests ?? 'clear');
-    this.#isEmpty = true;
+  /** Resolves with the function that adds to the baseline what has changed since. */
+  async #watchChanges(hooks: Hooks, client = this.#client): Promise<() => Promise<void>> {
+    if (this.#options.betweenTests === 'keep') return () => Promise.resolve();
+    const begun = await client.call<{ id: number }>('POST /v1/set-ups', [], {}).catch(() => null);
+    const end = async (): Promise<void> => {
+      if (begun !== null)
+        await client.call('POST /v1/set-ups/{}/end', [begun.id], { isTeardown: hooks === 'teardown' });
+      // An older command lacks the route.
+      else if (hooks === 'set-up') await this.cluster.setBaseline();
+    };
+    return hooks === 'set-up' ? end : () => end().catch(() => undefined);
   }
 
   /** The report and the trace begin here. */

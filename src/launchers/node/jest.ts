@@ -1,73 +1,89 @@
-/** `conclave/jest`. Jest tells a hook nothing about its test, so this reads the state of its runner, jest-circus. */
+/** `conclave/jest`. Jest runs hooks in the order of their declaration, so this puts ours around those of the file. */
 import { relative } from 'node:path';
-import { invalid } from '../../errors/errors.js';
 import { Fixture, HOOK_TIMEOUT_MS } from './fixture.js';
+import { encloseConcurrentTests } from './jest-concurrent.js';
+import { blocksIn, findState, hookOf, type Block, type CircusState, type Hook, type Work } from './jest-state.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
 
 export type { TestCluster, TestClusterOptions };
 
-type Work = () => Promise<void>;
-type HookName = 'beforeAll' | 'beforeEach' | 'afterEach' | 'afterAll';
-type Globals = Record<HookName, (work: Work, timeoutMs: number) => void> & {
+type Globals = Record<'beforeAll' | 'afterEach' | 'afterAll', (work: Work, timeoutMs: number) => void> & {
   readonly expect: { getState(): { currentTestName?: string; testPath?: string } };
 };
 
-interface Block {
-  readonly hooks: { readonly fn: unknown }[];
-}
-
-interface CircusState {
-  readonly currentDescribeBlock: Block;
-  readonly currentlyRunningTest: { readonly parent: Block; readonly timeout?: number; errors: unknown[] } | null;
-  readonly testTimeout: number;
-}
+const globals = globalThis as unknown as Globals;
 
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */
 export function testCluster(options: TestClusterOptions = {}): StartingCluster {
   const state = findState();
-  const jest = globalThis as unknown as Globals;
+  const { currentDescribeBlock: own, rootDescribeBlock: root } = state;
   const fixture = new Fixture(options, testCluster);
-  // The hooks of concurrent tests cannot tell them apart, so they only count them.
-  const running: object[] = [];
-  const nameOfTest = (): string => {
-    const { testPath = '', currentTestName = '' } = jest.expect.getState();
-    return `${relative('.', testPath)} ${currentTestName}`;
-  };
-  const begin: Work = () => {
-    const test = state.currentlyRunningTest;
-    const token = {};
-    running.push(token);
-    return fixture.beginTest(token, nameOfTest(), test?.parent, test?.timeout ?? state.testTimeout);
-  };
   const explain: Work = async () => {
     const test = state.currentlyRunningTest;
     if (test === null || test.errors.length === 0) return;
-    const report = (await fixture.explain(nameOfTest())).join('\n');
+    const report = (await fixture.explain(nameOf())).join('\n');
     if (report !== '') test.errors.push({ message: report, stack: report });
   };
-  const end: Work = () => fixture.endTest(running.pop() ?? {});
-  jest.beforeAll(() => fixture.start(), HOOK_TIMEOUT_MS);
-  jest.beforeEach(begin, HOOK_TIMEOUT_MS);
-  jest.afterEach(explain, HOOK_TIMEOUT_MS);
-  jest.afterEach(end, HOOK_TIMEOUT_MS);
-  jest.afterAll(() => fixture.stop(), HOOK_TIMEOUT_MS);
-  insertLaterHooksBefore(end, state.currentDescribeBlock);
+  let waits: Hook[] = [];
+  let leaveTests = (): void => undefined;
+  // All hooks are declared when the first one runs.
+  const arrange: Work = () => {
+    for (const block of blocksIn(own).slice(1)) encloseHooks(fixture, block);
+    waits = encloseConcurrentTests(fixture, own, state, (test) => nameOf(test.name));
+    return Promise.resolve();
+  };
+  const start: Work = () => {
+    leaveTests = encloseTests(fixture, state, waits);
+    return fixture.start();
+  };
+  const stop: Work = () => {
+    leaveTests();
+    return fixture.stop();
+  };
+  root.hooks.unshift(hookOf(root, 'beforeAll', arrange));
+  globals.beforeAll(start, HOOK_TIMEOUT_MS);
+  globals.afterEach(explain, HOOK_TIMEOUT_MS);
+  globals.afterAll(stop, HOOK_TIMEOUT_MS);
+  insertLaterHooksBefore(stop, own);
   return fixture.cluster;
 }
 
-function findState(): CircusState {
-  const key = Object.getOwnPropertySymbols(globalThis).find(({ description }) => description === 'JEST_STATE_SYMBOL');
-  if (key !== undefined && 'beforeAll' in globalThis) return Reflect.get(globalThis, key) as CircusState;
-  throw invalid(
-    "conclave/jest needs Jest's default runner and its globals; there are also conclave/vitest and conclave/node-test",
-  );
+function nameOf(test = globals.expect.getState().currentTestName ?? ''): string {
+  return `${relative('.', globals.expect.getState().testPath ?? '')} ${test}`;
 }
 
-/** Jest runs the hooks in their order, and the file's own teardown still needs the cluster. */
+/** The hooks of outer blocks belong to a test too, so ours go to the outermost. Returns a way to remove them. */
+function encloseTests(fixture: Fixture, state: CircusState, waits: readonly Hook[]): () => void {
+  const { rootDescribeBlock: root } = state;
+  // The hooks of concurrent tests cannot tell them apart, so they only count them.
+  const running: object[] = [];
+  const begin = hookOf(root, 'beforeEach', () => {
+    const test = state.currentlyRunningTest;
+    const token = {};
+    running.push(token);
+    return fixture.beginTest(token, nameOf(), test?.parent, test?.timeout ?? state.testTimeout);
+  });
+  const end = hookOf(root, 'afterEach', async () => {
+    const token = running.pop();
+    if (token !== undefined) await fixture.endTest(token);
+  });
+  root.hooks = [...waits, begin, ...root.hooks, end];
+  return () => (root.hooks = root.hooks.filter((hook) => ![...waits, begin, end].includes(hook)));
+}
+
+/** The file's own teardown still needs the cluster. */
 function insertLaterHooksBefore(work: Work, { hooks }: Block): void {
   hooks.push = (...later) => {
     const at = hooks.findIndex(({ fn }) => fn === work);
     hooks.splice(at, 0, ...later);
     return hooks.length;
   };
+}
+
+function encloseHooks(fixture: Fixture, block: Block): void {
+  for (const type of ['beforeAll', 'afterAll'] as const) {
+    if (!block.hooks.some((hook) => hook.type === type)) continue;
+    const begin = hookOf(block, type, () => fixture.beginHooks(block, type === 'beforeAll' ? 'set-up' : 'teardown'));
+    block.hooks = [begin, ...block.hooks, hookOf(block, type, () => fixture.endHooks(block))];
+  }
 }

@@ -3,6 +3,7 @@ import { AsyncResource } from 'node:async_hooks';
 import { relative } from 'node:path';
 import { after, afterEach, before, beforeEach, type TestContext } from 'node:test';
 import { Fixture } from './fixture.js';
+import { groupOfRunningHook, isInside, watchHooks, type Group } from './node-test-state.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
 
 export type { TestCluster, TestClusterOptions };
@@ -12,24 +13,66 @@ type Test = TestContext & { readonly passed: boolean };
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */
 export function testCluster(options: TestClusterOptions = {}): StartingCluster {
   const fixture = new Fixture(options, testCluster);
+  let own: Group | null = null;
   // Hooks run in their order, and the file's own `after` still needs the cluster. So the first test adds ours.
-  const addStop = AsyncResource.bind(() => after(() => fixture.stop()));
-  let hasBegun = false;
-  before(() => fixture.start());
-  beforeEach((context) => {
+  let addStop: (() => void) | null = AsyncResource.bind(() => after(() => fixture.stop()));
+  const begin = (context: unknown): Promise<void> => {
     const test = context as Test;
-    if (!hasBegun) addStop();
-    hasBegun = true;
+    addStop?.();
+    addStop = null;
+    // The hooks after a test do not run if one of them throws, or before Node 24 if the test skips itself.
     test.signal.addEventListener('abort', () => void fixture.forgetTest(test));
     return fixture.beginTest(test, nameOf(test), test.fullName.slice(0, -test.name.length), Infinity);
+  };
+  before(() => {
+    own = groupOfRunningHook();
+    if (own !== null) {
+      addStop = null;
+      encloseHooks(fixture, own, begin);
+    }
+    return fixture.start();
   });
+  beforeEach(begin);
   afterEach(async (context) => {
     const test = context as Test;
-    test.after(() => fixture.endTest(test));
+    test.after(async () => {
+      await fixture.endTest(test);
+      if (own === null || (test.fullName === test.name && mayDeclareMore(own))) await fixture.expectSetUp();
+    });
     if (test.passed) return;
     for (const line of await fixture.explain(nameOf(test))) test.diagnostic(line);
   });
+  // Node looks for the hooks of a file's end only if there is one.
+  after(() => undefined);
   return fixture.cluster;
+}
+
+/** `begin` is our `beforeEach`, which must run before those that were declared earlier or further out. */
+function encloseHooks(fixture: Fixture, own: Group, begin: (context: unknown) => Promise<void>): void {
+  const prepared = new WeakSet<Group>();
+  const around = async (group: Group, hooks: 'set-up' | 'teardown', run: () => Promise<void>): Promise<void> => {
+    await fixture.beginHooks(group, hooks);
+    await run().finally(() => fixture.endHooks(group));
+  };
+  const unwatch = watchHooks(own, async (group, kind, context, run) => {
+    if (kind === 'beforeEach' && group.hooks.beforeEach.some(({ fn }) => fn === begin))
+      return begin(context).then(run, run);
+    if (kind === 'after' && group === own) return run().finally(() => fixture.stop().finally(unwatch));
+    if (!isInside(group, own)) return run();
+    // Each child of a suite asks for its `before` again.
+    if (kind === 'before' && group.hooks.before.length > 0 && !prepared.has(group)) {
+      prepared.add(group);
+      return around(group, 'set-up', run);
+    }
+    if (kind !== 'after') return run();
+    await (group.hooks.after.length > 0 ? around(group, 'teardown', run) : run());
+    if (group.parent === own && mayDeclareMore(own)) await fixture.expectSetUp();
+  });
+}
+
+/** A file that awaits its tests can prepare more between them. Its `before` then runs at once. */
+function mayDeclareMore({ parent, subtests }: Group): boolean {
+  return parent === null && subtests.at(-1)?.startTime !== null;
 }
 
 function nameOf(test: Test): string {

@@ -1,26 +1,170 @@
-/** `conclave/vitest`. Vitest cannot be required, so the build copies this file beside the bundled fixture. */
-import { afterAll, beforeAll, beforeEach } from 'vitest';
+/**
+ * `conclave/vitest`. Fixtures and returned clean-ups run outside of hooks, and a setting changes the order of hooks. So
+ * this listens to Vitest's runner. Vitest cannot be required, so the build copies this file beside the bundles.
+ */
+import * as vitest from 'vitest';
 import { Fixture, HOOK_TIMEOUT_MS } from './fixture.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
+import { watchScopedFixtures, type Collector } from './vitest-fixtures.js';
 
 export type { TestCluster, TestClusterOptions };
+
+type Suite = vitest.RunnerTestSuite;
+type Test = vitest.RunnerTestCase & { onFinished?: Hook[]; result?: { pending?: boolean } };
+type Hook = (...given: unknown[]) => unknown;
+
+interface Runner extends Record<'onBeforeRunSuite' | 'onAfterRunSuite', (suite: Suite) => unknown>, TestEvents {
+  readonly config: { readonly sequence: { readonly hooks: string } };
+}
+
+type TestEvents = Record<'onBeforeRunTask' | 'onBeforeTryTask' | 'onAfterRunTask', (test: Test) => unknown>;
+
+interface Internals {
+  readonly prototype: Runner;
+  readonly getCurrentSuite: () => Collector & { on(kind: 'beforeAll', hook: Hook): void };
+  readonly getSuiteHooks: (suite: Suite) => { beforeAll: Hook[]; afterAll: Hook[]; aroundAll?: Hook[] };
+}
+
+const { prototype, getCurrentSuite, getSuiteHooks } = await loadInternals();
+/** By the hook that marks the suite of each. */
+const declared = new WeakMap<Hook, Fixture>();
+/** By the suite that has declared them, while it runs. */
+const running = new Map<Suite, Fixture[]>();
+const heard = new WeakSet<Runner>();
+
+listen(prototype, 'onBeforeRunSuite', beginSuite);
 
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */
 export function testCluster(options: TestClusterOptions = {}): StartingCluster {
   const fixture = new Fixture(options, testCluster);
-  beforeAll(() => fixture.start(), HOOK_TIMEOUT_MS);
-  beforeEach(async ({ task, onTestFinished }) => {
-    const name = `${task.file.name} ${task.suite?.name ?? ''} ${task.name}`;
-    onTestFinished(async () => {
-      if (task.result?.state === 'fail') {
-        const report = (await fixture.explain(name)).join('\n');
-        // Vitest prints the name before the message.
-        task.result.errors?.push({ name: 'Conclave', message: report.replace(/^Conclave: /, ''), stack: report });
-      }
-      await fixture.endTest(task);
-    }, HOOK_TIMEOUT_MS);
-    await fixture.beginTest(task, name.replace('  ', ' '), task.suite ?? task.file, task.timeout);
+  // A custom runner may not extend Vitest's. These hooks then have to do.
+  const isHeard = (): boolean => allRunning().includes(fixture);
+  const marker: Hook = () => undefined;
+  declared.set(marker, fixture);
+  getCurrentSuite().on('beforeAll', marker);
+  watchScopedFixtures(getCurrentSuite(), allRunning);
+  vitest.beforeAll(() => fixture.start(), HOOK_TIMEOUT_MS);
+  vitest.beforeEach(async ({ task, onTestFinished }) => {
+    if (!isHeard())
+      onTestFinished(() => finish(fixture, task, true).then(() => fixture.expectSetUp()), HOOK_TIMEOUT_MS);
+    await begin(fixture, task);
   }, HOOK_TIMEOUT_MS);
-  afterAll(() => fixture.stop(), HOOK_TIMEOUT_MS);
+  vitest.afterAll(() => (isHeard() ? undefined : fixture.stop()), HOOK_TIMEOUT_MS);
   return fixture.cluster;
+}
+
+/** Vitest 4.1 has moved them, and warns about their former places. */
+async function loadInternals(): Promise<Internals> {
+  const { TestRunner } = vitest as unknown as { TestRunner?: Internals };
+  if (TestRunner !== undefined) return TestRunner;
+  const load = (name: string): Promise<unknown> => import(/* @vite-ignore */ name);
+  const runners = (await load('vitest/runners')) as { VitestTestRunner: Internals };
+  const suites = (await load('vitest/suite')) as Internals & { getHooks: Internals['getSuiteHooks'] };
+  return {
+    prototype: runners.VitestTestRunner.prototype,
+    getCurrentSuite: suites.getCurrentSuite,
+    getSuiteHooks: suites.getHooks,
+  };
+}
+
+/** The listener runs after the runner's own method, and must not reject. */
+function listen<Event extends Exclude<keyof Runner, 'config'>>(
+  runner: Runner,
+  event: Event,
+  listener: (task: Parameters<Runner[Event]>[0], runner: Runner) => Promise<unknown>,
+): void {
+  const former = runner[event] as Hook;
+  runner[event] = async function (this: Runner, ...given: Parameters<Runner[Event]>) {
+    await former.apply(this, given);
+    await listener(given[0], this);
+  } as Hook;
+}
+
+function allRunning(): Fixture[] {
+  return [...running.values()].flat();
+}
+
+function fixturesAround(task: Suite | Test): Fixture[] {
+  const parent = task.suite ?? task.file;
+  return parent === task ? [] : [...fixturesAround(parent), ...(running.get(parent) ?? [])];
+}
+
+/** A failure shows in the hooks of `testCluster`, which make the same calls. */
+async function forEach(fixtures: readonly Fixture[], work: (fixture: Fixture) => Promise<void>): Promise<void> {
+  for (const fixture of fixtures) await work(fixture).catch(() => undefined);
+}
+
+function willRun({ mode, result }: Suite | Test): boolean {
+  return (mode === 'run' || mode === 'queued') && result?.state !== 'fail';
+}
+
+async function beginSuite(suite: Suite, runner: Runner): Promise<void> {
+  if (!heard.has(runner)) {
+    heard.add(runner);
+    listen(runner, 'onAfterRunSuite', endSuite);
+    listen(runner, 'onBeforeRunTask', (test) => (willRun(test) ? beginTest(test) : Promise.resolve()));
+    listen(runner, 'onBeforeTryTask', beginTry);
+    listen(runner, 'onAfterRunTask', (test) => forEach(fixturesAround(test), (fixture) => fixture.endTest(test)));
+  }
+  if (!willRun(suite)) return;
+  const hooks = getSuiteHooks(suite);
+  const own = hooks.beforeAll.flatMap((hook) => declared.get(hook) ?? []);
+  const outer = fixturesAround(suite);
+  running.set(suite, own);
+  await forEach(outer, (fixture) => fixture.endHooks(suite.suite ?? suite.file));
+  if (hooks.beforeAll.length + hooks.afterAll.length + (hooks.aroundAll?.length ?? 0) > 0) {
+    await forEach(outer, (fixture) => fixture.beginHooks(suite, 'set-up'));
+    let begun: Promise<void> | undefined;
+    const beginTeardown = (): Promise<void> =>
+      (begun ??= forEach(outer, (fixture) =>
+        fixture.endHooks(suite).then(() => fixture.beginHooks(suite, 'teardown')),
+      ));
+    const later = hooks.afterAll.map(
+      (hook): Hook =>
+        (...given) =>
+          beginTeardown().then(() => hook(...given)),
+    );
+    hooks.afterAll = [beginTeardown, ...later];
+  }
+  if (runner.config.sequence.hooks === 'parallel') await forEach(own, (fixture) => fixture.start());
+}
+
+async function endSuite(suite: Suite): Promise<void> {
+  await forEach(running.get(suite)?.toReversed() ?? [], (fixture) => fixture.stop());
+  running.delete(suite);
+  await forEach(fixturesAround(suite), (fixture) => fixture.endHooks(suite));
+}
+
+function beginTest(test: Test): Promise<void> {
+  return forEach(fixturesAround(test), async (fixture) => {
+    await fixture.endHooks(test.suite ?? test.file);
+    await begin(fixture, test);
+  });
+}
+
+async function beginTry(test: Test): Promise<void> {
+  await beginTest(test);
+  // An `aroundEach` still needs its messages, so a test ends with its task unless it is skipped or may run again.
+  const isOver = ({ result, retry, repeats }: Test): boolean =>
+    result?.pending === true || Boolean(repeats) || (result?.state === 'fail' && Boolean(retry));
+  const finishAll = (): Promise<void> => forEach(fixturesAround(test), (each) => finish(each, test, isOver(test)));
+  // The first of these runs last.
+  (test.onFinished ??= []).unshift(finishAll);
+}
+
+function begin(fixture: Fixture, test: Test): Promise<void> {
+  return fixture.beginTest(test, nameOf(test), test.suite ?? test.file, test.timeout);
+}
+
+async function finish(fixture: Fixture, test: Test, isOver: boolean): Promise<void> {
+  if (test.result?.state === 'fail') {
+    const report = (await fixture.explain(nameOf(test))).join('\n');
+    // Vitest prints the name before the message.
+    test.result.errors?.push({ name: 'Conclave', message: report.replace(/^Conclave: /, ''), stack: report });
+  }
+  if (isOver) await fixture.endTest(test);
+}
+
+function nameOf({ file, suite, name }: Test): string {
+  return `${file.name} ${suite?.name ?? ''} ${name}`.replace('  ', ' ');
 }

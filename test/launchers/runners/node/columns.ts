@@ -7,12 +7,19 @@ import { checkColumn } from '../column.js';
 
 const TIMEOUT_MS = 60_000;
 
-function writeProject(folder: string, packages: Readonly<Record<string, string>> = {}): void {
+function writeProject(folder: string, packages: Readonly<Record<string, string>> = { conclave: inRepository('.') }): void {
   cpSync(inRepository('test/launchers/runners/node'), folder, { recursive: true });
   writeFileSync(join(folder, 'package.json'), '{}');
   mkdirSync(join(folder, 'node_modules'));
-  const all = { conclave: inRepository('.'), kafkajs: inRepository('node_modules/kafkajs'), ...packages };
-  for (const [name, path] of Object.entries(all)) symlinkSync(path, join(folder, 'node_modules', name));
+  for (const [name, path] of Object.entries({ kafkajs: inRepository('node_modules/kafkajs'), ...packages }))
+    symlinkSync(path, join(folder, 'node_modules', name));
+}
+
+/** The entry is a copy, since through a link it would import the project's own Vitest. */
+function installForVitest(conclave: string): void {
+  for (const path of ['package.json', 'dist/library/vitest.js']) cpSync(inRepository(path), join(conclave, path));
+  for (const path of ['dist/library/fixture.js', 'dist/library/vitest-fixtures.js'])
+    symlinkSync(inRepository(path), join(conclave, path));
 }
 
 /** `hooks`: its `sequence.hooks`. Without packages to install, it is the project's own Vitest. */
@@ -20,8 +27,9 @@ export function checkVitest(hooks: string, ...packages: string[]): Promise<void>
   return checkColumn('vitest', async (run, folder) => {
     const home = packages.length === 0 ? inRepository('.') : await installWithNpm(...packages);
     writeProject(folder, { vitest: join(home, 'node_modules/vitest') });
-    // Vitest would transform a linked package, unlike an installed one.
-    const server = "{ deps: { external: [/\\/dist\\//, /\\.cjs$/] } }";
+    installForVitest(join(folder, 'node_modules/conclave'));
+    // Vitest 3 would take the shared scenarios for an ES module.
+    const server = '{ deps: { external: [/\\.cjs$/] } }';
     const settings = `include: ['in-vitest.mjs'], testTimeout: ${TIMEOUT_MS}, hookTimeout: ${TIMEOUT_MS}`;
     writeFileSync(join(folder, 'vitest.config.mjs'), `export default { test: { ${settings}, server: ${server} } };`);
     await run(folder, [process.execPath, 'node_modules/vitest/vitest.mjs', 'run', `--sequence.hooks=${hooks}`]);

@@ -15,7 +15,8 @@ const { scenario, verbs } = common;
 beforeAll(() => () => verbs('clean-up-of-set-up').look('clean-up'));
 
 defineConcurrentGroups(common, (...groups) => {
-  for (const define of groups) describe.concurrent('at once', () => void describe('in turn', { concurrent: false, sequential: true }, define));
+  for (const define of groups)
+    describe.concurrent('at once', () => void describe('in turn', { concurrent: false, sequential: true }, define));
 });
 
 scenario('automatic-fixture', ({ leave, look, lookAndLeave }) => {

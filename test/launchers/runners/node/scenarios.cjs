@@ -27,7 +27,10 @@ function verbsOf(scenario, clusterOf) {
     const names = (await clusterOf().listTopics()).map(({ name }) => name.split('.'));
     const topics = names.filter(([of]) => of === scenario).map(([, word]) => word);
     const values = (await clusterOf().topic('orders').messages()).map(({ value }) => value);
-    appendFileSync(process.env.SCENARIO_JOURNAL, `${scenario}\t${step}\t${topics.sort().join(' ')} | ${values.join(' ')}\n`);
+    appendFileSync(
+      process.env.SCENARIO_JOURNAL,
+      `${scenario}\t${step}\t${topics.sort().join(' ')} | ${values.join(' ')}\n`,
+    );
   };
   const lookAndLeave = (step, word) => look(step).then(() => leave(word));
   return { leave, look, lookAndLeave };

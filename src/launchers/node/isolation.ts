@@ -1,0 +1,123 @@
+/**
+ * Decides when the cluster is emptied, and what joins its baseline. Whatever runs at the same time shares the cluster,
+ * so it is emptied only while no test and no hook of a group is running.
+ */
+import { messageOf } from '../../errors/errors.js';
+
+/** The `beforeAll` or the `afterAll` hooks of one group. */
+export type Hooks = 'set-up' | 'teardown';
+
+export interface Steps {
+  /** Resolves once the cluster runs. */
+  start(): Promise<unknown>;
+  empty(): Promise<void>;
+  /** Resolves with the function that adds to the baseline what has changed since. */
+  watchChanges(hooks: Hooks): Promise<() => Promise<void>>;
+}
+
+export class Isolation {
+  readonly #steps: Steps;
+  readonly #tests = new Set<object>();
+  readonly #hooks = new Set<object>();
+  #lastStep: Promise<void> = Promise.resolve();
+  /** It ends only when something else begins, so the set-ups of nested groups count as one. */
+  #watch: { readonly hooks: Hooks; readonly keep: () => Promise<void> } | null = null;
+  #content: 'nothing' | 'set-up' | 'leftovers' = 'set-up';
+  #group: unknown = null;
+
+  constructor(steps: Steps) {
+    this.#steps = steps;
+  }
+
+  get #isIdle(): boolean {
+    return this.#tests.size + this.#hooks.size === 0;
+  }
+
+  /** Everything from the start of the cluster to the first test is a set-up. */
+  noteStart(keep: () => Promise<void>): void {
+    this.#watch = { hooks: 'set-up', keep };
+  }
+
+  /** `group`: anything that is the same for the tests of one `describe`. */
+  beginTest(test: object, group: unknown): Promise<void> {
+    const wasIdle = this.#isIdle;
+    this.#tests.add(test);
+    if (!wasIdle) return this.#lastStep.then(() => void (this.#content = 'leftovers'));
+    return this.#inTurn(async () => {
+      await this.#keepChanges();
+      if (this.#content !== 'nothing' || group !== this.#group) await this.#empty();
+      this.#group = group;
+      this.#content = 'leftovers';
+    });
+  }
+
+  forgetTest(test: object): void {
+    this.#tests.delete(test);
+  }
+
+  /** If it fails, the next test tries again, and fails with the reason. */
+  async emptyIfIdle(): Promise<void> {
+    if (this.#isIdle) await this.#quietly(() => this.#removeLeftovers());
+  }
+
+  beginHooks(token: object, hooks: Hooks): Promise<void> {
+    const wasIdle = this.#isIdle;
+    this.#hooks.add(token);
+    return this.#quietly(async () => {
+      // A set-up could not create what is still there.
+      if (wasIdle && hooks === 'set-up') await this.#removeLeftovers().catch(() => undefined);
+      if (wasIdle || hooks === 'set-up') await this.#watchChanges(hooks);
+      this.#content = hooks === 'teardown' || this.#content === 'leftovers' ? 'leftovers' : 'set-up';
+    });
+  }
+
+  async endHooks(token: object): Promise<void> {
+    // What the running tests do from now on is their own.
+    if (this.#hooks.delete(token) && this.#hooks.size === 0 && this.#tests.size > 0)
+      await this.#quietly(() => this.#keepChanges().catch(warn));
+  }
+
+  /** A set-up may follow whose beginning the runner does not show. */
+  async expectSetUp(): Promise<void> {
+    if (this.#isIdle) await this.#quietly(() => this.#watchChanges('set-up'));
+  }
+
+  async #watchChanges(hooks: Hooks): Promise<void> {
+    if (this.#watch?.hooks === hooks) return;
+    await this.#keepChanges().catch(warn);
+    this.#watch = { hooks, keep: await this.#steps.watchChanges(hooks) };
+  }
+
+  async #keepChanges(): Promise<void> {
+    const watch = this.#watch;
+    this.#watch = null;
+    await watch?.keep();
+  }
+
+  async #removeLeftovers(): Promise<void> {
+    if (this.#content !== 'leftovers') return;
+    await this.#keepChanges().catch(warn);
+    await this.#empty();
+  }
+
+  async #empty(): Promise<void> {
+    await this.#steps.empty();
+    this.#content = 'nothing';
+  }
+
+  #inTurn(step: () => Promise<void>): Promise<void> {
+    const start = (): Promise<unknown> => this.#steps.start();
+    this.#lastStep = this.#lastStep.then(start, start).then(step);
+    return this.#lastStep;
+  }
+
+  /** For a step whose failure must not fail a test or a hook. */
+  #quietly(step: () => Promise<void>): Promise<void> {
+    this.#lastStep = this.#inTurn(step).catch(() => undefined);
+    return this.#lastStep;
+  }
+}
+
+function warn(error: unknown): void {
+  process.stderr.write(`Conclave cannot keep what a set-up has prepared: ${messageOf(error)}\n`);
+}

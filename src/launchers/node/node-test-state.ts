@@ -1,0 +1,50 @@
+/** Node's runner tells a hook nothing about the suites around or inside it, so the launcher uses the runner's objects. */
+import { executionAsyncResource } from 'node:async_hooks';
+
+type Kind = 'before' | 'beforeEach' | 'afterEach' | 'after';
+
+/** A file, a suite or a test. */
+export interface Group {
+  readonly parent: Group | null;
+  readonly subtests: readonly Group[];
+  readonly reportedType?: string;
+  readonly startTime: bigint | null;
+  readonly hooks: Readonly<Record<Kind, readonly { readonly fn: unknown }[]>>;
+  runHook: (this: Group, kind: Kind, given: { readonly ctx: unknown }) => Promise<void>;
+}
+
+/** `run` calls all hooks of that kind. `context` is their argument. */
+type Watcher = (group: Group, kind: Kind, context: unknown, run: () => Promise<void>) => Promise<void>;
+
+const watchers = new Set<Watcher>();
+let isPatched = false;
+
+/** Call it in a hook, before any `await`. Null: this runner is built differently, as those of Deno and Bun are. */
+export function groupOfRunningHook(): Group | null {
+  const { parentTest: group } = executionAsyncResource() as { parentTest?: Partial<Group> | null };
+  const isKnown = typeof group?.runHook === 'function' && group.hooks !== undefined && group.subtests !== undefined;
+  return isKnown ? (group as Group) : null;
+}
+
+/** Whether it is a suite below `outer`, and not part of a test there. */
+export function isInside({ parent, reportedType }: Group, outer: Group): boolean {
+  return reportedType === 'suite' && parent !== null && (parent === outer || isInside(parent, outer));
+}
+
+/** Lets the watcher run the hooks of all groups. Returns a way to end that. */
+export function watchHooks(anyGroup: Group, watcher: Watcher): () => void {
+  if (!isPatched) patch(anyGroup);
+  isPatched = true;
+  watchers.add(watcher);
+  return () => void watchers.delete(watcher);
+}
+
+function patch(prototype: Group): void {
+  if (!Object.hasOwn(prototype, 'runHook')) return patch(Object.getPrototypeOf(prototype) as Group);
+  const { runHook } = prototype;
+  prototype.runHook = function (kind, given) {
+    const runFrom = ([watcher, ...later]: readonly Watcher[]): Promise<void> =>
+      watcher?.(this, kind, given.ctx, () => runFrom(later)) ?? runHook.call(this, kind, given);
+    return runFrom([...watchers]);
+  };
+}
