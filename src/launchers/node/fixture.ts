@@ -113,9 +113,10 @@ export class Fixture {
     if (name !== undefined) await this.#announce({ name, hasEnded: true });
   }
 
-  async stop(): Promise<void> {
+  /** `advice` is added to the error of later calls. */
+  async stop(advice = ''): Promise<void> {
     const acquired = await this.#acquiring?.catch(() => null);
-    this.#acquiring = Promise.reject(new ClusterError('Stopped', 'the cluster has ended with its tests'));
+    this.#acquiring = Promise.reject(new ClusterError('Stopped', `the cluster has ended with its tests${advice}`));
     this.#acquiring.catch(() => undefined);
     setVariables(this.#formerVariables);
     this.#formerVariables = {};

@@ -1,7 +1,8 @@
 /**
- * Jest 29 starts all concurrent tests of a file at once, without hooks, and runs the other tests meanwhile. Here they
- * start after the set-up of their `describe`, and the others wait for them.
+ * Jest calls no hooks for concurrent tests, so this wraps their functions. Jest 29 also starts all those of a file at
+ * once, beside the other tests. Here they start after the set-up of their `describe`, and the others wait for them.
  */
+import { types } from 'node:util';
 import { clearTimeout, setImmediate, setTimeout } from '../../time/real-time.js';
 import type { Fixture } from './fixture.js';
 import { blocksIn, hookOf, type Block, type CircusState, type Hook, type Test } from './jest-state.js';
@@ -17,10 +18,9 @@ export function encloseConcurrentTests(
   nameOf: (test: Test) => string,
 ): Hook[] {
   const testsOf = (block: Block): Test[] =>
-    block.children.filter((child): child is Test => child.type === 'test' && child.concurrent);
+    block.children.filter((child): child is Test => child.type === 'test' && child.concurrent && isPlain(child.fn));
   const blocks = blocksIn(own);
-  const isJest30 = Symbol.for('EVENT_HANDLERS') in globalThis;
-  if (isJest30 || blocks.flatMap(testsOf).length === 0) return [];
+  if (blocks.flatMap(testsOf).length === 0) return [];
   const running = new Set<Promise<void>>();
   const awaitAll = async (): Promise<void> => {
     do {
@@ -34,18 +34,29 @@ export function encloseConcurrentTests(
     const result = fixture.beginTest(test, nameOf(test), test.parent, timeoutMs).then(body);
     const ended = endOf(result, timeoutMs).then(() => fixture.endTest(test));
     running.add(ended);
-    return ended.then(() => running.delete(ended)).then(() => result);
+    void ended.then(() => running.delete(ended));
+    return result;
   };
   for (const block of blocks) {
     // In a random order, tests that wait for their block could fill Jest's limit.
     const reached = block === state.rootDescribeBlock || state.randomize === true ? undefined : afterSetUp(block);
-    block.hooks.unshift(hookOf(block, 'beforeAll', awaitAll, UNLIMITED_MS));
+    block.hooks.unshift(
+      hookOf(block, 'beforeAll', awaitAll, UNLIMITED_MS),
+      hookOf(block, 'afterAll', awaitAll, UNLIMITED_MS),
+    );
     for (const test of testsOf(block)) {
       const { fn } = test;
-      test.fn = () => Promise.resolve(reached).then(() => run(test, fn));
+      test.fn = function (this: unknown) {
+        return Promise.resolve(reached).then(() => run(test, () => fn.call(this)));
+      };
     }
   }
   return [hookOf(state.rootDescribeBlock, 'beforeEach', awaitAll, UNLIMITED_MS)];
+}
+
+/** Jest calls generators, and functions that take `done`, in other ways. */
+function isPlain(fn: () => unknown): boolean {
+  return fn.length === 0 && !types.isGeneratorFunction(fn);
 }
 
 function afterSetUp(block: Block): Promise<void> {

@@ -55,17 +55,16 @@ function nameOf(test = globals.expect.getState().currentTestName ?? ''): string 
 /** The hooks of outer blocks belong to a test too, so ours go to the outermost. Returns a way to remove them. */
 function encloseTests(fixture: Fixture, state: CircusState, waits: readonly Hook[]): () => void {
   const { rootDescribeBlock: root } = state;
-  // The hooks of concurrent tests cannot tell them apart, so they only count them.
-  const running: object[] = [];
+  let running: object | null = null;
   const begin = hookOf(root, 'beforeEach', () => {
     const test = state.currentlyRunningTest;
-    const token = {};
-    running.push(token);
-    return fixture.beginTest(token, nameOf(), test?.parent, test?.timeout ?? state.testTimeout);
+    running = {};
+    return fixture.beginTest(running, nameOf(), test?.parent, test?.timeout ?? state.testTimeout);
   });
   const end = hookOf(root, 'afterEach', async () => {
-    const token = running.pop();
-    if (token !== undefined) await fixture.endTest(token);
+    // After a failed `beforeAll`, Jest calls only the hooks after a test.
+    if (running !== null) await fixture.endTest(running);
+    running = null;
   });
   root.hooks = [...waits, begin, ...root.hooks, end];
   return () => (root.hooks = root.hooks.filter((hook) => ![...waits, begin, end].includes(hook)));

@@ -9,6 +9,7 @@ export interface Group {
   readonly subtests: readonly Group[];
   readonly reportedType?: string;
   readonly startTime: bigint | null;
+  readonly endTime: bigint | null;
   readonly hooks: Readonly<Record<Kind, readonly { readonly fn: unknown }[]>>;
   runHook: (this: Group, kind: Kind, given: { readonly ctx: unknown }) => Promise<void>;
 }

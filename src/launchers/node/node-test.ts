@@ -2,6 +2,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import { relative } from 'node:path';
 import { after, afterEach, before, beforeEach, type TestContext } from 'node:test';
+import { setImmediate } from '../../time/real-time.js';
 import { Fixture } from './fixture.js';
 import { groupOfRunningHook, isInside, watchHooks, type Group } from './node-test-state.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
@@ -9,6 +10,9 @@ import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cl
 export type { TestCluster, TestClusterOptions };
 
 type Test = TestContext & { readonly passed: boolean };
+
+const ENDED_EARLY =
+  '; node:test ends a file when its declared tests have ended, so await other work in a hook, not between tests';
 
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */
 export function testCluster(options: TestClusterOptions = {}): StartingCluster {
@@ -54,10 +58,18 @@ function encloseHooks(fixture: Fixture, own: Group, begin: (context: unknown) =>
     await fixture.beginHooks(group, hooks);
     await run().finally(() => fixture.endHooks(group));
   };
+  const stop = async (): Promise<void> => {
+    const isFile = own.parent === null;
+    // Node ends a file whenever its declared tests have ended, even if the file has only awaited the last one.
+    if (isFile) await new Promise((resolve) => setImmediate(resolve));
+    if (isFile && own.subtests.at(-1)?.endTime === null) return;
+    unwatch();
+    await fixture.stop(isFile ? ENDED_EARLY : '');
+  };
   const unwatch = watchHooks(own, async (group, kind, context, run) => {
     if (kind === 'beforeEach' && group.hooks.beforeEach.some(({ fn }) => fn === begin))
       return begin(context).then(run, run);
-    if (kind === 'after' && group === own) return run().finally(() => fixture.stop().finally(unwatch));
+    if (kind === 'after' && group === own) return run().finally(stop);
     if (!isInside(group, own)) return run();
     // Each child of a suite asks for its `before` again.
     if (kind === 'before' && group.hooks.before.length > 0 && !prepared.has(group)) {

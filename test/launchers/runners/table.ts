@@ -120,6 +120,18 @@ export const TABLE: Readonly<Record<string, Scenario>> = {
     sees: { first: PREPARED, next: PREPARED },
     absent: OUTSIDE_NODE,
   },
+  'awaited-tests': {
+    story:
+      'The file awaits a test that leaves "left". Then it declares a set-up that leaves "prepared", and two tests.',
+    sees: { first: PREPARED, next: PREPARED },
+    absent: ['vitest', 'jest', ...OUTSIDE_NODE],
+  },
+  'work-between-tests': {
+    story: 'The file awaits its last test, and then other work. After that it uses the cluster.',
+    sees: {},
+    absent: ['vitest', 'jest', ...OUTSIDE_NODE],
+    refused: { 'node-test': 'await other work in a hook, not between tests' },
+  },
   'leftover-in-use': {
     story:
       'A client writes the topic "left" in a test, and stays connected during the next set-up, which leaves "prepared". ' +

@@ -7,7 +7,10 @@ import { checkColumn } from '../column.js';
 
 const TIMEOUT_MS = 60_000;
 
-function writeProject(folder: string, packages: Readonly<Record<string, string>> = { conclave: inRepository('.') }): void {
+function writeProject(
+  folder: string,
+  packages: Readonly<Record<string, string>> = { conclave: inRepository('.') },
+): void {
   cpSync(inRepository('test/launchers/runners/node'), folder, { recursive: true });
   writeFileSync(join(folder, 'package.json'), '{}');
   mkdirSync(join(folder, 'node_modules'));
@@ -23,7 +26,7 @@ function installForVitest(conclave: string): void {
 }
 
 /** `hooks`: its `sequence.hooks`. Without packages to install, it is the project's own Vitest. */
-export function checkVitest(hooks: string, ...packages: string[]): Promise<void> {
+export function checkVitest(hooks: string, ...packages: string[]): Promise<string> {
   return checkColumn('vitest', async (run, folder) => {
     const home = packages.length === 0 ? inRepository('.') : await installWithNpm(...packages);
     writeProject(folder, { vitest: join(home, 'node_modules/vitest') });
@@ -36,7 +39,7 @@ export function checkVitest(hooks: string, ...packages: string[]): Promise<void>
   });
 }
 
-export function checkJest(version: string): Promise<void> {
+export function checkJest(version: string): Promise<string> {
   return checkColumn('jest', async (run, folder) => {
     const jest = join(await installWithNpm(`jest@${version}`), 'node_modules/jest/bin/jest.js');
     writeProject(folder);
@@ -45,7 +48,7 @@ export function checkJest(version: string): Promise<void> {
   });
 }
 
-export function checkNodeTest(node: string): Promise<void> {
+export function checkNodeTest(node: string): Promise<string> {
   return checkColumn('node-test', async (run, folder) => {
     writeProject(folder);
     await run(folder, [node, '--test-reporter=spec', 'in-node-test.mjs']);

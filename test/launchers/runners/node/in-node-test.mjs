@@ -16,7 +16,7 @@ const common = defineScenarios({
   slowTest: (name, timeout, body) => test(name, { timeout }, body),
   concurrently: (tests) => atOnce(() => Object.entries(tests).forEach(([name, body]) => test(name, body))),
 });
-const { scenario } = common;
+const { cluster, scenario, verbs } = common;
 
 defineConcurrentGroups(common, (...groups) => {
   atOnce(() => groups.forEach((define) => describe('in turn', { concurrency: 1 }, define)));
@@ -44,3 +44,17 @@ scenario('subtests', ({ leave, look }) => {
   });
   test('next', () => look('next'));
 });
+
+const { leave, look } = verbs('awaited-tests');
+await test('leaves', () => leave('left'));
+before(() => leave('prepared'));
+for (const step of ['first', 'next']) await test(step, () => look(step));
+
+// The scenario work-between-tests: these calls go on until the cluster has ended.
+let refusal = null;
+while (refusal === null)
+  refusal = await cluster.listTopics().then(
+    () => null,
+    (error) => (error.message.includes('has ended') ? error : null),
+  );
+process.stderr.write(`${refusal.message}\n`);
