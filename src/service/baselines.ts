@@ -1,6 +1,6 @@
 /**
- * What launchers do to the baseline of a served cluster. A set-up adds its changes, and a scope around a class, a module
- * or a fixture takes them back.
+ * What launchers do to the baseline of a served cluster. A set-up adds its changes, and a scope around a class, a
+ * module or a fixture takes them back.
  */
 import { baselineInForce, contentOf, makeBaseline } from '../cluster/isolation/baseline.js';
 import type { Baseline, Cluster, MetadataStore } from '../index.js';
@@ -119,7 +119,10 @@ class Baselines {
     if (scope === undefined) throw new Refusal('NotFound', `there is no open scope ${id}`);
     this.#scopes.splice(at, 1);
     const [next] = later;
-    if (next === undefined) return void (await this.#cluster.setBaseline(scope.before));
+    if (next === undefined) {
+      await this.#cluster.setBaseline(scope.before);
+      return;
+    }
     const without = partsIn(scope.before);
     const within = partsIn(next.before);
     // The registry's topic belongs to no scope.

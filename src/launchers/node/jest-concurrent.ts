@@ -60,7 +60,9 @@ function isPlain(fn: () => unknown): boolean {
 }
 
 function afterSetUp(block: Block): Promise<void> {
-  return new Promise((resolve) => block.hooks.push(hookOf(block, 'beforeAll', () => Promise.resolve(resolve()))));
+  return new Promise((resolve) => {
+    block.hooks.push(hookOf(block, 'beforeAll', () => Promise.resolve().then(resolve)));
+  });
 }
 
 /** Resolves when the test has a result, or has run out of time. */

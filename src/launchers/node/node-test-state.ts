@@ -1,4 +1,4 @@
-/** Node's runner tells a hook nothing about the suites around or inside it, so the launcher uses the runner's objects. */
+/** Node's runner tells a hook nothing about other suites, so the launcher uses the runner's own objects. */
 import { executionAsyncResource } from 'node:async_hooks';
 
 type Kind = 'before' | 'beforeEach' | 'afterEach' | 'after';
@@ -40,8 +40,9 @@ export function watchHooks(anyGroup: Group, watcher: Watcher): () => void {
   return () => void watchers.delete(watcher);
 }
 
-function patch(prototype: Group): void {
-  if (!Object.hasOwn(prototype, 'runHook')) return patch(Object.getPrototypeOf(prototype) as Group);
+function patch(group: Group): void {
+  let prototype = group;
+  while (!Object.hasOwn(prototype, 'runHook')) prototype = Object.getPrototypeOf(prototype) as Group;
   const { runHook } = prototype;
   prototype.runHook = function (kind, given) {
     const runFrom = ([watcher, ...later]: readonly Watcher[]): Promise<void> =>

@@ -26,7 +26,9 @@ export function testCluster(options: TestClusterOptions = {}): StartingCluster {
     addStop = null;
     // The hooks after a test do not run if one of them throws, or before Node 24 if the test skips itself.
     test.signal.addEventListener('abort', () => void fixture.forgetTest(test));
-    return fixture.beginTest(test, nameOf(test), test.fullName.slice(0, -test.name.length), Infinity);
+    // Tests that a file declares later are a new group, since a set-up may have run before them.
+    const group = `${own?.subtests.length ?? 0} ${test.fullName.slice(0, -test.name.length)}`;
+    return fixture.beginTest(test, nameOf(test), group, Infinity);
   };
   before(() => {
     own = groupOfRunningHook();
@@ -66,11 +68,13 @@ function encloseHooks(fixture: Fixture, own: Group, begin: (context: unknown) =>
     unwatch();
     await fixture.stop(isFile ? ENDED_EARLY : '');
   };
-  const unwatch = watchHooks(own, async (group, kind, context, run) => {
+  const unwatch = watchHooks(own, (group, kind, context, run) => {
     if (kind === 'beforeEach' && group.hooks.beforeEach.some(({ fn }) => fn === begin))
       return begin(context).then(run, run);
     if (kind === 'after' && group === own) return run().finally(stop);
-    if (!isInside(group, own)) return run();
+    return isInside(group, own) ? runInside(group, kind, run) : run();
+  });
+  const runInside = async (group: Group, kind: string, run: () => Promise<void>): Promise<void> => {
     // Each child of a suite asks for its `before` again.
     if (kind === 'before' && group.hooks.before.length > 0 && !prepared.has(group)) {
       prepared.add(group);
@@ -79,7 +83,7 @@ function encloseHooks(fixture: Fixture, own: Group, begin: (context: unknown) =>
     if (kind !== 'after') return run();
     await (group.hooks.after.length > 0 ? around(group, 'teardown', run) : run());
     if (group.parent === own && mayDeclareMore(own)) await fixture.expectSetUp();
-  });
+  };
 }
 
 /** A file that awaits its tests can prepare more between them. Its `before` then runs at once. */

@@ -34,7 +34,7 @@ export function watchScopedFixtures(collector: Collector, running: () => Fixture
     for (const definition of 'get' in all ? all.get(collector.suite).values() : all) enclose(definition, running);
     return test.fn.apply(this, given);
   }
-  collector.test = Object.defineProperty(test.bind(undefined), 'fn', { value: fn }) as Collector['test'];
+  collector.test = Object.assign(test.bind(undefined), { fn });
   Object.setPrototypeOf(collector.test, test);
   for (const task of tasks) watchScopedFixtures(task, running);
   tasks.push = (...later) => {

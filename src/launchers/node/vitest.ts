@@ -25,6 +25,9 @@ interface Internals {
   readonly getSuiteHooks: (suite: Suite) => { beforeAll: Hook[]; afterAll: Hook[]; aroundAll?: Hook[] };
 }
 
+/** The error of a timeout has the stack of the test's declaration, which passes through `watchScopedFixtures`. */
+const OWN_FRAME = /\n.*(commonjs|launchers.node).vitest-fixtures\..*/;
+
 const { prototype, getCurrentSuite, getSuiteHooks } = await loadInternals();
 /** By the hook that marks the suite of each. */
 const declared = new WeakMap<Hook, Fixture>();
@@ -158,6 +161,7 @@ function begin(fixture: Fixture, test: Test): Promise<void> {
 
 async function finish(fixture: Fixture, test: Test, isOver: boolean): Promise<void> {
   if (test.result?.state === 'fail') {
+    for (const error of test.result.errors ?? []) if (error.stack) error.stack = error.stack.replace(OWN_FRAME, '');
     const report = (await fixture.explain(nameOf(test))).join('\n');
     // Vitest prints the name before the message.
     test.result.errors?.push({ name: 'Conclave', message: report.replace(/^Conclave: /, ''), stack: report });

@@ -26,8 +26,8 @@ function installForVitest(conclave: string): void {
 }
 
 /** `hooks`: its `sequence.hooks`. Without packages to install, it is the project's own Vitest. */
-export function checkVitest(hooks: string, ...packages: string[]): Promise<string> {
-  return checkColumn('vitest', async (run, folder) => {
+export async function checkVitest(hooks: string, ...packages: string[]): Promise<void> {
+  await checkColumn('vitest', async (run, folder) => {
     const home = packages.length === 0 ? inRepository('.') : await installWithNpm(...packages);
     writeProject(folder, { vitest: join(home, 'node_modules/vitest') });
     installForVitest(join(folder, 'node_modules/conclave'));
@@ -39,8 +39,8 @@ export function checkVitest(hooks: string, ...packages: string[]): Promise<strin
   });
 }
 
-export function checkJest(version: string): Promise<string> {
-  return checkColumn('jest', async (run, folder) => {
+export async function checkJest(version: string): Promise<void> {
+  await checkColumn('jest', async (run, folder) => {
     const jest = join(await installWithNpm(`jest@${version}`), 'node_modules/jest/bin/jest.js');
     writeProject(folder);
     const settings = ['--testMatch=**/in-jest.cjs', '--transform={}', `--testTimeout=${TIMEOUT_MS}`];
@@ -48,8 +48,8 @@ export function checkJest(version: string): Promise<string> {
   });
 }
 
-export function checkNodeTest(node: string): Promise<string> {
-  return checkColumn('node-test', async (run, folder) => {
+export async function checkNodeTest(node: string): Promise<void> {
+  await checkColumn('node-test', async (run, folder) => {
     writeProject(folder);
     await run(folder, [node, '--test-reporter=spec', 'in-node-test.mjs']);
   });

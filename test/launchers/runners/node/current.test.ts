@@ -7,8 +7,8 @@ import { checkJest, checkNodeTest, checkVitest } from './columns.js';
 
 const test = suite("the table in Node's runners");
 
-test('Vitest 4', async () => void (await checkVitest('stack')));
-test('Jest 30', async () => void (await checkJest('30.5.2')));
-test('node:test', async () => void (await checkNodeTest(process.execPath)));
+test('Vitest 4', () => checkVitest('stack'));
+test('Jest 30', () => checkJest('30.5.2'));
+test('node:test', () => checkNodeTest(process.execPath));
 
 test.run();

@@ -8,12 +8,11 @@ import { checkJest, checkNodeTest, checkVitest } from './columns.js';
 
 const test = suite("the table in other versions of Node's runners");
 
-for (const hooks of ['list', 'parallel'])
-  test(`Vitest 4, hooks: ${hooks}`, async () => void (await checkVitest(hooks)));
+for (const hooks of ['list', 'parallel']) test(`Vitest 4, hooks: ${hooks}`, () => checkVitest(hooks));
 for (const hooks of ['stack', 'list', 'parallel'])
-  test(`Vitest 3, hooks: ${hooks}`, async () => void (await checkVitest(hooks, 'vitest@3.2.7', 'vite@7.1.12')));
-test('Jest 29', async () => void (await checkJest('29.7.0')));
+  test(`Vitest 3, hooks: ${hooks}`, () => checkVitest(hooks, 'vitest@3.2.7', 'vite@7.1.12'));
+test('Jest 29', () => checkJest('29.7.0'));
 for (const line of Object.keys(NODE_VERSIONS))
-  test(`node:test on Node ${line}`, async () => void (await checkNodeTest(await installNode(line))));
+  test(`node:test on Node ${line}`, async () => checkNodeTest(await installNode(line)));
 
 test.run();
