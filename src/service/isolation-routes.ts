@@ -1,7 +1,6 @@
 /** The routes that keep tests apart: they empty the cluster, and set the baseline to which it returns. */
 import { createHash } from 'node:crypto';
 import type { Cleared, ClearOptions, Cluster, ResetOptions, TestWatch } from '../index.js';
-import { MAX_DELAY_MS } from '../store/start-options.js';
 import { baselinesOf } from './baselines.js';
 import { longWaitOf, readWhole } from './body.js';
 import { invalid, Refusal } from './error-response.js';
@@ -51,7 +50,7 @@ function addEmptyingRoutes(app: App, parts: Parts): void {
     if (typeof clearOption !== 'string') throw invalid('clearOption must be a text');
     if (betweenTests === 'keep') return [];
     if (betweenTests === 'clear') {
-      const idleTimeoutMs = Math.min(IDLE_TIMEOUT_MS + (testOptionsOf(own).quietMs ?? 0), MAX_DELAY_MS);
+      const idleTimeoutMs = IDLE_TIMEOUT_MS + (testOptionsOf(own).quietMs ?? 0);
       return notes.afterClear((await clear(own, { idleTimeoutMs })).busy, idleTimeoutMs, clearOption);
     }
     if (betweenTests !== 'reset') throw invalid("betweenTests must be 'reset', 'clear' or 'keep'");
