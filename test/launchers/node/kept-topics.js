@@ -1,3 +1,4 @@
+/** The options keptTopics and quietMs. The last test is refused on purpose. */
 import assert from 'node:assert/strict';
 import { before, describe, test } from 'node:test';
 import { testCluster } from 'conclave/node-test';
