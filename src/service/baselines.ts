@@ -4,11 +4,12 @@
  */
 import { baselineInForce, contentOf, makeBaseline } from '../cluster/isolation/baseline.js';
 import type { Baseline, Cluster, MetadataStore } from '../index.js';
-import { topicIdOf } from '../metadata/topic-id.js';
-import { SCHEMAS_TOPIC } from '../registry/records.js';
 import { changesOf, differences, joinParts, partsOf, takingOver, topicOf, type Parts } from './baseline-parts.js';
 import { invalid, Refusal } from './error-response.js';
 import { serviceLimits } from './limits.js';
+
+/** It belongs to the registry, and to no scope. */
+export const SCHEMAS_TOPIC = '_schemas';
 
 interface Scope {
   readonly id: number;
@@ -125,7 +126,6 @@ class Baselines {
     }
     const without = partsIn(scope.before);
     const within = partsIn(next.before);
-    // The registry's topic belongs to no scope.
     const changes = [...differences(without, within)].filter((key) => topicOf(within, key) !== SCHEMAS_TOPIC);
     const undo = (baseline: Baseline | null): Baseline => {
       const parts = partsIn(baseline);
@@ -148,7 +148,7 @@ class Baselines {
 
   async #state(): Promise<State> {
     const parts = partsIn(await this.snapshot());
-    return { parts, topics: new Map((await this.#store.listTopics()).map((topic) => [topicIdOf(topic), topic.name])) };
+    return { parts, topics: new Map((await this.#store.listTopics()).map(({ id, name }) => [id ?? name, name])) };
   }
 }
 

@@ -4,8 +4,7 @@ import { listFaults } from '../../cluster/faults/faults-in-force.js';
 import { contentOf } from '../../cluster/isolation/baseline.js';
 import type { Freshness } from '../../drill/service/service.js';
 import type { Baseline, Cluster } from '../../index.js';
-import { SCHEMAS_TOPIC } from '../../registry/records.js';
-import { baselinesOf } from '../../service/baselines.js';
+import { baselinesOf, SCHEMAS_TOPIC } from '../../service/baselines.js';
 
 /** Equal states have equal texts. */
 interface State {
