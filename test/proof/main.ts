@@ -38,6 +38,7 @@ const GATES: readonly GatePlan[] = [
   { name: 'storage', minutes: 4.5 },
   { name: 'threads', minutes: 10 },
   { name: 'swarm', minutes: 20 },
+  { name: 'pairs', minutes: 20 },
   { name: 'drills', minutes: 45 },
   { name: 'kafka-tests', minutes: 45 },
   { name: 'etcd', minutes: 5 },

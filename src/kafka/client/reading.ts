@@ -150,7 +150,7 @@ async function fetchFrom(
 }
 
 /** Tells which batches belong to aborted transactions, as long as it sees all batches of an answer in their order. */
-class AbortedTransactions {
+export class AbortedTransactions {
   /** The earliest one is last. */
   readonly #expected: { readonly producerId: number; readonly firstOffset: number }[];
   readonly #open = new Set<number>();

@@ -24,7 +24,7 @@ export interface Proposed {
 const encoder = new TextEncoder();
 
 export class SimulatedMetadata {
-  readonly #machine = createMetadataMachine();
+  readonly machine = createMetadataMachine();
   readonly #nowMs: () => number;
   /** Called after each operation that changed something. */
   changed: () => void = () => undefined;
@@ -34,20 +34,20 @@ export class SimulatedMetadata {
 
   constructor(nowMs: () => number) {
     this.#nowMs = nowMs;
-    this.#machine.begin();
-    this.#machine.useRules(NEWEST_RULES);
-    this.#machine.end();
+    this.machine.begin();
+    this.machine.useRules(NEWEST_RULES);
+    this.machine.end();
   }
 
   apply<Type extends OperationType>(type: Type, data: OperationData[Type]): OperationAnswer {
     this.index += 1;
     const timestamp = Math.floor(this.#nowMs());
-    this.#machine.begin();
+    this.machine.begin();
     const operation = encoder.encode(JSON.stringify({ type, data, timestamp, placementSeed: this.index }));
-    const answer = this.#machine.apply(operation, { index: this.index });
-    this.#machine.end();
+    const answer = this.machine.apply(operation, { index: this.index });
+    this.machine.end();
     const draft = new ViewDraft(this.image, true);
-    for (const step of stepsToImage(this.#machine.image())) draft.take(step);
+    for (const step of stepsToImage(this.machine.image())) draft.take(step);
     const image = draft.finish();
     if (image !== this.image) {
       this.image = image;
@@ -62,19 +62,19 @@ export class SimulatedMetadata {
 
   /** Only for queries that can be answered at once. */
   query(query: unknown): OperationAnswer {
-    const answer = this.#machine.query(query);
+    const answer = this.machine.query(query);
     assert(!(answer instanceof NotYet), 'an answer at once');
     return answer;
   }
 
   committedOffset(groupId: string, partition: Readonly<PartitionInfo>): number | undefined {
-    const record = findGroup(this.#machine.image(), groupId);
+    const record = findGroup(this.machine.image(), groupId);
     return record && findOffset(record.offsets, partition)?.offset;
   }
 
   /** As the state machine has it. */
   get stored(): Image {
-    return this.#machine.image();
+    return this.machine.image();
   }
 
   partitions(): readonly Readonly<PartitionInfo>[] {

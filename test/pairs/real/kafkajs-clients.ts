@@ -1,0 +1,81 @@
+/** The producers and the copier of a service, with kafkajs. */
+import kafkajs, { type Transaction } from 'kafkajs';
+import type { ProducerPlan, ReaderPlan } from '../plan.js';
+import { BEAT_MS, COPY, WORK_MS, type Network, type Producer, type Reading } from '../stage.js';
+
+const RETRY = { retries: 12, initialRetryTime: 50, maxRetryTime: 250 };
+const PRODUCING = { createPartitioner: kafkajs.Partitioners.DefaultPartitioner, metadataMaxAge: 1, retry: RETRY };
+
+function clientOf(brokers: string[], clientId: string) {
+  return new kafkajs.Kafka({
+    clientId,
+    brokers,
+    logLevel: kafkajs.logLevel.NOTHING,
+    connectionTimeout: 10_000,
+    retry: RETRY,
+  });
+}
+
+export async function connectProducer(brokers: string[], { name, clientId }: ProducerPlan): Promise<Producer> {
+  const transactional = name === 'transactional' && { transactionalId: name, transactionTimeout: 600_000 };
+  const create = () =>
+    clientOf(brokers, clientId).producer({ ...PRODUCING, idempotent: name !== 'plain', ...transactional });
+  let producer = create();
+  let transaction: Transaction | null = null;
+  await producer.connect();
+  return {
+    async send(topic, partition, values) {
+      await producer.connect();
+      const sender = transactional === false ? producer : (transaction ??= await producer.transaction());
+      await sender.send({ topic, messages: values.map((value) => ({ value, partition })) });
+    },
+    async end(commits) {
+      await (commits ? transaction?.commit() : transaction?.abort());
+      transaction = null;
+    },
+    async renew() {
+      await producer.disconnect();
+      [producer, transaction] = [create(), null];
+      await producer.connect();
+    },
+    close: () => producer.disconnect(),
+  };
+}
+
+export async function startCopier(brokers: string[], network: Network, plan: ReaderPlan, reading: Reading) {
+  const { topic, clientId, startsAt } = plan;
+  const client = clientOf(brokers, clientId);
+  const producer = client.producer(PRODUCING);
+  let isClosed = false;
+  const consumer = client.consumer({
+    groupId: 'copier',
+    heartbeatInterval: BEAT_MS,
+    maxWaitTimeInMs: BEAT_MS,
+    metadataMaxAge: BEAT_MS,
+    allowAutoTopicCreation: false,
+    retry: { ...RETRY, restartOnFailure: () => Promise.resolve(!isClosed) },
+  });
+  consumer.on(consumer.events.GROUP_JOIN, () => reading.noticed('a rebalance'));
+  consumer.on(consumer.events.CRASH, ({ payload }) => reading.noticed(`a crash: ${payload.error.message}`));
+  await Promise.all([producer.connect(), consumer.connect()]);
+  await consumer.subscribe({ topic, fromBeginning: startsAt === 'earliest' });
+  await consumer.run({
+    async eachBatch({ batch }) {
+      const values = batch.messages.map(({ value }) => String(value));
+      for (const value of values) reading.received(value);
+      for (const value of values) {
+        await network.sleep(WORK_MS);
+        await producer.send({ topic: 'output', messages: [{ value: COPY + value, partition: 0 }] });
+        reading.copied(value);
+      }
+    },
+  });
+  reading.onHold = (isHeld) => (isHeld ? consumer.pause([{ topic }]) : consumer.resume([{ topic }]));
+  return {
+    async close() {
+      isClosed = true;
+      await consumer.disconnect();
+      await producer.disconnect();
+    },
+  };
+}

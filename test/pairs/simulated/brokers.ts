@@ -1,0 +1,220 @@
+/** The host's set of brokers, with simulated lives in the place of threads. */
+import {
+  answer,
+  type Answer,
+  type BrokerNotice,
+  type BrokerQuestions,
+  type Question,
+} from '../../../src/broker/control/host-messages.js';
+import type { Disturbance, FaultReply } from '../../../src/broker/faults/fault-messages.js';
+import { wipeLogs } from '../../../src/broker/log/checkpoints.js';
+import type { PeerMessage } from '../../../src/broker/replication/peer-messages.js';
+import { HEARTBEATS_PER_SESSION } from '../../../src/broker/shell.js';
+import { BrokerSet, type ReachedBroker } from '../../../src/cluster/hosts/broker-set.js';
+import { ClusterError, type MetadataStore } from '../../../src/index.js';
+import { NO_RESOURCES } from '../../../src/metadata/broker-operations.js';
+import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
+import type { Plan } from '../plan.js';
+import { BrokerLife } from './broker-life.js';
+import { BROKER_SESSION_MS, type ControlledMetadata } from './metadata.js';
+import type { VirtualTime } from './time.js';
+
+const FOLDER = 'logs';
+/** A thread takes a while to start. */
+const START_MS = 100;
+
+interface World {
+  readonly plan: Plan;
+  readonly time: VirtualTime;
+  readonly metadata: ControlledMetadata;
+  readonly store: MetadataStore;
+}
+
+export class SimulatedBrokers extends BrokerSet<SimulatedBroker> {
+  constructor(world: World) {
+    super(world.store, () => undefined);
+    for (let id = 1; id <= world.plan.brokers; id += 1) this.hosts.set(id, new SimulatedBroker(id, world, this));
+    world.metadata.changed = () => this.each(({ life }) => life?.publish());
+  }
+
+  get(id: number) {
+    return this.hostOf(id);
+  }
+
+  async restart(host: SimulatedBroker, { wipe = false } = {}) {
+    if (wipe) this.wipe(host);
+    await this.track(host.launch());
+  }
+
+  take(notice: BrokerNotice, reply: (reply: FaultReply) => void) {
+    this.onNotice(notice, reply);
+  }
+
+  get lastCleared() {
+    return this.cleared;
+  }
+}
+
+class SimulatedBroker implements ReachedBroker {
+  readonly id: number;
+  life: BrokerLife | null = null;
+  readonly #world: World;
+  readonly #set: SimulatedBrokers;
+  readonly #disk = new FaultyDisk();
+  readonly #calls;
+  readonly #answers;
+  /** To the present lives of other brokers. */
+  readonly #links = new Map<number, (message: PeerMessage) => void>();
+  #lives = 0;
+  #brokerEpoch = 0;
+  hasJoined = false;
+  #isPaused = false;
+  #wasPaused = false;
+
+  constructor(id: number, world: World, set: SimulatedBrokers) {
+    this.id = id;
+    this.#world = world;
+    this.#set = set;
+    this.#calls = world.time.channel();
+    this.#answers = world.time.channel();
+  }
+
+  get isServing() {
+    return this.hasJoined && !this.#isPaused;
+  }
+
+  async launch() {
+    const { plan, time, metadata, store } = this.#world;
+    const { id } = this;
+    await time.sleep(START_MS);
+    this.#lives += 1;
+    this.#disk.makeFolder(FOLDER);
+    const incarnationId = `${this.#lives}-of-${id}`;
+    const options = {
+      id,
+      incarnationId,
+      clusterId: 'simulated',
+      folder: FOLDER,
+      heartbeatEveryMs: BROKER_SESSION_MS / HEARTBEATS_PER_SESSION,
+      maxLogBytes: Infinity,
+      autoCreateTopics: true,
+      defaultPartitions: 1,
+      defaultReplicationFactor: plan.replicas,
+      initialRebalanceDelayMs: 0,
+      initialIds: this.#set.ids,
+      strict: true,
+      eager: plan.seed % 2 === 0,
+      authorization: { superUsers: [], isOpen: true },
+    };
+    const life: BrokerLife = new BrokerLife(options, this.#disk, {
+      time,
+      metadata,
+      notify: (notice) =>
+        this.#set.take(notice, (reply) => life.input(() => life.controlled.faults.onHostReply(reply))),
+      sendToBroker: (to, message) => this.#links.get(to)?.(message),
+    });
+    this.life = life;
+    this.shareCleared();
+    await this.#set.disturbances.restore(this);
+    for (const other of this.#set.ids.filter((each) => each !== id).map((each) => this.#set.get(each))) {
+      this.#linkTo(other);
+      other.#linkTo(this);
+    }
+    life.publish();
+    const { broker } = life.controlled;
+    const record = { id, addr: `broker-${id}:9092`, incarnationId, logsId: broker.logsId, takesOver: true };
+    this.#brokerEpoch = (await store.registerBroker(record)).brokerEpoch;
+    await new Promise<void>((resolve) => life.input(() => broker.register(this.#brokerEpoch, resolve)));
+    this.hasJoined = true;
+  }
+
+  #linkTo(other: SimulatedBroker) {
+    const [own, theirs] = [this.life, other.life];
+    if (own === null || theirs === null) return;
+    const send = this.#world.time.channel();
+    this.#links.set(other.id, (message) =>
+      send(() => theirs.input(() => own.isOver || theirs.controlled.broker.onPeerMessage(this.id, message))),
+    );
+    own.input(() => own.controlled.broker.meet(other.id));
+  }
+
+  async kill() {
+    if (this.life === null) return;
+    this.life.end();
+    this.life = null;
+    this.#disk.endProcess();
+    this.hasJoined = this.#isPaused = false;
+    this.#set.disturbances.loseBroker(this.id);
+    this.#set.clientUses().loseBroker(this.id);
+    await this.#world.store.updateBroker(this.id, { status: 'unreachable' });
+  }
+
+  wipe() {
+    wipeLogs(this.#disk, FOLDER);
+  }
+
+  pause() {
+    this.#isPaused = this.#wasPaused = this.life !== null;
+    return Promise.resolve(this.life?.pause());
+  }
+
+  resume() {
+    this.#isPaused = false;
+    this.life?.resume();
+  }
+
+  async restoreRegistration() {
+    if (!this.isServing) return false;
+    if (!this.#wasPaused) return true;
+    this.#wasPaused = false;
+    const { store } = this.#world;
+    await store.heartbeat({ brokerId: this.id, brokerEpoch: this.#brokerEpoch, resources: NO_RESOURCES });
+    await store.updateBroker(this.id, { status: 'alive' });
+    return true;
+  }
+
+  demand<Asked extends Question>(question: Asked, parameters: Parameters<BrokerQuestions[Asked]>) {
+    const { life } = this;
+    return new Promise<Answer<Asked>>((resolve, reject) => {
+      const stopped = () => reject(new ClusterError('Stopped', `broker ${this.id} is stopped`));
+      if (life === null) return stopped();
+      life.endings.add(stopped);
+      const reply = (value: Answer<Asked>) => {
+        life.endings.delete(stopped);
+        this.#answers(() => resolve(value));
+      };
+      this.#calls(() =>
+        life.input(() => void Promise.resolve(answer(life.controlled, question, parameters)).then(reply, reject)),
+      );
+    });
+  }
+
+  async ask<Asked extends Question, Fallback>(
+    question: Asked,
+    parameters: Parameters<BrokerQuestions[Asked]>,
+    fallback: Fallback,
+  ): Promise<Answer<Asked> | Fallback> {
+    return this.isServing ? this.demand(question, parameters).catch(() => fallback) : fallback;
+  }
+
+  async exchange(request: Uint8Array) {
+    if (!this.isServing) throw new ClusterError('Stopped', `broker ${this.id} does not serve clients now`);
+    return this.demand('exchange', [request]);
+  }
+
+  async disturb(disturbances: readonly Disturbance[], isRecording: boolean) {
+    if (this.life !== null) await this.demand('disturb', [disturbances, isRecording]);
+  }
+
+  takeRecord(isLast: boolean) {
+    return this.ask('takeRecord', [isLast], []);
+  }
+
+  shareCleared() {
+    this.demand('learnCleared', [this.#set.lastCleared]).catch(() => undefined);
+  }
+
+  drainNotices() {
+    // They arrive at once.
+  }
+}

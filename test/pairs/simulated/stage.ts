@@ -1,0 +1,142 @@
+/** A cluster in virtual time. Its clear, reset, waits and helpers are the code that a cluster with threads runs. */
+// The helpers load these when they are first called, which must not take real time.
+import '../../../src/broker/faults/known-faults.js';
+import '../../../src/cluster/helpers/empty-topic.js';
+import '../../../src/cluster/helpers/topic-calls.js';
+import '../../../src/cluster/waits/consumer-positions.js';
+import { evictMember } from '../../../src/cluster/faults/group-faults.js';
+import { moveLeader } from '../../../src/cluster/faults/move-leader.js';
+import { age } from '../../../src/cluster/helpers/ageing.js';
+import type { ReachedCluster } from '../../../src/cluster/helpers/helper-client.js';
+import { reachOwnCluster } from '../../../src/cluster/helpers/own-cluster.js';
+import { createTopic, withTrace } from '../../../src/cluster/helpers/topic-handle.js';
+import type { BaselineContent } from '../../../src/cluster/isolation/baseline.js';
+import { clearCluster } from '../../../src/cluster/isolation/clear.js';
+import { resetAndRejoin } from '../../../src/cluster/isolation/rejoin.js';
+import { RETRY_TIMEOUT_MS } from '../../../src/cluster/isolation/reset.js';
+import { waitForConsumers, waitForGroup } from '../../../src/cluster/waits/group-waits.js';
+import { waitForIdle } from '../../../src/cluster/waits/idle.js';
+import type { MetadataBaseline } from '../../../src/metadata/baseline.js';
+import { consumerGroups } from '../../../src/store/consumer-groups.js';
+import { checkDeadline, deadlineIn } from '../../../src/store/waiting.js';
+import type { Plan } from '../plan.js';
+import type { Network, OnStage, TestedCluster } from '../stage.js';
+import { WireProducer } from '../wire/producer.js';
+import { startReader } from '../wire/readers.js';
+import { SimulatedBrokers } from './brokers.js';
+import { ControlledMetadata } from './metadata.js';
+import { VirtualTime } from './time.js';
+
+const PATIENCE_MS = 10_000;
+const QUIET_MS = 100;
+/** A cluster with threads looks more often, which would cost most of the time here. */
+const LOOK_EVERY_MS = 50;
+/** The helpers that take their deadline from the real clock must not reach it. */
+const NEVER = { timeoutMs: 600_000 };
+
+export const onSimulatedStage: OnStage = (plan, work) => {
+  const time = new VirtualTime(plan.seed);
+  const start = async () => {
+    const { cluster, brokers } = await startCluster(plan, time);
+    const network: Network = {
+      brokerIds: brokers.ids,
+      sleep: (ms) => time.sleep(ms),
+      unixMs: () => time.unixMs(),
+      connect(id, onData, onClosed) {
+        const { life } = brokers.get(id);
+        if (life !== null && brokers.get(id).hasJoined) return life.accept(onData, onClosed);
+        time.after(1, onClosed);
+        return { write: () => undefined, close: () => undefined };
+      },
+    };
+    return work({
+      cluster,
+      network,
+      patienceMs: PATIENCE_MS,
+      registry: null,
+      async producer(each) {
+        const producer = new WireProducer(network, each);
+        await producer.renew();
+        return producer;
+      },
+      reader: (each, reading) => Promise.resolve(startReader(network, each, reading)),
+    });
+  };
+  return time.run(start());
+};
+
+async function startCluster(plan: Plan, time: VirtualTime) {
+  const metadata = new ControlledMetadata(time);
+  const store = metadata.connect();
+  const brokers = new SimulatedBrokers({ plan, time, metadata, store });
+  await Promise.all(brokers.ids.map((id) => brokers.restart(brokers.get(id))));
+  const within = (ms: number | undefined, what: string) => deadlineIn(ms ?? PATIENCE_MS, null, what, time);
+  const watched = { store, brokers, clock: time, rest: () => time.sleep(LOOK_EVERY_MS), isKept: () => false };
+  const own = reachOwnCluster(
+    { brokers, options: { proposalTimeoutMs: NEVER.timeoutMs } } as never,
+    () => store.groups,
+    time,
+  );
+  const reach = (timeoutMs?: number): ReachedCluster => {
+    const deadline = within(timeoutMs, 'result');
+    return {
+      ...own,
+      rest: () => watched.rest().then(() => checkDeadline(deadline)),
+    };
+  };
+  const topic = (name: string, timeoutMs?: number) => {
+    const reached = reach(timeoutMs);
+    return withTrace(createTopic(reached, name, []), reached, brokers as never);
+  };
+  const until = async <Value>(poll: () => Value | null | Promise<Value | null>): Promise<Value> => {
+    for (const deadline = within(PATIENCE_MS, 'result'); ; await watched.rest()) {
+      const value = await poll();
+      if (value !== null) return value;
+      checkDeadline(deadline);
+    }
+  };
+  const registry = { topics: () => Promise.resolve([]), resetWith: (work: () => Promise<void>) => work() };
+  const stuckGroups = new Set<string>();
+  let baseline: BaselineContent | null = null;
+  const cluster: TestedCluster = {
+    store: () => store,
+    topic: (name) => ({
+      send: (messages, options) => topic(name, options?.timeoutMs).send(messages as never, NEVER),
+      messages: ((options?: { timeoutMs?: number }) => topic(name, options?.timeoutMs).messages(NEVER)) as never,
+      empty: (options) => topic(name, options?.timeoutMs).empty(NEVER),
+    }),
+    broker: (id) => ({
+      kill: () => brokers.get(id).kill(),
+      pause: () => brokers.get(id).pause(),
+      restart: (options) => brokers.restart(brokers.get(id), options),
+    }),
+    age: (ms) => age({ ...watched, until, deadline: within(PATIENCE_MS, 'ageing') }, ms),
+    moveLeader: (place) => moveLeader(brokers, store, place, undefined),
+    evictMember: (groupId) => evictMember(store, groupId, undefined),
+    disturbRequests: (fault) => brokers.disturbances.disturb(fault, until),
+    consumerGroups: () => consumerGroups(store.groups, (partitions) => brokers.endOffsets(partitions)),
+    waitForGroup: (groupId, options) => waitForGroup(reach(options?.timeoutMs), groupId, NEVER),
+    waitForConsumers: (groupId, options) => waitForConsumers(reach(options?.timeoutMs), groupId, NEVER),
+    waitForIdle: ({ timeoutMs }) => waitForIdle(watched, QUIET_MS, within(timeoutMs, 'idle cluster')),
+    async setBaseline() {
+      baseline = { metadata: (await store.query({ type: 'baseline' })).value as MetadataBaseline, schemas: [] };
+    },
+    async clear({ idleTimeoutMs }) {
+      brokers.clientUses().forgetAbsent();
+      const deadline = within(RETRY_TIMEOUT_MS, 'cleared cluster');
+      return {
+        busy: await clearCluster({
+          ...watched,
+          registry,
+          baseline,
+          stuckGroups,
+          idleTimeoutMs,
+          quietMs: QUIET_MS,
+          deadline,
+        }),
+      };
+    },
+    reset: ({ rejoinTimeoutMs }) => resetAndRejoin(watched, () => brokers.reset(baseline?.metadata), rejoinTimeoutMs),
+  };
+  return { cluster, brokers };
+}

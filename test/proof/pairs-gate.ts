@@ -1,0 +1,28 @@
+/** Generated pairs of tests: after a clear or a reset, the second must get the results that it gets alone. */
+import { judgeReal, judgeSimulated } from '../pairs/reports.js';
+import type { Gate, GateRow } from './gate.js';
+import { inThread } from './in-thread.js';
+
+const REPORTS = import.meta.resolve('../pairs/reports.js');
+
+export const gate: Gate = async ({ long, progress, tell }) => {
+  const [simulated, real] = long ? [50_000, 1_000] : [5_000, 200];
+  const rowOf = (count: number, kind: string, reports: readonly string[]): GateRow => {
+    for (const each of reports) tell(each);
+    return {
+      gate: 'pairs',
+      goal: `${count} pairs of tests ${kind}, no difference`,
+      reached: `${count} pairs, ${reports.length} with a difference`,
+      anchor: 'none states one',
+      passed: reports.length === 0,
+    };
+  };
+  progress('simulated pairs');
+  const half = simulated / 2;
+  const halves = await Promise.all([1, 1 + half].map((from) => inThread(REPORTS, judgeSimulated, from, half)));
+  progress('pairs with real clients');
+  return [
+    rowOf(simulated, 'in the simulator', halves.flat()),
+    rowOf(real, 'with real clients', await judgeReal(1, real)),
+  ];
+};
