@@ -116,7 +116,7 @@ function isListOfTexts(value: unknown): boolean {
   return Array.isArray(value) && value.every((each) => typeof each === 'string');
 }
 
-/** By partition. `starts` has only partitions in which a group has no committed offset. */
+/** By partition. `starts` has only partitions in which a group has no committed offset, and those of share groups. */
 interface Ends {
   readonly ends: ReadonlyMap<string, number | null>;
   readonly starts: ReadonlyMap<string, number | null>;
@@ -124,15 +124,17 @@ interface Ends {
 
 async function endsFor(found: readonly FoundGroup[], findEnds: FindEnds): Promise<Ends> {
   const unread = new Map(
-    found.flatMap(({ uncommitted }) =>
-      uncommitted.map((topicPartition) => [idOf(topicPartition), topicPartition] as const),
+    found.flatMap(({ group, committed, uncommitted }) =>
+      [...uncommitted, ...(group.type === 'share' ? committed : [])].map(
+        (topicPartition) => [idOf(topicPartition), topicPartition] as const,
+      ),
     ),
   );
   const read = found.flatMap(({ committed }) =>
     committed.map((topicPartition) => [idOf(topicPartition), topicPartition] as const),
   );
   const all = new Map([...read, ...unread]);
-  const starts = Array.from(unread.values(), (topicPartition) => ({ ...topicPartition, side: 'start' }) as const);
+  const starts = Array.from(unread.values(), ({ topic, partition }) => ({ topic, partition, side: 'start' }) as const);
   const answers = await findEnds([...all.values(), ...starts]);
   const byId = (ids: Iterable<string>, from: number): Ends['ends'] =>
     new Map(Array.from(ids, (id, at) => [id, answers[from + at] ?? null]));
@@ -150,9 +152,11 @@ function withLag({ group, committed, uncommitted }: FoundGroup, { ends, starts }
     const lag = endOffset === null || from === null || from < 0 ? null : Math.max(0, endOffset - from);
     return { endOffset, lag, ...(member === undefined ? {} : { member }) };
   };
+  // A share group skips deleted messages at once, but its leader stores that only later.
+  const floorOf = (each: TopicPartition): number => (group.type === 'share' ? (starts.get(idOf(each)) ?? -1) : -1);
   const offsets = committed.map(({ finished = 0, ...each }) => ({
     ...each,
-    ...compare(each, each.offset + finished),
+    ...compare(each, each.offset < 0 ? each.offset : Math.max(each.offset + finished, floorOf(each))),
   }));
   const others = uncommitted.map((topicPartition) => {
     return {

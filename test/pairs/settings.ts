@@ -4,7 +4,7 @@ import type { Setting } from './plan.js';
 import type { Stage } from './stage.js';
 import { check, visiting } from './wire/peer.js';
 
-const [BROKER, GROUP] = [4, 32];
+const [TOPIC, BROKER, GROUP] = [2, 4, 32];
 
 export async function changeSetting({ network, registry }: Stage, setting: Setting, variant: number) {
   const name = `name-${variant}`;
@@ -27,6 +27,10 @@ export async function changeSetting({ network, registry }: Stage, setting: Setti
       check((await admin.askAny(kafka.alterClientQuotas, 1, { entries, validateOnly: false })).entries[0]);
     }
   });
+}
+
+export function alterTopic({ network }: Stage, topic: string, key: string, value: string) {
+  return configure(network, TOPIC, topic, key, value);
 }
 
 export function startShareGroupAtEarliest({ network }: Stage) {

@@ -6,7 +6,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runAfterFirst } from './pair.js';
-import { drawPlan } from './plan.js';
+import { drawPlan, keepOnly } from './plan.js';
 import { judgeSimulated } from './reports.js';
 import { judgeSafely, shrink } from './search.js';
 import { onSimulatedStage } from './simulated/stage.js';
@@ -17,6 +17,28 @@ const test = suite('simulated pairs of tests');
 test('the second test gets the results that it gets alone', async () => {
   assert.is((await judgeSimulated(1, 60)).join('\n'), '');
 });
+
+/** Shrunk pairs that have had a difference: the seed, and the numbers of its parts. They change with `drawPlan`. */
+const FOUND: readonly (readonly [string, number, number[]])[] = [
+  ['an open transaction writes again', 29, [3, 11]],
+  ['a topic that was created again gets the partitions of the baseline', 2, [3, 12, 14]],
+  ['an offset beyond the end moves back', 22, [3, 4, 8, 14]],
+  ['a topic outside the baseline gets its settings back', 30, [3, 11, 13]],
+  ['an idle producer that was cut off keeps its transactional id', 114, [3, 10, 12, 17]],
+  ['a transactional producer goes on in a topic that was restored', 442, [3, 10, 12, 13]],
+  ['a share group has no lag', 1423, [3, 5, 7, 8]],
+  ['a reset waits for a group that was cut off', 219, [3, 4, 8]],
+  ['a reset waits for a share group that was cut off', 407, [5, 12, 13]],
+  ['a reset waits for a member that was cut off and evicted', 18, [4, 11, 15]],
+  ['a reset waits for a share group that has lost its coordinator', 313, [2, 3, 5, 6, 7, 8, 9, 10, 11, 12]],
+  ['a reset waits for a group whose topic was deleted', 1131, [4, 9, 10]],
+];
+
+for (const [name, seed, numbers] of FOUND) {
+  test(name, async () => {
+    assert.equal(await judgeSafely(onSimulatedStage, keepOnly(drawPlan(seed), new Set(numbers))), null);
+  });
+}
 
 test('a seed gives the same run, to the millisecond', async () => {
   const runOf = async (seed: number) => {

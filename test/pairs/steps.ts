@@ -2,7 +2,7 @@
 import { ClusterError, type MetadataStore } from '../../src/index.js';
 import type { Action, Plan, Topic } from './plan.js';
 import type { Service } from './service.js';
-import { changeSetting } from './settings.js';
+import { alterTopic, changeSetting } from './settings.js';
 import { BEAT_MS, type Producer, type Stage } from './stage.js';
 import { commitAsStranger, visitGroup } from './wire/readers.js';
 
@@ -63,7 +63,7 @@ export class Steps {
       case 'empty':
         return cluster.topic(step.topic).empty({ timeoutMs: this.#timeoutMs });
       case 'alter':
-        return store.alterTopicConfigs(step.topic, [{ key: step.key, op: 'set', value: step.value }]);
+        return this.#alter(step);
       case 'moveLeader':
         return cluster.moveLeader(await this.#placeOf(step));
       case 'reassign':
@@ -160,6 +160,11 @@ export class Steps {
     await this.#stage.cluster.age(hours * HOUR_MS, { timeoutMs: this.#stage.patienceMs });
     if (this.#isTransactionOpen || hours > TRANSACTIONAL_ID_HOURS)
       await this.#service.producers.get('transactional')?.renew();
+  }
+
+  async #alter({ topic, key, value }: Extract<Action, { kind: 'alter' }>) {
+    // The admin client would wait for a missing topic.
+    if ((await this.#store.getTopic(topic)) !== undefined) await alterTopic(this.#stage, topic, key, value);
   }
 
   async #reassign(place: { topic: string; partition: number }) {

@@ -7,7 +7,7 @@ import type { ClusterHost } from '../hosts/cluster-host.js';
 import type { ReachedCluster } from './helper-client.js';
 
 /** `groups` is called only when needed, since a cluster with another state machine has none. */
-export function reachOwnCluster(host: ClusterHost, groups: () => GroupApi): ReachedCluster {
+export function reachOwnCluster(host: ClusterHost, groups: () => GroupApi, clock = REAL_CLOCK): ReachedCluster {
   const { brokers, changes, options } = host;
   return {
     timeoutMs: options.proposalTimeoutMs,
@@ -29,7 +29,7 @@ export function reachOwnCluster(host: ClusterHost, groups: () => GroupApi): Reac
     readOffsets: (_, groupId) => groups().fetchOffsets(groupId),
     async watchPositions(groupId) {
       const { createRebalancer, watchFetches } = await import('../waits/consumer-positions.js');
-      const cluster = { brokers, groups: groups(), clock: REAL_CLOCK };
+      const cluster = { brokers, groups: groups(), clock };
       const rebalance = createRebalancer(cluster.groups);
       return () => {
         const findMissing = watchFetches(cluster, groupId, rebalance);

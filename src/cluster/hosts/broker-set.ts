@@ -243,10 +243,14 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     this.#forgetTest();
   }
 
+  resume(): void {
+    for (const host of this.hosts.values()) host.resume();
+  }
+
   /** Returns the brokers that need a new life. */
   async #endFaults(): Promise<Host[]> {
     this.disturbances.end();
-    for (const host of this.hosts.values()) host.resume();
+    this.resume();
     await Promise.allSettled(this.#transitions);
     const hosts = [...this.hosts.values()];
     const records = new Map((await this.#store.listBrokers()).map((record) => [record.id, record]));

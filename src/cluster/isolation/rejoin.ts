@@ -5,10 +5,11 @@
 import { clientOf } from '../../broker/apis/shared/member-ids.js';
 import { POLLED_MS } from '../../broker/clients/activity.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
-import { subscriptionOf } from '../../metadata/groups/readers.js';
+import { readersOf, subscriptionOf } from '../../metadata/groups/readers.js';
 import { partitionId } from '../../metadata/model.js';
 import { deadlineIn, type Deadline } from '../../store/waiting.js';
 import { watchFetches } from '../waits/consumer-positions.js';
+import type { Consumers } from '../waits/consumers.js';
 import { lookAtConsumers, repeatUntil, type WatchedCluster } from '../waits/idle.js';
 
 /** Without a quorum the groups cannot be read, and the reset must bring that back. */
@@ -21,6 +22,8 @@ export async function resetAndRejoin(
   reset: () => Promise<void>,
   timeoutMs: number,
 ): Promise<void> {
+  // A paused broker would not tell who reads from it.
+  cluster.brokers.resume();
   const groupIds = await findReadingGroups(cluster);
   await reset();
   await waitForRejoin(cluster, groupIds, deadlineIn(timeoutMs, null, 'consumers', cluster.clock));
@@ -29,22 +32,36 @@ export async function resetAndRejoin(
 /** Also those that are about to read. */
 export async function findReadingGroups(
   cluster: WatchedCluster,
-  isWanted: (group: GroupDescription) => boolean = () => true,
+  isWanted?: (group: GroupDescription) => boolean,
 ): Promise<string[]> {
   let reading: string[] = [];
   if (!cluster.brokers.clientUses().hasClients) return reading;
   await repeatUntil(cluster, deadlineIn(LOOK_MS, null, 'groups', cluster.clock), async () => {
     const consumers = await lookAtConsumers(cluster);
     const { unixMs } = consumers.facts;
-    const groups = consumers.facts.groups.filter(isWanted);
+    const groups = consumers.facts.groups.filter(isWanted ?? (() => true));
+    // A member that was removed while it was cut off shows in no group and on no connection.
+    const listed = isWanted === undefined ? await cluster.store.groups.list() : [];
+    const cutOff = listed.filter(
+      ({ groupId, state }) => state === 'Empty' && cluster.brokers.clientUses().isGroupCutOff(groupId),
+    );
     const unsettled = consumers.findUnsettled();
+    // A consumer whose topics were deleted has no positions, and soon no partitions.
+    const asksInVain = (clientId: string): boolean =>
+      consumers.facts.activity.connections.some(
+        ({ lastFetch, ...each }) =>
+          each.clientId === clientId && lastFetch?.positions.length === 0 && unixMs - lastFetch.at < POLLED_MS,
+      );
     const reads = (clientId: string): boolean =>
+      asksInVain(clientId) ||
       unixMs - consumers.lastFetchOf(clientId) < POLLED_MS ||
       cluster.brokers.clientUses().lostBy(clientId).topic.size > 0;
     const active = groups.filter((group) =>
-      consumers.presentIn(group).some((member) => group.type === 'share' || reads(clientOf(member).id)),
+      consumers
+        .presentIn(group)
+        .some((member) => group.type === 'share' || readersOf(group).size === 0 || reads(clientOf(member).id)),
     );
-    reading = [...new Set([...unsettled.keys(), ...active.map(({ groupId }) => groupId)])];
+    reading = [...new Set([...unsettled.keys(), ...[...active, ...cutOff].map(({ groupId }) => groupId)])];
     return true;
   });
   return reading;
@@ -69,13 +86,23 @@ export async function waitForRejoin(
       if (unsettled.has(groupId)) return false;
       const group = consumers.facts.groups.find((each) => each.groupId === groupId);
       const isAbsent = group === undefined || consumers.presentIn(group).length === 0;
-      if (isAbsent && clock.now() < reconnectedAt && brokers.clientUses().isGroupCutOff(groupId)) return false;
+      if (isAbsent && clock.now() < reconnectedAt && seeksCoordinator(cluster, consumers, groupId)) return false;
       if (isAbsent) continue;
       const partitions = await listPartitions(cluster, subscriptionOf(group));
       if ((await findMissing(group.members.length, partitions)) !== null) return false;
     }
     return true;
   });
+}
+
+/** A share group's fetches name it too, so a client may use its group again before it has found the coordinator. */
+function seeksCoordinator({ brokers }: WatchedCluster, { facts }: Consumers, groupId: string): boolean {
+  const uses = brokers.clientUses();
+  const memberships = facts.activity.connections.flatMap((each) => each.memberships);
+  return (
+    uses.isGroupCutOff(groupId) ||
+    (uses.all().group.has(groupId) && !memberships.some((each) => each.groupId === groupId))
+  );
 }
 
 async function listPartitions({ store }: WatchedCluster, topics: ReadonlySet<string>): Promise<string[]> {

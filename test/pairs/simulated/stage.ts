@@ -27,7 +27,7 @@ import { SimulatedBrokers } from './brokers.js';
 import { ControlledMetadata } from './metadata.js';
 import { VirtualTime } from './time.js';
 
-const PATIENCE_MS = 10_000;
+const PATIENCE_MS = 30_000;
 const QUIET_MS = 100;
 /** A cluster with threads looks more often, which would cost most of the time here. */
 const LOOK_EVERY_MS = 50;
