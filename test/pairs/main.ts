@@ -27,7 +27,8 @@ async function found(plan: Plan, difference: Difference) {
 }
 
 if (values.replay === undefined) {
-  const [from, count] = [Number(values.from), Number(values.pairs)];
+  const from = Number(values.from);
+  const count = Number(values.pairs);
   const different = await search({ onStage, from, count, atOnce: values.real ? REAL_PAIRS_AT_ONCE : 1, found });
   const { user, system } = process.cpuUsage();
   console.log(

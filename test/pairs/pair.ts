@@ -32,7 +32,8 @@ export async function judge(onStage: OnStage, plan: Plan): Promise<Difference | 
     return scene.runSecond();
   });
   for (const what of new Set([...results.keys(), ...alone.keys()])) {
-    const [afterFirst = 'nothing', expected = 'nothing'] = [results.get(what), alone.get(what)];
+    const afterFirst = results.get(what) ?? 'nothing';
+    const expected = alone.get(what) ?? 'nothing';
     // Clients must keep working, so the same failure in both runs is no excuse.
     const isBroken = /^(send|transact|handover|wait)/.test(what) && afterFirst.startsWith(FAILS);
     if (afterFirst !== expected || isBroken) return { what, afterFirst, alone: expected };
@@ -224,7 +225,7 @@ function outcomeOf(work: Promise<unknown>): Promise<string> {
 
 /** An error without a code is a bug of the judge or of the cluster. */
 function describeFailure(error: unknown): string {
-  const { code, type, message } = error as { code?: unknown; type?: string; message: string };
+  const { code, type, message } = error as { code?: string | number; type?: string; message: string };
   if (code === undefined && !(error as Error).name.startsWith('KafkaJS')) throw error;
   return FAILS + (code === 'Timeout' || code === undefined ? message : (type ?? String(code)));
 }

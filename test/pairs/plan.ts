@@ -1,4 +1,4 @@
-/** What a seed draws: a baseline, the clients that stay connected, and two tests. It does not depend on where they run. */
+/** What a seed draws: a baseline, the clients that stay connected, and two tests. It fits every stage. */
 import { createRandom, drawChance, drawInteger } from '../../src/random/random.js';
 
 /** The service reads the first three. All but `extra` are in the baseline. */

@@ -40,7 +40,8 @@ export function judgeSafely(onStage: OnStage, plan: Plan): Promise<Difference | 
 
 /** Leaves out one client or step after another, as long as the same result differs. */
 export async function shrink(onStage: OnStage, whole: Plan, first: Difference) {
-  let [plan, difference] = [whole, first];
+  let plan = whole;
+  let difference = first;
   for (let before = Infinity; numbersOf(plan).length < before;) {
     before = numbersOf(plan).length;
     for (const left of numbersOf(plan).reverse()) {

@@ -4,14 +4,15 @@ import type { Setting } from './plan.js';
 import type { Stage } from './stage.js';
 import { check, visiting } from './wire/peer.js';
 
-const [TOPIC, BROKER, GROUP] = [2, 4, 32];
+const TOPIC = 2;
+const BROKERS = { resourceType: 4, resourceName: '' };
+const WORKER = { resourceType: 32, resourceName: 'worker' };
 
 export async function changeSetting({ network, registry }: Stage, setting: Setting, variant: number) {
   const name = `name-${variant}`;
   if (setting === 'schema') return registry?.register('input-value', schemaOf(variant));
-  if (setting === 'broker') return configure(network, BROKER, '', 'log.retention.ms', `${variant + 1}000000000`);
-  if (setting === 'group')
-    return configure(network, GROUP, 'worker', 'share.record.lock.duration.ms', `4${variant}000`);
+  if (setting === 'broker') return configure(network, BROKERS, 'log.retention.ms', `${variant + 1}000000000`);
+  if (setting === 'group') return configure(network, WORKER, 'share.record.lock.duration.ms', `4${variant}000`);
   return visiting(network, async (admin) => {
     if (setting === 'user') {
       const secrets = { salt: Buffer.from(name), saltedPassword: Buffer.alloc(32, variant) };
@@ -30,15 +31,15 @@ export async function changeSetting({ network, registry }: Stage, setting: Setti
 }
 
 export function alterTopic({ network }: Stage, topic: string, key: string, value: string) {
-  return configure(network, TOPIC, topic, key, value);
+  return configure(network, { resourceType: TOPIC, resourceName: topic }, key, value);
 }
 
 export function startShareGroupAtEarliest({ network }: Stage) {
-  return configure(network, GROUP, 'worker', 'share.auto.offset.reset', 'earliest');
+  return configure(network, WORKER, 'share.auto.offset.reset', 'earliest');
 }
 
-function configure(network: Stage['network'], resourceType: number, resourceName: string, name: string, value: string) {
-  const resources = [{ resourceType, resourceName, configs: [{ name, configOperation: 0, value }] }];
+function configure(network: Stage['network'], resource: typeof WORKER, name: string, value: string) {
+  const resources = [{ ...resource, configs: [{ name, configOperation: 0, value }] }];
   return visiting(network, async (admin) => {
     check((await admin.askAny(kafka.incrementalAlterConfigs, 1, { resources, validateOnly: false })).responses[0]);
   });

@@ -20,6 +20,7 @@ export class Steps {
   readonly #plan: Plan;
   readonly #service: Service;
   readonly #store: MetadataStore;
+  readonly #writersOfExtra = new Set<Producer>();
   readonly #faults: { end(): void }[] = [];
   /** At most one broker is dead at a time. */
   #dead: number | null = null;
@@ -112,6 +113,9 @@ export class Steps {
       // The manual: transactional producers are fenced until they initialize again.
       await this.#service.producers.get('transactional')?.renew();
     }
+    // The manual: some producers create a deleted topic again whenever they ask for metadata.
+    if ((await this.#store.getTopic('extra')) === undefined)
+      for (const producer of this.#writersOfExtra) await producer.renew();
     this.#dead = null;
   }
 
@@ -146,6 +150,7 @@ export class Steps {
     try {
       if (step.values.length > 0) {
         this.written.add(topic);
+        if (topic === 'extra') this.#writersOfExtra.add(producer);
         await producer.send(topic, partition, step.values);
       }
       if (end !== 'open') await producer.end(end === 'commit');
@@ -199,9 +204,10 @@ export class Steps {
 
   async #awaitReplicas() {
     const { network, patienceMs } = this.#stage;
-    for (const end = network.unixMs() + patienceMs; network.unixMs() < end; await network.sleep(50)) {
+    for (const end = network.unixMs() + patienceMs; network.unixMs() < end;) {
       const partitions = Object.values((await this.#store.metadata()).partitions);
       if (partitions.every(({ leader, isr, replicas }) => leader !== 0 && isr.length === replicas.length)) return;
+      await network.sleep(50);
     }
     throw new ClusterError('Timeout', 'the replicas do not get in sync');
   }

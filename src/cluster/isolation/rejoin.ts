@@ -67,7 +67,7 @@ export async function findReadingGroups(
   return reading;
 }
 
-/** Waits for their positions. It creates no topic, and does not wait for a client that disconnects or does not react. */
+/** Waits for their positions. It creates no topic, and waits for no client that disconnects or does not react. */
 export async function waitForRejoin(
   cluster: WatchedCluster,
   groupIds: readonly string[],

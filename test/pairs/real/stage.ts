@@ -3,8 +3,8 @@
  * those are the clients of `wire`.
  */
 import { connect } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { startCluster, type Cluster } from '../../../src/index.js';
+import { pause } from '../../support/pause.js';
 import type { Plan } from '../plan.js';
 import type { Network, OnStage, Stage } from '../stage.js';
 import { startReader } from '../wire/readers.js';
@@ -14,8 +14,8 @@ export const REAL_PAIRS_AT_ONCE = 4;
 const PATIENCE_MS = 30_000;
 
 /**
- * A start costs more than a pair. So a cluster is used again, after a reset without clients and without a baseline. What
- * such a reset leaves behind, only the simulated pairs can show.
+ * A start costs more than a pair. So a cluster is used again, after a reset without clients and without a baseline.
+ * What such a reset leaves behind, only the simulated pairs can show.
  */
 export class RealStages {
   readonly #idle: { readonly shape: string; readonly cluster: Cluster }[] = [];
@@ -56,7 +56,7 @@ function start({ brokers: count, replicas }: Plan) {
 function stageOf(cluster: Cluster): Stage {
   const network: Network = {
     brokerIds: cluster.brokerIds,
-    sleep,
+    sleep: pause,
     unixMs: Date.now,
     connect(id, onData, onClosed) {
       const { hostname: host, port } = new URL(`tcp://${cluster.broker(id).address}`);

@@ -129,7 +129,8 @@ class SimulatedBroker implements ReachedBroker {
   }
 
   #linkTo(other: SimulatedBroker) {
-    const [own, theirs] = [this.life, other.life];
+    const own = this.life;
+    const theirs = other.life;
     if (own === null || theirs === null) return;
     const send = this.#world.time.channel();
     this.#links.set(other.id, (message) =>
@@ -177,7 +178,10 @@ class SimulatedBroker implements ReachedBroker {
     const { life } = this;
     return new Promise<Answer<Asked>>((resolve, reject) => {
       const stopped = () => reject(new ClusterError('Stopped', `broker ${this.id} is stopped`));
-      if (life === null) return stopped();
+      if (life === null) {
+        stopped();
+        return;
+      }
       life.endings.add(stopped);
       const reply = (value: Answer<Asked>) => {
         life.endings.delete(stopped);

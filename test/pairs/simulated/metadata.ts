@@ -1,4 +1,4 @@
-/** The metadata with its controller, and the real `MetadataStore` on it. Only the nodes that replicate it are missing. */
+/** The metadata with its controller, and the real `MetadataStore` on it. Only the nodes are missing. */
 import { NotYet } from '../../../src/consensus/state-machine/state-machine.js';
 import { createController } from '../../../src/metadata/controller/controller.js';
 import { decodeOperation } from '../../../src/metadata/operation-codec.js';
@@ -27,7 +27,8 @@ export class ControlledMetadata extends SimulatedMetadata {
 
   /** The calls of a store keep their order. Those that arrive once `isOpen` is false are lost. */
   connect(isOpen = () => true) {
-    const [there, back] = [this.#time.channel(), this.#time.channel()];
+    const there = this.#time.channel();
+    const back = this.#time.channel();
     const call = (form: Form, work: (answer: (value: unknown) => void) => void) =>
       new Promise((resolve, reject) => {
         const answer = (given: unknown) => {

@@ -89,10 +89,11 @@ async function startCluster(plan: Plan, time: VirtualTime) {
     return withTrace(createTopic(reached, name, []), reached, brokers as never);
   };
   const until = async <Value>(poll: () => Value | null | Promise<Value | null>): Promise<Value> => {
-    for (const deadline = within(PATIENCE_MS, 'result'); ; await watched.rest()) {
+    for (const deadline = within(PATIENCE_MS, 'result'); ;) {
       const value = await poll();
       if (value !== null) return value;
       checkDeadline(deadline);
+      await watched.rest();
     }
   };
   const registry = { topics: () => Promise.resolve([]), resetWith: (work: () => Promise<void>) => work() };

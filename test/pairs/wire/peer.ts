@@ -105,7 +105,7 @@ export class Peer {
       plain.subarray(BEFORE_CLIENT_ID + 2),
     ]);
     frame.writeInt32BE(frame.length - 4);
-    return kafka.readResponse(api as unknown as Api<Fields, Answer>, version, await connection.exchange(frame));
+    return kafka.readResponse(api, version, await connection.exchange(frame));
   }
 
   async askAny<Asked extends Fields, Answer extends Fields>(

@@ -95,6 +95,7 @@ export class WireProducer implements Producer {
   }
 
   close() {
-    return Promise.resolve(this.#peer.close());
+    this.#peer.close();
+    return Promise.resolve();
   }
 }

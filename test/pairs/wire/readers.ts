@@ -50,7 +50,9 @@ export async function visitGroup(network: Network, groupId: string, copier: Read
 }
 
 export function commitAsStranger(network: Network, groupId: string) {
-  return visiting(network, (peer) => commit(peer, { groupId, member: { memberId: '', epoch: -1 } }, 'input', 0, 1));
+  return visiting(network, (peer) =>
+    commit(peer, { groupId, member: { memberId: '', epoch: -1 } }, 'input', { partitionIndex: 0, committedOffset: 1 }),
+  );
 }
 
 interface Group {
@@ -67,10 +69,9 @@ function commit(
   peer: Peer,
   { groupId, member }: { groupId: string; member: Pick<Member, 'memberId' | 'epoch'> },
   name: string,
-  partitionIndex: number,
-  committedOffset: number,
+  offset: { partitionIndex: number; committedOffset: number },
 ) {
-  const topics = [{ name, topicId: kafka.NO_UUID, partitions: [{ partitionIndex, committedOffset }] }];
+  const topics = [{ name, topicId: kafka.NO_UUID, partitions: [offset] }];
   const request = { groupId, memberId: member.memberId, generationIdOrMemberEpoch: member.epoch, topics };
   return peer.withCoordinator(groupId, 0, async (broker) => {
     check((await peer.ask(broker, kafka.offsetCommit, 9, request)).topics[0]?.partitions[0]);
@@ -171,11 +172,7 @@ class OffsetReader extends Reader {
     if (this.reading.isHeld) return this.peer.network.sleep(BEAT_MS);
     const partitions = [];
     for (const partition of numbers) {
-      const fetchOffset =
-        this.#positions.get(partition) ??
-        (await this.#findCommitted(partition)) ??
-        (await this.#findDefault(leader, partition));
-      this.#positions.set(partition, fetchOffset);
+      const fetchOffset = await this.#findPosition(leader, partition);
       partitions.push({ partition, fetchOffset, partitionMaxBytes: 1e6 });
     }
     const topics = [{ topic: this.plan.topic, topicId: this.topic?.topicId ?? '', partitions }];
@@ -190,10 +187,24 @@ class OffsetReader extends Reader {
       }
       const aborted = new AbortedTransactions(check(answer).abortedTransactions ?? []);
       for (const batch of batchesIn(answer.records ?? Buffer.alloc(0))) await this.#take(partition, batch, aborted);
-      if (this.group !== null && this.#uncommitted.has(partition))
-        await commit(this.peer, this.group, this.plan.topic, partition, this.#positions.get(partition) ?? 0);
-      this.#uncommitted.delete(partition);
+      await this.#commit(partition);
     }
+  }
+
+  async #findPosition(leader: number, partition: number) {
+    const position =
+      this.#positions.get(partition) ??
+      (await this.#findCommitted(partition)) ??
+      (await this.#findDefault(leader, partition));
+    this.#positions.set(partition, position);
+    return position;
+  }
+
+  async #commit(partitionIndex: number) {
+    const committedOffset = this.#positions.get(partitionIndex) ?? 0;
+    if (this.group !== null && this.#uncommitted.has(partitionIndex))
+      await commit(this.peer, this.group, this.plan.topic, { partitionIndex, committedOffset });
+    this.#uncommitted.delete(partitionIndex);
   }
 
   async #take(partition: number, batch: Uint8Array, aborted: AbortedTransactions) {
