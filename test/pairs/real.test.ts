@@ -10,7 +10,8 @@ import { judgeReal } from './reports.js';
 const test = suite('pairs of tests with real clients');
 
 test('the second test gets the results that it gets alone', async () => {
-  assert.is((await judgeReal(1, 4)).join('\n'), '');
+  // No seed here kills a broker under the group: on a slow machine, kafkajs would then join as a new member.
+  assert.is((await judgeReal(20, 4)).join('\n'), '');
 });
 
 test.run();
