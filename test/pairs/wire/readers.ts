@@ -178,7 +178,7 @@ class OffsetReader extends Reader {
     const topics = [{ topic: this.plan.topic, topicId: this.topic?.topicId ?? '', partitions }];
     const request = { maxWaitMs: BEAT_MS, minBytes: 1, isolationLevel: 1, topics, forgottenTopicsData: [] };
     const { responses } = check(await this.peer.ask(leader, kafka.fetch, this.knowsTopicIds ? 13 : 11, request));
-    for (const answer of responses[0]?.partitions ?? []) {
+    for (const answer of responses.flatMap((each) => each.partitions)) {
       const partition = answer.partitionIndex;
       if (answer.errorCode === kafka.ErrorCode.OFFSET_OUT_OF_RANGE) {
         this.reading.noticed('OFFSET_OUT_OF_RANGE');
