@@ -5,7 +5,7 @@
 import { must } from '../errors/assert.js';
 import { has } from '../versions/rules.js';
 import { beginOn } from './broker-states.js';
-import { addTopic, growTopic, replaceTopic } from './image-draft.js';
+import { addTopic, growTopic, putPartitions, replaceTopic } from './image-draft.js';
 import { collisionKey, findCollision, findPartition, findTopic, listBrokers, listTopicRecords } from './image.js';
 import type { Image, ImageDraft, TopicRecord } from './image.js';
 import type { InputReader } from './input-reader.js';
@@ -14,7 +14,6 @@ import { defaultTopicConfig, type PartitionInfo, type ResourceSettings, type Top
 import type { OperationContext } from './operation-handler.js';
 import { checkRegistered } from './partitions/assignment.js';
 import { newPartition } from './partitions/partition.js';
-import { writePartitions } from './partitions/partition-operations.js';
 import { isLasting, putSettings, readSettings } from './settings/resource-settings.js';
 import { mergeConfig } from './settings/topic-config.js';
 import { conflictIn } from './settings/topic-config-rules.js';
@@ -140,7 +139,7 @@ function restorePartitions(
   );
   const { replicationFactor } = topic;
   growTopic(draft, kept, { ...kept.info, numPartitions: places.length, replicationFactor, modifiedAt: timestamp });
-  writePartitions(draft, added);
+  putPartitions(draft, topic.name, added);
 }
 
 function newPartitions(

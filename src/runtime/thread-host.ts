@@ -17,6 +17,12 @@ interface Thread {
   readonly kill: () => void;
 }
 
+/**
+ * V8 doubles a thread's young generation whenever enough objects have survived in it, by default up to 48 MB. With
+ * little work that takes thousands of tests, and looks like a leak. This size is reached in the first few hundred.
+ */
+const YOUNG_GENERATION_MB = 12;
+
 const folder = fileURLToPath(new URL('../../threads/', import.meta.url));
 const codeCacheFolder = findCodeCacheFolder();
 
@@ -31,6 +37,7 @@ export function startThread(task: ActorTask, ports: readonly MessagePort[], onli
     maxQueue: 0,
     idleTimeout: Number.POSITIVE_INFINITY,
     recordTiming: false,
+    resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB },
   });
   let started: Promise<unknown>;
   try {

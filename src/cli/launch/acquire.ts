@@ -6,7 +6,6 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import type { Cluster } from '../../index.js';
 import type { ErrorBody } from '../../service/error-response.js';
-import { useTestOptions } from '../../service/test-options.js';
 import { causeOf } from '../../errors/system-errors.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
 import type { Terminal } from '../output/terminal.js';
@@ -35,6 +34,7 @@ async function startOwn({ cluster: options, wanted }: LaunchRequest, terminal: T
     import('./cluster-pool.js'),
   ]);
   const { baselinesOf } = await import('../../service/baselines.js');
+  const { useTestOptions } = await import('../../service/test-options.js');
   const served = await startServed(options, terminal, LAUNCH_DEFAULTS, {
     ...tracing(options, terminal),
     isUnrefed: true,
