@@ -53,7 +53,7 @@ export interface ClearOptions extends IdleWait {
 }
 
 export interface TestWatch {
-  /** At most 14 lines on what the brokers have seen since, with the likely causes of a failure first. */
+  /** At most 14 lines on what the brokers have seen since: where its messages went, and what clients did. */
   report(): Promise<string[]>;
 }
 

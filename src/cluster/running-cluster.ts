@@ -72,8 +72,8 @@ export class RunningCluster implements Cluster {
   #baseline: BaselineContent | null = null;
   #testOptions = DEFAULT_TEST_OPTIONS;
   #helperStore: MetadataStore | undefined;
-  readonly #reports = new TestReports(() => ({ ...this.#watched(), cluster: this }));
   readonly #calls = new CallLog();
+  readonly #reports = new TestReports(() => ({ ...this.#watched(), cluster: this }), this.#calls);
   readonly #stuckGroups = new Set<string>();
 
   constructor(host: ClusterHost) {

@@ -6,6 +6,8 @@ export const POLLED_MS = 2_000;
 
 export interface Activity {
   readonly connections: readonly ConnectionRecord[];
+  /** Earlier requests may be missing, since a broker has started later or has forgotten closed connections. */
+  readonly completeSince: number;
   readonly lateStarts: readonly LateStart[];
   /** How many messages were written since the last reset or clear, also by the helpers. A topic may have several entries. */
   readonly written: readonly (readonly [topic: string, messages: number])[];
@@ -25,6 +27,8 @@ export interface ConnectionRecord {
   readonly lastSync: Sync | null;
   readonly lastFetch: LastFetch | null;
   readonly lastWrite: LastWrite | null;
+  /** The topics that did not exist when it asked for them in Metadata, with the time of the last response. */
+  readonly missedTopics: readonly (readonly [topic: string, at: number])[];
   /** Those with messages or commits since the last reset or clear. */
   readonly partitions: readonly PartitionRecord[];
 }

@@ -6,7 +6,7 @@ import { setNewest } from '../../collections/recent-map.js';
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, errorName } from '../../kafka/protocol/error-codes.js';
 import { JOINING_APIS, MEMBER_APIS } from '../../kafka/protocol/member-apis.js';
-import type { apiVersions } from '../../kafka/protocol/schemas/cluster.js';
+import type { apiVersions, metadata } from '../../kafka/protocol/schemas/cluster.js';
 import type { offsetCommit, syncGroup } from '../../kafka/protocol/schemas/groups.js';
 import type { fetch, produce } from '../../kafka/protocol/schemas/records.js';
 import type { Broker } from '../broker.js';
@@ -90,6 +90,8 @@ export class ConnectionState {
   lastFetch: ReceivedFetch | null = null;
   lastWrite: LastWrite | null = null;
   errors: RecentErrors | null = null;
+  /** Also those that the request has created, which are not among the errors. */
+  readonly missedTopics = new Map<string, number>();
   readonly roles = new Set<Role>();
   /** By group. The metadata know the members, but not whether their clients agree. */
   readonly memberships = new Map<string, Membership>();
@@ -164,6 +166,7 @@ export class ConnectionState {
   reset(): void {
     for (const names of Object.values(this.names)) names.clear();
     this.errors = null;
+    this.missedTopics.clear();
     this.partitions.reset();
   }
 
@@ -212,6 +215,11 @@ export class ConnectionState {
       case 'ShareFetch':
         for (const topic of (message as Naming).topics ?? []) this.#noteTopic(this.names.reads, topic, []);
         if (!this.origin.isClosed) this.partitions.acquired((message as Naming).groupId ?? null, response, at);
+        return false;
+      case 'Metadata':
+        for (const { name, errorCode } of (response as Partial<ResponseOf<typeof metadata>>).topics ?? [])
+          if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && name)
+            setNewest(this.missedTopics, keptText(name), at, MAX_NAMES);
         return false;
       case 'OffsetCommit':
       case 'TxnOffsetCommit':

@@ -28,9 +28,11 @@ export class Connections implements ConnectionObserver {
   /** The closed connections of each client, merged, since a client may open one for each message. */
   readonly #left = new Map<string, ClientInfo>();
   #hasHadClient = false;
+  #completeSince: number;
 
   constructor(broker: Broker, notify: Recorder['notify']) {
     this.#broker = broker;
+    this.#completeSince = broker.shell.unixMs();
     this.#recorder = { broker, notify, starts: new ConsumerStarts() };
   }
 
@@ -64,6 +66,8 @@ export class Connections implements ConnectionObserver {
     const known = this.#left.get(keyOfClient(part));
     setNewest(this.#left, keyOfClient(part), known === undefined ? part : mergeClient(known, part), MAX_LEFT_CLIENTS);
     if (state.uses === null) return;
+    const [oldest] = this.#closed.values();
+    if (this.#closed.size === MAX_CLOSED_CONNECTIONS) this.#completeSince = 1 + (oldest?.closedAt ?? leftAt);
     setNewest(this.#closed, origin.id, state, MAX_CLOSED_CONNECTIONS);
     const { notify } = this.#recorder;
     // After a refusal a client may close the connection only to look for the coordinator.
@@ -103,6 +107,7 @@ export class Connections implements ConnectionObserver {
     const states = [...(withClosed ? this.#closed.values() : []), ...this.#open].filter(({ uses }) => uses !== null);
     return {
       connections: states.map((state) => this.#recordOf(state)),
+      completeSince: this.#completeSince,
       lateStarts: this.#recorder.starts.list(),
       written: [...this.#broker.traffic.byTopic],
     };
@@ -125,6 +130,7 @@ export class Connections implements ConnectionObserver {
       lastSync,
       lastFetch: isOpen ? this.#fetchOf(state) : null,
       lastWrite: isOpen ? lastWrite : null,
+      missedTopics: [...state.missedTopics],
       partitions: state.partitions.describe(),
     };
   }

@@ -5,8 +5,9 @@ import type { Replica } from '../replication/replica.js';
 
 /** The messages that a partition has got since a moment. */
 export interface Written extends NamedPartition {
-  /** The first offset that counts. */
+  /** The offset of the first of `messages`, and the one after the last. Equal if there are none. */
   readonly from: number;
+  readonly to: number;
   /** Those that consumers can read, or soon will. */
   readonly messages: number;
   readonly aborted: number;
@@ -31,14 +32,26 @@ export function writtenSince(broker: Broker, ends: LogEnds): Written[] {
 }
 
 function count({ log, state }: Replica, from: number): Written {
-  const written = { topic: state.topic, partition: state.partition, from, messages: 0, aborted: 0, undecided: 0 };
+  const written = {
+    topic: state.topic,
+    partition: state.partition,
+    from,
+    to: from,
+    messages: 0,
+    aborted: 0,
+    undecided: 0,
+  };
   for (const segment of log.segments.filter(({ endOffset }) => endOffset > from)) {
     for (const batch of segment.batchesFrom(from)) {
       if (batch.isControl) continue;
       const isOpen =
         batch.isTransactional && (log.transactions.startOf(batch.producerId) ?? Infinity) <= batch.baseOffset;
       const kind = log.transactions.isAborted(batch) ? 'aborted' : 'messages';
-      written[isOpen ? 'undecided' : kind] += batch.count;
+      if (!isOpen && kind === 'messages') {
+        if (written.messages === 0) written.from = Math.max(from, batch.baseOffset);
+        written.to = batch.lastOffset + 1;
+      }
+      written[isOpen ? 'undecided' : kind] += Math.min(batch.count, batch.lastOffset + 1 - from);
     }
   }
   return written;

@@ -15,7 +15,12 @@ import { checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
 import type { NoteCall } from '../report/call-log.js';
 
 export type WaitedFor =
-  | { readonly kind: 'messages'; readonly topic: string; readonly atLeast: number }
+  | {
+      readonly kind: 'messages';
+      readonly topic: string;
+      readonly atLeast: number /** The names of the options that select among the messages. */;
+      readonly filters: readonly string[];
+    }
   | { readonly kind: 'commits' | 'consumers'; readonly groupId: string };
 
 export interface ReachedCluster extends Pick<Transport, 'exchange' | 'learn'> {
@@ -28,7 +33,7 @@ export interface ReachedCluster extends Pick<Transport, 'exchange' | 'learn'> {
   /** Null: there is no such group. */
   describeGroup(client: KafkaClient, groupId: string): Promise<GroupFacts | null>;
   readOffsets(client: KafkaClient, groupId: string): Promise<readonly (TopicPartition & { readonly offset: number })[]>;
-  /** Settles as `waiting` does, and adds the likely cause to a timeout. Only brokers of this process can tell one. */
+  /** Settles as `waiting` does, and adds to a timeout what the brokers saw. Only those of this process can tell that. */
   explain?<Result>(awaited: WaitedFor, waiting: Promise<Result>): Promise<Result>;
   /** Only a cluster of this process keeps a record. */
   readonly note?: NoteCall;

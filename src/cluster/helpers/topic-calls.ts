@@ -89,8 +89,11 @@ export async function read(
     return collectMessages(client, topic, wanted);
   });
   const { atLeast } = selection;
-  const found = await ((atLeast > 0 ? cluster.explain?.({ kind: 'messages', topic, atLeast }, waiting) : null) ??
-    waiting);
+  const given = (['partition', 'offset', 'time', 'key'] as const).filter((name) => selection[name] !== null);
+  const filters = contains === '' ? given : [...given, 'contains'];
+  const found = await ((atLeast > 0
+    ? cluster.explain?.({ kind: 'messages', topic, atLeast, filters }, waiting)
+    : null) ?? waiting);
   if (found === null) throw topicNotFound(topic);
   const messages =
     as === 'schema'

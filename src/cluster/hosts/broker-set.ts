@@ -116,6 +116,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     const all = (await Promise.all(this.each((host) => host.ask('activity', [withClosed], [])))).flat();
     return {
       connections: all.flatMap(({ connections }) => connections),
+      completeSince: all.length < this.hosts.size ? Infinity : Math.max(0, ...all.map((each) => each.completeSince)),
       lateStarts: all.flatMap(({ lateStarts }) => lateStarts),
       written: all.flatMap(({ written }) => written),
     };

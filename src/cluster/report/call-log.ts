@@ -1,7 +1,4 @@
-/**
- * Notes the calls of the test helpers while a record of requests is open, so that a trace can show them beside the
- * requests.
- */
+/** Notes the calls of the test helpers while a test is watched or requests are recorded, for its report and its trace. */
 import { messageOf } from '../../errors/errors.js';
 import { Date } from '../../time/real-time.js';
 

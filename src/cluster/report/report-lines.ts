@@ -1,87 +1,187 @@
-/** The report of a failed test: what the brokers saw, in a few lines. Pure. */
+/** The report of a failed test: what the brokers saw, in a few lines. It states nothing that the record lacks. Pure. */
+import type { ClientInfo } from '../../broker/clients/client-info.js';
 import { printable } from '../../text/printable.js';
 import { counted } from '../../text/words.js';
-import type { WaitedFor } from '../helpers/helper-client.js';
-import { findCauses } from './causes.js';
+import { findCause, type UnmetWait } from './causes.js';
+import { followMessages, type Journey, type Step } from './journeys.js';
 import type { Seen, SeenGroup } from './seen.js';
-import { listed, nameOf, refusalText, sumOf } from './words.js';
+import { listed, nameOf, refusalText, timeOf } from './words.js';
 
-/** A launcher may add one for a trace. */
+/** A launcher may add one for a set-up, and one for a trace. */
 const MAX_LINES = 14;
-const MAX_LINE_LENGTH = 240;
-const MAX_CAUSES = 2;
+const MAX_LINE_LENGTH = 300;
+/** How many lines of each section the error of a wait quotes, if it has no cause. */
+const QUOTED = { Fault: 1, Refused: 1, Written: 2, Client: 2 };
 
-interface Section {
-  readonly label: string;
-  readonly lines: readonly string[];
-}
-
-export interface UnmetWait {
-  readonly awaited: WaitedFor;
-  readonly isOpen: boolean;
-}
+type Sections = Record<string, readonly string[]>;
 
 /** `wait`: the last one that is still open, or has run out. */
 export function reportLines(seen: Seen, wait: UnmetWait | null): string[] {
-  const causes = findCauses(seen, wait?.awaited ?? null).slice(0, MAX_CAUSES);
-  const isNew = (line: string): boolean => !causes.some((cause) => cause.includes(line));
-  const refusals = seen.clients.flatMap((client) => client.errors.map((error) => refusalText(client, error)));
-  const sections: Section[] = [
-    { label: 'Waiting', lines: wait?.isOpen === true ? [waitText(wait.awaited)] : [] },
-    { label: 'Likely', lines: causes },
-    {
-      label: 'Earlier',
-      lines: seen.earlierWork.map((work) => `work may have outlasted the last clear. Then: ${work}`),
-    },
-    { label: 'Written', lines: writtenLines(seen) },
-    { label: 'Refused', lines: refusals.filter(isNew) },
-    { label: 'Group', lines: seen.groups.map(groupText) },
-    { label: 'Fault', lines: seen.faults.filter(isNew) },
-  ];
-  const lines = fitted(sections, MAX_LINES - 1).flatMap(({ label, lines: shown }) =>
-    shown.map((line) => `  ${label.padEnd(8)} ${line}`),
+  const sections = Object.entries(sectionsOf(seen, wait));
+  const lengths = shareLines(
+    sections.map(([, lines]) => lines.length),
+    MAX_LINES - 1,
   );
-  return ['Conclave: what the brokers saw during this test', ...lines].map(shortened);
+  const lines = sections.flatMap(([label, all], index) =>
+    firstOf(all, lengths[index] ?? 0).map((line) => `  ${label.padEnd(8)} ${line}`),
+  );
+  return ['Conclave: what the brokers saw during this test', ...lines].map(printable);
 }
 
-/** Shortens the longest sections first. The last line of a shortened one counts what is missing. */
-function fitted(sections: readonly Section[], maxLines: number): Section[] {
-  const totalAt = (most: number): number => sections.reduce((sum, { lines }) => sum + Math.min(lines.length, most), 0);
-  let most = maxLines;
-  while (totalAt(most) > maxLines) most -= 1;
-  return sections.map(({ label, lines }) => {
-    if (lines.length <= most) return { label, lines };
-    return { label, lines: [...lines.slice(0, most - 1), `and ${lines.length - most + 1} more`] };
+/** A sentence for the error of a wait that has run out. */
+export function explainWait(seen: Seen, wait: UnmetWait): string {
+  const sections = sectionsOf(seen, wait);
+  const [cause] = firstOf(sections['Cause'] ?? [], 1);
+  const facts = Object.entries(QUOTED).flatMap(([label, most]) =>
+    firstOf(sections[label] ?? [], most).map((line) => `${label}: ${line}`),
+  );
+  return printable(cause === undefined ? facts.join('. ') : `Cause: ${cause}`);
+}
+
+function sectionsOf(seen: Seen, wait: UnmetWait | null): Sections {
+  const journeys = followMessages(seen);
+  const cause = wait && findCause(seen, journeys, wait);
+  const nothing = seen.isComplete ? 'nothing' : 'nothing that the brokers still have';
+  return {
+    [wait?.endedAt === null ? 'Waiting' : 'Waited']: wait === null ? [] : [waitText(seen, wait)],
+    Cause: cause === null ? [] : [cause],
+    Written: journeys.length === 0 ? [nothing] : journeys.map((journey) => journeyText(seen, journey)),
+    Read: readLines(seen),
+    Client: clientLines(seen),
+    Refused: refusalLines(seen).filter((line) => line !== cause),
+    Group: seen.groups?.map(groupText) ?? [],
+    Fault: seen.faults,
+    Earlier: seen.earlierWork.map((work) => `work may have outlasted the last clear, at which ${work}`),
+  };
+}
+
+/** The sections take turns, so the longest ones are shortened first. */
+function shareLines(wanted: readonly number[], maxLines: number): number[] {
+  const given = wanted.map(() => 0);
+  for (let round = 0, left = maxLines; round < maxLines; round += 1) {
+    for (const [index, length] of wanted.entries()) {
+      if (left === 0 || length <= round) continue;
+      given[index] = round + 1;
+      left -= 1;
+    }
+  }
+  return given;
+}
+
+/** The last one counts what is missing. */
+function firstOf(lines: readonly string[], most: number): string[] {
+  const more = lines.length > most ? ` (and ${lines.length - most} more)` : '';
+  const shortened = (line: string): string =>
+    line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH - 1)}…` : line;
+  return lines.slice(0, most).map((line, index) => shortened(line) + (index === most - 1 ? more : ''));
+}
+
+function waitText(seen: Seen, { awaited, endedAt }: UnmetWait): string {
+  const end = endedAt === null ? '' : `, in vain until ${timeOf(seen, endedAt)}`;
+  if (awaited.kind !== 'messages') return `for the ${awaited.kind} of group ${awaited.groupId}${end}`;
+  const filters = awaited.filters.length === 0 ? '' : `, selected by ${listed(awaited.filters)}`;
+  return `for ${counted(awaited.atLeast, 'message')} in topic ${awaited.topic}${filters}${end}`;
+}
+
+function journeyText(seen: Seen, journey: Journey): string {
+  const { topic, messages, aborted, undecided, writes, deliveries, commits } = journey;
+  const stepText = ({ who, firstAt, lastAt }: Step): string =>
+    `${who} ${firstAt === lastAt ? 'at' : 'until'} ${timeOf(seen, lastAt)}`;
+  const open =
+    seen.openTransactions.length === 1
+      ? `the open transaction of ${listed(seen.openTransactions)}`
+      : 'open transactions';
+  const written = [
+    `${topic}: ${counted(messages, 'message')}${placeText(journey)}`,
+    ...(aborted > 0 ? [`${aborted} aborted`] : []),
+    ...(undecided > 0 ? [`${undecided} in ${open}`] : []),
+    ...(writes.length > 0 ? [`by ${listed(writes.map(stepText))}`] : []),
+  ].join(', ');
+  if (messages === 0) return written;
+  const received = deliveries.map((each) => `${each.count < messages ? `${each.count} ` : ''}to ${stepText(each)}`);
+  const undelivered = seen.isComplete
+    ? 'delivered to no client'
+    : 'no delivery is on record, but a part of that is lost';
+  const committed = commits.map(({ groupId, share, at }) => {
+    const how = { all: 'committed', some: 'committed in part', none: 'not committed' }[share];
+    return `${how} by group ${groupId}${at === null ? '' : ` at ${timeOf(seen, at)}`}`;
   });
+  return [written, received.length === 0 ? undelivered : `delivered ${listed(received)}`, ...committed].join('; ');
 }
 
-/** Clients choose their own names, which must not steer a terminal. */
-function shortened(line: string): string {
-  return printable(line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH - 1)}…` : line);
+function placeText({ partitions }: Journey): string {
+  const [only, ...others] = partitions.filter(({ messages }) => messages > 0);
+  if (only === undefined) return '';
+  if (others.length > 0) return ` in ${others.length + 1} partitions`;
+  const { partition, from, to } = only;
+  return ` at ${to - from === 1 ? `offset ${from}` : `offsets ${from} to ${to - 1}`}${partition === 0 ? '' : ` of partition ${partition}`}`;
 }
 
-function waitText(awaited: WaitedFor): string {
-  if (awaited.kind === 'messages') return `for ${counted(awaited.atLeast, 'message')} in topic ${awaited.topic}`;
-  return `for the ${awaited.kind} of group ${awaited.groupId}`;
+/** The last read of each topic. */
+function readLines(seen: Seen): string[] {
+  const reads = seen.calls.filter(({ name, count }) => name === 'messages' && count !== undefined);
+  return Array.from(
+    new Map(reads.map((call) => [call.subject, call])).values(),
+    ({ subject, count = 0, at, endedAt }) =>
+      count === 0
+        ? `${subject}: the test looked at ${timeOf(seen, at)} without waiting, and got no message`
+        : `${subject}: the test got ${counted(count, 'message')} at ${timeOf(seen, endedAt ?? at)}`,
+  );
 }
 
-function writtenLines({ written, clients }: Seen): string[] {
-  const lines = [...new Set(written.map(({ topic }) => topic))].sort().map((topic) => {
-    const writers = clients.filter(({ writes }) => writes.includes(topic)).map(nameOf);
-    const hidden = (['aborted', 'undecided'] as const).flatMap((kind) => {
-      const count = sumOf(written, topic, kind);
-      return count === 0 ? [] : `, and ${count} ${kind === 'aborted' ? kind : 'in an open transaction'}`;
-    });
-    const readers = clients.filter(({ reads }) => reads.includes(topic)).map(nameOf);
-    const by = writers.length === 0 ? '' : ` by ${listed(writers)}`;
-    const read = readers.length === 0 ? 'no client reads it' : `read by ${listed(readers)}`;
-    return `${topic}: ${counted(sumOf(written, topic, 'messages'), 'message')}${hidden.join('')}${by}; ${read}`;
-  });
-  return lines.length === 0 ? ['nothing'] : lines;
+function clientLines(seen: Seen): string[] {
+  const { clients, lateStarts, written, bootstrapServers, isComplete } = seen;
+  const [address] = bootstrapServers;
+  if (clients.length === 0)
+    return isComplete && address !== undefined ? [`none was connected to ${address} or another broker`] : [];
+  const late = lateStarts.filter((start) =>
+    written.some(
+      ({ topic, partition, from, messages }) =>
+        topic === start.topic && partition === start.partition && messages > 0 && from < start.offset,
+    ),
+  );
+  const lateLines = late.map(
+    (start) =>
+      `${nameOf(start)} began to read topic ${start.topic} at its end, at ${timeOf(seen, start.at)}, and so after messages of this test`,
+  );
+  return [...new Set([...lateLines, ...clients.flatMap((client) => clientText(seen, client))])];
 }
 
-function groupText({ groupId, state, members, subscribed, lag, waiting }: SeenGroup): string {
-  const reads = subscribed.length === 0 ? '' : `, reads ${listed(subscribed)}`;
-  const uncommitted = waiting ? `, ${counted(waiting, 'message')} in partitions without a commit` : '';
-  return `${groupId}: ${state}, ${counted(members, 'member')}${reads}, ${lag === null ? 'no commit' : `lag ${lag}`}${uncommitted}`;
+/** Its writes are in the lines of the messages. */
+function clientText(seen: Seen, client: ClientInfo): string[] {
+  const { clientId, leftAt } = client;
+  // A fetch that still waits has no response, so the client's list may lack its topics.
+  const own = seen.connections.filter((each) => each.clientId === (clientId ?? ''));
+  const positions = leftAt === null ? own.flatMap(({ lastFetch }) => lastFetch?.positions ?? []) : [];
+  const reads = [...new Set([...client.reads, ...positions.map(({ topic }) => topic)])].sort();
+  const hasWritten = client.writes.length > 0 || own.some(({ lastWrite }) => lastWrite !== null);
+  const isSilent = seen.isComplete && !hasWritten && reads.length === 0 && !client.roles.includes('consumer');
+  const facts = [
+    ...(reads.length > 0 ? [`has asked for the messages of ${listed(reads)}`] : []),
+    ...(isSilent ? ['has neither fetched nor written a message'] : []),
+    ...(leftAt === null ? [] : [`disconnected at ${timeOf(seen, leftAt)}`]),
+  ];
+  return facts.length === 0 ? [] : [`${nameOf(client)} ${facts.join(', and ')}`];
+}
+
+function refusalLines({ clients, connections, beganAt }: Seen): string[] {
+  const known = new Set(
+    clients.flatMap((client) => client.errors.map(({ api, topic }) => `${nameOf(client)} ${api} ${topic}`)),
+  );
+  const missed = connections.flatMap((connection) =>
+    connection.missedTopics
+      .filter(([topic, at]) => at >= beganAt && !known.has(`${nameOf(connection)} Metadata ${topic}`))
+      .map(
+        ([topic]) =>
+          `${nameOf(connection)} asked for topic ${topic} while that did not exist, and got UNKNOWN_TOPIC_OR_PARTITION`,
+      ),
+  );
+  return [
+    ...new Set([...clients.flatMap((client) => client.errors.map((error) => refusalText(client, error))), ...missed]),
+  ];
+}
+
+function groupText({ groupId, state, members, subscribed, lag }: SeenGroup): string {
+  const reads = subscribed.length === 0 ? '' : `, subscribes to ${listed(subscribed)}`;
+  return `${groupId}: ${state}, ${counted(members, 'member')}${reads}${lag === null ? '' : `, lag ${lag}`}`;
 }

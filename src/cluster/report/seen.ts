@@ -1,20 +1,22 @@
 /** Gathers what the brokers have seen since a test began. It runs only after a failure, so it may take its time. */
 import type { ClientInfo } from '../../broker/clients/client-info.js';
-import type { LateStart } from '../../broker/clients/activity.js';
+import type { ConnectionRecord, LateStart } from '../../broker/clients/activity.js';
 import type { Written, LogEnds } from '../../broker/control/written-since.js';
 import { ClusterError } from '../../errors/errors.js';
 import { subscriptionOf } from '../../metadata/groups/readers.js';
-import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
 import type { ConsumerGroup } from '../../store/consumer-groups.js';
 import { deadlineIn, endsBy } from '../../store/waiting.js';
 import type { Cluster } from '../cluster.js';
 import { listFaults } from '../faults/faults-in-force.js';
-import { findBusy, lookAtConsumers, type WatchedCluster } from '../waits/idle.js';
+import { isOpen, listTransactions, type WatchedCluster } from '../waits/idle.js';
+import type { HelperCall } from './call-log.js';
 
 /** The moment at which a test began. */
 export interface Beginning {
   readonly unixMs: number;
   readonly ends: Promise<LogEnds>;
+  /** Those that have followed. */
+  readonly calls: HelperCall[];
 }
 
 export interface SeenGroup extends ConsumerGroup {
@@ -22,16 +24,20 @@ export interface SeenGroup extends ConsumerGroup {
 }
 
 export interface Seen {
-  readonly topics: readonly string[];
+  /** In Unix ms. */
+  readonly beganAt: number;
+  readonly calls: readonly HelperCall[];
   /** One entry for each partition with new messages. */
   readonly written: readonly Written[];
   /** Those that have been connected since, with the errors that they have got since. */
   readonly clients: readonly ClientInfo[];
-  readonly groups: readonly SeenGroup[];
+  readonly connections: readonly ConnectionRecord[];
+  /** Every broker has answered, and has its whole record of this test. */
+  readonly isComplete: boolean;
+  /** Null: they could not be read. */
+  readonly groups: readonly SeenGroup[] | null;
   readonly openTransactions: readonly string[];
   readonly lateStarts: readonly LateStart[];
-  /** Sentences, as in the timeout of `waitForIdle()`. */
-  readonly busy: readonly string[];
   /** What may still have been in flight at the clear before the test. */
   readonly earlierWork: readonly string[];
   readonly faults: readonly string[];
@@ -44,37 +50,37 @@ export interface ReportedCluster extends WatchedCluster {
 
 /** A part that takes longer than `limitMs` is left out, since a fault may have stopped its source. */
 export async function gatherSeen(reported: ReportedCluster, since: Beginning, limitMs: number): Promise<Seen> {
-  const { cluster, store, brokers } = reported;
+  const { cluster, brokers } = reported;
   const deadline = deadlineIn(limitMs, null, 'report');
-  const orNone = <Item>(part: Promise<readonly Item[]>): Promise<readonly Item[]> =>
+  const orNull = <Part>(part: Promise<Part>): Promise<Part | null> =>
     endsBy(part, deadline).catch((error: unknown) => {
-      if (error instanceof ClusterError) return [];
+      if (error instanceof ClusterError) return null;
       throw error;
     });
-  const consumers = lookAtConsumers(reported);
-  const [topics, written, clients, groups, transactions, lateStarts, busy, faults] = await Promise.all([
-    orNone(store.listTopics()),
-    orNone(since.ends.then((ends) => brokers.writtenSince(ends))),
-    orNone(brokers.clients()),
-    orNone(listGroups(reported)),
-    orNone(store.query({ type: 'list_transactions' }).then(({ value }) => value as DescribedTransaction[])),
-    orNone(brokers.activity().then((activity) => activity.lateStarts)),
-    orNone(
-      consumers.then((found) => findBusy(reported, found, 0)).then(({ waiting, working }) => [...waiting, ...working]),
-    ),
-    orNone(readFaults(cluster)),
+  const writing = orNull(since.ends.then((ends) => brokers.writtenSince(ends)));
+  const [written, clients, groups, transactions, activity, faults] = await Promise.all([
+    writing,
+    orNull(brokers.clients()),
+    orNull(listGroups(reported)),
+    orNull(listTransactions(reported)),
+    // After the logs, so that it has the writer of each message.
+    orNull(writing.then(() => brokers.activity(true))),
+    orNull(readFaults(cluster)),
   ]);
-  const present = clients.filter(({ leftAt }) => leftAt === null || leftAt >= since.unixMs);
+  const beganAt = since.unixMs;
+  const present = clients?.filter(({ leftAt }) => leftAt === null || leftAt >= beganAt) ?? [];
   return {
-    topics: topics.map(({ name }) => name),
-    written: written.filter(({ topic }) => topic !== '_schemas'),
-    clients: present.map((client) => ({ ...client, errors: client.errors.filter(({ at }) => at >= since.unixMs) })),
+    beganAt,
+    calls: since.calls,
+    written: written?.filter(({ topic }) => topic !== '_schemas') ?? [],
+    clients: present.map((client) => ({ ...client, errors: client.errors.filter(({ at }) => at >= beganAt) })),
+    connections: activity?.connections ?? [],
+    isComplete: written !== null && clients !== null && activity !== null && activity.completeSince <= beganAt,
     groups,
-    openTransactions: transactions.filter(({ state }) => state === 'Ongoing').map((each) => each.transactionalId),
-    lateStarts: lateStarts.filter(({ at }) => at >= since.unixMs),
-    busy,
+    openTransactions: transactions?.filter(isOpen).map((each) => each.transactionalId) ?? [],
+    lateStarts: activity?.lateStarts.filter(({ at }) => at >= beganAt) ?? [],
     earlierWork: brokers.lastClear.possibleWork,
-    faults,
+    faults: faults ?? [],
     bootstrapServers: cluster.bootstrapServers,
   };
 }

@@ -1,13 +1,13 @@
 /**
- * Keeps what a report needs to know of the present test: its beginning, and its waits. That is cheap while tests pass.
+ * Keeps what a report needs to know of the present test: its beginning, its calls and its waits. That is cheap while tests pass.
  */
 import { ClusterError } from '../../errors/errors.js';
-import { printable } from '../../text/printable.js';
 import { Date } from '../../time/real-time.js';
 import type { TestWatch } from '../cluster.js';
 import type { WaitedFor } from '../helpers/helper-client.js';
-import type { UnmetWait } from './report-lines.js';
+import type { UnmetWait } from './causes.js';
 import type { Beginning, ReportedCluster } from './seen.js';
+import type { CallLog } from './call-log.js';
 
 /** A wait must end soon after its deadline. */
 const CAUSE_LIMIT_MS = 500;
@@ -15,11 +15,13 @@ const REPORT_LIMIT_MS = 3_000;
 
 export class TestReports {
   readonly #reach: () => ReportedCluster;
+  readonly #calls: CallLog;
   #beginning = emptyBeginning();
   #waits = new Set<UnmetWait>();
   #lastUnmet: UnmetWait | null = null;
 
-  constructor(reach: () => ReportedCluster) {
+  constructor(reach: () => ReportedCluster, calls: CallLog) {
+    this.#calls = calls;
     this.#reach = reach;
   }
 
@@ -30,8 +32,9 @@ export class TestReports {
 
   watch(): TestWatch {
     const reported = this.#reach();
-    const beginning = { unixMs: Date.now(), ends: reported.brokers.logEnds() };
+    const beginning = { unixMs: Date.now(), ends: reported.brokers.logEnds(), calls: [] };
     this.#begin(beginning);
+    this.#calls.lists.add(beginning.calls);
     return {
       report: async () => {
         const wait = [...this.#waits].at(-1) ?? this.#lastUnmet;
@@ -41,27 +44,29 @@ export class TestReports {
     };
   }
 
-  /** Settles as `waiting` does, but adds the likely cause to a timeout. */
+  /** Settles as `waiting` does, but adds its cause to a timeout, or else what the brokers saw. */
   async explain<Result>(awaited: WaitedFor, waiting: Promise<Result>): Promise<Result> {
-    const wait = { awaited, isOpen: true };
+    const wait = { awaited, endedAt: null };
     const waits = this.#waits;
     waits.add(wait);
     try {
       return await waiting;
     } catch (error) {
       if (!(error instanceof ClusterError) || error.code !== 'Timeout' || waits !== this.#waits) throw error;
-      this.#lastUnmet = { awaited, isOpen: false };
-      const [{ gatherSeen }, { findCauses }] = await Promise.all([import('./seen.js'), import('./causes.js')]);
-      const [cause] = findCauses(await gatherSeen(this.#reach(), this.#beginning, CAUSE_LIMIT_MS), awaited);
-      throw cause === undefined
-        ? error
-        : new ClusterError('Timeout', `${error.message}. Likely cause: ${printable(cause)}`);
+      const unmet = (this.#lastUnmet = { awaited, endedAt: Date.now() });
+      waits.delete(wait);
+      const [{ gatherSeen }, { explainWait }] = await Promise.all([import('./seen.js'), import('./report-lines.js')]);
+      const seen = await gatherSeen(this.#reach(), this.#beginning, CAUSE_LIMIT_MS);
+      throw seen.isComplete || seen.faults.length + seen.written.length > 0
+        ? new ClusterError('Timeout', `${error.message}. ${explainWait(seen, unmet)}`)
+        : error;
     } finally {
       waits.delete(wait);
     }
   }
 
   #begin(beginning: Beginning): void {
+    this.#calls.lists.delete(this.#beginning.calls);
     this.#beginning = beginning;
     this.#waits = new Set();
     this.#lastUnmet = null;
@@ -69,5 +74,5 @@ export class TestReports {
 }
 
 function emptyBeginning(): Beginning {
-  return { unixMs: Date.now(), ends: Promise.resolve(new Map()) };
+  return { unixMs: Date.now(), ends: Promise.resolve(new Map()), calls: [] };
 }

@@ -1,10 +1,7 @@
 /** The phrases that the causes and the report share. */
 import type { ClientError, ClientInfo } from '../../broker/clients/client-info.js';
-import type { Written } from '../../broker/control/written-since.js';
-import { editDistance } from '../../input/known-names.js';
 
 const MAX_LISTED = 4;
-const MAX_COMPARED = 64;
 
 export function listed(names: readonly string[]): string {
   const more = names.length - MAX_LISTED;
@@ -24,15 +21,7 @@ export function refusalText(client: ClientInfo, refusal: ClientError): string {
   return `${what} of ${nameOf(client)} was refused with ${error ?? ''}${times}${message ? `: ${message}` : ''}`;
 }
 
-export function sumOf(written: readonly Written[], topic: string, kind: 'messages' | 'aborted' | 'undecided'): number {
-  return written.reduce((sum, each) => sum + (each.topic === topic ? each[kind] : 0), 0);
-}
-
-/** A name that differs by a slip of the keyboard, by case, or by its separators. */
-export function findSimilar(name: string, others: readonly string[]): string | undefined {
-  const plain = (text: string): string => text.slice(0, MAX_COMPARED).toLowerCase().replace(/[._-]/g, '');
-  // Names such as topic-1 and topic-2 differ on purpose.
-  const isSibling = (other: string): boolean => other.replace(/\d+/g, '') === name.replace(/\d+/g, '');
-  const most = name.length > 5 ? 2 : 1;
-  return others.find((other) => !isSibling(other) && editDistance(plain(name), plain(other)) <= most);
+/** Counted from the beginning of the test. */
+export function timeOf({ beganAt }: { readonly beganAt: number }, unixMs: number): string {
+  return `${Math.max(0, unixMs - beganAt).toLocaleString('en-US')} ms`;
 }

@@ -1,5 +1,5 @@
 /**
- * Common mistakes of test writers. The report of the test, or the error of its wait, must name each.
+ * Common mistakes of test writers. The report of the test must show each, and name a cause only where one is proven.
  * @long Each case has real clients.
  */
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
@@ -8,6 +8,7 @@ import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
 import { withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
+import { ask, metadata, NO_UUID } from '../../support/kafka-client.js';
 
 const test = suite('cluster: the report of a test');
 
@@ -39,7 +40,7 @@ class Scene {
   }
 
   /** Joins the group `billing`, and does nothing with its messages. */
-  async consume(topic: string, { clientId = 'biller', autoCommit = true, members = 1 } = {}): Promise<void> {
+  async consume(topic: string, { clientId = 'biller', autoCommit = true, members = 1, runs = true } = {}) {
     const consumer = this.#kafka(clientId).consumer({
       groupId: 'billing',
       maxWaitTimeInMs: 50,
@@ -47,29 +48,33 @@ class Scene {
     });
     this.clients.push(consumer);
     await consumer.subscribe({ topic });
+    if (!runs) return consumer;
     await consumer.run({ autoCommit, eachMessage: () => Promise.resolve() });
     await this.cluster.waitForConsumers('billing', { members });
+    return consumer;
   }
 
-  readonly awaitBill = () => this.cluster.topic('bills').messages({ atLeast: 1, ...BRIEFLY });
+  /** Resolves with the message of the error. */
+  readonly awaitBill = (options = {}, topic = 'bills') =>
+    this.cluster
+      .topic(topic)
+      .messages({ atLeast: 1, ...BRIEFLY, ...options })
+      .then(() => 'it has not failed', String);
+
+  readonly order = () => this.cluster.topic('orders').send('tea');
 }
 
-/** `make` commits the mistake, and returns the wait that then fails. */
-function mistake(name: string, cause: string, make: (scene: Scene) => Promise<() => Promise<unknown>>): void {
+/** `make` commits the mistake. The report has a line for each of `shown`, and no other cause. */
+function mistake(name: string, shown: readonly RegExp[], make: (scene: Scene) => Promise<unknown>): void {
   test(name, () =>
     withSharedCluster(name, OPTIONS, async (cluster) => {
       const scene = new Scene(cluster);
       const watch = cluster.watchTest();
       try {
-        const wait = await make(scene);
-        let message = '';
-        // On a loaded machine, a wait may have no time left for the cause.
-        const namesCause = async (): Promise<boolean> => {
-          message = await wait().then(() => 'it has not failed', String);
-          return message.includes(`Likely cause: ${cause}`);
-        };
-        await eventually(namesCause, cause, 30_000).catch(() => assert.unreachable(message));
-        assert.match((await watch.report()).join('\n'), `Likely   ${cause}`);
+        await make(scene);
+        const report = (await watch.report()).join('\n');
+        for (const line of shown) assert.match(report, line, `${String(line)} is not in: ${report}`);
+        if (!shown.some(({ source }) => source.startsWith('Cause'))) assert.not.match(report, 'Cause');
       } finally {
         await Promise.all(scene.clients.map((client) => client.disconnect()));
         await eventually(async () => (await cluster.clients()).every(({ leftAt }) => leftAt !== null), 'all have left');
@@ -78,108 +83,164 @@ function mistake(name: string, cause: string, make: (scene: Scene) => Promise<()
   );
 }
 
+const UNDELIVERED = /Written +orders: 1 message at offset 0, by the test at [\d,]+ ms; delivered to no client/;
+
 mistake(
   'the test waits on a misspelt topic',
-  'the name may be misspelt: nothing was written to bils, but 1 message to bills',
-  async ({ cluster }) => {
-    await cluster.topic('bills').send('tea');
-    return () => cluster.topic('bils').messages({ atLeast: 1, ...BRIEFLY });
+  [/Waited +for 1 message in topic bils, in vain/, /Written +bills: 1 message/],
+  async (scene) => {
+    await scene.cluster.topic('bills').send('tea');
+    // On a loaded machine, a wait may have no time left for what the brokers saw.
+    await eventually(
+      async () => (await scene.awaitBill({}, 'bils')).includes('. Written: bills: 1 message'),
+      'the facts in the error',
+    );
   },
 );
 
 mistake(
-  'the service reads a misspelt topic',
-  'a name may be misspelt: messages were written to orders, but group billing reads order',
+  'the service reads another topic',
+  [UNDELIVERED, /client biller has asked for the messages of purchases$/m],
   async (scene) => {
-    await scene.consume('order');
-    await scene.cluster.topic('orders').send('tea');
-    return scene.awaitBill;
+    await scene.consume('purchases');
+    await scene.order();
+    await scene.awaitBill();
   },
 );
 
 mistake(
   'the consumer begins after the message',
-  'client biller began at the end of topic orders, after messages were written',
+  [UNDELIVERED, /client biller began to read topic orders at its end/],
   async (scene) => {
-    await scene.cluster.topic('orders').send('tea');
+    await scene.order();
     await scene.consume('orders');
-    return scene.awaitBill;
   },
 );
 
-mistake('the service has another address', 'no Kafka client has connected', async (scene) => {
-  await scene.cluster.topic('orders').send('tea');
-  return scene.awaitBill;
+mistake('the service has another address', [UNDELIVERED, /Client +none was connected to 127/], (scene) =>
+  scene.order(),
+);
+
+mistake('the producer is not flushed', [/Written +nothing$/m, /client shop has neither fetched nor written/], (scene) =>
+  scene.producer(),
+);
+
+mistake('the consumer does not run', [UNDELIVERED, /client biller has neither fetched nor written/], async (scene) => {
+  await scene.order();
+  await scene.consume('orders', { runs: false });
 });
 
-mistake('the producer is not flushed', 'client shop connected, but no client has written anything', async (scene) => {
-  await scene.producer();
-  return scene.awaitBill;
-});
+mistake(
+  'the service was stopped early',
+  [UNDELIVERED, /client biller has asked .*, and disconnected at/],
+  async (scene) => {
+    await (await scene.consume('orders')).disconnect();
+    await eventually(async () => (await scene.cluster.clients()).every(({ leftAt }) => leftAt !== null), 'it has left');
+    await scene.order();
+  },
+);
 
 mistake(
   'the handler fails in silence',
-  'client biller has fetched its messages, but no client has written anything',
+  [/orders: .*; delivered to client biller at [\d,]+ ms; committed by group billing at/],
   async (scene) => {
     await scene.consume('orders');
-    await scene.cluster.topic('orders').send('tea');
-    await scene.cluster.waitForIdle();
-    return scene.awaitBill;
+    await scene.order();
+    await scene.cluster.waitForGroup('billing');
+    await scene.awaitBill();
   },
 );
 
-mistake('the transaction is not committed', 'the transaction of payer is not committed', async (scene) => {
-  const transaction = await (await scene.producer({ transactionalId: 'payer', retry: { retries: 20 } })).transaction();
-  await transaction.send({ topic: 'bills', messages: [{ value: 'tea' }] });
-  return scene.awaitBill;
+mistake(
+  'the test reads without waiting',
+  [
+    /Read +bills: the test looked at [\d,]+ ms without waiting/,
+    /Written +bills: 1 message at offset 0, by client shop/,
+  ],
+  async (scene) => {
+    await scene.cluster.store().createTopic('bills', { partitions: 1, replicationFactor: 2 });
+    await scene.cluster.topic('bills').messages();
+    await (await scene.producer()).send({ topic: 'bills', messages: [{ value: 'tea' }] });
+  },
+);
+
+mistake('the wait is too short', [/Cause +the wait ran out before client shop wrote to topic bills/], async (scene) => {
+  await scene.awaitBill();
+  await (await scene.producer()).send({ topic: 'bills', messages: [{ value: 'tea' }] });
+});
+
+mistake('the test expects offset 0', [/Written +orders: 1 message at offset 1,/], async (scene) => {
+  await scene.order();
+  await scene.cluster.topic('orders').empty();
+  await scene.order();
+});
+
+mistake('the topic is missing', [/Refused .*topic parcels .*UNKNOWN_TOPIC_OR_PARTITION/], async ({ cluster }) => {
+  const topics = [{ name: 'parcels', topicId: NO_UUID }];
+  await ask(cluster.bootstrapServers[0], metadata, { topics, allowAutoTopicCreation: false });
 });
 
 mistake(
+  'the transaction is not committed',
+  [/Cause +topic bills has 1 message of a transaction that is not committed/, /open transaction of payer/],
+  async (scene) => {
+    const transaction = await (
+      await scene.producer({ transactionalId: 'payer', retry: { retries: 20 } })
+    ).transaction();
+    await transaction.send({ topic: 'bills', messages: [{ value: 'tea' }] });
+    await scene.awaitBill();
+  },
+);
+
+mistake(
   'the message is too large',
-  'Produce for topic bills of client shop was refused with MESSAGE_TOO_LARGE',
+  [/Cause +Produce for topic bills of client shop was refused with MESSAGE_TOO_LARGE/],
   async (scene) => {
     await scene.cluster.store().createTopic('bills', { partitions: 1, replicationFactor: 2 });
     const messages = [{ value: 'x'.repeat(2_000_000) }];
     await (await scene.producer()).send({ topic: 'bills', messages }).catch(() => undefined);
-    return scene.awaitBill;
+    await scene.awaitBill();
   },
 );
 
-mistake('the test waits for a misspelt group', 'there is no group biling, but there is billing', async (scene) => {
+mistake('the test waits for a misspelt group', [/Cause +there is no group biling, but only billing/], async (scene) => {
   await scene.consume('orders');
-  return () => scene.cluster.waitForGroup('biling', BRIEFLY);
+  await scene.cluster.waitForGroup('biling', BRIEFLY).catch(() => undefined);
 });
 
 mistake(
   'the test waits for a commit that never comes',
-  'group billing has fetched everything, but has not committed it',
+  [/delivered to client biller at [\d,]+ ms; not committed by group billing/],
   async (scene) => {
     await scene.consume('orders', { autoCommit: false });
-    await scene.cluster.topic('orders').send('tea');
+    await scene.order();
     await scene.cluster.waitForIdle();
-    return () => scene.cluster.waitForGroup('billing', BRIEFLY);
+    await scene.cluster.waitForGroup('billing', BRIEFLY).catch(() => undefined);
   },
 );
 
-mistake('the test reads in the group of its service', '2 consumers are in group billing', async (scene) => {
+mistake('the test reads in the group of its service', [/Group +billing: Stable, 2 members/], async (scene) => {
   await scene.consume('orders');
   await scene.consume('orders', { clientId: 'test', members: 2 });
-  return scene.awaitBill;
 });
 
 mistake(
   'the filter selects nothing',
-  'topic bills has 1 message, but the options of the wait select too few',
-  async ({ cluster }) => {
-    await cluster.topic('bills').send({ key: 'a', value: 'tea' });
-    return () => cluster.topic('bills').messages({ atLeast: 1, key: 'A', ...BRIEFLY });
+  [/Waited +for 1 message in topic bills, selected by key/, /Written +bills: 1 message/],
+  async (scene) => {
+    await scene.cluster.topic('bills').send({ key: 'a', value: 'tea' });
+    await scene.awaitBill({ key: 'A' });
   },
 );
 
-mistake('a broker is still dead', 'a fault is in force: broker 2 was killed', async (scene) => {
-  await scene.cluster.broker(2).kill();
-  return scene.awaitBill;
-});
+mistake(
+  'a broker is still dead, and has lost its record',
+  [/Fault +broker 2 was killed/, /orders: .*; no delivery is on record/],
+  async (scene) => {
+    await scene.order();
+    await scene.cluster.broker(2).kill();
+  },
+);
 
 test('a report has only this test, names an open wait, and stays short', () =>
   withSharedCluster('short', OPTIONS, async (cluster) => {
@@ -201,8 +262,8 @@ test('a report has only this test, names an open wait, and stays short', () =>
     ended.abort();
     await waiting;
     assert.is(lines?.length, 14);
-    assert.ok(lines?.includes('  Written  t10: 2 messages; no client reads it'));
-    assert.match(lines?.at(-1) ?? '', /Written {2}and \d+ more/);
+    assert.match(lines?.[2] ?? '', /Written {2}t10: 2 messages at offsets 0 to 1, by the test/);
+    assert.match(lines?.join() ?? '', /\(and \d+ more\)/);
     assert.not.match(lines?.join() ?? '', '\u001b');
   }));
 
