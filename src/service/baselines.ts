@@ -7,6 +7,7 @@ import type { Baseline, Cluster, MetadataStore } from '../index.js';
 import { changesOf, differences, joinParts, partsOf, takingOver, topicOf, type Parts } from './baseline-parts.js';
 import { invalid, Refusal } from './error-response.js';
 import { serviceLimits } from './limits.js';
+import { SetUpMessages, type MessageCounts } from './set-up-messages.js';
 
 /** It belongs to the registry, and to no scope. */
 export const SCHEMAS_TOPIC = '_schemas';
@@ -21,6 +22,7 @@ interface State {
   readonly parts: Parts;
   /** The names of the topics, by id. A topic that was deleted and created again has another id. */
   readonly topics: ReadonlyMap<string, string>;
+  readonly messages: MessageCounts;
 }
 
 const known = new WeakMap<Cluster, Baselines>();
@@ -32,6 +34,7 @@ export function baselinesOf(cluster: Cluster): Baselines {
 }
 
 class Baselines {
+  readonly messages: SetUpMessages;
   readonly #cluster: Cluster;
   /** It ends with the cluster. */
   readonly #store: MetadataStore;
@@ -48,6 +51,7 @@ class Baselines {
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
     this.#store = cluster.store();
+    this.messages = new SetUpMessages(cluster);
   }
 
   get baseline(): Baseline | null {
@@ -63,6 +67,7 @@ class Baselines {
   async replace(baseline: Baseline | null): Promise<void> {
     this.#scopes = [];
     this.#setUps.clear();
+    this.messages.forget();
     this.#original = null;
     this.#endedTopics = [];
     await this.#cluster.setBaseline(baseline);
@@ -93,6 +98,7 @@ class Baselines {
     if (before === undefined) throw new Refusal('NotFound', `there is no open set-up ${id}`);
     this.#setUps.delete(id);
     const after = await this.#state();
+    if (!isTeardown) this.messages.noteSetUp(before.messages, after.messages);
     const baseline = partsIn(this.baseline);
     const created = [...after.topics].filter(([topicId]) => !before.topics.has(topicId)).map(([, name]) => name);
     const prepared = isTeardown ? differences(this.#original ?? baseline, baseline) : null;
@@ -138,8 +144,9 @@ class Baselines {
     await this.#cluster.setBaseline(undo(this.baseline));
   }
 
-  /** Call it after each reset or clear. It deletes the topics of such a scope even if they are in use. */
-  async removeEnded(): Promise<void> {
+  /** Call it after each reset or clear. It deletes the topics of a scope that has ended early, even if they are in use. */
+  async afterEmptying(): Promise<void> {
+    await this.messages.noteEmptying();
     if (this.#endedTopics.length === 0) return;
     const kept = topicsIn(this.baseline);
     for (const name of this.#endedTopics.splice(0))
@@ -148,7 +155,9 @@ class Baselines {
 
   async #state(): Promise<State> {
     const parts = partsIn(await this.snapshot());
-    return { parts, topics: new Map((await this.#store.listTopics()).map(({ id, name }) => [id ?? name, name])) };
+    const topics = new Map((await this.#store.listTopics()).map(({ id, name }) => [id ?? name, name]));
+    const ofUsers = [...topics.values()].filter((name) => name !== SCHEMAS_TOPIC);
+    return { parts, topics, messages: await this.messages.count(ofUsers) };
   }
 }
 

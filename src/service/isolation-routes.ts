@@ -5,7 +5,7 @@ import { baselinesOf } from './baselines.js';
 import { longWaitOf, readWhole } from './body.js';
 import { invalid, Refusal } from './error-response.js';
 import type { AroundReset, Parts } from './parts.js';
-import { TestNotes } from './test-notes.js';
+import { optionNames, TestNotes } from './test-notes.js';
 import { testOptionsOf, useTestOptions } from './test-options.js';
 import type { App } from './web.js';
 
@@ -34,7 +34,7 @@ function addEmptyingRoutes(app: App, parts: Parts): void {
   const reset = (own: Cluster, given: ResetOptions): Promise<void> =>
     aroundReset(async () => {
       await own.reset(given);
-      await baselinesOf(own).removeEnded();
+      await baselinesOf(own).afterEmptying();
     });
   app.post('/v1/reset', async (context) => {
     await reset(resettable(cluster), context.var.body);
@@ -67,6 +67,7 @@ function addTestRoutes(
   prepare: (own: Cluster, body: Body) => Promise<string[]>,
 ): void {
   let watch: TestWatch | null = null;
+  let keptOption = '';
   const replaceTrace = async (trace: typeof begun.trace): Promise<void> => {
     const former = begun.trace;
     begun.trace = trace;
@@ -74,11 +75,12 @@ function addTestRoutes(
   };
   app.post('/v1/tests', async (context) => {
     const own = resettable(cluster);
-    const { keepsTrace = false } = context.var.body;
+    const { keepsTrace = false, clearOption = '' } = context.var.body;
     if (typeof keepsTrace !== 'boolean') throw invalid('keepsTrace must be true or false');
     if (keepsTrace && traceTest === undefined) throw invalid('only conclave launch, run and drill keep traces');
     const notes = await prepare(own, context.var.body);
     watch = own.watchTest();
+    [keptOption] = optionNames(String(clearOption));
     await replaceTrace(keepsTrace && traceTest !== undefined ? await traceTest(own) : null);
     return context.json({ notes });
   });
@@ -89,7 +91,9 @@ function addTestRoutes(
   });
   app.get('/v1/tests/report', async (context) => {
     if (watch === null) throw invalid('no test has begun; begin one with POST /v1/tests');
-    return context.json({ lines: await watch.report() });
+    return context.json({
+      lines: [...(await watch.report()), ...baselinesOf(resettable(cluster)).messages.reportLines(keptOption)],
+    });
   });
 }
 
@@ -103,7 +107,7 @@ function fileNameOf(test: string): string {
 /** Unlike a reset, it leaves the service of `run` or `drill` running. */
 async function clear(cluster: Cluster, options: ClearOptions): Promise<Cleared> {
   const cleared = await cluster.clear(options);
-  await baselinesOf(cluster).removeEnded();
+  await baselinesOf(cluster).afterEmptying();
   return cleared;
 }
 

@@ -53,7 +53,7 @@ export class TestNotes {
 }
 
 /** A launcher spells these as it spells the option that chooses a clear. */
-function optionNames(clearOption: string): readonly [kept: string, quiet: string] {
+export function optionNames(clearOption: string): readonly [kept: string, quiet: string] {
   if (clearOption.includes('between_tests')) return ['kept_topics', 'quiet_ms'];
   return clearOption.includes('BetweenTests') ? ['KeptTopics', 'QuietMs'] : ['keptTopics', 'quietMs'];
 }

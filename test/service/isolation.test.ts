@@ -163,4 +163,18 @@ test('an unknown way between tests is refused', async () => {
   assert.match(text, "betweenTests must be 'reset', 'clear' or 'keep'");
 });
 
+test('the report of a test names the topics in which messages of a set-up were deleted, but not kept ones', async () => {
+  await call('POST /v1/test-options', { keptTopics: ['rates'] });
+  const { id } = await call<{ id: number }>('POST /v1/set-ups', {});
+  for (const topic of ['prices', 'rates']) await cluster.topic(topic).send('3');
+  await call(`POST /v1/set-ups/${id}/end`, {});
+  await notesOf({ betweenTests: 'clear', clearOption: 'between_tests to "clear"' });
+  const { lines } = await call<{ lines: string[] }>('GET /v1/tests/report');
+  await call('POST /v1/test-options', {});
+  assert.match(
+    lines.at(-1) ?? '',
+    /Set-up +messages that were written to topic prices during a set-up were deleted .* kept_topics$/,
+  );
+});
+
 test.run();
