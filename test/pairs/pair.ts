@@ -178,7 +178,10 @@ class Scene {
   }
 
   async #noteGroups() {
+    // The manual: a client that closes while its broker dies counts as connected for one more test.
+    const hasDied = this.#plan.first.some(({ kind }) => ['kill', 'bounce', 'loseData'].includes(kind));
     for (const { groupId, members, lag, waiting, offsets } of await this.#stage.cluster.consumerGroups()) {
+      if (hasDied && members === 0 && this.#plan.between === 'clear') continue;
       this.#note(`members of group ${groupId}`, members);
       this.#note(
         `lag of group ${groupId}`,

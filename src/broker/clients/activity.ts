@@ -39,8 +39,8 @@ export interface Membership {
   readonly memberId: string;
   readonly clientId: string;
   /**
-   * `misplaced`: it was accepted, but the coordinator has moved since. `disconnected`: it was, and the client has
-   * closed.
+   * `misplaced`: it was accepted, but the coordinator has moved since. `disconnected`: the client has closed the
+   * connection, without having been sent elsewhere.
    */
   readonly state: 'joining' | 'accepted' | 'refused' | 'misplaced' | 'disconnected';
   readonly at: number;

@@ -78,6 +78,8 @@ export class ConnectionState {
   closedAt: number | null = null;
   /** The broker has closed it, so the client will come back on another connection. */
   isRefused = false;
+  /** Its last response as a member has sent it to another broker. */
+  seeksCoordinator = false;
   clientId: string | null = null;
   /** Only on a listener without SASL. */
   principal: string | null = null;
@@ -275,7 +277,8 @@ export class ConnectionState {
   #noteMember(request: ReceivedRequest, response: object, at: number): void {
     const { name } = request.api;
     const { groupId, memberEpoch = 0 } = request.message as { groupId: string; memberEpoch?: number };
-    const { memberId: givenId = null } = response as { memberId?: string | null };
+    const { memberId: givenId = null, errorCode = ErrorCode.NONE } = response as Outcome & { memberId?: string | null };
+    this.seeksCoordinator = errorName(errorCode).includes('COORDINATOR');
     if (JOINING_APIS.has(name)) addName(this.names.groups, groupId);
     if (name === 'LeaveGroup' || memberEpoch < 0) this.memberships.delete(groupId);
     else if (name === 'JoinGroup') this.#noteMembership(request, 'joining', givenId);

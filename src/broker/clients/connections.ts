@@ -70,8 +70,9 @@ export class Connections implements ConnectionObserver {
     if (this.#closed.size === MAX_CLOSED_CONNECTIONS) this.#completeSince = 1 + (oldest?.closedAt ?? leftAt);
     setNewest(this.#closed, origin.id, state, MAX_CLOSED_CONNECTIONS);
     const { notify } = this.#recorder;
-    // After a refusal a client may close the connection only to look for the coordinator.
-    for (const each of this.#membershipsOf(state).filter((membership) => membership.state === 'accepted'))
+    // A client may close the connection only to look for the coordinator.
+    const left = state.seeksCoordinator ? [] : this.#membershipsOf(state).filter((each) => each.state !== 'misplaced');
+    for (const each of left)
       notify({ kind: 'disconnection', membership: { ...each, state: 'disconnected', at: leftAt } });
     const client = leftAt - state.lastAt > IDLE_MS ? 'idleClient' : 'client';
     notify({ kind: 'closed', connection: origin.id, by: state.isRefused ? 'broker' : client });

@@ -1,5 +1,5 @@
 /** `cluster.clear()`: empties the cluster around the clients that are connected. Loaded by the first call. */
-import { ClusterError } from '../../errors/errors.js';
+import { isDeepStrictEqual } from 'node:util';
 import type { MetadataBaseline } from '../../metadata/baseline.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { subscriptionOf } from '../../metadata/groups/readers.js';
@@ -13,6 +13,7 @@ import { deleteMessages } from './clear-messages.js';
 import { inParts, late, markTopics, shapeOf, within, type Clearing } from './clearing.js';
 import { planPlacement } from './placement.js';
 import { findReadingGroups, waitForRejoin } from './rejoin.js';
+import { createMemberSweep } from './vanished-members.js';
 
 /** Members find a coordinator that has moved at their next heartbeat, and some clients pause before they join again. */
 const SETTLE_MS = 15_000;
@@ -45,12 +46,8 @@ async function clearMetadata(clearing: Clearing): Promise<TopicInfo[]> {
   // No client could reach the replicas of a broker that is only a record.
   for (const { id } of brokers.ids.length === 0 ? [] : registered)
     if (!brokers.ids.includes(id)) await store.unregisterBroker(id);
-  const living: GroupDescription[] = [];
-  for (const group of consumers.facts.groups) {
-    const gone = consumers.goneFrom(group);
-    for (const { memberId } of gone) await store.groups.leave({ groupId: group.groupId, memberId }).catch(unlessGone);
-    if (gone.length < group.members.length) living.push(group);
-  }
+  await createMemberSweep(clearing)(consumers);
+  const living = consumers.facts.groups.filter((group) => consumers.goneFrom(group).length < group.members.length);
   const uses = brokers.clientUses().all();
   const topics = await store.listTopics();
   const isUsed = usedBy(uses.topic, living);
@@ -66,10 +63,6 @@ async function clearMetadata(clearing: Clearing): Promise<TopicInfo[]> {
     await brokers.reach((await store.propose({ type: 'clear_metadata', data })).index);
   }, baseline?.schemas ?? []);
   return topics;
-}
-
-function unlessGone(error: unknown): void {
-  if (!(error instanceof ClusterError) || error.code !== 'UnknownMember') throw error;
 }
 
 /** Kafka Streams creates its internal topics only once, and may not have written to them yet. */
@@ -90,8 +83,10 @@ async function withFormerSettings(clearing: Clearing, staying: readonly TopicInf
   if (others.length > 0) await brokers.reach((await store.query({ type: 'list_brokers' })).index);
   const altered = others.flatMap((info) => {
     const { name, numPartitions: partitions, replicationFactor } = info;
-    const config = brokers.formerConfigOf(topicIdOf(info));
-    return config === undefined ? [] : { name, partitions, replicationFactor, config };
+    const known = brokers.lastClear.topics.get(name);
+    const config =
+      brokers.formerConfigOf(topicIdOf(info)) ?? (known?.shape === shapeOf(info) ? known.config : info.config);
+    return isDeepStrictEqual(config, info.config) ? [] : { name, partitions, replicationFactor, config };
   });
   return { topics: [...topics, ...altered], settings };
 }
@@ -134,9 +129,12 @@ async function awaitMembers(
   const isShaken = (topic: string): boolean => haveLeadersMoved || shaken.has(topic);
   let hasWaited = await awaitAssignments(clearing, reshaped, settled);
   const since = clearing.clock.unixMs();
+  const sweep = createMemberSweep(clearing);
   let unsettled: string[] = [];
   await repeatUntil(clearing, settled, async () => {
     const consumers = await lookAtConsumers(clearing);
+    await sweep(consumers);
+    if (consumers.facts.groups.some((group) => consumers.goneFrom(group).length > 0)) return false;
     unsettled = [...consumers.findUnsettled().keys(), ...findStrayGroups(consumers, since, isShaken)];
     const isSettled = unsettled.every((groupId) => stuckGroups.has(groupId));
     hasWaited ||= !isSettled;

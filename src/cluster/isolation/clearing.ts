@@ -47,6 +47,9 @@ export function markTopics({ topics, partitions }: ClusterMetadata): Map<string,
       ?.map(({ leaderEpoch }) => leaderEpoch)
       .join() ?? '';
   return new Map(
-    Object.values(topics).map((info) => [info.name, { shape: shapeOf(info), leaderEpochs: epochsOf(info.name) }]),
+    Object.values(topics).map((info) => [
+      info.name,
+      { shape: shapeOf(info), leaderEpochs: epochsOf(info.name), config: info.config },
+    ]),
   );
 }

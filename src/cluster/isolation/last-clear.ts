@@ -1,4 +1,5 @@
 /** What one clear has left for the test after it, and for the next clear. */
+import type { TopicConfig } from '../../metadata/model.js';
 
 export interface LastClear {
   /** By topic. */
@@ -9,11 +10,12 @@ export interface LastClear {
   readonly possibleWork: readonly string[];
 }
 
-/** Two texts that differ once consumers have something to catch up with. */
+/** The two texts differ once consumers have something to catch up with. */
 export interface TopicMark {
   /** Its id and its number of partitions. */
   readonly shape: string;
   readonly leaderEpochs: string;
+  readonly config: Readonly<TopicConfig>;
 }
 
 export const NO_CLEAR: LastClear = { topics: new Map(), openTransactions: new Map(), possibleWork: [] };

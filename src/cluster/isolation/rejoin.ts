@@ -11,6 +11,7 @@ import { deadlineIn, type Deadline } from '../../store/waiting.js';
 import { watchFetches } from '../waits/consumer-positions.js';
 import type { Consumers } from '../waits/consumers.js';
 import { lookAtConsumers, repeatUntil, type WatchedCluster } from '../waits/idle.js';
+import { createMemberSweep } from './vanished-members.js';
 
 /** Without a quorum the groups cannot be read, and the reset must bring that back. */
 const LOOK_MS = 500;
@@ -79,8 +80,10 @@ export async function waitForRejoin(
   );
   if (watches.size === 0) return;
   const reconnectedAt = clock.now() + RECONNECT_MS;
+  const sweep = createMemberSweep(cluster);
   await repeatUntil(cluster, deadline, async () => {
     const consumers = await lookAtConsumers(cluster);
+    await sweep(consumers);
     const unsettled = consumers.findUnsettled();
     for (const [groupId, findMissing] of watches) {
       if (unsettled.has(groupId)) return false;

@@ -50,6 +50,11 @@ export class Consumers {
     return group.members.filter((member) => isKafkaClient(member) && this.#isGone(group, member));
   }
 
+  /** The present members for which no open connection has spoken. */
+  unheardIn(group: GroupDescription): GroupMemberDescription[] {
+    return this.presentIn(group).filter(({ memberId }) => !this.#latest.has(keyOf(group.groupId, memberId)));
+  }
+
   #isGone({ groupId }: GroupDescription, member: GroupMemberDescription): boolean {
     const state = this.#latest.get(keyOf(groupId, member.memberId))?.state;
     // A static member of the consumer protocol that has left keeps its place.
@@ -79,10 +84,15 @@ export class Consumers {
     const known = new Set(
       groups.flatMap(({ groupId, members }) => members.map((each) => keyOf(groupId, each.memberId))),
     );
+    const members = [...this.#latest].filter(([key, { state }]) => state === 'accepted' && known.has(key));
+    const accepted = new Set(members.map(([, { groupId, clientId }]) => keyOf(groupId, clientId)));
     const found = new Map<string, string>();
     for (const [key, { groupId, clientId, state, at }] of this.#latest) {
       const isExpected = state !== 'disconnected' && unixMs - at < (state === 'refused' ? REACTION_MS : RETURN_MS);
-      if (isExpected && !known.has(key)) found.set(groupId, `client ${clientId} is about to join group ${groupId}`);
+      // It has gone on at the new coordinator, under another member id.
+      const hasMovedOn = state === 'misplaced' && accepted.has(keyOf(groupId, clientId));
+      if (isExpected && !hasMovedOn && !known.has(key))
+        found.set(groupId, `client ${clientId} is about to join group ${groupId}`);
     }
     return found;
   }

@@ -175,6 +175,21 @@ withOrders(
   },
 );
 
+withOrders(
+  'a member that vanished while its broker was dead is removed, although another client has its id',
+  async (cluster, open) => {
+    const vanished = await open();
+    await vanished.join('vanished', 'four');
+    await cluster.broker(1).kill();
+    await cluster.broker(2).kill();
+    await cluster.broker(2).restart();
+    const { groups } = cluster.store();
+    await (await open('orders', 2)).fetch(0);
+    await cluster.clear();
+    assert.equal((await groups.describe('vanished'))?.members ?? [], []);
+  },
+);
+
 withOrders('faults end, and brokers, replicas, leaders and settings return', async (cluster, open) => {
   const store = cluster.store();
   const observe = async (): Promise<unknown> => {

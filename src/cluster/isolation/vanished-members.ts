@@ -1,0 +1,34 @@
+/** Removes the members whose clients are gone. They would hold their partitions until their sessions end. */
+import { ClusterError } from '../../errors/errors.js';
+import type { Consumers } from '../waits/consumers.js';
+import type { WatchedCluster } from '../waits/idle.js';
+
+/** Longer than the usual interval of heartbeats, and than the pause of a client before it connects again. */
+const SILENCE_MS = 6_000;
+
+/**
+ * Call the result with each look of one wait. It removes a member at once if its client has closed the connection. If
+ * no broker saw that, and another client has its id, only silence shows that it is gone.
+ */
+export function createMemberSweep({ store, clock }: WatchedCluster): (consumers: Consumers) => Promise<void> {
+  let silentSince = new Map<string, number>();
+  return async (consumers) => {
+    const before = silentSince;
+    silentSince = new Map();
+    for (const group of consumers.facts.groups) {
+      const { groupId } = group;
+      const gone = consumers.goneFrom(group);
+      for (const member of consumers.unheardIn(group)) {
+        const key = JSON.stringify([groupId, member.memberId]);
+        const since = before.get(key) ?? clock.now();
+        silentSince.set(key, since);
+        if (clock.now() - since > SILENCE_MS) gone.push(member);
+      }
+      for (const { memberId } of gone) await store.groups.leave({ groupId, memberId }).catch(unlessGone);
+    }
+  };
+}
+
+function unlessGone(error: unknown): void {
+  if (!(error instanceof ClusterError) || error.code !== 'UnknownMember') throw error;
+}
