@@ -82,6 +82,7 @@ export type {
   DrilledTest,
   DrillOptions,
   DrillOutcome,
+  DrillAccount,
   DrillProgress,
   DrillReport,
   DrillResult,

@@ -175,6 +175,49 @@ export function lastProgressAt(requests: readonly ClientRequest[]): number {
   return lastAt;
 }
 
+/** The timestamp by which ListOffsets asks for the end of a log. */
+const LATEST = -1;
+
+/** A request of ListOffsets, or its response. */
+interface Listing {
+  readonly topics?: readonly {
+    readonly name: string;
+    readonly partitions: readonly { partitionIndex: number; timestamp: number; offset?: number }[];
+  }[];
+}
+
+/** The ends of logs that a client has asked for, and at which it has then fetched. */
+export function endsFetchedFrom(
+  requests: readonly ClientRequest[],
+): { request: ClientRequest; topic: string; partition: number; offset: number }[] {
+  // Newer versions of Fetch name a topic only by its id.
+  const fetchedAt = new Map<string, number>();
+  for (const { request, clientId, listener, at } of requests.filter(({ api }) => api === 'Fetch')) {
+    const { topics = [] } = request as {
+      topics?: { topic?: string; partitions: { partition: number; fetchOffset: number }[] }[];
+    };
+    for (const { topic, partitions } of topics) {
+      for (const { partition, fetchOffset } of partitions)
+        fetchedAt.set([listener, clientId, topic, partition, fetchOffset].join(), at);
+    }
+  }
+  const entriesOf = ({ topics = [] }: Listing) =>
+    topics.flatMap(({ name, partitions }) => partitions.map((each) => ({ ...each, topic: name })));
+  return requests
+    .filter(({ api }) => api === 'ListOffsets')
+    .flatMap((request) => {
+      const asked = entriesOf(request.request).filter(({ timestamp }) => timestamp === LATEST);
+      const names = new Set(asked.map(({ topic, partitionIndex }) => `${topic} ${partitionIndex}`));
+      return entriesOf(request.answer ?? {}).flatMap(({ topic, partitionIndex: partition, offset = 0 }) => {
+        const isFetched = [topic, ''].some(
+          (name) =>
+            (fetchedAt.get([request.listener, request.clientId, name, partition, offset].join()) ?? -1) >= request.at,
+        );
+        return isFetched && names.has(`${topic} ${partition}`) ? { request, topic, partition, offset } : [];
+      });
+    });
+}
+
 export function sum(numbers: readonly number[]): number {
   return numbers.reduce((total, each) => total + each, 0);
 }

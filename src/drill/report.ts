@@ -56,6 +56,21 @@ export interface DrillProgress {
 /** Only `passed` is a pass. With the last three, the drill has learned nothing about the service. */
 export type DrillOutcome = 'failed' | 'timed-out' | 'passed' | 'not-reached' | 'ended-before-recovery' | 'flaky';
 
+/** One row of the accounts: how many messages of a topic took one step, with the fault and without. */
+export interface DrillAccount {
+  /** Null: it is outside of tests, or no launcher has marked them. */
+  readonly test: string | null;
+  readonly topic: string;
+  readonly step: 'written' | 'not stored' | 'delivered' | 'committed';
+  /** Such as "client billing", "group billing" or "the helpers". */
+  readonly party: string;
+  /** Over how many connections the party wrote or got them with the fault. */
+  readonly connections: number;
+  /** Each repetition counts. */
+  readonly count: number;
+  readonly quiet: readonly [number, number];
+}
+
 export interface DrillResult {
   readonly fault: string;
   /** The fault and its place, as `only` and `skip` take it. Only the fault if the test has no place for it. */
@@ -67,20 +82,22 @@ export interface DrillResult {
   readonly test: string | null;
   /** What the brokers saw, one sentence each. */
   readonly evidence: readonly string[];
+  /** At most 12 rows, for a test that broke or lost a message. Those that differ from a quiet run are kept first. */
+  readonly accounts?: readonly DrillAccount[];
   /** Some of it is harm, duplicates or a delay, and not a mere remark. */
   readonly hasEvidence: boolean;
-  /** A broker took a message and lost it. With `failOn: 'harm'`, that fails the drill even if the test passed. */
+  /** A message that can be named is lost. With `failOn: 'harm'`, that fails the drill even if the test passed. */
   readonly hasLoss: boolean;
   /**
-   * The test broke, but nothing is missing, and the brokers saw only what at-least-once delivery permits. Null: that is
-   * not so.
+   * The test broke, but apart from repeats, or from a rest that is still under way, the topics equal those of the quiet
+   * runs. Null: that is not proven.
    */
   readonly permitted: 'duplicates' | 'delay' | null;
   /** Why a failure does not fail the drill. */
   readonly excused: 'known' | 'permitted' | null;
   /** The id of an earlier failure with the same cause. Null: there is none. */
   readonly sameCauseAs: string | null;
-  /** Null unless the fault broke the test, and the evidence points to one. */
+  /** Null unless the fault broke the test, and the record shows the setting that it names. */
   readonly remedy: string | null;
   /** The end of the output of a test that broke, or the error that it threw. Otherwise empty. */
   readonly output: string;

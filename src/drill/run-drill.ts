@@ -5,6 +5,7 @@ import { ClusterError } from '../errors/errors.js';
 import { WakingClock } from './runs/clock.js';
 import { Account } from './evidence/account.js';
 import { earlyCommits } from './evidence/early-commits.js';
+import { runOf } from './evidence/groups.js';
 import { FAULTS } from './faults/list.js';
 import { fails, gated, hasStruck, isUnproven } from './verdicts/gate.js';
 import { KnownFailures } from './verdicts/known.js';
@@ -145,7 +146,10 @@ class Course {
     this.#quietMs = Math.max(...durations);
     this.#usualMs = Math.min(...durations);
     const { namings } = this.#plan;
-    const accounts = [new Account(first.recording, namings), new Account(second.recording, namings)] as const;
+    const accounts = [
+      runOf(new Account(first.recording, namings)),
+      runOf(new Account(second.recording, namings)),
+    ] as const;
     this.#findings = [...second.findings, ...earlyCommits(accounts)];
     this.#background = {
       quiet: second.recording,

@@ -12,7 +12,7 @@ import { judge } from '../../src/drill/verdicts/verdict.js';
 import type { ClientRequest, DrillResult } from '../../src/index.js';
 import { commit, fetch, plan, request, recordingOf, write } from './records.js';
 
-const LOSS = /never sent again|lost|committed all its input|committed past/;
+const LOSS = /never stored|lost|went past/;
 const OUTAGE_MS = 4_000;
 const START_MS = 1_000;
 
@@ -83,7 +83,8 @@ function serviceOf(world: World, run: Run, bug: Bug): ClientRequest[] {
     if (bug?.kind !== 'skips') return [fetch(at, from, end)];
     return [fetch(at, from, after(bug.at) - 1), fetch(at, after(bug.at), end)];
   };
-  const requests = isRelay ? [request(START_MS, 'JoinGroup'), ...fetchFrom(START_MS + 1, world.start)] : [];
+  const asking = request(START_MS, 'OffsetFetch', { request: { groupId: 'g', topics: [{ name: 'orders' }] } });
+  const requests = isRelay ? [request(START_MS, 'JoinGroup'), asking, ...fetchFrom(START_MS + 1, world.start)] : [];
   let now = START_MS + 1;
   let offset = 0;
   const send = (number: number, batch: object, more: object = {}): void => {
@@ -113,7 +114,7 @@ function serviceOf(world: World, run: Run, bug: Bug): ClientRequest[] {
   };
   for (let number = 0; number < messages; number += 1) {
     now += workMs;
-    if (bug?.kind === 'stops' && number === bug.at) return [...requests, request(now + 2_000, 'Heartbeat')];
+    if (bug?.kind === 'stops' && number === bug.at) return [...requests, request(now + 15_000, 'Heartbeat')];
     const struck = number === world.struck % (messages - 1) ? fault : null;
     handle(number, struck);
     if (struck === 'evicted') {
@@ -194,11 +195,15 @@ const test = suite('the judge, on generated services');
 test('it never reports a loss of a correct one, whatever other groups do and whenever the test gives up or exits', () => {
   fc.assert(
     fc.property(worlds, (world) => {
-      const { evidence, remedy } = verdictOn({ ...world, isRelay: world.isRelay || world.fault === 'evicted' }, null);
+      const { evidence, remedy, hasLoss } = verdictOn(
+        { ...world, isRelay: world.isRelay || world.fault === 'evicted' },
+        null,
+      );
+      assert.not(hasLoss);
       assert.not.match(evidence.join(' '), LOSS);
       for (const [, count] of evidence.join(' ').matchAll(/(\d+) messages? uncommitted/g))
         assert.ok(Number(count) <= 6);
-      assert.not.match(remedy ?? '', /Check the result|acks=all|Commit a message only/);
+      assert.not.match(remedy ?? '', /acks=all/);
     }),
     { numRuns: 400 },
   );
@@ -209,9 +214,7 @@ test('a correct one whose test waits for it gets only what at-least-once deliver
     fc.property(worlds, (world) => {
       fc.pre(world.fault !== 'write-refused');
       const { permitted } = verdictOn({ ...world, isRelay: true, waitMs: Infinity }, null);
-      // Messages that differ in each run can be counted only if all that were delivered again were written again.
-      const isBlind = world.varies && world.fault === 'evicted';
-      assert.is(permitted, isBlind ? null : world.fault === 'outage' ? 'delay' : 'duplicates');
+      assert.is(permitted, world.varies ? null : world.fault === 'outage' ? 'delay' : 'duplicates');
     }),
     { numRuns: 100 },
   );
@@ -220,12 +223,10 @@ test('a correct one whose test waits for it gets only what at-least-once deliver
 test('it names a message that the service has dropped, with its client and topic', () => {
   fc.assert(
     fc.property(worlds, fc.constantFrom('outage', 'write-refused'), (world, fault) => {
-      const { evidence, permitted, remedy } = verdictOn(
-        { ...world, fault, waitMs: Infinity },
-        { kind: 'drops', at: -1 },
-      );
-      assert.match(evidence[0] ?? '', 'client billing to topic bills: 1 message was refused and never sent again');
-      assert.equal([permitted, remedy?.startsWith('Check the result of every write')], [null, true]);
+      const relay = { ...world, fault, isRelay: true, varies: false, waitMs: Infinity };
+      const { evidence, permitted, hasLoss } = verdictOn(relay, { kind: 'drops', at: -1 });
+      assert.match(evidence[0] ?? '', 'client billing to topic bills: 1 message was refused and never stored');
+      assert.equal([permitted, hasLoss], [null, true]);
     }),
     { numRuns: 150 },
   );
@@ -238,7 +239,8 @@ test('no planted loss is ever excused, also beside duplicates or delays, and whe
       fc.pre(kind !== 'drops' || world.fault === 'outage' || world.fault === 'write-refused');
       const struck = world.struck % (world.messages - 1);
       const at = struck + 1 + (distance % (world.messages - 1 - struck));
-      const { permitted } = verdictOn({ ...world, isRelay: world.isRelay || world.fault === 'evicted' }, { kind, at });
+      const isRelay = world.isRelay || world.fault === 'evicted';
+      const { permitted } = verdictOn({ ...world, isRelay }, { kind, at });
       assert.is(permitted, null);
     }),
     { numRuns: 600 },

@@ -227,9 +227,9 @@ test('a share consumer gets its message again, and one that gives up is told to 
     ran.map(({ fault, outcome, permitted }) => `${fault} ${outcome} ${permitted}`),
     ['acceptance-lost failed duplicates', 'lock-expired failed duplicates'],
   );
-  assert.match(repeating.text, /1 message was delivered again from jobs[^]*A share group can deliver/);
+  assert.match(repeating.text, /1 message was delivered again from jobs to group workers/);
   const ending = await drill((cluster) => workOnQueue(cluster, true), { ...options, only: 'lock-expired' });
-  assert.match(ending.text, /Share group workers left 1 message not[^]*fetched nothing after[^]*keep\s+polling/);
+  assert.match(ending.text, /Group workers left 1 message uncommitted/);
 });
 
 test.run();

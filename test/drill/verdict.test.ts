@@ -4,6 +4,7 @@ import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
 import { Account } from '../../src/drill/evidence/account.js';
 import { earlyCommits } from '../../src/drill/evidence/early-commits.js';
+import { runOf } from '../../src/drill/evidence/groups.js';
 import { fails, gated } from '../../src/drill/verdicts/gate.js';
 import { SERVICE_LISTENER } from '../../src/drill/service/service.js';
 import { reportText } from '../../src/drill/output/report-text.js';
@@ -16,6 +17,8 @@ const test = suite('the verdict of a drill');
 const HIT = { fault: 1 };
 const REFUSED = { error: 'NOT_ENOUGH_REPLICAS' };
 const READ = QUIET.requests.slice(0, 2);
+/** A member asks for the offsets of its topics, which shows what its group reads. */
+const ASKING = request(0, 'OffsetFetch', { request: { groupId: 'g', topics: [{ name: 'orders' }] } });
 const WORKED = QUIET.requests.slice(0, 4);
 
 function judged(
@@ -26,11 +29,13 @@ function judged(
     at?: number;
     hit?: Partial<Hit> | null;
     quiet?: Recording;
+    earlier?: Recording;
+    tests?: Recording['tests'];
     topics?: Recording['topics'];
     calls?: Recording['calls'];
   } = {},
 ): DrillResult {
-  const { quiet = QUIET, topics = quiet.topics } = more;
+  const { quiet = QUIET, earlier = quiet, topics = quiet.topics } = more;
   const { steps, namings } = plan([quiet, quiet], { only: [fault] });
   const step = must(steps[0], 'step');
   const { subject } = step.place;
@@ -52,11 +57,16 @@ function judged(
   const trial = {
     end: more.end ?? 'failed',
     output: 'wrong',
-    recording: { ...recordingOf(requests, more.at), topics, calls: more.calls ?? [] },
+    recording: {
+      ...recordingOf([ASKING, ...requests], more.at),
+      topics,
+      calls: more.calls ?? [],
+      tests: more.tests ?? [],
+    },
     hit,
     trouble: null,
   };
-  return judge(step, trial, { quiet, earlier: quiet, namings, outageMs: 4_000, replayOf: (id) => `again ${id}` });
+  return judge(step, trial, { quiet, earlier, namings, outageMs: 4_000, replayOf: (id) => `again ${id}` });
 }
 
 function compacted(name: string): Recording['topics'] {
@@ -65,8 +75,9 @@ function compacted(name: string): Recording['topics'] {
 }
 
 function assertSeen({ evidence, permitted }: DrillResult, words: string, label: DrillResult['permitted']): void {
-  assert.match(evidence.join('\n'), words);
-  assert.is(permitted, label);
+  const text = evidence.join('\n');
+  assert.match(text, words, `${words} is missing in: ${text}`);
+  assert.is(permitted, label, text);
 }
 
 test('a duplicate is permitted, and the repetition of an idempotent producer is none', () => {
@@ -99,16 +110,6 @@ test('what was written in an aborted transaction is no duplicate, and in a commi
   assertSeen(judged('ack-lost', run(true)), '2 messages were written twice', null);
 });
 
-test('surplus output after a repeated delivery is evidence, also if the messages have random ids', () => {
-  const again = [request(50, 'JoinGroup'), fetch(60, 0, 2), write(70, 'z', { offset: 2 }), commit(80, 2)];
-  const run = [...READ, write(10, 'xy', { offset: 0 }), commit(12, 2, 'UNKNOWN_MEMBER_ID'), ...again];
-  const accepted = judged('evicted', run, { end: 'passed' });
-  assertSeen(accepted, 'Topic bills got 1 more message than without the fault', null);
-  const failed = judged('evicted', run);
-  assertSeen(failed, 'cannot tell a repeated message from a missing one', null);
-  assert.ok(failed.hasEvidence, 'such a failure is not flaky if it does not repeat');
-});
-
 test('the remedy for a write with acks=0 names no change of leader, since a refusal has none', () => {
   const unheard = write(10, 'ab', {}, { ...HIT, request: { acks: 0 }, closed: true });
   const { remedy } = judged('write-refused', [...READ, unheard]);
@@ -118,9 +119,13 @@ test('the remedy for a write with acks=0 names no change of leader, since a refu
 
 test('losses and a changed order are not permitted', () => {
   const dropped = [...READ, write(10, 'a', REFUSED, HIT), write(11, 'b', { offset: 0 }), commit(12, 2)];
-  assertSeen(judged('write-refused', dropped), '1 message was refused and never sent again', null);
+  assertSeen(
+    judged('write-refused', dropped),
+    '1 message was refused and never stored, although the input was committed',
+    null,
+  );
   const late = [write(10, 'a', REFUSED, HIT), write(11, 'b', { offset: 0 }), write(12, 'a', { offset: 1 })];
-  assertSeen(judged('write-refused', late), '1 later message overtook', null);
+  assertSeen(judged('write-refused', late), 'The order changed in topic bills', null);
   const lost = [
     write(10, 'a', { offset: 0 }, { ...HIT, request: { acks: 1 } }),
     write(99, 'b', { offset: 0 }, { broker: 2 }),
@@ -133,16 +138,20 @@ test('a message that is still tried during the fault is late, but only if nothin
   const during = { at: 3_500, hit: { overAt: null }, quiet: recordingOf([write(10, 'a', { offset: 0 })]) };
   assertSeen(
     judged('outage', attempts, during),
-    'still trying. The last attempt got NOT_ENOUGH_REPLICAS, 3 s after',
+    'still trying. It was for partition 0. The last attempt got NOT_ENOUGH_REPLICAS, 3 s after',
     'delay',
   );
-  assertSeen(judged('outage', [...READ, ...attempts], { ...during, quiet: QUIET }), 'bills lacks 2 messages', null);
-  assertSeen(judged('outage', attempts, { ...during, hit: { overAt: 3_400 } }), 'bills lacks 1 message', null);
+  assertSeen(
+    judged('outage', [...READ, ...attempts], { ...during, quiet: QUIET }),
+    'bills has 0 messages, and 2 without',
+    null,
+  );
+  assertSeen(judged('outage', attempts, { ...during, hit: { overAt: 3_400 } }), 'had not been stored', null);
   const calls = [{ name: 'messages', subject: 'bills', at: 3_200, endedAt: 3_300, error: null }];
-  assertSeen(judged('outage', attempts, { ...during, calls }), 'bills lacks 1 message', null);
+  assertSeen(judged('outage', attempts, { ...during, calls }), '1 message was refused', null);
   const silent = { at: 15_000, hit: { overAt: null } };
   assertSeen(judged('outage', attempts, { ...during, ...silent }), '12 s before the run ended', null);
-  assertSeen(judged('outage', [...READ, ...attempts, commit(4_000, 2)], silent), 'never sent again', null);
+  assertSeen(judged('outage', [...READ, ...attempts, commit(4_000, 2)], silent), 'never stored', null);
 });
 
 test('a consumer that has left for good is never permitted, although it worked on for a while', () => {
@@ -154,7 +163,6 @@ test('a consumer that has left for good is never permitted, although it worked o
   ];
   const result = judged('evicted', [...WORKED, ...closing], { at: 15_000 });
   assertSeen(result, 'Its last member left 2.5 s after the fault began, and 12.5 s before the run ended', null);
-  assert.match(result.remedy ?? '', 'keep polling');
   assertSeen(judged('evicted', [...WORKED, ...closing], { at: 4_500 }), 'delivered again', 'duplicates');
   const ofService = (all: readonly ClientRequest[]) => all.map((each) => ({ ...each, listener: SERVICE_LISTENER }));
   const quiet = recordingOf(ofService(QUIET.requests));
@@ -173,10 +181,14 @@ test('a group that begins again at the end for lack of an offset is named as tha
   // Sarama asks for both ends.
   const asking = [...killed, listing(-1, 2), listing(-2, 0)];
   const result = judged('evicted', [...asking, fetchAt(2)], { hit });
-  assertSeen(result, 'Group g had no committed offset, so it began again at the end of topic orders, after 2', null);
+  assertSeen(
+    result,
+    'Group g asked for the end of the log and went on from there, without a commit of 2 messages of topic orders',
+    null,
+  );
   assert.match(result.remedy ?? '', 'auto.offset.reset=earliest');
   for (const others of [[fetchAt(0)], [fetch(70, 0, 2), fetchAt(2)]])
-    assert.not.match(judged('evicted', [...asking, ...others], { hit }).evidence.join(), 'at the end');
+    assert.not.match(judged('evicted', [...asking, ...others], { hit }).evidence.join(), 'the end of');
 });
 
 test('one request in flight is advised only if two were in flight together', () => {
@@ -190,7 +202,7 @@ test('one request in flight is advised only if two were in flight together', () 
     return judged('write-refused', run, { quiet }).remedy ?? '';
   };
   assert.match(remedyOf(160), 'one request in flight');
-  assert.match(remedyOf(11), 'hold back the later messages');
+  assert.is(remedyOf(11), '');
 });
 
 test('a lost message fails the gate harm, although the test has passed or ended early', () => {
@@ -208,15 +220,6 @@ test('a permitted run does not stand for a later one in which something is missi
   assert.equal([permitted.permitted, withRun(permitted, judged('evicted', refused)).permitted], ['duplicates', null]);
 });
 
-test('a copy in the log does not make up for a message that a reader has not got', () => {
-  const read = (to: number): ClientRequest =>
-    request(50, 'Fetch', { clientId: 'test', delivered: [{ topic: 'bills', partition: 0, from: 0, to }] });
-  const quiet = recordingOf([write(10, 'ab', { offset: 0 }), read(2)]);
-  const written = [write(10, 'a', { offset: 0 }, { ...HIT, closed: true }), write(20, 'ab', { offset: 1 })];
-  assertSeen(judged('ack-lost', [...written, read(2)], { quiet }), 'Client test did not get 1 message', null);
-  assertSeen(judged('ack-lost', [...written, read(3)], { quiet }), 'written twice', 'duplicates');
-});
-
 test('the evidence distinguishes a consumer that returns, one that leaves, and one that is stuck', () => {
   const refused = commit(12, 2, 'UNKNOWN_MEMBER_ID');
   const again = [...WORKED, refused, request(20, 'JoinGroup'), fetch(30, 0, 2), commit(40, 2)];
@@ -227,23 +230,19 @@ test('the evidence distinguishes a consumer that returns, one that leaves, and o
     commit(12, offset, 'NOT_COORDINATOR'),
     request(8_000, 'Heartbeat'),
   ];
-  assertSeen(
-    judged('coordinator-moved', alive(2), { at: 9_000 }),
-    'Its last failed commit got NOT_COORDINATOR',
-    'delay',
-  );
+  assertSeen(judged('coordinator-moved', alive(2), { at: 9_000 }), 'got NOT_COORDINATOR for OffsetCommit', 'delay');
   const inVain = [
     ...alive(2),
     ...[8_001, 8_002].map((at) => ({ ...commit(at, 2, 'NOT_COORDINATOR'), fault: null })),
     fetch(8_003, 0, 2),
   ];
-  assertSeen(judged('coordinator-moved', inVain, { at: 9_000 }), '3 commits of group g got', null);
+  assertSeen(judged('coordinator-moved', inVain, { at: 9_000 }), 'left 2 messages uncommitted', null);
   assertSeen(judged('coordinator-moved', alive(1), { at: 9_000 }), 'left 2 messages uncommitted', null);
 });
 
 test('nothing is late once everything is committed, and duplicates do not excuse a hang', () => {
   const done = [...WORKED, commit(12, 2, 'NOT_COORDINATOR'), commit(3_000, 2)];
-  assertSeen(judged('coordinator-moved', done, { at: 3_100 }), '1 commit of group g got NOT_COORDINATOR', null);
+  assertSeen(judged('coordinator-moved', done, { at: 3_100 }), 'got NOT_COORDINATOR for OffsetCommit', null);
   assertSeen(judged('evicted', [...done, fetch(3_001, 0, 2)], { end: 'timed-out' }), 'delivered again', null);
 });
 
@@ -257,7 +256,6 @@ test('the remedy follows from the cause of a duplicate, and there is none withou
   ];
   assert.match(remedyOf('ack-lost', lostAck({}, {})), 'Make the producer idempotent');
   assert.match(remedyOf('ack-lost', lostAck({ producerId: 7 }, { partition: 1 })), 'Give each message a key');
-  assert.match(remedyOf('ack-lost', lostAck({ producerId: 7 }, {})), 'Leave retries');
   const again = [
     ...WORKED,
     commit(12, 2, 'UNKNOWN_MEMBER_ID'),
@@ -265,15 +263,14 @@ test('the remedy follows from the cause of a duplicate, and there is none withou
     write(31, 'ab', { offset: 2 }),
     commit(40, 2),
   ];
-  assertSeen(judged('evicted', again), 'by client billing, after its input was delivered again', 'duplicates');
-  assert.match(remedyOf('evicted', again), 'make the work idempotent');
+  assertSeen(judged('evicted', again), 'written twice to bills by client billing.', 'duplicates');
   const repeated = [write(10, 'a', { offset: 0 }, HIT), write(99, 'ab', { offset: 0 }, { broker: 2 })];
   assert.is(remedyOf('leader-lost', repeated, { hit: { killedAt: 50 } }), 'none');
 });
 
 test('two readers get a message once each, also if they share an id', () => {
   const readers = (ids: string[], to: number): ClientRequest[] =>
-    ids.map((clientId) => ({ ...fetch(20, 0, to), clientId }));
+    ids.map((clientId, at) => ({ ...fetch(20, 0, to), clientId, connection: `reader ${at % 2}` }));
   for (const ids of [
     ['shop', 'audit'],
     ['rdkafka', 'rdkafka'],
@@ -295,7 +292,7 @@ test('a further delivery counts although the test itself reads one message twice
 test('commits that come before the writes are a finding, unless another client or an earlier test made them', () => {
   const findingsOf = (...requests: ClientRequest[]): string[] => {
     const run = recordingOf(requests);
-    const account = new Account(run, plan([run, run]).namings);
+    const account = runOf(new Account(run, plan([run, run]).namings));
     return earlyCommits([account, account]).map(({ rule, clientId }) => `${rule} ${String(clientId)}`);
   };
   const first = write(6, 'a', { offset: 0 });
@@ -317,7 +314,7 @@ test('a refused write is no delay once the test has come to read it', () => {
   const quiet = recordingOf([write(10, 'a', { offset: 0 }), reader(20, 1)]);
   const attempts = [10, 300, 700].map((at) => write(at, 'a', REFUSED, HIT));
   const after = judged('outage', [...attempts, reader(1_300, 0)], { quiet, at: 1_400, hit: { overAt: null } });
-  assertSeen(after, '1 message was refused and not sent again. The last attempt', null);
+  assertSeen(after, '1 message was refused', null);
   assertSeen(
     judged('outage', [reader(5, 0), ...attempts], { quiet, at: 1_400, hit: { overAt: null } }),
     'still trying',
@@ -332,7 +329,6 @@ test('a consumer whose record ends at a refused commit is not late, with either 
     { ...commit(400, 2, 'COORDINATOR_LOAD_IN_PROGRESS'), fault: 2 },
   ]);
   assertSeen(died, 'The last sign of life of a member came before the fault', null);
-  assert.match(died.remedy ?? '', 'keep polling');
   const beat = (at: number, memberEpoch: number): ClientRequest =>
     request(at, 'ConsumerGroupHeartbeat', { request: { groupId: 'g', memberEpoch } });
   assertSeen(judged('coordinator-moved', [...refused, beat(20, 3)]), 'uncommitted', null);
@@ -345,11 +341,7 @@ test('the loss of one among equal messages is named, and is no delay', () => {
   const taken = write(10, 'a', { offset: 0 }, { ...HIT, request: { acks: 1 } });
   const hit = { killedAt: 50 };
   assertSeen(judged('leader-lost', [taken, ...rest], { quiet, hit }), '1 message was acknowledged and lost', null);
-  assertSeen(
-    judged('outage', [write(10, 'a', REFUSED, HIT), ...rest], { quiet }),
-    'it has 2, and 3 without the fault',
-    null,
-  );
+  assertSeen(judged('outage', [write(10, 'a', REFUSED, HIT), ...rest], { quiet }), '1 message was refused', null);
 });
 
 test('only an acknowledged write that the fault has held is known to be lost with its leader', () => {
@@ -363,7 +355,6 @@ test('only an acknowledged write that the fault has held is known to be lost wit
       },
     ).evidence.join();
   assert.is(seen({}), '');
-  assert.match(seen({ request: { acks: 1 } }), 'taken without acks=all');
   assert.not.match(seen({ request: { acks: 1 }, closed: true }), 'acknowledged');
 });
 
@@ -375,28 +366,12 @@ test('a message that goes to a dead-letter topic is not called lost', () => {
   assert.is(result.remedy, null);
 });
 
-test('a message that was sent before the refusal arrived does not show that the client went on', () => {
-  const run = [write(10, 'a', REFUSED, { ...HIT, answeredAt: 160 }), write(11, 'b', { offset: 0 })];
-  assert.not.match(judged('write-refused', run, { at: 170 }).evidence.join(), 'never sent again');
-});
-
-test('too few messages are a loss only if all input is committed, and the output is steady and no table', () => {
-  const remedyOf = (requests: ClientRequest[], quiet = QUIET, topics = quiet.topics): string | null =>
-    judged('evicted', requests, { quiet, topics }).remedy;
-  const short = [...WORKED.slice(0, 3), commit(12, 1, 'UNKNOWN_MEMBER_ID'), request(13, 'JoinGroup')];
-  assert.match(remedyOf([...short, commit(20, 2)]) ?? '', 'Commit a message only');
-  const lagging = recordingOf([...WORKED, commit(12, 1)]);
-  assert.is(remedyOf([...short, commit(20, 1)], lagging), null);
-  assert.is(remedyOf([...short, commit(20, 2)], QUIET, compacted('bills')), null);
-  assert.is(remedyOf([...short, { ...commit(20, 2), closed: true, answer: null }]), null);
-});
-
 test('duplicates do not excuse missing output of a producer that has another id than its consumer', () => {
   const apart = (requests: readonly ClientRequest[]): ClientRequest[] =>
     requests.map((each) => (each.api === 'Produce' ? { ...each, clientId: 'producer-1' } : each));
   const run = [...WORKED.slice(0, 3), commit(12, 1, 'UNKNOWN_MEMBER_ID'), fetch(20, 0, 2), commit(30, 2)];
   const result = judged('evicted', apart(run), { quiet: recordingOf(apart(QUIET.requests)) });
-  assertSeen(result, 'it has 1, and 2 without the fault. Group g has committed all', null);
+  assertSeen(result, 'Topic bills has 1 message, and 2 without the fault.', null);
 });
 
 test('a transactional service is not blamed for a duplicate in its input', () => {
@@ -418,8 +393,8 @@ test('a transactional service is not blamed for a duplicate in its input', () =>
 test('a commit past messages that were never delivered is named, unless compaction may have removed them', () => {
   const run = [request(1, 'JoinGroup'), fetch(2, 0, 1), commit(12, 1, 'UNKNOWN_MEMBER_ID'), commit(20, 2)];
   const quiet = recordingOf([...READ, commit(12, 2)]);
-  assertSeen(judged('evicted', run, { quiet }), 'committed past 1 message that it never got', null);
-  assert.not.match(judged('evicted', run, { quiet, topics: compacted('orders') }).evidence.join(), 'committed past');
+  assertSeen(judged('evicted', run, { quiet }), 'went past 1 message of topic orders that it never got', null);
+  assert.not.match(judged('evicted', run, { quiet, topics: compacted('orders') }).evidence.join(), 'went past');
 });
 
 test('a recreated topic has new messages at its old offsets', () => {
@@ -449,7 +424,7 @@ test('a reader is compared with itself, although a later group with its id is mi
 
 test('a record that lacks requests or digests proves nothing', () => {
   const run = [...READ, write(10, 'a', { offset: 0 }, HIT), write(11, 'b', { offset: 1, digests: [] }), commit(12, 2)];
-  assertSeen(judged('leader-moved', run), 'does not have all messages of topic bills', null);
+  assertSeen(judged('leader-moved', run), 'does not have all requests and messages', null);
   const short = run.filter(({ at }) => at !== 11);
   assertSeen(judged('leader-moved', short, { quiet: { ...QUIET, isCut: true } }), 'cannot be compared', null);
 });
@@ -459,8 +434,7 @@ test('a hang without a cause in the record still says what the clients last did'
   const { evidence, hasEvidence } = judged('ack-lost', run, { end: 'timed-out', at: 20_600 });
   assert.equal(evidence, [
     'Group g left 2 messages uncommitted. The last sign of life of a member came before the fault, and 20.6 s before the run ended.',
-    'No client sent a request in the last 20 s, although the test had not ended.',
-    'The write of client billing to topic bills was acknowledged 0.6 s after its first attempt.',
+    'No client sent a request in the last 20 s of the run.',
   ]);
   assert.not(hasEvidence);
 });
@@ -482,8 +456,8 @@ test('a duplicate elsewhere does not explain a group that waited in vain for a m
   const leavingAt = (at: number): DrillResult =>
     judged('ack-lost', [...twice, feed, request(at, 'LeaveGroup')], { quiet, at });
   const missed = leavingAt(10_000);
-  assertSeen(missed, 'Group g did not get 1 message of topic orders', null);
-  assert.equal([missed.remedy, missed.hasEvidence], [null, false]);
+  assertSeen(missed, 'Group g did not get 1 message that', null);
+  assert.equal(missed.remedy, null);
 });
 
 test('the evidence stays short for a test with many topics', () => {
@@ -504,9 +478,8 @@ test('a write that dies with its service was not refused, and the early commit i
     commit(60, 2),
   ];
   const result = judged('ack-lost', run, { hit: { ended: [{ at: 20, how: 'killed' }] } });
-  assertSeen(result, 'it has 1, and 2 without the fault. Group g has committed all', null);
-  assert.match(result.remedy ?? '', 'Commit a message only');
-  assertSeen(judged('ack-lost', run), '1 message was left unanswered and never sent again', null);
+  assertSeen(result, '1 message was sent and never stored', null);
+  assertSeen(judged('ack-lost', run), 'although the input was committed', null);
 });
 
 test('a service that commits its offsets in the transaction is not told to do so', () => {
@@ -521,11 +494,76 @@ test('a service that commits its offsets in the transaction is not told to do so
   assert.is(remedyOf('m'), 'none');
 });
 
-test('a consumer that falls silent gets no remedy if the fault may have ended the test itself', () => {
-  const refused = [...WORKED, commit(12, 2, 'NOT_COORDINATOR')];
-  const asked = request(13, 'OffsetFetch', { clientId: 'test', error: 'NOT_COORDINATOR' });
-  assert.match(judged('coordinator-moved', refused).remedy ?? '', 'keep polling');
-  assert.is(judged('coordinator-moved', [...refused, asked]).remedy, null);
+test('messages that differ between the quiet runs permit nothing, and the report says why', () => {
+  const earlier = recordingOf([...READ, write(10, 'pq', { offset: 0 }), commit(12, 2)]);
+  const run = [...READ, write(10, 'xy', { offset: 0 }, { ...HIT, closed: true }), write(20, 'xy', { offset: 2 })];
+  const result = judged('ack-lost', [...run, commit(30, 2)], { earlier });
+  assertSeen(result, 'cannot be compared, since the messages of topic bills', null);
+  assert.ok(result.hasEvidence, 'such a failure is not flaky if it does not repeat');
+});
+
+test('a repeated delivery does not permit messages that no quiet run has', () => {
+  const again = [...WORKED, commit(12, 2, 'UNKNOWN_MEMBER_ID'), request(20, 'JoinGroup'), fetch(30, 0, 2)];
+  const result = judged('evicted', [...again, write(31, 'x', { topic: 'dead', offset: 0 }), commit(40, 2)]);
+  assertSeen(result, 'Topic dead has 1 message, and 0 without the fault. No quiet run has 1 of them.', null);
+});
+
+test('the order counts for each key, also among equal messages, and not between keys', () => {
+  const keyed = (letters: string, more = {}): ClientRequest =>
+    write(10, letters, { offset: 0, keyDigests: Array.from(letters, (each) => (each < 'x' ? 'tea' : 'jam')) }, more);
+  const verdicts = (usual: string, ...runs: string[]): unknown[] =>
+    runs.map((run) => judged('ack-lost', [keyed(run, HIT)], { quiet: recordingOf([keyed(usual)]) }).permitted);
+  assert.equal(verdicts('abxy', 'xyaab', 'abxyab', 'baaxy', 'aabyx'), ['duplicates', 'duplicates', null, null]);
+  assert.equal(verdicts('aba', 'aaba', 'aabb'), ['duplicates', null]);
+});
+
+test('a beginning is a delay while its group is at work, and not after a gap or a long pause', () => {
+  const back = [commit(12, 1, 'UNKNOWN_MEMBER_ID'), request(20, 'JoinGroup'), fetch(30, 0, 2)];
+  const verdictOn = (letter: string, at: number): DrillResult =>
+    judged('evicted', [...READ, write(10, letter, { offset: 0 }), ...back, request(at, 'Heartbeat')], { at });
+  assertSeen(verdictOn('a', 1_500), 'Topic bills has 1 message, and 2 without', 'delay');
+  assertSeen(verdictOn('b', 1_500), 'They are not the first ones', null);
+  assertSeen(verdictOn('a', 15_000), 'Topic bills has 1 message, and 2 without', null);
+});
+
+test('a passed test loses a refused message only if its input is committed, and nothing may stand for it', () => {
+  const hasLoss = (...rest: ClientRequest[]): boolean =>
+    judged('write-refused', [...READ, write(10, 'a', REFUSED, HIT), write(11, 'b', { offset: 0 }), ...rest], {
+      end: 'passed',
+    }).hasLoss;
+  assert.ok(hasLoss(commit(20, 2)));
+  assert.not(hasLoss());
+  assert.not(hasLoss(fetch(15, 0, 2), commit(20, 2)));
+  for (const letter of 'ax') assert.not(hasLoss(write(15, letter, { topic: 'dead', offset: 0 }), commit(20, 2)));
+});
+
+test('larger batches are a difference in numbers, and no loss', () => {
+  const result = judged(
+    'outage',
+    [...READ, write(10, 'x', REFUSED, HIT), write(900, 'x', { offset: 0 }), commit(901, 2)],
+    { end: 'passed' },
+  );
+  assert.equal(
+    [result.hasLoss, result.evidence],
+    [false, ['Topic bills has 1 message, and 2 without the fault. No quiet run has 1 of them.']],
+  );
+});
+
+test('a delivery belongs to no group if two with its client id read the topic', () => {
+  const ofOther = (each: ClientRequest): ClientRequest => ({ ...each, connection: '2', request: { groupId: 'h' } });
+  const other = [request(1, 'JoinGroup'), fetch(3, 0, 2), commit(13, 2)].map(ofOther);
+  const run = [...WORKED, ...other, commit(14, 2, 'UNKNOWN_MEMBER_ID'), fetch(20, 0, 2), commit(30, 2)];
+  const result = judged('evicted', run, { quiet: recordingOf([...QUIET.requests, ...other]) });
+  assertSeen(result, '2 messages were delivered again from orders to client billing', 'duplicates');
+  const row = { test: null, topic: 'orders', step: 'delivered', party: 'client billing' };
+  assert.equal(result.accounts?.at(-1), { ...row, connections: 2, count: 6, quiet: [4, 4] });
+});
+
+test('a copy in one test does not make up for an equal message that another test lacks', () => {
+  const tests = ['one', 'two'].map((name, at) => ({ name, startedAt: 100 * at, endedAt: 100 * at + 99 }));
+  const quiet = { ...recordingOf([write(10, 'a', { offset: 0 }), write(110, 'a', { offset: 1 })]), tests };
+  const run = [write(10, 'a', { offset: 0 }, { ...HIT, closed: true }), write(20, 'a', { offset: 1 })];
+  assertSeen(judged('ack-lost', run, { quiet, tests }), 'Topic bills in the test two has 0 messages, and 1', null);
 });
 
 test('a test passes only if the fault struck and the client went on', () => {
@@ -558,8 +596,14 @@ test('the text explains a failure, keeps escapes out of the terminal, and claims
       notTried: [],
       durationMs: 1,
     });
-  for (const part of [failed.description, 'never sent again', failed.remedy, '| one', 'again outage:billing:bills']) {
-    assert.match(text(failed), part ?? 'none');
+  for (const part of [
+    failed.description,
+    'had not been stored',
+    'not stored for client billing',
+    '| one',
+    'again outage:billing:bills',
+  ]) {
+    assert.match(text(failed), part);
   }
   assert.not.match(text(failed), '\u001b');
   assert.not.match(text({ ...failed, outcome: 'flaky' }), 'The test accepted');

@@ -101,6 +101,7 @@ const types = [
   'DecodedMember',
   'DirectionReport',
   'DisturbedRequests',
+  'DrillAccount',
   'DrillOptions',
   'DrillOutcome',
   'DrillProgress',

@@ -56,6 +56,8 @@ export interface RecordedBatch extends NamedPartition {
   readonly count: number;
   /** One for the key and value of each message. Empty if they cannot be read, or the record has too many. */
   readonly digests: readonly string[];
+  /** One for the key of each message that has a digest. Null: it has no key. */
+  readonly keyDigests?: readonly (string | null)[];
   /** Those of its first messages, as text. */
   readonly keys?: readonly (string | null)[];
   /** Where the leader has written it, even if the client has not learned that. Null: nowhere, or it is not known. */

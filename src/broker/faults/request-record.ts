@@ -125,13 +125,26 @@ export class RequestLog implements ConnectionObserver<Call> {
     const { producerId = -1, producerEpoch = -1, baseSequence = -1, count = 0 } = readHeader(records) ?? {};
     const scan = count <= this.#digestsLeft && problemOf(records) === null ? openValidRecords(records) : null;
     const digests: string[] = [];
+    const keyDigests: (string | null)[] = [];
     const keys: (string | null)[] = [];
     for (const record of scan?.() ?? []) {
       digests.push(digestOf(record));
+      keyDigests.push(record.key && digestOf({ key: record.key, value: null }));
       if (keys.length < MAX_RECORDED_KEYS) keys.push(keyText(record.key));
     }
     this.#digestsLeft -= digests.length;
-    return { id, topic, partition, producerId, producerEpoch, sequence: baseSequence, count, digests, keys };
+    return {
+      id,
+      topic,
+      partition,
+      producerId,
+      producerEpoch,
+      sequence: baseSequence,
+      count,
+      digests,
+      keyDigests,
+      keys,
+    };
   }
 }
 
@@ -151,7 +164,7 @@ function findDelivered(broker: Broker, request: Request, response: object): Deli
 }
 
 /** Two different hashes of 32 bits, since one alone repeats among some ten thousand messages. */
-function digestOf({ key, value }: StoredRecord): string {
+function digestOf({ key, value }: Pick<StoredRecord, 'key' | 'value'>): string {
   const lengths = Buffer.from(`${key?.length ?? -1} ${value?.length ?? -1} `);
   const bytes = Buffer.concat([lengths, key, value].filter((part) => part !== null));
   return [crc32(bytes), xxhash32(bytes)].map((hash) => hash.toString(16).padStart(8, '0')).join('');

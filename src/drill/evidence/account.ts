@@ -1,184 +1,170 @@
 /**
- * The record of one run, sorted by topic and group: what was written, delivered and committed. Names are labels, so
- * they mean the same in every run.
+ * The messages of one run: which were written, and which connection got them. Names are labels, so they mean the same
+ * in every run.
  */
 import type { ClientRequest, DeliveredRange } from '../../broker/faults/recorded-requests.js';
+import type { NamedPartition } from '../../broker/log/partition-state.js';
+import { groupBy } from '../../collections/group-by.js';
 import { createLabeller, labelOf } from '../places/names.js';
-import { labellerFor, type Namings } from '../plan/plan.js';
-import { SERVICE_LISTENER } from '../service/service.js';
 import { WRITES } from '../places/request-kinds.js';
-import {
-  committedRequests,
-  deliveredBy,
-  isCompacted,
-  isLeave,
-  isSignOfLife,
-  lastingWrites,
-  textIn,
-  writesOf,
-  type Hit,
-  type Recording,
-  type Write,
-} from '../recording.js';
-import { MEMBER_APIS } from '../../kafka/protocol/member-apis.js';
-import { createLocator, type Locate } from './positions.js';
+import { createTestFinder } from '../places/test-spans.js';
+import { labellerFor, type Namings } from '../plan/plan.js';
+import { deliveredBy, isTransactional, lastingWrites, writesOf } from '../recording.js';
+import type { Hit, Recording, Write } from '../recording.js';
 
-/** Clients with one id are still two if they use different listeners. */
-export interface Party {
-  readonly client: string;
-  readonly listener: string;
+/** Where a message is. `log` stands for one life of one partition. */
+export interface Position {
+  readonly log: string;
+  readonly offset: number;
 }
 
-/** A message that consumers get. */
-export interface Stored {
+export interface Message extends Position {
+  /** Equal in two runs for the same message. */
+  readonly id: string;
+  readonly topic: string;
+  readonly partition: number;
+  /** Absent: no Kafka client wrote it, so the record has only its position. */
+  readonly write?: Write;
+}
+
+/** A message in a write, whether or not that was stored. */
+export interface Sent {
+  /** Empty: it is outside of tests. */
+  readonly test: string;
+  readonly topic: string;
   readonly digest: string;
   readonly write: Write;
-  readonly log: number;
-  readonly position: number;
+  /** Its place in the batch. */
+  readonly index: number;
 }
 
-/** `from` and `to` are positions, not offsets. */
-export interface Range {
-  readonly log: number;
-  readonly from: number;
-  readonly to: number;
-}
+export type Stored = Sent & Omit<Message, 'write'>;
 
-export interface Delivery extends Party, Range {
-  readonly at: number;
+export interface Delivery {
+  readonly request: ClientRequest;
   readonly topic: string;
-}
-
-export interface Group {
-  readonly name: string;
-  /** Those of its members, and not those of a test that asks for its offsets. */
-  readonly requests: ClientRequest[];
-  /** The keys of the parties that have joined it or committed for it. */
-  readonly parties: Set<string>;
-  /** By topic: the messages that it has committed, and the same with the refused commits. */
-  readonly committed: Map<string, Range[]>;
-  readonly attempted: Map<string, Range[]>;
-  /** By topic for which it commits: the deliveries to its members. */
-  readonly input: Map<string, Delivery[]>;
-  /** Whether the client is part of the same program: it has the id of a member, or both belong to the service. */
-  includes(party: Party): boolean;
-}
-
-export function keyOf({ client, listener }: Party): string {
-  return `${listener} ${client}`;
+  readonly log: string;
+  readonly messages: readonly Message[];
 }
 
 export class Account {
   readonly recording: Recording;
-  /** These three are by topic, and in the order of the requests. */
-  readonly attempts = new Map<string, Write[]>();
-  readonly stored = new Map<string, Stored[]>();
-  readonly deliveries = new Map<string, Delivery[]>();
-  readonly groups = new Map<string, Group>();
-  readonly compacted: ReadonlySet<string>;
+  /** What consumers with `read_committed` can get, in the order of each log. */
+  readonly stored: readonly Stored[];
+  /** The other attempts, in the order of their arrival. */
+  readonly failed: readonly Sent[];
+  readonly deliveries: readonly Delivery[];
   readonly topicLabel: (name: string) => string;
   readonly groupLabel: (name: string) => string;
-  /** The first Fetch of each connection. */
-  readonly firstFetches: ClientRequest[];
-  readonly locate: Locate;
+  readonly testAt: (at: number) => string;
   readonly #namings: Namings;
+  /** When a reset or a clear ended, with a name that fits every run. */
+  readonly #wipes: { readonly at: number; readonly name: string }[];
+  /** By partition: its writes at offset 0. */
+  readonly #births: ReadonlyMap<string, readonly Write[]>;
 
   constructor(recording: Recording & { readonly hit?: Hit }, namings: Namings) {
-    const { requests } = recording;
-    const lasting = lastingWrites(recording);
     this.recording = recording;
     this.#namings = namings;
     this.topicLabel = labellerFor(WRITES, namings, recording);
     this.groupLabel = createLabeller(namings.group);
-    this.compacted = new Set(recording.topics.filter(isCompacted).map(({ name }) => this.topicLabel(name)));
-    const fetches = requests.filter(({ api }) => api === 'Fetch').reverse();
-    this.firstFetches = [...new Map(fetches.map((fetch) => [fetch.connection, fetch])).values()];
-    this.locate = createLocator(requests, lasting);
-    for (const write of writesOf(recording)) append(this.attempts, this.topicLabel(write.topic), write);
-    for (const write of lasting) {
-      const { log, position } = this.locate(write, Number(write.offset), write.request.at);
-      for (const [index, digest] of write.digests.entries())
-        append(this.stored, this.topicLabel(write.topic), { digest, write, log, position: position + index });
-    }
-    for (const request of requests) {
-      for (const range of deliveredBy(request)) {
-        const { answeredAt: at } = request;
-        const topic = this.topicLabel(range.topic);
-        append(this.deliveries, topic, { at, topic, ...this.rangeOf(range, at), ...this.partyOf(request) });
+    this.testAt = createTestFinder(recording, namings.test);
+    const wipeNumber = createCounter();
+    this.#wipes = (recording.calls ?? []).flatMap(({ name, endedAt: at }) => {
+      if (at === null || (name !== 'reset' && name !== 'clear')) return [];
+      const next = recording.tests?.find(({ endedAt }) => endedAt > at);
+      return { at, name: wipeNumber(this.testAt(Math.max(at, next?.startedAt ?? 0))) };
+    });
+    const lasting = lastingWrites(recording);
+    const firsts = lasting.filter(({ offset }) => offset === 0);
+    this.#births = groupBy(firsts, ({ topic, partition }) => `${topic} ${partition}`);
+    this.stored = this.#storedIn(lasting);
+    const kept = groupBy(lasting, ({ request }) => request);
+    // An idempotent producer's repetition has the offset of its original.
+    const places = new Set(lasting.map(placeOf));
+    this.failed = writesOf(recording)
+      .filter((write) => !kept.get(write.request)?.some(({ digests }) => digests === write.digests))
+      .filter((write) => write.producerId === -1 || !places.has(placeOf(write)))
+      .flatMap((write) => this.#sentIn(write));
+    this.deliveries = this.#deliveriesOf(
+      new Set(
+        writesOf(recording)
+          .filter(isTransactional)
+          .map(({ topic }) => topic),
+      ),
+    );
+  }
+
+  /** Such as "client billing". */
+  nameOf({ clientId }: Pick<ClientRequest, 'clientId'>): string {
+    const label = labelOf(this.#namings.client, clientId ?? '');
+    return label === '' ? 'a client without an id' : `client ${label}`;
+  }
+
+  /** A reset, a clear, or a topic that is created again begins another log. */
+  logOf({ topic, partition }: NamedPartition, at: number): string {
+    const wipe = this.#wipes.findLast((each) => each.at <= at) ?? { at: -Infinity, name: '' };
+    const births = this.#births.get(`${topic} ${partition}`) ?? [];
+    const lives = births.filter(({ request }) => request.at >= wipe.at && request.at <= at).length;
+    return `${this.topicLabel(topic)} ${partition} ${Math.max(1, lives)} ${wipe.name}`;
+  }
+
+  #sentIn(write: Write): Sent[] {
+    const where = { test: this.testAt(write.request.at), topic: this.topicLabel(write.topic) };
+    return write.digests.map((digest, index) => ({ ...where, digest, write, index }));
+  }
+
+  #storedIn(lasting: readonly Write[]): Stored[] {
+    const numbered = createCounter();
+    const logs = groupBy(
+      lasting.toSorted((one, other) => one.partition - other.partition),
+      (write) => this.logOf(write, write.request.at),
+    );
+    return [...logs].flatMap(([log, writes]) =>
+      writes
+        .sort((one, other) => Number(one.offset) - Number(other.offset))
+        .flatMap((write) => this.#sentIn(write))
+        .map((sent) => {
+          const { partition, offset } = sent.write;
+          return { ...sent, id: numbered(contentOf(sent)), log, partition, offset: Number(offset) + sent.index };
+        }),
+    );
+  }
+
+  /** In topics `withMarkers`, an offset need not be a message. */
+  #deliveriesOf(withMarkers: ReadonlySet<string>): Delivery[] {
+    const known = new Map<string, Message>(this.stored.map((each) => [`${each.offset} ${each.log}`, each]));
+    const deliveryOf = (request: ClientRequest, range: DeliveredRange): Delivery => {
+      const where = { log: this.logOf(range, request.answeredAt), topic: this.topicLabel(range.topic) };
+      const messages: Message[] = [];
+      for (let offset = range.from; offset < range.to; offset += 1) {
+        const id = `${offset} ${where.log}`;
+        if (!known.has(id) && !withMarkers.has(range.topic))
+          known.set(id, { id, ...where, partition: range.partition, offset });
+        const message = known.get(id);
+        if (message !== undefined) messages.push(message);
       }
-    }
-    const byGroup = new Map<string, ClientRequest[]>();
-    for (const request of requests.filter(
-      ({ commits, api }) => commits.length > 0 || MEMBER_APIS.has(api) || api === 'LeaveGroup',
-    ))
-      append(byGroup, this.groupLabel(textIn(request, 'groupId')), request);
-    const isCommitted = committedRequests(requests);
-    for (const [name, own] of byGroup) this.groups.set(name, this.#groupOf(name, own, isCommitted));
-  }
-
-  partyOf({ clientId, listener }: Pick<ClientRequest, 'clientId' | 'listener'>): Party {
-    return { client: labelOf(this.#namings.client, clientId ?? ''), listener };
-  }
-
-  rangeOf(range: DeliveredRange, at: number): Range {
-    const { log, position } = this.locate(range, range.from, at);
-    return { log, from: position, to: this.locate(range, range.to, at).position };
-  }
-
-  #groupOf(name: string, requests: ClientRequest[], isCommitted: (request: ClientRequest) => boolean): Group {
-    const members = requests.filter((request) => request.commits.length > 0 || isSignOfLife(request));
-    const parties = new Set(members.map((request) => keyOf(this.partyOf(request))));
-    const done = requests.filter((request) => request.answer !== null && isCommitted(request));
-    const committed = this.#rangesOf(done, false);
-    // The offsets of a transaction that is not committed are as void as its messages.
-    const attempted = this.#rangesOf(requests.filter(isCommitted), true);
-    // Another group may use the same client id before or after this one.
-    const first = requests[0] as ClientRequest;
-    const last = requests.at(-1) as ClientRequest;
-    const beganAt = first.commits.length > 0 ? 0 : first.at;
-    const endedAt = isLeave(last) ? last.at : Infinity;
-    const isOwn = (each: Delivery): boolean => each.at >= beganAt && each.at <= endedAt && parties.has(keyOf(each));
-    const topics = new Set(requests.flatMap(({ commits }) => commits.map(({ topic }) => this.topicLabel(topic))));
-    const input = new Map([...topics].map((topic) => [topic, this.deliveries.get(topic)?.filter(isOwn) ?? []]));
-    const isOfService = members.some(({ listener }) => listener === SERVICE_LISTENER);
-    const includes = (party: Party): boolean =>
-      parties.has(keyOf(party)) || (isOfService && party.listener === SERVICE_LISTENER);
-    return { name, requests, parties, committed, attempted, input, includes };
-  }
-
-  /** The last commit for each log counts. */
-  #rangesOf(requests: readonly ClientRequest[], withRefused: boolean): Map<string, Range[]> {
-    const last = new Map<number, { topic: string; to: number }>();
-    for (const { commits, at } of requests) {
-      for (const commit of commits.filter(({ error }) => withRefused || error === null)) {
-        const { log, position } = this.locate(commit, commit.offset, at);
-        last.set(log, { topic: this.topicLabel(commit.topic), to: position });
-      }
-    }
-    const byTopic = new Map<string, Range[]>();
-    for (const [log, { topic, to }] of last) append(byTopic, topic, { log, from: 0, to });
-    return byTopic;
+      return { request, ...where, messages };
+    };
+    return this.recording.requests
+      .flatMap((request) => deliveredBy(request).map((range) => deliveryOf(request, range)))
+      .sort((one, other) => one.request.answeredAt - other.request.answeredAt);
   }
 }
 
-/** How often each message was written. */
-export function tallyOf(messages: readonly Stored[]): Map<string, number> {
-  const tally = new Map<string, number>();
-  for (const { digest } of messages) add(tally, digest, 1);
-  return tally;
+/** Equal for equal messages of one test and topic. */
+export function contentOf({ test, topic, digest }: Sent): string {
+  return `${digest} ${topic} ${test}`;
 }
 
-/** How many messages the ranges have at least once, at least twice, and so on. */
-export function depthsOf(ranges: readonly Range[] = []): number[] {
-  const edges = ranges.flatMap(({ log, from, to }) => [[log, from, 1] as const, [log, to, -1] as const]);
-  const depths: number[] = [];
-  let depth = 0;
-  // Each depth begins where an edge rises to it, and ends where one falls from it.
-  for (const [, position, change] of edges.sort((a, b) => a[0] - b[0] || a[1] - b[1] || b[2] - a[2])) {
-    const level = change > 0 ? depth++ : --depth;
-    depths[level] = (depths[level] ?? 0) - change * position;
-  }
-  return depths.filter(Boolean);
+function placeOf({ topic, partition, offset, producerId, digests }: Write): string {
+  return `${topic} ${partition} ${offset} ${producerId} ${digests[0] ?? ''}`;
+}
+
+/** The returned function adds to a text how often it has got it. */
+function createCounter(): (text: string) => string {
+  const counts = new Map<string, number>();
+  return (text) => `${text} #${add(counts, text, 1)}`;
 }
 
 /** Returns the new count. */
@@ -186,11 +172,4 @@ export function add<Key>(counts: Map<Key, number>, key: Key, count: number): num
   const total = (counts.get(key) ?? 0) + count;
   counts.set(key, total);
   return total;
-}
-
-/** Adds to the list under a key. */
-export function append<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Value): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [value]);
-  else list.push(value);
 }

@@ -1,45 +1,86 @@
 /**
- * The judge keeps accounts. For each topic and group it sets what was written, delivered and committed in a run with a
- * fault against the two quiet runs, and states the differences with their times. It does not guess what a client meant.
+ * Brokers cannot know what a service means, so the judge states only what the record proves: where a run with a fault
+ * equals the two quiet runs, where it differs, and which messages can be named as lost.
  */
+import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
+import { groupBy } from '../../collections/group-by.js';
+import { counted } from '../../text/words.js';
+import { sum, writesOf } from '../recording.js';
 import { seconds } from '../words.js';
-import { balancesOf } from './balance.js';
-import { finishedGroups, ofCommits, ofShareGroups } from './committed.js';
-import { errorOfBystander, KINDS, nameOf, SILENCE_MS, type Comparison, type Evidence } from './comparison.js';
-import { ofDeliveries } from './delivered.js';
-import { ofStuckConsumers } from './stuck.js';
-import { ofWrites } from './written.js';
+import { contentOf } from './account.js';
+import { KINDS, NOTICEABLE_MS, SILENCE_MS, type Comparison, type Evidence } from './comparison.js';
+import type { Run } from './groups.js';
+import { ofGroups, ofRedeliveries } from './reading.js';
+import { balancesOf, ofTopic } from './topics.js';
+import { ofUnwritten } from './unwritten.js';
 
 /** A test may have hundreds of topics. */
 const MAX_OF_KIND = 5;
 
 /** The weightiest comes first. */
 export function evidenceIn(comparison: Comparison): Evidence[] {
-  if ([comparison.run, ...comparison.quiet].some(({ recording }) => recording.isCut))
-    return [{ kind: 'short', text: 'A run made more requests than the record keeps, so the runs cannot be compared.' }];
+  if ([comparison.run, ...comparison.quiet].some(isPartial))
+    return [
+      { kind: 'unproven', text: 'The record does not have all requests and messages, so the runs cannot be compared.' },
+    ];
   const balances = balancesOf(comparison);
-  const { evidence: delivered, repeated } = ofDeliveries(comparison, balances);
+  const { evidence: ofInput, backlogs } = ofGroups(comparison);
   const all = [
-    ...silence(comparison),
-    ...ofStuckConsumers(comparison),
-    ...ofWrites(comparison, balances, { repeated, finished: finishedGroups(comparison, balances) }),
-    ...delivered,
-    ...ofCommits(comparison, balances),
-    ...ofShareGroups(comparison),
-    ...bystanders(comparison),
+    ...ofUnwritten(comparison, balances, backlogs),
+    ...balances.flatMap((balance) => ofTopic(comparison, balance, balances)),
+    ...ofInput,
+    ...ofRedeliveries(comparison),
+    ...ofHelpers(comparison),
+    ...ofLateWrite(comparison),
+    ...ofErrors(comparison),
+    ...ofSilence(comparison),
   ];
   return KINDS.flatMap((kind) => all.filter((each) => each.kind === kind).slice(0, MAX_OF_KIND));
 }
 
-function silence({ run: { recording }, hasHung }: Comparison): Evidence[] {
-  const ms = recording.endedAt - (recording.requests.at(-1)?.at ?? 0);
-  const text = `No client sent a request in the last ${seconds(ms)}, although the test had not ended.`;
-  return hasHung && ms > SILENCE_MS ? [{ kind: 'note', text }] : [];
+function isPartial({ account: { recording } }: Run): boolean {
+  return recording.isCut === true || writesOf(recording).some(({ digests, count }) => digests.length < count);
 }
 
-function bystanders(comparison: Comparison): Evidence[] {
-  const other = errorOfBystander(comparison);
-  if (other === undefined) return [];
-  const text = `The fault also reached ${nameOf(comparison.run.partyOf(other).client)}, which got ${String(other.error)} for ${other.api}.`;
-  return [{ kind: 'note', text }];
+/** The record has only the number of their messages. */
+function ofHelpers({ run, quiet }: Comparison): Evidence[] {
+  const [count = 0, ...usual] = [run, ...quiet].map(({ account: { recording } }) =>
+    sum((recording.calls ?? []).map((call) => (call.name === 'send' ? (call.count ?? 0) : 0))),
+  );
+  const text = `The helpers sent ${counted(count, 'message')}, and ${[...new Set(usual)].join(' or ')} without the fault.`;
+  return usual.every((each) => each === count) ? [] : [{ kind: 'unproven', text }];
+}
+
+/** The message that the fault struck was stored late. That explains no test that went on for long afterwards. */
+function ofLateWrite({ run: { account }, hit, idleMs }: Comparison): Evidence[] {
+  const struck = account.failed.find(({ write }) => write.request.fault === hit.faultId);
+  const stored =
+    struck && account.stored.find((each) => contentOf(each) === contentOf(struck) && each.write.request.at >= hit.at);
+  const lateMs = (stored?.write.request.answeredAt ?? 0) - hit.at;
+  if (stored === undefined || lateMs < NOTICEABLE_MS || hit.ended.length > 0) return [];
+  const text = `A write of ${account.nameOf(stored.write.request)} to topic ${stored.topic} was stored ${seconds(lateMs)} after its first attempt.`;
+  return [{ kind: idleMs > SILENCE_MS ? 'note' : 'delay', text }];
+}
+
+/** Those that no quiet run has. A real fault also reaches the clients of the test. */
+function ofErrors({ run, quiet, hit }: Comparison): Evidence[] {
+  const errorsIn = ({ account }: Run): Map<string, ClientRequest[]> =>
+    groupBy(
+      account.recording.requests.filter(
+        ({ error, api, at }) => error !== null && api !== 'Produce' && (account !== run.account || at >= hit.at),
+      ),
+      (each) => `${account.nameOf(each)} got ${String(each.error)} for ${each.api}`,
+    );
+  const usual = quiet.map(errorsIn);
+  const errors = [...errorsIn(run).keys()].filter((text) => !usual.some((each) => each.has(text)));
+  return errors.length === 0
+    ? []
+    : [{ kind: 'note', text: `After the fault, ${errors.slice(0, MAX_OF_KIND).join('; ')}.` }];
+}
+
+function ofSilence({ run: { account } }: Comparison): Evidence[] {
+  const ms = account.recording.endedAt - (account.recording.requests.at(-1)?.at ?? 0);
+  return ms > SILENCE_MS
+    ? [{ kind: 'note', text: `No client sent a request in the last ${seconds(ms)} of the run.` }]
+    : [];
 }

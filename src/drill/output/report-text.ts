@@ -2,7 +2,7 @@
 import { printable } from '../../text/printable.js';
 import { counted } from '../../text/words.js';
 import { fails, hasStruck } from '../verdicts/gate.js';
-import type { DrillOutcome, DrillReport, DrillResult } from '../report.js';
+import type { DrillAccount, DrillOutcome, DrillReport, DrillResult } from '../report.js';
 import { isBroken } from '../verdicts/verdict.js';
 import { roughly, seconds } from '../words.js';
 
@@ -25,6 +25,7 @@ const PERMITTED = {
 } as const;
 const UNNOTICED = 'It passed, but a lost message fails --fail-on harm. Let the test check that all messages arrive.';
 const LABEL_WIDTH = 13;
+const PREPOSITIONS = { written: 'by', 'not stored': 'for', delivered: 'to', committed: 'by' } as const;
 
 const EXCUSES = { known: 'a known failure', permitted: 'does not fail the drill' } as const;
 
@@ -126,8 +127,9 @@ export function failureLines(result: DrillResult, paint = PLAIN): string[] {
     ...entry('In test', result.test === null ? [] : [result.test]),
     ...entry(
       'Brokers saw',
-      evidence.length > 0 ? evidence : ['Nothing is missing, doubled or late. See the output of the test.'],
+      evidence.length > 0 ? evidence : ['The topics have the messages of the quiet runs. See the output of the test.'],
     ),
+    ...entry('Accounts', tableLines(result.accounts ?? [])),
     ...entry('Permitted', permitted === null ? [] : [PERMITTED[permitted]]),
     ...entry('Remedy', result.remedy === null ? [] : [result.remedy]),
     ...entry('Test', [failures === 0 ? UNNOTICED : `It broke in ${failures} of ${counted(runs, 'run')}${how}.`]),
@@ -136,6 +138,20 @@ export function failureLines(result: DrillResult, paint = PLAIN): string[] {
     ...entry('Trace', result.traceFile === null ? [] : [result.traceFile]),
     ...entry('Replay', [result.replay ?? '']),
   ];
+}
+
+function tableLines(accounts: readonly DrillAccount[]): string[] {
+  if (accounts.length === 0) return [];
+  const hasTests = new Set(accounts.map(({ test }) => test)).size > 1;
+  const rows = [
+    ['test', 'topic', 'messages', 'fault', 'quiet'],
+    ...accounts.map(({ test, topic, step, party, connections, count, quiet }) => {
+      const what = `${step} ${PREPOSITIONS[step]} ${party}${connections > 1 ? ` (${connections} connections)` : ''}`;
+      return [test ?? '', topic, what, String(count), [...new Set(quiet)].join(' or ')].map(printable);
+    }),
+  ].map((row) => row.slice(hasTests ? 0 : 1));
+  const widthOf = (column: number): number => Math.max(...rows.map((row) => row[column]?.length ?? 0));
+  return rows.map((row) => row.map((cell, column) => cell.padEnd(widthOf(column))).join('  '));
 }
 
 function summaryLines({ ok, plan, results, durationMs }: DrillReport): string[] {

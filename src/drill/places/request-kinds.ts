@@ -117,7 +117,7 @@ interface AskedGroup {
 }
 
 /** The record lacks the subscription in JoinGroup, but a member asks for the offsets of its topics. */
-function topicsByGroup({ api, request, commits }: ClientRequest): (readonly [group: string, topic: string])[] {
+export function topicsByGroup({ api, request, commits }: ClientRequest): (readonly [group: string, topic: string])[] {
   const asked = request as AskedGroup;
   return [asked, ...(api === 'OffsetFetch' ? (asked.groups ?? []) : [])].flatMap(({ groupId = '', topics }) => {
     const fetched = api === 'OffsetFetch' ? (topics ?? []).map(({ name = '' }) => name) : [];

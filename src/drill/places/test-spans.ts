@@ -1,7 +1,7 @@
 /** Which test a request belongs to, and what stands for a test in the id of a place. */
 import { createHash } from 'node:crypto';
 import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
-import { labelOf, type Naming } from './names.js';
+import { createLabeller, labelOf, type Naming } from './names.js';
 import type { TestSpan, Recording } from '../recording.js';
 
 const MAX_KEY_LENGTH = 100;
@@ -22,6 +22,20 @@ function testsAt({ tests = [] }: Pick<Recording, 'tests'>, at: number): TestSpan
 export function testNameAt(recording: Pick<Recording, 'tests'>, at: number): string | null {
   const names = testsAt(recording, at).map(({ name }) => name);
   return names.length === 0 ? null : names.join(' or ');
+}
+
+/**
+ * The returned function gives the label of the test that began last, since its work may go on after its end. It gives
+ * an empty text before the first test, and if tests ran side by side.
+ */
+export function createTestFinder({ tests = [] }: Pick<Recording, 'tests'>, naming: Naming): (at: number) => string {
+  const label = createLabeller(naming);
+  const labels = tests.map(({ name }) => label(name));
+  const isParallel = tests.some((test, at) => {
+    const before = tests[at - 1];
+    return before !== undefined && before.endedAt > test.startedAt && innermostOf([before, test]).length > 1;
+  });
+  return (at) => (isParallel ? '' : (labels[tests.findLastIndex(({ startedAt }) => startedAt <= at)] ?? ''));
 }
 
 /** A Fetch may wait from one test into the next. */
@@ -85,5 +99,9 @@ export function withoutUnbegun(quiet: Recording, run: Recording, naming: Naming)
     // A runner that stops early still tears its session down.
     return at > lastEnd ? request.batches.length > 0 : testsAt(quiet, at).some((test) => kept.has(test));
   };
-  return { ...quiet, tests: [...kept], requests: quiet.requests.filter(stays) };
+  const calls = (quiet.calls ?? []).filter(({ at }) => {
+    const latest = tests.findLast(({ startedAt }) => startedAt <= at);
+    return latest === undefined || kept.has(latest);
+  });
+  return { ...quiet, tests: [...kept], calls, requests: quiet.requests.filter(stays) };
 }

@@ -1,7 +1,6 @@
 /** Says what one request is for a trace: its kind, its line of text, and whether its bodies may be shown. */
 import type { ClientRequest, DeliveredRange } from '../../broker/faults/recorded-requests.js';
 import { counted } from '../../text/words.js';
-import { append } from '../evidence/account.js';
 import { isLeave, textIn, writesOf, type Recording } from '../recording.js';
 import type { EventKind, TraceEvent } from './model.js';
 
@@ -118,4 +117,11 @@ export function bodiesOf({ api, request, answer }: ClientRequest, hide: Hide): T
   const shown = (_: string, value: unknown): unknown =>
     typeof value === 'string' ? hide(value) : typeof value === 'bigint' ? String(value) : value;
   return HARMLESS_API.test(api) ? [JSON.stringify(request, shown), JSON.stringify(answer, shown)] : undefined;
+}
+
+/** Adds to the list under a key. */
+function append<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Value): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [value]);
+  else list.push(value);
 }

@@ -1,8 +1,10 @@
 /** Turns what happened in one run with a fault into its result. */
 import { counted } from '../../text/words.js';
 import { Account } from '../evidence/account.js';
-import { SILENCE_MS, type Evidence } from '../evidence/comparison.js';
+import type { Comparison, Evidence } from '../evidence/comparison.js';
 import { evidenceIn } from '../evidence/evidence.js';
+import { runOf, type Run } from '../evidence/groups.js';
+import { tableOf } from '../evidence/table.js';
 import { idOf } from '../places/places.js';
 import type { Namings, Gap, Step } from '../plan/plan.js';
 import type { DrillOutcome, DrillResult } from '../report.js';
@@ -33,7 +35,7 @@ export interface Background {
 }
 
 /** The quiet runs are sorted once for a whole drill. */
-const accounts = new WeakMap<Background, [Account, Account]>();
+const quietRuns = new WeakMap<Background, [Run, Run]>();
 const NOUNS = { topic: 'topic', group: 'group', transactionalId: 'transactional id' } as const;
 
 export function isBroken({ outcome }: Pick<DrillResult, 'outcome'>): boolean {
@@ -46,7 +48,8 @@ export function judge(step: Step, trial: Trial, background: Background): DrillRe
   const id = idOf(fault.name, place);
   const outcome = outcomeOf(step, trial);
   const hasBroken = isBroken({ outcome });
-  const seen = hit === null || outcome === 'not-reached' ? [] : evidenceOf({ ...trial, hit }, background);
+  const comparison = hit === null || outcome === 'not-reached' ? null : compare({ ...trial, hit }, background);
+  const seen = comparison === null ? [] : evidenceOf(comparison, background);
   const losses = seen.filter(({ kind }) => kind === 'lost');
   const shown = hasBroken ? seen : acceptedIn(seen, outcome);
   return {
@@ -56,7 +59,8 @@ export function judge(step: Step, trial: Trial, background: Background): DrillRe
     description: outcome === 'not-reached' ? whyNotReached(trial) : descriptionOf(step, background.outageMs),
     test: struckTest(trial, outcome),
     evidence: shown.map(({ text }) => text),
-    hasEvidence: shown.slice(0, 1).some(({ kind }) => kind !== 'short' && kind !== 'note'),
+    accounts: comparison !== null && (hasBroken || losses.length > 0) ? tableOf(comparison) : [],
+    hasEvidence: shown.some(({ kind }) => kind !== 'unproven' && kind !== 'note'),
     hasLoss: losses.length > 0,
     excused: null,
     sameCauseAs: null,
@@ -91,10 +95,9 @@ function outcomeOf({ fault }: Step, { end, hit, trouble, recording }: Trial): Dr
   return fault.hasRecovered({ ...recording, hit }) ? 'passed' : 'ended-before-recovery';
 }
 
-/** Harm is worth knowing even if the test does not check for it. */
+/** A difference is worth knowing even if the test does not check for it, unless the test has only ended early. */
 function acceptedIn(seen: readonly Evidence[], outcome: DrillOutcome): Evidence[] {
-  const kinds = outcome === 'passed' ? ['lost', 'harm', 'duplicates'] : ['lost'];
-  return seen.filter(({ kind }) => kinds.includes(kind));
+  return seen.filter(({ kind, isNotable = false }) => kind === 'lost' || (isNotable && outcome === 'passed'));
 }
 
 /** That of the weightiest evidence. A remedy for duplicates would mislead where messages may be lost. */
@@ -108,20 +111,27 @@ function whyNotReached({ end, trouble }: Trial): string {
   return `The test ${end === 'failed' ? 'failed' : 'timed out'} before the fault: it is flaky, or an earlier run has left something behind.`;
 }
 
-function evidenceOf({ recording, hit, end }: Trial & { hit: Hit }, background: Background): Evidence[] {
-  const accountOf = (each: Recording & { hit?: Hit }): Account => new Account(each, background.namings);
+function compare({ recording, hit, end }: Trial & { hit: Hit }, background: Background): Comparison {
+  const read = (each: Recording & { hit?: Hit }): Run => runOf(new Account(each, background.namings));
   // A runner may stop at the first failure, and the later tests then miss nothing.
   const comparable = (whole: Recording): Recording =>
     end === 'passed' ? whole : withoutUnbegun(whole, recording, background.namings.test);
   const second = comparable(background.quiet);
   const first = comparable(background.earlier);
   const isWhole = second === background.quiet && first === background.earlier;
-  const quiet = (isWhole ? accounts.get(background) : undefined) ?? [accountOf(second), accountOf(first)];
-  if (isWhole) accounts.set(background, quiet);
+  const quiet = (isWhole ? quietRuns.get(background) : undefined) ?? [read(second), read(first)];
+  if (isWhole) quietRuns.set(background, quiet);
   const activeAt = Math.max(lastProgressAt(recording.requests), hit.overAt ?? recording.endedAt);
-  const hasHung = end === 'timed-out' && recording.endedAt - activeAt > SILENCE_MS;
-  const evidence = evidenceIn({ run: accountOf({ ...recording, hit }), quiet, hit, hasHung });
-  const unbegun = countTests(background.quiet) - countTests(second);
+  // A build tool may take long to end in every run.
+  const usualMs = Math.min(
+    ...[first, second].map((each) => each.endedAt - (lastProgressAt(each.requests) || each.endedAt)),
+  );
+  return { run: read({ ...recording, hit }), quiet, hit, idleMs: recording.endedAt - activeAt - usualMs };
+}
+
+function evidenceOf(comparison: Comparison, background: Background): Evidence[] {
+  const evidence = evidenceIn(comparison);
+  const unbegun = countTests(background.quiet) - countTests(comparison.quiet[0].account.recording);
   if (unbegun === 0 || evidence.length === 0) return evidence;
   return [
     ...evidence,
@@ -133,10 +143,12 @@ function countTests({ tests = [] }: Recording): number {
   return tests.length;
 }
 
-/** Nothing is permitted while anything is missing. Duplicates do not explain a test that hangs. */
+/** A failure counts unless equality proves it harmless. Duplicates do not explain a test that hangs. */
 function permittedBy(evidence: readonly Evidence[], outcome: DrillOutcome): DrillResult['permitted'] {
   const kinds = new Set(evidence.map(({ kind }) => kind));
-  if ((['lost', 'harm', 'unfinished', 'short'] as const).some((kind) => kinds.has(kind))) return null;
+  if ((['lost', 'changed', 'unproven'] as const).some((kind) => kinds.has(kind))) return null;
+  // A notable delay is one of messages that a topic does not have yet.
+  if (evidence.some(({ kind, isNotable }) => kind === 'delay' && isNotable === true)) return 'delay';
   if (kinds.has('duplicates')) return outcome === 'failed' ? 'duplicates' : null;
   return kinds.has('delay') ? 'delay' : null;
 }
@@ -145,7 +157,7 @@ export function resultOfGap({ fault, reason }: Gap): DrillResult {
   const ran = { outcome: 'not-reached', runs: 0, failures: 0, durationMs: 0 } as const;
   const seen = { evidence: [], hasEvidence: false, hasLoss: false, permitted: null, excused: null, remedy: null };
   const left = { output: '', outputFile: null, traceFile: null, replay: null, sameCauseAs: null };
-  return { fault, id: fault, description: reason, test: null, ...ran, ...seen, ...left };
+  return { fault, id: fault, description: reason, test: null, ...ran, ...seen, accounts: [], ...left };
 }
 
 /** Adds a later run. The one that shows most is described, so that a permitted failure never stands for another. */

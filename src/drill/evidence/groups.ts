@@ -1,0 +1,155 @@
+/** What each group of one run got and committed. A Fetch names no group, so many deliveries belong to none. */
+import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
+import { groupBy } from '../../collections/group-by.js';
+import { MEMBER_APIS } from '../../kafka/protocol/member-apis.js';
+import { topicsByGroup } from '../places/request-kinds.js';
+import { committedRequests, endsFetchedFrom, finishedBy, isJoin, isLeave, succeeded, textIn } from '../recording.js';
+import { SERVICE_LISTENER } from '../service/service.js';
+import type { Account, Delivery, Message, Position } from './account.js';
+
+/** A group has come to an offset at this time. */
+export interface Mark extends Position {
+  readonly at: number;
+}
+
+export interface Receipt {
+  readonly message: Message;
+  /** Of each delivery. */
+  readonly times: readonly [number, ...number[]];
+  /** Infinity: never. */
+  readonly committedAt: number;
+}
+
+export interface Group {
+  readonly name: string;
+  /** Those of its members, and not those of a test that asks for its offsets. */
+  readonly requests: readonly ClientRequest[];
+  /** Those that may have gone to it, and those of them that have. */
+  readonly possible: readonly Delivery[];
+  readonly deliveries: readonly Delivery[];
+  /** By the id of the message, in the order of their first deliveries. */
+  readonly receipts: ReadonlyMap<string, Receipt>;
+  readonly commits: readonly Mark[];
+  /** A member has asked for the end of a log, and has fetched from there. */
+  readonly jumps: readonly Mark[];
+}
+
+/** A run with its groups, by their labels. */
+export interface Run {
+  readonly account: Account;
+  readonly groups: ReadonlyMap<string, Group>;
+  /** Such as "group billing", for each delivery whose group is proven. */
+  readonly readers: ReadonlyMap<Delivery, string>;
+}
+
+export function runOf(account: Account): Run {
+  const { requests } = account.recording;
+  const isOfMember = ({ api, commits }: ClientRequest): boolean =>
+    commits.length > 0 || MEMBER_APIS.has(api) || ['LeaveGroup', 'ShareFetch', 'ShareAcknowledge'].includes(api);
+  const topics = groupBy(requests.flatMap(topicsByGroup), ([group]) => group);
+  const members = Array.from(groupBy(requests.filter(isOfMember), groupIdOf), ([id, own]) => {
+    const subscribed = new Set(topics.get(id)?.map(([, topic]) => account.topicLabel(topic)));
+    return { id, own, mayBeOwn: createMemberCheck(own, subscribed) };
+  });
+  const claims = (request: ClientRequest, topic: string): typeof members =>
+    members.filter(({ id, mayBeOwn }) => (request.shared ? groupIdOf(request) === id : mayBeOwn(request, topic)));
+  const claimants = new Map(account.deliveries.map((each) => [each, claims(each.request, each.topic)]));
+  const ends = endsFetchedFrom(requests).map((end) => ({
+    ...end,
+    by: claims(end.request, account.topicLabel(end.topic)),
+  }));
+  const isCommitted = committedRequests(requests);
+  const groups = members.map((member): Group => {
+    const { id, own } = member;
+    const possible = account.deliveries.filter((each) => claimants.get(each)?.includes(member));
+    const deliveries = withoutRivals(
+      possible.filter((each) => claimants.get(each)?.length === 1),
+      own.filter(isJoin),
+    );
+    const done = own.filter((request) => request.answer !== null && isCommitted(request));
+    const commits = done.flatMap(({ commits: all, at }) =>
+      all.flatMap((each) => (each.error === null ? { log: account.logOf(each, at), offset: each.offset, at } : [])),
+    );
+    const jumps = ends
+      .filter(({ by }) => by.length === 1 && by[0] === member)
+      .map(({ request: { at }, ...end }) => ({ log: account.logOf(end, at), offset: end.offset, at }));
+    const receipts = receiptsOf(deliveries, createCommitFinder(account, commits, done));
+    return { name: account.groupLabel(id), requests: own, possible, deliveries, receipts, commits, jumps };
+  });
+  const readers = groups.flatMap(({ name, deliveries }) => deliveries.map((each) => [each, `group ${name}`] as const));
+  return { account, groups: new Map(groups.map((group) => [group.name, group])), readers: new Map(readers) };
+}
+
+/** Whether a request has the id and listener of a member, or both belong to the service. */
+export function isOfSameProgram({ requests }: Group, request: ClientRequest): boolean {
+  const party = partyOf(request);
+  return requests.some(
+    (each) => partyOf(each) === party || (each.listener === SERVICE_LISTENER && request.listener === SERVICE_LISTENER),
+  );
+}
+
+function groupIdOf(request: ClientRequest): string {
+  return textIn(request, 'groupId');
+}
+
+function partyOf({ listener, clientId }: ClientRequest): string {
+  return `${listener} ${clientId ?? ''}`;
+}
+
+/** A member may have sent a request if it has its id and listener, reads that topic, and has not left. */
+function createMemberCheck(
+  own: readonly ClientRequest[],
+  subscribed: ReadonlySet<string>,
+): (request: ClientRequest, topic: string) => boolean {
+  const parties = new Set(own.map(partyOf));
+  const [first, last] = [own[0], own.at(-1)] as [ClientRequest, ClientRequest];
+  // A client that assigns its own partitions only commits.
+  const from = first.commits.length > 0 ? 0 : first.at;
+  const to = isLeave(last) ? last.at : Infinity;
+  return (request, topic) =>
+    subscribed.has(topic) && parties.has(partyOf(request)) && from <= request.answeredAt && request.answeredAt <= to;
+}
+
+/** Between two joins, one member has a partition. If two connections get one message, either may be a stranger. */
+function withoutRivals(deliveries: readonly Delivery[], joins: readonly ClientRequest[]): Delivery[] {
+  const terms = groupBy(
+    deliveries,
+    ({ log, request }) => `${joins.findLastIndex(({ at }) => at <= request.answeredAt)} ${log}`,
+  );
+  const contested = [...terms.values()].filter((term) => {
+    const readers = new Map<Message, string>();
+    return term.some(({ messages, request: { connection, shared } }) =>
+      messages.some((each) => !shared && (readers.get(each) ?? readers.set(each, connection).get(each)) !== connection),
+    );
+  });
+  const doubtful = new Set(contested.flat());
+  return deliveries.filter((each) => !doubtful.has(each));
+}
+
+function receiptsOf(deliveries: readonly Delivery[], committedAt: (where: Position) => number): Map<string, Receipt> {
+  const receipts = new Map<string, Receipt & { times: [number, ...number[]] }>();
+  for (const { messages, request } of deliveries) {
+    for (const message of messages) {
+      const known = receipts.get(message.id);
+      if (known !== undefined) known.times.push(request.answeredAt);
+      else receipts.set(message.id, { message, times: [request.answeredAt], committedAt: committedAt(message) });
+    }
+  }
+  return receipts;
+}
+
+/** A share group accepts or rejects each message by itself. */
+function createCommitFinder(
+  account: Account,
+  commits: readonly Mark[],
+  requests: readonly ClientRequest[],
+): (where: Position) => number {
+  const accepted = requests
+    .filter(succeeded)
+    .flatMap((each) =>
+      finishedBy(each).map((range) => ({ ...range, log: account.logOf(range, each.at), at: each.at })),
+    );
+  const ranges = [...commits.map(({ log, offset, at }) => ({ log, from: 0, to: offset, at })), ...accepted];
+  const byLog = groupBy(ranges, ({ log }) => log);
+  return ({ log, offset }) => byLog.get(log)?.find(({ from, to }) => from <= offset && offset < to)?.at ?? Infinity;
+}

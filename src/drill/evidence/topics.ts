@@ -1,0 +1,162 @@
+/** Sets the messages of each test and topic against those of the quiet runs, key by key. */
+import { groupBy } from '../../collections/group-by.js';
+import { counted } from '../../text/words.js';
+import { isTransactional, textIn } from '../recording.js';
+import type { Stored } from './account.js';
+import type { Comparison, Evidence } from './comparison.js';
+
+export interface Balance {
+  /** Such as "topic bills", or "topic bills in the test one". */
+  readonly subject: string;
+  readonly stored: readonly Stored[];
+  readonly quiet: readonly [readonly Stored[], readonly Stored[]];
+  /** The quiet runs have the same messages, in the same order for each key. */
+  readonly isComparable: boolean;
+  /** Those of the first quiet run that both have, and this run does not. */
+  readonly missing: readonly Stored[];
+  /** Those that no quiet run has. */
+  readonly others: readonly Stored[];
+  readonly repeats: readonly { readonly original: Stored; readonly copy: Stored }[];
+  /** Those that are there before an earlier message of their key, or without it. */
+  readonly early: readonly Stored[];
+}
+
+export function balancesOf({ run, quiet }: Comparison): Balance[] {
+  const all = [run, ...quiet].map(({ account }) => groupBy(account.stored, ({ test, topic }) => `${topic} ${test}`));
+  const hasTests = new Set([run, ...quiet].flatMap(({ account }) => account.stored.map(({ test }) => test))).size > 1;
+  return Array.from(new Set(all.flatMap((each) => [...each.keys()])), (key) => {
+    const [stored = [], one = [], other = []] = all.map((each) => each.get(key));
+    const { test, topic } = (stored[0] ?? one[0] ?? other[0]) as Stored;
+    const subject = `${topic}${hasTests && test !== '' ? ` in the test ${test}` : ''}`;
+    return { subject, ...balanceOf(stored, one, other) };
+  });
+}
+
+function balanceOf(stored: Stored[], one: Stored[], other: Stored[]): Omit<Balance, 'subject'> {
+  const [now, first, second] = [stored, one, other].map((all) => groupBy(all, ({ digest }) => digest));
+  const countIn = (run: typeof now, { digest }: Stored): number => run?.get(digest)?.length ?? 0;
+  // Messages without a key have an order only where they share a partition in all three runs.
+  const laneOf = ({ digest, write, index }: Stored): string =>
+    write.keyDigests?.[index] ??
+    [now, first, second].map((run) => (run?.get(digest) ?? first?.get(digest))?.[0]?.partition).join();
+  const [ids, idsOfOther] = [stored, other].map((all) => new Set(all.map(({ id }) => id)));
+  const usual = new Set([...one, ...other].map(({ id }) => id));
+  const known = stored.filter((each) => countIn(first, each) > 0);
+  const repeats = stored.flatMap((copy) => {
+    const original = now?.get(copy.digest)?.[0] ?? copy;
+    return original === copy || usual.has(copy.id) ? [] : { original, copy };
+  });
+  return {
+    stored,
+    quiet: [one, other],
+    isComparable: usual.size === one.length && usual.size === other.length && earlyIn(other, one, laneOf).length === 0,
+    missing: one.filter(({ id }) => idsOfOther?.has(id) && !ids?.has(id)),
+    others: [...(now?.values() ?? [])].flatMap(([each]) => (each === undefined || usual.has(each.id) ? [] : each)),
+    repeats,
+    early: earlyIn(known, one, laneOf),
+  };
+}
+
+/** A message is in order if it is the next that its lane expects, or repeats one that was. */
+function earlyIn(
+  messages: readonly Stored[],
+  expected: readonly Stored[],
+  laneOf: (message: Stored) => string,
+): Stored[] {
+  const lanes = groupBy(expected.toReversed(), laneOf);
+  const seen = new Set<string>();
+  const early = messages.filter((message) => {
+    const lane = lanes.get(laneOf(message));
+    if (lane?.at(-1)?.digest !== message.digest) return !seen.has(message.digest);
+    lane.pop();
+    seen.add(message.digest);
+    return false;
+  });
+  // Among equal messages, one that came too early passes for a repeat, and its lane then stops at it.
+  const stuck = new Set([...lanes.values()].flatMap((lane) => lane.at(-1)?.id ?? []));
+  return early.length > 0 ? early : messages.filter(({ id }) => stuck.has(id));
+}
+
+/** All but the missing messages, whose fate depends on the groups. */
+export function ofTopic(comparison: Comparison, balance: Balance, all: readonly Balance[]): Evidence[] {
+  const { subject, stored, quiet, others, missing, early } = balance;
+  const usual = [...new Set(quiet.map(({ length }) => length))];
+  const numbers = `Topic ${subject} has ${counted(stored.length, 'message')}, and ${usual.join(' or ')} without the fault.`;
+  const twice = ofRepeats(comparison, balance, all);
+  if (!balance.isComparable) {
+    const text = `The runs cannot be compared, since the messages of topic ${subject} or their order differ between the quiet runs.`;
+    const isUnusual = stored.length < Math.min(...usual) || stored.length > Math.max(...usual);
+    return [
+      ...(isUnusual ? [{ kind: 'unproven', text: numbers, isNotable: true } as const] : []),
+      { kind: 'unproven', text },
+      ...twice,
+    ];
+  }
+  if (others.length > 0)
+    return [
+      { kind: 'changed', text: `${numbers} No quiet run has ${others.length} of them.`, isNotable: true },
+      ...twice,
+    ];
+  if (early.length === 0) return twice;
+  if (missing.length > 0)
+    return [
+      { kind: 'changed', text: `${numbers} They are not the first ones of the quiet runs.`, isNotable: true },
+      ...twice,
+    ];
+  const text = `The order changed in topic ${subject}: a message came before an earlier one ${early[0]?.write.keyDigests?.[early[0].index] ? 'with its key' : 'of its partition'}.`;
+  return [{ kind: 'changed', text, remedy: remedyForOrder(comparison, early), isNotable: true }, ...twice];
+}
+
+/** A write without idempotence was in flight together with a refused one. */
+function remedyForOrder({ run }: Comparison, [first]: readonly Stored[]): string | undefined {
+  const { request, producerId, partition } = (first as Stored).write;
+  const wasInFlight = run.account.failed.some(
+    ({ write: { request: refused, ...where } }) =>
+      where.partition === partition &&
+      refused.connection === request.connection &&
+      refused.at <= request.at &&
+      request.at < refused.answeredAt,
+  );
+  return wasInFlight && producerId === -1
+    ? 'Keep the order with idempotence, or with one request in flight.'
+    : undefined;
+}
+
+function ofRepeats(
+  { run: { account }, hit }: Comparison,
+  { subject, repeats }: Balance,
+  all: readonly Balance[],
+): Evidence[] {
+  const unanswered = repeats.find(
+    ({ original: { write } }) => hit.ended.length === 0 && (write.request.closed || write.error !== null),
+  );
+  const { original, copy } = unanswered ?? repeats[0] ?? {};
+  if (original === undefined || copy === undefined) return [];
+  const writers = new Set(repeats.map((each) => account.nameOf(each.copy.write.request)));
+  const fact = `${counted(repeats.length, 'message', 'was')} written twice to ${subject} by ${[...writers].join(' and ')}`;
+  const twice = (end: string, remedy?: string): Evidence[] => [
+    { kind: 'duplicates', text: `${fact}${end}.`, remedy, isNotable: true },
+  ];
+  // A transactional service rightly handles both copies of a message that another client has written twice.
+  if (all.every((balance) => balance.repeats.every((each) => isTransactional(each.copy.write)))) {
+    const isNameless = account.recording.requests.some(
+      (each) => each.api === 'TxnOffsetCommit' && textIn(each, 'memberId') === '',
+    );
+    const remedy = isNameless
+      ? "Send the offsets of a transaction with the consumer's current group metadata, to fence zombies."
+      : undefined;
+    return [{ kind: 'changed', text: `${fact}, in transactions that were all committed.`, remedy, isNotable: true }];
+  }
+  if (unanswered === undefined || writers.size > 1) return twice('');
+  if (original.write.producerId === -1)
+    return twice(
+      ', which writes without idempotence',
+      'Make the producer idempotent (enable.idempotence=true, or idempotent: true in kafkajs), and leave retries to it.',
+    );
+  if (original.partition !== copy.partition && !copy.write.keyDigests?.[copy.index])
+    return twice(
+      ', in two partitions',
+      'Give each message a key: without one, the client repeats it in another partition, where idempotence cannot help.',
+    );
+  return twice(', as a new write of an idempotent producer');
+}

@@ -1,0 +1,176 @@
+/** The fate of each message that a topic does not have: lost, still under way, or unknown. */
+import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
+import { groupBy } from '../../collections/group-by.js';
+import { counted } from '../../text/words.js';
+import { isDiscarded, isTransactional, type Write } from '../recording.js';
+import { contentOf, type Sent, type Stored } from './account.js';
+import { naming, NOTICEABLE_MS, timeOf, type Comparison, type Evidence } from './comparison.js';
+import { isOfSameProgram, type Group, type Receipt } from './groups.js';
+import type { Backlog } from './reading.js';
+import type { Balance } from './topics.js';
+
+const USE_ACKS = 'Write with acks=all, and let the producer retry each write that fails.';
+/** No client repeats a write after this. */
+const FINAL_ERROR = 'TOPIC_AUTHORIZATION_FAILED';
+
+/** A missing message as the first quiet run has it, with its attempts in this run. */
+interface Absence {
+  readonly usual: Stored;
+  readonly attempts: readonly Sent[];
+}
+
+export function ofUnwritten(
+  comparison: Comparison,
+  balances: readonly Balance[],
+  backlogs: readonly Backlog[],
+): Evidence[] {
+  const lost = lostWithLeader(comparison, balances);
+  const gone = new Set(lost.map(contentOf));
+  const failed = groupBy(comparison.run.account.failed, contentOf);
+  // Another message may stand for a missing one, as a dead letter or a larger batch does.
+  const otherAt = balances
+    .filter(({ isComparable, stored, quiet }) => isComparable || quiet.some(({ length }) => stored.length > length))
+    .flatMap(({ others }) => others)
+    .reduce((last, { write }) => Math.max(last, write.request.at), -Infinity);
+  const elsewhere = new Set(balances.flatMap(({ repeats }) => repeats.map(({ copy }) => copy.digest)));
+  const fateOf = (absence: Absence): Evidence['kind'] => {
+    const { usual, attempts } = absence;
+    const [first] = attempts;
+    if (isStillTried(comparison, attempts)) return hasComeToRead(comparison, attempts) ? 'changed' : 'delay';
+    if (first === undefined) return backlogs.some((each) => each.mayLeadTo(usual)) ? 'delay' : 'unproven';
+    if (backlogs.some((each) => each.mayLeadTo(usual) && each.hasWaitedSince(first.write.request.at))) return 'delay';
+    const mayBeStored = otherAt >= first.write.request.at || elsewhere.has(first.digest);
+    return !mayBeStored && isInputDone(comparison, absence) ? 'lost' : 'changed';
+  };
+  return [
+    ...Array.from(groupBy(lost, ({ topic }) => topic).values(), (all) => ofLeader(comparison, all)),
+    ...balances.flatMap((balance) => {
+      const absences = balance.missing
+        .filter((usual) => !gone.has(contentOf(usual)))
+        .map((usual) => ({ usual, attempts: failed.get(contentOf(usual)) ?? [] }));
+      const fates = groupBy(absences, (each) => `${fateOf(each)} ${each.attempts.length > 0}`);
+      return [...fates.values()].flatMap((all) => {
+        const kind = fateOf(all[0] as Absence);
+        return all[0]?.attempts.length === 0
+          ? ofUnsent(comparison, balance, kind, backlogs)
+          : ofFailed(comparison, balance, kind, all);
+      });
+    }),
+  ];
+}
+
+function acksOf({ request }: Write): unknown {
+  return request.request['acks'];
+}
+
+/** The client took the write that the fault held for done. Others may have reached a follower. */
+function lostWithLeader({ run: { account }, hit }: Comparison, balances: readonly Balance[]): Sent[] {
+  const missing = new Set(balances.flatMap((each) => each.missing.map(contentOf)));
+  const stored = new Set(account.stored.map(({ topic, digest }) => `${topic} ${digest}`));
+  return account.failed.filter((sent) => {
+    const { write, topic, digest } = sent;
+    const isTaken = acksOf(write) === 0 || (acksOf(write) === 1 && write.error === null && !write.request.closed);
+    const isGone = missing.has(contentOf(sent)) || !stored.has(`${topic} ${digest}`);
+    return write.request.fault === hit.faultId && isDiscarded(write, hit) && isTaken && isGone;
+  });
+}
+
+function ofLeader({ run }: Comparison, lost: readonly Sent[]): Evidence {
+  const { write, topic } = lost[0] as Sent;
+  const fate =
+    acksOf(write) === 0 ? 'sent with acks=0 and lost' : 'acknowledged and lost: with acks=1, no follower had a copy';
+  const text = `Writes of ${run.account.nameOf(write.request)} to topic ${topic}: ${counted(lost.length, 'message', 'was')} ${fate}.`;
+  return { kind: 'lost', text: `${text} ${naming(lost)}`, remedy: USE_ACKS };
+}
+
+/** No client has tried to write them, so there is only a difference in numbers. */
+function ofUnsent(
+  { quiet }: Comparison,
+  balance: Balance,
+  kind: Evidence['kind'],
+  backlogs: readonly Backlog[],
+): Evidence[] {
+  const { subject, stored, repeats, others, early, isComparable } = balance;
+  // The balance itself has then given the numbers.
+  if (!isComparable || others.length > 0 || early.length > 0) return [];
+  const size = `${counted(stored.length - repeats.length, 'message')}${repeats.length > 0 ? ' apart from repeats' : ''}`;
+  const text = `Topic ${subject} has ${size}, and ${balance.quiet[0].length} without the fault.`;
+  // A test that fails by itself leaves input undone as well.
+  const isChanged = backlogs.length === 0 && quiet[0].groups.size > 0;
+  return [{ kind: isChanged ? 'changed' : kind, text, isNotable: true }];
+}
+
+function ofFailed(
+  comparison: Comparison,
+  { subject }: Balance,
+  kind: Evidence['kind'],
+  all: readonly Absence[],
+): Evidence {
+  const lasts = all.map(({ attempts }) => attempts.at(-1) as Sent);
+  const { write } = lasts.reduce((one, other) => (other.write.request.at > one.write.request.at ? other : one));
+  const writers = new Set(lasts.map((each) => comparison.run.account.nameOf(each.write.request)));
+  const isUncommitted = write.error === null && write.offset !== null && isTransactional(write);
+  const how = write.error === null ? (isUncommitted ? 'in a transaction that was not committed' : 'sent') : 'refused';
+  const tried = all.every(({ attempts }) => isStillTried(comparison, attempts))
+    ? ', and the client was still trying'
+    : ' and had not been stored when the run ended';
+  const end = kind === 'lost' ? ' and never stored, although the input was committed' : tried;
+  const when = `The last attempt ${write.error === null ? 'came' : `got ${write.error},`} ${timeOf(comparison, write.request.at)}.`;
+  const text = `Writes of ${[...writers].join(' and ')} to topic ${subject}: ${counted(all.length, 'message', 'was')} ${how}${end}. ${naming(lasts)} ${when}`;
+  return { kind, text, remedy: acksOf(write) === 0 && kind !== 'delay' ? USE_ACKS : undefined, isNotable: true };
+}
+
+/** The run ended during the fault, within two of the client's pauses after an attempt. */
+function isStillTried({ run, hit }: Comparison, attempts: readonly Sent[]): boolean {
+  if (hit.overAt !== null || attempts.some(({ write }) => write.error === null || write.error === FINAL_ERROR))
+    return false;
+  const times = attempts.map(({ write }) => write.request.at);
+  const longest = times.reduce((most, at, index) => Math.max(most, at - (times[index - 1] ?? at)), 0);
+  return run.account.recording.endedAt - (times.at(-1) ?? 0) < 2 * longest;
+}
+
+/** A test that begins to read has stopped waiting for its producer, which may have given up. */
+function hasComeToRead({ run: { account } }: Comparison, attempts: readonly Sent[]): boolean {
+  const { requests, calls = [] } = account.recording;
+  const lastAt = account.failed.at(-1)?.write.request.at ?? attempts[0]?.write.request.at ?? 0;
+  const fetches = groupBy(
+    requests.filter(({ api }) => api === 'Fetch'),
+    ({ connection }) => connection,
+  );
+  const reads = [
+    ...Array.from(fetches.values(), ([first]) => first),
+    ...calls.filter(({ name }) => name === 'messages'),
+  ];
+  return reads.some((read) => read !== undefined && read.at > lastAt);
+}
+
+/**
+ * Each group that was at work when the first quiet run wrote the message has committed all that it had got before the
+ * first attempt, and got none of that again after the last.
+ */
+function isInputDone({ run, quiet }: Comparison, { usual, attempts }: Absence): boolean {
+  const [first, last] = [attempts[0], attempts.at(-1)].map((each) => each?.write.request) as [
+    ClientRequest,
+    ClientRequest,
+  ];
+  const { request } = usual.write;
+  const inputOf = (group: Group | undefined, at: number): Receipt[] =>
+    [...(group?.receipts.values() ?? [])].filter(
+      ({ message, times }) => message.topic !== usual.topic && times[0] <= at,
+    );
+  const atWork = (slackMs: number): Group[] =>
+    [...quiet[0].groups.values()].filter((group) =>
+      inputOf(group, request.at).some(({ committedAt }) => committedAt >= request.at - slackMs),
+    );
+  // A program that commits first writes a little later.
+  const own = atWork(NOTICEABLE_MS).filter((group) => isOfSameProgram(group, request));
+  // A group with another id may be a stranger, whose commits say nothing about a writer that is still waiting.
+  const hasGoneOn = run.account.stored.some(
+    ({ write }) => write.request.clientId === last.clientId && write.request.at > last.answeredAt,
+  );
+  const sources = own.length === 0 && hasGoneOn ? atWork(0) : own;
+  const inputs = sources.map(({ name }) => inputOf(run.groups.get(name), first.at));
+  const isDone = ({ committedAt, times }: Receipt): boolean =>
+    committedAt < Infinity && times.every((at) => at <= last.at);
+  return inputs.length > 0 && inputs.every((input) => input.length > 0 && input.every(isDone));
+}
