@@ -232,7 +232,7 @@ test('it names a message that the service has dropped, with its client and topic
   );
 });
 
-test('no planted loss is ever excused, also beside duplicates or delays, and whenever the test gives up', () => {
+test('no planted loss is ever excused, also beside duplicates or delays, once its input is committed', () => {
   const kinds = fc.constantFrom('drops', 'omits', 'replaces', 'skips', 'stops');
   fc.assert(
     fc.property(worlds, kinds, fc.nat(4), (world, kind, distance) => {
@@ -240,7 +240,10 @@ test('no planted loss is ever excused, also beside duplicates or delays, and whe
       const struck = world.struck % (world.messages - 1);
       const at = struck + 1 + (distance % (world.messages - 1 - struck));
       const isRelay = world.isRelay || world.fault === 'evicted';
-      const { permitted } = verdictOn({ ...world, isRelay }, { kind, at });
+      const { permitted, accounts = [] } = verdictOn({ ...world, isRelay }, { kind, at });
+      // A test that gives up before the bug has had its effect sees a true delay.
+      const committed = accounts.find(({ step, party }) => step === 'committed' && party === 'group g')?.count ?? 0;
+      fc.pre(permitted !== 'delay' || world.waitMs === Infinity || committed > (kind === 'drops' ? struck : at));
       assert.is(permitted, null);
     }),
     { numRuns: 600 },
