@@ -1,5 +1,6 @@
 /** What a launcher tells its user about the step between two tests. Each kind of note is given once for a cluster. */
 import type { ClientInfo, Cluster } from '../index.js';
+import { printable } from '../text/printable.js';
 
 interface Casualty {
   is(client: ClientInfo): boolean;
@@ -37,13 +38,13 @@ export class TestNotes {
     if (sentences.length === 0) return [];
     this.#hasNamedCasualty = true;
     const advice = `To keep clients working from test to test, set ${clearOption}.`;
-    return [`Conclave resets the cluster before each test. ${sentences.join(' ')} ${advice}`];
+    return [`Conclave resets the cluster before each test. ${printable(sentences.join(' '))} ${advice}`];
   }
 
   afterClear(busy: readonly string[], waitedMs: number, clearOption: string): string[] {
     if (this.#hasNamedBusy || busy.length === 0) return [];
     this.#hasNamedBusy = true;
-    const problem = `Conclave cleared the cluster after waiting ${waitedMs} ms for work in flight: ${busy.join('; ')}.`;
+    const problem = `Conclave cleared the cluster after waiting ${waitedMs} ms for work in flight: ${printable(busy.join('; '))}.`;
     const advice = 'Results of that work may reach the next test, so let each test wait until its service is idle.';
     const [kept, quiet] = optionNames(clearOption);
     return [
