@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { createHider, hiddenIn, secretsOf } from '../../src/cli/run/secrets.js';
 import { fails, gated } from '../../src/drill/verdicts/gate.js';
-import { KnownFailures } from '../../src/drill/verdicts/known.js';
+import { checkKnown, KnownFailures } from '../../src/drill/verdicts/known.js';
 import { reportText } from '../../src/drill/output/report-text.js';
 import { junitXml } from '../../src/drill/output/junit.js';
 import { inRounds, neededFor, shardOf } from '../../src/drill/plan/schedule.js';
@@ -88,6 +88,20 @@ test('a known failure fits on another host and with another version, with a rema
   // These two are lines of a released version, and mean what they did.
   assert.equal(meantBy('outage:shop-*:orders'), ['shop-*']);
   assert.equal(meantBy('outage:team #2:orders'), ['team #2']);
+});
+
+test('a remark may follow an id after a blank or a #, unless the whole line names a place', () => {
+  const places = ['outage:b:c', 'evicted:b:team', 'evicted:b:team one', 'outage:b:t-*#1'];
+  const meantBy = (line: string): string[] => {
+    checkKnown(line);
+    const known = new KnownFailures([line], places, '');
+    return places.filter((place) => known.has(place));
+  };
+  for (const line of ['outage:b:c#remark', 'outage:b:c a remark', 'outage:b:c/0 see: the log', 'outage:b:c#12'])
+    assert.equal(meantBy(line), ['outage:b:c'], line);
+  for (const line of ['evicted:b:team one', 'evicted:b:team one remark']) assert.equal(meantBy(line), [places[2]]);
+  assert.equal(meantBy('outage:b:t-*#1#remark'), [places[3]]);
+  assert.equal(meantBy('outage:b:t-*#2'), []);
 });
 
 test('failures with one cause are shown together', () => {

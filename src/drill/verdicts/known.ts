@@ -9,12 +9,13 @@ import type { DrillResult } from '../report.js';
 const NAMES = FAULTS.map(({ name }) => name);
 /** An id may have a `#` too, as in `orders-*#2`, but rarely after a blank. */
 const REMARK = /\s+#.*/;
+const MAX_ID_LENGTH = 1_000;
 /** Also an IP address. */
 const VERSION = /(?<![\d.])\d+(?:\.\d+)+(?:[-+.]?(?:rc|a|b|alpha|beta|dev|post|SNAPSHOT)\.?\d*)*/g;
 
 /** Throws `InvalidArgument` if the line is no id, with or without a remark. */
 export function checkKnown(line: string): void {
-  if (choicesIn(line).length === 0) readChoice(line.replace(REMARK, ''), NAMES);
+  if (choicesIn(line).length + shortenings(line).length === 0) readChoice(line.replace(REMARK, ''), NAMES);
 }
 
 /** The client id with `*` for the name of this host and for versions. */
@@ -26,6 +27,7 @@ function portableClient(client: string, host: string): string {
 
 export class KnownFailures {
   readonly #lines: ReadonlyMap<string, (place: Choice) => boolean>;
+  readonly #choices: ReadonlyMap<string, readonly Choice[]>;
   readonly #places: readonly Choice[];
 
   /** `places`: the ids of all that the test has. */
@@ -45,9 +47,17 @@ export class KnownFailures {
         return isPattern ? covers(choice, place.fault, { ...place, client }) : isNamed({ ...place, client });
       };
     };
+    const hasPlace = (choice: Choice): boolean => {
+      const means = meaningOf(choice);
+      return this.#places.some((place) => means({ ...place, moment: choice.moment, offset: choice.offset }));
+    };
+    // A name may have a blank or a `#`, so what follows one is a remark only if the whole line stands for no place.
+    const choicesOf = (line: string): Choice[] =>
+      choicesIn(line).some(hasPlace) ? choicesIn(line) : shortenings(line).filter(hasPlace).slice(0, 1);
+    this.#choices = new Map(lines.map((line) => [line, choicesOf(line)]));
     this.#lines = new Map(
-      lines.map((line) => {
-        const meanings = choicesIn(line).map(meaningOf);
+      Array.from(this.#choices, ([line, choices]) => {
+        const meanings = [...choices, ...choicesIn(line)].map(meaningOf);
         return [line, (place) => meanings.some((means) => means(place))];
       }),
     );
@@ -64,7 +74,7 @@ export class KnownFailures {
       runs === 0 ? [] : choiceOf(id).map((place) => ({ place, outcome })),
     );
     return [...this.#lines].flatMap(([line, means]) => {
-      const [{ moment, offset } = { moment: 'first', offset: null } as const] = choicesIn(line);
+      const [{ moment, offset } = { moment: 'first', offset: null } as const] = this.#choices.get(line) ?? [];
       const meant = this.#places.map((place) => ({ ...place, moment, offset })).filter(means);
       const own = tried.filter(({ place }) => means(place));
       const isTried = (place: Choice): boolean => own.some((each) => isExactly(place, each.place.fault, each.place));
@@ -80,6 +90,14 @@ export class KnownFailures {
 
 function choicesIn(line: string): Choice[] {
   return [...new Set([line.replace(REMARK, ''), line])].flatMap(choiceOf);
+}
+
+/** The ids with a subject that the line begins with, before a blank or a `#`. The longest comes first. */
+function shortenings(line: string): Choice[] {
+  const ids = Array.from(line.slice(0, MAX_ID_LENGTH).matchAll(/(?<!\s)\s|#/g), ({ index }) => line.slice(0, index));
+  // The number of a random name is no remark.
+  const isNumbered = (id: string): boolean => id.includes('*') && /^#\d+(?![^\s#:/@])/.test(line.slice(id.length));
+  return ids.reverse().flatMap((id) => (id.split(':').length > 2 && !isNumbered(id) ? choiceOf(id) : []));
 }
 
 function choiceOf(id: string): Choice[] {
