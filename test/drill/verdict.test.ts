@@ -434,7 +434,6 @@ test('a hang without a cause in the record still says what the clients last did'
   const { evidence, hasEvidence } = judged('ack-lost', run, { end: 'timed-out', at: 20_600 });
   assert.equal(evidence, [
     'Group g left 2 messages uncommitted. The last sign of life of a member came before the fault, and 20.6 s before the run ended.',
-    'No client sent a request in the last 20 s of the run.',
   ]);
   assert.not(hasEvidence);
 });

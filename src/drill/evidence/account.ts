@@ -9,7 +9,7 @@ import { createLabeller, labelOf } from '../places/names.js';
 import { WRITES } from '../places/request-kinds.js';
 import { createTestFinder } from '../places/test-spans.js';
 import { labellerFor, type Namings } from '../plan/plan.js';
-import { deliveredBy, isTransactional, lastingWrites, writesOf } from '../recording.js';
+import { committedRequests, deliveredBy, isDiscarded, isTransactional, lastingWrites, writesOf } from '../recording.js';
 import type { Hit, Recording, Write } from '../recording.js';
 
 /** Where a message is. `log` stands for one life of one partition. */
@@ -79,12 +79,9 @@ export class Account {
     const firsts = lasting.filter(({ offset }) => offset === 0);
     this.#births = groupBy(firsts, ({ topic, partition }) => `${topic} ${partition}`);
     this.stored = this.#storedIn(lasting);
-    const kept = groupBy(lasting, ({ request }) => request);
-    // An idempotent producer's repetition has the offset of its original.
-    const places = new Set(lasting.map(placeOf));
+    const isCommitted = committedRequests(recording.requests);
     this.failed = writesOf(recording)
-      .filter((write) => !kept.get(write.request)?.some(({ digests }) => digests === write.digests))
-      .filter((write) => write.producerId === -1 || !places.has(placeOf(write)))
+      .filter((write) => write.offset === null || isDiscarded(write, recording.hit) || !isCommitted(write.request))
       .flatMap((write) => this.#sentIn(write));
     this.deliveries = this.#deliveriesOf(
       new Set(
@@ -155,10 +152,6 @@ export class Account {
 /** Equal for equal messages of one test and topic. */
 export function contentOf({ test, topic, digest }: Sent): string {
   return `${digest} ${topic} ${test}`;
-}
-
-function placeOf({ topic, partition, offset, producerId, digests }: Write): string {
-  return `${topic} ${partition} ${offset} ${producerId} ${digests[0] ?? ''}`;
 }
 
 /** The returned function adds to a text how often it has got it. */

@@ -11,7 +11,7 @@ import { contentOf } from './account.js';
 import { KINDS, NOTICEABLE_MS, SILENCE_MS, type Comparison, type Evidence } from './comparison.js';
 import type { Run } from './groups.js';
 import { ofGroups, ofRedeliveries } from './reading.js';
-import { balancesOf, ofTopic } from './topics.js';
+import { balancesOf, ofRepeats, ofTopic } from './topics.js';
 import { ofUnwritten } from './unwritten.js';
 
 /** A test may have hundreds of topics. */
@@ -27,13 +27,12 @@ export function evidenceIn(comparison: Comparison): Evidence[] {
   const { evidence: ofInput, backlogs } = ofGroups(comparison);
   const all = [
     ...ofUnwritten(comparison, balances, backlogs),
-    ...balances.flatMap((balance) => ofTopic(comparison, balance, balances)),
+    ...balances.flatMap((balance) => [...ofTopic(comparison, balance), ...ofRepeats(comparison, balance, balances)]),
     ...ofInput,
     ...ofRedeliveries(comparison),
     ...ofHelpers(comparison),
     ...ofLateWrite(comparison),
     ...ofErrors(comparison),
-    ...ofSilence(comparison),
   ];
   return KINDS.flatMap((kind) => all.filter((each) => each.kind === kind).slice(0, MAX_OF_KIND));
 }
@@ -76,11 +75,4 @@ function ofErrors({ run, quiet, hit }: Comparison): Evidence[] {
   return errors.length === 0
     ? []
     : [{ kind: 'note', text: `After the fault, ${errors.slice(0, MAX_OF_KIND).join('; ')}.` }];
-}
-
-function ofSilence({ run: { account } }: Comparison): Evidence[] {
-  const ms = account.recording.endedAt - (account.recording.requests.at(-1)?.at ?? 0);
-  return ms > SILENCE_MS
-    ? [{ kind: 'note', text: `No client sent a request in the last ${seconds(ms)} of the run.` }]
-    : [];
 }

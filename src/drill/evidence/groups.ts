@@ -151,5 +151,15 @@ function createCommitFinder(
     );
   const ranges = [...commits.map(({ log, offset, at }) => ({ log, from: 0, to: offset, at })), ...accepted];
   const byLog = groupBy(ranges, ({ log }) => log);
-  return ({ log, offset }) => byLog.get(log)?.find(({ from, to }) => from <= offset && offset < to)?.at ?? Infinity;
+  // Messages are asked for in order, and a range that ends before one has none of the later ones.
+  const lasts = new Map<string, { offset: number; start: number }>();
+  return ({ log, offset }) => {
+    const [all = [], last] = [byLog.get(log), lasts.get(log)];
+    let start = last !== undefined && last.offset <= offset ? last.start : 0;
+    while ((all[start]?.to ?? Infinity) <= offset) start += 1;
+    lasts.set(log, { offset, start });
+    for (let at = start, range = all[at]; range !== undefined; range = all[(at += 1)])
+      if (range.from <= offset && offset < range.to) return range.at;
+    return Infinity;
+  };
 }

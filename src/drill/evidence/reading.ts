@@ -13,10 +13,11 @@ const HEARTBEAT_MS = 3_000;
 
 /** Input that a group has finished in both quiet runs, and not in this one. */
 export interface Backlog {
-  /** The group is still at work, and the first quiet run wrote this message while it worked on that input. */
-  mayLeadTo(message: Stored): boolean;
-  /** The group has committed nothing new since then. */
-  hasWaitedSince(at: number): boolean;
+  /**
+   * The group is still at work, and the first quiet run wrote the message while it worked on that input. Since the
+   * message was first refused, the group has committed nothing new.
+   */
+  mayLeadTo(message: Stored, refusedAt: number): boolean;
 }
 
 export function ofGroups(comparison: Comparison): { evidence: Evidence[]; backlogs: Backlog[] } {
@@ -102,10 +103,8 @@ function ofGroup(
     (last, { committedAt: at }) => (at < Infinity ? Math.max(last, at) : last),
     0,
   );
-  const backlog: Backlog = {
-    mayLeadTo: ({ write }) => kind === 'delay' && comparison.idleMs <= HEARTBEAT_MS && write.request.at >= beganAt,
-    hasWaitedSince: (at) => advancedAt < at,
-  };
+  const isAtWork = kind === 'delay' && comparison.idleMs <= HEARTBEAT_MS;
+  const backlog: Backlog = { mayLeadTo: ({ write }, at) => isAtWork && write.request.at >= beganAt && advancedAt < at };
   return { evidence: [...evidence, { kind, text }], backlog };
 }
 

@@ -3,10 +3,10 @@ import { groupBy } from '../../collections/group-by.js';
 import { counted } from '../../text/words.js';
 import { isTransactional, textIn } from '../recording.js';
 import type { Stored } from './account.js';
-import type { Comparison, Evidence } from './comparison.js';
+import { naming, type Comparison, type Evidence } from './comparison.js';
 
 export interface Balance {
-  /** Such as "topic bills", or "topic bills in the test one". */
+  /** Such as "bills", or "bills in the test one". */
   readonly subject: string;
   readonly stored: readonly Stored[];
   readonly quiet: readonly [readonly Stored[], readonly Stored[]];
@@ -77,39 +77,33 @@ function earlyIn(
   return early.length > 0 ? early : messages.filter(({ id }) => stuck.has(id));
 }
 
-/** All but the missing messages, whose fate depends on the groups. */
-export function ofTopic(comparison: Comparison, balance: Balance, all: readonly Balance[]): Evidence[] {
+export function numbersOf({ subject, stored, repeats, quiet }: Balance): string {
+  const size = `${counted(stored.length - repeats.length, 'message')}${repeats.length > 0 ? ' apart from repeats' : ''}`;
+  return `Topic ${subject} has ${size}, and ${[...new Set(quiet.map(({ length }) => length))].join(' or ')} without the fault.`;
+}
+
+/** Says where the topic is not even a beginning of that in the quiet runs. */
+export function ofTopic(comparison: Comparison, balance: Balance): Evidence[] {
   const { subject, stored, quiet, others, missing, early } = balance;
-  const usual = [...new Set(quiet.map(({ length }) => length))];
-  const numbers = `Topic ${subject} has ${counted(stored.length, 'message')}, and ${usual.join(' or ')} without the fault.`;
-  const twice = ofRepeats(comparison, balance, all);
+  const numbers = numbersOf(balance);
+  const changed = (text: string, remedy?: string): Evidence[] => [{ kind: 'changed', text, remedy, isNotable: true }];
   if (!balance.isComparable) {
     const text = `The runs cannot be compared, since the messages of topic ${subject} or their order differ between the quiet runs.`;
-    const isUnusual = stored.length < Math.min(...usual) || stored.length > Math.max(...usual);
-    return [
-      ...(isUnusual ? [{ kind: 'unproven', text: numbers, isNotable: true } as const] : []),
-      { kind: 'unproven', text },
-      ...twice,
-    ];
+    const isNotable = quiet.every(({ length }) => length !== stored.length);
+    return [{ kind: 'unproven', text: isNotable ? `${numbers} ${text}` : text, isNotable }];
   }
-  if (others.length > 0)
-    return [
-      { kind: 'changed', text: `${numbers} No quiet run has ${others.length} of them.`, isNotable: true },
-      ...twice,
-    ];
-  if (early.length === 0) return twice;
-  if (missing.length > 0)
-    return [
-      { kind: 'changed', text: `${numbers} They are not the first ones of the quiet runs.`, isNotable: true },
-      ...twice,
-    ];
-  const text = `The order changed in topic ${subject}: a message came before an earlier one ${early[0]?.write.keyDigests?.[early[0].index] ? 'with its key' : 'of its partition'}.`;
-  return [{ kind: 'changed', text, remedy: remedyForOrder(comparison, early), isNotable: true }, ...twice];
+  if (others.length > 0) return changed(`${numbers} No quiet run has ${others.length} of them.`);
+  const [first] = early;
+  if (first === undefined) return [];
+  if (missing.length > 0) return changed(`${numbers} They are not the first ones of the quiet runs.`);
+  const lane = first.write.keyDigests?.[first.index] ? 'with its key' : 'of its partition';
+  const text = `The order changed in topic ${subject}: a message came before an earlier one ${lane}.`;
+  return changed(`${text} ${naming([first])}`, remedyForOrder(comparison, first));
 }
 
 /** A write without idempotence was in flight together with a refused one. */
-function remedyForOrder({ run }: Comparison, [first]: readonly Stored[]): string | undefined {
-  const { request, producerId, partition } = (first as Stored).write;
+function remedyForOrder({ run }: Comparison, first: Stored): string | undefined {
+  const { request, producerId, partition } = first.write;
   const wasInFlight = run.account.failed.some(
     ({ write: { request: refused, ...where } }) =>
       where.partition === partition &&
@@ -122,7 +116,7 @@ function remedyForOrder({ run }: Comparison, [first]: readonly Stored[]): string
     : undefined;
 }
 
-function ofRepeats(
+export function ofRepeats(
   { run: { account }, hit }: Comparison,
   { subject, repeats }: Balance,
   all: readonly Balance[],

@@ -3,15 +3,19 @@ import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
 import { groupBy } from '../../collections/group-by.js';
 import { counted } from '../../text/words.js';
 import { isDiscarded, isTransactional, type Write } from '../recording.js';
+import { SERVICE_LISTENER } from '../service/service.js';
 import { contentOf, type Sent, type Stored } from './account.js';
 import { naming, NOTICEABLE_MS, timeOf, type Comparison, type Evidence } from './comparison.js';
 import { isOfSameProgram, type Group, type Receipt } from './groups.js';
 import type { Backlog } from './reading.js';
-import type { Balance } from './topics.js';
+import { numbersOf, type Balance } from './topics.js';
 
 const USE_ACKS = 'Write with acks=all, and let the producer retry each write that fails.';
 /** No client repeats a write after this. */
 const FINAL_ERROR = 'TOPIC_AUTHORIZATION_FAILED';
+
+/** Following a refused message to its input takes a pass over the run, so only this many of a topic are followed. */
+const MAX_FOLLOWED = 1_000;
 
 /** A missing message as the first quiet run has it, with its attempts in this run. */
 interface Absence {
@@ -33,30 +37,41 @@ export function ofUnwritten(
     .flatMap(({ others }) => others)
     .reduce((last, { write }) => Math.max(last, write.request.at), -Infinity);
   const elsewhere = new Set(balances.flatMap(({ repeats }) => repeats.map(({ copy }) => copy.digest)));
-  const fateOf = (absence: Absence): Evidence['kind'] => {
-    const { usual, attempts } = absence;
-    const [first] = attempts;
-    if (isStillTried(comparison, attempts)) return hasComeToRead(comparison, attempts) ? 'changed' : 'delay';
-    if (first === undefined) return backlogs.some((each) => each.mayLeadTo(usual)) ? 'delay' : 'unproven';
-    if (backlogs.some((each) => each.mayLeadTo(usual) && each.hasWaitedSince(first.write.request.at))) return 'delay';
-    const mayBeStored = otherAt >= first.write.request.at || elsewhere.has(first.digest);
-    return !mayBeStored && isInputDone(comparison, absence) ? 'lost' : 'changed';
+  const hasGivenUp = hasComeToRead(comparison);
+  const fateOf = ({ usual, attempts }: Absence, number: number): Evidence['kind'] => {
+    const at = attempts[0]?.write.request.at;
+    if (isStillTried(comparison, attempts)) return hasGivenUp ? 'changed' : 'delay';
+    if (backlogs.some((each) => each.mayLeadTo(usual, at ?? Infinity))) return 'delay';
+    if (at === undefined) return 'unproven';
+    const mayBeLost = number < MAX_FOLLOWED && otherAt < at && !elsewhere.has(usual.digest);
+    return mayBeLost && isInputDone(comparison, { usual, attempts }) ? 'lost' : 'changed';
   };
-  return [
-    ...Array.from(groupBy(lost, ({ topic }) => topic).values(), (all) => ofLeader(comparison, all)),
-    ...balances.flatMap((balance) => {
-      const absences = balance.missing
-        .filter((usual) => !gone.has(contentOf(usual)))
-        .map((usual) => ({ usual, attempts: failed.get(contentOf(usual)) ?? [] }));
-      const fates = groupBy(absences, (each) => `${fateOf(each)} ${each.attempts.length > 0}`);
-      return [...fates.values()].flatMap((all) => {
-        const kind = fateOf(all[0] as Absence);
-        return all[0]?.attempts.length === 0
-          ? ofUnsent(comparison, balance, kind, backlogs)
-          : ofFailed(comparison, balance, kind, all);
-      });
-    }),
-  ];
+  const ofBalance = (balance: Balance): Evidence[] => {
+    const absences = balance.missing
+      .filter((usual) => !gone.has(contentOf(usual)))
+      .map((usual) => ({ usual, attempts: failed.get(contentOf(usual)) ?? [] }));
+    const tried = absences.filter(({ attempts }) => attempts.length > 0);
+    const fates = groupBy([...tried.entries()], ([number, each]) => fateOf(each, number));
+    const unsent = absences.filter(({ attempts }) => attempts.length === 0);
+    // A test that fails by itself leaves input undone as well.
+    const isChanged = backlogs.length === 0 && comparison.quiet[0].groups.size > 0;
+    const kind = isChanged ? 'changed' : unsent.every((each) => fateOf(each, 0) === 'delay') ? 'delay' : 'unproven';
+    // In the other cases, the balance itself gives the numbers.
+    const isBeginning = balance.isComparable && balance.others.length + balance.early.length === 0;
+    return [
+      ...Array.from(fates, ([fate, all]) =>
+        ofFailed(
+          comparison,
+          balance,
+          fate,
+          all.map(([, each]) => each),
+        ),
+      ),
+      ...(unsent.length > 0 && isBeginning ? [{ kind, text: numbersOf(balance), isNotable: true } as const] : []),
+    ];
+  };
+  const byTopic = groupBy(lost, ({ topic }) => topic).values();
+  return [...Array.from(byTopic, (all) => ofLeader(comparison, all)), ...balances.flatMap(ofBalance)];
 }
 
 function acksOf({ request }: Write): unknown {
@@ -81,23 +96,6 @@ function ofLeader({ run }: Comparison, lost: readonly Sent[]): Evidence {
     acksOf(write) === 0 ? 'sent with acks=0 and lost' : 'acknowledged and lost: with acks=1, no follower had a copy';
   const text = `Writes of ${run.account.nameOf(write.request)} to topic ${topic}: ${counted(lost.length, 'message', 'was')} ${fate}.`;
   return { kind: 'lost', text: `${text} ${naming(lost)}`, remedy: USE_ACKS };
-}
-
-/** No client has tried to write them, so there is only a difference in numbers. */
-function ofUnsent(
-  { quiet }: Comparison,
-  balance: Balance,
-  kind: Evidence['kind'],
-  backlogs: readonly Backlog[],
-): Evidence[] {
-  const { subject, stored, repeats, others, early, isComparable } = balance;
-  // The balance itself has then given the numbers.
-  if (!isComparable || others.length > 0 || early.length > 0) return [];
-  const size = `${counted(stored.length - repeats.length, 'message')}${repeats.length > 0 ? ' apart from repeats' : ''}`;
-  const text = `Topic ${subject} has ${size}, and ${balance.quiet[0].length} without the fault.`;
-  // A test that fails by itself leaves input undone as well.
-  const isChanged = backlogs.length === 0 && quiet[0].groups.size > 0;
-  return [{ kind: isChanged ? 'changed' : kind, text, isNotable: true }];
 }
 
 function ofFailed(
@@ -130,9 +128,9 @@ function isStillTried({ run, hit }: Comparison, attempts: readonly Sent[]): bool
 }
 
 /** A test that begins to read has stopped waiting for its producer, which may have given up. */
-function hasComeToRead({ run: { account } }: Comparison, attempts: readonly Sent[]): boolean {
+function hasComeToRead({ run: { account } }: Comparison): boolean {
   const { requests, calls = [] } = account.recording;
-  const lastAt = account.failed.at(-1)?.write.request.at ?? attempts[0]?.write.request.at ?? 0;
+  const lastAt = account.failed.at(-1)?.write.request.at ?? 0;
   const fetches = groupBy(
     requests.filter(({ api }) => api === 'Fetch'),
     ({ connection }) => connection,
@@ -162,12 +160,13 @@ function isInputDone({ run, quiet }: Comparison, { usual, attempts }: Absence): 
     [...quiet[0].groups.values()].filter((group) =>
       inputOf(group, request.at).some(({ committedAt }) => committedAt >= request.at - slackMs),
     );
-  // A program that commits first writes a little later.
-  const own = atWork(NOTICEABLE_MS).filter((group) => isOfSameProgram(group, request));
-  // A group with another id may be a stranger, whose commits say nothing about a writer that is still waiting.
+  // The group may be a stranger, whose commits say nothing about a writer that is still waiting.
   const hasGoneOn = run.account.stored.some(
     ({ write }) => write.request.clientId === last.clientId && write.request.at > last.answeredAt,
   );
+  // A program that commits first writes a little later.
+  const slackMs = hasGoneOn || request.listener === SERVICE_LISTENER ? NOTICEABLE_MS : 0;
+  const own = atWork(slackMs).filter((group) => isOfSameProgram(group, request));
   const sources = own.length === 0 && hasGoneOn ? atWork(0) : own;
   const inputs = sources.map(({ name }) => inputOf(run.groups.get(name), first.at));
   const isDone = ({ committedAt, times }: Receipt): boolean =>
