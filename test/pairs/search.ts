@@ -53,7 +53,7 @@ export async function shrink(onStage: OnStage, whole: Plan, first: Difference) {
   return { plan, difference };
 }
 
-export function kindOf({ what }: Difference) {
+function kindOf({ what }: Difference) {
   return what.replace(/ (after )?\d+$| at the end$/, '');
 }
 

@@ -222,6 +222,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     const { index } = await this.#resetMetadata(baseline);
     await Promise.all(this.each((host) => host.demand('completeReset', [index])));
     this.lastClear = NO_CLEAR;
+    this.clientUses().noteReset();
     this.#forgetTest();
   }
 

@@ -19,6 +19,8 @@ interface Dormant {
   readonly uses: Uses;
   /** The client had no connection at the last clear. */
   wasAbsent: boolean;
+  /** What has happened since the connection ended. */
+  hasOutlived: 'nothing' | 'clear' | 'reset';
 }
 
 const KINDS: readonly UseKind[] = ['topic', 'group', 'transactionalId'];
@@ -95,8 +97,20 @@ export class ClientUses {
   forgetAbsent(): void {
     for (const [clientId, dormant] of this.#dormant) {
       const isAbsent = !this.#counts.has(clientId);
-      if (isAbsent && dormant.wasAbsent) this.#dormant.delete(clientId);
+      if ((isAbsent && dormant.wasAbsent) || dormant.hasOutlived === 'reset') this.#dormant.delete(clientId);
+      // A member comes back without having work, so the connection with this id belongs to another client.
+      if (dormant.hasOutlived === 'clear') dormant.uses.group.clear();
       dormant.wasAbsent = isAbsent;
+      dormant.hasOutlived = 'clear';
+    }
+  }
+
+  /** A reset has deleted all that they used. Its wait still needs to know which members are cut off. */
+  noteReset(): void {
+    this.#transactionalIds.clear();
+    for (const [clientId, dormant] of this.#dormant) {
+      if (dormant.hasOutlived === 'reset') this.#dormant.delete(clientId);
+      dormant.hasOutlived = 'reset';
     }
   }
 
@@ -109,8 +123,8 @@ export class ClientUses {
     else this.#counts.delete(clientId);
     if (left === 0 && by !== 'broker') this.#dormant.delete(clientId);
     else if (by !== 'client') {
-      addUses(uses, this.lostBy(clientId));
-      setNewest(this.#dormant, clientId, { uses, wasAbsent: false }, MAX_DORMANT_CLIENTS);
+      if (this.#dormant.get(clientId)?.hasOutlived !== 'reset') addUses(uses, this.lostBy(clientId));
+      setNewest(this.#dormant, clientId, { uses, wasAbsent: false, hasOutlived: 'nothing' }, MAX_DORMANT_CLIENTS);
     }
   }
 }

@@ -113,13 +113,13 @@ export async function lookAtConsumers(cluster: WatchedCluster): Promise<Consumer
 }
 
 /** Both in sentences. */
-export interface Busy {
+interface Busy {
   readonly waiting: string[];
   /** The groups that commit as they work, and whose commits lag. */
   readonly working: string[];
 }
 
-export async function findBusy(cluster: WatchedCluster, consumers: Consumers, activeSince: number): Promise<Busy> {
+async function findBusy(cluster: WatchedCluster, consumers: Consumers, activeSince: number): Promise<Busy> {
   const unsettled = consumers.findUnsettled();
   if (unsettled.size > 0) return { waiting: [...unsettled.values()], working: [] };
   const read = [...topicsRead(consumers)].filter((topic) => counts(cluster, topic));

@@ -51,4 +51,18 @@ test('the transactional id of a producer that was cut off outlasts any number of
   assert.equal([...uses.all().transactionalId], []);
 });
 
+test('a namesake keeps the group of a client that was cut off for one test, and its topic until a reset', () => {
+  const uses = connected('namesake', 'test');
+  uses.learn({ kind: 'used', connection: 'test', what: 'group', name: 'readers' });
+  uses.loseBroker('test'.length);
+  const afterClear = () => {
+    uses.forgetAbsent();
+    return [...uses.all().topic, ...uses.all().group];
+  };
+  assert.equal(afterClear(), ['namesake', 'test', 'readers']);
+  assert.equal(afterClear(), ['namesake', 'test']);
+  uses.noteReset();
+  assert.equal(afterClear(), ['namesake']);
+});
+
 test.run();

@@ -50,6 +50,8 @@ export async function startCopier(brokers: string[], network: Network, plan: Rea
   const consumer = client.consumer({
     groupId: 'copier',
     heartbeatInterval: BEAT_MS,
+    // After a dead broker kafkajs may join as a new member. As on Kafka, a test then waits for the old one's session.
+    sessionTimeout: 15_000,
     maxWaitTimeInMs: BEAT_MS,
     metadataMaxAge: BEAT_MS,
     allowAutoTopicCreation: false,
