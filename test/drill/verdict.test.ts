@@ -499,6 +499,8 @@ test('messages that differ between the quiet runs permit nothing, and the report
   const result = judged('ack-lost', [...run, commit(30, 2)], { earlier });
   assertSeen(result, 'cannot be compared, since the messages of topic bills', null);
   assert.ok(result.hasEvidence, 'such a failure is not flaky if it does not repeat');
+  const dropped = [...READ, write(10, 'x', REFUSED, HIT), write(20, 'y', { offset: 0 }), commit(30, 2)];
+  assertSeen(judged('write-refused', dropped, { earlier }), '1 message was refused and had not been stored', null);
 });
 
 test('a repeated delivery does not permit messages that no quiet run has', () => {
@@ -554,8 +556,13 @@ test('a delivery belongs to no group if two with its client id read the topic', 
   const run = [...WORKED, ...other, commit(14, 2, 'UNKNOWN_MEMBER_ID'), fetch(20, 0, 2), commit(30, 2)];
   const result = judged('evicted', run, { quiet: recordingOf([...QUIET.requests, ...other]) });
   assertSeen(result, '2 messages were delivered again from orders to client billing', 'duplicates');
+  const silent = judged('evicted', run.slice(0, -1), { quiet: recordingOf([...QUIET.requests, ...other]), at: 15_000 });
+  assertSeen(silent, 'Group g left 2 messages uncommitted', null);
   const row = { test: null, topic: 'orders', step: 'delivered', party: 'client billing' };
-  assert.equal(result.accounts?.at(-1), { ...row, connections: 2, count: 6, quiet: [4, 4] });
+  assert.equal(
+    result.accounts?.find(({ step }) => step === 'delivered'),
+    { ...row, connections: 2, count: 6, quiet: [4, 4] },
+  );
 });
 
 test('a copy in one test does not make up for an equal message that another test lacks', () => {

@@ -129,7 +129,7 @@ export class RequestLog implements ConnectionObserver<Call> {
     const keys: (string | null)[] = [];
     for (const record of scan?.() ?? []) {
       digests.push(digestOf(record));
-      keyDigests.push(record.key && digestOf({ key: record.key, value: null }));
+      keyDigests.push(keyDigestOf(record));
       if (keys.length < MAX_RECORDED_KEYS) keys.push(keyText(record.key));
     }
     this.#digestsLeft -= digests.length;
@@ -168,6 +168,10 @@ function digestOf({ key, value }: Pick<StoredRecord, 'key' | 'value'>): string {
   const lengths = Buffer.from(`${key?.length ?? -1} ${value?.length ?? -1} `);
   const bytes = Buffer.concat([lengths, key, value].filter((part) => part !== null));
   return [crc32(bytes), xxhash32(bytes)].map((hash) => hash.toString(16).padStart(8, '0')).join('');
+}
+
+function keyDigestOf({ key }: StoredRecord): string | null {
+  return key && digestOf({ key, value: null });
 }
 
 /** Copies a message for another thread. Records can be large, so only the size of bytes is kept. */

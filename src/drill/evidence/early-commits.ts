@@ -4,7 +4,6 @@
 import type { Finding } from '../../broker/findings/findings.js';
 import { groupBy } from '../../collections/group-by.js';
 import { isCommit, isLeave, isTransactional } from '../recording.js';
-import type { Stored } from './account.js';
 import { NOTICEABLE_MS } from './comparison.js';
 import { isOfSameProgram, type Group, type Run } from './groups.js';
 
@@ -24,7 +23,7 @@ function earlyCommitsIn({ account, groups }: Run): Finding[] {
     const {
       topic,
       write: { request },
-    } = output[0] as Stored;
+    } = output[0];
     const [group, other] = [...groups.values()].filter(
       (each) =>
         isAtWork(each, times[0] ?? 0) &&

@@ -14,8 +14,10 @@ export interface Mark extends Position {
 
 export interface Receipt {
   readonly message: Message;
-  /** Of each delivery. */
-  readonly times: readonly [number, ...number[]];
+  /** One of the deliveries is certainly the group's. */
+  readonly isProven: boolean;
+  /** Of each delivery that may be. */
+  readonly times: [number, ...number[]];
   /** Infinity: never. */
   readonly committedAt: number;
 }
@@ -73,7 +75,7 @@ export function runOf(account: Account): Run {
     const jumps = ends
       .filter(({ by }) => by.length === 1 && by[0] === member)
       .map(({ request: { at }, ...end }) => ({ log: account.logOf(end, at), offset: end.offset, at }));
-    const receipts = receiptsOf(deliveries, createCommitFinder(account, commits, done));
+    const receipts = receiptsOf(possible, deliveries, createCommitFinder(account, commits, done));
     return { name: account.groupLabel(id), requests: own, possible, deliveries, receipts, commits, jumps };
   });
   const readers = groups.flatMap(({ name, deliveries }) => deliveries.map((each) => [each, `group ${name}`] as const));
@@ -126,13 +128,27 @@ function withoutRivals(deliveries: readonly Delivery[], joins: readonly ClientRe
   return deliveries.filter((each) => !doubtful.has(each));
 }
 
-function receiptsOf(deliveries: readonly Delivery[], committedAt: (where: Position) => number): Map<string, Receipt> {
-  const receipts = new Map<string, Receipt & { times: [number, ...number[]] }>();
-  for (const { messages, request } of deliveries) {
+function receiptsOf(
+  possible: readonly Delivery[],
+  proven: readonly Delivery[],
+  committedAt: (where: Position) => number,
+): Map<string, Receipt> {
+  const certain = new Set(proven.flatMap(({ messages }) => messages));
+  const receipts = new Map<string, Receipt>();
+  for (const {
+    messages,
+    request: { answeredAt: at },
+  } of possible) {
     for (const message of messages) {
       const known = receipts.get(message.id);
-      if (known !== undefined) known.times.push(request.answeredAt);
-      else receipts.set(message.id, { message, times: [request.answeredAt], committedAt: committedAt(message) });
+      if (known !== undefined) known.times.push(at);
+      else
+        receipts.set(message.id, {
+          message,
+          isProven: certain.has(message),
+          times: [at],
+          committedAt: committedAt(message),
+        });
     }
   }
   return receipts;
@@ -154,8 +170,9 @@ function createCommitFinder(
   // Messages are asked for in order, and a range that ends before one has none of the later ones.
   const lasts = new Map<string, { offset: number; start: number }>();
   return ({ log, offset }) => {
-    const [all = [], last] = [byLog.get(log), lasts.get(log)];
-    let start = last !== undefined && last.offset <= offset ? last.start : 0;
+    const all = byLog.get(log) ?? [];
+    const last = lasts.get(log) ?? { offset, start: 0 };
+    let start = last.offset <= offset ? last.start : 0;
     while ((all[start]?.to ?? Infinity) <= offset) start += 1;
     lasts.set(log, { offset, start });
     for (let at = start, range = all[at]; range !== undefined; range = all[(at += 1)])

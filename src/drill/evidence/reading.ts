@@ -10,102 +10,77 @@ import type { Group, Mark, Receipt, Run } from './groups.js';
 
 /** A member learns of a rebalance within this time. One that does no work for longer may be stuck. */
 const HEARTBEAT_MS = 3_000;
+const NO_GROUP = { commits: [], jumps: [], deliveries: [], requests: [] };
 
-/** Input that a group has finished in both quiet runs, and not in this one. */
-export interface Backlog {
-  /**
-   * The group is still at work, and the first quiet run wrote the message while it worked on that input. Since the
-   * message was first refused, the group has committed nothing new.
-   */
-  mayLeadTo(message: Stored, refusedAt: number): boolean;
+/**
+ * Whether a group's open input may still lead to a message: the group is at work, the first quiet run wrote the message
+ * while it worked on that input, and nothing was committed since the message was first refused.
+ */
+export type Backlog = (message: Stored, refusedAt: number) => boolean;
+
+/** A message of this run that a group has not got or not committed, with its receipt in the first quiet run. */
+interface Due extends Message {
+  readonly usual: Receipt;
+  /** Undefined: it was not delivered. */
+  readonly receipt: Receipt | undefined;
 }
 
 export function ofGroups(comparison: Comparison): { evidence: Evidence[]; backlogs: Backlog[] } {
   const { run, quiet } = comparison;
   const stored = new Map(run.account.stored.map((each) => [each.id, each]));
-  const all = [...quiet[0].groups.values()].map((usual) => {
-    const group = run.groups.get(usual.name);
-    const other = quiet[1].groups.get(usual.name)?.receipts;
-    const got = new Set(group?.possible.flatMap(({ messages }) => messages.map(({ id }) => id)));
+  const all = Array.from(quiet[0].groups.values(), (group) => {
+    const [got, others] = [run, quiet[1]].map(({ groups }) => groups.get(group.name)?.receipts);
     // A message of the helpers is known only by its position, which may differ from run to run.
-    const hasGotAsMany = got.size >= usual.receipts.size;
-    const due = [...usual.receipts.values()].flatMap((receipt): Due[] => {
-      const { id, write } = receipt.message;
-      const message = write === undefined ? receipt.message : stored.get(id);
-      if (message === undefined || other?.has(id) !== true || (write === undefined && hasGotAsMany && !got.has(id)))
-        return [];
-      const wasCommitted = Math.max(receipt.committedAt, other.get(id)?.committedAt ?? Infinity) < Infinity;
-      const isOpen = !got.has(id) || (wasCommitted && group?.receipts.get(id)?.committedAt === Infinity);
-      return isOpen ? [{ message, usual: receipt, isGot: got.has(id) }] : [];
+    const hasGotFewer = (got?.size ?? 0) < group.receipts.size;
+    const due = [...group.receipts].flatMap(([id, usual]): Due[] => {
+      const receipt = got?.get(id);
+      const other = others?.get(id);
+      const message = usual.message.write === undefined ? usual.message : stored.get(id);
+      if (message === undefined || other === undefined) return [];
+      const isDue = receipt
+        ? receipt.committedAt === Infinity && usual.committedAt + other.committedAt < Infinity
+        : hasGotFewer || message.write !== undefined;
+      return isDue ? [{ ...message, usual, receipt }] : [];
     });
-    return ofGroup(comparison, usual, due);
+    return ofGroup(comparison, group, due);
   });
   return { evidence: all.flatMap(({ evidence }) => evidence), backlogs: all.flatMap(({ backlog }) => backlog ?? []) };
 }
 
-/** A message of this run that a group has not got or not committed, with its receipt in the first quiet run. */
-interface Due {
-  readonly message: Message;
-  readonly usual: Receipt;
-  readonly isGot: boolean;
-}
-
-function ofGroup(
-  comparison: Comparison,
-  usual: Group,
-  due: readonly Due[],
-): { evidence: Evidence[]; backlog?: Backlog } {
-  const { run, hit } = comparison;
-  const { name } = usual;
-  const group = run.groups.get(name);
-  const { commits = [], jumps = [], deliveries = [], requests = [] } = group ?? {};
-  const compacted = new Set(
-    run.account.recording.topics.filter(isCompacted).map((each) => run.account.topicLabel(each.name)),
-  );
+function ofGroup(comparison: Comparison, usual: Group, due: Due[]): { evidence: Evidence[]; backlog?: Backlog } {
+  const { run, hit, idleMs } = comparison;
+  const { commits, jumps, deliveries, requests } = run.groups.get(usual.name) ?? NO_GROUP;
+  const compacted = run.account.recording.topics.filter(isCompacted).map(({ name }) => run.account.topicLabel(name));
   const isPast = createPastCheck([...commits, ...jumps, ...deliveries.flatMap(({ messages }) => messages.slice(0, 1))]);
-  const skipped = due.filter(({ message, isGot }) => !isGot && !compacted.has(message.topic) && isPast(message));
+  const skipped = due.filter(
+    (each) => !each.receipt && each.usual.isProven && !compacted.includes(each.topic) && isPast(each),
+  );
   // Clients also ask for the end to report their lag, but have then got all before it since they joined.
   const joinedAt = requests.findLast(isJoin)?.at ?? Infinity;
   const isJumped = createPastCheck(jumps.filter(({ at }) => at >= hit.at));
-  const jumped = due.filter(
-    ({ message }) => isJumped(message) && (group?.receipts.get(message.id)?.times.at(-1) ?? 0) < joinedAt,
-  );
+  const jumped = due.filter((each) => isJumped(each) && (each.receipt?.times.at(-1) ?? 0) < joinedAt);
   const remedy = jumped.length > 0 ? 'Set auto.offset.reset=earliest, or fromBeginning: true in kafkajs.' : undefined;
-  const passed = (kind: Evidence['kind'], all: readonly Due[], words: (messages: string) => string): Evidence[] =>
-    Array.from(
-      groupBy(
-        all.map(({ message }) => message),
-        ({ topic }) => topic,
-      ),
-      ([topic, own]) => {
-        const text = `Group ${name} ${words(`${counted(own.length, 'message')} of topic ${topic}`)}. ${naming(own)}`;
-        return { kind, text, remedy };
-      },
-    );
+  const passed = (kind: Evidence['kind'], all: readonly Due[], deed: string, end = ''): Evidence[] => {
+    const topics = [...new Set(all.map(({ topic }) => `topic ${topic}`))].join(' or ');
+    const text = `Group ${usual.name} ${deed} ${counted(all.length, 'message')} of ${topics}${end}. ${naming(all)}`;
+    return all.length === 0 ? [] : [{ kind, text, remedy }];
+  };
   const evidence = [
-    ...passed('lost', skipped, (messages) => `went past ${messages} that it never got`),
-    ...passed(
-      'changed',
-      jumped,
-      (messages) => `asked for the end of the log and went on from there, without a commit of ${messages}`,
-    ),
+    ...passed('lost', skipped, 'went past', ' that it never got'),
+    ...passed('changed', jumped, 'asked for the end of the log and went on from there, without a commit of'),
   ];
   const left = new Set([...skipped, ...jumped]);
   const open = due.filter((each) => !left.has(each));
-  if (open.length === 0) return { evidence };
-  const { kind, text } = stateOf(comparison, name, open);
-  const firstCommitAt = open.reduce((first, each) => Math.min(first, each.usual.committedAt), Infinity);
-  const beganAt = Math.max(
-    open.reduce((first, each) => Math.min(first, each.usual.times[0]), Infinity),
-    usual.commits.findLast(({ at }) => at < firstCommitAt)?.at ?? 0,
-  );
-  const advancedAt = [...(group?.receipts.values() ?? [])].reduce(
-    (last, { committedAt: at }) => (at < Infinity ? Math.max(last, at) : last),
-    0,
-  );
-  const isAtWork = kind === 'delay' && comparison.idleMs <= HEARTBEAT_MS;
-  const backlog: Backlog = { mayLeadTo: ({ write }, at) => isAtWork && write.request.at >= beganAt && advancedAt < at };
-  return { evidence: [...evidence, { kind, text }], backlog };
+  const first = open[0]?.usual;
+  if (first === undefined) return { evidence };
+  const state = stateOf(comparison, usual.name, requests, open);
+  const beganAt = Math.max(first.times[0], usual.commits.findLast(({ at }) => at < first.committedAt)?.at ?? 0);
+  const mayLeadTo: Backlog = ({ write }, refusedAt) =>
+    state.kind === 'delay' &&
+    idleMs <= HEARTBEAT_MS &&
+    write.request.at >= beganAt &&
+    (commits.at(-1)?.at ?? 0) < refusedAt;
+  return { evidence: [...evidence, state], backlog: mayLeadTo };
 }
 
 function createPastCheck(marks: readonly Omit<Mark, 'at'>[]): (message: Message) => boolean {
@@ -118,45 +93,52 @@ const isActive = (request: ClientRequest): boolean =>
   isSignOfLife(request) || ((isCommit(request) || request.api === 'ShareFetch') && succeeded(request));
 
 /** Open input is late only if a member is still there. */
-function stateOf(comparison: Comparison, name: string, open: readonly Due[]): Evidence {
-  const { run, quiet, hit, idleMs } = comparison;
-  const requests = run.groups.get(name)?.requests ?? [];
+function stateOf(
+  comparison: Comparison,
+  name: string,
+  requests: readonly ClientRequest[],
+  open: readonly Due[],
+): Evidence {
+  const { run, hit, idleMs } = comparison;
+  const { sentence, activeAt, isThere, isClosed } = membersOf(comparison, name, requests);
+  const ungot = open.filter(({ receipt }) => !receipt).length;
+  const facts = [
+    `did not get ${counted(ungot, 'message')} that a quiet run delivers`,
+    `left ${counted(open.length - ungot, 'message')} uncommitted`,
+  ].filter((_, at) => [ungot, open.length - ungot][at] !== 0);
+  const text = `Group ${name} ${facts.join(', and ')}. ${sentence}`;
+  const refused = requests.findLast((each) => isCommit(each) && !succeeded(each) && each.at >= hit.at);
+  // Many clients repeat a refused commit only after another message, so a wait for the group hangs.
+  const isAttempted = createPastCheck(
+    requests
+      .filter(({ fault, at }) => fault !== null || at <= (hit.overAt ?? Infinity) + NOTICEABLE_MS)
+      .flatMap(({ commits, at }) => commits.map((each) => ({ ...each, log: run.account.logOf(each, at) }))),
+  );
+  const mayGoOn = idleMs <= (ungot > 0 ? HEARTBEAT_MS : SILENCE_MS) || open.every(isAttempted);
+  // Some clients send a heartbeat or two from a thread of their own while the service is crashing.
+  const { at: since } = refused ?? hit;
+  const hasLived = activeAt > since + NOTICEABLE_MS || requests.some((each) => isJoin(each) && each.at > since);
+  if (isThere && hasLived && mayGoOn) return { kind: 'delay', text };
+  return { kind: isClosed && ungot === 0 ? 'note' : refused ? 'changed' : 'unproven', text };
+}
+
+/** `isClosed`: the test may have closed its own consumer. It cannot close that of a service. */
+function membersOf(
+  comparison: Comparison,
+  name: string,
+  requests: readonly ClientRequest[],
+): { sentence: string; activeAt: number; isThere: boolean; isClosed: boolean } {
+  const { run, quiet } = comparison;
   const activeIn = ({ groups }: Run): number => groups.get(name)?.requests.findLast(isActive)?.at ?? -Infinity;
   const silenceIn = (each: Run): number => each.account.recording.endedAt - activeIn(each);
   const activeAt = activeIn(run);
+  if (activeAt === -Infinity) return { sentence: 'It had no member.', activeAt, isThere: false, isClosed: false };
   const leave = requests.findLast((each) => isLeave(each) && each.at >= activeAt);
-  // A test closes its own consumer just before it ends, and that of a service never.
   const isGone =
     leave?.listener === SERVICE_LISTENER || silenceIn(run) > SILENCE_MS + Math.max(...quiet.map(silenceIn));
-  const ungot = open.filter(({ isGot }) => !isGot).length;
-  const facts = [
-    ...(ungot > 0 ? [`did not get ${counted(ungot, 'message')} that it got without the fault`] : []),
-    ...(ungot < open.length ? [`left ${counted(open.length - ungot, 'message')} uncommitted`] : []),
-  ];
-  const member = leave
-    ? `Its last member left ${timeOf(comparison, leave.at)}.`
-    : `The last sign of life of a member came ${timeOf(comparison, activeAt)}.`;
-  const text = `Group ${name} ${facts.join(', and ')}. ${activeAt === -Infinity ? 'It had no member.' : member}`;
-  const refused = requests.findLast((each) => isCommit(each) && !succeeded(each) && each.at >= hit.at);
-  // Some clients send a heartbeat or two from a thread of their own while the service is crashing.
-  const since = refused?.at ?? hit.at;
-  const hasLeftEarly = leave !== undefined && run.account.recording.endedAt - leave.at > NOTICEABLE_MS;
-  const isThere =
-    !isGone &&
-    !hasLeftEarly &&
-    requests.some((each) => isActive(each) && each.at > since + (isJoin(each) ? 0 : NOTICEABLE_MS));
-  // Many clients repeat a refused commit only after another message, so a wait for the group hangs.
-  const isAttempted = createPastCheck(
-    requests.flatMap(({ commits, at }) => commits.map((each) => ({ ...each, log: run.account.logOf(each, at) }))),
-  );
-  const isOnlyRefused =
-    refused !== undefined &&
-    (refused.fault !== null || refused.at <= (hit.overAt ?? Infinity) + NOTICEABLE_MS) &&
-    open.every(({ message }) => isAttempted(message));
-  if (isThere && (idleMs <= (ungot > 0 ? HEARTBEAT_MS : SILENCE_MS) || isOnlyRefused)) return { kind: 'delay', text };
-  // A test may close its own consumer before that has committed.
-  if (ungot === 0 && leave !== undefined && !isGone) return { kind: 'note', text };
-  return { kind: refused === undefined ? 'unproven' : 'changed', text };
+  const hasLeft = leave !== undefined && run.account.recording.endedAt - leave.at > NOTICEABLE_MS;
+  const sentence = `${leave ? 'Its last member left' : 'The last sign of life of a member came'} ${timeOf(comparison, leave?.at ?? activeAt)}.`;
+  return { sentence, activeAt, isThere: !isGone && !hasLeft, isClosed: !isGone && leave !== undefined };
 }
 
 /** Tests also read messages twice on purpose, so only what exceeds both quiet runs counts. */
@@ -180,7 +162,7 @@ function redeliveriesIn({ account, readers }: Run): Map<string, number> {
     const [first] = own;
     const again =
       sum(own.map(({ messages }) => messages.length)) - new Set(own.flatMap(({ messages }) => messages)).size;
-    if (first) add(counts, `from ${first.topic} to ${readers.get(first) ?? account.nameOf(first.request)}`, again);
+    add(counts, `from ${first.topic} to ${readers.get(first) ?? account.nameOf(first.request)}`, again);
   }
   return counts;
 }

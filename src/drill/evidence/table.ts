@@ -2,6 +2,7 @@
 import { groupBy } from '../../collections/group-by.js';
 import { sum } from '../recording.js';
 import type { DrillAccount } from '../report.js';
+import type { Delivery, Sent } from './account.js';
 import type { Comparison } from './comparison.js';
 import type { Run } from './groups.js';
 
@@ -28,37 +29,33 @@ export function tableOf({ run, quiet, hit }: Comparison): DrillAccount[] {
   const struck = run.account.testAt(hit.at) || null;
   const kept = new Set([...rows.filter(differs), ...rows.filter(({ test }) => test === struck)].values());
   const shown = new Set([...kept].slice(0, MAX_ROWS));
-  return [
-    ...groupBy(
-      rows.filter((row) => shown.has(row)),
-      ({ test, topic }) => `${topic} ${test}`,
-    ).values(),
-  ].flat();
+  const inOrder = rows.filter((row) => shown.has(row));
+  return [...groupBy(inOrder, ({ test, topic }) => `${topic} ${test}`).values()].flat();
 }
 
 function entriesOf({ account, groups, readers }: Run): Entry[] {
-  const entry = (at: number, topic: string, step: Entry['step'], party: string, count = 1): Entry => {
-    return { test: account.testAt(at) || null, topic, step, party, count };
+  const entry = (at: number, topic: string, step: Entry['step'], party: string): Entry => {
+    return { test: account.testAt(at) || null, topic, step, party, count: 1 };
   };
-  const writes = (all: typeof account.failed, step: Entry['step']): Entry[] =>
-    all.map(({ topic, write: { request } }) => ({
-      ...entry(request.at, topic, step, account.nameOf(request)),
+  const ofWrite = (step: Entry['step'], { topic, write: { request } }: Sent): Entry => {
+    return { ...entry(request.at, topic, step, account.nameOf(request)), connection: request.connection };
+  };
+  const ofDelivery = (delivery: Delivery): Entry => {
+    const { request, topic, messages } = delivery;
+    const party = readers.get(delivery) ?? account.nameOf(request);
+    return {
+      ...entry(request.answeredAt, topic, 'delivered', party),
+      count: messages.length,
       connection: request.connection,
-    }));
+    };
+  };
   return [
-    ...(account.recording.calls ?? [])
-      .filter(({ name }) => name === 'send')
-      .map(({ at, subject, count = 0 }) => entry(at, account.topicLabel(subject), 'written', 'the helpers', count)),
-    ...writes(account.stored, 'written'),
-    ...writes(account.failed, 'not stored'),
-    ...account.deliveries.map((each) => {
-      const { request, topic, messages } = each;
-      const party = readers.get(each) ?? account.nameOf(request);
-      return {
-        ...entry(request.answeredAt, topic, 'delivered', party, messages.length),
-        connection: request.connection,
-      };
-    }),
+    ...(account.recording.calls ?? []).flatMap(({ name, at, subject, count = 0 }) =>
+      name === 'send' ? { ...entry(at, account.topicLabel(subject), 'written', 'the helpers'), count } : [],
+    ),
+    ...account.stored.map((each) => ofWrite('written', each)),
+    ...account.failed.map((each) => ofWrite('not stored', each)),
+    ...account.deliveries.map(ofDelivery),
     ...[...groups.values()].flatMap(({ name, receipts }) =>
       [...receipts.values()].flatMap(({ message, committedAt: at }) =>
         at < Infinity ? entry(at, message.topic, 'committed', `group ${name}`) : [],

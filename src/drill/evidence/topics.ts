@@ -2,13 +2,20 @@
 import { groupBy } from '../../collections/group-by.js';
 import { counted } from '../../text/words.js';
 import { isTransactional, textIn } from '../recording.js';
-import type { Stored } from './account.js';
+import type { Sent, Stored } from './account.js';
 import { naming, type Comparison, type Evidence } from './comparison.js';
+
+const BE_IDEMPOTENT =
+  'Make the producer idempotent (enable.idempotence=true, or idempotent: true in kafkajs), and leave retries to it.';
+const GIVE_KEYS =
+  'Give each message a key: without one, the client repeats it in another partition, where idempotence cannot help.';
+const NAME_MEMBER = "Send the offsets of a transaction with the consumer's current group metadata, to fence zombies.";
 
 export interface Balance {
   /** Such as "bills", or "bills in the test one". */
   readonly subject: string;
   readonly stored: readonly Stored[];
+  readonly failed: readonly Sent[];
   readonly quiet: readonly [readonly Stored[], readonly Stored[]];
   /** The quiet runs have the same messages, in the same order for each key. */
   readonly isComparable: boolean;
@@ -22,17 +29,19 @@ export interface Balance {
 }
 
 export function balancesOf({ run, quiet }: Comparison): Balance[] {
-  const all = [run, ...quiet].map(({ account }) => groupBy(account.stored, ({ test, topic }) => `${topic} ${test}`));
+  const keyOf = ({ test, topic }: Sent): string => `${topic} ${test}`;
+  const all = [run, ...quiet].map(({ account }) => groupBy(account.stored, keyOf));
+  const failed = groupBy(run.account.failed, keyOf);
   const hasTests = new Set([run, ...quiet].flatMap(({ account }) => account.stored.map(({ test }) => test))).size > 1;
   return Array.from(new Set(all.flatMap((each) => [...each.keys()])), (key) => {
     const [stored = [], one = [], other = []] = all.map((each) => each.get(key));
     const { test, topic } = (stored[0] ?? one[0] ?? other[0]) as Stored;
     const subject = `${topic}${hasTests && test !== '' ? ` in the test ${test}` : ''}`;
-    return { subject, ...balanceOf(stored, one, other) };
+    return { subject, failed: failed.get(key) ?? [], ...balanceOf(stored, one, other) };
   });
 }
 
-function balanceOf(stored: Stored[], one: Stored[], other: Stored[]): Omit<Balance, 'subject'> {
+function balanceOf(stored: Stored[], one: Stored[], other: Stored[]): Omit<Balance, 'subject' | 'failed'> {
   const [now, first, second] = [stored, one, other].map((all) => groupBy(all, ({ digest }) => digest));
   const countIn = (run: typeof now, { digest }: Stored): number => run?.get(digest)?.length ?? 0;
   // Messages without a key have an order only where they share a partition in all three runs.
@@ -51,7 +60,7 @@ function balanceOf(stored: Stored[], one: Stored[], other: Stored[]): Omit<Balan
     quiet: [one, other],
     isComparable: usual.size === one.length && usual.size === other.length && earlyIn(other, one, laneOf).length === 0,
     missing: one.filter(({ id }) => idsOfOther?.has(id) && !ids?.has(id)),
-    others: [...(now?.values() ?? [])].flatMap(([each]) => (each === undefined || usual.has(each.id) ? [] : each)),
+    others: [...(now?.values() ?? [])].flatMap(([each]) => (usual.has(each.id) ? [] : each)),
     repeats,
     early: earlyIn(known, one, laneOf),
   };
@@ -121,36 +130,25 @@ export function ofRepeats(
   { subject, repeats }: Balance,
   all: readonly Balance[],
 ): Evidence[] {
-  const unanswered = repeats.find(
-    ({ original: { write } }) => hit.ended.length === 0 && (write.request.closed || write.error !== null),
-  );
-  const { original, copy } = unanswered ?? repeats[0] ?? {};
-  if (original === undefined || copy === undefined) return [];
-  const writers = new Set(repeats.map((each) => account.nameOf(each.copy.write.request)));
+  if (repeats.length === 0) return [];
+  const writers = new Set(repeats.map(({ copy }) => account.nameOf(copy.write.request)));
   const fact = `${counted(repeats.length, 'message', 'was')} written twice to ${subject} by ${[...writers].join(' and ')}`;
-  const twice = (end: string, remedy?: string): Evidence[] => [
-    { kind: 'duplicates', text: `${fact}${end}.`, remedy, isNotable: true },
-  ];
   // A transactional service rightly handles both copies of a message that another client has written twice.
-  if (all.every((balance) => balance.repeats.every((each) => isTransactional(each.copy.write)))) {
+  if (all.every((balance) => balance.repeats.every(({ copy }) => isTransactional(copy.write)))) {
     const isNameless = account.recording.requests.some(
       (each) => each.api === 'TxnOffsetCommit' && textIn(each, 'memberId') === '',
     );
-    const remedy = isNameless
-      ? "Send the offsets of a transaction with the consumer's current group metadata, to fence zombies."
-      : undefined;
+    const remedy = isNameless ? NAME_MEMBER : undefined;
     return [{ kind: 'changed', text: `${fact}, in transactions that were all committed.`, remedy, isNotable: true }];
   }
-  if (unanswered === undefined || writers.size > 1) return twice('');
-  if (original.write.producerId === -1)
-    return twice(
-      ', which writes without idempotence',
-      'Make the producer idempotent (enable.idempotence=true, or idempotent: true in kafkajs), and leave retries to it.',
-    );
-  if (original.partition !== copy.partition && !copy.write.keyDigests?.[copy.index])
-    return twice(
-      ', in two partitions',
-      'Give each message a key: without one, the client repeats it in another partition, where idempotence cannot help.',
-    );
-  return twice(', as a new write of an idempotent producer');
+  const unanswered = repeats.find(({ original: { write } }) => write.request.closed || write.error !== null);
+  const [end, remedy] =
+    unanswered && hit.ended.length === 0 && writers.size === 1 ? afterLostResponse(unanswered) : [''];
+  return [{ kind: 'duplicates', text: `${fact}${end}.`, remedy, isNotable: true }];
+}
+
+function afterLostResponse({ original, copy }: Balance['repeats'][number]): [end: string, remedy?: string] {
+  if (original.write.producerId === -1) return [', which writes without idempotence', BE_IDEMPOTENT];
+  const isAstray = original.partition !== copy.partition && !copy.write.keyDigests?.[copy.index];
+  return isAstray ? [', in two partitions', GIVE_KEYS] : [', as a new write of an idempotent producer'];
 }

@@ -1,5 +1,4 @@
 /** The fate of each message that a topic does not have: lost, still under way, or unknown. */
-import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
 import { groupBy } from '../../collections/group-by.js';
 import { counted } from '../../text/words.js';
 import { isDiscarded, isTransactional, type Write } from '../recording.js';
@@ -41,7 +40,7 @@ export function ofUnwritten(
   const fateOf = ({ usual, attempts }: Absence, number: number): Evidence['kind'] => {
     const at = attempts[0]?.write.request.at;
     if (isStillTried(comparison, attempts)) return hasGivenUp ? 'changed' : 'delay';
-    if (backlogs.some((each) => each.mayLeadTo(usual, at ?? Infinity))) return 'delay';
+    if (backlogs.some((each) => each(usual, at ?? Infinity))) return 'delay';
     if (at === undefined) return 'unproven';
     const mayBeLost = number < MAX_FOLLOWED && otherAt < at && !elsewhere.has(usual.digest);
     return mayBeLost && isInputDone(comparison, { usual, attempts }) ? 'lost' : 'changed';
@@ -51,22 +50,23 @@ export function ofUnwritten(
       .filter((usual) => !gone.has(contentOf(usual)))
       .map((usual) => ({ usual, attempts: failed.get(contentOf(usual)) ?? [] }));
     const tried = absences.filter(({ attempts }) => attempts.length > 0);
-    const fates = groupBy([...tried.entries()], ([number, each]) => fateOf(each, number));
+    const numbers = new Map(tried.map((each, number) => [each, number]));
+    const fates = groupBy(tried, (each) => fateOf(each, numbers.get(each) ?? 0));
     const unsent = absences.filter(({ attempts }) => attempts.length === 0);
     // A test that fails by itself leaves input undone as well.
     const isChanged = backlogs.length === 0 && comparison.quiet[0].groups.size > 0;
     const kind = isChanged ? 'changed' : unsent.every((each) => fateOf(each, 0) === 'delay') ? 'delay' : 'unproven';
     // In the other cases, the balance itself gives the numbers.
     const isBeginning = balance.isComparable && balance.others.length + balance.early.length === 0;
+    // With a random id, a refused message is in no quiet run.
+    const known = new Set([...balance.stored, ...balance.missing].map(contentOf));
+    const strays = balance.isComparable
+      ? []
+      : balance.failed.filter((each) => !known.has(contentOf(each)) && !gone.has(contentOf(each)));
+    const unknown = Array.from(groupBy(strays, contentOf).values(), (attempts) => ({ attempts }));
     return [
-      ...Array.from(fates, ([fate, all]) =>
-        ofFailed(
-          comparison,
-          balance,
-          fate,
-          all.map(([, each]) => each),
-        ),
-      ),
+      ...(unknown.length > 0 ? [{ ...ofFailed(comparison, balance, 'changed', unknown), isNotable: false }] : []),
+      ...Array.from(fates, ([fate, all]) => ofFailed(comparison, balance, fate, all)),
       ...(unsent.length > 0 && isBeginning ? [{ kind, text: numbersOf(balance), isNotable: true } as const] : []),
     ];
   };
@@ -102,7 +102,7 @@ function ofFailed(
   comparison: Comparison,
   { subject }: Balance,
   kind: Evidence['kind'],
-  all: readonly Absence[],
+  all: readonly Pick<Absence, 'attempts'>[],
 ): Evidence {
   const lasts = all.map(({ attempts }) => attempts.at(-1) as Sent);
   const { write } = lasts.reduce((one, other) => (other.write.request.at > one.write.request.at ? other : one));
@@ -131,15 +131,12 @@ function isStillTried({ run, hit }: Comparison, attempts: readonly Sent[]): bool
 function hasComeToRead({ run: { account } }: Comparison): boolean {
   const { requests, calls = [] } = account.recording;
   const lastAt = account.failed.at(-1)?.write.request.at ?? 0;
-  const fetches = groupBy(
-    requests.filter(({ api }) => api === 'Fetch'),
-    ({ connection }) => connection,
+  const fetches = requests.filter(({ api }) => api === 'Fetch');
+  const earlier = new Set(fetches.filter(({ at }) => at <= lastAt).map(({ connection }) => connection));
+  return (
+    fetches.some(({ connection }) => !earlier.has(connection)) ||
+    calls.some(({ name, at }) => name === 'messages' && at > lastAt)
   );
-  const reads = [
-    ...Array.from(fetches.values(), ([first]) => first),
-    ...calls.filter(({ name }) => name === 'messages'),
-  ];
-  return reads.some((read) => read !== undefined && read.at > lastAt);
 }
 
 /**
@@ -147,10 +144,8 @@ function hasComeToRead({ run: { account } }: Comparison): boolean {
  * first attempt, and got none of that again after the last.
  */
 function isInputDone({ run, quiet }: Comparison, { usual, attempts }: Absence): boolean {
-  const [first, last] = [attempts[0], attempts.at(-1)].map((each) => each?.write.request) as [
-    ClientRequest,
-    ClientRequest,
-  ];
+  const first = (attempts[0] as Sent).write.request;
+  const last = (attempts.at(-1) as Sent).write.request;
   const { request } = usual.write;
   const inputOf = (group: Group | undefined, at: number): Receipt[] =>
     [...(group?.receipts.values() ?? [])].filter(

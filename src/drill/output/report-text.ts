@@ -129,7 +129,7 @@ export function failureLines(result: DrillResult, paint = PLAIN): string[] {
       'Brokers saw',
       evidence.length > 0 ? evidence : ['The topics have the messages of the quiet runs. See the output of the test.'],
     ),
-    ...entry('Accounts', tableLines(result.accounts ?? [])),
+    ...entry('Accounts', tableLines(result.accounts)),
     ...entry('Permitted', permitted === null ? [] : [PERMITTED[permitted]]),
     ...entry('Remedy', result.remedy === null ? [] : [result.remedy]),
     ...entry('Test', [failures === 0 ? UNNOTICED : `It broke in ${failures} of ${counted(runs, 'run')}${how}.`]),
@@ -140,7 +140,7 @@ export function failureLines(result: DrillResult, paint = PLAIN): string[] {
   ];
 }
 
-function tableLines(accounts: readonly DrillAccount[]): string[] {
+function tableLines(accounts: readonly DrillAccount[] = []): string[] {
   if (accounts.length === 0) return [];
   const hasTests = new Set(accounts.map(({ test }) => test)).size > 1;
   const rows = [

@@ -7,7 +7,7 @@ import { runOf, type Run } from '../evidence/groups.js';
 import { tableOf } from '../evidence/table.js';
 import { idOf } from '../places/places.js';
 import type { Namings, Gap, Step } from '../plan/plan.js';
-import type { DrillOutcome, DrillResult } from '../report.js';
+import type { DrillAccount, DrillOutcome, DrillResult } from '../report.js';
 import { testNameAt, withoutUnbegun } from '../places/test-spans.js';
 import { lastProgressAt, type Hit, type Recording } from '../recording.js';
 import { seconds } from '../words.js';
@@ -44,12 +44,12 @@ export function isBroken({ outcome }: Pick<DrillResult, 'outcome'>): boolean {
 
 export function judge(step: Step, trial: Trial, background: Background): DrillResult {
   const { fault, place } = step;
-  const { recording, hit } = trial;
+  const { recording } = trial;
   const id = idOf(fault.name, place);
   const outcome = outcomeOf(step, trial);
   const hasBroken = isBroken({ outcome });
-  const comparison = hit === null || outcome === 'not-reached' ? null : compare({ ...trial, hit }, background);
-  const seen = comparison === null ? [] : evidenceOf(comparison, background);
+  const comparison = outcome === 'not-reached' ? null : compare(trial, background);
+  const seen = evidenceOf(comparison, background);
   const losses = seen.filter(({ kind }) => kind === 'lost');
   const shown = hasBroken ? seen : acceptedIn(seen, outcome);
   return {
@@ -59,12 +59,12 @@ export function judge(step: Step, trial: Trial, background: Background): DrillRe
     description: outcome === 'not-reached' ? whyNotReached(trial) : descriptionOf(step, background.outageMs),
     test: struckTest(trial, outcome),
     evidence: shown.map(({ text }) => text),
-    accounts: comparison !== null && (hasBroken || losses.length > 0) ? tableOf(comparison) : [],
+    accounts: accountsOf(comparison, hasBroken, losses),
     hasEvidence: shown.some(({ kind }) => kind !== 'unproven' && kind !== 'note'),
     hasLoss: losses.length > 0,
     excused: null,
     sameCauseAs: null,
-    permitted: hasBroken && fault.permitsNothing !== true ? permittedBy(seen, outcome) : null,
+    permitted: fault.permitsNothing === true ? null : permittedBy(seen, outcome),
     remedy: remedyIn(hasBroken ? seen : losses),
     output: trial.end === 'passed' ? '' : trial.output,
     outputFile: trial.outputFile ?? null,
@@ -111,7 +111,8 @@ function whyNotReached({ end, trouble }: Trial): string {
   return `The test ${end === 'failed' ? 'failed' : 'timed out'} before the fault: it is flaky, or an earlier run has left something behind.`;
 }
 
-function compare({ recording, hit, end }: Trial & { hit: Hit }, background: Background): Comparison {
+function compare({ recording, hit, end }: Trial, background: Background): Comparison | null {
+  if (hit === null) return null;
   const read = (each: Recording & { hit?: Hit }): Run => runOf(new Account(each, background.namings));
   // A runner may stop at the first failure, and the later tests then miss nothing.
   const comparable = (whole: Recording): Recording =>
@@ -129,7 +130,12 @@ function compare({ recording, hit, end }: Trial & { hit: Hit }, background: Back
   return { run: read({ ...recording, hit }), quiet, hit, idleMs: recording.endedAt - activeAt - usualMs };
 }
 
-function evidenceOf(comparison: Comparison, background: Background): Evidence[] {
+function accountsOf(comparison: Comparison | null, hasBroken: boolean, losses: readonly Evidence[]): DrillAccount[] {
+  return comparison !== null && (hasBroken || losses.length > 0) ? tableOf(comparison) : [];
+}
+
+function evidenceOf(comparison: Comparison | null, background: Background): Evidence[] {
+  if (comparison === null) return [];
   const evidence = evidenceIn(comparison);
   const unbegun = countTests(background.quiet) - countTests(comparison.quiet[0].account.recording);
   if (unbegun === 0 || evidence.length === 0) return evidence;
@@ -146,7 +152,7 @@ function countTests({ tests = [] }: Recording): number {
 /** A failure counts unless equality proves it harmless. Duplicates do not explain a test that hangs. */
 function permittedBy(evidence: readonly Evidence[], outcome: DrillOutcome): DrillResult['permitted'] {
   const kinds = new Set(evidence.map(({ kind }) => kind));
-  if ((['lost', 'changed', 'unproven'] as const).some((kind) => kinds.has(kind))) return null;
+  if (!isBroken({ outcome }) || (['lost', 'changed', 'unproven'] as const).some((kind) => kinds.has(kind))) return null;
   // A notable delay is one of messages that a topic does not have yet.
   if (evidence.some(({ kind, isNotable }) => kind === 'delay' && isNotable === true)) return 'delay';
   if (kinds.has('duplicates')) return outcome === 'failed' ? 'duplicates' : null;
