@@ -57,7 +57,9 @@ function describeTopic(record: TopicRecord): BaselineTopic {
 export interface CheckedBaseline {
   /** By the name of each topic. */
   readonly partitionCounts: ReadonlyMap<string, number>;
-  /** Puts it into the draft, and cannot fail. A topic that still exists gets its settings and missing partitions back. */
+  /**
+   * Puts it into the draft, and cannot fail. A topic that still exists gets its settings and missing partitions back.
+   */
   restore(): void;
 }
 

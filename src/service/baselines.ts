@@ -144,7 +144,9 @@ class Baselines {
     await this.#cluster.setBaseline(undo(this.baseline));
   }
 
-  /** Call it after each reset or clear. It deletes the topics of a scope that has ended early, even if they are in use. */
+  /**
+   * Call it after each reset or clear. It deletes the topics of a scope that has ended early, even if they are in use.
+   */
   async afterEmptying(): Promise<void> {
     await this.messages.noteEmptying();
     if (this.#endedTopics.length === 0) return;

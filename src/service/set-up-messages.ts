@@ -1,4 +1,7 @@
-/** Messages never join a baseline. This notes where a set-up has written some, so that a failed test can say they are gone. */
+/**
+ * Messages never join a baseline. This notes where a set-up has written some, so that a failed test can say they are
+ * gone.
+ */
 import type { Cluster } from '../index.js';
 
 /** As many as one call counts. */

@@ -9,7 +9,10 @@ export interface Activity {
   /** Earlier requests may be missing, since a broker has started later or has forgotten closed connections. */
   readonly completeSince: number;
   readonly lateStarts: readonly LateStart[];
-  /** How many messages were written since the last reset or clear, also by the helpers. A topic may have several entries. */
+  /**
+   * How many messages were written since the last reset or clear, also by the helpers. A topic may have several
+   * entries.
+   */
   readonly written: readonly (readonly [topic: string, messages: number])[];
 }
 

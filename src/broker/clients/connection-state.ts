@@ -219,9 +219,7 @@ export class ConnectionState {
         if (!this.origin.isClosed) this.partitions.acquired((message as Naming).groupId ?? null, response, at);
         return false;
       case 'Metadata':
-        for (const { name, errorCode } of (response as Partial<ResponseOf<typeof metadata>>).topics ?? [])
-          if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && name)
-            setNewest(this.missedTopics, keptText(name), at, MAX_NAMES);
+        this.#noteMissedTopics(response, at);
         return false;
       case 'OffsetCommit':
       case 'TxnOffsetCommit':
@@ -230,6 +228,12 @@ export class ConnectionState {
         if (api.name === 'LeaveGroup' || MEMBER_APIS.has(api.name)) this.#noteMember(request, response, at);
         return false;
     }
+  }
+
+  #noteMissedTopics({ topics = [] }: Partial<ResponseOf<typeof metadata>>, at: number): void {
+    for (const { name, errorCode } of topics)
+      if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && name)
+        setNewest(this.missedTopics, keptText(name), at, MAX_NAMES);
   }
 
   #noteWrites(request: object, response: ResponseOf<typeof produce>, at: number): boolean {

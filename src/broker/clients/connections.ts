@@ -65,7 +65,11 @@ export class Connections implements ConnectionObserver {
     const part = { ...this.#clientOf(state), connections: [], roles: [], leftAt };
     const known = this.#left.get(keyOfClient(part));
     setNewest(this.#left, keyOfClient(part), known === undefined ? part : mergeClient(known, part), MAX_LEFT_CLIENTS);
-    if (state.uses === null) return;
+    if (state.uses !== null) this.#keepClosed(state, leftAt);
+  }
+
+  #keepClosed(state: ConnectionState, leftAt: number): void {
+    const { origin } = state;
     const [oldest] = this.#closed.values();
     if (this.#closed.size === MAX_CLOSED_CONNECTIONS) this.#completeSince = 1 + (oldest?.closedAt ?? leftAt);
     setNewest(this.#closed, origin.id, state, MAX_CLOSED_CONNECTIONS);

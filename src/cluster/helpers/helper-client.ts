@@ -33,7 +33,9 @@ export interface ReachedCluster extends Pick<Transport, 'exchange' | 'learn'> {
   /** Null: there is no such group. */
   describeGroup(client: KafkaClient, groupId: string): Promise<GroupFacts | null>;
   readOffsets(client: KafkaClient, groupId: string): Promise<readonly (TopicPartition & { readonly offset: number })[]>;
-  /** Settles as `waiting` does, and adds to a timeout what the brokers saw. Only those of this process can tell that. */
+  /**
+   * Settles as `waiting` does, and adds to a timeout what the brokers saw. Only those of this process can tell that.
+   */
   explain?<Result>(awaited: WaitedFor, waiting: Promise<Result>): Promise<Result>;
   /** Only a cluster of this process keeps a record. */
   readonly note?: NoteCall;

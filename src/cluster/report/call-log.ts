@@ -1,4 +1,6 @@
-/** Notes the calls of the test helpers while a test is watched or requests are recorded, for its report and its trace. */
+/**
+ * Notes the calls of the test helpers while a test is watched or requests are recorded, for its report and its trace.
+ */
 import { messageOf } from '../../errors/errors.js';
 import { Date } from '../../time/real-time.js';
 

@@ -1,4 +1,7 @@
-/** Why a wait has run out, where the record proves that. Everything else in a report is a fact without a conclusion. Pure. */
+/**
+ * Why a wait has run out, where the record proves that. Everything else in a report is a fact without a conclusion.
+ * Pure.
+ */
 import { counted } from '../../text/words.js';
 import type { WaitedFor } from '../helpers/helper-client.js';
 import type { Journey } from './journeys.js';

@@ -1,4 +1,7 @@
-/** Follows the messages of a test, topic by topic: who wrote them, who received them, and which group committed them. Pure. */
+/**
+ * Follows the messages of a test, topic by topic: who wrote them, who received them, and which group committed them.
+ * Pure.
+ */
 import type { ConnectionRecord, Span } from '../../broker/clients/activity.js';
 import type { Written } from '../../broker/control/written-since.js';
 import { groupBy } from '../../collections/group-by.js';

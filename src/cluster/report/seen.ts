@@ -1,6 +1,6 @@
 /** Gathers what the brokers have seen since a test began. It runs only after a failure, so it may take its time. */
 import type { ClientInfo } from '../../broker/clients/client-info.js';
-import type { ConnectionRecord, LateStart } from '../../broker/clients/activity.js';
+import type { Activity, ConnectionRecord, LateStart } from '../../broker/clients/activity.js';
 import type { Written, LogEnds } from '../../broker/control/written-since.js';
 import { ClusterError } from '../../errors/errors.js';
 import { subscriptionOf } from '../../metadata/groups/readers.js';
@@ -44,6 +44,8 @@ export interface Seen {
   readonly bootstrapServers: readonly string[];
 }
 
+const NO_ACTIVITY: Activity = { connections: [], lateStarts: [], written: [], completeSince: Infinity };
+
 export interface ReportedCluster extends WatchedCluster {
   readonly cluster: Cluster;
 }
@@ -68,17 +70,18 @@ export async function gatherSeen(reported: ReportedCluster, since: Beginning, li
     orNull(readFaults(cluster)),
   ]);
   const beganAt = since.unixMs;
+  const { connections, lateStarts, completeSince } = activity ?? NO_ACTIVITY;
   const present = clients?.filter(({ leftAt }) => leftAt === null || leftAt >= beganAt) ?? [];
   return {
     beganAt,
     calls: since.calls,
     written: written?.filter(({ topic }) => topic !== '_schemas') ?? [],
     clients: present.map((client) => ({ ...client, errors: client.errors.filter(({ at }) => at >= beganAt) })),
-    connections: activity?.connections ?? [],
-    isComplete: written !== null && clients !== null && activity !== null && activity.completeSince <= beganAt,
+    connections,
+    isComplete: written !== null && clients !== null && completeSince <= beganAt,
     groups,
     openTransactions: transactions?.filter(isOpen).map((each) => each.transactionalId) ?? [],
-    lateStarts: activity?.lateStarts.filter(({ at }) => at >= beganAt) ?? [],
+    lateStarts: lateStarts.filter(({ at }) => at >= beganAt),
     earlierWork: brokers.lastClear.possibleWork,
     faults: faults ?? [],
     bootstrapServers: cluster.bootstrapServers,

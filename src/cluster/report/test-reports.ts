@@ -1,5 +1,6 @@
 /**
- * Keeps what a report needs to know of the present test: its beginning, its calls and its waits. That is cheap while tests pass.
+ * Keeps what a report needs to know of the present test: its beginning, its calls and its waits. That is cheap while
+ * tests pass.
  */
 import { ClusterError } from '../../errors/errors.js';
 import { Date } from '../../time/real-time.js';

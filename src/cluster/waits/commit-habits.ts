@@ -1,6 +1,6 @@
 /**
- * Which groups commit as they work. Their lag shows work in flight, while that of a group with a timer shows nothing. No
- * request says which kind a group is, so this goes by when its commits have come. Pure.
+ * Which groups commit as they work. Their lag shows work in flight, while that of a group with a timer shows nothing.
+ * No request says which kind a group is, so this goes by when its commits have come. Pure.
  */
 import type { Activity, Commit, PartitionRecord, Span } from '../../broker/clients/activity.js';
 import { groupBy } from '../../collections/group-by.js';

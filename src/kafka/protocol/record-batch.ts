@@ -106,6 +106,11 @@ export function* batchesIn(batches: Uint8Array): Generator<Uint8Array, void, voi
   }
 }
 
+interface AbortedStart {
+  readonly producerId: number;
+  readonly firstOffset: number;
+}
+
 /**
  * The offsets and the number of the messages from `start` on, in batches of a log. Null: there are none. `aborted`: the
  * transactions that the reader skips, as a Fetch lists them.
@@ -113,23 +118,32 @@ export function* batchesIn(batches: Uint8Array): Generator<Uint8Array, void, voi
 export function messagesIn(
   batches: Uint8Array,
   start: number,
-  aborted: readonly { readonly producerId: number; readonly firstOffset: number }[] = [],
+  aborted: readonly AbortedStart[] = [],
 ): { from: number; to: number; count: number } | null {
-  const expected = aborted.toSorted((one, other) => other.firstOffset - one.firstOffset);
-  const skipped = new Set<number>();
+  const isShown = showsMessages(aborted);
   const found = { from: -1, to: -1, count: 0 };
   for (let at = 0, header = readHeader(batches); header !== null; header = readHeader(batches, at)) {
-    const { baseOffset, lastOffset, bytes, count, isControl, producerId } = header;
-    at += bytes;
+    at += header.bytes;
     if (at > batches.length) break;
-    while ((expected.at(-1)?.firstOffset ?? Infinity) <= lastOffset) skipped.add(expected.pop()?.producerId ?? -1);
-    if (isControl) skipped.delete(producerId);
-    if (isControl || skipped.has(producerId) || count === 0 || lastOffset < start) continue;
-    if (found.count === 0) found.from = Math.max(start, baseOffset);
-    found.to = lastOffset + 1;
-    found.count += Math.min(count, found.to - start);
+    if (!isShown(header) || header.lastOffset < start) continue;
+    if (found.count === 0) found.from = Math.max(start, header.baseOffset);
+    found.to = header.lastOffset + 1;
+    found.count += Math.min(header.count, found.to - start);
   }
   return found.count === 0 ? null : found;
+}
+
+/** The result must see all batches of a response, in their order. */
+function showsMessages(aborted: readonly AbortedStart[]): (header: BatchHeader) => boolean {
+  const expected = aborted.toSorted((one, other) => other.firstOffset - one.firstOffset);
+  const skipped = new Set<number>();
+  return ({ lastOffset, producerId, isControl, isTransactional, count }) => {
+    while ((expected.at(-1)?.firstOffset ?? Infinity) <= lastOffset)
+      skipped.add(must(expected.pop(), 'a transaction').producerId);
+    // Compaction may have emptied an earlier marker of the producer.
+    if (isControl && count > 0) skipped.delete(producerId);
+    return !isControl && count > 0 && !(isTransactional && skipped.has(producerId));
+  };
 }
 
 /** The offset after complete batches. `start`: if there are none. */
