@@ -565,6 +565,14 @@ test('a delivery belongs to no group if two with its client id read the topic', 
   );
 });
 
+test('a group that fetches again over a new connection keeps its commits, and shows no false zero', () => {
+  const run = [...WORKED, { ...fetch(20, 0, 2), connection: '2', ...HIT }, commit(30, 2)];
+  const rows = judged('leader-lost', run).accounts?.map(({ step, party, count, quiet }) =>
+    [step, party, count, quiet[0]].join(),
+  );
+  assert.equal(rows, ['written,client billing,2,2', 'delivered,client billing,4,2', 'committed,group g,2,2']);
+});
+
 test('a copy in one test does not make up for an equal message that another test lacks', () => {
   const tests = ['one', 'two'].map((name, at) => ({ name, startedAt: 100 * at, endedAt: 100 * at + 99 }));
   const quiet = { ...recordingOf([write(10, 'a', { offset: 0 }), write(110, 'a', { offset: 1 })]), tests };

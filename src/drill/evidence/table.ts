@@ -15,8 +15,14 @@ type Entry = Pick<DrillAccount, 'test' | 'topic' | 'step' | 'party'> & {
 
 /** The rows of the test that was struck, and all that differ from a quiet run. Those are kept first. */
 export function tableOf({ run, quiet, hit }: Comparison): DrillAccount[] {
+  // Where one run leaves the group of a delivery open, all name the client, so that the columns can be compared.
+  const doubtful = new Set(
+    [run, ...quiet].flatMap(({ groups, readers }) =>
+      [...groups.values()].flatMap(({ possible }) => possible.flatMap((each) => (readers.has(each) ? [] : each.topic))),
+    ),
+  );
   const runs = [run, ...quiet].map((each) =>
-    groupBy(entriesOf(each), ({ test, topic, step, party }) => JSON.stringify([test, topic, step, party])),
+    groupBy(entriesOf(each, doubtful), ({ test, topic, step, party }) => JSON.stringify([test, topic, step, party])),
   );
   const rows = Array.from(new Set(runs.flatMap((each) => [...each.keys()])), (key): DrillAccount => {
     const [own = [], one = [], other = []] = runs.map((each) => each.get(key));
@@ -33,7 +39,7 @@ export function tableOf({ run, quiet, hit }: Comparison): DrillAccount[] {
   return [...groupBy(inOrder, ({ test, topic }) => `${topic} ${test}`).values()].flat();
 }
 
-function entriesOf({ account, groups, readers }: Run): Entry[] {
+function entriesOf({ account, groups, readers }: Run, doubtful: ReadonlySet<string>): Entry[] {
   const entry = (at: number, topic: string, step: Entry['step'], party: string): Entry => {
     return { test: account.testAt(at) || null, topic, step, party, count: 1 };
   };
@@ -42,7 +48,7 @@ function entriesOf({ account, groups, readers }: Run): Entry[] {
   };
   const ofDelivery = (delivery: Delivery): Entry => {
     const { request, topic, messages } = delivery;
-    const party = readers.get(delivery) ?? account.nameOf(request);
+    const party = (doubtful.has(topic) ? undefined : readers.get(delivery)) ?? account.nameOf(request);
     return {
       ...entry(request.answeredAt, topic, 'delivered', party),
       count: messages.length,
