@@ -2,9 +2,11 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { isatty } from 'node:tty';
+import { groupBy } from '../../collections/group-by.js';
 import type { Service } from '../../drill/service/service.js';
 import { ClusterError } from '../../errors/errors.js';
-import type { Cluster } from '../../index.js';
+import type { Cluster, Finding } from '../../index.js';
+import { counted } from '../../text/words.js';
 import { GRACE_MS, startChild, type Child, type ChildEnd } from './child.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import { endBy, type Interrupts } from '../interrupts.js';
@@ -42,8 +44,7 @@ export async function run(request: RunRequest, terminal: Terminal, interrupts: I
     };
     interrupts.ignore();
     end = await relaySignals(start, hasTerminal);
-    const findings = served.all().flatMap((cluster) => cluster.findings().map(({ message }) => message));
-    for (const message of new Set(findings)) remark(terminal.stderr, message);
+    for (const text of summaryOf(served.all().flatMap((cluster) => cluster.findings()))) remark(terminal.stderr, text);
     const causes = await causesOfDeath(served.cluster);
     hasDied = causes.length > 0;
     if (hasDied) remark(terminal.stderr, `the cluster died while the command ran: ${causes.join('; ')}`);
@@ -111,4 +112,12 @@ async function causesOfDeath(cluster: Cluster): Promise<string[]> {
   if (failed.length * 2 >= nodes.length) return failed.map(({ id }) => of('node', id));
   const { brokers } = await cluster.metrics();
   return brokers.every(({ state }) => state === 'failed') ? brokers.map(({ broker }) => of('broker', broker)) : [];
+}
+
+/** One sentence for each rule, since a suite may give every test its own client id or topic. */
+function summaryOf(findings: readonly Finding[]): string[] {
+  return Array.from(groupBy(findings, ({ rule }) => rule).values(), (all) => {
+    const more = new Set(all.map(({ message }) => message)).size - 1;
+    return `${all[0].message}${more === 0 ? '' : ` (and ${counted(more, 'more finding')} of this kind)`}`;
+  });
 }

@@ -100,16 +100,20 @@ test('two runs side by side get empty clusters of three brokers, and end with th
   assert.is(ports.size, 6);
 });
 
-test('at the end, it prints the findings', async () => {
+test('at the end, it prints the findings, each kind once', async () => {
   const code = `
     const { Kafka } = require(${JSON.stringify(createRequire(import.meta.url).resolve('kafkajs'))});
     const brokers = process.env.KAFKA_BOOTSTRAP_SERVERS.split(',');
-    const producer = new Kafka({ clientId: 'shop', brokers, logLevel: 0 }).producer();
-    const send = () => producer.send({ topic: 'orders', acks: 1, messages: [{ value: 'first' }] });
-    producer.connect().then(send).then(() => process.exit());`;
+    const send = async (clientId) => {
+      const producer = new Kafka({ clientId, brokers, logLevel: 0 }).producer();
+      await producer.connect();
+      await producer.send({ topic: clientId, acks: 1, messages: [{ value: 'first' }] });
+    };
+    send('shop').then(() => send('stock')).then(() => process.exit());`;
   const { exitCode, stderr } = await runCommand(['run', '--nodes', '1', '--', ...node(code)]);
   assert.is(exitCode, 0, stderr);
-  assert.match(stderr, /^conclave: .*shop.*acks=1/m);
+  assert.match(stderr, /^conclave: .*shop.*acks=1.*and 1 more finding of this kind/m);
+  assert.not.match(stderr, 'stock');
   assert.not.match(stderr, 'no Kafka client');
 });
 
