@@ -1,12 +1,9 @@
-/**
- * Why a wait has run out, where the record proves that. Everything else in a report is a fact without a conclusion.
- * Pure.
- */
+/** Why a wait has run out, where the record proves that. The rest of a report draws no conclusion. Pure. */
 import { counted } from '../../text/words.js';
 import type { WaitedFor } from '../helpers/helper-client.js';
 import type { Journey } from './journeys.js';
 import type { Seen } from './seen.js';
-import { listed, refusalText, timeOf } from './words.js';
+import { listed, refusalTexts, timeOf } from './words.js';
 
 export interface UnmetWait {
   readonly awaited: WaitedFor;
@@ -39,9 +36,10 @@ function findMissingGroup({ groups }: Seen, groupId: string): string | null {
 /** Nothing was written to the topic. */
 function findRefusal({ clients, isComplete }: Seen, topic: string): string | null {
   const refusals = clients.flatMap((client) =>
-    client.errors
-      .filter((error) => error.api === 'Produce' && error.topic === topic)
-      .map((error) => refusalText(client, error)),
+    refusalTexts(
+      client,
+      client.errors.filter((error) => error.api === 'Produce' && error.topic === topic),
+    ),
   );
   return isComplete ? (refusals[0] ?? null) : null;
 }

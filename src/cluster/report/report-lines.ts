@@ -5,7 +5,7 @@ import { counted } from '../../text/words.js';
 import { findCause, type UnmetWait } from './causes.js';
 import { followMessages, type Journey, type Step } from './journeys.js';
 import type { Seen, SeenGroup } from './seen.js';
-import { listed, nameOf, refusalText, timeOf } from './words.js';
+import { listed, nameOf, refusalTexts, timeOf } from './words.js';
 
 /** A launcher may add one for a set-up, and one for a trace. */
 const MAX_LINES = 14;
@@ -41,7 +41,7 @@ export function explainWait(seen: Seen, wait: UnmetWait): string {
 function sectionsOf(seen: Seen, wait: UnmetWait | null): Sections {
   const journeys = followMessages(seen);
   const cause = wait && findCause(seen, journeys, wait);
-  const nothing = seen.isComplete ? 'nothing' : 'nothing that the brokers still have';
+  const nothing = seen.isComplete ? 'nothing' : 'nothing is on record, but the record is incomplete';
   return {
     [wait?.endedAt === null ? 'Waiting' : 'Waited']: wait === null ? [] : [waitText(seen, wait)],
     Cause: cause === null ? [] : [cause],
@@ -98,10 +98,11 @@ function journeyText(seen: Seen, journey: Journey): string {
     ...(writes.length > 0 ? [`by ${listed(writes.map(stepText))}`] : []),
   ].join(', ');
   if (messages === 0) return written;
-  const received = deliveries.map((each) => `${each.count < messages ? `${each.count} ` : ''}to ${stepText(each)}`);
+  const part = (count: number): string => (count >= messages ? '' : `${seen.isComplete ? '' : 'at least '}${count} `);
+  const received = deliveries.map((each) => `${part(each.count)}to ${stepText(each)}`);
   const undelivered = seen.isComplete
     ? 'delivered to no client'
-    : 'no delivery is on record, but a part of that is lost';
+    : 'no delivery is on record, but the record is incomplete';
   const committed = commits.map(({ groupId, share, at }) => {
     const how = { all: 'committed', some: 'committed in part', none: 'not committed' }[share];
     return `${how} by group ${groupId}${at === null ? '' : ` at ${timeOf(seen, at)}`}`;
@@ -176,9 +177,7 @@ function refusalLines({ clients, connections, beganAt }: Seen): string[] {
           `${nameOf(connection)} asked for topic ${topic} while that did not exist, and got UNKNOWN_TOPIC_OR_PARTITION`,
       ),
   );
-  return [
-    ...new Set([...clients.flatMap((client) => client.errors.map((error) => refusalText(client, error))), ...missed]),
-  ];
+  return [...new Set([...clients.flatMap((client) => refusalTexts(client)), ...missed])];
 }
 
 function groupText({ groupId, state, members, subscribed, lag }: SeenGroup): string {

@@ -1,5 +1,6 @@
 /** The phrases that the causes and the report share. */
 import type { ClientError, ClientInfo } from '../../broker/clients/client-info.js';
+import { groupBy } from '../../collections/group-by.js';
 
 const MAX_LISTED = 4;
 
@@ -12,9 +13,19 @@ export function nameOf({ clientId }: Pick<ClientInfo, 'clientId'>): string {
   return clientId === null || clientId === '' ? 'a client without an id' : `client ${clientId}`;
 }
 
-export function refusalText(client: ClientInfo, refusal: ClientError): string {
-  const { kind, api, error, message, topic, group, count } = refusal;
-  const times = count > 1 ? ` (${count} times)` : '';
+/** The brokers count an error for each partition, and these counts share a sentence. */
+export function refusalTexts(client: ClientInfo, errors = client.errors): string[] {
+  const alike = groupBy(errors, ({ kind, api, error, topic, group, message }) =>
+    JSON.stringify([kind, api, error, topic, group, kind === 'refused' || message]),
+  );
+  return Array.from(alike.values(), (refusals) => refusalText(client, refusals));
+}
+
+function refusalText(client: ClientInfo, refusals: readonly ClientError[]): string {
+  const { kind, api, error, message, topic, group } = refusals[0] as ClientError;
+  const count = refusals.reduce((sum, each) => sum + each.count, 0);
+  const spread = refusals.length > 1 ? `, in ${refusals.length} partitions` : '';
+  const times = count > 1 ? ` (${count} times${spread})` : '';
   if (kind === 'closed') return `the connection of ${nameOf(client)} was closed${times}: ${message ?? ''}`;
   const subject = topic === null ? group && ` for group ${group}` : ` for topic ${topic}`;
   const what = kind === 'login' ? 'the login' : `${api ?? ''}${subject ?? ''}`;

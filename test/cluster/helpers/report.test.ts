@@ -193,6 +193,18 @@ mistake(
 );
 
 mistake(
+  'each partition refuses a write',
+  [/Refused .*MESSAGE_TOO_LARGE \(2 times, in 2 partitions\)/],
+  async (scene) => {
+    const config = { extra: { 'max.message.bytes': '100' } };
+    await scene.cluster.store().createTopic('bills', { partitions: 2, replicationFactor: 2, config });
+    const producer = await scene.producer();
+    for (const partition of [0, 1])
+      await producer.send({ topic: 'bills', messages: [{ partition, value: 'x'.repeat(200) }] }).catch(() => undefined);
+  },
+);
+
+mistake(
   'the message is too large',
   [/Cause +Produce for topic bills of client shop was refused with MESSAGE_TOO_LARGE/],
   async (scene) => {
