@@ -39,6 +39,7 @@ const GATES: readonly GatePlan[] = [
   { name: 'threads', minutes: 10 },
   { name: 'swarm', minutes: 20 },
   { name: 'pairs', minutes: 20 },
+  { name: 'truth', minutes: 6 },
   { name: 'drills', minutes: 45 },
   { name: 'kafka-tests', minutes: 45 },
   { name: 'etcd', minutes: 5 },

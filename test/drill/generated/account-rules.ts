@@ -1,0 +1,55 @@
+/** Checks the cells of a drill's accounts, and the precondition of its remedy. */
+import type { DrillAccount } from '../../../src/index.js';
+import { distinct } from './evidence-rules.js';
+import type { Drilled } from './faults.js';
+import { NO_RESPONSE, type Ledger } from './ledger.js';
+import { CLIENT } from './service.js';
+import { isWithin, type Rule } from './statements.js';
+
+export function checkAccounts({ result, ledger, quiet }: Drilled) {
+  const rows = result.accounts ?? [];
+  const errors = rows.flatMap((row) => {
+    const cells = [row.count, ...row.quiet];
+    const truths = [ledger, ...quiet].map((run) => countOf(run, row));
+    // A write to a dead broker never arrives.
+    const unanswered = row.step === 'not stored' ? ledger.all('produce', { error: NO_RESPONSE }).length : 0;
+    const isTrue = truths.every((truth, run) => isWithin(`${cells[run]}`, truth - (run === 0 ? unanswered : 0), truth));
+    return isTrue ? [] : `the accounts have ${JSON.stringify(row)}, but the ledger ${truths.join()}`;
+  });
+  return { checked: 3 * rows.length, errors };
+}
+
+/** NaN: the row is unknown. */
+function countOf(ledger: Ledger, { topic, step, party }: DrillAccount): number {
+  const group = /^group (\w+)$/.exec(party)?.[1];
+  const writes = ledger.all('produce', { client: CLIENT }).filter(({ topics }) => topics.includes(topic));
+  switch (`${step}, ${group === undefined ? party : 'a group'}`) {
+    case 'written, the helpers':
+    case `written, client ${CLIENT}`:
+      return (topic === 'orders') === (party === 'the helpers') ? ledger.in(topic).length : 0;
+    case `not stored, client ${CLIENT}`:
+      return writes.length - ledger.in(topic).length;
+    case 'delivered, a group':
+    case `delivered, client ${CLIENT}`:
+      return ledger.all('fetch', group === undefined ? {} : { group }).flatMap(({ got }) => got).length;
+    case 'committed, a group':
+      return ledger.in(topic).filter((order) => ledger.isCommitted(String(group), order)).length;
+    default:
+      return NaN;
+  }
+}
+
+/** A remedy is right only for a service that lacks the setting, in a run that shows the symptom. */
+export function remedyRules({ plan, ledger }: Drilled): Rule[] {
+  const hasCopies = distinct(ledger.stored).length < ledger.stored.length;
+  return [
+    ['Write with acks=all, and let the producer retry each write that fails', () => plan.bug === 'acks-1'],
+    ['Set auto.offset.reset=earliest, or fromBeginning: true in kafkajs', () => plan.bug === 'latest'],
+    [
+      'Make the producer idempotent \\(enable.idempotence=true, or idempotent: true in kafkajs\\), and leave retries to it',
+      () => hasCopies && ledger.all('initProducerId').length === 0,
+    ],
+    // The services write one message of a key at a time, unless they put a failed one aside themselves.
+    ['Keep the order with idempotence, or with one request in flight', () => false],
+  ];
+}

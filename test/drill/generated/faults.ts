@@ -1,0 +1,90 @@
+/** Drills the service of a plan, and returns each result with the ledger of the run that it describes. */
+import { drill, type Cluster, type DrillProgress, type DrillResult } from '../../../src/index.js';
+import type { Ledger } from './ledger.js';
+import { WAVES, type Plan } from './plan.js';
+import { PATIENT } from './scene.js';
+import { chainsOf, fulfilledBy } from './truth.js';
+import { WatchedTest } from './watched-test.js';
+
+const OF_ONE_BROKER = ['ack-lost', 'write-refused', 'outage', 'write-denied', 'evicted', 'rebalance'];
+const OF_TWO_BROKERS = ['leader-moved', 'leader-lost', 'coordinator-moved', 'write-refused'];
+/** Under a fault, a test gives up after this time. Any moment will do, since the ledger says what was true then. */
+const GIVES_UP_MS = { hasty: 200, patient: 4_000 };
+
+export interface Run {
+  readonly test: WatchedTest;
+  readonly ledger: Ledger;
+  readonly hasPassed: boolean;
+  readonly endedAt: number;
+}
+
+export interface Drilled extends Run {
+  readonly plan: Plan;
+  readonly result: DrillResult;
+  readonly quiet: readonly Ledger[];
+  /** All runs at this place, since a failure without a cause is repeated. */
+  readonly runs: readonly Run[];
+}
+
+export async function drillService(plan: Plan, only = plan.brokers === 1 ? OF_ONE_BROKER : OF_TWO_BROKERS) {
+  const runs: Run[] = [];
+  const drilled: Drilled[] = [];
+  const ended = new AbortController();
+  let first = 0;
+  const test = async (cluster: Cluster) => {
+    const run = await runTest(new WatchedTest(cluster, plan), runs.length >= 2);
+    runs.push(run);
+    if (!run.hasPassed) throw new Error(`run ${runs.length - 1} has wrong results`);
+  };
+  const onProgress = ({ stage, result }: DrillProgress) => {
+    if (stage === 'repeat') ended.abort();
+    if (result === null) first = runs.length;
+    if (result === null) return;
+    const own = runs.slice(first);
+    const failed = /run (\d+) has wrong results/.exec(result.output)?.[1];
+    const described = failed === undefined ? own.at(-1) : runs[Number(failed)];
+    if (described === undefined || own.length !== result.runs || (failed === undefined && result.output !== ''))
+      throw new Error(`the test of seed ${plan.seed} has crashed at ${result.id}: ${result.output}`);
+    drilled.push({ ...described, plan, result, runs: own, quiet: runs.slice(0, 2).map(({ ledger }) => ledger) });
+  };
+  const cluster = { brokers: { count: plan.brokers } };
+  const options = { ...PATIENT, only, cluster, onProgress, outageMs: 900, signal: ended.signal };
+  await drill(test, { ...options, failOn: 'harm' }).catch((error: unknown) => {
+    if (!ended.signal.aborted) throw error;
+  });
+  return drilled.filter(({ result }) => result.outcome !== 'not-reached');
+}
+
+async function runTest(scene: WatchedTest, hasFault: boolean): Promise<Run> {
+  const { ledger, plan } = scene;
+  const isOver = () => ledger.hasStopped || (hasFault && givesUp(scene));
+  let results;
+  try {
+    await scene.createTopics();
+    await scene.begin();
+    await scene.start();
+    await scene.send(WAVES[0]);
+    await scene.until(() => scene.isDone() || isOver() || troubleAt(ledger) < Infinity);
+    await scene.send(WAVES[1]);
+    await scene.until(() => scene.isDone() || isOver());
+    results = fulfilledBy(await scene.read());
+    if (hasFault) await scene.report();
+  } finally {
+    await scene.service?.stop();
+  }
+  ledger.stored = await scene.read();
+  const isExact = (chain: string[]) => results.filter((duty) => chain.includes(duty)).join() === chain.join();
+  const hasPassed = plan.isStrict ? chainsOf(plan).every(isExact) : results.length > 0;
+  return { test: scene, ledger, hasPassed, endedAt: Date.now() };
+}
+
+function troubleAt(ledger: Ledger): number {
+  const isWork = (name: string) => name === 'produce' || name === 'offsetCommit';
+  return ledger.acts.find(({ name, error }) => isWork(name) && error !== null)?.ended ?? Infinity;
+}
+
+function givesUp({ plan, ledger }: WatchedTest): boolean {
+  const progress = ledger.all('produce', { error: null }).at(-1)?.began ?? 0;
+  const hastyAt = plan.isHasty ? troubleAt(ledger) + GIVES_UP_MS.hasty : Infinity;
+  return Date.now() > Math.min(hastyAt, progress + GIVES_UP_MS.patient);
+}

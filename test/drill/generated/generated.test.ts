@@ -1,0 +1,41 @@
+/**
+ * The short form of the gate `truth`. A slow machine changes what happens in a run, but the ledger changes with it.
+ * @long It runs kafkajs against real clusters.
+ */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { judgeMistakes, judgeService, textOf, type Judged } from './judge.js';
+import { MISTAKES } from './mistakes.js';
+import { checkStatements } from './statements.js';
+
+const test = suite('generated services');
+
+function assertTrue(all: readonly Judged[]): void {
+  assert.is(
+    all
+      .filter(({ errors }) => errors.length > 0)
+      .map(textOf)
+      .join('\n'),
+    '',
+  );
+}
+
+test('a false statement is an error, and so is one that no rule knows', () => {
+  const { errors } = checkStatements('has 2, has 3. It may have 4.', [['has (\\d+)', (count) => count === '2']]);
+  assert.match(errors.join('\n'), /^false statement "has 3" .*\nunknown statement "It may have 4\." .*$/);
+});
+
+test('the report of each mistake has only true statements, and shows the mistake', async () => {
+  const all = await judgeMistakes({ from: 0, runs: Object.keys(MISTAKES).length, atOnce: 2 });
+  assertTrue(all);
+  assert.ok(all.filter(({ kind }) => kind === 'mistake visible').length >= 12, all.map(textOf).join('\n'));
+});
+
+test('drills permit no harm, fail no harmless pass, and say only what is true', async () => {
+  // The first drops what is refused, and its test is lax. The second repeats its work, and its test is strict.
+  const drills = await Promise.all([judgeService(14, ['write-refused']), judgeService(16, ['ack-lost', 'evicted'])]);
+  assertTrue(drills.flat());
+  assert.ok(drills.every((runs) => runs.some(({ checked }) => checked > 0)));
+});
+
+test.run();

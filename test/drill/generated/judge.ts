@@ -1,0 +1,138 @@
+/** Runs generated services under faults and under mistakes, and checks what Conclave says about them. */
+import { startCluster } from '../../../src/index.js';
+import { checkAccounts, remedyRules } from './account-rules.js';
+import { evidenceRules } from './evidence-rules.js';
+import { drillService, type Drilled } from './faults.js';
+import { MISTAKES, playMistake } from './mistakes.js';
+import { planOf } from './plan.js';
+import { reportRules, type Planted } from './report-rules.js';
+import { checkStatements } from './statements.js';
+import { truthOf } from './truth.js';
+import { checkVerdict, countsAsFailure } from './verdicts.js';
+import type { WatchedTest } from './watched-test.js';
+
+export interface Judged {
+  /** Such as `seed 7, outage:biller:bills`. */
+  readonly name: string;
+  /** What the run counts for in the summary. */
+  readonly kind: string;
+  readonly checked: number;
+  readonly errors: readonly string[];
+  readonly lines: readonly string[];
+}
+
+export interface Campaign {
+  readonly from: number;
+  readonly runs: number;
+  /** Runs mostly wait, so several share a core. */
+  readonly atOnce: number;
+  readonly onRun?: (judged: Judged) => void;
+}
+
+export async function judgeService(seed: number, only?: string[]): Promise<Judged[]> {
+  return (await drillService(planOf(seed), only)).map((drilled) => {
+    const { id, outcome, permitted, evidence, remedy } = drilled.result;
+    const checks = [
+      { checked: 0, errors: checkVerdict(drilled) },
+      ...evidence.map((text) => checkStatements(text, evidenceRules(drilled))),
+      checkStatements(remedy ?? '', remedyRules(drilled)),
+      checkAccounts(drilled),
+      ...checkReports(drilled.test, drilled.result),
+    ];
+    return {
+      name: `seed ${seed}, ${id}`,
+      kind: kindOf(drilled),
+      ...totalOf(checks),
+      lines: [
+        JSON.stringify(drilled.plan),
+        `${outcome}, permitted: ${permitted}`,
+        ...evidence,
+        remedy ?? 'no remedy',
+        ...drilled.test.said.flatMap(({ lines }) => lines),
+      ],
+    };
+  });
+}
+
+function checkReports(test: WatchedTest, planted: Planted) {
+  return test.said.flatMap((said) => {
+    const rules = reportRules(test, said, planted);
+    return said.lines.map((line) => checkStatements(line, rules));
+  });
+}
+
+function totalOf(checks: readonly Pick<Judged, 'checked' | 'errors'>[]) {
+  return {
+    checked: checks.reduce((sum, each) => sum + each.checked, 0),
+    errors: checks.flatMap((each) => each.errors),
+  };
+}
+
+function kindOf(drilled: Drilled): string {
+  const { losses, harms, isStalled } = truthOf(drilled.plan, drilled.ledger);
+  const counts = countsAsFailure(drilled);
+  if (drilled.hasPassed)
+    return losses.length === 0 ? 'passed without a loss' : `passed with a loss, ${counts ? 'named' : 'unnamed'}`;
+  if (harms.length > 0) return 'failed with harm';
+  return `${isStalled ? 'failed with a stalled service' : 'failed without harm'}, ${counts ? 'unproven' : 'permitted'}`;
+}
+
+/** Each seed gives several runs. It goes on until it has at least `runs`. */
+export async function judgeFaults({ from, runs, atOnce, onRun }: Campaign): Promise<Judged[]> {
+  const all: Judged[] = [];
+  let seed = from;
+  const serve = async () => {
+    while (all.length < runs) {
+      for (const judged of await judgeService(seed++)) {
+        all.push(judged);
+        onRun?.(judged);
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: atOnce }, serve));
+  return all;
+}
+
+/** Each seed gives one run, and the mistakes take turns. */
+export async function judgeMistakes({ from, runs, atOnce, onRun }: Campaign): Promise<Judged[]> {
+  const all: Judged[] = [];
+  const mistakes = Object.entries(MISTAKES);
+  const seeds = Array.from({ length: runs }, (_, at) => from + at).values();
+  const serve = async () => {
+    const cluster = await startCluster({ nodes: 1, brokers: { count: 1, eager: true, strict: true } });
+    try {
+      for (const seed of seeds) {
+        const [name, mistake] = mistakes[seed % mistakes.length] as (typeof mistakes)[0];
+        const test = await playMistake(cluster, { ...planOf(seed), ...mistake.needs }, mistake);
+        const lines = test.said.flatMap((said) => said.lines);
+        const judged = {
+          name: `seed ${seed}, ${name}`,
+          kind: mistake.shows.test(lines.join('\n')) ? 'mistake visible' : `mistake not visible (${name})`,
+          ...totalOf(checkReports(test, mistake)),
+          lines,
+        };
+        all.push(judged);
+        onRun?.(judged);
+        await cluster.reset();
+      }
+    } finally {
+      await cluster.stop();
+    }
+  };
+  await Promise.all(Array.from({ length: atOnce }, serve));
+  return all;
+}
+
+export function summaryOf(all: readonly Judged[]): string {
+  const kinds = all.map(({ kind }) => kind).sort();
+  const counts = Array.from(new Set(kinds), (kind) => `${kinds.filter((each) => each === kind).length} ${kind}`);
+  const statements = all.reduce((sum, { checked }) => sum + checked, 0);
+  const wrong = all.filter(({ errors }) => errors.length > 0).length;
+  return `${all.length} runs, ${statements} statements, ${wrong} runs with an error: ${counts.join('; ')}`;
+}
+
+export function textOf({ name, kind, errors, lines }: Judged): string {
+  return [`${name}: ${kind}`, ...errors.map((error) => `  ERROR ${error}`), ...lines.map((line) => `    ${line}`)].join(
+    '\n',
+  );
+}

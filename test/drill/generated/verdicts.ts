@@ -1,0 +1,44 @@
+/** Checks what a drill with `failOn: 'harm'` has decided about a run. */
+import type { Drilled } from './faults.js';
+import { GROUP } from './service.js';
+import { truthOf, type Truth } from './truth.js';
+
+export function countsAsFailure({ result }: Drilled): boolean {
+  return (result.outcome === 'failed' || result.outcome === 'timed-out') && result.excused === null;
+}
+
+/** One sentence for each wrong decision. */
+export function checkVerdict(drilled: Drilled): string[] {
+  const { plan, result, runs, ledger } = drilled;
+  const truth = truthOf(plan, ledger);
+  const harms = runs.flatMap((run) => (run.hasPassed ? [] : truthOf(plan, run.ledger).harms));
+  const losses = runs.flatMap((run) => truthOf(plan, run.ledger).losses);
+  const fails = countsAsFailure(drilled);
+  const errors = {
+    [`harm was permitted: ${harms.join('; ')}`]: !fails && harms.length > 0,
+    [`a loss that can be named has passed the gate: ${losses.join('; ')}`]: !fails && canBeNamed(drilled, truth),
+    'a passed test without a loss has failed the gate':
+      fails && losses.length === 0 && runs.every((run) => run.hasPassed),
+    'a loss is claimed, but there was none': result.hasLoss && losses.length === 0,
+    'duplicates are permitted, but nothing was repeated': result.permitted === 'duplicates' && !truth.hasRepeats,
+    'duplicates are permitted, but results are missing': result.permitted === 'duplicates' && truth.missing.length > 0,
+    'a delay is permitted, but the service has stopped': result.permitted === 'delay' && ledger.hasStopped,
+  };
+  return Object.keys(errors).filter((error) => errors[error]);
+}
+
+/** The three kinds of loss that fail the gate even if the test has passed. */
+function canBeNamed({ plan, ledger }: Drilled, { lost, vanished, skipped }: Truth): boolean {
+  const isSteady = !plan.parts.includes('random-ids') && !plan.parts.includes('batch');
+  const refused = ledger.all('produce').flatMap(({ error, entries }) => (error === null ? [] : entries));
+  const isDropped = (duty: string) => {
+    const order = ledger.sent.find(({ value }) => duty.endsWith(` ${value}`));
+    const isOnce = order !== undefined && ledger.deliveries(GROUP, order) === 1;
+    return isOnce && refused.some(({ topic, value }) => duty.startsWith(topic) && value?.includes(`"${order.value}"`));
+  };
+  const isPassed = skipped.some(({ group, order }) => ledger.isCommitted(group, order));
+  // Otherwise the message may belong to the input that is still open.
+  const isAllCommitted = ledger.sent.every((order) => ledger.isCommitted(GROUP, order));
+  const isGone = vanished.some(({ value }) => !ledger.stored.some((each) => each.value === value));
+  return isGone || isPassed || (isSteady && isAllCommitted && lost.some(isDropped));
+}
