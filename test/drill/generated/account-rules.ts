@@ -3,6 +3,7 @@ import type { DrillAccount } from '../../../src/index.js';
 import { distinct } from './evidence-rules.js';
 import type { Drilled } from './faults.js';
 import { NO_RESPONSE, type Ledger } from './ledger.js';
+import { OUTPUT_TOPICS } from './plan.js';
 import { CLIENT } from './service.js';
 import { isWithin, type Rule } from './statements.js';
 
@@ -41,7 +42,7 @@ function countOf(ledger: Ledger, { topic, step, party }: DrillAccount): number {
 
 /** A remedy is right only for a service that lacks the setting, in a run that shows the symptom. */
 export function remedyRules({ plan, ledger }: Drilled): Rule[] {
-  const hasCopies = distinct(ledger.stored).length < ledger.stored.length;
+  const hasCopies = OUTPUT_TOPICS.some((topic) => distinct(ledger.in(topic)).length < ledger.in(topic).length);
   return [
     ['Write with acks=all, and let the producer retry each write that fails', () => plan.bug === 'acks-1'],
     ['Set auto.offset.reset=earliest, or fromBeginning: true in kafkajs', () => plan.bug === 'latest'],

@@ -99,7 +99,11 @@ function writeRules(drilled: Drilled, context: Context): Rule[] {
   const { plan, ledger } = drilled;
   const truth = truthOf(plan, ledger);
   const writesOf = (messages: readonly Entry[]) =>
-    ledger.all('produce').filter(({ entries }) => messages.some(({ value }) => value === entries[0]?.value));
+    ledger
+      .all('produce')
+      .filter(({ entries }) =>
+        messages.some(({ topic, value }) => topic === entries[0]?.topic && value === entries[0].value),
+      );
   const unstored = (topic: string) =>
     distinct(ledger.all('produce').flatMap(({ entries }) => entries.filter((each) => each.topic === topic))).filter(
       ({ value }) => !ledger.in(topic).some((each) => each.value === value),

@@ -1,6 +1,6 @@
 /** One run of a generated test: its topics, its service, and its calls of the helpers, which the ledger gets too. */
 import type { Cluster } from '../../../src/index.js';
-import { pause } from '../../support/pause.js';
+import { eventually } from '../../support/deadline.js';
 import { Ledger, TEST, type Entry } from './ledger.js';
 import { OUTPUT_TOPICS, type Order, type Plan } from './plan.js';
 import { Service, type Wiring } from './service.js';
@@ -53,11 +53,7 @@ export class Scene {
   }
 
   async until(condition: () => boolean): Promise<void> {
-    const deadline = Date.now() + PATIENT.timeoutMs / 2;
-    while (!condition()) {
-      if (Date.now() > deadline) throw new Error(`seed ${this.plan.seed} waited in vain for ${String(condition)}`);
-      await pause(25);
-    }
+    await eventually(condition, `${String(condition)} with seed ${this.plan.seed}`);
   }
 
   async read(topics: readonly string[] = TOPICS): Promise<Entry[]> {

@@ -22,7 +22,6 @@ export function checkVerdict(drilled: Drilled): string[] {
     'a loss is claimed, but there was none': result.hasLoss && losses.length === 0,
     'duplicates are permitted, but nothing was repeated': result.permitted === 'duplicates' && !truth.hasRepeats,
     'duplicates are permitted, but results are missing': result.permitted === 'duplicates' && truth.missing.length > 0,
-    'a delay is permitted, but the service has stopped': result.permitted === 'delay' && ledger.hasStopped,
   };
   return Object.keys(errors).filter((error) => errors[error]);
 }

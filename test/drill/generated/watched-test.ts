@@ -61,4 +61,3 @@ export class WatchedTest extends Scene {
     return release;
   }
 }
-
