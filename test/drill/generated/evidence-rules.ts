@@ -189,7 +189,7 @@ function groupRules(drilled: Drilled, context: Context): Rule[] {
         return plan.bug === 'latest' && names(count, (order) => positions.some((each) => isPast(each, order)));
       },
     ],
-    [`did not get ${MESSAGES} that it got without the fault`, (count) => names(count, (order) => !isGot(order))],
+    [`did not get ${MESSAGES} that a quiet run delivers`, (count) => names(count, (order) => !isGot(order))],
     [`left ${MESSAGES} uncommitted`, (count) => names(count, isOpen)],
     [
       `Its last member left ${WHEN}`,
