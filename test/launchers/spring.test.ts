@@ -8,7 +8,7 @@ import { passInSpring } from './spring-project.js';
 const test = suite('the JVM launcher under Spring');
 
 test('clients live from test to test, set-up ends with its class, failures are explained, and drop-ins run', () =>
-  passInSpring(41));
+  passInSpring(42));
 
 test('a context needs no library of Kafka', () => {
   const absent = [

@@ -49,8 +49,7 @@ final class DropInReports {
 
   static synchronized void endTest(boolean hasFailed) {
     if (REPORTS.keySet().stream().anyMatch(OF_CLASS::contains)) REPORTS.keySet().retainAll(OF_CLASS);
-    // One report is enough to read, and the cluster that started last is the likeliest to matter.
-    if (hasFailed) REPORTS.values().stream().reduce((earlier, later) -> later).ifPresent(TestReport::print);
+    if (hasFailed) printReports();
     REPORTS.clear();
     testName = null;
   }
@@ -62,6 +61,13 @@ final class DropInReports {
 
   static synchronized void endClass() {
     OF_CLASS.clear();
+  }
+
+  /** Leaves out the clusters that the test has not used. If it has used none, the last to start is reported on. */
+  private static void printReports() {
+    List<TestReport> used = REPORTS.values().stream().filter(TestReport::showsUse).toList();
+    if (used.isEmpty()) REPORTS.values().stream().reduce((earlier, later) -> later).ifPresent(TestReport::print);
+    used.forEach(TestReport::print);
   }
 
   private static void watch(DropIn dropIn) {

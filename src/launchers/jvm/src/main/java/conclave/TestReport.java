@@ -64,6 +64,12 @@ final class TestReport {
     }
   }
 
+  /** Whether it says more than that nothing was written and no client was connected. */
+  synchronized boolean showsUse() {
+    fetch();
+    return lines.stream().skip(1).anyMatch(line -> !line.matches(" *(Written +nothing|Client +none was connected).*"));
+  }
+
   synchronized void print() {
     fetch();
     if (trace != null) lines.add("  Trace    " + writeTrace());

@@ -95,6 +95,25 @@ class OutputTest {
     assertTrue(output.contains(HEADING) && output.contains("parcels: 1 message"), output);
   }
 
+  static class FailingWithTwoContainers {
+    @Test
+    void fails() {
+      try (var used = new KafkaContainer("apache/kafka"); var unused = new KafkaContainer("apache/kafka")) {
+        used.start();
+        unused.start();
+        used.cluster().topic("parcels").send("tea");
+        fail();
+      }
+    }
+  }
+
+  @Test
+  void ofTwoContainersTheUsedOneIsReportedOn() {
+    String output = outputOf(FailingWithTwoContainers.class, 1);
+    assertEquals(1, output.lines().filter(line -> line.contains(HEADING)).count(), output);
+    assertTrue(output.contains("parcels: 1 message"), output);
+  }
+
   @SpringBootTest(properties = {
     "spring.config.name=own-addresses", "spring.cloud.stream.kafka.streams.binder.brokers=127.0.0.1:2"
   })
