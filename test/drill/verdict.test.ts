@@ -573,6 +573,14 @@ test('a group that fetches again over a new connection keeps its commits, and sh
   assert.equal(rows, ['written,client billing,2,2', 'delivered,client billing,4,2', 'committed,group g,2,2']);
 });
 
+test('a message with the sequence number of another is acknowledged and lost', () => {
+  const numbered = { offset: 0, producerId: 7, sequence: 0 };
+  const run = [...READ, write(10, 'a', numbered, { ...HIT, closed: true }), write(20, 'b', numbered)];
+  const result = judged('ack-lost', [...run, write(30, 'a', { ...numbered, offset: 1, sequence: 1 }), commit(40, 2)]);
+  assertSeen(result, '1 message was acknowledged and lost: the producer had used that sequence number', null);
+  assert.equal([result.hasLoss, result.remedy], [true, null]);
+});
+
 test('a copy in one test does not make up for an equal message that another test lacks', () => {
   const tests = ['one', 'two'].map((name, at) => ({ name, startedAt: 100 * at, endedAt: 100 * at + 99 }));
   const quiet = { ...recordingOf([write(10, 'a', { offset: 0 }), write(110, 'a', { offset: 1 })]), tests };

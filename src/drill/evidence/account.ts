@@ -9,7 +9,7 @@ import { createLabeller, labelOf } from '../places/names.js';
 import { WRITES } from '../places/request-kinds.js';
 import { createTestFinder } from '../places/test-spans.js';
 import { labellerFor, type Namings } from '../plan/plan.js';
-import { committedRequests, deliveredBy, isDiscarded, isTransactional, lastingWrites, writesOf } from '../recording.js';
+import { committedRequests, deliveredBy, isDiscarded, isTransactional, writesOf } from '../recording.js';
 import type { Hit, Recording, Write } from '../recording.js';
 
 /** Where a message is. `log` stands for one life of one partition. */
@@ -53,6 +53,8 @@ export class Account {
   readonly stored: readonly Stored[];
   /** The other attempts, in the order of their arrival. */
   readonly failed: readonly Sent[];
+  /** The leader took these for repetitions of other messages, whose sequence numbers they had. */
+  readonly mistaken: ReadonlySet<Write>;
   readonly deliveries: readonly Delivery[];
   readonly topicLabel: (name: string) => string;
   readonly groupLabel: (name: string) => string;
@@ -75,14 +77,26 @@ export class Account {
       const next = recording.tests?.find(({ endedAt }) => endedAt > at);
       return { at, name: wipeNumber(this.testAt(Math.max(at, next?.startedAt ?? 0))) };
     });
-    const lasting = lastingWrites(recording);
+    const isCommitted = committedRequests(recording.requests);
+    const isTaken = (write: Write): boolean =>
+      write.offset !== null && !isDiscarded(write, recording.hit) && isCommitted(write.request);
+    const writes = writesOf(recording);
+    // A leader stores only the first write with a sequence number, and acknowledges the others with its offset.
+    const numbered = groupBy(writes.filter(isTaken), (write) => {
+      const { topic, partition, offset, producerId, producerEpoch, sequence, request } = write;
+      const wipe = this.#wipeAt(request.at).name;
+      return producerId === -1 ? write : [topic, partition, offset, producerId, producerEpoch, sequence, wipe].join();
+    });
+    const lasting = Array.from(numbered.values(), ([first]) => first);
+    this.mistaken = new Set(
+      [...numbered.values()].flatMap(([first, ...rest]) =>
+        rest.filter(({ digests }) => digests.join() !== first.digests.join()),
+      ),
+    );
     const firsts = lasting.filter(({ offset }) => offset === 0);
     this.#births = groupBy(firsts, ({ topic, partition }) => `${topic} ${partition}`);
     this.stored = this.#storedIn(lasting);
-    const isCommitted = committedRequests(recording.requests);
-    this.failed = writesOf(recording)
-      .filter((write) => write.offset === null || isDiscarded(write, recording.hit) || !isCommitted(write.request))
-      .flatMap((write) => this.#sentIn(write));
+    this.failed = writes.flatMap((write) => (isTaken(write) && !this.mistaken.has(write) ? [] : this.#sentIn(write)));
     this.deliveries = this.#deliveriesOf(
       new Set(
         writesOf(recording)
@@ -100,10 +114,14 @@ export class Account {
 
   /** A reset, a clear, or a topic that is created again begins another log. */
   logOf({ topic, partition }: NamedPartition, at: number): string {
-    const wipe = this.#wipes.findLast((each) => each.at <= at) ?? { at: -Infinity, name: '' };
+    const wipe = this.#wipeAt(at);
     const births = this.#births.get(`${topic} ${partition}`) ?? [];
     const lives = births.filter(({ request }) => request.at >= wipe.at && request.at <= at).length;
     return `${this.topicLabel(topic)} ${partition} ${Math.max(1, lives)} ${wipe.name}`;
+  }
+
+  #wipeAt(at: number): { at: number; name: string } {
+    return this.#wipes.findLast((each) => each.at <= at) ?? { at: -Infinity, name: '' };
   }
 
   #sentIn(write: Write): Sent[] {

@@ -27,7 +27,7 @@ export function ofUnwritten(
   balances: readonly Balance[],
   backlogs: readonly Backlog[],
 ): Evidence[] {
-  const lost = lostWithLeader(comparison, balances);
+  const lost = lostByLeader(comparison, balances);
   const gone = new Set(lost.map(contentOf));
   const failed = groupBy(comparison.run.account.failed, contentOf);
   // Another message may stand for a missing one, as a dead letter or a larger batch does.
@@ -78,24 +78,27 @@ function acksOf({ request }: Write): unknown {
   return request.request['acks'];
 }
 
-/** The client took the write that the fault held for done. Others may have reached a follower. */
-function lostWithLeader({ run: { account }, hit }: Comparison, balances: readonly Balance[]): Sent[] {
+/** The client took these for done. Of a dead leader's writes, all but the one that the fault held may have a copy. */
+function lostByLeader({ run: { account }, hit }: Comparison, balances: readonly Balance[]): Sent[] {
   const missing = new Set(balances.flatMap((each) => each.missing.map(contentOf)));
   const stored = new Set(account.stored.map(({ topic, digest }) => `${topic} ${digest}`));
   return account.failed.filter((sent) => {
     const { write, topic, digest } = sent;
-    const isTaken = acksOf(write) === 0 || (acksOf(write) === 1 && write.error === null && !write.request.closed);
-    const isGone = missing.has(contentOf(sent)) || !stored.has(`${topic} ${digest}`);
-    return write.request.fault === hit.faultId && isDiscarded(write, hit) && isTaken && isGone;
+    const isAcknowledged = acksOf(write) === 0 || (write.error === null && !write.request.closed);
+    const isDropped = account.mistaken.has(write) || (write.request.fault === hit.faultId && isDiscarded(write, hit));
+    return isAcknowledged && isDropped && (missing.has(contentOf(sent)) || !stored.has(`${topic} ${digest}`));
   });
 }
 
 function ofLeader({ run }: Comparison, lost: readonly Sent[]): Evidence {
   const { write, topic } = lost[0] as Sent;
-  const fate =
-    acksOf(write) === 0 ? 'sent with acks=0 and lost' : 'acknowledged and lost: with acks=1, no follower had a copy';
+  const isMistaken = run.account.mistaken.has(write);
+  const why = isMistaken
+    ? 'the producer had used that sequence number for another write'
+    : 'with acks=1, no follower had a copy';
+  const fate = acksOf(write) === 0 ? 'sent with acks=0 and lost' : `acknowledged and lost: ${why}`;
   const text = `Writes of ${run.account.nameOf(write.request)} to topic ${topic}: ${counted(lost.length, 'message', 'was')} ${fate}.`;
-  return { kind: 'lost', text: `${text} ${naming(lost)}`, remedy: USE_ACKS };
+  return { kind: 'lost', text: `${text} ${naming(lost)}`, remedy: isMistaken ? undefined : USE_ACKS };
 }
 
 function ofFailed(

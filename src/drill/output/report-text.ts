@@ -21,7 +21,7 @@ const PERMITTED = {
   duplicates:
     'At-least-once delivery permits these duplicates. Make the service idempotent, or let the test accept them if they do no harm.',
   delay:
-    'At-least-once delivery permits this delay. Nothing is missing but what was still under way, so let the test wait longer.',
+    'At-least-once delivery permits this delay. The rest came late, or was still uncommitted or being retried. If the service still runs, let the test wait longer.',
 } as const;
 const UNNOTICED = 'It passed, but a lost message fails --fail-on harm. Let the test check that all messages arrive.';
 const LABEL_WIDTH = 13;
