@@ -203,9 +203,11 @@ class Scene {
       const values = reading.then((messages) => this.#listed(messages.map(({ value }) => String(value))));
       this.#note(`messages in ${name}`, await values.catch(describeFailure));
     }
-    // A reader notices a reset, a fault of this test, and that a test has changed its topic.
+    // A reader notices a reset, a fault of this test, and that a test has changed its topic or lost its messages.
     const isCalm =
-      between === 'clear' && !this.#hasFaults && ![...first, ...second].some(({ kind }) => RESHAPING.has(kind));
+      between === 'clear' &&
+      !this.#hasFaults &&
+      ![...first, ...second].some(({ kind }) => RESHAPING.has(kind) || kind === 'loseData');
     for (const [name, { values, notices }] of this.#service.readers) {
       this.#note(`received by the ${name}`, this.#listed(values));
       if (isCalm) this.#note(`noticed by the ${name}`, [...new Set(notices)].sort());

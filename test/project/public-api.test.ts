@@ -212,6 +212,7 @@ const types = [
   'SubscribedTopic',
   'Subscriber',
   'SyncGroup',
+  'TestOptions',
   'TestWatch',
   'ThreadUsage',
   'TopicConfig',

@@ -23,8 +23,8 @@ export class Connections implements ConnectionObserver {
   /** A client may leave requests behind, so this includes closed ones. */
   readonly #states = new WeakMap<Origin, ConnectionState>();
   readonly #open = new Set<ConnectionState>();
-  /** Those that have been used, by id, beginning with the one that closed first. */
-  readonly #closed = new Map<string, ConnectionState>();
+  /** Those that have been used, by id, beginning with the first to close. A state would keep its buffers. */
+  readonly #closed = new Map<string, ConnectionRecord>();
   /** The closed connections of each client, merged, since a client may open one for each message. */
   readonly #left = new Map<string, ClientInfo>();
   #hasHadClient = false;
@@ -72,7 +72,7 @@ export class Connections implements ConnectionObserver {
     const { origin } = state;
     const [oldest] = this.#closed.values();
     if (this.#closed.size === MAX_CLOSED_CONNECTIONS) this.#completeSince = 1 + (oldest?.closedAt ?? leftAt);
-    setNewest(this.#closed, origin.id, state, MAX_CLOSED_CONNECTIONS);
+    setNewest(this.#closed, origin.id, this.#recordOf(state), MAX_CLOSED_CONNECTIONS);
     const { notify } = this.#recorder;
     // A client may close the connection only to look for the coordinator.
     const left = state.seeksCoordinator ? [] : this.#membershipsOf(state).filter((each) => each.state !== 'misplaced');
@@ -109,9 +109,9 @@ export class Connections implements ConnectionObserver {
   }
 
   activity(withClosed: boolean): Activity {
-    const states = [...(withClosed ? this.#closed.values() : []), ...this.#open].filter(({ uses }) => uses !== null);
+    const open = [...this.#open].filter(({ uses }) => uses !== null).map((state) => this.#recordOf(state));
     return {
-      connections: states.map((state) => this.#recordOf(state)),
+      connections: withClosed ? [...this.#closed.values(), ...open] : open,
       completeSince: this.#completeSince,
       lateStarts: this.#recorder.starts.list(),
       written: [...this.#broker.traffic.byTopic],

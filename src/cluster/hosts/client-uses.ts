@@ -88,6 +88,13 @@ export class ClientUses {
     return this.#dormant.get(clientId)?.uses ?? noUses();
   }
 
+  /** The groups to which a client has lost its connection since the last reset. */
+  cutOffGroups(): string[] {
+    return [...this.#dormant.values()].flatMap(({ uses, hasOutlived }) =>
+      hasOutlived === 'reset' ? [] : [...uses.group],
+    );
+  }
+
   /** Whether a client has lost its connection to this group, and has not come back. */
   isGroupCutOff(groupId: string): boolean {
     return [...this.#dormant.values()].some(({ uses }) => uses.group.has(groupId));

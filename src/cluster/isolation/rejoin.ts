@@ -42,10 +42,14 @@ export async function findReadingGroups(
     const { unixMs } = consumers.facts;
     const groups = consumers.facts.groups.filter(isWanted ?? (() => true));
     // A member that was removed while it was cut off shows in no group and on no connection.
-    const listed = isWanted === undefined ? await cluster.store.groups.list() : [];
-    const cutOff = listed.filter(
-      ({ groupId, state }) => state === 'Empty' && cluster.brokers.clientUses().isGroupCutOff(groupId),
-    );
+    const known = new Set(consumers.facts.groups.map(({ groupId }) => groupId));
+    const cutOff =
+      isWanted === undefined
+        ? cluster.brokers
+            .clientUses()
+            .cutOffGroups()
+            .filter((id) => !known.has(id))
+        : [];
     const unsettled = consumers.findUnsettled();
     // A consumer whose topics were deleted has no positions, and soon no partitions.
     const asksInVain = (clientId: string): boolean =>
@@ -62,7 +66,7 @@ export async function findReadingGroups(
         .presentIn(group)
         .some((member) => group.type === 'share' || readersOf(group).size === 0 || reads(clientOf(member).id)),
     );
-    reading = [...new Set([...unsettled.keys(), ...[...active, ...cutOff].map(({ groupId }) => groupId)])];
+    reading = [...new Set([...unsettled.keys(), ...active.map(({ groupId }) => groupId), ...cutOff])];
     return true;
   });
   return reading;
