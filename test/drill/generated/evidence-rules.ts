@@ -119,10 +119,11 @@ function writeRules(drilled: Drilled, context: Context): Rule[] {
   return [
     [`Writes of client ${CLIENT} to topic (\\w+)`, (topic) => unstored((context.topic = topic)).length > 0],
     [
-      `${MESSAGES} acknowledged and lost: with acks=1, no follower had a copy`,
-      (count) => {
+      `${MESSAGES} acknowledged and lost: (?:(with acks=1, no follower had a copy)|the producer had used that sequence number for another write)`,
+      (count, hasNoCopy) => {
         context.messages = truth.vanished.filter(({ topic }) => topic === context.topic);
-        return plan.bug === 'acks-1' && isWithin(count, 1, context.messages.length);
+        const isWhy = hasNoCopy ? plan.bug === 'acks-1' : ledger.all('initProducerId').length > 0;
+        return isWhy && isWithin(count, 1, context.messages.length);
       },
     ],
     [

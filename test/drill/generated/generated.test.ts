@@ -32,8 +32,10 @@ test('the report of each mistake has only true statements, and shows the mistake
 });
 
 test('drills permit no harm, fail no harmless pass, and say only what is true', async () => {
-  // The first drops what is refused, and its test is lax. The second repeats its work, and its test is strict.
-  const drills = await Promise.all([judgeService(14, ['write-refused']), judgeService(16, ['ack-lost', 'evicted'])]);
+  // 14 and 15 lose what is refused, with a lax and a strict test. 16 repeats its work, and 58 writes a dead letter.
+  const drills = await Promise.all(
+    [14, 15, 16, 58].map((seed) => judgeService(seed, seed === 16 ? ['ack-lost', 'evicted'] : ['write-refused'])),
+  );
   assertTrue(drills.flat());
   assert.ok(drills.every((runs) => runs.some(({ checked }) => checked > 0)));
 });
