@@ -38,7 +38,7 @@ test('a broken test gives 1 and a command that breaks it again, and a mended one
 
   const script = `conclave() { "${process.execPath}" "${mainFile}" "$@"; }; ${result?.replay?.replace(/^npx /, '') ?? ''}; echo "exit $?"`;
   const { stdout } = await promisify(execFile)('sh', ['-c', script]);
-  assert.match(stdout, /FAILED write-denied:shop:orders[^]*refused and not sent again[^]*exit 1\n$/);
+  assert.match(stdout, /FAILED write-denied:shop:orders[^]*refused and had not been stored[^]*exit 1\n$/);
 
   const mended = await runCommand([...DRILL, '--', ...shop('return send()')]);
   assert.is(mended.exitCode, 0, mended.stderr);
