@@ -219,7 +219,7 @@ async function workOnQueue(cluster: Cluster, givesUp: boolean): Promise<number> 
   }
 }
 
-test('a share consumer gets its message again, and one that gives up is told to keep polling', async () => {
+test('a share consumer gets its message again, and one that gives up leaves it open', async () => {
   const options = { ...PATIENT, cluster: { nodes: 1, brokers: 1 } };
   const repeating = await drill(async (cluster) => assert.is(await workOnQueue(cluster, false), 1), options);
   const ran = repeating.results.filter(({ runs }) => runs > 0);
