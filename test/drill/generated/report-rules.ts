@@ -79,8 +79,10 @@ class View {
 
   /** The last commit for each partition, if the report has seen the fewest, and if it has seen the most. */
   offsets(group: string): Entry[][] {
-    const bounds = this.bounds('offsetCommit', (act) => act.group === group && act.error === null, 0);
-    return bounds.map((acts) => {
+    const [sure, possible] = this.bounds('offsetCommit', (act) => act.group === group, 0);
+    // A coordinator may die between storing a commit and its response.
+    const mayCount = ({ error }: Act) => error === null || error === NO_RESPONSE;
+    return [sure.filter(({ error }) => error === null), possible.filter(mayCount)].map((acts) => {
       const entries = acts.flatMap((act) => act.entries);
       return entries.filter((entry) => entries.findLast(beside(entry)) === entry);
     });
