@@ -33,6 +33,7 @@ const FOUND: readonly (readonly [string, number, number[]])[] = [
   ['a reset waits for a share group that has lost its coordinator', 313, [2, 3, 5, 6, 7, 8, 9, 10, 11, 12]],
   ['a reset waits for a group whose topic was deleted', 1131, [4, 9, 10]],
   ['a reset waits for a cut-off member whose group has expired', 501326, [4, 9, 10, 14]],
+  ['a consumer without a group skips nothing after two resets', 801130, [3, 6, 7, 8]],
 ];
 
 for (const [name, seed, numbers] of FOUND) {

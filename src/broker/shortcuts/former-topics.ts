@@ -40,7 +40,11 @@ export class FormerTopics {
   /** Call this before a reset. `positions`: by connection. */
   note(broker: Broker, positions: ReadonlyMap<object, readonly Position[]>): void {
     this.isResetting = true;
-    this.#positions = new Map(Array.from(positions, ([connection, each]) => [connection, formerOf(broker, each)]));
+    // A consumer that has not read since the last reset still has its position from before that.
+    const earlier = broker.shell.now() < this.#until ? this.#positions : null;
+    const merged = (connection: object, each: readonly Position[]): FormerPositions =>
+      new Map([...formerOf(broker, each), ...(earlier?.get(connection) ?? [])]);
+    this.#positions = new Map(Array.from(positions, ([connection, each]) => [connection, merged(connection, each)]));
     this.#until = broker.shell.now() + REMEMBERED_MS;
   }
 

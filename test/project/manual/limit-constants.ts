@@ -27,7 +27,11 @@ export const LIMIT_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
   ],
   '| findings': ['findings/findings MAX_FINDINGS'],
   '| advice': ['findings/sightings MAX_READ_MESSAGES'],
-  '| requests': ['recorded-requests MAX_UNTAKEN_REQUESTS', 'client-disturbances MAX_RECORDED', 'request-record MAX_DIGESTS'],
+  '| requests': [
+    'recorded-requests MAX_UNTAKEN_REQUESTS',
+    'client-disturbances MAX_RECORDED',
+    'request-record MAX_DIGESTS',
+  ],
   '| clients': [
     'client-info MAX_LEFT_CLIENTS',
     'client-info MAX_ERRORS',
