@@ -38,13 +38,12 @@ function lanesOf(ledger: Ledger, topic: string): string[][] {
   return ['a', 'd'].map((key) => messages.flatMap((each) => (each.key === key ? String(each.value) : [])));
 }
 
-function isWhen({ ledger, endedAt }: Drilled, acts: readonly Act[], since: string, left: string): boolean {
-  const isDuring = (time: number) => (act: Act) => time >= act.began - ROUNDING_MS && time <= act.ended + ROUNDING_MS;
-  const time = endedAt - Number(left) * 1_000;
-  const faultAt = time - Number(since) * 1_000;
+function isWhen({ ledger, end }: Drilled, acts: readonly Act[], since: string, left: string): boolean {
+  const isBeforeEnd = (seconds: number, slackMs: number) => (act: Act) =>
+    isWithin(`${seconds * 1_000}`, end.began - act.ended - slackMs, end.ended - act.began + slackMs);
   const struck = ledger.acts.filter(({ name }) => ['produce', 'offsetCommit', 'fetch'].includes(name));
-  const isFaultTime = since === '' || [-ROUNDING_MS, ROUNDING_MS].some((by) => struck.some(isDuring(faultAt + by)));
-  return isFaultTime && acts.some(isDuring(time));
+  const isFaultTime = since === '' || struck.some(isBeforeEnd(Number(left) + Number(since), 2 * ROUNDING_MS));
+  return isFaultTime && acts.some(isBeforeEnd(Number(left), ROUNDING_MS));
 }
 
 function topicRules({ ledger, quiet }: Drilled, context: Context): Rule[] {
@@ -213,7 +212,7 @@ function groupRules(drilled: Drilled, context: Context): Rule[] {
   ];
 }
 
-function otherRules({ ledger, endedAt }: Drilled): Rule[] {
+function otherRules({ ledger, end }: Drilled): Rule[] {
   const methodOf = (api: string) => (api === 'FindCoordinator' ? 'findGroupCoordinator' : api).toLowerCase();
   return [
     [
@@ -222,7 +221,7 @@ function otherRules({ ledger, endedAt }: Drilled): Rule[] {
     ],
     [
       'No client sent a request in the last ([\\d.]+) s of the run',
-      (time) => ledger.all('fetch').every(({ began }) => began <= endedAt - Number(time) * 1_000 + ROUNDING_MS),
+      (time) => ledger.all('fetch').every(({ began }) => began <= end.ended - Number(time) * 1_000 + ROUNDING_MS),
     ],
   ];
 }

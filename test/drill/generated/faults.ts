@@ -1,6 +1,7 @@
 /** Drills the service of a plan, and returns each result with the ledger of the run that it describes. */
 import { drill, type Cluster, type DrillProgress, type DrillResult } from '../../../src/index.js';
-import type { Ledger } from './ledger.js';
+import { pause } from '../../support/pause.js';
+import type { Interval, Ledger } from './ledger.js';
 import { WAVES, type Plan } from './plan.js';
 import { PATIENT } from './scene.js';
 import { chainsOf, fulfilledBy } from './truth.js';
@@ -15,7 +16,8 @@ export interface Run {
   readonly test: WatchedTest;
   readonly ledger: Ledger;
   readonly hasPassed: boolean;
-  readonly endedAt: number;
+  /** The drill has noted the end of the run within this interval. */
+  readonly end: Interval;
 }
 
 export interface Drilled extends Run {
@@ -75,7 +77,9 @@ async function runTest(scene: WatchedTest, hasFault: boolean): Promise<Run> {
   ledger.stored = await scene.read();
   const isExact = (chain: string[]) => results.filter((duty) => chain.includes(duty)).join() === chain.join();
   const hasPassed = plan.isStrict ? chainsOf(plan).every(isExact) : results.length > 0;
-  return { test: scene, ledger, hasPassed, endedAt: Date.now() };
+  const end = { began: Date.now(), ended: Infinity };
+  void pause(0).then(() => (end.ended = Date.now()));
+  return { test: scene, ledger, hasPassed, end };
 }
 
 function troubleAt(ledger: Ledger): number {
