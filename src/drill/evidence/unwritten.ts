@@ -111,7 +111,8 @@ function ofFailed(
   const { write } = lasts.reduce((one, other) => (other.write.request.at > one.write.request.at ? other : one));
   const writers = new Set(lasts.map((each) => comparison.run.account.nameOf(each.write.request)));
   const isUncommitted = write.error === null && write.offset !== null && isTransactional(write);
-  const how = write.error === null ? (isUncommitted ? 'in a transaction that was not committed' : 'sent') : 'refused';
+  const isRefused = lasts.every((each) => each.write.error !== null);
+  const how = isRefused ? 'refused' : isUncommitted ? 'in a transaction that was not committed' : 'sent';
   const tried = all.every(({ attempts }) => isStillTried(comparison, attempts))
     ? ', and the client was still trying'
     : ' and had not been stored when the run ended';
