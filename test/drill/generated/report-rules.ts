@@ -323,7 +323,8 @@ function groupRules(view: View): Rule[] {
       '(\\w+): (\\w+), (\\d+) members?',
       (group, state, members) => {
         view.group = group;
-        const least = clientsOf(own('syncGroup')[0]) - clientsOf(own('leaveGroup')[1]);
+        const evicted = Number(view.fault === 'evicted');
+        const least = clientsOf(own('syncGroup')[0]) - clientsOf(own('leaveGroup')[1]) - evicted;
         const most = clientsOf(own('joinGroup')[1]) - clientsOf(own('leaveGroup')[0].filter(({ error }) => !error));
         const isSettled = state === 'Empty' || state === 'Stable';
         const mayRebalance = own('joinGroup')[1].length > 1 || own('syncGroup')[0].length === 0;

@@ -1,5 +1,6 @@
 /** Checks what a drill with `failOn: 'harm'` has decided about a run. */
 import type { Drilled } from './faults.js';
+import { NO_RESPONSE } from './ledger.js';
 import { GROUP } from './service.js';
 import { truthOf, type Truth } from './truth.js';
 
@@ -12,7 +13,9 @@ export function checkVerdict(drilled: Drilled): string[] {
   const { plan, result, runs, ledger } = drilled;
   const truth = truthOf(plan, ledger);
   const harms = runs.flatMap((run) => (run.hasPassed ? [] : truthOf(plan, run.ledger).harms));
-  const losses = runs.flatMap((run) => truthOf(plan, run.ledger).losses);
+  // An acknowledged message counts as lost even if later work has made up for it.
+  const truths = runs.map((run) => truthOf(plan, run.ledger));
+  const losses = truths.flatMap((each) => [...each.losses, ...each.vanished.map(({ value }) => String(value))]);
   const fails = countsAsFailure(drilled);
   const errors = {
     [`harm was permitted: ${harms.join('; ')}`]: !fails && harms.length > 0,
@@ -29,7 +32,10 @@ export function checkVerdict(drilled: Drilled): string[] {
 /** The three kinds of loss that fail the gate even if the test has passed. */
 function canBeNamed({ plan, ledger }: Drilled, { lost, vanished, skipped }: Truth): boolean {
   const isSteady = !plan.parts.includes('random-ids') && !plan.parts.includes('batch');
-  const refused = ledger.all('produce').flatMap(({ error, entries }) => (error === null ? [] : entries));
+  // A write without a response may never have arrived.
+  const refused = ledger
+    .all('produce')
+    .flatMap(({ error, entries }) => (error === null || error === NO_RESPONSE ? [] : entries));
   const isDropped = (duty: string) => {
     const order = ledger.sent.find(({ value }) => duty.endsWith(` ${value}`));
     const isOnce = order !== undefined && ledger.deliveries(GROUP, order) === 1;
