@@ -37,7 +37,8 @@ export function startThread(task: ActorTask, ports: readonly MessagePort[], onli
     maxQueue: 0,
     idleTimeout: Number.POSITIVE_INFINITY,
     recordTiming: false,
-    resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB },
+    // A store reaches the default soon, and would lose a fifth of its throughput with less.
+    ...(task.kind !== 'metadata-store' && { resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB } }),
   });
   let started: Promise<unknown>;
   try {
