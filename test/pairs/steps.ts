@@ -36,6 +36,8 @@ export class Steps {
   async perform(step: Action): Promise<unknown> {
     const { cluster, network } = this.#stage;
     const store = this.#store;
+    // The manual: a consumer that is paused meanwhile keeps a position that the log has lost.
+    if (['recreate', 'delete', 'loseData'].includes(step.kind)) this.#service.release();
     switch (step.kind) {
       case 'send':
         return this.#send(step);
@@ -193,8 +195,6 @@ export class Steps {
   /** All brokers die. One comes back first and empty, and is elected. */
   async #loseData(wiped: number) {
     const { cluster, network } = this.#stage;
-    // The manual: a consumer that is paused meanwhile keeps a position that the log has lost.
-    this.#service.release();
     for (const id of network.brokerIds) await cluster.broker(id).kill();
     await cluster.broker(wiped).restart({ wipe: true });
     await this.#store.electLeaders('unclean').catch(unlessRefused);
