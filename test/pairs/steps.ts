@@ -41,9 +41,12 @@ export class Steps {
     switch (step.kind) {
       case 'send':
         return this.#send(step);
-      case 'transact':
-        this.#isTransactionOpen = step.end === 'open';
-        return this.#produce(this.#service.producers.get('transactional'), step, step.end);
+      case 'transact': {
+        // The end of a transaction waits for all its partitions, and one of them may have no live replica.
+        const end = this.#dead !== null && this.#plan.replicas === 1 ? 'open' : step.end;
+        this.#isTransactionOpen = end === 'open';
+        return this.#produce(this.#service.producers.get('transactional'), step, end);
+      }
       case 'hold':
         return this.#service.readers.get(step.reader)?.hold(true);
       case 'visit':
