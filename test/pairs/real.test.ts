@@ -10,8 +10,8 @@ import { judgeReal } from './reports.js';
 const test = suite('pairs of tests with real clients');
 
 test('the second test gets the results that it gets alone', async () => {
-  // No seed here kills a broker under the group: on a slow machine, kafkajs would then join as a new member.
-  assert.is((await judgeReal(20, 4)).join('\n'), '');
+  // No seed here kills a broker under kafkajs's group, or resets around it. It then may join a second time.
+  assert.is((await judgeReal(49, 2)).join('\n'), '');
 });
 
 test.run();
