@@ -34,6 +34,9 @@ const FOUND: readonly (readonly [string, number, number[]])[] = [
   ['a reset waits for a group whose topic was deleted', 1131, [4, 9, 10]],
   ['a reset waits for a cut-off member whose group has expired', 501326, [4, 9, 10, 14]],
   ['a consumer without a group skips nothing after two resets', 801130, [3, 6, 7, 8]],
+  ['a paused member is busy beside a lone consumer with its client id', 970011, [3, 4, 6, 10, 12, 14]],
+  ['a reset waits for a cut-off member whose group has only a vanished one', 980739, [4, 14, 15, 16]],
+  ['a clear waits for a member that was cut off and evicted', 980805, [2, 4, 7, 9, 11, 12]],
 ];
 
 for (const [name, seed, numbers] of FOUND) {

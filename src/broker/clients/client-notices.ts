@@ -2,7 +2,8 @@
 import type { Membership } from './activity.js';
 
 /** Requests that only describe or administer something do not use it. */
-export type UseKind = 'topic' | 'group' | 'transactionalId';
+/** `membership` names a group too, but only one in which the client has spoken as a member. */
+export type UseKind = 'topic' | 'group' | 'membership' | 'transactionalId';
 
 export type UseNotice = { readonly connection: string } & (
   | { readonly kind: 'connected'; readonly broker: number; readonly clientId: string }

@@ -175,7 +175,7 @@ export class ConnectionState {
   #noteUses(api: string, { topicData, topics, groupId, transactionalId }: Naming): void {
     const { broker, notify } = this.#recorder;
     if (this.uses === null) {
-      this.uses = { topic: new Set(), group: new Set(), transactionalId: new Set() };
+      this.uses = { topic: new Set(), group: new Set(), membership: new Set(), transactionalId: new Set() };
       notify({
         kind: 'connected',
         connection: this.origin.id,
@@ -298,6 +298,7 @@ export class ConnectionState {
     const at = this.#recorder.broker.shell.unixMs();
     const known = { groupId, memberId: givenId || memberId, clientId: header.clientId ?? '', state, at };
     setNewest(this.memberships, groupId, known, MAX_GROUPS);
+    this.#use('membership', groupId);
   }
 
   #addError(error: Omit<ClientError, 'at' | 'broker' | 'count'>): void {

@@ -23,7 +23,7 @@ interface Dormant {
   hasOutlived: 'nothing' | 'clear' | 'reset';
 }
 
-const KINDS: readonly UseKind[] = ['topic', 'group', 'transactionalId'];
+const KINDS: readonly UseKind[] = ['topic', 'group', 'membership', 'transactionalId'];
 const MAX_DORMANT_CLIENTS = 1_000;
 const MAX_DISCONNECTED_MEMBERS = 1_000;
 
@@ -88,16 +88,16 @@ export class ClientUses {
     return this.#dormant.get(clientId)?.uses ?? noUses();
   }
 
-  /** The groups to which a client has lost its connection since the last reset. */
+  /** The groups to which a member has lost its connection since the last reset. */
   cutOffGroups(): string[] {
     return [...this.#dormant.values()].flatMap(({ uses, hasOutlived }) =>
-      hasOutlived === 'reset' ? [] : [...uses.group],
+      hasOutlived === 'reset' ? [] : [...uses.membership],
     );
   }
 
-  /** Whether a client has lost its connection to this group, and has not come back. */
+  /** Whether a member has lost its connection to this group, and has not come back. */
   isGroupCutOff(groupId: string): boolean {
-    return [...this.#dormant.values()].some(({ uses }) => uses.group.has(groupId));
+    return [...this.#dormant.values()].some(({ uses }) => uses.membership.has(groupId));
   }
 
   /** Call this at the start of each clear. A client that was cut off has one test to come back. */
@@ -106,7 +106,8 @@ export class ClientUses {
       const isAbsent = !this.#counts.has(clientId);
       if ((isAbsent && dormant.wasAbsent) || dormant.hasOutlived === 'reset') this.#dormant.delete(clientId);
       // A member comes back without having work, so the connection with this id belongs to another client.
-      if (dormant.hasOutlived === 'clear') dormant.uses.group.clear();
+      if (dormant.hasOutlived === 'clear')
+        for (const names of [dormant.uses.group, dormant.uses.membership]) names.clear();
       dormant.wasAbsent = isAbsent;
       dormant.hasOutlived = 'clear';
     }
@@ -137,7 +138,7 @@ export class ClientUses {
 }
 
 function noUses(): Uses {
-  return { topic: new Set(), group: new Set(), transactionalId: new Set() };
+  return { topic: new Set(), group: new Set(), membership: new Set(), transactionalId: new Set() };
 }
 
 function addUses(into: Uses, added: Uses): void {

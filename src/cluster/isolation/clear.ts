@@ -12,7 +12,7 @@ import { findStrayGroups } from '../waits/unread.js';
 import { deleteMessages } from './clear-messages.js';
 import { inParts, late, markTopics, shapeOf, within, type Clearing } from './clearing.js';
 import { planPlacement } from './placement.js';
-import { findReadingGroups, waitForRejoin } from './rejoin.js';
+import { findCutOffGroups, findReadingGroups, RECONNECT_MS, waitForRejoin } from './rejoin.js';
 import { createMemberSweep } from './vanished-members.js';
 
 /** Members find a coordinator that has moved at their next heartbeat, and some clients pause before they join again. */
@@ -136,7 +136,8 @@ async function awaitMembers(
     await sweep(consumers);
     if (consumers.facts.groups.some((group) => consumers.goneFrom(group).length > 0)) return false;
     unsettled = [...consumers.findUnsettled().keys(), ...findStrayGroups(consumers, since, isShaken)];
-    const isSettled = unsettled.every((groupId) => stuckGroups.has(groupId));
+    const isCutOff = clearing.clock.unixMs() - since < RECONNECT_MS && findCutOffGroups(clearing, consumers).length > 0;
+    const isSettled = !isCutOff && unsettled.every((groupId) => stuckGroups.has(groupId));
     hasWaited ||= !isSettled;
     return isSettled;
   });

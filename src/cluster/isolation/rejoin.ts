@@ -16,7 +16,7 @@ import { createMemberSweep } from './vanished-members.js';
 /** Without a quorum the groups cannot be read, and the reset must bring that back. */
 const LOOK_MS = 500;
 /** A member that was cut off has this long to connect again. It may have ended while its broker was down. */
-const RECONNECT_MS = 5_000;
+export const RECONNECT_MS = 5_000;
 
 export async function resetAndRejoin(
   cluster: WatchedCluster,
@@ -41,15 +41,7 @@ export async function findReadingGroups(
     const consumers = await lookAtConsumers(cluster);
     const { unixMs } = consumers.facts;
     const groups = consumers.facts.groups.filter(isWanted ?? (() => true));
-    // A member that was removed while it was cut off shows in no group and on no connection.
-    const known = new Set(consumers.facts.groups.map(({ groupId }) => groupId));
-    const cutOff =
-      isWanted === undefined
-        ? cluster.brokers
-            .clientUses()
-            .cutOffGroups()
-            .filter((id) => !known.has(id))
-        : [];
+    const cutOff = isWanted === undefined ? findCutOffGroups(cluster, consumers) : [];
     const unsettled = consumers.findUnsettled();
     // A consumer whose topics were deleted has no positions, and soon no partitions.
     const asksInVain = (clientId: string): boolean =>
@@ -70,6 +62,16 @@ export async function findReadingGroups(
     return true;
   });
   return reading;
+}
+
+/** A member that was removed while it was cut off shows in no group and on no connection. */
+export function findCutOffGroups({ brokers }: WatchedCluster, consumers: Consumers): string[] {
+  const attended = consumers.facts.groups.filter((group) => consumers.presentIn(group).length > 0);
+  const ids = new Set(attended.map(({ groupId }) => groupId));
+  return brokers
+    .clientUses()
+    .cutOffGroups()
+    .filter((id) => !ids.has(id));
 }
 
 /** Waits for their positions. It creates no topic, and waits for no client that disconnects or does not react. */

@@ -67,9 +67,14 @@ export class Readers {
     return this.#fetchers.get(keyOf(reader)) ?? [];
   }
 
+  /** With the same client id and partition. */
+  membersLike(reader: Reader): readonly MemberReader[] {
+    return this.#namesakes.get(keyOf(reader)) ?? [];
+  }
+
   /** The value that the member's own fetch is proven to reach. -1: it may have none. */
   provenFor(member: MemberReader, valueOf: (fetcher: Fetcher) => number): number {
-    const namesakes = this.#namesakes.get(keyOf(member))?.length ?? 0;
+    const namesakes = this.membersLike(member).length;
     const highestFirst = this.fetchersLike(member)
       .map(valueOf)
       .sort((one, other) => other - one);

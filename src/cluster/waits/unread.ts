@@ -3,6 +3,7 @@
  * commit. Pure.
  */
 import type { NamedPartition } from '../../broker/log/partition-state.js';
+import { groupBy } from '../../collections/group-by.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { readPartitionsOf, subscriptionOf } from '../../metadata/groups/readers.js';
 import { partitionId } from '../../metadata/model.js';
@@ -12,7 +13,7 @@ import type { GroupOffsets } from './uncommitted.js';
 
 /** A consumer without a group that has not asked for a partition for this long counts as no longer reading it. */
 const LONE_READER_MS = 5_000;
-/** With the client id of a member, it may be that member, which has just given the partition up. */
+/** With the client id of a member that lacks the partition, it may be that member, which has just given it up. */
 const NAMESAKE_MS = 500;
 
 export interface PartitionRange extends NamedPartition {
@@ -89,12 +90,19 @@ function findUnassigned({ ranges }: ReadFacts, group: GroupDescription): string[
 }
 
 function findUnreadWithoutGroup(facts: ReadFacts, readers: Readers): string[] {
-  const { activity, unixMs } = facts.consumers.facts;
-  const ofMembers = new Set(
-    activity.connections.flatMap(({ memberships }) => memberships.map((each) => each.clientId)),
+  const { activity, groups, unixMs } = facts.consumers.facts;
+  const shared = new Set(groups.filter(({ type }) => type === 'share').map(({ groupId }) => groupId));
+  const memberships = activity.connections.flatMap((each) => each.memberships);
+  const byClient = groupBy(
+    memberships.filter(({ groupId }) => !shared.has(groupId)),
+    ({ clientId }) => clientId,
   );
-  const isReading = ({ clientId, at }: Fetcher): boolean =>
-    unixMs - at < (ofMembers.has(clientId) ? NAMESAKE_MS : LONE_READER_MS);
+  const mayHaveGivenUp = (fetcher: Fetcher): boolean => {
+    const owners = new Set(readers.membersLike(fetcher).map(({ memberId }) => memberId));
+    return byClient.get(fetcher.clientId)?.some(({ memberId }) => !owners.has(memberId)) ?? false;
+  };
+  const isReading = (fetcher: Fetcher): boolean =>
+    unixMs - fetcher.at < NAMESAKE_MS || (unixMs - fetcher.at < LONE_READER_MS && !mayHaveGivenUp(fetcher));
   // A position at a former leader counts only until the consumer has found the new one.
   const hasMovedOn = (fetcher: Fetcher): boolean =>
     !fetcher.isServed && readers.fetchersLike(fetcher).some((other) => other.isServed && isReading(other));
