@@ -10,8 +10,8 @@ import { judgeReal } from './reports.js';
 const test = suite('pairs of tests with real clients');
 
 test('the second test gets the results that it gets alone', async () => {
-  // No seed here kills a broker under kafkajs's group, or resets around it. It then may join a second time.
-  assert.is((await judgeReal(49, 2)).join('\n'), '');
+  // The first resets three brokers around kafkajs's group, whose fetchers may then each join.
+  assert.is((await judgeReal(21, 2)).join('\n'), '');
 });
 
 test.run();

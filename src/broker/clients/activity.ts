@@ -43,9 +43,9 @@ export interface Membership {
   readonly clientId: string;
   /**
    * `misplaced`: it was accepted, but the coordinator has moved since. `disconnected`: the client has closed the
-   * connection, without having been sent elsewhere.
+   * connection, without having been sent elsewhere. `abandoned`: it has joined on it as another member.
    */
-  readonly state: 'joining' | 'accepted' | 'refused' | 'misplaced' | 'disconnected';
+  readonly state: 'joining' | 'accepted' | 'refused' | 'misplaced' | 'disconnected' | 'abandoned';
   readonly at: number;
 }
 

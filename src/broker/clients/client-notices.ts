@@ -8,10 +8,11 @@ export type UseKind = 'topic' | 'group' | 'membership' | 'transactionalId';
 export type UseNotice = { readonly connection: string } & (
   | { readonly kind: 'connected'; readonly broker: number; readonly clientId: string }
   | { readonly kind: 'used'; readonly what: UseKind; readonly name: string }
+  | { readonly kind: 'groupsReset' }
   | { readonly kind: 'closed'; readonly by: 'client' | 'idleClient' | 'broker' }
 );
 
-/** A member has closed its connection, and stays in its group. */
+/** A member has closed its connection or lost it to another member, and stays in its group. */
 export interface Disconnection {
   readonly kind: 'disconnection';
   readonly membership: Membership;

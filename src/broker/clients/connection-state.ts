@@ -100,8 +100,10 @@ export class ConnectionState {
   readonly partitions: PartitionRecords;
   /** What it has used with success since the last reset or clear. */
   readonly names = { writes: new Set<string>(), reads: new Set<string>(), groups: new Set<string>() };
-  /** What it has asked for in its whole life. Null: the host does not know the connection yet. */
+  /** What it has ever asked for, but groups only since a reset. Null: the host does not know the connection yet. */
   uses: Readonly<Record<UseKind, Set<string>>> | null = null;
+  /** By group: the id in its last JoinGroup, until it learns of that member's end. Other requests may name old ids. */
+  readonly #joinedAs = new Map<string, string>();
   readonly #recorder: Recorder;
 
   constructor(recorder: Recorder, origin: Origin) {
@@ -170,6 +172,14 @@ export class ConnectionState {
     this.errors = null;
     this.missedTopics.clear();
     this.partitions.reset();
+  }
+
+  /** A reset has deleted its groups. Their generations begin again, and the host must learn which it still uses. */
+  forgetGroups(): void {
+    this.lastSync = null;
+    if (this.uses === null || this.uses.group.size === 0) return;
+    this.uses.group.clear();
+    this.#recorder.notify({ kind: 'groupsReset', connection: this.origin.id });
   }
 
   #noteUses(api: string, { topicData, topics, groupId, transactionalId }: Naming): void {
@@ -287,18 +297,38 @@ export class ConnectionState {
     if (name === 'LeaveGroup' || memberEpoch < 0) this.memberships.delete(groupId);
     else if (name === 'JoinGroup') this.#noteMembership(request, 'joining', givenId);
     else this.#noteMembership(request, isGood(response) ? 'accepted' : 'refused', givenId);
+    this.#noteEnd(request, errorCode);
     if (name !== 'SyncGroup' || this.origin.isClosed) return;
     const { memberId, generationId: generation } = request.message as RequestOf<typeof syncGroup>;
     this.lastSync = { memberId, generation, at };
   }
 
-  #noteMembership({ header, message }: ReceivedRequest, state: Membership['state'], givenId: string | null): void {
+  /** A client abandons nothing if it knows that its member has ended. */
+  #noteEnd({ api, message }: ReceivedRequest, errorCode: number): void {
+    const { groupId, memberId } = message as { groupId: string; memberId?: string };
+    const isRemoved = errorCode === ErrorCode.UNKNOWN_MEMBER_ID && memberId === this.#joinedAs.get(groupId);
+    if (isRemoved || api.name === 'LeaveGroup') this.#joinedAs.delete(groupId);
+  }
+
+  #noteMembership({ api, header, message }: ReceivedRequest, state: Membership['state'], givenId: string | null): void {
     if (this.isRefused) return;
     const { groupId, memberId } = message as { groupId: string; memberId: string };
     const at = this.#recorder.broker.shell.unixMs();
     const known = { groupId, memberId: givenId || memberId, clientId: header.clientId ?? '', state, at };
     setNewest(this.memberships, groupId, known, MAX_GROUPS);
     this.#use('membership', groupId);
+    if (api.name === 'JoinGroup') this.#noteJoin(known);
+  }
+
+  /**
+   * A JoinGroup holds up its connection until all members have joined. So an earlier member of this connection cannot
+   * follow, and its client has given it up. In kafkajs, the fetcher of each broker joins by itself after an error.
+   */
+  #noteJoin(joining: Membership): void {
+    const memberId = this.#joinedAs.get(joining.groupId) ?? '';
+    setNewest(this.#joinedAs, joining.groupId, joining.memberId, MAX_GROUPS);
+    if (memberId === '' || memberId === joining.memberId) return;
+    this.#recorder.notify({ kind: 'disconnection', membership: { ...joining, memberId, state: 'abandoned' } });
   }
 
   #addError(error: Omit<ClientError, 'at' | 'broker' | 'count'>): void {

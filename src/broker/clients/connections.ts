@@ -96,9 +96,8 @@ export class Connections implements ConnectionObserver {
     for (const part of [...this.#open, this.#recorder.starts]) part.reset();
   }
 
-  /** The generations of groups begin again after a reset. */
-  forgetSyncs(): void {
-    for (const state of this.#open) state.lastSync = null;
+  forgetGroups(): void {
+    for (const state of this.#open) state.forgetGroups();
   }
 
   // ------------------------------------------------------------ views

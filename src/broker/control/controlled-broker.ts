@@ -117,7 +117,7 @@ export class ControlledBroker implements BrokerQuestions {
     await this.#shell.nextTurn();
     this.broker.formerTopics.isResetting = false;
     this.broker.fetchSessions.reset();
-    this.connections.forgetSyncs();
+    this.connections.forgetGroups();
     this.#resetCounters();
   }
 

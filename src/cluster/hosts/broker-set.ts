@@ -313,6 +313,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
         return;
       case 'connected':
       case 'used':
+      case 'groupsReset':
       case 'closed':
       case 'disconnection':
         this.uses.learn(notice);

@@ -12,6 +12,8 @@ interface OpenConnection {
   readonly broker: number;
   readonly clientId: string;
   readonly uses: Uses;
+  /** Those that it has not used since a reset. kafkajs may leave the connection to a coordinator open for ever. */
+  formerGroups: Set<string>;
 }
 
 /** The uses of connections that have ended although their client goes on: a broker has cut them, or they were idle. */
@@ -49,15 +51,17 @@ export class ClientUses {
     }
     if (notice.kind === 'connected') {
       const { broker, clientId } = notice;
-      this.#open.set(notice.connection, { broker, clientId, uses: noUses() });
+      this.#open.set(notice.connection, { broker, clientId, uses: noUses(), formerGroups: new Set() });
       this.#counts.set(clientId, (this.#counts.get(clientId) ?? 0) + 1);
       return;
     }
     const connection = this.#open.get(notice.connection);
     if (connection === undefined) return;
     if (notice.kind === 'closed') this.#close(notice.connection, connection, notice.by);
+    else if (notice.kind === 'groupsReset') connection.formerGroups = new Set(connection.uses.group);
     else {
       connection.uses[notice.what].add(notice.name);
+      if (notice.what === 'group') connection.formerGroups.delete(notice.name);
       this.#dormant.get(connection.clientId)?.uses[notice.what].delete(notice.name);
       if (notice.what === 'transactionalId') this.#transactionalIds.delete(notice.name);
     }
@@ -102,6 +106,7 @@ export class ClientUses {
 
   /** Call this at the start of each clear. A client that was cut off has one test to come back. */
   forgetAbsent(): void {
+    for (const { uses, formerGroups } of this.#open.values()) for (const id of formerGroups) uses.group.delete(id);
     for (const [clientId, dormant] of this.#dormant) {
       const isAbsent = !this.#counts.has(clientId);
       if ((isAbsent && dormant.wasAbsent) || dormant.hasOutlived === 'reset') this.#dormant.delete(clientId);

@@ -7,8 +7,9 @@ import type { WatchedCluster } from '../waits/idle.js';
 const SILENCE_MS = 6_000;
 
 /**
- * Call the result with each look of one wait. It removes a member at once if its client has closed the connection. If
- * no broker saw that, and another client has its id, only silence shows that it is gone.
+ * Call the result with each look of one wait. It removes a member at once if its client has closed the connection, or
+ * has joined on it as another member. If no broker saw that, and another client has its id, only silence shows that it
+ * is gone.
  */
 export function createMemberSweep({ store, clock }: WatchedCluster): (consumers: Consumers) => Promise<void> {
   let silentSince = new Map<string, number>();

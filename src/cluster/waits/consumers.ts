@@ -14,7 +14,7 @@ export interface ConsumerFacts {
   /** Those with members. */
   readonly groups: readonly GroupDescription[];
   readonly activity: Activity;
-  /** The members whose client has closed its connection without leaving. */
+  /** The members whose client has closed its connection, or has abandoned them, without leaving. */
   readonly disconnected: readonly Membership[];
   readonly hasClient: (clientId: string) => boolean;
 }
@@ -58,7 +58,7 @@ export class Consumers {
   #isGone({ groupId }: GroupDescription, member: GroupMemberDescription): boolean {
     const state = this.#latest.get(keyOf(groupId, member.memberId))?.state;
     // A static member of the consumer protocol that has left keeps its place.
-    if (state === 'disconnected' || (member.consumer?.memberEpoch ?? 0) < 0) return true;
+    if (state === 'disconnected' || state === 'abandoned' || (member.consumer?.memberEpoch ?? 0) < 0) return true;
     return state === undefined && !this.facts.hasClient(clientOf(member).id);
   }
 
@@ -88,7 +88,9 @@ export class Consumers {
     const accepted = new Set(members.map(([, { groupId, clientId }]) => keyOf(groupId, clientId)));
     const found = new Map<string, string>();
     for (const [key, { groupId, clientId, state, at }] of this.#latest) {
-      const isExpected = state !== 'disconnected' && unixMs - at < (state === 'refused' ? REACTION_MS : RETURN_MS);
+      // The requests of an abandoned member are refused, and its client then gives up the next id too.
+      const reacts = state === 'refused' || state === 'abandoned';
+      const isExpected = state !== 'disconnected' && unixMs - at < (reacts ? REACTION_MS : RETURN_MS);
       // It has gone on at the new coordinator, under another member id.
       const hasMovedOn = state === 'misplaced' && accepted.has(keyOf(groupId, clientId));
       if (isExpected && !hasMovedOn && !known.has(key))

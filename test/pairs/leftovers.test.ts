@@ -1,0 +1,79 @@
+/** What kafkajs leaves behind now and then, request by request in the simulator. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { drawPlan } from './plan.js';
+import { onSimulatedStage } from './simulated/stage.js';
+import { BEAT_MS, type Stage } from './stage.js';
+import { ClassicMember } from './wire/members.js';
+import { Peer } from './wire/peer.js';
+import { commitAsStranger } from './wire/readers.js';
+
+const test = suite('what a client leaves behind');
+
+/** Shorter than the silence after which any member is removed. */
+const REJOIN = { rejoinTimeoutMs: 5_000 };
+
+/** Lets this member of the group `copier` speak, or a new one. All have the same connection. */
+type Join = (member?: ClassicMember) => Promise<unknown>;
+
+function withClient(name: string, body: (stage: Stage, join: Join, first: ClassicMember) => Promise<void>) {
+  test(name, () =>
+    onSimulatedStage({ ...drawPlan(1), brokers: 3, replicas: 1 }, async (stage) => {
+      const peer = new Peer(stage.network, 'service');
+      const create = () => new ClassicMember(peer, 'copier', 'missing');
+      const join: Join = (member = create()) =>
+        peer.withCoordinator('copier', 0, (broker) => member.beat(broker, null));
+      const first = create();
+      await peer.retrying(() => join(first));
+      await body(stage, join, first).finally(() => peer.close());
+    }),
+  );
+}
+
+async function groupsOf({ cluster }: Stage) {
+  return (await cluster.consumerGroups()).map(({ groupId, members }) => `${groupId} ${members}`);
+}
+
+withClient('a reset removes a member whose connection has joined again as another', async (stage, join) => {
+  const resetting = stage.cluster.reset(REJOIN);
+  await stage.network.sleep(4 * BEAT_MS);
+  assert.equal(await groupsOf(stage), []);
+  let hasJoined = false;
+  const joining = Promise.allSettled([join(), join(), join()]).then(async () => {
+    // Those that were refused try again after a pause.
+    await stage.network.sleep(2 * BEAT_MS);
+    await join();
+    hasJoined = true;
+  });
+  await resetting;
+  assert.equal([await groupsOf(stage), hasJoined], [['copier 1'], true]);
+  await joining;
+});
+
+withClient('a reset ends at once if the client knew that its member was removed', async (stage, join, first) => {
+  const resetting = stage.cluster.reset(REJOIN);
+  await stage.network.sleep(4 * BEAT_MS);
+  await join(first).catch(() => join());
+  const joinedAt = stage.network.unixMs();
+  await resetting;
+  assert.ok(stage.network.unixMs() - joinedAt < BEAT_MS);
+});
+
+withClient('a connection that is silent since a reset keeps no group', async (stage) => {
+  await stage.cluster.reset(REJOIN);
+  await stage.cluster.store().createTopic('input', { partitions: 1, replicationFactor: 1 });
+  await commitAsStranger(stage.network, 'copier');
+  assert.equal(await groupsOf(stage), ['copier 0']);
+  await stage.cluster.clear({ idleTimeoutMs: 1_000 });
+  assert.equal(await groupsOf(stage), []);
+});
+
+withClient('a connection that has used its group since a reset keeps it', async (stage, join) => {
+  await stage.cluster.reset(REJOIN);
+  await join();
+  await stage.cluster.evictMember('copier');
+  await stage.cluster.clear({ idleTimeoutMs: 1_000 });
+  assert.equal(await groupsOf(stage), ['copier 0']);
+});
+
+test.run();
