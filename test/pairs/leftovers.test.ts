@@ -1,6 +1,7 @@
 /** What kafkajs leaves behind now and then, request by request in the simulator. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { Consumers } from '../../src/cluster/waits/consumers.js';
 import { drawPlan } from './plan.js';
 import { onSimulatedStage } from './simulated/stage.js';
 import { BEAT_MS, type Stage } from './stage.js';
@@ -57,6 +58,18 @@ withClient('a reset ends at once if the client knew that its member was removed'
   const joinedAt = stage.network.unixMs();
   await resetting;
   assert.ok(stage.network.unixMs() - joinedAt < BEAT_MS);
+});
+
+test('a group is unsettled if a look has the news of an abandoned member, and not yet that of the next', () => {
+  const members = [{ memberId: 'old', client: { id: 'service', host: '/127.0.0.1' } }];
+  const consumers = new Consumers({
+    unixMs: 1,
+    groups: [{ groupId: 'copier', state: 'Stable', members } as never],
+    activity: { connections: [], completeSince: 0, lateStarts: [], written: [] },
+    disconnected: [{ groupId: 'copier', memberId: 'old', clientId: 'service', state: 'abandoned', at: 0 }],
+    hasClient: () => true,
+  });
+  assert.equal([...consumers.findUnsettled().keys()], ['copier']);
 });
 
 withClient('a connection that is silent since a reset keeps no group', async (stage) => {

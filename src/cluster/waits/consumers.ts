@@ -93,7 +93,7 @@ export class Consumers {
       const isExpected = state !== 'disconnected' && unixMs - at < (reacts ? REACTION_MS : RETURN_MS);
       // It has gone on at the new coordinator, under another member id.
       const hasMovedOn = state === 'misplaced' && accepted.has(keyOf(groupId, clientId));
-      if (isExpected && !hasMovedOn && !known.has(key))
+      if (isExpected && !hasMovedOn && (state === 'abandoned' || !known.has(key)))
         found.set(groupId, `client ${clientId} is about to join group ${groupId}`);
     }
     return found;
