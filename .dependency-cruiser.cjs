@@ -53,6 +53,7 @@ const parts = {
       'cluster/faults/faults-in-force',
       'cluster/broker-health',
       'cluster/isolation/baseline',
+      'cluster/own-registry',
       'index',
       'registry/files',
       'registry/contexts',
@@ -79,7 +80,7 @@ const parts = {
     ],
   },
   'launchers/generator': { may: ['service/api'], types: ['cli/launch'] },
-  'launchers/node': { may: ['cli', 'index', 'cluster/helpers'], types: ['cluster/cluster'] },
+  'launchers/node': { may: ['cli', 'index', 'cluster/helpers'], types: ['cluster/cluster', 'service'] },
   build: {},
 };
 

@@ -5,6 +5,7 @@
 import fs from 'node:fs';
 import { basename, relative, resolve, sep } from 'node:path';
 
+const THREADS = ['dist/src/runtime/thread.js', 'dist/src/cli/launch/request-thread.js'];
 const ACTORS = ['raft-node', 'metadata-store', 'transport-link', 'etcd-log', 'broker', 'schema-registry'];
 /** The packages that become part of the bundles, each with its file. Those that end in `.js` are CommonJS. */
 const INCLUDED = {
@@ -47,7 +48,7 @@ export async function bundleThreads() {
   const folder = 'dist/threads';
   fs.rmSync(folder, { recursive: true, force: true });
   const modules = new Map();
-  for (const entry of ['dist/src/runtime/thread.js', ...ACTORS.map((actor) => `dist/actors/${actor}.js`)]) {
+  for (const entry of [...THREADS, ...ACTORS.map((actor) => `dist/actors/${actor}.js`)]) {
     const bundled = await bundle(entry, { dir: folder, inlineDynamicImports: true }, [...modules.values()]);
     for (const module of bundled.modules) modules.set(module.id, module);
   }

@@ -42,6 +42,7 @@ import type { TopicDefaults } from './helpers/effective-settings.js';
 import type { ReachedCluster } from './helpers/helper-client.js';
 import { dismiss, enlist } from './hosts/membership.js';
 import type { ClusterMetrics } from './metrics/metrics.js';
+import { ownRegistries } from './own-registry.js';
 import { MAX_NODES } from './options/options.js';
 import { reachOwnCluster } from './helpers/own-cluster.js';
 import { registryOptions, type SchemaRegistryOptions } from './options/registry-options.js';
@@ -78,6 +79,7 @@ export class RunningCluster implements Cluster {
 
   constructor(host: ClusterHost) {
     this.#host = host;
+    ownRegistries.set(this, host.registry);
     this.#proposer = createProposer(host.router);
     this.#reached = {
       ...reachOwnCluster(host, () => (this.#helperStore ??= this.store()).groups),

@@ -9,6 +9,7 @@ import type { MessagePort } from 'node:worker_threads';
 import { Piscina } from 'piscina';
 import { findCodeCacheFolder } from './code-cache-folder.js';
 import type { ActorEnd, ActorTask, ThreadEnd, ThreadOutcome, ThreadTask } from './task.js';
+import { withoutDebugger } from './thread-flags.js';
 
 interface Thread {
   /** Settles once the thread has released everything. Never rejects. */
@@ -30,6 +31,7 @@ const codeCacheFolder = findCodeCacheFolder();
  * `ports`: all ports of the task, which move to the thread. `online`: called once the thread runs and loads its code.
  */
 export function startThread(task: ActorTask, ports: readonly MessagePort[], online: () => void): Thread {
+  const debuggerOptions = withoutDebugger(process.execArgv, process.env);
   const pool = new Piscina({
     atomics: 'disabled',
     minThreads: 0,
@@ -37,6 +39,7 @@ export function startThread(task: ActorTask, ports: readonly MessagePort[], onli
     maxQueue: 0,
     idleTimeout: Number.POSITIVE_INFINITY,
     recordTiming: false,
+    ...debuggerOptions,
     // A store reaches the default soon, and would lose a fifth of its throughput with less.
     ...(task.kind !== 'metadata-store' && { resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB } }),
   });

@@ -1,47 +1,25 @@
 /** Reads a request: its body as a JSON object of limited size, and the numbers and words in its path and query. */
-import type { IncomingMessage } from 'node:http';
+import type { ReadOptions } from '../index.js';
 import { parseMessages } from '../text/exact-json.js';
 import { invalid, Refusal } from './error-response.js';
 import type { ServiceLimits } from './limits.js';
-import type { Context } from './web.js';
+import type { Context } from './route-table.js';
 
-/** Judges by the headers, since the length of a chunked body is unknown. */
-export function hasBody({ headers }: IncomingMessage): boolean {
-  return headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0;
-}
-
-function hasMessages({ req }: Context): boolean {
-  return /^\/v1\/topics\/[^/]+\/(messages|trace)$/.test(req.path);
+function hasMessages(path: string): boolean {
+  return /^\/v1\/topics\/[^/]+\/(messages|trace)$/.test(path);
 }
 
 /** Throws `TooLarge`. Messages get more room, since those of Kafka's default size must fit in Base64 too. */
-export function checkLength(context: Context, limits: ServiceLimits, bytes: number): void {
-  const most = hasMessages(context) ? limits.messagesBodyBytes : limits.bodyBytes;
+export function checkLength(path: string, limits: ServiceLimits, bytes: number): void {
+  const most = hasMessages(path) ? limits.messagesBodyBytes : limits.bodyBytes;
   if (bytes > most) throw new Refusal('TooLarge', `a body has at most ${most} bytes`);
 }
 
-/**
- * A request without a body gives an empty object. The cluster checks the types of the members. The numbers
- * in the values of messages keep their digits.
- */
-export async function readBody(context: Context, limits: ServiceLimits): Promise<Readonly<Record<string, unknown>>> {
-  if (!hasBody(context.env.incoming)) return {};
-  const body = parse(await readBytes(context, limits), hasMessages(context));
+/** The cluster checks the types of the members. The numbers in the values of messages keep their digits. */
+export function parseBody(path: string, bytes: Buffer): Readonly<Record<string, unknown>> {
+  const body = parse(bytes, hasMessages(path));
   if (typeof body === 'object' && body !== null && !Array.isArray(body)) return body as Record<string, unknown>;
   throw invalid('the body must be a JSON object');
-}
-
-async function readBytes(context: Context, limits: ServiceLimits): Promise<Buffer> {
-  const { incoming } = context.env;
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  // Keeps the socket open, since the refusal is sent on it.
-  for await (const chunk of incoming.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    checkLength(context, limits, bytes);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
 }
 
 function parse(bytes: Buffer, keepsDigits: boolean): unknown {
@@ -59,9 +37,15 @@ export function waitOf(context: Context): { timeoutMs?: number } {
   return text === undefined ? {} : { timeoutMs: readWhole(text, 'Conclave-Timeout-Ms') };
 }
 
+/** For a read that may do without a leader. The cluster checks the word. */
+export function readOf(context: Context): ReadOptions {
+  const consistency = context.req.query('consistency') as ReadOptions['consistency'];
+  return { ...waitOf(context), ...(consistency !== undefined && { consistency }) };
+}
+
 /** For a call that may wait long. It ends when the client goes away. */
 export function longWaitOf(context: Context): { timeoutMs?: number; signal: AbortSignal } {
-  return { ...waitOf(context), signal: context.req.raw.signal };
+  return { ...waitOf(context), signal: context.signal() };
 }
 
 /** `what`: names the value in the error. */

@@ -3,7 +3,7 @@ import type { BrowsedTopic, BrowsePage, ConsumerGroup, GroupListing } from '../i
 import { readFlag, readWhole } from './body.js';
 import { invalid } from './error-response.js';
 import type { Parts } from './parts.js';
-import type { App, Context } from './web.js';
+import type { Context, RouteTable } from './route-table.js';
 
 /** `index`: the page shows the metadata up to this entry of the log. */
 export type ServedPage<Row> = BrowsePage<Row> & { index: number };
@@ -30,7 +30,7 @@ const LOCAL = { consistency: 'local', timeoutMs: 5_000 } as const;
 export const DEFAULT_ROWS = 50;
 export const MAX_ROWS = 200;
 
-export function addBrowseRoutes(app: App, parts: Parts): void {
+export function addBrowseRoutes(app: RouteTable, parts: Parts): void {
   app.get('/v1/browse/:of', async (context) => {
     const of = context.req.param('of');
     const wanted = readWanted(context);

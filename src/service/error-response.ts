@@ -95,6 +95,13 @@ export function invalid(message: string): Refusal {
   return new Refusal('InvalidArgument', message);
 }
 
+/** `allowed`: the methods that the path has. */
+export function noRoute(allowed: readonly string[]): Refusal {
+  if (allowed.length === 0) return new Refusal('NotFound', 'this path does not exist');
+  const Allow = allowed.join(', ');
+  return new Refusal('MethodNotAllowed', `this path allows only ${Allow}`, { headers: { Allow } });
+}
+
 /** The body of an error response. */
 export interface ErrorBody {
   error: { code: string; message: string; retryable: boolean; details: Readonly<Record<string, unknown>> };
@@ -109,8 +116,12 @@ export function errorBody(error: unknown): ErrorBody {
   return { error: { code, message, retryable: code === 'Overloaded', details: {} } };
 }
 
+export function errorStatus(error: unknown): ContentfulStatusCode {
+  return error instanceof ClusterError ? statusOf[error.code] : asRefusal(error).status;
+}
+
 export function errorResponse(context: Context, error: unknown): Response {
-  const status = error instanceof ClusterError ? statusOf[error.code] : asRefusal(error).status;
+  const status = errorStatus(error);
   const headers = error instanceof Refusal ? error.headers : {};
   const retry = status === 429 ? { 'Retry-After': '1' } : {};
   return context.json(errorBody(error), status, { ...headers, ...retry });

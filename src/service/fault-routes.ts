@@ -7,9 +7,9 @@ import { invalid } from './error-response.js';
 import { faultsInForce } from './faults-in-force.js';
 import type { Parts } from './parts.js';
 import type { BegunDisturbance } from './served.js';
-import type { App, Context } from './web.js';
+import type { Context, RouteTable } from './route-table.js';
 
-export function addFaultRoutes(app: App, parts: Parts): void {
+export function addFaultRoutes(app: RouteTable, parts: Parts): void {
   const { served } = parts;
   app.get('/v1/faults', async (context) => {
     const [status, metrics] = await Promise.all([served.status(), served.metrics({ metadata: false })]);
@@ -20,7 +20,7 @@ export function addFaultRoutes(app: App, parts: Parts): void {
 }
 
 /** Disturbances that have ended stay as long as there is room, since a test may ask later whether they have fired. */
-function addDisturbanceRoutes(app: App, { served: { cluster, begun }, limits }: Parts): void {
+function addDisturbanceRoutes(app: RouteTable, { served: { cluster, begun }, limits }: Parts): void {
   const { disturbances } = begun;
   let lastId = 0;
   const idOf = (context: Context): number => {
@@ -59,13 +59,13 @@ function addDisturbanceRoutes(app: App, { served: { cluster, begun }, limits }: 
   });
   app.delete('/v1/disturbances', (context) => {
     for (const { requests } of disturbances.values()) requests.end();
-    return context.body(null, 204);
+    return context.noContent();
   });
   app.delete('/v1/disturbances/:id', (context) => {
     // It may be one that a drill has begun through the library.
     const inForce = cluster?.disturbances().find(({ id }) => String(id) === context.req.param('id'));
     (inForce ?? disturbances.get(idOf(context))?.requests)?.end();
-    return context.body(null, 204);
+    return context.noContent();
   });
 }
 
@@ -74,7 +74,7 @@ function shown({ fault, requests: { id, left } }: BegunDisturbance): object {
   return { id, ...fault, left: isAll && left > 0 ? 'all' : left };
 }
 
-function addStateRoutes(app: App, { served: { cluster } }: Parts): void {
+function addStateRoutes(app: RouteTable, { served: { cluster } }: Parts): void {
   app.post('/v1/coordinators', async (context) => {
     const { broker, ...target } = context.var.body;
     const moved = withBrokers(cluster).moveCoordinator(target as { group: string }, broker as number | undefined);
@@ -90,10 +90,10 @@ function addStateRoutes(app: App, { served: { cluster } }: Parts): void {
   });
   app.post('/v1/groups/:id/rebalance', async (context) => {
     await withBrokers(cluster).rebalanceGroup(context.req.param('id'), longWaitOf(context));
-    return context.body(null, 204);
+    return context.noContent();
   });
   app.post('/v1/transactions/:id/expire', async (context) => {
     await withBrokers(cluster).expireTransaction(context.req.param('id'));
-    return context.body(null, 204);
+    return context.noContent();
   });
 }

@@ -5,10 +5,12 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { isIP } from 'node:net';
 import { performance } from '../time/real-time.js';
-import { PAGE_PATHS } from './routes.js';
-import { checkLength, hasBody } from './body.js';
+import { PAGE_PATHS } from './page-routes.js';
+import { checkLength } from './body.js';
+import { hasBody } from './http-body.js';
 import { Refusal } from './error-response.js';
 import type { Parts, ServiceOptions } from './parts.js';
+import { bracketed } from './bracketed.js';
 import { createRateLimit } from './rate-limit.js';
 import type { App, Context } from './web.js';
 
@@ -28,7 +30,7 @@ export function addGuards(app: App, { options, limits }: Parts): void {
     originGuard,
     ...(options.token === null ? [] : [tokenGuard(options.token)]),
     ...(options.readOnly ? [readOnlyGuard] : []),
-    (context) => checkLength(context, limits, Number(context.env.incoming.headers['content-length'] ?? 0)),
+    (context) => checkLength(context.req.path, limits, Number(context.env.incoming.headers['content-length'] ?? 0)),
     typeGuard,
   ];
   app.use(async (context, next) => {
@@ -60,11 +62,6 @@ function hostGuard({ host: listenHost, token }: ServiceOptions): Guard {
     if (token === null ? isContainer && isProbe : isContainer || isProbe) return;
     throw new Refusal('Forbidden', 'the Host header does not name this service');
   };
-}
-
-/** In the form that URLs use. */
-export function bracketed(host: string): string {
-  return isIP(host) === 6 ? `[${host}]` : host;
 }
 
 /** Browsers name the origin of a request. Other clients send no such header. */

@@ -4,10 +4,10 @@ import { invalid } from './error-response.js';
 import { faultsBesideHealth } from '../cluster/faults/faults-in-force.js';
 import type { Parts } from './parts.js';
 import { isEtcd, type ServedStatus } from './served.js';
-import type { App } from './web.js';
+import type { RouteTable } from './route-table.js';
 
 /** The two probes respond with plain text, and need no token. */
-export function addHealthRoutes(app: App, { served }: Parts): void {
+export function addHealthRoutes(app: RouteTable, { served }: Parts): void {
   app.get('/livez', (context) => context.text('ok'));
   app.get('/readyz', async (context) => {
     const reason = whyNotReady(await served.status());

@@ -1,15 +1,15 @@
 /** The routes of the test helpers, besides those for messages. Each is a call of the library with the same options. */
 import type { BrokerLinkHandle } from '../index.js';
-import { longWaitOf, readWhole, waitOf } from './body.js';
+import { longWaitOf, readOf, readWhole, waitOf } from './body.js';
 import { linksOf } from '../cluster/faults/faults-in-force.js';
 import { ownCluster, withBrokers } from './brokers.js';
 import { invalid } from './error-response.js';
 import { addFaultRoutes } from './fault-routes.js';
 import { addIsolationRoutes } from './isolation-routes.js';
 import type { Parts } from './parts.js';
-import type { App, Context } from './web.js';
+import type { Context, RouteTable } from './route-table.js';
 
-export function addHelperRoutes(app: App, parts: Parts): void {
+export function addHelperRoutes(app: RouteTable, parts: Parts): void {
   addIsolationRoutes(app, parts);
   addClusterRoutes(app, parts);
   addWaitRoutes(app, parts);
@@ -18,20 +18,20 @@ export function addHelperRoutes(app: App, parts: Parts): void {
   addBrokerLinkRoutes(app, parts);
 }
 
-function addClusterRoutes(app: App, { served: { cluster } }: Parts): void {
+function addClusterRoutes(app: RouteTable, { served: { cluster } }: Parts): void {
   app.post('/v1/topics/:name/empty', async (context) => {
     await withBrokers(cluster)
       .topic(context.req.param('name'))
       .empty({ ...context.var.body, ...waitOf(context) });
-    return context.body(null, 204);
+    return context.noContent();
   });
   app.post('/v1/age', async (context) => {
     await ownCluster(cluster).age(context.var.body['ms'] as number, waitOf(context));
-    return context.body(null, 204);
+    return context.noContent();
   });
   app.post('/v1/topics/:name/compact', async (context) => {
     await withBrokers(cluster).topic(context.req.param('name')).compact(waitOf(context));
-    return context.body(null, 204);
+    return context.noContent();
   });
   app.post('/v1/message-counts', async (context) =>
     context.json({ counts: await withBrokers(cluster).countMessages(context.var.body['topics'] as string[]) }),
@@ -44,7 +44,7 @@ function addClusterRoutes(app: App, { served: { cluster } }: Parts): void {
     return context.json(await ownCluster(cluster).broker(id).settings());
   });
   app.get('/v1/groups/:id/rebalances', async (context) =>
-    context.json(await ownCluster(cluster).rebalances(context.req.param('id'), waitOf(context))),
+    context.json(await ownCluster(cluster).rebalances(context.req.param('id'), readOf(context))),
   );
   app.post('/v1/brokers/add', async (context) => {
     const { id, address } = await ownCluster(cluster).addBroker(context.var.body);
@@ -52,23 +52,23 @@ function addClusterRoutes(app: App, { served: { cluster } }: Parts): void {
   });
 }
 
-function addWaitRoutes(app: App, { served: { cluster } }: Parts): void {
+function addWaitRoutes(app: RouteTable, { served: { cluster } }: Parts): void {
   app.post('/v1/health/wait', async (context) => {
     await ownCluster(cluster).waitForHealthy({ ...context.var.body, ...longWaitOf(context) });
-    return context.body(null, 204);
+    return context.noContent();
   });
   app.post('/v1/idle/wait', async (context) => {
     await ownCluster(cluster).waitForIdle({ ...context.var.body, ...longWaitOf(context) });
-    return context.body(null, 204);
+    return context.noContent();
   });
   app.post('/v1/groups/:id/wait', async (context) => {
     await withBrokers(cluster).waitForGroup(context.req.param('id'), { ...context.var.body, ...longWaitOf(context) });
-    return context.body(null, 204);
+    return context.noContent();
   });
   app.post('/v1/groups/:id/wait-for-consumers', async (context) => {
     const options = { ...context.var.body, ...longWaitOf(context) };
     await withBrokers(cluster).waitForConsumers(context.req.param('id'), options);
-    return context.body(null, 204);
+    return context.noContent();
   });
   app.post('/v1/groups/:id/reset-offsets', async (context) => {
     const options = { ...context.var.body, ...waitOf(context) };
@@ -77,7 +77,7 @@ function addWaitRoutes(app: App, { served: { cluster } }: Parts): void {
 }
 
 /** The service keeps one record, so its memory is limited. */
-function addRecordRoutes(app: App, { served: { cluster, begun } }: Parts): void {
+function addRecordRoutes(app: RouteTable, { served: { cluster, begun } }: Parts): void {
   const replace = async (record: typeof begun.record): Promise<void> => {
     const former = begun.record;
     begun.record = record;
@@ -85,7 +85,7 @@ function addRecordRoutes(app: App, { served: { cluster, begun } }: Parts): void 
   };
   app.post('/v1/requests', async (context) => {
     await replace(await withBrokers(cluster).recordRequests());
-    return context.body(null, 204);
+    return context.noContent();
   });
   app.get('/v1/requests', async (context) => {
     const advice = 'begin a record with POST /v1/requests, or with: conclave request record';
@@ -97,7 +97,7 @@ function addRecordRoutes(app: App, { served: { cluster, begun } }: Parts): void 
   });
   app.delete('/v1/requests', async (context) => {
     await replace(null);
-    return context.body(null, 204);
+    return context.noContent();
   });
 }
 
@@ -109,7 +109,7 @@ const linkActions: Readonly<Record<string, LinkAction>> = {
   heal: (link) => link.heal(),
 };
 
-function addBrokerLinkRoutes(app: App, { served: { cluster } }: Parts): void {
+function addBrokerLinkRoutes(app: RouteTable, { served: { cluster } }: Parts): void {
   app.get('/v1/broker-links', (context) => context.json(linksOf(ownCluster(cluster)).map((link) => link.status())));
   app.post('/v1/broker-links/heal', async (context) => {
     const links = linksOf(ownCluster(cluster));

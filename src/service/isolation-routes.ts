@@ -7,7 +7,7 @@ import { invalid, Refusal } from './error-response.js';
 import type { AroundReset, Parts } from './parts.js';
 import { optionNames, TestNotes } from './test-notes.js';
 import { testOptionsOf, useTestOptions } from './test-options.js';
-import type { App } from './web.js';
+import type { RouteTable } from './route-table.js';
 
 type Body = Readonly<Record<string, unknown>>;
 
@@ -17,16 +17,17 @@ const IDLE_TIMEOUT_MS = 3_000;
 const REJOIN_TIMEOUT_MS = 15_000;
 const MAX_NAME_LENGTH = 100;
 
-export function addIsolationRoutes(app: App, parts: Parts): void {
+export function addIsolationRoutes(app: RouteTable, parts: Parts): void {
   addEmptyingRoutes(app, parts);
   addBaselineRoutes(app, parts);
+  addMarkRoutes(app, parts);
   app.post('/v1/test-options', (context) => {
     useTestOptions(resettable(parts.served.cluster), context.var.body);
-    return context.body(null, 204);
+    return context.noContent();
   });
 }
 
-function addEmptyingRoutes(app: App, parts: Parts): void {
+function addEmptyingRoutes(app: RouteTable, parts: Parts): void {
   const { cluster } = parts.served;
   const { options } = parts;
   const aroundReset: AroundReset = options.aroundReset ?? ((work) => work());
@@ -38,7 +39,7 @@ function addEmptyingRoutes(app: App, parts: Parts): void {
     });
   app.post('/v1/reset', async (context) => {
     await reset(resettable(cluster), context.var.body);
-    return context.body(null, 204);
+    return context.noContent();
   });
   app.post('/v1/clear', async (context) =>
     context.json(await clear(resettable(cluster), { ...context.var.body, ...longWaitOf(context) })),
@@ -62,7 +63,7 @@ function addEmptyingRoutes(app: App, parts: Parts): void {
 
 /** `prepare` resolves with the notes. */
 function addTestRoutes(
-  app: App,
+  app: RouteTable,
   { served: { cluster, begun }, options: { traceTest } }: Parts,
   prepare: (own: Cluster, body: Body) => Promise<string[]>,
 ): void {
@@ -97,6 +98,16 @@ function addTestRoutes(
   });
 }
 
+function addMarkRoutes(app: RouteTable, { options: { markTest } }: Parts): void {
+  app.post('/v1/tests/marks', async (context) => {
+    const { name, hasEnded = false } = context.var.body;
+    if (typeof name !== 'string' || name === '') throw invalid('name must be the name of the test');
+    if (typeof hasEnded !== 'boolean') throw invalid('hasEnded must be true or false');
+    await markTest?.(name, hasEnded);
+    return context.noContent();
+  });
+}
+
 /** Any file system takes it. The digest keeps apart tests whose names differ only in what is left out. */
 function fileNameOf(test: string): string {
   const words = test.replace(/\W+/g, '-').slice(-MAX_NAME_LENGTH);
@@ -111,10 +122,10 @@ async function clear(cluster: Cluster, options: ClearOptions): Promise<Cleared> 
   return cleared;
 }
 
-function addBaselineRoutes(app: App, { served: { cluster } }: Parts): void {
+function addBaselineRoutes(app: RouteTable, { served: { cluster } }: Parts): void {
   app.post('/v1/baseline', async (context) => {
     await baselinesOf(resettable(cluster)).take();
-    return context.body(null, 204);
+    return context.noContent();
   });
   app.post('/v1/set-ups', async (context) =>
     context.json({ id: await baselinesOf(resettable(cluster)).beginSetUp() }, 201),
@@ -124,12 +135,12 @@ function addBaselineRoutes(app: App, { served: { cluster } }: Parts): void {
     if (typeof isTeardown !== 'boolean') throw invalid('isTeardown must be true or false');
     const id = readWhole(context.req.param('id'), 'the id of a set-up');
     await baselinesOf(resettable(cluster)).endSetUp(id, isTeardown);
-    return context.body(null, 204);
+    return context.noContent();
   });
   app.post('/v1/scopes', (context) => context.json({ id: baselinesOf(resettable(cluster)).open() }, 201));
   app.delete('/v1/scopes/:id', async (context) => {
     await baselinesOf(resettable(cluster)).close(readWhole(context.req.param('id'), 'the id of a scope'));
-    return context.body(null, 204);
+    return context.noContent();
   });
 }
 

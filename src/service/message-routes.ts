@@ -11,14 +11,14 @@ import { linkNext } from './next-link.js';
 import type { Parts } from './parts.js';
 import { serveMessages, withJson } from './served-messages.js';
 import { wholeMessage } from './whole-messages.js';
-import type { App, Context } from './web.js';
+import type { Context, RouteTable } from './route-table.js';
 
 const DEFAULT_COUNT = 50;
 /** Partitions in a header, whose size clients limit. */
 const MAX_NAMED = 500;
 
-export function addMessageRoutes(app: App, { served: { cluster }, limits, longAnswers }: Parts): void {
-  const topicOf = (context: Context): TopicHandle => withBrokers(cluster).topic(context.req.param('name') ?? '');
+export function addMessageRoutes(app: RouteTable, { served: { cluster }, limits }: Parts): void {
+  const topicOf = (context: Context): TopicHandle => withBrokers(cluster).topic(context.req.param('name'));
   app.get('/v1/topics/:name/messages', async (context) => {
     const selection = withCount(readSelection(context), limits);
     const topic = topicOf(context);
@@ -40,7 +40,7 @@ export function addMessageRoutes(app: App, { served: { cluster }, limits, longAn
     const form = (as === 'text' || as === 'json' ? 'bytes' : as) as 'schema';
     const options = { ...selection, ...(key !== undefined && { key: readBase64(key, 'key') }), as: form };
     const messages = await topicOf(context).messages({ ...options, ...longWaitOf(context) });
-    return longAnswers.send(context, () => Promise.resolve(messages.map(wholeMessage)));
+    return context.longJson(() => Promise.resolve(messages.map(wholeMessage)));
   });
   app.post('/v1/topics/:name/messages', async (context) => {
     const { messages, ...options } = context.var.body;

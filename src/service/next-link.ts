@@ -1,5 +1,5 @@
 /** Marks a response whose list is not complete. Released responses are bare lists, so headers carry this. */
-import type { Context } from './web.js';
+import type { Context } from './route-table.js';
 
 /** Clients refuse a response whose headers have more than about 16 KiB. */
 const MAX_LINK_LENGTH = 12_000;

@@ -1,8 +1,6 @@
 /** What every file of routes receives. Types only. */
 import type { Cluster, MetadataStore } from '../index.js';
-import type { EventStreams } from './event-streams.js';
 import type { ServiceLimits } from './limits.js';
-import type { LongAnswers } from './long-answers.js';
 import type { Served, TestTrace } from './served.js';
 
 type Lend = (
@@ -47,8 +45,6 @@ export interface Parts {
   readonly store: MetadataStore;
   readonly options: ServiceOptions;
   readonly limits: ServiceLimits;
-  readonly streams: EventStreams;
-  readonly longAnswers: LongAnswers;
   /** On a clock that never goes back. */
   readonly startedAtMs: number;
 }

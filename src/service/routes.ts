@@ -2,8 +2,6 @@
  * The routes of the HTTP service, one function for each noun, in the order of the manual. Guards, errors and the server
  * itself are in other files.
  */
-import { readFile } from 'node:fs/promises';
-import { RESPONSE_ALREADY_SENT } from '@hono/node-server/utils/response';
 import {
   ClusterError,
   decodeMembers,
@@ -26,25 +24,24 @@ import {
   type Wait,
 } from '../index.js';
 import { performance } from '../time/real-time.js';
-import { openApiDocument } from './api/openapi.js';
-import { readFlag, readWhole, waitOf } from './body.js';
+import { readFlag, readOf, readWhole, waitOf } from './body.js';
 import { describeBroker } from './brokers.js';
 import { addBrowseRoutes, summaryOf } from './browse-routes.js';
-import { invalid, Refusal } from './error-response.js';
+import { Refusal } from './error-response.js';
 import { faultsInForce } from './faults-in-force.js';
 import { addHealthRoutes } from './health-routes.js';
-import { topics, type Topic } from './event-streams.js';
 import { addHelperRoutes } from './helper-routes.js';
 import type { ServiceLimits } from './limits.js';
-import { addLoanRoutes } from './loan-routes.js';
+import { addPageRoutes } from './page-routes.js';
 import { addMessageRoutes } from './message-routes.js';
 import { addSchemaRoutes } from './schema-routes.js';
 import { withSettings, type ServedSetting, type ServedTopic } from './served-topics.js';
 import type { Parts } from './parts.js';
 import { linkNext } from './next-link.js';
-import type { App, Context } from './web.js';
+import { RouteTable, type Context, type Route } from './route-table.js';
 
-export function addRoutes(app: App, parts: Parts): void {
+export function routesOf(parts: Parts): readonly Route[] {
+  const app = new RouteTable();
   addHealthRoutes(app, parts);
   addMetricsRoutes(app, parts);
   addStatusRoutes(app, parts);
@@ -52,15 +49,14 @@ export function addRoutes(app: App, parts: Parts): void {
   addMessageRoutes(app, parts);
   addSchemaRoutes(app, parts);
   addHelperRoutes(app, parts);
-  addLoanRoutes(app, parts);
   addPartitionRoutes(app, parts);
   addBrokerRoutes(app, parts);
   addRunningBrokerRoutes(app, parts);
   addBrowseRoutes(app, parts);
   addGroupRoutes(app, parts);
   addMemberRoutes(app, parts);
-  addEventRoutes(app, parts);
   addPageRoutes(app);
+  return app.routes;
 }
 
 // ------------------------------------------------------------ health and metrics
@@ -68,14 +64,14 @@ export function addRoutes(app: App, parts: Parts): void {
 const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 
 /** The endpoint for Prometheus. */
-function addMetricsRoutes(app: App, { served }: Parts): void {
+function addMetricsRoutes(app: RouteTable, { served }: Parts): void {
   app.get('/metrics', async (context) =>
-    context.body(prometheusText(await served.metrics()), 200, { 'Content-Type': METRICS_TYPE }),
+    context.text(prometheusText(await served.metrics()), 200, { 'Content-Type': METRICS_TYPE }),
   );
 }
 
 /** The cluster as a whole: its status and all metadata. */
-function addStatusRoutes(app: App, { served, store, options, longAnswers, startedAtMs }: Parts): void {
+function addStatusRoutes(app: RouteTable, { served, store, options, startedAtMs }: Parts): void {
   app.get('/v1/status', async (context) => {
     const { version, readOnly } = options;
     const upMs = Math.round(performance.now() - startedAtMs);
@@ -90,8 +86,11 @@ function addStatusRoutes(app: App, { served, store, options, longAnswers, starte
     const answer = { version, upMs, readOnly, status, brokers, groups: groups.map(summaryOf) };
     return context.json(faults.length === 0 ? answer : { ...answer, faults });
   });
-  app.get('/v1/openapi.json', (context) => context.json(openApiDocument(options.version)));
-  app.get('/v1/metadata', (context) => longAnswers.send(context, () => store.metadata(waitOf(context))));
+  app.get('/v1/openapi.json', async (context) => {
+    const { openApiDocument } = await import('./api/openapi.js');
+    return context.json(openApiDocument(options.version));
+  });
+  app.get('/v1/metadata', (context) => context.longJson(() => store.metadata(waitOf(context))));
   app.get('/v1/balance', async (context) => {
     const { value } = await store.query({ type: 'balance' }, waitOf(context));
     return context.json(value as object);
@@ -100,11 +99,11 @@ function addStatusRoutes(app: App, { served, store, options, longAnswers, starte
 
 // ------------------------------------------------------------ topics
 
-function addTopicRoutes(app: App, { served: { cluster }, store, longAnswers }: Parts): void {
+function addTopicRoutes(app: RouteTable, { served: { cluster }, store }: Parts): void {
   const serve = (topic: TopicInfo): ServedTopic => withSettings(topic, cluster?.topicDefaults);
   app.get('/v1/topic-defaults', (context) => context.json(cluster?.topicDefaults ?? { settings: {} }));
   app.get('/v1/topics', (context) =>
-    longAnswers.send(context, async () => (await store.listTopics(waitOf(context))).map(serve)),
+    context.longJson(async () => (await store.listTopics(waitOf(context))).map(serve)),
   );
   app.post('/v1/topics', async (context) => {
     const { name, ...given } = context.var.body;
@@ -115,7 +114,7 @@ function addTopicRoutes(app: App, { served: { cluster }, store, longAnswers }: P
   app.get('/v1/topics/:name', (context) => {
     const name = context.req.param('name');
     const wait = waitOf(context);
-    return longAnswers.send(context, async () => {
+    return context.longJson(async () => {
       const [topic, partitions] = await Promise.all([store.getTopic(name, wait), store.listPartitions(name, wait)]);
       if (topic === undefined) throw topicNotFound(name);
       return { topic: serve(topic), partitions };
@@ -123,7 +122,7 @@ function addTopicRoutes(app: App, { served: { cluster }, store, longAnswers }: P
   });
   app.delete('/v1/topics/:name', async (context) => {
     await store.deleteTopic(context.req.param('name'), waitOf(context));
-    return context.body(null, 204);
+    return context.noContent();
   });
   app.get('/v1/topics/:name/configs', async (context) => {
     const name = context.req.param('name');
@@ -157,17 +156,17 @@ function topicNotFound(name: string): ClusterError {
 type Reassignments = Parameters<MetadataStore['alterReassignments']>[0];
 type Election = Parameters<MetadataStore['electLeaders']>;
 
-function addPartitionRoutes(app: App, { store, longAnswers }: Parts): void {
+function addPartitionRoutes(app: RouteTable, { store }: Parts): void {
   app.get('/v1/partitions', (context) => {
     const topic = context.req.query('topic');
     const wait = waitOf(context);
-    return longAnswers.send(context, () => (topic === undefined ? listAll(store, wait) : listOf(store, topic, wait)));
+    return context.longJson(() => (topic === undefined ? listAll(store, wait) : listOf(store, topic, wait)));
   });
   app.post('/v1/partitions', async (context) => {
     const { partitions } = context.var.body;
     return context.json(await store.createPartitions(partitions as readonly NewPartition[], waitOf(context)), 201);
   });
-  app.get('/v1/reassignments', (context) => longAnswers.send(context, () => store.listReassignments(waitOf(context))));
+  app.get('/v1/reassignments', (context) => context.longJson(() => store.listReassignments(waitOf(context))));
   app.post('/v1/reassignments', async (context) => {
     const { changes } = context.var.body;
     return context.json(await store.alterReassignments(changes as Reassignments, waitOf(context)));
@@ -198,7 +197,7 @@ async function listAll(store: MetadataStore, wait: Wait): Promise<PartitionInfo[
 
 const BROKER_ID = 'the id of a broker';
 
-function addBrokerRoutes(app: App, { served: { cluster }, store }: Parts): void {
+function addBrokerRoutes(app: RouteTable, { served: { cluster }, store }: Parts): void {
   app.get('/v1/brokers', async (context) => {
     const brokers = await store.listBrokers(waitOf(context));
     return context.json(await Promise.all(brokers.map((broker) => describeBroker(cluster, broker))));
@@ -217,7 +216,7 @@ function addBrokerRoutes(app: App, { served: { cluster }, store }: Parts): void 
   });
   app.delete('/v1/brokers/:id', async (context) => {
     await store.unregisterBroker(readWhole(context.req.param('id'), BROKER_ID), waitOf(context));
-    return context.body(null, 204);
+    return context.noContent();
   });
   app.post('/v1/brokers/:id/drain', async (context) => {
     const id = readWhole(context.req.param('id'), BROKER_ID);
@@ -236,8 +235,8 @@ async function knownBroker(store: MetadataStore, id: number): Promise<BrokerInfo
 /** In the description of a group. All of them have a path of their own. */
 const SHOWN_REBALANCES = 5;
 
-function addGroupRoutes(app: App, { served, store: { groups } }: Parts): void {
-  app.get('/v1/groups', async (context) => context.json((await served.consumerGroups(waitOf(context))).map(summaryOf)));
+function addGroupRoutes(app: RouteTable, { served, store: { groups } }: Parts): void {
+  app.get('/v1/groups', async (context) => context.json((await served.consumerGroups(readOf(context))).map(summaryOf)));
   app.get('/v1/groups/:id', async (context) => {
     const id = context.req.param('id');
     const wait = waitOf(context);
@@ -261,7 +260,7 @@ function addGroupRoutes(app: App, { served, store: { groups } }: Parts): void {
   });
   app.delete('/v1/groups/:id', async (context) => {
     await groups.delete(context.req.param('id'), waitOf(context));
-    return context.body(null, 204);
+    return context.noContent();
   });
 }
 
@@ -270,7 +269,7 @@ function addGroupRoutes(app: App, { served, store: { groups } }: Parts): void {
 const MEMBER_PATHS = ['/v1/log', '/v1/nodes', '/v1/nodes/*', '/v1/links', '/v1/links/*', '/v1/partition', '/v1/heal'];
 
 /** Nodes and links. With etcd there are none, and each of these paths says so. */
-function addMemberRoutes(app: App, { served: { cluster }, limits }: Parts): void {
+function addMemberRoutes(app: RouteTable, { served: { cluster }, limits }: Parts): void {
   if (cluster !== null) {
     addNodeRoutes(app, cluster, limits);
     addLinkRoutes(app, cluster);
@@ -294,32 +293,34 @@ const memberActions = {
   restart: (member, options) => member.restart(options),
 } satisfies Readonly<Record<string, (member: Member, body: Readonly<Record<string, unknown>>) => Promise<unknown>>>;
 
-function addNodeRoutes(app: App, cluster: Cluster, limits: ServiceLimits): void {
-  const patience = { timeoutMs: limits.membershipMs };
+function addNodeRoutes(app: RouteTable, cluster: Cluster, limits: ServiceLimits): void {
+  const patience = (context: Context): Wait => ({ timeoutMs: limits.membershipMs, ...waitOf(context) });
   app.get('/v1/nodes', async (context) => context.json((await cluster.status()).nodes));
   app.post('/v1/nodes', async (context) => {
-    const node = await cluster.addNode(patience);
+    const node = await cluster.addNode(patience(context));
     return context.json(await node.status(), 201);
   });
   app.delete('/v1/nodes/:id', async (context) => {
-    await cluster.removeNode(readWhole(context.req.param('id'), 'the id of a node'), patience);
-    return context.body(null, 204);
+    await cluster.removeNode(readWhole(context.req.param('id'), 'the id of a node'), patience(context));
+    return context.noContent();
   });
   app.get('/v1/log', async (context) => context.json(await lastEntries(cluster, limits, context)));
   app.get('/v1/nodes/:id/dump', async (context) => {
     const state = readFlag(context, 'state') ?? true;
     return context.json(await nodeOf(cluster, context).dump({ state }));
   });
-  app.post('/v1/nodes/:id/snapshot', async (context) => context.json(await nodeOf(cluster, context).takeSnapshot()));
+  app.post('/v1/nodes/:id/snapshot', async (context) =>
+    context.json(await nodeOf(cluster, context).takeSnapshot(waitOf(context))),
+  );
   app.post('/v1/nodes/:id/transfer', async (context) => {
     const node = nodeOf(cluster, context);
-    await cluster.transferLeadership(node.id);
+    await cluster.transferLeadership(node.id, waitOf(context));
     return context.json(await node.status());
   });
   for (const [name, action] of Object.entries(memberActions)) {
     app.post(`/v1/nodes/:id/${name}`, async (context) => {
       const node = nodeOf(cluster, context);
-      await action(node, context.var.body);
+      await action(node, { ...context.var.body, ...waitOf(context) });
       return context.json(await node.status());
     });
   }
@@ -355,12 +356,12 @@ function noneFrom(error: unknown): null {
 }
 
 /** Actions on running brokers. Other brokers are only records, so there is nothing to kill. */
-function addRunningBrokerRoutes(app: App, { served: { cluster }, store }: Parts): void {
+function addRunningBrokerRoutes(app: RouteTable, { served: { cluster }, store }: Parts): void {
   for (const [name, action] of Object.entries(memberActions)) {
     app.post(`/v1/brokers/:id/${name}`, async (context) => {
       const id = readWhole(context.req.param('id'), BROKER_ID);
       if (cluster === null) throw new ClusterError('BrokerNotFound', 'brokers do not run with the engine etcd');
-      await action(cluster.broker(id), context.var.body);
+      await action(cluster.broker(id), { ...context.var.body, ...waitOf(context) });
       return context.json(await describeBroker(cluster, await knownBroker(store, id)));
     });
   }
@@ -379,7 +380,7 @@ const linkActions: Readonly<Record<string, LinkAction>> = {
   heal: (link) => link.heal(),
 };
 
-function addLinkRoutes(app: App, cluster: Cluster): void {
+function addLinkRoutes(app: RouteTable, cluster: Cluster): void {
   app.get('/v1/links', async (context) => context.json((await cluster.status()).links));
   for (const [name, action] of Object.entries(linkActions)) {
     app.post(`/v1/links/:a/:b/${name}`, async (context) => {
@@ -407,75 +408,4 @@ function linkOf(cluster: Cluster, context: Context): LinkHandle {
 
 function direction(from: unknown): { from?: number } {
   return from === undefined ? {} : { from: from as number };
-}
-
-// ------------------------------------------------------------ events
-
-/** The event stream, with the requested topics and starting point. */
-function addEventRoutes(app: App, { streams }: Parts): void {
-  app.get('/v1/events', (context) => {
-    if (context.req.method === 'HEAD') return context.body(null);
-    streams.open(context.env.outgoing, { fromIndex: readFromIndex(context), topics: readTopics(context) });
-    return RESPONSE_ALREADY_SENT;
-  });
-}
-
-/** A client that reconnects uses its original URL, so its last received event counts instead. */
-function readFromIndex(context: Context): number | null {
-  const last = context.env.incoming.headers['last-event-id'];
-  if (typeof last === 'string' && last !== '') return readWhole(last, 'Last-Event-ID');
-  const from = context.req.query('fromIndex');
-  return from === undefined ? null : readWhole(from, 'fromIndex');
-}
-
-function readTopics(context: Context): ReadonlySet<Topic> {
-  const text = context.req.query('include');
-  if (text === undefined) return new Set(topics.filter((topic) => topic !== 'picture'));
-  const known: ReadonlySet<string> = new Set(topics);
-  const names = text.split(',');
-  if (!names.every((name) => known.has(name))) throw invalid(`include must be some of ${topics.join(',')}`);
-  return new Set(names as Topic[]);
-}
-
-// ------------------------------------------------------------ the live page
-
-/** Relative to dist/src/service. */
-const PAGE_FOLDER = new URL('../../page/', import.meta.url);
-
-const pageFiles: Readonly<Record<string, { readonly file: string; readonly type: string }>> = {
-  '/': { file: 'index.html', type: 'text/html; charset=utf-8' },
-  '/page.js': { file: 'page.js', type: 'text/javascript; charset=utf-8' },
-  '/page.css': { file: 'page.css', type: 'text/css; charset=utf-8' },
-  '/icon.svg': { file: 'icon.svg', type: 'image/svg+xml' },
-};
-
-export const PAGE_PATHS = Object.keys(pageFiles);
-
-/**
- * The page may load only its own scripts, styles, images and addresses. No site may frame it, and its forms cannot be
- * submitted elsewhere.
- */
-const pageHeaders = {
-  'Content-Security-Policy':
-    "default-src 'self'; object-src 'none'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
-  'Referrer-Policy': 'no-referrer',
-  'Cross-Origin-Opener-Policy': 'same-origin',
-  'Cross-Origin-Resource-Policy': 'same-origin',
-};
-
-/** Serves the live page: the files that the build made from `src/page`. They load nothing from other servers. */
-function addPageRoutes(app: App): void {
-  for (const [path, { file, type }] of Object.entries(pageFiles)) {
-    app.get(path, async (context) =>
-      context.body(await readPageFile(file), 200, { ...pageHeaders, 'Content-Type': type }),
-    );
-  }
-}
-
-async function readPageFile(file: string): Promise<string> {
-  try {
-    return await readFile(new URL(file, PAGE_FOLDER), 'utf8');
-  } catch {
-    throw new Refusal('NotFound', 'the live page is not built: npm run build');
-  }
 }

@@ -11,7 +11,7 @@ import { MAX_ROWS, DEFAULT_ROWS } from './browse-routes.js';
 import { invalid, Refusal } from './error-response.js';
 import type { Parts } from './parts.js';
 import { registryOf } from './registry-requests.js';
-import type { App, Context } from './web.js';
+import type { Context, RouteTable } from './route-table.js';
 
 export interface SchemaVersion {
   readonly subject: string;
@@ -53,13 +53,13 @@ export interface CheckedSchema {
   readonly hasVersions: boolean;
 }
 
-export function addSchemaRoutes(app: App, { served: { cluster } }: Parts): void {
+export function addSchemaRoutes(app: RouteTable, { served: { cluster } }: Parts): void {
   const send = registryOf(cluster);
   addReading(app, send);
   addChanging(app, send);
 }
 
-function addReading(app: App, send: SendToRegistry): void {
+function addReading(app: RouteTable, send: SendToRegistry): void {
   const ask = async <Answer>(path: string): Promise<Answer> => answerOf(await send('GET', path)) as Answer;
   app.get('/v1/schemas', async (context) => {
     const { find = '', topic, offset = '0', limit = String(DEFAULT_ROWS) } = context.req.query();
@@ -92,7 +92,7 @@ function addReading(app: App, send: SendToRegistry): void {
   });
 }
 
-function addChanging(app: App, send: SendToRegistry): void {
+function addChanging(app: RouteTable, send: SendToRegistry): void {
   const versionsOf = async (subject: string): Promise<number[]> => {
     const { status, body } = await send('GET', `${subjectPath(subject)}/versions`);
     return status < 400 ? (body as number[]) : [];

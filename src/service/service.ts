@@ -1,28 +1,24 @@
 /**
- * The HTTP service of a running cluster or of a store in etcd: starts and stops it, and puts the guards before the
- * routes. `routes.ts` contains the routes.
+ * The service of a running cluster or of a store in etcd: starts and stops it. It listens at once, but a test that only
+ * makes direct calls never loads the code for HTTP. `routes.ts` contains the routes.
  */
 import { createServer, type Server } from 'node:http';
-import { getRequestListener, RequestError } from '@hono/node-server';
-import { Hono } from 'hono';
-import { methodNotAllowed } from 'hono/method-not-allowed';
 import type { Cluster, ConnectedStore } from '../index.js';
 import { listen, type Listening } from '../platform/listen.js';
 import { clearTimeout, performance, setTimeout } from '../time/real-time.js';
-import { errorBody, errorResponse, invalid, Refusal } from './error-response.js';
-import { EventStreams } from './event-streams.js';
-import { addGuards, bracketed } from './guards.js';
+import { bracketed } from './bracketed.js';
+import { directCalls, type SendToService } from './direct-calls.js';
+import { errorBody } from './error-response.js';
+import type { HttpApp } from './http-app.js';
 import { serviceLimits, type ServiceLimits } from './limits.js';
-import { LongAnswers } from './long-answers.js';
-import { addParameters } from './parameters.js';
-import { PictureMaker } from './picture-maker.js';
 import type { Parts, ServiceOptions } from './parts.js';
-import { addRoutes } from './routes.js';
+import { routesOf } from './routes.js';
 import { servedOf } from './served.js';
-import type { App } from './web.js';
 
 export interface Service {
   readonly url: string;
+  /** Calls a route from this process. It passes no guard. */
+  readonly send: SendToService;
   /** Ends every event stream and all other work. The served cluster continues. */
   close(): Promise<void>;
 }
@@ -34,57 +30,26 @@ export async function startService(
   limits: ServiceLimits = serviceLimits,
 ): Promise<Service> {
   const served = servedOf(given);
-  const { store } = served;
-  const startedAtMs = performance.now();
-  const pictures = new PictureMaker({ served, options, limits, startedAtMs });
-  const streams = new EventStreams({ served, limits, pictures });
-  const longAnswers = new LongAnswers(limits);
-  const app = createApp({ served, store, options, limits, streams, longAnswers, startedAtMs });
-  const server = createHttpServer(app, options.version, limits);
+  const parts: Parts = { served, store: served.store, options, limits, startedAtMs: performance.now() };
+  const routes = routesOf(parts);
+  let loading: Promise<HttpApp> | undefined;
+  const load = (): Promise<HttpApp> =>
+    (loading ??= import('./http-app.js').then(({ createHttpApp }) => createHttpApp(parts, routes)));
+  const server = createHttpServer(load, parts);
   const listening = await listen(server, options);
   if (options.isUnrefed === true) listening.unref();
   let closed: Promise<void> | undefined;
   return {
     url: `http://${bracketed(options.host)}:${listening.port}`,
+    send: directCalls(routes, limits, () => closed !== undefined),
     close() {
-      closed ??= closeAll(server, listening, streams, limits).then(() => served.close());
+      closed ??= closeAll(server, listening, loading, limits).then(() => served.close());
       return closed;
     },
   };
 }
 
-function createApp(parts: Parts): App {
-  const app: App = new Hono();
-  app.onError((error, context) => errorResponse(context, error));
-  app.notFound((context) => errorResponse(context, new Refusal('NotFound', 'this path does not exist')));
-  addGuards(app, parts);
-  app.use(
-    methodNotAllowed({
-      app,
-      onMethodNotAllowed: (context, methods) => {
-        const Allow = methods.join(', ');
-        return errorResponse(
-          context,
-          new Refusal('MethodNotAllowed', `this path allows only ${Allow}`, { headers: { Allow } }),
-        );
-      },
-    }),
-  );
-  addParameters(app, parts.limits);
-  addRoutes(app, parts);
-  return app;
-}
-
-function createHttpServer(app: App, version: string, limits: ServiceLimits): Server {
-  const answer = getRequestListener((request, bindings) => app.fetch(request, bindings), {
-    // The service must not replace global types of the whole process.
-    overrideGlobalObjects: false,
-    errorHandler: (error) => {
-      const isMalformed = error instanceof RequestError;
-      const reported = isMalformed ? invalid('the request is malformed') : error;
-      return Response.json(errorBody(reported), { status: isMalformed ? 400 : 500 });
-    },
-  });
+function createHttpServer(load: () => Promise<HttpApp>, { options, limits }: Parts): Server {
   const timeouts = {
     headersTimeout: limits.headersMs,
     requestTimeout: limits.requestMs,
@@ -92,10 +57,14 @@ function createHttpServer(app: App, version: string, limits: ServiceLimits): Ser
     connectionsCheckingInterval: limits.headersMs / 10,
   };
   const server = createServer(timeouts, (incoming, outgoing) => {
-    outgoing.setHeader('Conclave-Version', version);
+    outgoing.setHeader('Conclave-Version', options.version);
     outgoing.setHeader('Cache-Control', 'no-store');
     outgoing.setHeader('X-Content-Type-Options', 'nosniff');
-    void answer(incoming, outgoing);
+    void load().then(
+      ({ answer }) => (outgoing.destroyed ? undefined : answer(incoming, outgoing)),
+      (error: unknown) =>
+        outgoing.writeHead(500, { 'Content-Type': 'application/json' }).end(JSON.stringify(errorBody(error))),
+    );
   });
   server.maxConnections = limits.connections;
   return server;
@@ -104,11 +73,11 @@ function createHttpServer(app: App, version: string, limits: ServiceLimits): Ser
 async function closeAll(
   server: Server,
   listening: Listening,
-  streams: EventStreams,
+  loading: Promise<HttpApp> | undefined,
   { closeMs }: ServiceLimits,
 ): Promise<void> {
   const gone = listening.close();
-  await streams.close();
+  await (await loading?.catch(() => undefined))?.streams.close();
   const patience = setTimeout(() => server.closeAllConnections(), closeMs);
   await gone;
   clearTimeout(patience);

@@ -6,12 +6,20 @@
 import { performance as nodePerformance } from 'node:perf_hooks';
 import timers from 'node:timers';
 
-export const setTimeout = real(timers, 'setTimeout');
-export const clearTimeout = real(timers, 'clearTimeout');
-export const setImmediate = real(timers, 'setImmediate');
-export const clearImmediate = real(timers, 'clearImmediate');
+type Work = (...given: unknown[]) => void;
+type TimeoutClass = new (work: Work, ms: number, given: unknown[], repeats: false, isRefed: true) => NodeJS.Timeout;
+
+let Timeout: TimeoutClass | undefined;
+
+export const setTimeout = realTimer('setTimeout', startTimeout);
+export const clearTimeout = realTimer('clearTimeout', endTimeout);
+export const setImmediate = realTimer('setImmediate', (work: Work, ...given: unknown[]) =>
+  startTimeout(work, 0, ...given),
+);
+export const clearImmediate = realTimer('clearImmediate', endTimeout);
 export const nextTick = real(process, 'nextTick').bind(process);
-export const Date = { now: real(globalThis, 'Date').now };
+/** The fake of `node:test` shares the prototype of the original. */
+export const Date = { now: (real(globalThis, 'Date').prototype.constructor as DateConstructor).now };
 export const performance = { now: nodePerformance.now.bind(nodePerformance), timeOrigin: nodePerformance.timeOrigin };
 
 /**
@@ -21,4 +29,25 @@ export const performance = { now: nodePerformance.now.bind(nodePerformance), tim
 function real<Holder, Name extends keyof Holder & string>(holder: Holder, name: Name): Holder[Name] {
   const { clock } = holder[name] as { readonly clock?: Readonly<Record<string, unknown>> };
   return (clock?.[`_${name}`] ?? holder[name]) as Holder[Name];
+}
+
+/** The fakes of `node:test` are bound private methods, and hide what they replace. */
+function realTimer<Name extends keyof typeof timers>(name: Name, substitute: unknown): (typeof timers)[Name] {
+  const timer = real(timers, name);
+  return (timer as { name: string }).name.startsWith('bound #') ? (substitute as typeof timer) : timer;
+}
+
+/** A socket makes its timer without `setTimeout`, and so reveals the class of real timers. */
+function startTimeout(work: Work, ms = 0, ...given: unknown[]): NodeJS.Timeout {
+  if (Timeout === undefined) {
+    const socket = new (process.getBuiltinModule('node:net').Socket)().setTimeout(1);
+    const key = Object.getOwnPropertySymbols(socket).find(({ description }) => description === 'timeout');
+    Timeout = (Reflect.get(socket, key ?? '') as object).constructor as TimeoutClass;
+    socket.destroy();
+  }
+  return new Timeout(work, Math.max(1, ms), given, false, true).refresh();
+}
+
+function endTimeout(timeout: NodeJS.Timeout | null | undefined): void {
+  timeout?.close();
 }

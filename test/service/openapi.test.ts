@@ -3,7 +3,6 @@
  * @long It starts a cluster, and calls its routes.
  */
 import { Validator, type Schema } from '@cfworker/json-schema';
-import { Hono } from 'hono';
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -11,10 +10,11 @@ import { must } from '../../src/errors/assert.js';
 import { startCluster, type Cluster } from '../../src/index.js';
 import { OPERATIONS } from '../../src/service/api/operations.js';
 import type { Parts } from '../../src/service/parts.js';
-import { addRoutes, PAGE_PATHS } from '../../src/service/routes.js';
+import { createHttpApp } from '../../src/service/http-app.js';
+import { PAGE_PATHS } from '../../src/service/page-routes.js';
+import { routesOf } from '../../src/service/routes.js';
 import { startService, type Service } from '../../src/service/service.js';
 import { serviceLimits } from '../../src/service/limits.js';
-import type { App } from '../../src/service/web.js';
 import { ask } from '../support/service.js';
 
 interface Described {
@@ -43,10 +43,16 @@ test.after(async () => {
 });
 
 test('it lists exactly the routes that are served, each under an id of its own', () => {
-  const app: App = new Hono();
-  const parts: unknown = { served: { cluster, begun: {} }, store: {}, options: {}, limits: serviceLimits };
-  addRoutes(app, parts as Parts);
-  const served = app.routes.map(({ method, path }) => `${method.toLowerCase()} ${path}`);
+  const parts: unknown = {
+    served: { cluster, begun: {} },
+    store: {},
+    options: { host: 'localhost', token: null },
+    limits: serviceLimits,
+  };
+  const { app } = createHttpApp(parts as Parts, routesOf(parts as Parts));
+  const served = app.routes
+    .filter(({ method }) => method !== 'ALL')
+    .map(({ method, path }) => `${method.toLowerCase()} ${path}`);
   const listed = Object.entries(document.paths).flatMap(([path, verbs]) =>
     Object.keys(verbs).map((verb) => `${verb} ${path.replace(/\{(\w+)\}/g, ':$1')}`),
   );

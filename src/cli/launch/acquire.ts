@@ -1,15 +1,12 @@
 /** Gets a launcher its cluster: one in this process, or a loan of the one that `run` or `drill` gives. */
 
-import { once } from 'node:events';
-import type { IncomingMessage } from 'node:http';
-import { createInterface } from 'node:readline';
-import { text } from 'node:stream/consumers';
 import type { Cluster } from '../../index.js';
 import type { ErrorBody } from '../../service/error-response.js';
-import { causeOf } from '../../errors/system-errors.js';
+import { messageOf } from '../../errors/errors.js';
+import type { SendToService, ServiceAnswer } from '../../service/direct-calls.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
 import type { Terminal } from '../output/terminal.js';
-import { directRequest } from './direct-request.js';
+import { explainRefusal } from './older-command.js';
 import { GIVEN_VARIABLE, LAUNCH_DEFAULTS, type LaunchRequest } from './launch-command.js';
 import type { Launched } from './cluster-pool.js';
 
@@ -19,6 +16,8 @@ export interface Acquired {
   readonly cluster: Cluster | null;
   /** Resolves if the pool goes away. */
   readonly lost: Promise<unknown>;
+  /** Rejects if there is no answer. */
+  readonly send: SendToService;
   release(): Promise<void>;
 }
 
@@ -51,54 +50,48 @@ async function startOwn({ cluster: options, wanted }: LaunchRequest, terminal: T
     launched: launchedOf(served, { cluster: options, variables: [] }, false),
     cluster: served.cluster,
     lost: new Promise(() => undefined),
+    send: served.send,
     release: served.stop,
   };
 }
 
-/** The loan lasts as long as its response. `fetch` would give up on that after five minutes. */
+/** The loan lasts as long as its response. */
 async function borrow(url: string, request: LaunchRequest, terminal: Terminal, borrower: string): Promise<Acquired> {
   if (request.ownFlags.length > 0) {
     throw usageError(
       `conclave run or drill has started the cluster: give ${request.ownFlags.join(', ')} to that command instead`,
     );
   }
-  const response = await askForLoan(url, request, borrower, terminal.interrupt);
-  if (response.statusCode !== 200) throw usageError((JSON.parse(await text(response)) as ErrorBody).error.message);
-  const lost = new Promise<null>((resolve) => response.on('close', () => resolve(null)));
-  const lines = createInterface(response).on('error', () => undefined);
-  const line = await Promise.race([new Promise<string>((resolve) => lines.once('line', resolve)), lost]);
-  if (line === null) throw new CommandError(`the cluster in ${GIVEN_VARIABLE} has ended`, ExitCode.failure);
-  const { socket } = response;
-  socket.unref();
-  return {
-    launched: JSON.parse(line) as Launched,
-    cluster: null,
-    lost,
-    async release() {
-      socket.ref().destroy();
-      await lost;
-    },
-  };
+  const { Requester } = await import('./requester.js');
+  const requester = new Requester();
+  try {
+    const headers = headersWith(request.cluster.token, { 'conclave-borrower': borrower });
+    const loan = { method: 'POST', path: '/v1/loans', headers, body: JSON.stringify(request.wanted) };
+    const answer = await requester.send(url, loan, terminal.interrupt).catch((error: unknown) => {
+      const problem = `the cluster in ${GIVEN_VARIABLE} cannot be reached: ${messageOf(error)}`;
+      throw new CommandError(`${problem}; only conclave run and drill should set that variable`, ExitCode.failure);
+    });
+    if (answer.status !== 200) throw usageError(refusalOf(answer));
+    const launched = JSON.parse(answer.text) as Launched;
+    return {
+      launched,
+      cluster: null,
+      lost: answer.closed,
+      send: (sent, signal) =>
+        requester.send(launched.url, { ...sent, headers: headersWith(launched.token, sent.headers) }, signal),
+      release: () => requester.end(),
+    };
+  } catch (error) {
+    await requester.end();
+    throw error;
+  }
 }
 
-async function askForLoan(
-  url: string,
-  { wanted, cluster }: LaunchRequest,
-  borrower: string,
-  signal: AbortSignal,
-): Promise<IncomingMessage> {
-  try {
-    const headers = {
-      'Content-Type': 'application/json',
-      'Conclave-Borrower': borrower,
-      ...(cluster.token !== null && { Authorization: `Bearer ${cluster.token}` }),
-    };
-    const asking = directRequest(`${url}/v1/loans`, { method: 'POST', headers, signal });
-    asking.on('error', () => undefined).end(JSON.stringify(wanted));
-    const [response] = (await once(asking, 'response')) as [IncomingMessage];
-    return response;
-  } catch (error) {
-    const problem = `the cluster in ${GIVEN_VARIABLE} cannot be reached: ${causeOf(error)}`;
-    throw new CommandError(`${problem}; only conclave run and drill should set that variable`, ExitCode.failure);
-  }
+function headersWith(token: string | null, others: Readonly<Record<string, string>>): Record<string, string> {
+  return { 'content-type': 'application/json', ...(token !== null && { authorization: `Bearer ${token}` }), ...others };
+}
+
+function refusalOf({ status, text, isJson }: ServiceAnswer): string {
+  if (!isJson) return `${GIVEN_VARIABLE} names a server that is not Conclave: it responds with the status ${status}`;
+  return explainRefusal('POST /v1/loans', (JSON.parse(text) as ErrorBody).error.message);
 }

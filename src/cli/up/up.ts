@@ -17,6 +17,7 @@ import {
 } from '../../index.js';
 import { printableJson } from '../../text/printable.js';
 import type { Lending } from '../../service/parts.js';
+import type { Service } from '../../service/service.js';
 import { withSettings } from '../../service/served-topics.js';
 import { counted } from '../../text/words.js';
 import { checkFailover, countsOf, elapsedMs, pause, type CheckReport } from './check.js';
@@ -95,6 +96,8 @@ interface Started {
 export interface ServedCluster {
   cluster: Cluster;
   url: string;
+  /** Calls the service without HTTP. */
+  send: Service['send'];
   /** Stops the service and the cluster. */
   stop: () => Promise<void>;
 }
@@ -110,7 +113,7 @@ export async function up(options: UpRequest, onTerminal: Terminal): Promise<numb
   }
   const setup = { defaults: UP_DEFAULTS, isCheck: false };
   const { result, stop } = await start(options, onTerminal, setup, async (run, started) => {
-    const url = await serveUntilStop(run, started.cluster, run.terminal.stderr);
+    const { url } = await serveUntilStop(run, started.cluster, run.terminal.stderr);
     await printState(run, started, url, options.output);
     return { shown: { cluster: started.cluster, store: started.store, url }, terminal: run.terminal };
   });
@@ -132,18 +135,18 @@ export async function startServed(
   defaults: ClusterDefaults,
   lending?: Lending,
 ): Promise<ServedCluster> {
-  const { result, stop } = await start(options, terminal, { defaults, isCheck: false }, async (run, { cluster }) => ({
-    cluster,
-    url: await serveUntilStop(run, cluster, { write: () => true }, lending),
-  }));
+  const { result, stop } = await start(options, terminal, { defaults, isCheck: false }, async (run, { cluster }) => {
+    const { url, send } = await serveUntilStop(run, cluster, { write: () => true }, lending);
+    return { cluster, url, send };
+  });
   return { ...result, stop };
 }
 
-async function serveUntilStop(run: Run, cluster: Cluster, stderr: Screen, lending?: Lending): Promise<string> {
+async function serveUntilStop(run: Run, cluster: Cluster, stderr: Screen, lending?: Lending): Promise<Service> {
   const listen = run.options.listen ?? (run.defaults.hasFreePorts ? { host: '127.0.0.1', port: 0 } : null);
   const service = await serve(cluster, { ...run.options, listen, version: packageVersion(), lending }, stderr);
   run.endings.unshift(() => service.close());
-  return service.url;
+  return service;
 }
 
 /** Starts and fills the cluster and calls `finish`, all within the time limit. If it rejects, nothing runs any more. */

@@ -5,7 +5,7 @@ import { ClusterError, invalid } from '../../errors/errors.js';
 import type { RegistryFinding } from '../../registry/call.js';
 import type { AskRegistry } from '../../registry/codec.js';
 import type { LoadObserver } from '../../registry/files/folder.js';
-import type { RegistryConfig, RegistryControl } from '../../registry/host-messages.js';
+import type { RegistryConfig, RegistryControl, SendToRegistry } from '../../registry/host-messages.js';
 import type { Change } from '../../registry/records.js';
 import { nextLife, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
 import { endError } from '../../runtime/end-error.js';
@@ -140,6 +140,11 @@ export class RegistryHost {
     if (this.#actor === null) throw invalid(this.problems[0] ?? `${NAME} has ended`);
     return this.#actor.call('describe', [], MAX_DELAY_MS);
   }
+
+  readonly send: SendToRegistry = async (...request) => {
+    if (this.#actor === null) throw new ClusterError('Stopped', this.problems[0] ?? `${NAME} has ended`);
+    return this.#actor.call('send', request, MAX_DELAY_MS);
+  };
 
   /** Without sockets, so that a test's mock of `fetch` does not get in the way. */
   reach(): AskRegistry {

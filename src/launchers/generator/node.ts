@@ -12,8 +12,35 @@ const PLAIN = {
   any: 'unknown',
 };
 
+/** The parameters of the library's form, where it has another. `node/arguments.ts` translates each. */
+const LIBRARY_FORMS: Readonly<Record<string, string>> = {
+  moveLeader: 'topicPartition: { topic: string; partition: number }, brokerId?: number',
+  moveCoordinator: 'target: { group: string } | { transactionalId: string }, brokerId?: number',
+  evictMember: 'groupId: string, member?: string',
+  requests: 'api?: string',
+  setFaults: 'faults: SetFaultsOptions, options?: CutOptions',
+  createTopic: 'name: string, spec: CreateTopicOptions, options?: WaitOptions',
+  listPartitions: 'topic: string, options?: WaitOptions',
+  electLeaders: "kind: 'preferred' | 'unclean', partitions?: ElectLeadersOptions['partitions'], options?: WaitOptions",
+};
+const READING = "{ consistency?: 'linearizable' | 'local' }";
+/** Options of the library that only Node's launcher takes. Elsewhere they would change the types of released calls. */
+const LIBRARY_OPTIONS: Readonly<Record<string, string>> = {
+  reset: '{ rejoinTimeoutMs?: number }',
+  consumerGroups: READING,
+  rebalances: READING,
+  disturbRequests: "Pick<RequestFault, 'when' | 'hold'>",
+  addNode: 'WaitOptions',
+  removeNode: 'WaitOptions',
+  transferLeadership: 'WaitOptions',
+  takeSnapshot: 'WaitOptions',
+  restart: 'WaitOptions',
+};
+
 export function nodeCalls(handles: readonly Handle[]): string {
   const head = `/** ${NOTICE} */
+import type { RequestFault } from '../../index.js';
+import { checkArguments, fromLibrary } from './arguments.js';
 import { hideOwnFrames } from './caller-stack.js';
 import type { Client } from './client.js';`;
   const declarations = [
@@ -58,7 +85,10 @@ function typeOf(shape: Shape, isGiven: boolean): string {
 function interfaceOf({ name, members }: RecordShape, isGiven: boolean): string {
   const lines = Object.entries(members).flatMap(([member, shape]) => [
     ...(shape.about === undefined ? [] : [`  /** ${shape.about} */`]),
-    `  ${member}${isGiven || shape.isOptional === true ? '?' : ''}: ${typeOf(shape, isGiven)};`,
+    `  ${member}${isGiven || shape.isOptional === true ? '?' : ''}: ${typeOf(shape, isGiven)}${isGiven && member === 'time' ? ' | Date' : ''};`,
+    ...(isGiven && member === 'timeoutMs'
+      ? ['  /** Ends the call with the error Aborted. */', '  signal?: AbortSignal;']
+      : []),
   ]);
   return [`export interface ${name} {`, ...lines, '}'].join('\n');
 }
@@ -79,6 +109,7 @@ function handleClass({ name, about, fields, methods, isExtended }: Handle, all: 
     .map((other) => [
       `/** ${other.about} */`,
       `${other.name}(${parameters(other.fields).join(', ')}): ${capital(other.name)} {`,
+      `  checkArguments('${other.name}(${Object.keys(other.fields).join(', ')})', arguments);`,
       `  return new ${capital(other.name)}(${['this.client', ...Object.keys(other.fields)].join(', ')});`,
       '}',
     ]);
@@ -89,9 +120,10 @@ function handleClass({ name, about, fields, methods, isExtended }: Handle, all: 
 
 function methodLines(method: Method): string[] {
   const { name, does, route, args, inBody, options, sends } = method;
-  const taken = [...parameters(args), ...(options ? [`options?: ${options.name}`] : [])];
+  const optionTypes = [options?.name, LIBRARY_OPTIONS[name]].filter((type) => type !== undefined).join(' & ');
+  const taken = [...parameters(args), ...(optionTypes === '' ? [] : [`options?: ${optionTypes}`])].join(', ');
   const members = [
-    ...(options ? ['...options'] : []),
+    ...(optionTypes === '' ? [] : ['...options']),
     ...(method.isSpread ? ['...message'] : []),
     ...inBody,
     ...Object.entries(sends).map(([member, value]) => `${member}: ${String(value)}`),
@@ -100,13 +132,27 @@ function methodLines(method: Method): string[] {
   const body = members.length === 0 ? '{}' : `{ ${members.join(', ')} }`;
   const call = (type: string): string => `await this.client.call<${type}>('${route}', [${path}], ${body})`;
   const [type, ...statements] = returned(method, call);
+  const [head, ...checks] = opening(method, taken, optionTypes, `Promise<${type}>`);
+  return [`/** ${capital(does)}. */`, ...head, ...[...checks, ...statements].map((line) => `  ${line};`), '}'];
+}
+
+/** The lines that declare the method, and then the statements that check its arguments. */
+function opening(method: Method, taken: string, optionTypes: string, type: string): [head: string[], ...string[]] {
+  const { name, args, options } = method;
   // Node's messages are those of the library, so they are read by hand too.
-  const own = method.isWrapped || name === 'messages' ? `protected async ${name}Encoded` : `async ${name}`;
+  if (method.isWrapped || name === 'messages') return [[`protected async ${name}Encoded(${taken}): ${type} {`]];
+  const names = [...Object.keys(args), ...(optionTypes === '' ? [] : ['options'])].join(', ');
+  const waits = optionTypes.includes('WaitOptions') || options?.members['timeoutMs'] !== undefined;
+  const check = (given: string): string => `checkArguments('${name}(${names})', ${given}${waits ? ", 'waits'" : ''})`;
+  const form = LIBRARY_FORMS[name];
+  if (form === undefined) return [[`async ${name}(${taken}): ${type} {`], check('arguments')];
+  // Types that are derived from a method take its last form.
+  const head = [`${name}(${form}): ${type};`, `/** ${capital(method.does)}. */`, `${name}(${taken}): ${type};`];
   return [
-    `/** ${capital(does)}. */`,
-    `${own}(${taken.join(', ')}): Promise<${type}> {`,
-    ...statements.map((statement) => `  ${statement};`),
-    '}',
+    [...head, `async ${name}(...given: unknown[]): ${type} {`],
+    `const taken = fromLibrary.${name}(given)`,
+    check('taken'),
+    `const [${names}] = taken as [${taken}]`,
   ];
 }
 

@@ -1,4 +1,6 @@
 /** Code generated from the table of the HTTP API by npm run generate. DO NOT EDIT. */
+import type { RequestFault } from '../../index.js';
+import { checkArguments, fromLibrary } from './arguments.js';
 import { hideOwnFrames } from './caller-stack.js';
 import type { Client } from './client.js';
 
@@ -336,6 +338,8 @@ export interface WaitForHealthyOptions {
   brokers?: boolean;
   /** How long the call may wait. */
   timeoutMs?: number;
+  /** Ends the call with the error Aborted. */
+  signal?: AbortSignal;
 }
 
 export interface WaitForIdleOptions {
@@ -345,6 +349,8 @@ export interface WaitForIdleOptions {
   keptTopics?: ReadonlyArray<string>;
   /** How long the call may wait. */
   timeoutMs?: number;
+  /** Ends the call with the error Aborted. */
+  signal?: AbortSignal;
 }
 
 export interface ClearOptions {
@@ -356,11 +362,15 @@ export interface ClearOptions {
   keptTopics?: ReadonlyArray<string>;
   /** How long the call may wait. */
   timeoutMs?: number;
+  /** Ends the call with the error Aborted. */
+  signal?: AbortSignal;
 }
 
 export interface WaitOptions {
   /** How long the call may wait. */
   timeoutMs?: number;
+  /** Ends the call with the error Aborted. */
+  signal?: AbortSignal;
 }
 
 export interface RegisterSchemaOptions {
@@ -392,12 +402,16 @@ export interface CreateTopicOptions {
   firstLeaderEpoch?: number;
   /** How long the call may wait. */
   timeoutMs?: number;
+  /** Ends the call with the error Aborted. */
+  signal?: AbortSignal;
 }
 
 export interface AlterTopicConfigsOptions {
   validateOnly?: boolean;
   /** How long the call may wait. */
   timeoutMs?: number;
+  /** Ends the call with the error Aborted. */
+  signal?: AbortSignal;
 }
 
 export interface ListPartitionsOptions {
@@ -405,12 +419,16 @@ export interface ListPartitionsOptions {
   topic?: string;
   /** How long the call may wait. */
   timeoutMs?: number;
+  /** Ends the call with the error Aborted. */
+  signal?: AbortSignal;
 }
 
 export interface ElectLeadersOptions {
   partitions?: ReadonlyArray<Record<string, unknown>>;
   /** How long the call may wait. */
   timeoutMs?: number;
+  /** Ends the call with the error Aborted. */
+  signal?: AbortSignal;
 }
 
 export interface WaitForGroupOptions {
@@ -418,6 +436,8 @@ export interface WaitForGroupOptions {
   topics?: ReadonlyArray<string>;
   /** How long the call may wait. */
   timeoutMs?: number;
+  /** Ends the call with the error Aborted. */
+  signal?: AbortSignal;
 }
 
 export interface WaitForConsumersOptions {
@@ -427,12 +447,14 @@ export interface WaitForConsumersOptions {
   members?: number;
   /** How long the call may wait. */
   timeoutMs?: number;
+  /** Ends the call with the error Aborted. */
+  signal?: AbortSignal;
 }
 
 export interface ResetOffsetsOptions {
   to?: 'earliest' | 'latest' | number;
   /** To the first message from this time on, in milliseconds since 1970. */
-  time?: number;
+  time?: number | Date;
   shiftBy?: number;
   /** Default: those that the group reads. */
   topics?: ReadonlyArray<string>;
@@ -442,6 +464,8 @@ export interface ResetOffsetsOptions {
   validateOnly?: boolean;
   /** How long the call may wait. */
   timeoutMs?: number;
+  /** Ends the call with the error Aborted. */
+  signal?: AbortSignal;
 }
 
 export interface EvictMemberOptions {
@@ -507,6 +531,8 @@ export interface SendOptions {
   keySubject?: string;
   /** How long the call may wait. */
   timeoutMs?: number;
+  /** Ends the call with the error Aborted. */
+  signal?: AbortSignal;
 }
 
 export interface TraceOptions {
@@ -522,6 +548,8 @@ export interface TraceOptions {
   keySubject?: string;
   /** How long the call may wait. */
   timeoutMs?: number;
+  /** Ends the call with the error Aborted. */
+  signal?: AbortSignal;
 }
 
 export interface MessagesOptions {
@@ -530,7 +558,7 @@ export interface MessagesOptions {
   /** Only messages from this offset on. */
   offset?: number;
   /** Only messages from this time on, in milliseconds since 1970. */
-  time?: number;
+  time?: number | Date;
   /** Only messages with this key. */
   key?: string;
   /** Only messages with this text in their key, value or headers, in any case. */
@@ -545,6 +573,8 @@ export interface MessagesOptions {
   as?: 'text' | 'json' | 'bytes' | 'schema';
   /** How long the call may wait. */
   timeoutMs?: number;
+  /** Ends the call with the error Aborted. */
+  signal?: AbortSignal;
 }
 
 export interface OffsetsOptions {
@@ -552,6 +582,8 @@ export interface OffsetsOptions {
   partial?: boolean;
   /** How long the call may wait. */
   timeoutMs?: number;
+  /** Ends the call with the error Aborted. */
+  signal?: AbortSignal;
 }
 
 export interface EmptyOptions {
@@ -561,6 +593,8 @@ export interface EmptyOptions {
   before?: number;
   /** How long the call may wait. */
   timeoutMs?: number;
+  /** Ends the call with the error Aborted. */
+  signal?: AbortSignal;
 }
 
 export interface RestartOptions {
@@ -604,106 +638,132 @@ export class ClusterCalls {
 
   /** A running broker. */
   broker(id: number): Broker {
+    checkArguments('broker(id)', arguments);
     return new Broker(this.client, id);
   }
 
   /** The link through which two brokers replicate. */
   brokerLink(a: number, b: number): BrokerLink {
+    checkArguments('brokerLink(a, b)', arguments);
     return new BrokerLink(this.client, a, b);
   }
 
   /** A Raft node, which holds the metadata. */
   node(id: number): Node {
+    checkArguments('node(id)', arguments);
     return new Node(this.client, id);
   }
 
   /** The link between two Raft nodes. */
   link(a: number, b: number): Link {
+    checkArguments('link(a, b)', arguments);
     return new Link(this.client, a, b);
   }
 
   /** Waits until the Raft nodes and their links are healthy. */
   async waitForHealthy(options?: WaitForHealthyOptions): Promise<void> {
+    checkArguments('waitForHealthy(options)', arguments, 'waits');
     await this.client.call<unknown>('POST /v1/health/wait', [], { ...options });
   }
 
   /** Describes the Raft nodes, their links and their health. */
   async status(): Promise<ClusterStatus> {
+    checkArguments('status()', arguments);
     return (await this.client.call<{ status: ClusterStatus }>('GET /v1/status', [], {})).status;
   }
 
   /** Waits until consumers have taken all messages, no transaction or rebalance is open, and nobody writes. */
   async waitForIdle(options?: WaitForIdleOptions): Promise<void> {
+    checkArguments('waitForIdle(options)', arguments, 'waits');
     await this.client.call<unknown>('POST /v1/idle/wait', [], { ...options });
   }
 
   /** Ends all faults, and empties the cluster down to its baseline, while connected clients go on. */
   async clear(options?: ClearOptions): Promise<Cleared> {
+    checkArguments('clear(options)', arguments, 'waits');
     return await this.client.call<Cleared>('POST /v1/clear', [], { ...options });
   }
 
   /** Ends all faults, and empties the cluster down to its baseline. */
-  async reset(): Promise<void> {
-    await this.client.call<unknown>('POST /v1/reset', [], {});
+  async reset(options?: { rejoinTimeoutMs?: number }): Promise<void> {
+    checkArguments('reset(options)', arguments);
+    await this.client.call<unknown>('POST /v1/reset', [], { ...options });
   }
 
   /** Makes the present topics, schemas, users and ACLs the state to which clear and reset return. */
   async setBaseline(): Promise<void> {
+    checkArguments('setBaseline()', arguments);
     await this.client.call<unknown>('POST /v1/baseline', [], {});
   }
 
   /** Makes messages, offsets, transactions and logins older, and cleans up. */
   async age(ms: number, options?: WaitOptions): Promise<void> {
+    checkArguments('age(ms, options)', arguments, 'waits');
     await this.client.call<unknown>('POST /v1/age', [], { ...options, ms });
   }
 
   /** Lists what clients did that Apache Kafka would have refused. */
   async findings(): Promise<Array<Finding>> {
+    checkArguments('findings()', arguments);
     return await this.client.call<Array<Finding>>('GET /v1/findings', [], {});
   }
 
   /** Lists the Kafka clients with their errors. */
   async clients(): Promise<Array<ClientInfo>> {
+    checkArguments('clients()', arguments);
     return await this.client.call<Array<ClientInfo>>('GET /v1/clients', [], {});
   }
 
   /** Returns the access control lists. */
   async acls(): Promise<AccessControl> {
+    checkArguments('acls()', arguments);
     return await this.client.call<AccessControl>('GET /v1/acls', [], {});
   }
 
   /** Registers a schema. */
   async registerSchema(subject: string, schema: string, options?: RegisterSchemaOptions): Promise<RegisteredSchema> {
+    checkArguments('registerSchema(subject, schema, options)', arguments);
     return await this.client.call<RegisteredSchema>('POST /v1/schemas/{}', [subject], { ...options, schema });
   }
 
   /** Says whether a subject would take a schema, or why not. */
   async checkSchema(subject: string, schema: string, options?: CheckSchemaOptions): Promise<CheckedSchema> {
+    checkArguments('checkSchema(subject, schema, options)', arguments);
     return await this.client.call<CheckedSchema>('POST /v1/schemas/{}/check', [subject], { ...options, schema });
   }
 
   /** Deletes a subject of the registry. */
   async deleteSubject(subject: string): Promise<void> {
+    checkArguments('deleteSubject(subject)', arguments);
     await this.client.call<unknown>('DELETE /v1/schemas/{}', [subject], {});
   }
 
   /** Lists the topics. */
   async listTopics(options?: WaitOptions): Promise<Array<TopicInfo>> {
+    checkArguments('listTopics(options)', arguments, 'waits');
     return await this.client.call<Array<TopicInfo>>('GET /v1/topics', [], { ...options });
   }
 
   /** Creates a topic with one partition and one replica, unless options or given settings say otherwise. */
-  async createTopic(name: string, options?: CreateTopicOptions): Promise<TopicInfo> {
+  createTopic(name: string, spec: CreateTopicOptions, options?: WaitOptions): Promise<TopicInfo>;
+  /** Creates a topic with one partition and one replica, unless options or given settings say otherwise. */
+  createTopic(name: string, options?: CreateTopicOptions): Promise<TopicInfo>;
+  async createTopic(...given: unknown[]): Promise<TopicInfo> {
+    const taken = fromLibrary.createTopic(given);
+    checkArguments('createTopic(name, options)', taken, 'waits');
+    const [name, options] = taken as [name: string, options?: CreateTopicOptions];
     return await this.client.call<TopicInfo>('POST /v1/topics', [], { ...options, name });
   }
 
   /** Describes a topic, or fails with TopicNotFound. */
   async getTopic(name: string, options?: WaitOptions): Promise<TopicInfo> {
+    checkArguments('getTopic(name, options)', arguments, 'waits');
     return (await this.client.call<{ topic: TopicInfo }>('GET /v1/topics/{}', [name], { ...options })).topic;
   }
 
   /** Deletes a topic. */
   async deleteTopic(name: string, options?: WaitOptions): Promise<void> {
+    checkArguments('deleteTopic(name, options)', arguments, 'waits');
     await this.client.call<unknown>('DELETE /v1/topics/{}', [name], { ...options });
   }
 
@@ -713,99 +773,154 @@ export class ClusterCalls {
     changes: ReadonlyArray<Record<string, unknown>>,
     options?: AlterTopicConfigsOptions,
   ): Promise<TopicInfo> {
+    checkArguments('alterTopicConfigs(name, changes, options)', arguments, 'waits');
     return await this.client.call<TopicInfo>('PATCH /v1/topics/{}/configs', [name], { ...options, changes });
   }
 
   /** Adds partitions until the topic has this total. */
   async addPartitions(name: string, total: number, options?: WaitOptions): Promise<Array<PartitionInfo>> {
+    checkArguments('addPartitions(name, total, options)', arguments, 'waits');
     return await this.client.call<Array<PartitionInfo>>('POST /v1/topics/{}/partitions', [name], { ...options, total });
   }
 
   /** Lists the partitions with their leaders and replicas. */
-  async listPartitions(options?: ListPartitionsOptions): Promise<Array<PartitionInfo>> {
+  listPartitions(topic: string, options?: WaitOptions): Promise<Array<PartitionInfo>>;
+  /** Lists the partitions with their leaders and replicas. */
+  listPartitions(options?: ListPartitionsOptions): Promise<Array<PartitionInfo>>;
+  async listPartitions(...given: unknown[]): Promise<Array<PartitionInfo>> {
+    const taken = fromLibrary.listPartitions(given);
+    checkArguments('listPartitions(options)', taken, 'waits');
+    const [options] = taken as [options?: ListPartitionsOptions];
     return await this.client.call<Array<PartitionInfo>>('GET /v1/partitions', [], { ...options });
   }
 
   /** Elects leaders of partitions. */
-  async electLeaders(kind: 'preferred' | 'unclean', options?: ElectLeadersOptions): Promise<void> {
+  electLeaders(
+    kind: 'preferred' | 'unclean',
+    partitions?: ElectLeadersOptions['partitions'],
+    options?: WaitOptions,
+  ): Promise<void>;
+  /** Elects leaders of partitions. */
+  electLeaders(kind: 'preferred' | 'unclean', options?: ElectLeadersOptions): Promise<void>;
+  async electLeaders(...given: unknown[]): Promise<void> {
+    const taken = fromLibrary.electLeaders(given);
+    checkArguments('electLeaders(kind, options)', taken, 'waits');
+    const [kind, options] = taken as [kind: 'preferred' | 'unclean', options?: ElectLeadersOptions];
     await this.client.call<unknown>('POST /v1/elections', [], { ...options, kind });
   }
 
   /** Counts the offsets in each topic, which gives null if it does not exist or lacks a leader. */
   async countMessages(topics: ReadonlyArray<string>): Promise<Array<number | null>> {
+    checkArguments('countMessages(topics)', arguments);
     return (await this.client.call<{ counts: Array<number | null> }>('POST /v1/message-counts', [], { topics })).counts;
   }
 
   /** Lists the consumer groups with their lag. */
-  async consumerGroups(options?: WaitOptions): Promise<Array<ConsumerGroup>> {
+  async consumerGroups(
+    options?: WaitOptions & { consistency?: 'linearizable' | 'local' },
+  ): Promise<Array<ConsumerGroup>> {
+    checkArguments('consumerGroups(options)', arguments, 'waits');
     return await this.client.call<Array<ConsumerGroup>>('GET /v1/groups', [], { ...options });
   }
 
   /** Describes a group with its members, and its offset and lag in each partition. */
   async describeGroup(groupId: string, options?: WaitOptions): Promise<DescribedGroup> {
+    checkArguments('describeGroup(groupId, options)', arguments, 'waits');
     return await this.client.call<DescribedGroup>('GET /v1/groups/{}', [groupId], { ...options });
   }
 
   /** Deletes a group. */
   async deleteGroup(groupId: string, options?: WaitOptions): Promise<void> {
+    checkArguments('deleteGroup(groupId, options)', arguments, 'waits');
     await this.client.call<unknown>('DELETE /v1/groups/{}', [groupId], { ...options });
   }
 
   /** Lists the last rebalances of a group with their causes, the newest first. */
-  async rebalances(groupId: string, options?: WaitOptions): Promise<Array<Rebalance>> {
+  async rebalances(
+    groupId: string,
+    options?: WaitOptions & { consistency?: 'linearizable' | 'local' },
+  ): Promise<Array<Rebalance>> {
+    checkArguments('rebalances(groupId, options)', arguments, 'waits');
     return await this.client.call<Array<Rebalance>>('GET /v1/groups/{}/rebalances', [groupId], { ...options });
   }
 
   /** Waits until the group has committed every message of its topics. */
   async waitForGroup(groupId: string, options?: WaitForGroupOptions): Promise<void> {
+    checkArguments('waitForGroup(groupId, options)', arguments, 'waits');
     await this.client.call<unknown>('POST /v1/groups/{}/wait', [groupId], { ...options });
   }
 
   /** Waits until the consumers of the group get every message that is sent. */
   async waitForConsumers(groupId: string, options?: WaitForConsumersOptions): Promise<void> {
+    checkArguments('waitForConsumers(groupId, options)', arguments, 'waits');
     await this.client.call<unknown>('POST /v1/groups/{}/wait-for-consumers', [groupId], { ...options });
   }
 
   /** Moves the offsets of a group without members. */
   async resetOffsets(groupId: string, options?: ResetOffsetsOptions): Promise<Array<MovedOffset>> {
+    checkArguments('resetOffsets(groupId, options)', arguments, 'waits');
     return await this.client.call<Array<MovedOffset>>('POST /v1/groups/{}/reset-offsets', [groupId], { ...options });
   }
 
   /** Removes a member from its group, as the end of its session would, and returns its id. */
-  async evictMember(groupId: string, options?: EvictMemberOptions): Promise<string> {
+  evictMember(groupId: string, member?: string): Promise<string>;
+  /** Removes a member from its group, as the end of its session would, and returns its id. */
+  evictMember(groupId: string, options?: EvictMemberOptions): Promise<string>;
+  async evictMember(...given: unknown[]): Promise<string> {
+    const taken = fromLibrary.evictMember(given);
+    checkArguments('evictMember(groupId, options)', taken);
+    const [groupId, options] = taken as [groupId: string, options?: EvictMemberOptions];
     return (await this.client.call<{ memberId: string }>('POST /v1/groups/{}/evict', [groupId], { ...options }))
       .memberId;
   }
 
   /** Makes the group rebalance, and waits until it is stable. */
   async rebalanceGroup(groupId: string, options?: WaitOptions): Promise<void> {
+    checkArguments('rebalanceGroup(groupId, options)', arguments, 'waits');
     await this.client.call<unknown>('POST /v1/groups/{}/rebalance', [groupId], { ...options });
   }
 
   /** Aborts the open transaction and fences its producer, as its timeout would. */
   async expireTransaction(transactionalId: string): Promise<void> {
+    checkArguments('expireTransaction(transactionalId)', arguments);
     await this.client.call<unknown>('POST /v1/transactions/{}/expire', [transactionalId], {});
   }
 
   /** Gives a group or a transactional id another coordinator, and returns its id. */
-  async moveCoordinator(options?: MoveCoordinatorOptions): Promise<number> {
+  moveCoordinator(target: { group: string } | { transactionalId: string }, brokerId?: number): Promise<number>;
+  /** Gives a group or a transactional id another coordinator, and returns its id. */
+  moveCoordinator(options?: MoveCoordinatorOptions): Promise<number>;
+  async moveCoordinator(...given: unknown[]): Promise<number> {
+    const taken = fromLibrary.moveCoordinator(given);
+    checkArguments('moveCoordinator(options)', taken);
+    const [options] = taken as [options?: MoveCoordinatorOptions];
     return (await this.client.call<{ broker: number }>('POST /v1/coordinators', [], { ...options })).broker;
   }
 
   /** Makes another in-sync replica the leader of a partition, and returns its id. */
-  async moveLeader(topic: string, partition: number, options?: MoveLeaderOptions): Promise<number> {
+  moveLeader(topicPartition: { topic: string; partition: number }, brokerId?: number): Promise<number>;
+  /** Makes another in-sync replica the leader of a partition, and returns its id. */
+  moveLeader(topic: string, partition: number, options?: MoveLeaderOptions): Promise<number>;
+  async moveLeader(...given: unknown[]): Promise<number> {
+    const taken = fromLibrary.moveLeader(given);
+    checkArguments('moveLeader(topic, partition, options)', taken);
+    const [topic, partition, options] = taken as [topic: string, partition: number, options?: MoveLeaderOptions];
     return (await this.client.call<{ broker: number }>('POST /v1/leaders', [], { ...options, topic, partition }))
       .broker;
   }
 
   /** Refuses or delays the next requests of Kafka clients, or closes their connections. */
-  async disturbRequests(options?: DisturbRequestsOptions): Promise<DisturbedRequests> {
+  async disturbRequests(
+    options?: DisturbRequestsOptions & Pick<RequestFault, 'when' | 'hold'>,
+  ): Promise<DisturbedRequests> {
+    checkArguments('disturbRequests(options)', arguments);
     const { id } = await this.client.call<{ id: number }>('POST /v1/disturbances', [], { ...options });
     return new DisturbedRequests(this.client, id);
   }
 
   /** Lists the faults of requests that have not ended. */
   async disturbances(): Promise<DisturbedRequests[]> {
+    checkArguments('disturbances()', arguments);
     return (await this.client.call<{ id: number }[]>('GET /v1/disturbances', [], {})).map(
       ({ id }) => new DisturbedRequests(this.client, id),
     );
@@ -813,44 +928,52 @@ export class ClusterCalls {
 
   /** Begins a record of the requests of Kafka clients, in place of an earlier one. */
   async recordRequests(): Promise<RequestRecord> {
+    checkArguments('recordRequests()', arguments);
     await this.client.call<unknown>('POST /v1/requests', [], {});
     return new RequestRecord(this.client);
   }
 
   /** Lists the brokers. */
   async listBrokers(options?: WaitOptions): Promise<Array<DescribedBroker>> {
+    checkArguments('listBrokers(options)', arguments, 'waits');
     return await this.client.call<Array<DescribedBroker>>('GET /v1/brokers', [], { ...options });
   }
 
   /** Starts another broker. */
   async addBroker(options?: AddBrokerOptions): Promise<Broker> {
+    checkArguments('addBroker(options)', arguments);
     const { id } = await this.client.call<{ id: number }>('POST /v1/brokers/add', [], { ...options });
     return new Broker(this.client, id);
   }
 
   /** Adds a Raft node. */
-  async addNode(): Promise<Node> {
-    const { id } = await this.client.call<{ id: number }>('POST /v1/nodes', [], {});
+  async addNode(options?: WaitOptions): Promise<Node> {
+    checkArguments('addNode(options)', arguments, 'waits');
+    const { id } = await this.client.call<{ id: number }>('POST /v1/nodes', [], { ...options });
     return new Node(this.client, id);
   }
 
   /** Removes a Raft node. */
-  async removeNode(id: number): Promise<void> {
-    await this.client.call<unknown>('DELETE /v1/nodes/{}', [id], {});
+  async removeNode(id: number, options?: WaitOptions): Promise<void> {
+    checkArguments('removeNode(id, options)', arguments, 'waits');
+    await this.client.call<unknown>('DELETE /v1/nodes/{}', [id], { ...options });
   }
 
   /** Makes the node the leader. */
-  async transferLeadership(id: number): Promise<void> {
-    await this.client.call<unknown>('POST /v1/nodes/{}/transfer', [id], {});
+  async transferLeadership(id: number, options?: WaitOptions): Promise<void> {
+    checkArguments('transferLeadership(id, options)', arguments, 'waits');
+    await this.client.call<unknown>('POST /v1/nodes/{}/transfer', [id], { ...options });
   }
 
   /** Cuts every link between Raft nodes of different groups. */
   async partition(groups: ReadonlyArray<ReadonlyArray<number>>): Promise<void> {
+    checkArguments('partition(groups)', arguments);
     await this.client.call<unknown>('POST /v1/partition', [], { groups });
   }
 
   /** Restores every link of nodes and of brokers. */
   async heal(): Promise<void> {
+    checkArguments('heal()', arguments);
     await this.client.call<unknown>('POST /v1/heal', [], {});
   }
 }
@@ -889,16 +1012,19 @@ export class TopicCalls {
 
   /** Says where the messages of each partition begin and end. */
   async offsets(options?: OffsetsOptions): Promise<Array<PartitionOffsets>> {
+    checkArguments('offsets(options)', arguments, 'waits');
     return await this.client.call<Array<PartitionOffsets>>('GET /v1/topics/{}/offsets', [this.name], { ...options });
   }
 
   /** Deletes all messages of the topic. */
   async empty(options?: EmptyOptions): Promise<void> {
+    checkArguments('empty(options)', arguments, 'waits');
     await this.client.call<unknown>('POST /v1/topics/{}/empty', [this.name], { ...options });
   }
 
   /** Compacts the topic at once. */
   async compact(options?: WaitOptions): Promise<void> {
+    checkArguments('compact(options)', arguments, 'waits');
     await this.client.call<unknown>('POST /v1/topics/{}/compact', [this.name], { ...options });
   }
 }
@@ -919,36 +1045,43 @@ export class Broker {
 
   /** Returns its host and port, which a restart keeps. */
   async address(): Promise<string> {
+    checkArguments('address()', arguments);
     return (await this.client.call<{ addr: string }>('GET /v1/brokers/{}', [this.id], {})).addr;
   }
 
   /** Lists the settings of the broker. */
   async settings(): Promise<Array<BrokerSetting>> {
+    checkArguments('settings()', arguments);
     return await this.client.call<Array<BrokerSetting>>('GET /v1/brokers/{}/configs', [this.id], {});
   }
 
   /** Ends the broker at once, like kill -9. */
   async kill(): Promise<void> {
+    checkArguments('kill()', arguments);
     await this.client.call<unknown>('POST /v1/brokers/{}/kill', [this.id], {});
   }
 
   /** Ends the broker after it has handed over what it leads. */
   async stop(): Promise<void> {
+    checkArguments('stop()', arguments);
     await this.client.call<unknown>('POST /v1/brokers/{}/stop', [this.id], {});
   }
 
   /** Makes the broker stand still, with its connections open. */
   async pause(): Promise<void> {
+    checkArguments('pause()', arguments);
     await this.client.call<unknown>('POST /v1/brokers/{}/pause', [this.id], {});
   }
 
   /** Lets a paused broker go on. */
   async resume(): Promise<void> {
+    checkArguments('resume()', arguments);
     await this.client.call<unknown>('POST /v1/brokers/{}/resume', [this.id], {});
   }
 
   /** Starts the broker again. */
-  async restart(options?: RestartOptions): Promise<void> {
+  async restart(options?: RestartOptions & WaitOptions): Promise<void> {
+    checkArguments('restart(options)', arguments, 'waits');
     await this.client.call<unknown>('POST /v1/brokers/{}/restart', [this.id], { ...options });
   }
 }
@@ -971,16 +1104,19 @@ export class BrokerLink {
 
   /** Keeps the two brokers from replicating. */
   async cut(): Promise<BrokerLinkStatus> {
+    checkArguments('cut()', arguments);
     return await this.client.call<BrokerLinkStatus>('POST /v1/broker-links/{}/{}/cut', [this.a, this.b], {});
   }
 
   /** Delays the replication between the two brokers. */
   async delay(ms: number): Promise<BrokerLinkStatus> {
+    checkArguments('delay(ms)', arguments);
     return await this.client.call<BrokerLinkStatus>('POST /v1/broker-links/{}/{}/delay', [this.a, this.b], { ms });
   }
 
   /** Removes the cut and the delay. */
   async heal(): Promise<BrokerLinkStatus> {
+    checkArguments('heal()', arguments);
     return await this.client.call<BrokerLinkStatus>('POST /v1/broker-links/{}/{}/heal', [this.a, this.b], {});
   }
 }
@@ -1000,32 +1136,38 @@ export class Node {
   }
 
   /** Makes the node take a snapshot. */
-  async takeSnapshot(): Promise<void> {
-    await this.client.call<unknown>('POST /v1/nodes/{}/snapshot', [this.id], {});
+  async takeSnapshot(options?: WaitOptions): Promise<void> {
+    checkArguments('takeSnapshot(options)', arguments, 'waits');
+    await this.client.call<unknown>('POST /v1/nodes/{}/snapshot', [this.id], { ...options });
   }
 
   /** Ends the node at once, like kill -9. */
   async kill(): Promise<void> {
+    checkArguments('kill()', arguments);
     await this.client.call<unknown>('POST /v1/nodes/{}/kill', [this.id], {});
   }
 
   /** Ends the node after it has handed over what it leads. */
   async stop(): Promise<void> {
+    checkArguments('stop()', arguments);
     await this.client.call<unknown>('POST /v1/nodes/{}/stop', [this.id], {});
   }
 
   /** Makes the node stand still, with its connections open. */
   async pause(): Promise<void> {
+    checkArguments('pause()', arguments);
     await this.client.call<unknown>('POST /v1/nodes/{}/pause', [this.id], {});
   }
 
   /** Lets a paused node go on. */
   async resume(): Promise<void> {
+    checkArguments('resume()', arguments);
     await this.client.call<unknown>('POST /v1/nodes/{}/resume', [this.id], {});
   }
 
   /** Starts the node again. */
-  async restart(options?: RestartOptions): Promise<void> {
+  async restart(options?: RestartOptions & WaitOptions): Promise<void> {
+    checkArguments('restart(options)', arguments, 'waits');
     await this.client.call<unknown>('POST /v1/nodes/{}/restart', [this.id], { ...options });
   }
 }
@@ -1048,16 +1190,24 @@ export class Link {
 
   /** Cuts the link. */
   async cut(options?: CutOptions): Promise<void> {
+    checkArguments('cut(options)', arguments);
     await this.client.call<unknown>('POST /v1/links/{}/{}/cut', [this.a, this.b], { ...options });
   }
 
   /** Replaces the faults of the link. */
-  async setFaults(options?: SetFaultsOptions): Promise<void> {
+  setFaults(faults: SetFaultsOptions, options?: CutOptions): Promise<void>;
+  /** Replaces the faults of the link. */
+  setFaults(options?: SetFaultsOptions): Promise<void>;
+  async setFaults(...given: unknown[]): Promise<void> {
+    const taken = fromLibrary.setFaults(given);
+    checkArguments('setFaults(options)', taken);
+    const [options] = taken as [options?: SetFaultsOptions];
     await this.client.call<unknown>('POST /v1/links/{}/{}/faults', [this.a, this.b], { ...options });
   }
 
   /** Removes the cuts and faults. */
   async heal(): Promise<void> {
+    checkArguments('heal()', arguments);
     await this.client.call<unknown>('POST /v1/links/{}/{}/heal', [this.a, this.b], {});
   }
 }
@@ -1078,16 +1228,19 @@ export class DisturbedRequests {
 
   /** Counts the requests that the fault has hit. */
   async hits(): Promise<number> {
+    checkArguments('hits()', arguments);
     return (await this.client.call<{ hits: number }>('GET /v1/disturbances/{}', [this.id], {})).hits;
   }
 
   /** Counts the requests that it may still hit, or is 'all'. */
   async left(): Promise<number | 'all'> {
+    checkArguments('left()', arguments);
     return (await this.client.call<{ left: number | 'all' }>('GET /v1/disturbances/{}', [this.id], {})).left;
   }
 
   /** Waits for the first request that the fault hits, and returns it. */
   async fired(options?: WaitOptions): Promise<CaughtRequest> {
+    checkArguments('fired(options)', arguments, 'waits');
     return await this.client.call<CaughtRequest>('POST /v1/disturbances/{}/wait', [this.id], {
       ...options,
       answered: false,
@@ -1096,6 +1249,7 @@ export class DisturbedRequests {
 
   /** Also waits for the response. */
   async answered(options?: WaitOptions): Promise<CaughtRequest> {
+    checkArguments('answered(options)', arguments, 'waits');
     return await this.client.call<CaughtRequest>('POST /v1/disturbances/{}/wait', [this.id], {
       ...options,
       answered: true,
@@ -1104,6 +1258,7 @@ export class DisturbedRequests {
 
   /** Ends the fault. */
   async end(): Promise<void> {
+    checkArguments('end()', arguments);
     await this.client.call<unknown>('DELETE /v1/disturbances/{}', [this.id], {});
   }
 }
@@ -1121,12 +1276,19 @@ export class RequestRecord {
   }
 
   /** Lists the recorded requests, in the order of their arrival. */
-  async requests(options?: RequestsOptions): Promise<Array<ClientRequest>> {
+  requests(api?: string): Promise<Array<ClientRequest>>;
+  /** Lists the recorded requests, in the order of their arrival. */
+  requests(options?: RequestsOptions): Promise<Array<ClientRequest>>;
+  async requests(...given: unknown[]): Promise<Array<ClientRequest>> {
+    const taken = fromLibrary.requests(given);
+    checkArguments('requests(options)', taken);
+    const [options] = taken as [options?: RequestsOptions];
     return await this.client.call<Array<ClientRequest>>('GET /v1/requests', [], { ...options });
   }
 
   /** Ends the record. */
   async stop(): Promise<void> {
+    checkArguments('stop()', arguments);
     await this.client.call<unknown>('DELETE /v1/requests', [], {});
   }
 }

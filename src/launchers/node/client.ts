@@ -1,63 +1,73 @@
-/** Sends the calls to the HTTP service, and turns its responses into results and errors. */
-import { once } from 'node:events';
-import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
-import { text } from 'node:stream/consumers';
+/** Turns calls into requests to the service, and its answers into results and errors. */
 import { types } from 'node:util';
-import { directRequest } from '../../cli/launch/direct-request.js';
+import type { Acquired } from '../../cli/launch/acquire.js';
+import { explainRefusal } from '../../cli/launch/older-command.js';
 import { ClusterError, invalid, messageOf, type ErrorValue } from '../../errors/errors.js';
+import type { ServiceAnswer, ServiceRequest } from '../../service/direct-calls.js';
 import { setTimeout } from '../../time/real-time.js';
 import { DEFAULT_WAITS_MS } from './default-waits.js';
 
-interface Address {
-  readonly url: string;
-  readonly token: string | null;
-}
-
-interface Sent {
-  readonly method: string;
-  readonly path: string;
-  readonly headers: OutgoingHttpHeaders;
-  readonly body: string;
-}
+type Reached = Pick<Acquired, 'cluster' | 'send'>;
+type Gaps = readonly (string | number)[];
 
 const TOO_MANY_REQUESTS = 429;
 const RETRY_MS = 100;
+/** The members of a fault that are functions. */
+const CALLBACKS = ['when', 'hold'];
 
 export class Client {
   /** Shortens the default of waits, so that they run out before their test does. */
   longestWaitMs = Infinity;
-  readonly #reach: () => Promise<Address>;
+  readonly #reach: () => Promise<Reached>;
 
-  constructor(reach: () => Promise<Address>) {
+  constructor(reach: () => Promise<Reached>) {
     this.#reach = reach;
   }
 
-  /** `gaps` fill the `{}` in the route. */
-  async call<Result>(route: string, gaps: readonly (string | number)[], members: object): Promise<Result> {
-    const sent = this.#prepare(route, gaps, members);
-    const address = await this.#reach();
+  /** For a route that the launcher knows. `gaps` fill its `{}`. */
+  call<Result>(route: string, gaps: Gaps, members: object): Promise<Result> {
+    // An empty name makes a path that no command has.
+    return this.#call(route, gaps, members, !gaps.includes(''));
+  }
+
+  /** For a route that the test has written, which may not exist. */
+  callAny<Result>(route: string, members: object): Promise<Result> {
+    return this.#call(route, [], members, false);
+  }
+
+  async #call<Result>(route: string, gaps: Gaps, members: object, isKnown: boolean): Promise<Result> {
+    const { signal, ...others } = members as { signal?: unknown };
+    if (signal !== undefined && !(signal instanceof AbortSignal)) throw invalid('signal must be an AbortSignal');
+    const request = this.#prepare(route, gaps, others);
+    const reached = await this.#reach();
+    const isBorrowed = reached.cluster === null;
+    const [callback] = Object.keys(request.callbacks ?? {});
+    if (isBorrowed && callback !== undefined)
+      throw invalid(`${callback} cannot be sent to the cluster of conclave run or drill, which is in another process`);
     for (;;) {
-      const { status, answer } = await exchange(address, sent);
+      const { status, text, isJson } = await exchange(reached, request, signal);
+      const answer: unknown = isJson ? JSON.parse(text) : text;
       if (status < 400) return answer as Result;
+      if (!isJson) throw new ClusterError('Stopped', `the cluster responds with the status ${status}: ${text}`);
       if (status !== TOO_MANY_REQUESTS) {
         const { code, message, details } = (answer as { error: ErrorValue }).error;
-        throw new ClusterError(code, message, details);
+        throw new ClusterError(code, isBorrowed && isKnown ? explainRefusal(route, message) : message, details);
       }
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
     }
   }
 
-  #prepare(route: string, gaps: readonly (string | number)[], members: object): Sent {
+  #prepare(route: string, gaps: Gaps, members: object): ServiceRequest {
     const [method = '', pattern = ''] = route.split(' ');
     const path = gaps.reduce<string>((filled, gap) => filled.replace('{}', encodeURIComponent(gap)), pattern);
     const isShortened = (DEFAULT_WAITS_MS[route] ?? 0) > this.longestWaitMs;
     const { timeoutMs = isShortened ? this.longestWaitMs : undefined, ...rest } = members as { timeoutMs?: number };
-    const headers = {
-      'Content-Type': 'application/json',
-      ...(timeoutMs !== undefined && { 'Conclave-Timeout-Ms': String(Math.ceil(timeoutMs)) }),
-    };
-    const body = JSON.stringify(rest, plainValue);
-    if (method !== 'GET') return { method, path, headers, body };
+    const headers = timeoutMs === undefined ? {} : { 'conclave-timeout-ms': String(Math.ceil(timeoutMs)) };
+    const isCallback = ([name, value]: [string, unknown]): boolean =>
+      method === 'POST' && CALLBACKS.includes(name) && typeof value === 'function';
+    const all = Object.entries(rest);
+    const body = JSON.stringify(Object.fromEntries(all.filter((member) => !isCallback(member))), plainValue);
+    if (method !== 'GET') return { method, path, headers, body, callbacks: Object.fromEntries(all.filter(isCallback)) };
     const query = new URLSearchParams(JSON.parse(body) as Record<string, string>).toString();
     return { method, path: query === '' ? path : `${path}?${query}`, headers, body: '' };
   }
@@ -65,27 +75,25 @@ export class Client {
 
 /** JSON would drop or distort these values in silence. */
 function plainValue(this: Record<string, unknown>, name: string, value: unknown): unknown {
-  if (typeof value === 'function' || name === 'signal')
-    throw invalid(`${name} cannot be sent to the cluster; make this call on cluster.inProcess`);
+  if (typeof value === 'function') throw invalid(`${name} cannot be sent to the cluster, since it is a function`);
   if (types.isDate(this[name])) return Number(this[name]);
   return value === Infinity ? 'all' : value;
 }
 
-/** Uses a connection for each call, so that none keeps the process alive. */
-async function exchange({ url, token }: Address, sent: Sent): Promise<{ status: number; answer: unknown }> {
-  const headers = {
-    ...sent.headers,
-    'Content-Length': Buffer.byteLength(sent.body),
-    ...(token !== null && { Authorization: `Bearer ${token}` }),
-  };
-  try {
-    const asking = directRequest(url + sent.path, { method: sent.method, headers });
-    asking.on('error', () => undefined).end(sent.body);
-    const [response] = (await once(asking, 'response')) as [IncomingMessage];
-    const body = await text(response);
-    const isJson = response.headers['content-type']?.startsWith('application/json') === true;
-    return { status: response.statusCode ?? 0, answer: isJson ? JSON.parse(body) : body };
-  } catch (error) {
-    throw new ClusterError('Stopped', `the cluster does not respond: ${messageOf(error)}`);
-  }
+/** Not every route follows its signal, so an abort ends the call here. */
+function exchange({ send }: Reached, request: ServiceRequest, signal?: AbortSignal): Promise<ServiceAnswer> {
+  const gone = new AbortController();
+  return new Promise((resolve, reject) => {
+    const abort = (): void => {
+      reject(new ClusterError('Aborted', 'the call was aborted', {}, { cause: signal?.reason }));
+      gone.abort();
+    };
+    if (signal?.aborted === true) return abort();
+    signal?.addEventListener('abort', abort);
+    void send(request, gone.signal)
+      .then(resolve, (error: unknown) =>
+        reject(new ClusterError('Stopped', `the cluster does not respond: ${messageOf(error)}`)),
+      )
+      .finally(() => signal?.removeEventListener('abort', abort));
+  });
 }

@@ -2,7 +2,9 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Acquired } from '../../cli/launch/acquire.js';
+import { must } from '../../errors/assert.js';
 import { ClusterError, invalid, messageOf } from '../../errors/errors.js';
+import { clearTimeout, setTimeout } from '../../time/real-time.js';
 import { blameCallerOf } from './caller-stack.js';
 import { Client } from './client.js';
 import { Isolation, type Hooks } from './isolation.js';
@@ -11,6 +13,7 @@ import { TestCluster, type StartingCluster, type TestClusterOptions } from './te
 
 /** For each of our hooks. The default of Jest is too short for a start on a busy machine. */
 export const HOOK_TIMEOUT_MS = 60_000;
+const REPORT_TIMEOUT_MS = 20_000;
 /** A wait leaves this much of its test's time for the steps before it, and for finding the cause. */
 const SPARE_SHARE = 0.2;
 const NOT_STARTED =
@@ -20,7 +23,13 @@ export class Fixture {
   readonly cluster: StartingCluster;
   readonly #options: TestClusterOptions;
   readonly #traces: string;
-  readonly #client = new Client(async () => (await this.#acquire()).launched);
+  /** For the calls of tests. */
+  readonly #client = new Client(async () => {
+    await this.catchUp();
+    return this.#acquire();
+  });
+  /** For the fixture's own calls, which are part of the start or of a step between tests. */
+  readonly #ownClient = new Client(() => Promise.resolve(must(this.#acquired, 'the cluster has started')));
   readonly #blame: (error: unknown) => never;
   #acquiring: Promise<Acquired> | null = null;
   #acquired: Acquired | null = null;
@@ -88,7 +97,7 @@ export class Fixture {
   /** The lines to show with a failed test. It never rejects, since that would hide the test's own error. */
   async explain(name: string): Promise<string[]> {
     if (this.#acquired === null) return [];
-    const lines = await this.cluster.call<{ lines: string[] }>('GET /v1/tests/report').then(
+    const lines = await this.#askInTime<{ lines: string[] }>('GET /v1/tests/report', {}).then(
       (report) => report.lines,
       (error: unknown) => [`Conclave: there is no report, since ${messageOf(error)}`],
     );
@@ -103,6 +112,17 @@ export class Fixture {
     await this.#isolation.emptyIfIdle();
   }
 
+  /** Takes the place of `endTest` if probably nothing follows. Call `catchUp` before any hook that does. */
+  async endLastTest(test: object): Promise<void> {
+    await this.forgetTest(test);
+    this.#isolation.postponeEmptying();
+  }
+
+  /** Null: nothing was postponed. It never rejects. */
+  catchUp(): Promise<void> | null {
+    return this.#isolation.catchUp();
+  }
+
   /** For a test whose hooks may be skipped. */
   async forgetTest(test: object): Promise<void> {
     this.#running.delete(test);
@@ -115,12 +135,13 @@ export class Fixture {
 
   /** `advice` is added to the error of later calls. */
   async stop(advice = ''): Promise<void> {
-    const acquired = await this.#acquiring?.catch(() => null);
+    this.#isolation.forgetEmptying();
+    await this.#acquiring?.catch(() => null);
     this.#acquiring = Promise.reject(new ClusterError('Stopped', `the cluster has ended with its tests${advice}`));
     this.#acquiring.catch(() => undefined);
     setVariables(this.#formerVariables);
     this.#formerVariables = {};
-    await acquired?.release();
+    await this.#acquired?.release();
   }
 
   #acquire(): Promise<Acquired> {
@@ -137,40 +158,54 @@ export class Fixture {
     const acquired = await launchHere(options);
     this.#formerVariables = setVariables(acquired.launched.variables);
     this.#acquired = acquired;
-    const client = new Client(() => Promise.resolve(acquired.launched));
     // A failed `beforeAll` gets a report too.
-    await this.#mark('keep', client);
-    this.#isolation.noteStart(await this.#watchChanges('set-up', client));
+    await this.#mark('keep');
+    this.#isolation.noteStart(await this.#watchChanges('set-up'));
     return acquired;
   }
 
   /** Resolves with the function that adds to the baseline what has changed since. */
-  async #watchChanges(hooks: Hooks, client = this.#client): Promise<() => Promise<void>> {
+  async #watchChanges(hooks: Hooks): Promise<() => Promise<void>> {
     if (this.#options.betweenTests === 'keep') return () => Promise.resolve();
-    const begun = await client.call<{ id: number }>('POST /v1/set-ups', [], {}).catch(() => null);
+    const begun = await this.#ownClient.call<{ id: number }>('POST /v1/set-ups', [], {}).catch(() => null);
     const end = async (): Promise<void> => {
       if (begun !== null)
-        await client.call('POST /v1/set-ups/{}/end', [begun.id], { isTeardown: hooks === 'teardown' });
+        await this.#ownClient.call('POST /v1/set-ups/{}/end', [begun.id], { isTeardown: hooks === 'teardown' });
       // An older command lacks the route.
-      else if (hooks === 'set-up') await this.cluster.setBaseline();
+      else if (hooks === 'set-up') await this.#ownClient.call('POST /v1/baseline', [], {});
     };
     return hooks === 'set-up' ? end : () => end().catch(() => undefined);
   }
 
   /** The report and the trace begin here. */
-  async #mark(betweenTests: string, client = this.#client): Promise<void> {
+  async #mark(betweenTests: string): Promise<void> {
     const members = { betweenTests, clearOption: "betweenTests to 'clear'", keepsTrace: this.#traces !== '' };
-    const { notes } = await client.call<{ notes: string[] }>('POST /v1/tests', [], members);
+    const { notes } = await this.#ownClient.call<{ notes: string[] }>('POST /v1/tests', [], members);
     for (const note of notes) process.stderr.write(`${note}\n`);
   }
 
   /** An older command lacks the route, and the test's own calls report a cluster that is broken. */
   async #announce(mark: { name: string; hasEnded?: boolean }): Promise<void> {
-    await this.cluster.call('POST /v1/tests/marks', mark).catch(() => undefined);
+    await this.#ownClient.call('POST /v1/tests/marks', [], mark).catch(() => undefined);
+  }
+
+  /** A cluster that stands still must not keep the runner from showing the test's own error. */
+  async #askInTime<Result>(route: string, members: object): Promise<Result> {
+    const late = new AbortController();
+    const timer = setTimeout(() => late.abort(), REPORT_TIMEOUT_MS);
+    try {
+      return await this.#ownClient.call<Result>(route, [], { ...members, signal: late.signal });
+    } catch (error) {
+      throw late.signal.aborted
+        ? new Error(`the cluster did not respond within ${REPORT_TIMEOUT_MS / 1_000} s`)
+        : error;
+    } finally {
+      clearTimeout(timer);
+    }
   }
 
   async #keepTrace(name: string): Promise<string> {
-    const { file, html } = await this.cluster.call<{ file: string; html: string }>('GET /v1/tests/trace', { name });
+    const { file, html } = await this.#askInTime<{ file: string; html: string }>('GET /v1/tests/trace', { name });
     const path = resolve(this.#traces, file);
     await mkdir(this.#traces, { recursive: true });
     await writeFile(path, html);

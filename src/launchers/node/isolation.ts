@@ -24,6 +24,8 @@ export class Isolation {
   #watch: { readonly hooks: Hooks; readonly keep: () => Promise<void> } | null = null;
   #content: 'nothing' | 'set-up' | 'leftovers' = 'set-up';
   #group: unknown = null;
+  #isPostponed = false;
+  #catchingUp: Promise<void> | null = null;
 
   constructor(steps: Steps) {
     this.#steps = steps;
@@ -40,6 +42,7 @@ export class Isolation {
 
   /** `group`: anything that is the same for the tests of one `describe`. */
   beginTest(test: object, group: unknown): Promise<void> {
+    void this.catchUp();
     const wasIdle = this.#isIdle;
     this.#tests.add(test);
     if (!wasIdle) return this.#lastStep.then(() => void (this.#content = 'leftovers'));
@@ -60,7 +63,29 @@ export class Isolation {
     if (this.#isIdle) await this.#quietly(() => this.#removeLeftovers());
   }
 
+  /** Emptying waits for the quiet time, which is wasted if the cluster ends next. */
+  postponeEmptying(): void {
+    this.#isPostponed = this.#isIdle;
+  }
+
+  forgetEmptying(): void {
+    this.#isPostponed = false;
+  }
+
+  /** Empties the cluster if that was postponed, and expects a set-up. Null: there is nothing to wait for. */
+  catchUp(): Promise<void> | null {
+    if (this.#isPostponed) {
+      this.#isPostponed = false;
+      this.#catchingUp = this.#quietly(async () => {
+        await this.#removeLeftovers().catch(() => undefined);
+        await this.#watchChanges('set-up');
+      }).then(() => void (this.#catchingUp = null));
+    }
+    return this.#catchingUp;
+  }
+
   beginHooks(token: object, hooks: Hooks): Promise<void> {
+    void this.catchUp();
     const wasIdle = this.#isIdle;
     this.#hooks.add(token);
     return this.#quietly(async () => {
@@ -79,7 +104,7 @@ export class Isolation {
 
   /** A set-up may follow whose beginning the runner does not show. */
   async expectSetUp(): Promise<void> {
-    if (this.#isIdle) await this.#quietly(() => this.#watchChanges('set-up'));
+    if (this.#isIdle && !this.#isPostponed) await this.#quietly(() => this.#watchChanges('set-up'));
   }
 
   async #watchChanges(hooks: Hooks): Promise<void> {

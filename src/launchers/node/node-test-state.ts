@@ -3,6 +3,8 @@ import { executionAsyncResource } from 'node:async_hooks';
 
 type Kind = 'before' | 'beforeEach' | 'afterEach' | 'after';
 
+type Work = (this: unknown, context: unknown, done?: (error: unknown) => void) => unknown;
+
 /** A file, a suite or a test. */
 export interface Group {
   readonly parent: Group | null;
@@ -11,6 +13,7 @@ export interface Group {
   readonly startTime: bigint | null;
   readonly endTime: bigint | null;
   readonly hooks: Readonly<Record<Kind, readonly { readonly fn: unknown }[]>>;
+  createHook: (this: Group, kind: Kind, work: Work, options: unknown) => unknown;
   runHook: (this: Group, kind: Kind, given: { readonly ctx: unknown }) => Promise<void>;
 }
 
@@ -30,6 +33,27 @@ export function groupOfRunningHook(): Group | null {
 /** Whether it is a suite below `outer`, and not part of a test there. */
 export function isInside({ parent, reportedType }: Group, outer: Group): boolean {
   return reportedType === 'suite' && parent !== null && (parent === outer || isInside(parent, outer));
+}
+
+/** Judges by the tests that are declared so far. */
+export function hasBegunLastTest({ subtests }: Group): boolean {
+  const last = subtests.at(-1);
+  return last !== undefined && last.startTime !== null && (last.reportedType !== 'suite' || hasBegunLastTest(last));
+}
+
+/** A `before` that a file declares between tests runs at once. This makes it wait for the result of `prepare`. */
+export function delayLaterSetUps(group: Group, prepare: () => Promise<void> | null): void {
+  const { createHook } = group;
+  group.createHook = (kind, work, options) => {
+    const ready = kind === 'before' ? prepare() : null;
+    return createHook.call(group, kind, ready === null ? work : delayed(work, ready), options);
+  };
+}
+
+/** The runner gives a callback to a hook that has a parameter for it. */
+function delayed(work: Work, ready: Promise<void>): Work {
+  if (work.length < 2) return (context) => ready.then(() => work.call(context, context));
+  return (context, done) => void ready.then(() => work.call(context, context, done)).catch(done);
 }
 
 /** Lets the watcher run the hooks of all groups. Returns a way to end that. */

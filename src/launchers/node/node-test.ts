@@ -4,7 +4,14 @@ import { relative } from 'node:path';
 import { after, afterEach, before, beforeEach, type TestContext } from 'node:test';
 import { setImmediate } from '../../time/real-time.js';
 import { Fixture } from './fixture.js';
-import { groupOfRunningHook, isInside, watchHooks, type Group } from './node-test-state.js';
+import {
+  delayLaterSetUps,
+  groupOfRunningHook,
+  hasBegunLastTest,
+  isInside,
+  watchHooks,
+  type Group,
+} from './node-test-state.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
 
 export type { TestCluster, TestClusterOptions };
@@ -42,14 +49,14 @@ export function testCluster(options: TestClusterOptions = {}): StartingCluster {
   afterEach(async (context) => {
     const test = context as Test;
     test.after(async () => {
-      await fixture.endTest(test);
+      await (own !== null && hasBegunLastTest(own) ? fixture.endLastTest(test) : fixture.endTest(test));
       if (own === null || (test.fullName === test.name && mayDeclareMore(own))) await fixture.expectSetUp();
     });
     if (test.passed) return;
     for (const line of await fixture.explain(nameOf(test))) test.diagnostic(line);
   });
   // Node looks for the hooks of a file's end only if there is one.
-  after(() => undefined);
+  after(doNothing);
   return fixture.cluster;
 }
 
@@ -68,10 +75,15 @@ function encloseHooks(fixture: Fixture, own: Group, begin: (context: unknown) =>
     unwatch();
     await fixture.stop(isFile ? ENDED_EARLY : '');
   };
+  const tearDown = async (run: () => Promise<void>): Promise<void> => {
+    if (own.hooks.after.some(({ fn }) => fn !== doNothing)) await fixture.catchUp();
+    await run();
+  };
+  delayLaterSetUps(own, () => fixture.catchUp());
   const unwatch = watchHooks(own, (group, kind, context, run) => {
     if (kind === 'beforeEach' && group.hooks.beforeEach.some(({ fn }) => fn === begin))
       return begin(context).then(run, run);
-    if (kind === 'after' && group === own) return run().finally(stop);
+    if (kind === 'after' && group === own) return tearDown(run).finally(stop);
     return isInside(group, own) ? runInside(group, kind, run) : run();
   });
   const runInside = async (group: Group, kind: string, run: () => Promise<void>): Promise<void> => {
@@ -90,6 +102,8 @@ function encloseHooks(fixture: Fixture, own: Group, begin: (context: unknown) =>
 function mayDeclareMore({ parent, subtests }: Group): boolean {
   return parent === null && subtests.at(-1)?.startTime !== null;
 }
+
+function doNothing(): void {}
 
 function nameOf(test: Test): string {
   return `${relative('.', process.argv[1] ?? '.')} ${test.fullName}`;

@@ -1,9 +1,10 @@
 /**
- * What a test gets. Its calls go through the HTTP service, so they also reach a cluster of `conclave run` or `drill`.
+ * What a test gets. Its calls are routes of the service, so they also reach a cluster of `conclave run` or `drill`.
  */
 import type { Cluster } from '../../cluster/cluster.js';
 import { invalid } from '../../errors/errors.js';
-import { ClusterCalls, type ClusterOptions } from './api.js';
+import { ClusterCalls, type ClusterOptions, type ConsumerGroup } from './api.js';
+import { checkArguments } from './arguments.js';
 import { hideOwnFrames } from './caller-stack.js';
 import type { Client } from './client.js';
 import { Topic } from './topic.js';
@@ -17,6 +18,8 @@ export interface TestClusterOptions extends Omit<ClusterOptions, 'betweenTests' 
 
 /** It starts before the first test. If you need its addresses earlier, await it. */
 export type StartingCluster = TestCluster & PromiseLike<TestCluster>;
+
+type GroupOptions = NonNullable<Parameters<ClusterCalls['consumerGroups']>[0]>;
 
 interface Running {
   readonly launched: {
@@ -65,7 +68,7 @@ export class TestCluster extends ClusterCalls {
     return this.#running().launched.variables;
   }
 
-  /** The library's own object, with its store and the callbacks of faults. Throws under `conclave run` and `drill`. */
+  /** The library's own object, with its store, events and metrics. Throws under `conclave run` and `drill`. */
   get inProcess(): Cluster {
     const { cluster } = this.#running();
     if (cluster !== null) return cluster;
@@ -74,11 +77,20 @@ export class TestCluster extends ClusterCalls {
 
   /** The messages of a topic. */
   topic(name: string): Topic {
+    checkArguments('topic(name)', arguments);
     return new Topic(this.client, name);
+  }
+
+  /** Lists the consumer groups with their lag. With `groupIds` it lists only those, and ignores unknown ids. */
+  override async consumerGroups(options?: GroupOptions & { groupIds?: readonly string[] }): Promise<ConsumerGroup[]> {
+    checkArguments('consumerGroups(options)', arguments, 'waits');
+    const { groupIds, ...others } = options ?? {};
+    if (groupIds !== undefined && !Array.isArray(groupIds)) throw invalid('groupIds must be a list of ids');
+    return (await super.consumerGroups(others)).filter(({ groupId }) => groupIds?.includes(groupId) ?? true);
   }
 
   /** Calls any route of the HTTP service, such as 'GET /v1/metadata', and resolves with its JSON. */
   call<Result = unknown>(route: string, members: object = {}): Promise<Result> {
-    return this.client.call(route, [], members);
+    return this.client.callAny(route, members);
   }
 }

@@ -101,7 +101,7 @@ export class KafkaContainer {
     // Strict brokers are like Kafka 4. With ZooKeeper, kafkajs can still subscribe to a topic that does not exist yet.
     const preferred = { brokers: 1, strict: !this.#hasZooKeeper };
     const acquired = await launchHere(optionsOfContainer(this.#environment, this.#port), preferred);
-    const cluster = new TestCluster(new Client(() => Promise.resolve(acquired.launched)), () => acquired);
+    const cluster = new TestCluster(new Client(() => Promise.resolve(acquired)), () => acquired);
     return new StartedKafkaContainer(cluster, () => acquired.release());
   }
 }

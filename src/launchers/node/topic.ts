@@ -1,4 +1,4 @@
-/** Sends and reads messages over HTTP, in the forms that the library takes and gives. */
+/** Sends and reads messages through the service, in the forms that the library takes and gives. */
 import { readMessages, type PlainMessage } from '../../cluster/helpers/new-messages.js';
 import {
   readSelection,
@@ -17,10 +17,10 @@ import {
   type TracedMessage,
   type Written,
 } from './api.js';
+import { checkArguments } from './arguments.js';
 import { hideOwnFrames } from './caller-stack.js';
 
 type Sendable = string | Uint8Array | NewMessage<unknown>;
-type Reading = Omit<MessageOptions, 'signal'>;
 
 /** A request may have 8 MiB. */
 const PART_LENGTH = 2 * 1024 * 1024;
@@ -33,6 +33,7 @@ export class Topic extends TopicCalls {
 
   /** Writes one message or many, and resolves with their places once all in-sync replicas have them. */
   async send(messages: Sendable | readonly Sendable[], options: SendOptions = {}): Promise<Written[]> {
+    checkArguments('send(messages, options)', arguments, 'waits');
     const written: Written[][] = [];
     for (const part of partsOf(encode(messages, options))) written.push(await this.sendEncoded(part, options));
     return written.flat();
@@ -40,17 +41,19 @@ export class Topic extends TopicCalls {
 
   /** Writes one message, and tells when each replica had it. */
   async trace(message: Sendable, options: SendOptions = {}): Promise<TracedMessage> {
+    checkArguments('trace(message, options)', arguments, 'waits');
     const [encoded = {}] = encode([message], options);
     return this.traceEncoded(encoded, options);
   }
 
   /** The messages that consumers can read, sorted by partition and offset, with their values as bytes. */
-  messages(options: Reading & { as: 'bytes' }): Promise<TopicMessage<Uint8Array | null>[]>;
+  messages(options: MessageOptions & { as: 'bytes' }): Promise<TopicMessage<Uint8Array | null>[]>;
   /** The same with parsed or decoded values, whose type you can name. */
-  messages<Value = unknown>(options: Reading & { as: 'json' | 'schema' }): Promise<TopicMessage<Value>[]>;
+  messages<Value = unknown>(options: MessageOptions & { as: 'json' | 'schema' }): Promise<TopicMessage<Value>[]>;
   /** The same with texts as values. Without options these are all messages. */
-  messages<Value = string | null>(options?: Reading): Promise<TopicMessage<Value>[]>;
-  async messages(options: Reading = {}): Promise<TopicMessage<unknown>[]> {
+  messages<Value = string | null>(options?: MessageOptions): Promise<TopicMessage<Value>[]>;
+  async messages(options: MessageOptions = {}): Promise<TopicMessage<unknown>[]> {
+    checkArguments('messages(options)', arguments, 'waits');
     const { selection, as } = readSelection(options, SELECTION);
     const sent = { ...options, key: base64Of(selection.key) ?? undefined, time: selection.time ?? undefined };
     const found = await this.messagesEncoded(sent as MessagesOptions);
@@ -96,7 +99,7 @@ function* partsOf(messages: readonly object[]): Generator<object[]> {
   if (part.length > 0) yield part;
 }
 
-function decode(message: Message, topic: string, as: NonNullable<Reading['as']>): TopicMessage<unknown> {
+function decode(message: Message, topic: string, as: NonNullable<MessageOptions['as']>): TopicMessage<unknown> {
   const { partition, offset, timestamp, decodedKey, undecodable } = message;
   const headers = Object.entries(message.rawHeaders).flatMap(([name, values]) =>
     values.map((value): [string, Uint8Array | null] => [name, bytesOf(value)]),

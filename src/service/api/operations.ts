@@ -66,6 +66,7 @@ const list = listOf(object);
 const page = { find: text, offset: whole, limit: whole };
 const from = described(whole, 'Only the messages from this node.');
 const broker = described(whole, 'Default: the next one that can.');
+const consistency = described(word('linearizable', 'local'), 'A local read needs no leader. Default: linearizable.');
 const TEST_OPTIONS: MembersOf<TestOptions> = {
   quietMs: described(orZero(whole), "For how long nothing must be written. Default: the cluster's, or 100."),
   keptTopics: described(
@@ -412,9 +413,10 @@ const ofMessages: Record<string, Operation> = {
 const ofGroups: Record<string, Operation> = {
   'GET /v1/groups': {
     does: 'lists the consumer groups with their lag',
+    query: { consistency },
     waits: true,
     gives: listOf(is.GROUP),
-    calls: ['consumerGroups'],
+    calls: [{ name: 'consumerGroups', omits: ['consistency'] }],
   },
   'GET /v1/groups/:id': {
     does: 'describes a group with its members, and its offset and lag in each partition',
@@ -425,9 +427,10 @@ const ofGroups: Record<string, Operation> = {
   'DELETE /v1/groups/:id': { does: 'deletes a group', waits: true, calls: ['deleteGroup'] },
   'GET /v1/groups/:id/rebalances': {
     does: 'lists the last rebalances of a group with their causes, the newest first',
+    query: { consistency },
     waits: true,
     gives: listOf(is.REBALANCE),
-    calls: ['rebalances'],
+    calls: [{ name: 'rebalances', omits: ['consistency'] }],
   },
   'POST /v1/groups/:id/wait': {
     does: 'waits until the group has committed every message of its topics',

@@ -64,8 +64,7 @@ test('messages have the forms of the library, also if they need several requests
   await cluster.registerSchema('numbers-value', '"long"', { schemaType: 'AVRO' });
   await cluster.topic('numbers').send({ value: 2n ** 60n + 1n }, { subject: 'numbers-value' });
   assert.is((await cluster.topic('numbers').messages({ as: 'schema' }))[0]?.value, 2n ** 60n + 1n);
-  const withCallback = { api: 'Produce', when: () => true };
-  assert.match(await refusalOf(cluster.disturbRequests(withCallback)), /when cannot be sent/);
+  assert.match(await refusalOf(cluster.call('POST /v1/clear', { quietMs: () => 1 })), /quietMs cannot be sent/);
 });
 
 test('kafkajs subscribes to a missing topic where the container would have ZooKeeper, and fails with KRaft', async () => {

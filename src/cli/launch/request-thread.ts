@@ -1,0 +1,49 @@
+/** The thread of `Requester`: it makes each request that is posted to it, and posts the answer. */
+import { Agent, request, type IncomingMessage } from 'node:http';
+import { parentPort, type MessagePort } from 'node:worker_threads';
+import { causeOf } from '../../errors/system-errors.js';
+import type { ServiceAnswer, ServiceRequest } from '../../service/direct-calls.js';
+
+export interface Posted extends Omit<ServiceRequest, 'callbacks'> {
+  readonly url: string;
+  /** It gets one `Outcome`, and closes with the response. The host closes it to end the request. */
+  readonly port: MessagePort;
+}
+
+/** A text says why there is no answer. */
+export type Outcome = ServiceAnswer | string;
+
+parentPort?.on('message', ({ url, method, path, headers, body, port }: Posted) => {
+  const fail = (error: unknown): void => {
+    port.postMessage(causeOf(error) satisfies Outcome);
+    port.close();
+  };
+  try {
+    // The global agent may take a proxy from the environment.
+    const asking = request(url + path, { method, headers, agent: new Agent() }, (response) => {
+      passOn(response.on('error', fail), port);
+    });
+    asking.on('error', fail).setHeader('content-length', Buffer.byteLength(body)).end(body);
+    // A port without a listener for messages does not notice that its other end closes.
+    port.on('message', () => undefined).on('close', () => asking.destroy());
+  } catch (error) {
+    fail(error);
+  }
+});
+
+/** The response to a loan stays open, so its first line is the answer. */
+function passOn(response: IncomingMessage, port: MessagePort): void {
+  const type = response.headers['content-type'] ?? '';
+  const staysOpen = type === 'application/x-ndjson';
+  const isJson = type.startsWith('application/json');
+  let text = '';
+  const post = (): void => port.postMessage({ status: response.statusCode ?? 0, text, isJson } satisfies Outcome);
+  response.setEncoding('utf8').on('data', (piece: string) => {
+    text += piece;
+    if (staysOpen && piece.includes('\n')) post();
+  });
+  response.on('end', () => {
+    if (!staysOpen) post();
+    port.close();
+  });
+}

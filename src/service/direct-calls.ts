@@ -1,0 +1,103 @@
+/**
+ * Serves the routes to a launcher in the same process, without HTTP. Bodies and answers are JSON here too, so a test
+ * gets the same results from its own cluster as from a borrowed one.
+ */
+import { ClusterError } from '../errors/errors.js';
+import { clearTimeout, setImmediate, setTimeout } from '../time/real-time.js';
+import { checkLength, parseBody } from './body.js';
+import { errorBody, errorStatus, noRoute } from './error-response.js';
+import type { ServiceLimits } from './limits.js';
+import { checkMembers, checkQuery } from './parameters.js';
+import type { Context, Route } from './route-table.js';
+
+export interface ServiceRequest {
+  readonly method: string;
+  /** With its query. */
+  readonly path: string;
+  /** Their names are in lower case. */
+  readonly headers: Readonly<Record<string, string>>;
+  /** Empty: there is none. */
+  readonly body: string;
+  /** Further members of the body, which only a direct call can have. */
+  readonly callbacks?: Readonly<Record<string, unknown>>;
+}
+
+export interface ServiceAnswer {
+  readonly status: number;
+  readonly text: string;
+  readonly isJson: boolean;
+}
+
+/** `signal` tells the route that its caller has gone away. */
+export type SendToService = (request: ServiceRequest, signal: AbortSignal) => Promise<ServiceAnswer>;
+
+const LONGEST_TIMER_MS = 2 ** 31 - 1;
+
+export function directCalls(routes: readonly Route[], limits: ServiceLimits, isClosed: () => boolean): SendToService {
+  const checkOpen = (): void => {
+    if (isClosed()) throw new ClusterError('Stopped', 'the cluster does not respond: it has ended');
+  };
+  return async (request, signal) => {
+    // A test that polls would otherwise keep its clients from running.
+    await new Promise((resolve) => setImmediate(resolve));
+    // A launcher's cluster does not keep the process alive, but a call must.
+    const keeper = setTimeout(() => undefined, LONGEST_TIMER_MS);
+    try {
+      checkOpen();
+      return await respond(routes, limits, request, signal);
+    } catch (error) {
+      return json(errorBody(error), errorStatus(error));
+    } finally {
+      clearTimeout(keeper);
+    }
+  };
+}
+
+function respond(
+  routes: readonly Route[],
+  limits: ServiceLimits,
+  request: ServiceRequest,
+  signal: AbortSignal,
+): ServiceAnswer | Promise<ServiceAnswer> {
+  const url = new URL(`http://localhost${request.path}`);
+  const { pathname: path, searchParams: query } = url;
+  const segments = path.split('/');
+  const route = findRoute(routes, request.method, segments);
+  const bytes = Buffer.from(request.body);
+  checkLength(path, limits, bytes.length);
+  checkQuery(route, Object.fromEntries(Array.from(query.keys(), (name) => [name, query.getAll(name)])));
+  const body = { ...(bytes.length > 0 && parseBody(path, bytes)), ...request.callbacks };
+  checkMembers(route, body);
+  const values = Object.fromEntries(query);
+  return route.handle<ServiceAnswer>({
+    req: {
+      url: url.href,
+      param: (name) => decodeURIComponent(segments[route.path.split('/').indexOf(`:${name}`)] ?? ''),
+      query: ((name?: string) => (name === undefined ? values : values[name])) as Context['req']['query'],
+      header: (name) => request.headers[name],
+    },
+    var: { body },
+    signal: () => signal,
+    header: () => undefined,
+    json,
+    longJson: async (read) => json(await read()),
+    text: (text, status = 200) => ({ status, text, isJson: false }),
+    noContent: () => ({ status: 204, text: '', isJson: false }),
+  });
+}
+
+function findRoute(routes: readonly Route[], method: string, segments: readonly string[]): Route {
+  const fits = (part: string, at: number): boolean =>
+    part.startsWith(':') ? segments[at] !== '' : part === segments[at];
+  const ofPath = routes.filter(({ path }) => {
+    const parts = path.split('/');
+    return parts.length === segments.length && parts.every(fits);
+  });
+  const route = ofPath.find((each) => each.method === method);
+  if (route === undefined) throw noRoute(ofPath.map((each) => each.method));
+  return route;
+}
+
+function json(value: object, status = 200): ServiceAnswer {
+  return { status, text: JSON.stringify(value), isJson: true };
+}

@@ -1,0 +1,49 @@
+/**
+ * The routes as a list that needs no web framework. `http-app.ts` serves it over HTTP, and `direct-calls.ts` to a
+ * launcher in the same process.
+ */
+import type { ContentfulStatusCode } from 'hono/utils/http-status';
+
+/** A request, and the ways to answer it. The names are those of Hono. */
+export interface Context<Answer = unknown> {
+  readonly req: {
+    readonly url: string;
+    param(name: string): string;
+    query(name: string): string | undefined;
+    query(): Record<string, string | undefined>;
+    header(name: string): string | undefined;
+  };
+  /** `body` is `{}` if the request has none. */
+  readonly var: { readonly body: Readonly<Record<string, unknown>> };
+  /** It aborts when the caller goes away. */
+  signal(): AbortSignal;
+  header(name: string, value: string): void;
+  json(value: object, status?: 201): Answer;
+  /** For an answer that grows with the cluster. `read` is called when it may begin. */
+  longJson(read: () => Promise<object>): Promise<Answer>;
+  text(text: string, status?: ContentfulStatusCode, headers?: Record<string, string>): Answer;
+  noContent(): Answer;
+}
+
+type Handler = <Answer>(context: Context<Answer>) => Answer | Promise<Answer>;
+
+export interface Route {
+  readonly method: string;
+  /** `:name` stands for one segment. */
+  readonly path: string;
+  readonly handle: Handler;
+}
+
+export class RouteTable {
+  readonly routes: Route[] = [];
+  readonly get = this.#adder('GET');
+  readonly post = this.#adder('POST');
+  readonly patch = this.#adder('PATCH');
+  readonly delete = this.#adder('DELETE');
+  /** Only over HTTP. Its path may end in `*`. */
+  readonly all = this.#adder('ALL');
+
+  #adder(method: string): (path: string, handle: Handler) => void {
+    return (path, handle) => void this.routes.push({ method, path, handle });
+  }
+}

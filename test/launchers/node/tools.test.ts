@@ -1,0 +1,90 @@
+/** Node's launcher among the tools of a test: mocks, frozen clocks, a debugger, and a command of an older release. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { Fixture } from '../../../src/launchers/node/fixture.js';
+import { withoutDebugger } from '../../../src/runtime/thread-flags.js';
+import { mainFile } from '../../support/cli/command.js';
+import { withDeadline } from '../../support/deadline.js';
+import { runProgram } from '../../support/installed-package.js';
+import { repositoryRoot } from '../../support/repository.js';
+
+const test = suite("Node's launcher among tools");
+const ROOT = fileURLToPath(repositoryRoot);
+const AMONG_MOCKS = ['--test-reporter=tap', 'test/launchers/node/among-mocks.js'];
+
+for (const [kind, words] of Object.entries({
+  'its own': AMONG_MOCKS,
+  'a borrowed': [mainFile, 'run', '--nodes=1', '--brokers=1', '--', process.execPath, ...AMONG_MOCKS],
+})) {
+  test(`mocks of the network and a frozen clock do not keep it from ${kind} cluster`, async () => {
+    const output = await runProgram(ROOT, process.execPath, words).then(() => '', String);
+    assert.match(output, /# pass 2\n# fail 1\n/, output);
+    assert.match(output, "error: 'the error of the test'");
+  });
+}
+
+test('a cluster starts after one continue under --inspect-brk', async () => {
+  const script =
+    "require('conclave').startCluster({ nodes: 1 }).then((cluster) => cluster.stop()).then(() => console.log('ran'))";
+  const child = spawn(process.execPath, ['--inspect-brk=127.0.0.1:0', '--max-old-space-size=999', '-e', script], {
+    cwd: ROOT,
+  });
+  try {
+    const [line] = (await once(createInterface(child.stderr), 'line')) as [string];
+    // A debugger that connects and leaves lets the program run.
+    const attach = `const socket = new WebSocket('${line.slice(line.indexOf('ws://'))}');
+      socket.onopen = () => socket.send('{"id":1,"method":"Runtime.runIfWaitingForDebugger"}');
+      socket.onmessage = () => process.exit();`;
+    await runProgram(ROOT, process.execPath, ['--experimental-websocket', '-e', attach]);
+    assert.equal(await withDeadline('the run', 50_000, once(createInterface(child.stdout), 'line')), ['ran']);
+  } finally {
+    child.kill('SIGKILL');
+  }
+});
+
+test('threads lose the flags that wait for a debugger, and keep those that load code', () => {
+  assert.equal(withoutDebugger(['--inspect', '--expose-gc'], { NODE_OPTIONS: '--inspect' }), {});
+  assert.equal(
+    withoutDebugger(['--inspect-wait=0', '--expose-gc', '--import', 'tsx', '--require=./a.js'], {}).execArgv,
+    ['--import', 'tsx', '--require=./a.js'],
+  );
+  const { env } = withoutDebugger([], { NODE_OPTIONS: '--inspect-brk=9230 -r "a b.js"', OTHER: 'kept' });
+  assert.equal(env, { NODE_OPTIONS: ' -r "a b.js"', OTHER: 'kept' });
+});
+
+test('a command that lacks a route is called older, and gets its cluster back', async () => {
+  let returned: Promise<unknown> | undefined;
+  const server = createServer(({ url: path }, response) => {
+    if (path === '/v1/loans') {
+      returned = once(response, 'close');
+      response.writeHead(200, { 'Content-Type': 'application/x-ndjson' });
+      response.write(`${JSON.stringify({ url, token: null, variables: {} })}\n`);
+    } else {
+      response.writeHead(404, { 'Content-Type': 'application/json' });
+      response.end(JSON.stringify({ error: { code: 'NotFound', message: 'this path does not exist' } }));
+    }
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  process.env['CONCLAVE_TEST_CLUSTER'] = url;
+  try {
+    const fixture = new Fixture({}, () => undefined);
+    assert.match(
+      await fixture.start().then(() => '', String),
+      /older than their launcher.*POST \/v1\/tests.*npx conclave/,
+    );
+    await fixture.stop();
+    await withDeadline('the end of the loan', 30_000, returned ?? Promise.reject(new Error('nothing was lent')));
+  } finally {
+    delete process.env['CONCLAVE_TEST_CLUSTER'];
+    server.close();
+  }
+});
+
+test.run();
