@@ -19,6 +19,8 @@ export interface Service {
   readonly url: string;
   /** Calls a route from this process. It passes no guard. */
   readonly send: SendToService;
+  /** Whether a request has ever come over HTTP. */
+  readonly hasServedHttp: () => boolean;
   /** Ends every event stream and all other work. The served cluster continues. */
   close(): Promise<void>;
 }
@@ -42,6 +44,7 @@ export async function startService(
   return {
     url: `http://${bracketed(options.host)}:${listening.port}`,
     send: directCalls(routes, limits, () => closed !== undefined),
+    hasServedHttp: () => loading !== undefined,
     close() {
       closed ??= closeAll(server, listening, loading, limits).then(() => served.close());
       return closed;

@@ -18,6 +18,8 @@ export interface Acquired {
   readonly lost: Promise<unknown>;
   /** Rejects if there is no answer. */
   readonly send: SendToService;
+  /** False: no client of Kafka, of HTTP or of the schema registry has reached the cluster since its start. */
+  mayHaveClients(): boolean;
   release(): Promise<void>;
 }
 
@@ -50,7 +52,11 @@ async function startOwn({ cluster: options, wanted }: LaunchRequest, terminal: T
     launched: launchedOf(served, { cluster: options, variables: [] }, false),
     cluster: served.cluster,
     lost: new Promise(() => undefined),
-    send: served.send,
+    send: served.service.send,
+    mayHaveClients: () =>
+      served.cluster.hasHadClients() ||
+      served.service.hasServedHttp() ||
+      served.cluster.schemaRegistryUrl !== undefined,
     release: served.stop,
   };
 }
@@ -77,6 +83,7 @@ async function borrow(url: string, request: LaunchRequest, terminal: Terminal, b
       launched,
       cluster: null,
       lost: answer.closed,
+      mayHaveClients: () => true,
       send: (sent, signal) =>
         requester.send(launched.url, { ...sent, headers: headersWith(launched.token, sent.headers) }, signal),
       release: () => requester.end(),

@@ -96,8 +96,7 @@ interface Started {
 export interface ServedCluster {
   cluster: Cluster;
   url: string;
-  /** Calls the service without HTTP. */
-  send: Service['send'];
+  service: Service;
   /** Stops the service and the cluster. */
   stop: () => Promise<void>;
 }
@@ -136,8 +135,8 @@ export async function startServed(
   lending?: Lending,
 ): Promise<ServedCluster> {
   const { result, stop } = await start(options, terminal, { defaults, isCheck: false }, async (run, { cluster }) => {
-    const { url, send } = await serveUntilStop(run, cluster, { write: () => true }, lending);
-    return { cluster, url, send };
+    const service = await serveUntilStop(run, cluster, { write: () => true }, lending);
+    return { cluster, url: service.url, service };
   });
   return { ...result, stop };
 }

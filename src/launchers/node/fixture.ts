@@ -26,6 +26,7 @@ export class Fixture {
   /** For the calls of tests. */
   readonly #client = new Client(async () => {
     await this.catchUp();
+    this.#wasUsed = true;
     return this.#acquire();
   });
   /** For the fixture's own calls, which are part of the start or of a step between tests. */
@@ -33,10 +34,12 @@ export class Fixture {
   readonly #blame: (error: unknown) => never;
   #acquiring: Promise<Acquired> | null = null;
   #acquired: Acquired | null = null;
+  /** A test has made a call, or has taken `inProcess`. */
+  #wasUsed = false;
   #formerVariables: NodeJS.ProcessEnv = {};
   readonly #isolation = new Isolation({
     start: () => this.#acquire(),
-    empty: () => this.#mark(this.#options.betweenTests ?? 'clear'),
+    empty: () => this.#mark(this.#isUntouched() ? 'keep' : (this.#options.betweenTests ?? 'clear')),
     watchChanges: (hooks) => this.#watchChanges(hooks),
   });
   /** The beginning of each running test. More than one: subtests, or concurrent tests. */
@@ -53,13 +56,14 @@ export class Fixture {
       if (this.#acquired === null) throw invalid(NOT_STARTED);
       return this.#acquired;
     };
+    const noteUse = (): void => void (this.#wasUsed = true);
     // A promise cannot resolve with an object that has `then`, so there are two.
-    const started = new TestCluster(this.#client, running);
+    const started = new TestCluster(this.#client, running, noteUse);
     const then: StartingCluster['then'] = (use, fail) =>
       this.start()
         .then(() => started)
         .then(use, fail);
-    this.cluster = Object.assign(new TestCluster(this.#client, running), { then });
+    this.cluster = Object.assign(new TestCluster(this.#client, running, noteUse), { then });
   }
 
   async start(): Promise<void> {
@@ -144,6 +148,11 @@ export class Fixture {
     await this.#acquired?.release();
   }
 
+  /** It is still as it started, so there is nothing to keep and nothing to remove. */
+  #isUntouched(): boolean {
+    return !this.#wasUsed && this.#acquired?.mayHaveClients() === false;
+  }
+
   #acquire(): Promise<Acquired> {
     this.#acquiring ??= this.#launch().catch(this.#blame);
     return this.#acquiring;
@@ -169,6 +178,7 @@ export class Fixture {
     if (this.#options.betweenTests === 'keep') return () => Promise.resolve();
     const begun = await this.#ownClient.call<{ id: number }>('POST /v1/set-ups', [], {}).catch(() => null);
     const end = async (): Promise<void> => {
+      if (this.#isUntouched()) return;
       if (begun !== null)
         await this.#ownClient.call('POST /v1/set-ups/{}/end', [begun.id], { isTeardown: hooks === 'teardown' });
       // An older command lacks the route.

@@ -38,11 +38,13 @@ export class TestCluster extends ClusterCalls {
   }
 
   readonly #running: () => Running;
+  readonly #onInProcess: (() => void) | undefined;
 
   /** `running` throws until the cluster has started. */
-  constructor(client: Client, running: () => Running) {
+  constructor(client: Client, running: () => Running, onInProcess?: () => void) {
     super(client);
     this.#running = running;
+    this.#onInProcess = onInProcess;
   }
 
   /** The addresses for a Kafka client. */
@@ -71,6 +73,7 @@ export class TestCluster extends ClusterCalls {
   /** The library's own object, with its store, events and metrics. Throws under `conclave run` and `drill`. */
   get inProcess(): Cluster {
     const { cluster } = this.#running();
+    this.#onInProcess?.();
     if (cluster !== null) return cluster;
     throw invalid('the cluster of conclave run or drill is in another process: use the other helpers, not inProcess');
   }

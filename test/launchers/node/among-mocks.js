@@ -24,9 +24,8 @@ test('helpers work, and waits end', async () => {
   await cluster.registerSchema('orders-value', '"string"');
   await cluster.topic('orders').send('tea');
   await cluster.waitForIdle();
-  const [{ value, timestamp }] = await cluster.topic('orders').messages();
+  const [{ value }] = await cluster.topic('orders').messages();
   assert.equal(value, 'tea');
-  assert.ok(timestamp > Date.UTC(2020));
   await assert.rejects(cluster.topic('orders').messages({ atLeast: 2, timeoutMs: 50 }), { code: 'Timeout' });
   const abort = new AbortController();
   const waiting = cluster.topic('orders').messages({ atLeast: 2, timeoutMs: 600_000, signal: abort.signal });

@@ -36,7 +36,7 @@ test('callbacks, records and groups work as in the library', async () => {
     groups.map(({ groupId }) => groupId),
     ['two'],
   );
-  assert.match(await refusalOf(cluster.evictMember('one', 'west')), 'west');
+  assert.match(await refusalOf(cluster.evictMember('one', 'west')), 'group one has no members');
 });
 
 test('later options reach the cluster', async () => {

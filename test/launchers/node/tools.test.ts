@@ -87,4 +87,28 @@ test('a command that lacks a route is called older, and gets its cluster back', 
   }
 });
 
+const CHANGES: Readonly<Record<string, (cluster: Fixture['cluster']) => Promise<unknown>>> = {
+  inProcess: ({ inProcess }) => inProcess.topic('left').send('over'),
+  HTTP: ({ url }) =>
+    fetch(`${url}/v1/topics`, {
+      method: 'POST',
+      headers: { 'Content-Type': 'application/json' },
+      body: '{"name":"left"}',
+    }),
+};
+
+for (const [way, change] of Object.entries(CHANGES)) {
+  test(`a first test that changes the cluster only through ${way} is cleared too`, async () => {
+    const fixture = new Fixture({ brokers: 1, quietMs: 0 }, () => undefined);
+    try {
+      await fixture.beginTest(change, way, null, Infinity);
+      await change(fixture.cluster);
+      await fixture.endTest(change);
+      assert.equal(await fixture.cluster.listTopics(), []);
+    } finally {
+      await fixture.stop();
+    }
+  });
+}
+
 test.run();
