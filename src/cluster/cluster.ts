@@ -55,6 +55,8 @@ export interface ClearOptions extends IdleWait {
 export interface TestWatch {
   /** At most 14 lines on what the brokers have seen since: where its messages went, and what clients did. */
   report(): Promise<string[]>;
+  /** The same lines, and whether all they say is that nothing was written and no client was connected. */
+  review(): Promise<{ lines: string[]; isUnused: boolean }>;
 }
 
 export interface Cleared {

@@ -92,9 +92,9 @@ function addTestRoutes(
   });
   app.get('/v1/tests/report', async (context) => {
     if (watch === null) throw invalid('no test has begun; begin one with POST /v1/tests');
-    return context.json({
-      lines: [...(await watch.report()), ...baselinesOf(resettable(cluster)).messages.reportLines(keptOption)],
-    });
+    const { lines, isUnused } = await watch.review();
+    const ofSetUps = baselinesOf(resettable(cluster)).messages.reportLines(keptOption);
+    return context.json({ lines: [...lines, ...ofSetUps], isUnused: isUnused && ofSetUps.length === 0 });
   });
 }
 

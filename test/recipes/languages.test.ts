@@ -94,9 +94,17 @@ test('pytest: the last step of the CI job, the README, the launcher, and two wor
 
 test('Go: the recipe and the launcher', async () => {
   if (lacks('go', 'golang-go')) return;
-  const replace = `go mod edit -replace conclave.test/conclavetest=${here().folder}/node_modules/conclave/src/launchers/go`;
+  const page = readCodeBlocks(read(join(here().folder, 'node_modules/conclave'), 'src/docs/start/go.md'));
+  const install = must(
+    page.find(({ code }) => code.includes('go mod edit')),
+    'the page installs the module',
+  ).code;
+  // The package counts as installed globally.
+  symlinkSync('.', join(here().folder, 'lib'));
   for (const folder of [copyOf('go'), testsOf('go')]) {
-    assert.match((await shell(folder, `${replace} && go test -count=1 ./...`)).stdout, /^ok\s+\w+\s+[\d.]+s$/m);
+    const { stdout } = await shell(folder, `${install}go test -count=1 ./...`, `npm_config_prefix=${here().folder}`);
+    assert.match(stdout, /^ok\s+\w+\s+[\d.]+s$/m);
+    assert.not.match(read(folder, 'go.mod'), here().folder);
   }
 });
 
@@ -110,7 +118,7 @@ test('the JVM: the recipes for JUnit and Spring Boot, the launcher, and two fork
   for (const [folder, line, count] of [
     [copyOf('junit'), `mvn ${install} test`, 1],
     [copyOf('java'), 'mvn test', 2],
-    [testsOf('jvm'), 'mvn test -DforkCount=2', 16],
+    [testsOf('jvm'), 'mvn test -DforkCount=2', 17],
   ] as const) {
     const { stdout } = await shell(folder, line, ...variables);
     assert.match(stdout, new RegExp(`Tests run: ${count}, Failures: 0, Errors: 0, Skipped: 0\\S*$`, 'm'));

@@ -28,6 +28,13 @@ export function reportLines(seen: Seen, wait: UnmetWait | null): string[] {
   return ['Conclave: what the brokers saw during this test', ...lines].map(printable);
 }
 
+/** Whether the report has nothing to say but that nothing was written and no client was connected. */
+export function isUnused(seen: Seen, wait: UnmetWait | null): boolean {
+  if (!seen.isComplete || seen.clients.length > 0 || followMessages(seen).length > 0) return false;
+  const { Written: _written, Client: _client, ...others } = sectionsOf(seen, wait);
+  return Object.values(others).every((lines) => lines.length === 0);
+}
+
 /** A sentence for the error of a wait that has run out. */
 export function explainWait(seen: Seen, wait: UnmetWait): string {
   const sections = sectionsOf(seen, wait);

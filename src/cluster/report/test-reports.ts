@@ -36,13 +36,16 @@ export class TestReports {
     const beginning = { unixMs: Date.now(), ends: reported.brokers.logEnds(), calls: [] };
     this.#begin(beginning);
     this.#calls.lists.add(beginning.calls);
-    return {
-      report: async () => {
-        const wait = [...this.#waits].at(-1) ?? this.#lastUnmet;
-        const [{ gatherSeen }, { reportLines }] = await Promise.all([import('./seen.js'), import('./report-lines.js')]);
-        return reportLines(await gatherSeen(reported, beginning, REPORT_LIMIT_MS), wait);
-      },
+    const review: TestWatch['review'] = async () => {
+      const wait = [...this.#waits].at(-1) ?? this.#lastUnmet;
+      const [{ gatherSeen }, { reportLines, isUnused }] = await Promise.all([
+        import('./seen.js'),
+        import('./report-lines.js'),
+      ]);
+      const seen = await gatherSeen(reported, beginning, REPORT_LIMIT_MS);
+      return { lines: reportLines(seen, wait), isUnused: isUnused(seen, wait) };
     };
+    return { review, report: async () => (await review()).lines };
   }
 
   /** Settles as `waiting` does, but adds its cause to a timeout, or else what the brokers saw. */

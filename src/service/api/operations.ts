@@ -200,7 +200,10 @@ const ofCluster: Record<string, Operation> = {
   },
   'GET /v1/tests/report': {
     does: 'says in a few lines what the brokers have seen since the last test began',
-    gives: some('TestReport', { lines: listOf(text) }),
+    gives: some('TestReport', {
+      lines: listOf(text),
+      isUnused: described(flag, 'The brokers have seen nothing of the test.'),
+    }),
   },
   'GET /v1/tests/trace': {
     does: 'returns the trace of a test that began with keepsTrace, as a page and a name for its file',

@@ -56,6 +56,10 @@ class Old(unittest.TestCase):
 def test_unit():
     assert False
 
+def test_mocked(kafka_cluster, monkeypatch):
+    monkeypatch.setattr("json.loads", lambda text: {})
+    raise ValueError("the test's own error")
+
 def test_broken(container):
     container.cluster._process.kill()
     raise ValueError("the test's own error")
@@ -107,11 +111,13 @@ def test_each_failure_has_the_report_of_its_own_clusters(tmp_path):
         "test_stopped": ["stopped"],
         "test_unittest": ["cleaned"],
         "test_unit": [],
+        "test_mocked": [],
         "test_broken": [],
     }
     assert failures["test_wait"].count(HEADING) == 1
-    assert "the test's own error" in failures["test_broken"]
-    assert "The report on this test is incomplete" in failures["test_broken"]
+    for test in ("test_mocked", "test_broken"):
+        assert "the test's own error" in failures[test]
+        assert "The report on this test is incomplete" in failures[test]
     assert "client.py" not in output
     assert "topic.py" not in output
     traces = [trace_in(failures[test]) for test, topics in written.items() if topics]

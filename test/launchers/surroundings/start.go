@@ -5,12 +5,15 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"net/http"
 	"os"
 
 	"conclave.test/conclavetest"
 )
 
 func main() {
+	// httpmock and gock replace these. Any use of them now panics.
+	http.DefaultTransport, http.DefaultClient = nil, nil
 	options := conclavetest.ClusterOptions{Brokers: 1, Schemas: "schémas 日本", Arguments: []string{"--token=sesame"}}
 	cluster, err := conclavetest.StartCluster(options)
 	if err != nil {

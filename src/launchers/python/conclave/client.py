@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import _socket
 import base64
 import dataclasses
 import functools
@@ -10,18 +11,23 @@ import json
 import os
 import re
 import sys
-import time
+import threading
 from collections.abc import Callable, Mapping, Sequence
 from types import UnionType
 from typing import Any, TypeVar, cast, get_args, get_origin, get_type_hints
 from urllib.parse import quote, urlencode, urlsplit
 
+from .connection import connect, exchange
 from .event_loop import blocking_advice
 
 # pytest leaves the frames of a module with this name out of its tracebacks.
 __tracebackhide__ = True
 
 Result = TypeVar("Result")
+
+# Every release refuses an unknown route with these words.
+NO_ROUTE = "this path does not exist"
+NO_ROUTE_ADVICE = "If the command conclave is older than this launcher, install the same release of both."
 
 
 class ConclaveError(Exception):
@@ -36,9 +42,11 @@ class Client:
     """Uses a connection for each call, so threads can share it, and no proxy of the environment."""
 
     def __init__(self, url: str, token: str | None) -> None:
-        self._address = urlsplit(url).netloc
-        self._headers = {"Content-Type": "application/json"} | ({"Authorization": f"Bearer {token}"} if token else {})
-        self._interrupted: list[http.client.HTTPConnection] = []
+        self._url = url
+        self._headers = {"Host": urlsplit(url).netloc, "Content-Type": "application/json"}
+        if token:
+            self._headers["Authorization"] = f"Bearer {token}"
+        self._interrupted: list[_socket.socket] = []
 
     def end_interrupted_calls(self) -> None:
         while self._interrupted:
@@ -58,34 +66,37 @@ class Client:
             status, text = self._exchange(method, path, body, self._headers | wait, caller)
             if status != http.client.TOO_MANY_REQUESTS:
                 break
-            time.sleep(0.1)
+            # Tests often replace time.sleep.
+            threading.Event().wait(0.1)
         if status < http.client.BAD_REQUEST:
             return json.loads(text or "null")
         error = json.loads(text)["error"]
+        if error["message"] == NO_ROUTE:
+            raise ConclaveError(f"{NO_ROUTE}: {route}. {NO_ROUTE_ADVICE}", error["code"])
         advice = blocking_advice(caller) if error["code"] == "Timeout" else None
         raise ConclaveError(f"{error['message']}\n{advice}" if advice else error["message"], error["code"])
 
     def _exchange(
         self, method: str, path: str, body: str | None, headers: dict[str, str], caller: str
     ) -> tuple[int, bytes]:
-        connection = http.client.HTTPConnection(self._address)
+        connection = None
         try:
-            connection.request(method, path, body, headers)
-            response = connection.getresponse()
-            answer = response.status, response.read()
+            connection = connect(self._url)
+            return exchange(connection, method, path, body, headers)
         except (OSError, http.client.HTTPException) as error:
-            connection.close()
             raise ConclaveError(f"the cluster does not respond: {error}") from error.with_traceback(None)
         except BaseException as interruption:
             # The runner's timeout has struck. The report names the wait only while its connection is open.
-            self._interrupted.append(connection)
+            if connection is not None:
+                self._interrupted.append(connection)
             if advice := blocking_advice(caller):
                 vars(interruption).setdefault("__notes__", []).append(advice)
             # This drops the frames of the socket.
             interruption.with_traceback(None)
             raise
-        connection.close()
-        return answer
+        finally:
+            if connection is not None and connection not in self._interrupted:
+                connection.close()
 
 
 def to_json(members: Mapping[str, Any]) -> str:

@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
+import _socket
 import json
 import secrets
 import selectors
-import socket
 import subprocess
 import sys
 import threading
-from contextlib import ExitStack, suppress
+from contextlib import ExitStack, closing, suppress
 from typing import IO, Any, cast
 
 from .client import ConclaveError
+from .connection import new_socket
 from .runtime import command, environment
 
 __tracebackhide__ = True
@@ -25,7 +26,9 @@ LAST_OUTPUT_SECONDS = 5
 def launch(options_json: str) -> tuple[subprocess.Popen[str], dict[str, Any]]:
     """Returns the process and the addresses of its cluster."""
     secret = secrets.token_hex(16)
-    with socket.create_server(("127.0.0.1", 0)) as server:
+    with closing(new_socket()) as server:
+        server.bind(("127.0.0.1", 0))
+        server.listen()
         order = {"options": json.loads(options_json), "port": server.getsockname()[1], "secret": secret}
         process = _start()
         output = _Output(cast("IO[str]", process.stdout))
@@ -68,18 +71,19 @@ def _start() -> subprocess.Popen[str]:
         raise ConclaveError(problem, "DependencyMissing") from error
 
 
-def _wait_for_answer(server: socket.socket, secret: bytes, process: subprocess.Popen[str]) -> bytes | None:
+def _wait_for_answer(server: _socket.socket, secret: bytes, process: subprocess.Popen[str]) -> bytes | None:
     """Any program can connect, and may then stay silent, so all connections are read side by side."""
     with selectors.DefaultSelector() as selector, ExitStack() as connections:
         selector.register(server, selectors.EVENT_READ)
         while process.poll() is None:
             for key, _ in selector.select(EXIT_CHECK_SECONDS):
                 if key.fileobj is server:
-                    selector.register(connections.enter_context(server.accept()[0]), selectors.EVENT_READ, bytearray())
+                    accepted = new_socket(fileno=cast("Any", server)._accept()[0])
+                    selector.register(connections.enter_context(closing(accepted)), selectors.EVENT_READ, bytearray())
                     continue
                 more = b""
                 with suppress(ConnectionError):
-                    more = cast("socket.socket", key.fileobj).recv(1 << 16)
+                    more = cast("_socket.socket", key.fileobj).recv(1 << 16)
                 key.data.extend(more)
                 if not more and key.data.startswith(secret):
                     return bytes(key.data[len(secret) :])

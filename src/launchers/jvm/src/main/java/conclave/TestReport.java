@@ -16,6 +16,7 @@ final class TestReport {
   private final String testName;
   private List<String> lines;
   private Object trace;
+  private boolean isUnused;
 
   /** The variable CONCLAVE_TRACES counts if traces is empty. */
   TestReport(KafkaCluster cluster, String traces, String testName) {
@@ -56,18 +57,19 @@ final class TestReport {
     try {
       Object report = cluster.call("GET /v1/tests/report", Map.of());
       lines.addAll(Json.loadAll(String.class, Json.pick(List.class, report, "lines")));
+      isUnused = Boolean.TRUE.equals(((Map<?, ?>) report).get("isUnused"));
       if (!traces.isEmpty()) trace = cluster.call("GET /v1/tests/trace", Map.of("name", testName));
-    } catch (ConclaveException error) {
+    } catch (RuntimeException error) {
       lines.add("conclave: the report on this test is incomplete: " + error.getMessage());
     } finally {
       if (wasInterrupted) Thread.currentThread().interrupt();
     }
   }
 
-  /** Whether it says more than that nothing was written and no client was connected. */
+  /** False only if the cluster says that it has seen nothing of the test. An older command never does. */
   synchronized boolean showsUse() {
     fetch();
-    return lines.stream().skip(1).anyMatch(line -> !line.matches(" *(Written +nothing|Client +none was connected).*"));
+    return !isUnused;
   }
 
   synchronized void print() {
@@ -81,7 +83,7 @@ final class TestReport {
     try {
       Path file = Files.createDirectories(Path.of(traces)).resolve(Json.pick(String.class, trace, "file"));
       return Files.writeString(file, Json.pick(String.class, trace, "html")).toAbsolutePath().toString();
-    } catch (IOException | IllegalArgumentException error) {
+    } catch (IOException | RuntimeException error) {
       return "could not be written: " + error;
     }
   }

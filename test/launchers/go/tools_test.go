@@ -1,0 +1,23 @@
+//go:build go1.25
+
+// The launcher beside Go's fake clock, and with a command that lacks a route.
+package launchers
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"conclave.test/conclavetest"
+)
+
+func TestHelpersWorkInsideAndAfterABubble(t *testing.T) {
+	topic := conclavetest.Start(t, options).Topic("kept")
+	synctest.Test(t, func(*testing.T) { must(topic.Send("tea")) })
+	same(t, len(must(topic.Messages())), 1)
+}
+
+func TestAMissingRouteIsNamedWithWhatToDo(t *testing.T) {
+	_, err := conclavetest.Start(t, options).Call("GET /v1/newer", nil)
+	same(t, strings.Contains(err.Error(), "GET /v1/newer. If the command conclave is older"), true)
+}
