@@ -94,7 +94,7 @@ function addTestRoutes(
     if (watch === null) throw invalid('no test has begun; begin one with POST /v1/tests');
     const { lines, isUnused } = await watch.review();
     const ofSetUps = baselinesOf(resettable(cluster)).messages.reportLines(keptOption);
-    return context.json({ lines: [...lines, ...ofSetUps], isUnused: isUnused && ofSetUps.length === 0 });
+    return context.json({ lines: [...lines, ...ofSetUps], isUnused });
   });
 }
 

@@ -180,7 +180,6 @@ test('the report of a test names the topics in which messages of a set-up were d
 test('the report of a test says whether the brokers have seen anything of it', async () => {
   const isUnused = async (): Promise<boolean> => (await call<{ isUnused: boolean }>('GET /v1/tests/report')).isUnused;
   await notesOf({ betweenTests: 'reset' });
-  await notesOf({ betweenTests: 'reset' });
   assert.is(await isUnused(), true);
   await cluster.topic('prices').send('3');
   assert.is(await isUnused(), false);
