@@ -7,7 +7,8 @@
  * failure where the variable `CI` is set.
  * The last line is always `N passed, N failed`. The exit code is 1 when a test failed or none ran.
  * The opening comment of a file says what it needs, with the reason. `@long` means more time than `npm test` has, and
- * `@proof` more than CI has: such a file runs only by its whole name, and in `npm run proof`.
+ * `@proof` more than CI has: such a file runs only by its whole name, and in `npm run proof`. `@first` means
+ * minutes, so the file starts before the others.
  */
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -72,8 +73,10 @@ const isUsual = ({ isLong, isProof }: TestFile): boolean => !isProof && (values.
 const files = allFiles.filter((file) =>
   filters.length === 0 ? isUsual(file) : filters.some((filter) => matches(file, filter)),
 );
-// The largest groups begin first, so that the small ones keep all cores busy until the end.
-const queue = [...groupByProcess(files)].sort(([, one], [, other]) => other.length - one.length);
+// The slowest files and the largest groups begin first, so that the small ones keep all cores busy until the end.
+const slowest = new Set(files.filter(({ startsFirst }) => startsFirst).map(({ path }) => path));
+const sizeOf = ([name, members]: [string, string[]]): number => (slowest.has(name) ? files.length : members.length);
+const queue = [...groupByProcess(files)].sort((one, other) => sizeOf(other) - sizeOf(one));
 await runSideBySide(queue.map((group) => () => runGroup(...group)));
 
 for (const [path, report] of reports) {

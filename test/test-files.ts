@@ -9,6 +9,10 @@ export interface TestFile {
   readonly path: string;
   readonly isProof: boolean;
   readonly isLong: boolean;
+  /** It takes minutes, so it must not be the last to start. */
+  readonly startsFirst: boolean;
+  /** It imports `support/in-full.ts`. */
+  readonly hasFullForm: boolean;
 }
 
 export function findTestFiles(): TestFile[] {
@@ -17,7 +21,14 @@ export function findTestFiles(): TestFile[] {
     .map((path) => path.replaceAll(sep, '/'))
     .sort()
     .map((path) => {
-      const [opening = ''] = readFileSync(new URL(path, sources), 'utf8').split('*/', 1);
-      return { path, isProof: / @proof\b/.test(opening), isLong: / @long\b/.test(opening) };
+      const text = readFileSync(new URL(path, sources), 'utf8');
+      const [opening = ''] = text.split('*/', 1);
+      return {
+        path,
+        isProof: / @proof\b/.test(opening),
+        isLong: / @long\b/.test(opening),
+        startsFirst: / @first\b/.test(opening),
+        hasFullForm: text.includes("/support/in-full.js'"),
+      };
     });
 }

@@ -7,6 +7,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
 import type { Cluster } from '../../src/index.js';
+import { casesOf } from '../support/in-full.js';
 import { startCluster } from './clusters.js';
 import { CLIENTS, fromPypi } from './clients.js';
 import { endAll, startLines } from './line-process.js';
@@ -23,7 +24,12 @@ test.after(async () => {
   await cluster.stop();
 });
 
-for (const [place, [name, find]] of Object.entries(CLIENTS).entries()) {
+for (const [place, [name, find]] of casesOf(
+  CLIENTS,
+  'kafkajs',
+  'confluent-kafka',
+  "Apache Kafka's console",
+).entries()) {
   test(name, async () => {
     const client = await find(cluster.bootstrapServers.join(',')).catch(String);
     if (typeof client === 'string') console.log(`skipped: ${name}: ${client}`);

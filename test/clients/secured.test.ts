@@ -10,6 +10,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
 import type { Cluster } from '../../src/index.js';
+import { casesOf } from '../support/in-full.js';
 import { withCluster } from './clusters.js';
 import { CONFIGURED_CLIENTS } from './clients.js';
 import { endAll, startLines } from './line-process.js';
@@ -41,7 +42,7 @@ const TOKEN_SETTINGS: Readonly<Record<string, string>> = {
   "Apache Kafka's console": `sasl.jaas.config=${TOKEN_MODULE} required unsecuredLoginStringClaim_sub="alice";`,
 };
 
-for (const [name, find] of Object.entries(CONFIGURED_CLIENTS)) {
+for (const [name, find] of casesOf(CONFIGURED_CLIENTS, 'kcat')) {
   test(name, async () => {
     const folder = mkdtempSync(join(tmpdir(), 'conclave-client-settings-'));
     const caFile = join(folder, 'ca.pem');

@@ -1,6 +1,6 @@
 /**
  * An application of Kafka Streams that counts words exactly once, while each broker is killed.
- * @long It starts a JVM, and Maven downloads its jars once.
+ * @proof It starts a JVM, and CI runs the same application in streams-protocol.test.ts.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -10,6 +10,7 @@ import { must } from '../../src/errors/assert.js';
 import type { Recording } from '../../src/drill/recording.js';
 import { judge } from '../../src/drill/verdicts/verdict.js';
 import type { ClientRequest, DrillResult } from '../../src/index.js';
+import { isInFull } from '../support/in-full.js';
 import { commit, fetch, plan, request, recordingOf, write } from './records.js';
 
 const LOSS = /never stored|lost|went past/;
@@ -205,7 +206,7 @@ test('it never reports a loss of a correct one, whatever other groups do and whe
         assert.ok(Number(count) <= 6);
       assert.not.match(remedy ?? '', /acks=all/);
     }),
-    { numRuns: 400 },
+    { numRuns: isInFull ? 400 : 150 },
   );
 });
 
@@ -246,7 +247,7 @@ test('no planted loss is ever excused, also beside duplicates or delays, once it
       fc.pre(permitted !== 'delay' || world.waitMs === Infinity || committed > (kind === 'drops' ? struck : at));
       assert.is(permitted, null);
     }),
-    { numRuns: 600 },
+    { numRuns: isInFull ? 600 : 150 },
   );
 });
 

@@ -11,6 +11,7 @@ import * as assert from 'uvu/assert';
 import type { DrillReport } from '../../src/index.js';
 import { mainFile, runCommand } from '../support/cli/command.js';
 import { fakeService } from '../support/cli/fake-service.js';
+import { isInFull } from '../support/in-full.js';
 import { openPort } from '../support/listeners.js';
 
 const test = suite('a service that only writes');
@@ -113,10 +114,11 @@ test('a relay that deletes its row last recovers, and writes twice only after a 
   assert.match(ran[1]?.replay ?? '', /--ready localhost:\d+\/health /);
 });
 
-test('a relay that deletes its row first loses it at a kill', async () => {
-  const [killed] = (await drill('hasty', '--only', 'service-killed-before-write')).results;
-  assert.equal([killed?.outcome, killed?.permitted], ['failed', null]);
-});
+if (isInFull)
+  test('a relay that deletes its row first loses it at a kill', async () => {
+    const [killed] = (await drill('hasty', '--only', 'service-killed-before-write')).results;
+    assert.equal([killed?.outcome, killed?.permitted], ['failed', null]);
+  });
 
 test('a relay is restarted after SIGTERM', async () => {
   const [stopped] = (await drill('careful', '--only', 'service-stopped-at-write')).results;

@@ -1,25 +1,28 @@
 /**
  * The JVM launcher keeps tests and classes apart, with Spring's clients and without.
  * @long Maven starts several Spring applications, each with a cluster.
+ * @first That takes minutes.
  */
 import { suite } from 'uvu';
+import { isInFull } from '../support/in-full.js';
 import { passInSpring } from './spring-project.js';
 
 const test = suite('the JVM launcher under Spring');
 
 test('clients live from test to test, set-up ends with its class, failures are explained, and drop-ins run', () =>
-  passInSpring(42));
+  isInFull ? passInSpring(42) : passInSpring(30, '-Dtest=*Test,!LivingServiceTest,!StreamsTest'));
 
-test('a context needs no library of Kafka', () => {
-  const absent = [
-    'org.springframework.kafka:spring-kafka',
-    'org.springframework.kafka:spring-kafka-test',
-    'org.apache.kafka:kafka-clients',
-    'org.apache.kafka:kafka-streams',
-    'org.testcontainers:testcontainers',
-    'org.springframework.boot:spring-boot-testcontainers',
-  ].join();
-  return passInSpring(2, '-Dtest=WithoutKafkaTest', `-Dmaven.test.dependency.excludes=${absent}`);
-});
+if (isInFull)
+  test('a context needs no library of Kafka', () => {
+    const absent = [
+      'org.springframework.kafka:spring-kafka',
+      'org.springframework.kafka:spring-kafka-test',
+      'org.apache.kafka:kafka-clients',
+      'org.apache.kafka:kafka-streams',
+      'org.testcontainers:testcontainers',
+      'org.springframework.boot:spring-boot-testcontainers',
+    ].join();
+    return passInSpring(2, '-Dtest=WithoutKafkaTest', `-Dmaven.test.dependency.excludes=${absent}`);
+  });
 
 test.run();

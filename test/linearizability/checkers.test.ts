@@ -8,6 +8,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
 import { createRandom, drawFraction, drawInteger } from '../../src/random/random.js';
+import { runsOf } from '../support/in-full.js';
 import { executed, isLinearizable, registerModel, type RegisterCall } from './brute-force.js';
 import { checkCertificate } from './certificate.js';
 import { examine } from './examine.js';
@@ -65,7 +66,7 @@ test('the search agrees with the definition', () => {
       if (expected) legal += 1;
       assert.is(checkBySearch(history, registerModel, 0).kind, expected ? 'legal' : 'illegal');
     }),
-    { numRuns: 3_000, seed: 1 },
+    { numRuns: runsOf(3_000), seed: 1 },
   );
   assert.ok(legal > 500 && legal < 2_800, `${legal} of 3,000 are legal`);
 });
@@ -78,7 +79,7 @@ test('every history that the certificate check accepts is linearizable', () => {
       accepted += 1;
       assert.ok(isLinearizable(history, registerModel, 0));
     }),
-    { numRuns: 20_000, seed: 2 },
+    { numRuns: runsOf(20_000), seed: 2 },
   );
   assert.ok(accepted > 300, `only ${accepted} accepted`);
 });
@@ -88,7 +89,7 @@ test('the certificate check accepts every history that was executed in the order
     fc.property(legalHistory, (history) => {
       assert.equal(checkCertificate(history, registerModel).verdict, { kind: 'legal' });
     }),
-    { numRuns: 3_000, seed: 3 },
+    { numRuns: runsOf(3_000), seed: 3 },
   );
 });
 

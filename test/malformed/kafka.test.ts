@@ -4,11 +4,12 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { isInFull } from '../support/in-full.js';
 import { fuzzBroker } from './kafka-campaign.js';
 
 const test = suite('generated Kafka requests');
 
-for (const seed of [1, 2]) {
+for (const seed of isInFull ? [1, 2] : [1]) {
   test(`every request is answered or refused, and the broker goes on: seed ${seed}`, async () => {
     const { answered, refused, failures } = await fuzzBroker(seed, 3, 1);
     assert.equal(failures, []);

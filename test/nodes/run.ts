@@ -1,31 +1,37 @@
 /**
  * Runs tests on other versions of Node than the present one: `node dist/test/nodes/run.js [VERSION]...`. Only those
  * parts of the suite run that depend on the engine: threads, files, brokers, the command, the package, the simulator.
+ * Unless it runs in full, only the threads, a cluster with brokers and the command do.
  */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { installNode, NODE_VERSIONS } from '../support/downloads.js';
+import { isInFull } from '../support/in-full.js';
 
-const CHOSEN = [
+const SHORT = [
+  'test/runtime/actor-system',
+  'test/cluster/helpers/topic',
+  'test/cli/command-line',
+  'test/cli/remote/remote-verbs',
+];
+const FURTHER = [
   'test/consensus/raft/turn',
   'test/consensus/storage/',
   'test/metadata/snapshot',
   'test/simulation/parts',
-  'test/runtime/actor-system',
   'test/cluster/user-state-machine',
   'test/cluster/metrics/logs',
   'test/kafka/protocol/',
   'test/cluster/brokers/brokers',
   'test/cluster/options/broker-security',
-  'test/cluster/helpers/topic',
-  'test/cli/command-line',
-  'test/cli/remote/remote-verbs',
   'test/project/installed-package',
 ];
 
 const runner = fileURLToPath(new URL('../run.js', import.meta.url));
 const named = process.argv.slice(2);
 for (const version of named.length === 0 ? Object.keys(NODE_VERSIONS) : named) {
-  const { status } = spawnSync(await installNode(version), [runner, ...CHOSEN], { stdio: 'inherit' });
+  const { status } = spawnSync(await installNode(version), [runner, ...SHORT, ...(isInFull ? FURTHER : [])], {
+    stdio: 'inherit',
+  });
   if (status !== 0) process.exitCode = 1;
 }

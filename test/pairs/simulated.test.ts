@@ -5,6 +5,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { isInFull } from '../support/in-full.js';
 import { runAfterFirst } from './pair.js';
 import { drawPlan, keepOnly } from './plan.js';
 import { judgeSimulated } from './reports.js';
@@ -15,7 +16,7 @@ import type { OnStage } from './stage.js';
 const test = suite('simulated pairs of tests');
 
 test('the second test gets the results that it gets alone', async () => {
-  assert.is((await judgeSimulated(1, 60)).join('\n'), '');
+  assert.is((await judgeSimulated(1, isInFull ? 60 : 15)).join('\n'), '');
 });
 
 /** Shrunk pairs that have had a difference: the seed, and the numbers of its parts. They change with `drawPlan`. */

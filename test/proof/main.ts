@@ -43,9 +43,9 @@ const GATES: readonly GatePlan[] = [
   { name: 'drills', minutes: 45 },
   { name: 'kafka-tests', minutes: 45 },
   { name: 'etcd', minutes: 5 },
-  { name: 'node-22', minutes: 3 },
+  { name: 'node-22', minutes: 5 },
   { name: 'packages', minutes: 8 },
-  { name: 'marked', minutes: 8 },
+  { name: 'marked', minutes: 15 },
   { name: 'clients', minutes: 14 },
   { name: 'windows', minutes: 10 },
 ].sort((one, other) => one.minutes - other.minutes);

@@ -1,4 +1,4 @@
-/** The files that are marked for the proof, and belong to no other gate. */
+/** The files that are marked for the proof or have a full form, and belong to no other gate. */
 import type { Gate } from './gate.js';
 import { markedFiles, runTests } from './run-tests.js';
 

@@ -32,7 +32,7 @@ test('each marked file belongs to one gate', () => {
   const inGates = (['windows', 'clients', 'packages', 'etcd', 'marked'] as const).flatMap(markedFiles);
   assert.equal(
     inGates.sort(),
-    findTestFiles().flatMap(({ path, isProof }) => (isProof ? [path] : [])),
+    findTestFiles().flatMap(({ path, isProof, hasFullForm }) => (isProof || hasFullForm ? [path] : [])),
   );
 });
 

@@ -2,6 +2,7 @@
  * The recipes that are projects of their own. Each is copied out of the installed package, and run as its page says.
  * The launchers' own tests run here too, since they need the same packages.
  * @long npm packs and installs the package, and Python, Go, Maven and Jest run one after the other.
+ * @first Together they take minutes.
  */
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -17,6 +18,7 @@ import { findProgram } from '../../bench/peers/availability.js';
 import { findFreePorts } from '../../bench/peers/free-ports.js';
 import { must } from '../../src/errors/assert.js';
 import { download, installWithPip } from '../support/downloads.js';
+import { isInFull } from '../support/in-full.js';
 import {
   installPackage,
   packed,
@@ -108,7 +110,7 @@ test('Go: the recipe and the launcher', async () => {
   }
 });
 
-test('the JVM: the recipes for JUnit and Spring Boot, the launcher, and two forks', async () => {
+test('the JVM: the recipe for JUnit, the launcher with two forks, and in full the recipe for Spring Boot', async () => {
   if (lacks('mvn', 'maven')) return;
   const install = `org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file -Dfile=${await packed('jar')}`;
   const variables = [
@@ -117,7 +119,7 @@ test('the JVM: the recipes for JUnit and Spring Boot, the launcher, and two fork
   ];
   for (const [folder, line, count] of [
     [copyOf('junit'), `mvn ${install} test`, 1],
-    [copyOf('java'), 'mvn test', 2],
+    ...(isInFull ? [[copyOf('java'), 'mvn test', 2] as const] : []),
     [testsOf('jvm'), 'mvn test -DforkCount=2', 17],
   ] as const) {
     const { stdout } = await shell(folder, line, ...variables);
@@ -125,13 +127,14 @@ test('the JVM: the recipes for JUnit and Spring Boot, the launcher, and two fork
   }
 });
 
-test('NestJS, whose Jest loads the package as CommonJS', async () => {
-  const folder = copyOf('nestjs');
-  const install = ['npm', 'install', '--no-audit', '--no-fund', '--ignore-scripts'] as const;
-  symlinkSync(join(await packagesOf(folder, 'package.json', install), 'node_modules'), join(folder, 'node_modules'));
-  const { stderr } = await shell(folder, 'npm test', `TMPDIR=${folder}`);
-  assert.match(stderr, /^Tests: +2 passed, 2 total$/m);
-});
+if (isInFull)
+  test('NestJS, whose Jest loads the package as CommonJS', async () => {
+    const folder = copyOf('nestjs');
+    const install = ['npm', 'install', '--no-audit', '--no-fund', '--ignore-scripts'] as const;
+    symlinkSync(join(await packagesOf(folder, 'package.json', install), 'node_modules'), join(folder, 'node_modules'));
+    const { stderr } = await shell(folder, 'npm test', `TMPDIR=${folder}`);
+    assert.match(stderr, /^Tests: +2 passed, 2 total$/m);
+  });
 
 interface ComposeService {
   command: [string, ...string[]];
@@ -140,41 +143,43 @@ interface ComposeService {
 }
 
 /** There is no container: this machine stands for it, with free ports. */
-test('the command, the variables and the health check of the compose file', async () => {
-  const folder = copyOf('compose');
-  const [internal = 0, host = 0, http = 0] = await findFreePorts(3);
-  const ports: Record<string, number> = { 29092: internal, 9092: host, 7400: http };
-  const text = read(folder, 'compose.yaml')
-    .replace(/\b(?:29092|9092|7400)\b/g, (port) => String(ports[port]))
-    .replaceAll(/(?<=\/\/)kafka|0\.0\.0\.0/g, '127.0.0.1');
-  const { command, environment, healthcheck } = (parse(text) as { services: { kafka: ComposeService } }).services.kafka;
-  cpSync(here().tarball, join(folder, 'conclave.tgz'));
-  const variables = Object.entries({
-    ...environment,
-    PATH: pathWith(join(folder, 'bin')),
-    npm_config_prefix: folder,
-    npm_config_prefer_offline: 'true',
-  }).map(([name, value]) => `${name}=${value}`);
-  const service = spawn('env', [...variables, ...command], { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] });
-  const exited = once(service, 'exit');
-  try {
-    const check = healthcheck.test.slice(1).join(' ');
-    const waiting = shell(folder, `${check} --exit-when-healthy --timeout 4m`, ...variables);
-    await Promise.race([waiting, exited.then(() => assert.unreachable('the service has ended'))]);
-    for (const [name, port] of [
-      ['127.0.0.1', internal],
-      ['localhost', host],
-    ] as const) {
-      const admin = new Kafka({ brokers: [`127.0.0.1:${port}`], logLevel: logLevel.NOTHING }).admin();
-      const { brokers } = await admin.describeCluster();
-      const topics = await admin.listTopics();
-      await admin.disconnect();
-      assert.equal([brokers, topics], [[{ nodeId: 1, host: name, port }], ['orders']]);
+if (isInFull)
+  test('the command, the variables and the health check of the compose file', async () => {
+    const folder = copyOf('compose');
+    const [internal = 0, host = 0, http = 0] = await findFreePorts(3);
+    const ports: Record<string, number> = { 29092: internal, 9092: host, 7400: http };
+    const text = read(folder, 'compose.yaml')
+      .replace(/\b(?:29092|9092|7400)\b/g, (port) => String(ports[port]))
+      .replaceAll(/(?<=\/\/)kafka|0\.0\.0\.0/g, '127.0.0.1');
+    const { command, environment, healthcheck } = (parse(text) as { services: { kafka: ComposeService } }).services
+      .kafka;
+    cpSync(here().tarball, join(folder, 'conclave.tgz'));
+    const variables = Object.entries({
+      ...environment,
+      PATH: pathWith(join(folder, 'bin')),
+      npm_config_prefix: folder,
+      npm_config_prefer_offline: 'true',
+    }).map(([name, value]) => `${name}=${value}`);
+    const service = spawn('env', [...variables, ...command], { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] });
+    const exited = once(service, 'exit');
+    try {
+      const check = healthcheck.test.slice(1).join(' ');
+      const waiting = shell(folder, `${check} --exit-when-healthy --timeout 4m`, ...variables);
+      await Promise.race([waiting, exited.then(() => assert.unreachable('the service has ended'))]);
+      for (const [name, port] of [
+        ['127.0.0.1', internal],
+        ['localhost', host],
+      ] as const) {
+        const admin = new Kafka({ brokers: [`127.0.0.1:${port}`], logLevel: logLevel.NOTHING }).admin();
+        const { brokers } = await admin.describeCluster();
+        const topics = await admin.listTopics();
+        await admin.disconnect();
+        assert.equal([brokers, topics], [[{ nodeId: 1, host: name, port }], ['orders']]);
+      }
+    } finally {
+      service.kill();
+      await exited;
     }
-  } finally {
-    service.kill();
-    await exited;
-  }
-});
+  });
 
 test.run();

@@ -1,6 +1,6 @@
 /**
  * The recipes, each run against the built package by the program that users would run it with.
- * @long Eight test runners start one after the other.
+ * @long Test runners start one after the other.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { checkScenarios } from '../launchers/node/expected-output.js';
+import { isInFull } from '../support/in-full.js';
 import { runProgram, type Output } from '../support/installed-package.js';
 import { repositoryRoot } from '../support/repository.js';
 
@@ -17,10 +18,11 @@ const node = (...words: string[]): Promise<Output> => runProgram(root, process.e
 
 const recipes = suite('recipes');
 
-recipes('uvu', async () => {
-  const { stdout } = await node('node_modules/uvu/bin.js', 'test/recipes', 'uvu\\.test\\.js$');
-  assert.match(stdout, /Passed: +3\b/);
-});
+if (isInFull)
+  recipes('uvu', async () => {
+    const { stdout } = await node('node_modules/uvu/bin.js', 'test/recipes', 'uvu\\.test\\.js$');
+    assert.match(stdout, /Passed: +3\b/);
+  });
 
 recipes("node's own test runner", async () => {
   const { stdout } = await node('--test', '--test-reporter=tap', 'test/recipes/node-test.test.js');
@@ -43,29 +45,31 @@ recipes('kafkajs against brokers of which one is killed', async () => {
   assert.match(stdout, /^# pass 1$/m);
 });
 
-recipes('kafkajs in Vitest, on one cluster for all tests', async () => {
-  const words = ['run', '--reporter=tap-flat', '--dir', 'test/recipes', 'vitest-kafkajs.test.js'];
-  const { stdout } = await node('node_modules/vitest/vitest.mjs', ...words);
-  assert.is(stdout.match(/^ok /gm)?.length, 3);
-});
+if (isInFull)
+  recipes('kafkajs in Vitest, on one cluster for all tests', async () => {
+    const words = ['run', '--reporter=tap-flat', '--dir', 'test/recipes', 'vitest-kafkajs.test.js'];
+    const { stdout } = await node('node_modules/vitest/vitest.mjs', ...words);
+    assert.is(stdout.match(/^ok /gm)?.length, 3);
+  });
 
 /** Jest brings some 270 packages, so only this test installs it. */
-recipes('Jest, with the scenarios of its launcher', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'conclave-jest-'));
-  try {
-    writeFileSync(join(folder, 'package.json'), '{ "private": true }');
-    const quiet = ['--prefer-offline', '--no-audit', '--no-fund', '--ignore-scripts'];
-    await runProgram(folder, 'npm', ['install', ...quiet, 'jest@30.5.2']);
-    const jest = join(folder, 'node_modules/jest/bin/jest.js');
-    const words = ['--rootDir', 'test/recipes', '--testMatch', '**/jest.test.js', '--transform', '{}'];
-    const { stderr } = await node('--experimental-vm-modules', jest, ...words);
-    assert.match(stderr, /^Tests: +2 passed, 2 total$/m);
-    const scenarios = ['--rootDir', 'test/launchers/node', '--testMatch', '**/in-jest.cjs', '--transform', '{}'];
-    await checkScenarios([jest, ...scenarios], /^Tests: +2 failed, 3 passed, 5 total$/m);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
-});
+if (isInFull)
+  recipes('Jest, with the scenarios of its launcher', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'conclave-jest-'));
+    try {
+      writeFileSync(join(folder, 'package.json'), '{ "private": true }');
+      const quiet = ['--prefer-offline', '--no-audit', '--no-fund', '--ignore-scripts'];
+      await runProgram(folder, 'npm', ['install', ...quiet, 'jest@30.5.2']);
+      const jest = join(folder, 'node_modules/jest/bin/jest.js');
+      const words = ['--rootDir', 'test/recipes', '--testMatch', '**/jest.test.js', '--transform', '{}'];
+      const { stderr } = await node('--experimental-vm-modules', jest, ...words);
+      assert.match(stderr, /^Tests: +2 passed, 2 total$/m);
+      const scenarios = ['--rootDir', 'test/launchers/node', '--testMatch', '**/in-jest.cjs', '--transform', '{}'];
+      await checkScenarios([jest, ...scenarios], /^Tests: +2 failed, 3 passed, 5 total$/m);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  });
 
 recipes('chaos for a state machine of your own', async () => {
   const { stdout } = await node('--test', '--test-reporter=tap', 'test/recipes/chaos.test.js');

@@ -13,11 +13,12 @@ import { createRandom, drawInteger } from '../../src/random/random.js';
 import { parseAvro } from '../../src/registry/formats/avro/parse.js';
 import { InvalidSchema } from '../../src/registry/formats/format.js';
 import { withDataDir } from '../support/data-dirs.js';
+import { isInFull } from '../support/in-full.js';
 import { runProgram } from '../support/installed-package.js';
 import { findAvroJars } from '../support/kafka-jars.js';
 import { repositoryRoot } from '../support/repository.js';
 
-const PAIRS = Number(process.env['AVRO_PAIRS'] ?? 2_000);
+const PAIRS = Number(process.env['AVRO_PAIRS'] ?? (isInFull ? 2_000 : 500));
 const PRIMITIVES = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'];
 const DEFAULTS: Readonly<Record<string, unknown>> = {
   null: null,

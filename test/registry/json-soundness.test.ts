@@ -12,9 +12,10 @@ import * as assert from 'uvu/assert';
 import { compile } from '../../src/registry/formats/json/compile.js';
 import { isIncluded } from '../../src/registry/formats/json/inclusion.js';
 import type { Rule } from '../../src/registry/formats/json/rule.js';
+import { isInFull } from '../support/in-full.js';
 
 const test = suite('JSON Schema soundness');
-const PAIRS = 1_500;
+const PAIRS = isInFull ? 1_500 : 400;
 const name = fc.constantFrom('a', 'b', 'ab');
 const count = fc.nat(2);
 const primitive = fc.constantFrom(null, true, 0, 1, 2, 1.5, '', 'a', 'ab');

@@ -1,7 +1,7 @@
 /**
  * Simulated clusters of 1 to 7 nodes, as in the swarm: some here, and thousands in `npm run proof`. Every property
  * holds after every event of every seed.
- * @long It simulates some thirty clusters.
+ * @long It simulates whole clusters.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -11,12 +11,13 @@ import { FAULT_KINDS } from '../../src/simulation/faults.js';
 import { simulateSeed } from '../../src/simulation/seed.js';
 import { counts, type SimulationResult } from '../../src/simulation/simulation.js';
 import { addResult, checksRun, createTotals } from '../../src/simulation/totals.js';
+import { isInFull } from '../support/in-full.js';
 
-const SEEDS = 30;
+const SEEDS = isInFull ? 30 : 12;
 /** Further seeds run only while a kind of fault or an invariant is missing. These have the rarest faults. */
 const RARE_SEEDS = [69, 244];
 const MOST_SEEDS = 500;
-const SAMPLE_STRIDE = 7;
+const SAMPLE_STRIDE = isInFull ? 7 : 3;
 
 const test = suite('simulation');
 const results: SimulationResult[] = [];

@@ -3,6 +3,7 @@
  * @long Wine starts for each test.
  */
 import { fileURLToPath } from 'node:url';
+import { casesOf } from '../support/in-full.js';
 import { succeeded } from '../support/windows/commands.js';
 import type { Scene } from '../support/windows/storage-program.js';
 import { runNode, toWindowsPath, windowsSuite } from '../support/wine.js';
@@ -18,7 +19,7 @@ const SCENES: Readonly<Record<Scene, string>> = {
 
 const { test, run } = windowsSuite('data folders on Windows');
 
-for (const [scene, name] of Object.entries(SCENES)) {
+for (const [scene, name] of casesOf(SCENES, 'oddNames', 'compaction', 'scanner')) {
   test(name, async (cwd) => {
     await succeeded(runNode([PROGRAM, scene], { cwd }));
   });

@@ -12,6 +12,7 @@ import { readKafkaTopics, readKcatMetadata, readMetadata, startCluster } from '.
 import { registerBrokers } from '../../support/clusters.js';
 import { printed, runCommand, startCommand } from '../../support/cli/command.js';
 import { KCAT, topic } from '../../support/import-files.js';
+import { isInFull } from '../../support/in-full.js';
 import { MANY_TOPICS } from '../../support/many-topics.js';
 
 const test = suite('import and export');
@@ -276,28 +277,29 @@ test('an unreadable file is refused with its reason', async () => {
   );
 });
 
-test('the topics of a large file, exported and imported again in each format', async () => {
-  const data = await stored('real');
-  assert.is(await printed('import', data, MANY_TOPICS), '0 brokers registered\n118 topics created\n');
-  const resources = await file('real.yaml', await printed('export', data, '--format', 'strimzi'));
-  const cluster = await file('real.json', await printed('export', data, '--format', 'kcat'));
-  const { state } = await readMetadata(data);
-  for (const [name, from] of [
-    ['again-resources', resources],
-    ['again-cluster', cluster],
-  ] as const) {
-    const again = await stored(name);
-    assert.is(await printed('import', again, from), '0 brokers registered\n118 topics created, 1 kept\n');
-    const { topics, partitions } = (await readMetadata(again)).state;
-    assert.equal(Object.keys(topics), Object.keys(state.topics));
-    assert.is(Object.keys(partitions).length, 1643 + 2);
-    for (const [key, partition] of Object.entries(name === 'again-cluster' ? partitions : {})) {
-      assert.equal(partition.replicas, state.partitions[key]?.replicas, key);
+if (isInFull)
+  test('the topics of a large file, exported and imported again in each format', async () => {
+    const data = await stored('real');
+    assert.is(await printed('import', data, MANY_TOPICS), '0 brokers registered\n118 topics created\n');
+    const resources = await file('real.yaml', await printed('export', data, '--format', 'strimzi'));
+    const cluster = await file('real.json', await printed('export', data, '--format', 'kcat'));
+    const { state } = await readMetadata(data);
+    for (const [name, from] of [
+      ['again-resources', resources],
+      ['again-cluster', cluster],
+    ] as const) {
+      const again = await stored(name);
+      assert.is(await printed('import', again, from), '0 brokers registered\n118 topics created, 1 kept\n');
+      const { topics, partitions } = (await readMetadata(again)).state;
+      assert.equal(Object.keys(topics), Object.keys(state.topics));
+      assert.is(Object.keys(partitions).length, 1643 + 2);
+      for (const [key, partition] of Object.entries(name === 'again-cluster' ? partitions : {})) {
+        assert.equal(partition.replicas, state.partitions[key]?.replicas, key);
+      }
+      for (const { name: each, config } of Object.values(name === 'again-resources' ? topics : {})) {
+        assert.equal(config, state.topics[each]?.config, each);
+      }
     }
-    for (const { name: each, config } of Object.values(name === 'again-resources' ? topics : {})) {
-      assert.equal(config, state.topics[each]?.config, each);
-    }
-  }
-});
+  });
 
 test.run();

@@ -3,6 +3,7 @@
  * @long It starts a JVM, and downloads the clients once.
  */
 import { suite } from 'uvu';
+import { isInFull } from '../../support/in-full.js';
 import { liveThrough } from './driver.js';
 import { LEFTOVERS } from './leftovers.js';
 import { SERVICES } from './services.js';
@@ -10,7 +11,7 @@ import { SERVICES } from './services.js';
 const test = suite('a living service');
 const PLAN = { tests: 2 * LEFTOVERS.length, carelessEvery: 2 };
 
-for (const name of ['Java', 'confluent-kafka', 'kafkajs', 'franz-go'] as const) {
+for (const name of ['confluent-kafka', 'kafkajs', ...(isInFull ? (['Java', 'franz-go'] as const) : [])] as const) {
   test(`${name}: every test gets exactly its own bills`, async () => {
     const service = SERVICES[name];
     const words = await service.find().catch((error: unknown) => {

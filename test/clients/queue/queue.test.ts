@@ -14,6 +14,7 @@ import { findKafkaJars } from '../../support/kafka-jars.js';
 import { repositoryRoot } from '../../support/repository.js';
 import { FRANZ_GO, installFromPypi } from '../clients.js';
 import { endAll, startLines, type Words } from '../line-process.js';
+import { casesOf } from '../../support/in-full.js';
 
 const test = suite('share consumers of current clients');
 const sourceOf = (name: string): string => fileURLToPath(new URL(`test/clients/queue/${name}`, repositoryRoot));
@@ -32,7 +33,7 @@ const WORKERS: Readonly<Record<string, () => Promise<Words>>> = {
 
 test.after.each(endAll);
 
-for (const [name, find] of Object.entries(WORKERS)) {
+for (const [name, find] of casesOf(WORKERS, 'librdkafka')) {
   test(`${name}: every message is delivered, and none after its acceptance was confirmed`, async () => {
     const words = await find();
     const options = { nodes: 1, brokers: 3, proposalTimeoutMs: 60_000 };

@@ -16,6 +16,7 @@ import { buildWithGo, installNode, installWithNpm } from '../../support/download
 import { repositoryRoot } from '../../support/repository.js';
 import { FRANZ_GO, installFromPypi } from '../clients.js';
 import { endAll, startLines, type LineProcess, type Words } from '../line-process.js';
+import { casesOf } from '../../support/in-full.js';
 
 const FORMATS = ['AVRO', 'PROTOBUF', 'JSON'];
 const pathOf = (name: string): string => fileURLToPath(new URL(`test/clients/registry/${name}`, repositoryRoot));
@@ -98,7 +99,7 @@ test.after.each(endAll);
 
 test("each writes and reads every format, across a broker's end and a restart", async () => {
   const programs = new Map<string, Words>();
-  for (const [name, find] of Object.entries(CLIENTS)) {
+  for (const [name, find] of casesOf(CLIENTS, 'python')) {
     await find().then(
       (words) => programs.set(name, words),
       (error: unknown) => console.log(`skipped: the registry client ${name}: ${String(error)}`),

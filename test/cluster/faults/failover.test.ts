@@ -8,6 +8,7 @@ import * as assert from 'uvu/assert';
 import { ClusterError, type Cluster, type MetadataStore } from '../../../src/index.js';
 import { equalState, leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
+import { isInFull } from '../../support/in-full.js';
 
 interface Tally {
   acknowledged: string[];
@@ -116,22 +117,23 @@ test('a leader cut off on all its links is replaced, and steps down', () =>
     await checkTally(cluster, store, clients.tally);
   }));
 
-test('with three of seven nodes dead, the leader among them, the others continue', () =>
-  withCluster('seven', { nodes: 7 }, async (cluster) => {
-    const store = cluster.store();
-    await registerBrokers(store, 1);
-    const clients = createTopicsUntilStopped(store, 16);
-    await writesGoOn(clients.progress);
-    const { leader, followers } = await leaderAndFollowers(cluster);
-    const dead = [leader, ...followers.slice(0, 2)];
-    await Promise.all(dead.map((id) => cluster.node(id).kill()));
-    await writesGoOn(clients.progress);
-    assert.not.ok(dead.includes((await cluster.waitForLeader()).id));
-    await Promise.all(dead.map((id) => cluster.node(id).restart()));
-    await cluster.waitForHealthy({ timeoutMs: 60_000 });
-    await clients.stop();
-    await checkTally(cluster, store, clients.tally);
-  }));
+if (isInFull)
+  test('with three of seven nodes dead, the leader among them, the others continue', () =>
+    withCluster('seven', { nodes: 7 }, async (cluster) => {
+      const store = cluster.store();
+      await registerBrokers(store, 1);
+      const clients = createTopicsUntilStopped(store, 16);
+      await writesGoOn(clients.progress);
+      const { leader, followers } = await leaderAndFollowers(cluster);
+      const dead = [leader, ...followers.slice(0, 2)];
+      await Promise.all(dead.map((id) => cluster.node(id).kill()));
+      await writesGoOn(clients.progress);
+      assert.not.ok(dead.includes((await cluster.waitForLeader()).id));
+      await Promise.all(dead.map((id) => cluster.node(id).restart()));
+      await cluster.waitForHealthy({ timeoutMs: 60_000 });
+      await clients.stop();
+      await checkTally(cluster, store, clients.tally);
+    }));
 
 test('a connection that breaks under load neither loses nor repeats a write', () =>
   withCluster('break', {}, async (cluster) => {

@@ -10,6 +10,7 @@ import { ClusterError, startCluster, type ClusterMetadata, type ClusterOptions }
 import { codeOf, equalState, registerBrokers, withCluster } from '../../support/clusters.js';
 import { nodeFolders, openFilesIn, withDataDir } from '../../support/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
+import { isInFull } from '../../support/in-full.js';
 
 const counter = new URL('../../support/counter-machine.js', import.meta.url);
 const nameless = new URL('data:text/javascript,export default () => ({})');
@@ -50,7 +51,7 @@ test('a started cluster has replayed its log, so the state of its leader is comp
     }
   }));
 
-for (const nodes of [1, 3, 5]) {
+for (const nodes of isInFull ? [1, 3, 5] : [1]) {
   test(`${nodes} nodes killed at once and restarted hold all acknowledged writes`, () =>
     withDataDir((dataDir) =>
       withCluster(`${nodes} nodes`, { dataDir, nodes }, async (cluster) => {

@@ -4,25 +4,26 @@
  * @long It kills clusters under load, again and again.
  */
 import { suite } from 'uvu';
+import { isInFull } from '../../support/in-full.js';
 import { killAllInMemory, killAllUnderLoad } from './all-killed.js';
 import { killProcessUnderLoad } from './process-killed.js';
 
 const test = suite('killed');
 
-for (const nodes of [1, 3, 5]) {
+for (const nodes of isInFull ? [1, 3, 5] : [3]) {
   test(`all of ${nodes} nodes killed at once: nothing acknowledged is missing`, async () => {
     await killAllUnderLoad(nodes, 2);
   });
 }
 
-for (const nodes of [1, 3]) {
+for (const nodes of isInFull ? [1, 3] : [3]) {
   test(`all of ${nodes} nodes in memory killed at once: nothing acknowledged is missing`, async () => {
     await killAllInMemory(nodes, 2);
   });
 }
 
 test('the process killed from outside: nothing acknowledged is missing, and the last one ends cleanly', async () => {
-  await killProcessUnderLoad(4);
+  await killProcessUnderLoad(isInFull ? 4 : 2);
 });
 
 test.run();

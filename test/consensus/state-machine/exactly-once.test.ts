@@ -11,6 +11,7 @@ import { must } from '../../../src/errors/assert.js';
 import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
 import type { Answer } from '../../../src/consensus/state-machine/envelope.js';
 import { generatedRequestId } from '../../../src/consensus/state-machine/request-id.js';
+import { runsOf } from '../../support/in-full.js';
 import { createReplicatedTester, opening, seal, sessionOf, type ReplicatedTester } from './replicated-tester.js';
 
 const test = suite('state machine: exactly once');
@@ -100,7 +101,7 @@ test('no write is executed twice, and all answers to one are the same', () => {
         assert.is(new Set(executed).size, executed.length, executed.join());
       }
     }),
-    { numRuns: 2_000 },
+    { numRuns: runsOf(2_000) },
   );
 });
 

@@ -9,6 +9,7 @@ import * as assert from 'uvu/assert';
 import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
 import { SessionTable } from '../../../src/consensus/state-machine/session-table.js';
 import { generatedRequestId } from '../../../src/consensus/state-machine/request-id.js';
+import { runsOf } from '../../support/in-full.js';
 import { createReplicatedTester, opening, seal, sessionOf, type ReplicatedTester } from './replicated-tester.js';
 
 const test = suite('state machine: answers kept');
@@ -157,7 +158,7 @@ test('a node restored from snapshots in between gives the same answers and reach
         assert.is(other.state.digest(), whole.state.digest());
       }
     }),
-    { numRuns: 500 },
+    { numRuns: runsOf(500) },
   );
 });
 

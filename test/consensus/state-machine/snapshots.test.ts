@@ -11,6 +11,7 @@ import type { Answer } from '../../../src/consensus/state-machine/envelope.js';
 import { createReplicatedState, type ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
 import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
 import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
+import { runsOf } from '../../support/in-full.js';
 import {
   BOOTSTRAP,
   createReplicatedTester,
@@ -67,7 +68,7 @@ test('other batches, and a restored snapshot between any two, give the same answ
       assert.is(cut.state.digest(), whole.state.digest());
       assert.equal(bytesOf(cut), bytesOf(whole));
     }),
-    { numRuns: 80, seed: 4 },
+    { numRuns: runsOf(80), seed: 4 },
   );
 });
 
@@ -81,7 +82,7 @@ test('a capture does not change with what is applied after it', () => {
       for (const payload of after) tester.applyAll([payload]);
       assert.equal(joinBytes(captured.serialize()), bytes);
     }),
-    { numRuns: 60, seed: 5 },
+    { numRuns: runsOf(60), seed: 5 },
   );
 });
 

@@ -12,6 +12,7 @@ import type { JoinedGroup } from '../../../src/metadata/groups/queries.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
 import { createTester, type MetadataTester } from '../metadata-tester.js';
+import { runsOf } from '../../support/in-full.js';
 import { ClassicMember } from './classic-member.js';
 import { GROUP, Member } from './consumer-member.js';
 
@@ -207,7 +208,7 @@ test('no partition has two readers while members of both protocols come and go',
       machine.restore(joinBytes(metadata.machine.capture().serialize()));
       assert.is(machine.digest(), metadata.machine.digest());
     }),
-    { numRuns: 300 },
+    { numRuns: runsOf(300) },
   );
 });
 

@@ -12,6 +12,7 @@ import { createTester } from '../metadata-tester.js';
 import type { AnyOperation } from '../naive-model.js';
 import { NaiveMetadata } from '../naive-model.js';
 import { placedIn } from '../placement/flaws.js';
+import { runsOf } from '../../support/in-full.js';
 
 const test = suite('metadata: control plane');
 
@@ -138,7 +139,7 @@ test('every step of many random histories follows the rules', () => {
         }
       }
     }),
-    { numRuns: 60, seed: 6, includeErrorInReport: true },
+    { numRuns: runsOf(60), seed: 6, includeErrorInReport: true },
   );
   for (const [sight, count] of sights) assert.ok(count >= 10, `${sight}: ${count}`);
   assert.is(sights.size, 7, [...sights.keys()].join());
