@@ -55,7 +55,7 @@ function addDisturbanceRoutes(app: RouteTable, { served: { cluster, begun }, lim
   app.post('/v1/disturbances/:id/wait', async (context) => {
     const { answered = false } = context.var.body;
     if (typeof answered !== 'boolean') throw invalid('answered must be true or false');
-    return context.json((await find(context).requests[answered ? 'answered' : 'fired'](longWaitOf(context))) as object);
+    return context.json(await find(context).requests[answered ? 'answered' : 'fired'](longWaitOf(context)));
   });
   app.delete('/v1/disturbances', (context) => {
     for (const { requests } of disturbances.values()) requests.end();

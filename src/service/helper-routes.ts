@@ -93,7 +93,7 @@ function addRecordRoutes(app: RouteTable, { served: { cluster, begun } }: Parts)
     const { record } = begun;
     const requests = await record.requests(context.req.query('api'));
     if (record.isCut) context.header('Conclave-Forgotten', 'true');
-    return context.json(requests as object);
+    return context.json(requests);
   });
   app.delete('/v1/requests', async (context) => {
     await replace(null);

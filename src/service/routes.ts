@@ -7,7 +7,6 @@ import {
   decodeMembers,
   effectiveSettingsOf,
   prometheusText,
-  type BrokerChange,
   type BrokerHandle,
   type BrokerInfo,
   type Cluster,
@@ -212,7 +211,7 @@ function addBrokerRoutes(app: RouteTable, { served: { cluster }, store }: Parts)
   });
   app.patch('/v1/brokers/:id', async (context) => {
     const id = readWhole(context.req.param('id'), BROKER_ID);
-    return context.json(await store.updateBroker(id, context.var.body as BrokerChange, waitOf(context)));
+    return context.json(await store.updateBroker(id, context.var.body, waitOf(context)));
   });
   app.delete('/v1/brokers/:id', async (context) => {
     await store.unregisterBroker(readWhole(context.req.param('id'), BROKER_ID), waitOf(context));

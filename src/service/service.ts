@@ -5,7 +5,7 @@
 import { createServer, type Server } from 'node:http';
 import type { Cluster, ConnectedStore } from '../index.js';
 import { listen, type Listening } from '../platform/listen.js';
-import { clearTimeout, performance, setTimeout } from '../time/real-time.js';
+import { clearTimeout, performance, setTimeout, withRealTicks } from '../time/real-time.js';
 import { bracketed } from './bracketed.js';
 import { directCalls, type SendToService } from './direct-calls.js';
 import { errorBody } from './error-response.js';
@@ -38,7 +38,7 @@ export async function startService(
   const load = (): Promise<HttpApp> =>
     (loading ??= import('./http-app.js').then(({ createHttpApp }) => createHttpApp(parts, routes)));
   const server = createHttpServer(load, parts);
-  const listening = await listen(server, options);
+  const listening = await withRealTicks(() => listen(server, options));
   if (options.isUnrefed === true) listening.unref();
   let closed: Promise<void> | undefined;
   return {
@@ -46,7 +46,7 @@ export async function startService(
     send: directCalls(routes, limits, () => closed !== undefined),
     hasServedHttp: () => loading !== undefined,
     close() {
-      closed ??= closeAll(server, listening, loading, limits).then(() => served.close());
+      closed ??= withRealTicks(() => closeAll(server, listening, loading, limits)).then(() => served.close());
       return closed;
     },
   };

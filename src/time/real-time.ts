@@ -20,7 +20,25 @@ export const clearImmediate = realTimer('clearImmediate', endTimeout);
 export const nextTick = real(process, 'nextTick').bind(process);
 /** The fake of `node:test` shares the prototype of the original. */
 export const Date = { now: (real(globalThis, 'Date').prototype.constructor as DateConstructor).now };
-export const performance = { now: nodePerformance.now.bind(nodePerformance), timeOrigin: nodePerformance.timeOrigin };
+/** Sinon puts its fake on the object, in front of the method of its class. */
+const now =
+  (Object.getPrototypeOf(nodePerformance) as { now?: () => number }).now ?? Reflect.get(nodePerformance, 'now');
+export const performance = { now: now.bind(nodePerformance), timeOrigin: nodePerformance.timeOrigin };
+
+/** Node's servers call `process.nextTick` to start and to close, and Sinon replaces that too. For short work only. */
+export async function withRealTicks<Result>(work: () => Promise<Result>): Promise<Result> {
+  const found = Reflect.get(process, 'nextTick');
+  const original = real(process, 'nextTick');
+  if (found === original) return work();
+  process.nextTick = original;
+  try {
+    return await work();
+  } finally {
+    // The test may have removed its fakes meanwhile, and the clock then lists none.
+    const { clock } = found as { readonly clock?: { readonly methods?: readonly string[] } };
+    if (process.nextTick === original && clock?.methods?.includes('nextTick') === true) process.nextTick = found;
+  }
+}
 
 /**
  * If this module loads after the fakes were installed, it takes the originals from them: the fakes of Sinon, which Jest

@@ -41,9 +41,7 @@ export class Client {
     const request = this.#prepare(route, gaps, others);
     const reached = await this.#reach();
     const isBorrowed = reached.cluster === null;
-    const [callback] = Object.keys(request.callbacks ?? {});
-    if (isBorrowed && callback !== undefined)
-      throw invalid(`${callback} cannot be sent to the cluster of conclave run or drill, which is in another process`);
+    if (isBorrowed) refuseCallbacks(request);
     for (;;) {
       const { status, text, isJson } = await exchange(reached, request, signal);
       const answer: unknown = isJson ? JSON.parse(text) : text;
@@ -73,6 +71,12 @@ export class Client {
   }
 }
 
+function refuseCallbacks({ callbacks = {} }: ServiceRequest): void {
+  const [name] = Object.keys(callbacks);
+  if (name !== undefined)
+    throw invalid(`${name} cannot be sent to the cluster of conclave run or drill, which is in another process`);
+}
+
 /** JSON would drop or distort these values in silence. */
 function plainValue(this: Record<string, unknown>, name: string, value: unknown): unknown {
   if (typeof value === 'function') throw invalid(`${name} cannot be sent to the cluster, since it is a function`);
@@ -88,7 +92,10 @@ function exchange({ send }: Reached, request: ServiceRequest, signal?: AbortSign
       reject(new ClusterError('Aborted', 'the call was aborted', {}, { cause: signal?.reason }));
       gone.abort();
     };
-    if (signal?.aborted === true) return abort();
+    if (signal?.aborted === true) {
+      abort();
+      return;
+    }
     signal?.addEventListener('abort', abort);
     void send(request, gone.signal)
       .then(resolve, (error: unknown) =>

@@ -15,12 +15,23 @@ Object.assign(globalThis, { fetch: refuse });
 net.Socket.prototype.connect = refuse;
 mock.timers.enable({ apis: ['setTimeout', 'setInterval', 'setImmediate', 'Date'] });
 
+// As Sinon's fakes do.
+const { nextTick } = process;
+const heldTicks = [];
+const clock = { _nextTick: nextTick, methods: ['nextTick'] };
+const fakeTick = Object.assign((...given) => heldTicks.push(given), { clock });
+process.nextTick = fakeTick;
+performance.now = () => 0;
+
 const { testCluster } = await import('conclave/node-test');
 const cluster = testCluster({ brokers: 1, topics: ['orders'], schemaRegistry: true });
 const isBorrowed = 'CONCLAVE_TEST_CLUSTER' in process.env;
 const hasHttpCode = () => Object.keys(createRequire(import.meta.url).cache).some((path) => path.includes('hono'));
 
 test('helpers work, and waits end', async () => {
+  assert.equal(process.nextTick, fakeTick);
+  process.nextTick = nextTick;
+  for (const given of heldTicks) nextTick(...given);
   await cluster.registerSchema('orders-value', '"string"');
   await cluster.topic('orders').send('tea');
   await cluster.waitForIdle();

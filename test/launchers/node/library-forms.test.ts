@@ -2,6 +2,7 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { messageOf } from '../../../src/errors/errors.js';
 import { Fixture } from '../../../src/launchers/node/fixture.js';
 
 const test = suite("the library's forms in Node's launcher");
@@ -76,10 +77,7 @@ test('a direct call has the answers and refusals of HTTP', async () => {
     const response = await fetch(cluster.url + path, { method });
     const expected = path === '/livez' ? await response.text() : await response.json();
     const { error } = expected as { error?: { message: string } };
-    assert.equal(
-      await cluster.call(`${method} ${path}`).catch((refusal: Error) => refusal.message),
-      error?.message ?? expected,
-    );
+    assert.equal(await cluster.call(`${method} ${path}`).catch(messageOf), error?.message ?? expected);
   }
 });
 
