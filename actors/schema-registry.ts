@@ -36,6 +36,7 @@ class RegistryActor implements RegistryControl {
       timeoutMs: config.timeoutMs,
       exchange: (broker, request) => this.#brokers.exchange(broker, request),
       report: config.strict ? null : (finding) => findings.postMessage(finding),
+      changed: () => findings.postMessage('changed'),
       unixMs: () => Date.now(),
       now: () => performance.now(),
       sleep: (ms) => setTimeout(ms),

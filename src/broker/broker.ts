@@ -45,6 +45,7 @@ import { agedSince, agesKey } from '../metadata/ages.js';
 import { messageAgesIn } from '../metadata/message-ages.js';
 import { SharePartitions } from './share/share-partitions.js';
 import { ShareSessions } from './share/share-sessions.js';
+import { Stirs } from './clients/stirs.js';
 
 /** How often ISRs are checked, and idle followers learn how far the log is committed. */
 const TICK_MS = 500;
@@ -81,6 +82,7 @@ export class Broker {
   readonly quotas = new ClientQuotas();
   readonly findings = new Findings();
   readonly sightings = new Sightings(this);
+  readonly stirs: Stirs;
   readonly fetchSessions: FetchSessions;
   readonly formerTopics = new FormerTopics();
   cleared = NOTHING_CLEARED;
@@ -139,6 +141,7 @@ export class Broker {
     this.logs = new LogFolder(options, disk, shell);
     this.cleaner = new LogCleaner(this.logs);
     this.shell = shell;
+    this.stirs = new Stirs(this);
     this.#retention = new RetentionChecks(options.config ?? {}, shell.now());
     this.settings = SettingsInForce.of(options, this.#image, String(options.id));
     this.#topicDefaults = new TopicDefaults(this.settings.topicDefaults, this.settings.release);
@@ -168,6 +171,14 @@ export class Broker {
 
   get replicas(): Iterable<Replica> {
     return this.#replicas.values();
+  }
+
+  leads(key: PartitionKey): boolean {
+    return (this.#replicas.get(key)?.leadership ?? null) !== null;
+  }
+
+  get unopened(): Iterable<PartitionState> {
+    return this.#unopened.values();
   }
 
   isUnopened(topic: Readonly<TopicInfo>, partition: number): boolean {
@@ -210,6 +221,7 @@ export class Broker {
       if (image.brokers !== before.brokers) for (const key of this.#unproven.keys) this.#move(key);
     }
     this.#pollImageWaits();
+    this.stirs.wake();
   }
 
   #learnSettings(): void {
@@ -540,6 +552,7 @@ export class Broker {
       if (replica.leadership !== null) for (const { session } of this.#peers.values()) session.poll(key, now);
       this.#reportIsr(replica, now);
       this.logs.note(replica);
+      this.stirs.noteLog(replica);
     }
     for (const waiting of woken) this.deadlines.guard(waiting)();
     if (isComparing) this.#pollImageWaits();
@@ -564,7 +577,6 @@ export class Broker {
   /** `before`: the previous record of the topic. */
   #learnTopic(record: TopicRecord, before: TopicRecord | undefined, origin: Origin): void {
     this.#topicNames.set(topicIdOf(record.info), record.info.name);
-    if (before !== undefined && before.info.config !== record.info.config) this.shell.onAltered?.(before.info);
     const own = this.options.id;
     const now = this.shell.now();
     const topic = { ...record.info, config: this.#topicDefaults.apply(record.info.config) };

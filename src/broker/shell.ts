@@ -5,7 +5,6 @@ import type { AuthorizationConfig } from './security/access-rules.js';
 import type { GivenTopicDefaults } from './settings/topic-defaults.js';
 import type { PeerMessage } from './replication/peer-messages.js';
 import type { CallGroups, CallStore } from '../store/broker-calls.js';
-import type { TopicInfo } from '../metadata/model.js';
 
 export const HEARTBEATS_PER_SESSION = 4;
 
@@ -63,8 +62,6 @@ export interface BrokerShell {
   sendReason?(reason: GivenReason): void;
   /** Clients have changed the settings of this broker or of all, or the first image has come. */
   onSettings?(index: number): void;
-  /** The settings of a topic have changed. `former`: the topic as it was. */
-  onAltered?(former: Readonly<TopicInfo>): void;
   /** Finds the addresses of a host, which may be an address itself. None: it is unknown. */
   lookUp?(host: string, done: (addresses: readonly string[]) => void): void;
   /** Calls the metadata store. */

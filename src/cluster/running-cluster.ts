@@ -46,7 +46,7 @@ import { ownRegistries } from './own-registry.js';
 import { MAX_NODES } from './options/options.js';
 import { reachOwnCluster } from './helpers/own-cluster.js';
 import { registryOptions, type SchemaRegistryOptions } from './options/registry-options.js';
-import type { WatchedCluster } from './waits/idle.js';
+import type { WatchedCluster } from './waits/looks.js';
 import { onRevivedNodes, resetCluster, RETRY_TIMEOUT_MS } from './isolation/reset.js';
 import { TestReports } from './report/test-reports.js';
 import type { ClusterStatus } from './status.js';
@@ -216,13 +216,13 @@ export class RunningCluster implements Cluster {
 
   #watched(keptTopics = this.#testOptions.keptTopics): WatchedCluster {
     const { brokers, changes } = this.#host;
-    const rest = (deadline: Deadline): Promise<void> => {
+    const sleep = async (ms: number, deadline: Deadline): Promise<void> => {
       this.#checkRuns();
-      return changes.next(deadline);
+      await changes.next(deadline, ms);
     };
     this.#checkRuns();
     const isKept = (topic: string): boolean => keptTopics.some((pattern) => fits(pattern, topic));
-    return { store: (this.#helperStore ??= this.store()), brokers, clock: REAL_CLOCK, rest, isKept };
+    return { store: (this.#helperStore ??= this.store()), brokers, clock: REAL_CLOCK, sleep, isKept, look: null };
   }
 
   setBaseline(earlier?: Baseline): Promise<Baseline>;

@@ -3,6 +3,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { AskRegistry } from './codec.js';
 import type { Listening } from './http.js';
 import type { Change, Members } from './records.js';
+import type { RegistryFinding } from './call.js';
 
 export interface RegistryConfig extends Listening {
   /** 0: any free one. */
@@ -12,6 +13,9 @@ export interface RegistryConfig extends Listening {
   /** False: what Confluent's registry would refuse is posted to the port `findings`. */
   readonly strict: boolean;
 }
+
+/** What the registry posts to the port `findings`. */
+export type RegistryNotice = RegistryFinding | 'changed';
 
 /** A request to the REST API. A refusal has a status of 400 or more, and a `message` in its body. */
 export type SendToRegistry = (

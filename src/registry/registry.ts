@@ -23,6 +23,8 @@ export interface RegistryShell extends Pick<Transport, 'exchange'>, Pick<Surroun
   now(): number;
   unixMs(): number;
   sleep(ms: number): Promise<void>;
+  /** A request has changed the topic, or may have. */
+  changed?(): void;
 }
 
 export class Registry {
@@ -69,7 +71,7 @@ export class Registry {
     return this.#inTurn(timeoutMs, async (client) => {
       await this.#topic.prepare(client);
       const { json, changes } = this.#state.revision === first.revision ? first : consider();
-      await this.#topic.write(client, changes);
+      await this.#topic.write(client, changes).finally(() => this.#shell.changed?.());
       return json;
     });
   }

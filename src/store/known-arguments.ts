@@ -469,6 +469,7 @@ export const QUERIES: { readonly [Type in keyof Asked]: Shape } = {
   balance: query<Asked['balance']>({}),
   baseline: query<Asked['baseline']>({}),
   offsets_topic_news: query<Asked['offsets_topic_news']>({ afterIndex: null }),
+  changed_since: query<Asked['changed_since']>({ afterIndex: null }),
   browse: query<Asked['browse']>({
     of: null,
     find: null,

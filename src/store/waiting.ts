@@ -161,8 +161,8 @@ export class Changes {
     for (const wake of waiters) wake();
   }
 
-  /** Resolves at the next change, after a few milliseconds, or when aborted. */
-  next(deadline: Deadline): Promise<void> {
+  /** Resolves at the next change, after this time, or when aborted. */
+  next(deadline: Deadline, ms = POLL_INTERVAL_MS): Promise<void> {
     return new Promise((resolve) => {
       const wake = (): void => {
         clearTimeout(timeout);
@@ -170,7 +170,7 @@ export class Changes {
         deadline.signal?.removeEventListener('abort', wake);
         resolve();
       };
-      const timeout = setTimeout(wake, Math.min(POLL_INTERVAL_MS, remainingMs(deadline)));
+      const timeout = setTimeout(wake, Math.ceil(Math.min(ms, remainingMs(deadline))));
       this.#waiters.add(wake);
       deadline.signal?.addEventListener('abort', wake, { once: true });
     });

@@ -38,6 +38,8 @@ const FOUND: readonly (readonly [string, number, number[]])[] = [
   ['a paused member is busy beside a lone consumer with its client id', 970011, [3, 4, 6, 10, 12, 14]],
   ['a reset waits for a cut-off member whose group has only a vanished one', 980739, [4, 14, 15, 16]],
   ['a clear waits for a member that was cut off and evicted', 980805, [2, 4, 7, 9, 11, 12]],
+  ['a topic gets its settings back although its broker died at once', 1101935, [2, 9, 10, 11]],
+  ['a consumer skips nothing if its topic was replaced just before a reset', 1102945, [3, 6, 9, 11]],
 ];
 
 for (const [name, seed, numbers] of FOUND) {

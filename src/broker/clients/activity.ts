@@ -9,6 +9,8 @@ export interface Activity {
   /** Earlier requests may be missing, since a broker has started later or has forgotten closed connections. */
   readonly completeSince: number;
   readonly lateStarts: readonly LateStart[];
+  /** When each open connection has last asked for messages. */
+  readonly fetchedAt: readonly (readonly [clientId: string, at: number])[];
   /**
    * How many messages were written since the last reset or clear, also by the helpers. A topic may have several
    * entries.

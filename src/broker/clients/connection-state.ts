@@ -5,7 +5,7 @@
 import { setNewest } from '../../collections/recent-map.js';
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, errorName } from '../../kafka/protocol/error-codes.js';
-import { JOINING_APIS, MEMBER_APIS } from '../../kafka/protocol/member-apis.js';
+import { EPOCH_HEARTBEATS, JOINING_APIS, MEMBER_APIS } from '../../kafka/protocol/member-apis.js';
 import type { apiVersions, metadata } from '../../kafka/protocol/schemas/cluster.js';
 import type { offsetCommit, syncGroup } from '../../kafka/protocol/schemas/groups.js';
 import type { fetch, produce } from '../../kafka/protocol/schemas/records.js';
@@ -37,6 +37,14 @@ const REPEATED: readonly number[] = [
   ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
   ErrorCode.KAFKA_STORAGE_ERROR,
 ];
+/** An idle consumer sends these too. They count as activity only if they change something. */
+const ROUTINE_APIS: ReadonlySet<string> = new Set([
+  'Fetch',
+  'ShareFetch',
+  'Heartbeat',
+  'ShareGroupHeartbeat',
+  ...EPOCH_HEARTBEATS,
+]);
 const ROLES: ReadonlyMap<string, Role> = new Map([
   ['Produce', 'producer'],
   ['Fetch', 'consumer'],
@@ -124,6 +132,7 @@ export class ConnectionState {
     this.clientId = header.clientId;
     this.lastApi = api.name;
     this.lastAt = at;
+    this.#noteStir(api.name, at);
     if (this.origin.session === null) this.principal ??= client?.principal ?? null;
     const role = ROLES.get(api.name);
     if (role !== undefined) this.roles.add(role);
@@ -151,7 +160,9 @@ export class ConnectionState {
   }
 
   responded(request: ReceivedRequest, response: object): void {
-    if (this.#noteResponse(request, response)) return;
+    const at = this.#recorder.broker.shell.unixMs();
+    this.#noteStir(request.api.name, at);
+    if (this.#noteResponse(request, response, at)) return;
     for (const found of findErrors(this.#recorder.broker, request, response))
       this.#addError({ kind: 'refused', api: request.api.name, ...found });
   }
@@ -180,6 +191,10 @@ export class ConnectionState {
     if (this.uses === null || this.uses.group.size === 0) return;
     this.uses.group.clear();
     this.#recorder.notify({ kind: 'groupsReset', connection: this.origin.id });
+  }
+
+  #noteStir(api: string, at: number): void {
+    if (!ROUTINE_APIS.has(api)) this.#recorder.broker.stirs.note(at);
   }
 
   #noteUses(api: string, { topicData, topics, groupId, transactionalId }: Naming): void {
@@ -216,9 +231,8 @@ export class ConnectionState {
   }
 
   /** Returns true if the response surely has no error. This spares the frequent APIs the general search. */
-  #noteResponse(request: ReceivedRequest, response: object): boolean {
+  #noteResponse(request: ReceivedRequest, response: object, at: number): boolean {
     const { api, message } = request;
-    const at = this.#recorder.broker.shell.unixMs();
     switch (api.name) {
       case 'Produce':
         return this.#noteWrites(message ?? {}, response as ResponseOf<typeof produce>, at);
@@ -315,6 +329,7 @@ export class ConnectionState {
     const { groupId, memberId } = message as { groupId: string; memberId: string };
     const at = this.#recorder.broker.shell.unixMs();
     const known = { groupId, memberId: givenId || memberId, clientId: header.clientId ?? '', state, at };
+    if (this.memberships.get(groupId)?.state !== state) this.#recorder.broker.stirs.note(at);
     setNewest(this.memberships, groupId, known, MAX_GROUPS);
     this.#use('membership', groupId);
     if (api.name === 'JoinGroup') this.#noteJoin(known);
@@ -332,7 +347,8 @@ export class ConnectionState {
   }
 
   #addError(error: Omit<ClientError, 'at' | 'broker' | 'count'>): void {
-    const { shell, options } = this.#recorder.broker;
+    const { shell, options, stirs } = this.#recorder.broker;
+    stirs.note();
     (this.errors ??= new RecentErrors()).add({ at: shell.unixMs(), broker: options.id, ...error, count: 1 });
   }
 }

@@ -7,11 +7,13 @@ import type { Broker } from '../broker.js';
 import type { ReceivedRequest } from '../connection/dispatch.js';
 import type { ConnectionObserver } from '../connection/observer.js';
 import { keptText } from '../findings/kept-text.js';
-import type { Activity, ConnectionRecord, FetchPosition, LastFetch, Membership } from './activity.js';
+import type { Activity, ConnectionRecord, LastFetch, Membership } from './activity.js';
 import { keyOfClient, MAX_LEFT_CLIENTS, mergeClient, mergeClients, type ClientInfo } from './client-info.js';
 import { ConnectionState, type Origin, type Recorder } from './connection-state.js';
 import { ConsumerStarts } from './consumer-starts.js';
 import { describeFetch } from './fetch-positions.js';
+import type { PartitionKey } from '../log/partition-state.js';
+import type { ReadPosition } from '../shortcuts/former-topics.js';
 
 /** franz-go and kafka-go close a connection after 20 to 30 idle seconds, and open another when they need it. */
 const IDLE_MS = 15_000;
@@ -74,6 +76,7 @@ export class Connections implements ConnectionObserver {
     if (this.#closed.size === MAX_CLOSED_CONNECTIONS) this.#completeSince = 1 + (oldest?.closedAt ?? leftAt);
     setNewest(this.#closed, origin.id, this.#recordOf(state), MAX_CLOSED_CONNECTIONS);
     const { notify } = this.#recorder;
+    this.#broker.stirs.note(leftAt);
     // A client may close the connection only to look for the coordinator.
     const left = state.seeksCoordinator ? [] : this.#membershipsOf(state).filter((each) => each.state !== 'misplaced');
     for (const each of left)
@@ -109,20 +112,59 @@ export class Connections implements ConnectionObserver {
 
   activity(withClosed: boolean): Activity {
     const open = [...this.#open].filter(({ uses }) => uses !== null).map((state) => this.#recordOf(state));
+    return this.#activityOf(withClosed ? [...this.#closed.values(), ...open] : open);
+  }
+
+  /** Of a connection that only waits at partitions for which `rests` holds, it has no fetch, or nothing at all. */
+  outline(rests: (key: PartitionKey) => boolean): Activity {
+    const records: ConnectionRecord[] = [];
+    for (const state of this.#open) {
+      const { memberships, lastWrite, partitions } = state;
+      if (!partitions.isResting(rests)) records.push(this.#recordOf(state));
+      else if (memberships.size > 0 || lastWrite !== null) records.push(this.#recordOf(state, null));
+    }
+    return this.#activityOf(records);
+  }
+
+  #activityOf(connections: readonly ConnectionRecord[]): Activity {
+    const unixMs = this.#broker.shell.unixMs();
+    const fetchedAt: [string, number][] = [];
+    for (const { clientId, lastFetch } of this.#open)
+      if (lastFetch !== null) fetchedAt.push([clientId ?? '', lastFetch.answeredAt ?? unixMs]);
     return {
-      connections: withClosed ? [...this.#closed.values(), ...open] : open,
+      connections,
       completeSince: this.#completeSince,
       lateStarts: this.#recorder.starts.list(),
+      fetchedAt,
       written: [...this.#broker.traffic.byTopic],
     };
   }
 
   /** By the open connections that have fetched. */
-  positions(): Map<object, readonly FetchPosition[]> {
-    return new Map(Array.from(this.#open, (state) => [state.origin, this.#fetchOf(state)?.positions ?? []]));
+  positions(): Map<object, readonly ReadPosition[]> {
+    return new Map(Array.from(this.#open, (state) => [state.origin, this.#positionsOf(state)]));
   }
 
-  #recordOf(state: ConnectionState): ConnectionRecord {
+  /** Those in deleted topics come first. */
+  #positionsOf(state: ConnectionState): ReadPosition[] {
+    const broker = this.#broker;
+    const at = state.lastFetch?.answeredAt ?? broker.shell.unixMs();
+    const lost = state.partitions.lostEntries.flatMap(({ topic, partition, topicId, asked, receivedTo }) =>
+      asked === null
+        ? []
+        : { topic, partition, topicId, from: asked.offset, to: Math.max(asked.offset, receivedTo), at },
+    );
+    const present = (this.#fetchOf(state)?.positions ?? []).flatMap(({ offset: from, ...position }) => {
+      const info = broker.image.findTopic(position.topic)?.info;
+      const replica = info && broker.replicaOf(info, position.partition);
+      return replica === undefined
+        ? []
+        : { ...position, topicId: replica.state.topicId, from, to: replica.log.endOffset };
+    });
+    return [...lost, ...present];
+  }
+
+  #recordOf(state: ConnectionState, lastFetch = this.#fetchOf(state)): ConnectionRecord {
     const { origin, clientId, closedAt, transactionalId, lastSync, lastWrite } = state;
     const isOpen = closedAt === null;
     return {
@@ -132,7 +174,7 @@ export class Connections implements ConnectionObserver {
       transactionalId,
       memberships: isOpen ? this.#membershipsOf(state) : [],
       lastSync,
-      lastFetch: isOpen ? this.#fetchOf(state) : null,
+      lastFetch: isOpen ? lastFetch : null,
       lastWrite: isOpen ? lastWrite : null,
       missedTopics: [...state.missedTopics],
       partitions: state.partitions.describe(),

@@ -10,14 +10,18 @@ import { topicIdOf } from '../../metadata/topic-id.js';
 import { findTopic } from '../apis/shared/topics.js';
 import type { Broker } from '../broker.js';
 import type { Commit, Delivery, PartitionRecord, Span } from './activity.js';
+import { partitionKey, type PartitionKey } from '../log/partition-state.js';
 
 /** For each list of a partition. */
 const MAX_ENTRIES = 16;
 
 export interface PartitionEntry extends PartitionRecord {
   readonly topicId: string;
+  readonly key: PartitionKey;
   /** A consumer leaves a partition out while it works on its messages, or has paused it. Null: it has never asked. */
   asked: { readonly offset: number; readonly at: number } | null;
+  /** It has received no message from this offset on. */
+  receivedTo: number;
   written: Span[];
   delivered: Delivery[];
   commits: Commit[];
@@ -50,12 +54,18 @@ export class PartitionRecords {
     return [...this.#topics].flatMap(([topicId, entries]) => (this.#exists(topicId) ? [...entries.values()] : []));
   }
 
+  /** Those of topics that were deleted since the last reset or clear. */
+  get lostEntries(): PartitionEntry[] {
+    return [...this.#topics].flatMap(([topicId, entries]) => (this.#exists(topicId) ? [] : [...entries.values()]));
+  }
+
   /** Calls `began` for each partition that the connection asks for the first time. */
   asked(request: RequestOf<typeof fetch>, at: number, began: (entry: PartitionEntry, offset: number) => void): void {
     for (const topic of request.topics) {
       for (const { partition, fetchOffset: offset } of topic.partitions) {
         const entry = this.#entryOf(topic, partition);
         if (entry?.asked === null) began(entry, offset);
+        if (entry?.asked?.offset !== offset) this.#broker.stirs.note(at);
         if (entry !== undefined) entry.asked = { offset, at };
       }
     }
@@ -95,10 +105,11 @@ export class PartitionRecords {
 
   fetched({ responses }: ResponseOf<typeof fetch>, at: number): void {
     for (const topic of responses) {
-      for (const { partitionIndex, records, abortedTransactions } of topic.partitions) {
+      for (const { partitionIndex, records, abortedTransactions, highWatermark } of topic.partitions) {
         const entry = records?.length ? this.#entryOf(topic, partitionIndex) : undefined;
+        if (entry !== undefined) entry.receivedTo = highWatermark;
         const found = entry && records && messagesIn(records, entry.asked?.offset ?? 0, abortedTransactions ?? []);
-        if (entry && found) addSpan(entry.delivered, { ...found, groupId: null, firstAt: at, lastAt: at });
+        if (entry && found) this.#deliver(entry, { ...found, groupId: null, firstAt: at, lastAt: at });
       }
     }
   }
@@ -108,10 +119,15 @@ export class PartitionRecords {
       for (const { partitionIndex, acquiredRecords = [] } of topic.partitions) {
         for (const { firstOffset: from, lastOffset } of acquiredRecords) {
           const span = { from, to: lastOffset + 1, count: lastOffset + 1 - from, groupId, firstAt: at, lastAt: at };
-          addSpan(this.#entryOf(topic, partitionIndex)?.delivered ?? [], span);
+          this.#deliver(this.#entryOf(topic, partitionIndex), span);
         }
       }
     }
+  }
+
+  #deliver(entry: PartitionEntry | undefined, delivery: Delivery): void {
+    if (entry !== undefined) addSpan(entry.delivered, delivery);
+    this.#broker.stirs.note(delivery.lastAt);
   }
 
   committed(
@@ -135,17 +151,25 @@ export class PartitionRecords {
   }
 
   describe(): PartitionRecord[] {
-    return this.entries
-      .filter(({ written, delivered, commits }) => written.length + delivered.length + commits.length > 0)
-      .map(({ topic, partition, written, delivered, commits }) => {
-        return { topic, partition, written: [...written], delivered: [...delivered], commits: [...commits] };
-      });
+    return this.entries.filter(hasPassed).map(({ topic, partition, written, delivered, commits }) => {
+      return { topic, partition, written: [...written], delivered: [...delivered], commits: [...commits] };
+    });
+  }
+
+  /** Whether nothing has passed since the last reset or clear, and `rests` holds for all that it has asked for. */
+  isResting(rests: (key: PartitionKey) => boolean): boolean {
+    for (const entries of this.#topics.values())
+      for (const entry of entries.values())
+        if (hasPassed(entry) || (entry.asked !== null && !rests(entry.key))) return false;
+    return true;
   }
 
   /** Keeps only the positions in topics that still exist. */
   reset(): void {
     for (const topicId of this.#topics.keys()) if (!this.#exists(topicId)) this.#topics.delete(topicId);
-    for (const entry of this.entries) Object.assign(entry, { written: [], delivered: [], commits: [] });
+    for (const entries of this.#topics.values())
+      for (const entry of entries.values())
+        if (hasPassed(entry)) Object.assign(entry, { written: [], delivered: [], commits: [] });
   }
 
   #exists(topicId: string): boolean {
@@ -161,11 +185,26 @@ export class PartitionRecords {
     if (entries === undefined) this.#topics.set(topicId, (entries = new Map<number, PartitionEntry>()));
     let entry = entries.get(partition);
     if (entry === undefined) {
-      entry = { topicId, topic: info.name, partition, asked: null, written: [], delivered: [], commits: [] };
+      const key = partitionKey(topicId, partition);
+      entry = {
+        topicId,
+        key,
+        topic: info.name,
+        partition,
+        asked: null,
+        receivedTo: 0,
+        written: [],
+        delivered: [],
+        commits: [],
+      };
       entries.set(partition, entry);
     }
     return entry;
   }
+}
+
+function hasPassed({ written, delivered, commits }: PartitionEntry): boolean {
+  return written.length + delivered.length + commits.length > 0;
 }
 
 function addSpan<Added extends Span>(spans: Added[], added: Added): void {

@@ -4,12 +4,11 @@
  */
 import type { Disk } from '../../consensus/storage/disk.js';
 import { readRequest, writeResponse } from '../../kafka/protocol/frames.js';
-import { topicIdOf } from '../../metadata/topic-id.js';
 import { APIS } from '../apis/handlers.js';
 import { findLogEnd, type LogEnd } from '../apis/list-offsets.js';
 import { listSettings, type BrokerSetting } from '../apis/shared/broker-configs.js';
 import { Broker } from '../broker.js';
-import { POLLED_MS, type Activity, type FetchPosition } from '../clients/activity.js';
+import { POLLED_MS, type Activity } from '../clients/activity.js';
 import type { ClientInfo } from '../clients/client-info.js';
 import { Connections } from '../clients/connections.js';
 import { LoneStarts } from '../clients/lone-starts.js';
@@ -28,8 +27,10 @@ import { cleanUp } from './clean-up.js';
 import { CopyRecords, type CopiedMessage } from './copy-records.js';
 import type { BrokerNotice, BrokerQuestions } from './host-messages.js';
 import { logEndsOf, writtenSince, type LogEnds, type Written } from './written-since.js';
+import { survey, type Survey } from './survey.js';
+import type { ReadPosition } from '../shortcuts/former-topics.js';
 
-export interface ControlShell extends Omit<BrokerShell, 'sendReason' | 'onSettings' | 'onAltered'> {
+export interface ControlShell extends Omit<BrokerShell, 'sendReason' | 'onSettings'> {
   readonly guard: ExceptionGuard;
   readonly notify: (notice: BrokerNotice) => void;
   /** Asks for a call of `flush` once everything that has arrived by now is handled. */
@@ -49,13 +50,18 @@ export class ControlledBroker implements BrokerQuestions {
   readonly serving: Serving;
   readonly #shell: ControlShell;
   readonly #copies: CopyRecords;
+  /** The calls of the metadata that have no answer yet. */
+  #openCalls = 0;
+  /** One has failed since the last drain, and may yet take effect. */
+  #hasFailedCall = false;
 
   constructor(options: BrokerOptions, disk: Disk, shell: ControlShell) {
     const { guard, notify, flushSoon } = shell;
     const broker = new Broker(options, disk, {
       ...shell,
+      callStore: (method, parameters, done) => shell.callStore(method, parameters, this.#counted(done)),
+      callGroups: (method, parameters, done) => shell.callGroups(method, parameters, this.#counted(done)),
       sendReason: notify,
-      onAltered: (former) => notify({ kind: 'topicAltered', topicId: topicIdOf(former), config: former.config }),
       onSettings: (index) => {
         notify({ kind: 'topicDefaults', index, values: broker.settings.changedTopicDefaults });
         this.limits.review();
@@ -80,6 +86,15 @@ export class ControlledBroker implements BrokerQuestions {
     this.serving = { broker, guard, faults: this.faults, observers, flushSoon, resets: 0, connections: 0 };
   }
 
+  #counted<Answer extends object>(done: (answer: Answer) => void): (answer: Answer) => void {
+    this.#openCalls += 1;
+    return (answer) => {
+      this.#openCalls -= 1;
+      this.#hasFailedCall ||= 'error' in answer;
+      done(answer);
+    };
+  }
+
   /** For work that belongs to no connection. */
   input(work: () => void): void {
     this.#shell.guard.run(null, work);
@@ -95,19 +110,23 @@ export class ControlledBroker implements BrokerQuestions {
 
   // ------------------------------------------------------------ between tests
 
-  prepareReset(deletesTopics: boolean): Promise<boolean> {
+  async prepareReset(deletesTopics: boolean): Promise<boolean> {
     const { formerTopics, gatheredJoins } = this.broker;
-    if (deletesTopics && !formerTopics.isResetting) formerTopics.note(this.broker, this.#polledPositions());
+    if (deletesTopics && !formerTopics.isResetting) formerTopics.note(this.#polledPositions(), this.#shell.now());
     this.serving.resets += 1;
     this.input(() => this.faults.releaseAll());
     for (const joins of gatheredJoins.values()) for (const join of joins.splice(0)) this.input(join);
-    return this.#shell.drainStore();
+    if (this.#openCalls === 0 && !this.#hasFailedCall) return true;
+    this.#hasFailedCall = false;
+    const isDrained = await this.#shell.drainStore();
+    this.#hasFailedCall ||= !isDrained;
+    return isDrained;
   }
 
   /** A consumer that is not polled may seek before it goes on. */
-  #polledPositions(): Map<object, FetchPosition[]> {
+  #polledPositions(): Map<object, ReadPosition[]> {
     const since = this.#shell.unixMs() - POLLED_MS;
-    const polled = (positions: readonly FetchPosition[]): FetchPosition[] => positions.filter(({ at }) => at >= since);
+    const polled = (positions: readonly ReadPosition[]): ReadPosition[] => positions.filter(({ at }) => at >= since);
     return new Map(Array.from(this.connections.positions(), ([key, positions]) => [key, polled(positions)]));
   }
 
@@ -172,6 +191,16 @@ export class ControlledBroker implements BrokerQuestions {
 
   activity(withClosed: boolean): Activity {
     return this.connections.activity(withClosed);
+  }
+
+  async survey(index: number): Promise<Survey> {
+    await this.reach(index);
+    return survey(this.broker, this.connections);
+  }
+
+  awaitStir(since: number): Promise<void> {
+    this.#shell.flushSoon();
+    return this.broker.stirs.since(since);
   }
 
   clients(): readonly ClientInfo[] {

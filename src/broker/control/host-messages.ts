@@ -21,7 +21,7 @@ import type { ClientNotice } from '../clients/client-notices.js';
 import type { Exemption, Finding } from '../findings/findings.js';
 import type { GivenReason } from '../findings/given-reasons.js';
 import type { Sighting } from '../findings/sightings.js';
-import type { TopicConfig } from '../../metadata/model.js';
+import type { Survey } from './survey.js';
 
 /** The broker's own ports to a new life of a node. */
 export interface NodePorts {
@@ -77,13 +77,6 @@ export interface ChangedTopicDefaults {
   readonly values: Readonly<Record<string, string>>;
 }
 
-/** The settings that a topic had before a change. */
-interface AlteredTopic {
-  readonly kind: 'topicAltered';
-  readonly topicId: string;
-  readonly config: Readonly<TopicConfig>;
-}
-
 /** What a broker posts by itself. It does so before it responds to the client that has caused it. */
 export type BrokerNotice =
   | ClientNotice
@@ -92,7 +85,6 @@ export type BrokerNotice =
   | Sighting
   | GivenReason
   | ChangedTopicDefaults
-  | AlteredTopic
   | FaultNotice;
 
 /** What the host can ask any broker, be it in a thread or simulated. */
@@ -116,6 +108,10 @@ export interface BrokerQuestions {
   problems(): readonly string[];
   /** The record of its open connections, and on request of those that have closed since the last reset or clear. */
   activity(withClosed: boolean): Activity;
+  /** Waits until the broker knows the metadata up to this index. */
+  survey(index: number): Promise<Survey>;
+  /** Resolves once something has happened from this time in Unix ms on, or else after half a second. */
+  awaitStir(since: number): Promise<void>;
   /** Its part of each client. */
   clients(): readonly ClientInfo[];
   /** Those of any broker. Null: the metadata does not have that one. */

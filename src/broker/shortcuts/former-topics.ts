@@ -3,10 +3,7 @@
  * the same name would silently skip messages. Its first such fetch is out of range instead, so it takes a new position.
  */
 import type { NamedPartition, PartitionState } from '../log/partition-state.js';
-import { partitionId, type TopicInfo } from '../../metadata/model.js';
-import type { ViewImage } from '../../metadata/watching/view-image.js';
-import type { Replica } from '../replication/replica.js';
-import type { BrokerShell } from '../shell.js';
+import { partitionId } from '../../metadata/model.js';
 
 /** A consumer has fetched again by then. A later request for the same offset comes from a seek. */
 const REMEMBERED_MS = 10_000;
@@ -21,14 +18,9 @@ interface FormerPosition {
 /** By the ids of partitions. */
 type FormerPositions = Map<string, FormerPosition>;
 
-interface Position extends NamedPartition {
-  readonly offset: number;
-}
-
-interface Broker {
-  readonly image: ViewImage;
-  readonly shell: BrokerShell;
-  replicaOf(topic: Readonly<TopicInfo>, partition: number): Replica | undefined;
+/** Also in a topic that the test has deleted. `at`: until when the connection has asked for it, in Unix ms. */
+export interface ReadPosition extends NamedPartition, FormerPosition {
+  readonly at: number;
 }
 
 export class FormerTopics {
@@ -38,14 +30,17 @@ export class FormerTopics {
   #until = 0;
 
   /** Call this before a reset. `positions`: by connection. */
-  note(broker: Broker, positions: ReadonlyMap<object, readonly Position[]>): void {
+  note(positions: ReadonlyMap<object, readonly ReadPosition[]>, now: number): void {
     this.isResetting = true;
     // A consumer that has not read since the last reset still has its position from before that.
-    const earlier = broker.shell.now() < this.#until ? this.#positions : null;
-    const merged = (connection: object, each: readonly Position[]): FormerPositions =>
-      new Map([...formerOf(broker, each), ...(earlier?.get(connection) ?? [])]);
+    const earlier = now < this.#until ? this.#positions : null;
+    const merged = (connection: object, each: readonly ReadPosition[]): FormerPositions =>
+      new Map([
+        ...each.map((one) => [partitionId(one.topic, one.partition), one] as const),
+        ...(earlier?.get(connection) ?? []),
+      ]);
     this.#positions = new Map(Array.from(positions, ([connection, each]) => [connection, merged(connection, each)]));
-    this.#until = broker.shell.now() + REMEMBERED_MS;
+    this.#until = now + REMEMBERED_MS;
   }
 
   /** Only the connection's first read of the new partition can be outdated. */
@@ -63,16 +58,4 @@ export class FormerTopics {
   forget(connection: object | undefined, topic: string, partition: number): void {
     if (connection !== undefined) this.#positions.get(connection)?.delete(partitionId(topic, partition));
   }
-}
-
-function formerOf(broker: Broker, positions: readonly Position[]): FormerPositions {
-  const former: FormerPositions = new Map();
-  for (const { topic, partition, offset } of positions) {
-    const info = broker.image.findTopic(topic)?.info;
-    const replica = info && broker.replicaOf(info, partition);
-    if (replica === undefined) continue;
-    const { state, log } = replica;
-    former.set(partitionId(topic, partition), { topicId: state.topicId, from: offset, to: log.endOffset });
-  }
-  return former;
 }

@@ -166,12 +166,12 @@ async function waitFor(
   { cluster, store, groupId, deadline }: Rebalance,
   isSo: (group: GroupDescription) => boolean,
 ): Promise<GroupDescription | null> {
-  for (;;) {
+  for (const rest = cluster.createRest(deadline); ;) {
     const group = await store.groups.describe(groupId);
     if (group === undefined || group.members.length === 0) return null;
     if (isSo(group)) return group;
     checkDeadline(deadline);
-    await cluster.rest(deadline);
+    await rest();
   }
 }
 

@@ -26,8 +26,8 @@ export type WaitedFor =
 export interface ReachedCluster extends Pick<Transport, 'exchange' | 'learn'> {
   /** For calls without the option. */
   readonly timeoutMs: number;
-  /** Waits before the next attempt. Rejects if no attempt can succeed any more. */
-  rest(deadline: Deadline): Promise<void>;
+  /** The result waits before each further attempt of one call. It rejects if no attempt can succeed any more. */
+  createRest(deadline: Deadline): () => Promise<void>;
   /** Throws if there is no schema registry. */
   reachRegistry(deadline: Deadline): AskRegistry;
   /** Null: there is no such group. */
@@ -85,6 +85,7 @@ export async function withClient<Result>(
   late: 'OutcomeUnknown' | 'Timeout',
   work: (client: KafkaClient) => Promise<Result>,
 ): Promise<Result> {
+  const rest = cluster.createRest(deadline);
   let reason = '';
   let isOver = false;
   /** Such as a wrong password. The client would try again, as after any failure to reach a broker. */
@@ -108,7 +109,7 @@ export async function withClient<Result>(
       checkGoesOn();
       // Later errors, such as a missing leader, are consequences of this one.
       if (!reason.includes('KAFKA_STORAGE_ERROR')) reason = `: ${why}`;
-      await cluster.rest(deadline);
+      await rest();
     },
   });
   try {

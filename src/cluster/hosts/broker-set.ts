@@ -14,11 +14,11 @@ import type {
 } from '../../broker/control/host-messages.js';
 import type { Activity } from '../../broker/clients/activity.js';
 import type { LogEnd } from '../../broker/apis/list-offsets.js';
-import type { NamedPartition } from '../../broker/log/partition-state.js';
+import type { NamedPartition, PartitionKey } from '../../broker/log/partition-state.js';
 import type { Written, LogEnds } from '../../broker/control/written-since.js';
 import { ClusterError } from '../../errors/errors.js';
 import type { MetadataBaseline } from '../../metadata/baseline.js';
-import { partitionId, type TopicConfig } from '../../metadata/model.js';
+import { partitionId, type BrokerInfo } from '../../metadata/model.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
 import { endsBy, type Deadline } from '../../store/waiting.js';
@@ -29,6 +29,9 @@ import { ClientDisturbances } from '../faults/client-disturbances.js';
 import type { FaultReply } from '../../broker/faults/fault-messages.js';
 import { NO_CLEAR } from '../isolation/last-clear.js';
 import { CommitHabits } from '../waits/commit-habits.js';
+import { learnChanges, NOTHING_KNOWN, type KnownMetadata, type KnownPartition } from '../waits/known-metadata.js';
+import type { LogRange, Survey, TouchedLog } from '../../broker/control/survey.js';
+import type { ChangedSince } from '../../metadata/queries/changed-since.js';
 
 /** What the set needs of each broker. A simulated one has the same. */
 export type ReachedBroker = Pick<
@@ -48,12 +51,9 @@ export type ReachedBroker = Pick<
   | 'wipe'
 >;
 
-const MAX_FORMER_CONFIGS = 10_000;
-
-export interface LogRange {
-  readonly start: number;
-  readonly committed: number;
-  readonly written: number;
+export interface Surveyed extends Pick<Survey, 'activity' | 'stirredAt'> {
+  /** Null: it has no leader that responds. */
+  readonly rangeOf: (partition: KnownPartition) => LogRange | null;
 }
 
 export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
@@ -67,8 +67,9 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
   protected readonly uses = new ClientUses();
   readonly habits = new CommitHabits();
   lastClear = NO_CLEAR;
-  /** By the ids of the topics that were altered since the last clear. */
-  readonly #formerConfigs = new Map<string, Readonly<TopicConfig>>();
+  #known = NOTHING_KNOWN;
+  /** All waits share one question to each broker. */
+  readonly #stirs = new Map<number, Promise<void>>();
   protected cleared = NOTHING_CLEARED;
   #hasHadClients = false;
   protected changed: ChangedTopicDefaults = { kind: 'topicDefaults', index: -1, values: {} };
@@ -113,19 +114,76 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
 
   /** Of the open connections, and on request of the closed ones too. What a silent broker knows is missing. */
   async activity(withClosed = false): Promise<Activity> {
-    const all = (await Promise.all(this.each((host) => host.ask('activity', [withClosed], [])))).flat();
+    return this.#merged((await Promise.all(this.each((host) => host.ask('activity', [withClosed], [])))).flat());
+  }
+
+  #merged(all: readonly Activity[]): Activity {
     return {
       connections: all.flatMap(({ connections }) => connections),
       completeSince: all.length < this.hosts.size ? Infinity : Math.max(0, ...all.map((each) => each.completeSince)),
       lateStarts: all.flatMap(({ lateStarts }) => lateStarts),
+      fetchedAt: all.flatMap(({ fetchedAt }) => fetchedAt),
       written: all.flatMap(({ written }) => written),
     };
   }
 
-  /** The settings that a topic had at the last clear, or else at its creation. Undefined: they have not changed. */
-  formerConfigOf(topicId: string): Readonly<TopicConfig> | undefined {
-    this.drainNotices();
-    return this.#formerConfigs.get(topicId);
+  /** Asks only for what has changed since the last call. Needs a quorum. */
+  async readMetadata(): Promise<KnownMetadata> {
+    const before = this.#known;
+    const { value } = await this.#store.query({
+      type: 'changed_since',
+      afterIndex: before.index < 0 ? undefined : before.index,
+    });
+    const known = learnChanges(before, value as ChangedSince);
+    if (known.index >= this.#known.index) this.#known = known;
+    return known;
+  }
+
+  /** What the brokers have once they know the metadata up to this index. */
+  async survey(index: number): Promise<Surveyed> {
+    const answers = await Promise.all(
+      this.each(async (host) => [host.id, await host.ask('survey', [index], null)] as const),
+    );
+    const silent = new Set(answers.flatMap(([id, survey]) => (survey === null ? id : [])));
+    const all = answers.flatMap(([, survey]) => survey ?? []);
+    const touched = await this.#rangesOf(all.flatMap((each) => each.touched));
+    const { ends } = this.cleared;
+    return {
+      activity: this.#merged(all.map(({ activity }) => activity)),
+      stirredAt: Math.max(0, ...all.map(({ stirredAt }) => stirredAt)),
+      rangeOf: ({ key, leader }) => {
+        const range = touched.get(key);
+        if (range !== undefined || silent.has(leader) || !this.hosts.has(leader)) return range ?? null;
+        const end = ends.get(key) ?? 0;
+        return { start: end, committed: end, written: end };
+      },
+    };
+  }
+
+  /** The leader of a log that only its followers have named is asked once more. */
+  async #rangesOf(logs: readonly TouchedLog[]): Promise<Map<PartitionKey, LogRange | null>> {
+    const ranges = new Map<PartitionKey, LogRange | null>();
+    for (const { key, range } of logs)
+      // A broker that has not learned of the next leader yet may still report an older end.
+      if (range !== null && range.committed >= (ranges.get(key)?.committed ?? 0)) ranges.set(key, range);
+    const unknown = logs.filter(({ key }) => !ranges.has(key));
+    const asked = unknown.length === 0 ? [] : await this.ranges(unknown);
+    for (const [index, { key }] of unknown.entries()) ranges.set(key, asked[index] ?? null);
+    return ranges;
+  }
+
+  /** Resolves once something has happened on a broker from this time in Unix ms on. It may also do so without that. */
+  stirredSince(unixMs: number): Promise<void> {
+    const ask = (id: number): Promise<void> => {
+      const stir =
+        this.#stirs.get(id) ??
+        this.hostOf(id)
+          .ask('awaitStir', [unixMs], undefined)
+          .finally(() => this.#stirs.delete(id));
+      this.#stirs.set(id, stir);
+      return stir;
+    };
+    return Promise.race(this.servingIds.map(ask));
   }
 
   clientUses(): ClientUses {
@@ -210,7 +268,8 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
 
   /** Brings every broker back, empties the metadata, and waits until all brokers know that. Needs a quorum. */
   async reset(baseline?: MetadataBaseline): Promise<void> {
-    const broken = await this.#endFaults();
+    await this.#endFaults();
+    const broken = await this.#restoreRegistrations(await this.#store.listBrokers());
     if (broken.length > 0) {
       const running = [...this.hosts.values()].filter((host) => !broken.includes(host));
       await Promise.all(running.map((host) => prepareReset(host, true)));
@@ -226,12 +285,21 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     this.#forgetTest();
   }
 
-  /** Brings every broker back with its messages. Needs a quorum. Returns whether one had to be started. */
-  async revive(): Promise<boolean> {
-    const broken = await this.#endFaults();
+  /**
+   * Brings every broker back with its messages. Needs a quorum. `readRecords` is called once the requests that were on
+   * their way have taken effect. Returns whether a broker had to be started.
+   */
+  async revive(readRecords: () => Promise<readonly BrokerInfo[]>): Promise<boolean> {
+    await this.#endFaults();
+    const prepared = await Promise.allSettled(this.servingIds.map((id) => prepareReset(this.hostOf(id), false)));
+    const broken = await this.#restoreRegistrations(await readRecords());
+    if (broken.length === 0) {
+      for (const result of prepared) if (result.status === 'rejected') throw result.reason;
+      return false;
+    }
     await Promise.all(broken.map((host) => this.track(this.#replace(host, false))));
     await Promise.all(this.each((host) => prepareReset(host, false)));
-    return broken.length > 0;
+    return true;
   }
 
   /** Deletes the messages before these ends on every replica. */
@@ -249,13 +317,16 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     for (const host of this.hosts.values()) host.resume();
   }
 
-  /** Returns the brokers that need a new life. */
-  async #endFaults(): Promise<Host[]> {
+  async #endFaults(): Promise<void> {
     this.disturbances.end();
     this.resume();
     await Promise.allSettled(this.#transitions);
+  }
+
+  /** Returns the brokers that need a new life. */
+  async #restoreRegistrations(registered: readonly BrokerInfo[]): Promise<Host[]> {
     const hosts = [...this.hosts.values()];
-    const records = new Map((await this.#store.listBrokers()).map((record) => [record.id, record]));
+    const records = new Map(registered.map((record) => [record.id, record]));
     const restored = await Promise.all(hosts.map((host) => host.restoreRegistration(records.get(host.id))));
     return hosts.filter((_, index) => restored[index] !== true);
   }
@@ -267,7 +338,6 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
 
   #forgetTest(): void {
     this.drainNotices();
-    this.#formerConfigs.clear();
     this.#findings.reset();
     this.#reasons.reset();
     this.advisor.reset();
@@ -334,10 +404,6 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
         return;
       case 'topicDefaults':
         if (notice.index >= this.changed.index) this.changed = notice;
-        return;
-      case 'topicAltered':
-        if (!this.#formerConfigs.has(notice.topicId) && this.#formerConfigs.size < MAX_FORMER_CONFIGS)
-          this.#formerConfigs.set(notice.topicId, notice.config);
         return;
       case 'asked':
       case 'firedFirst':

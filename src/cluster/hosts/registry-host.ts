@@ -5,7 +5,7 @@ import { ClusterError, invalid } from '../../errors/errors.js';
 import type { RegistryFinding } from '../../registry/call.js';
 import type { AskRegistry } from '../../registry/codec.js';
 import type { LoadObserver } from '../../registry/files/folder.js';
-import type { RegistryConfig, RegistryControl, SendToRegistry } from '../../registry/host-messages.js';
+import type { RegistryConfig, RegistryControl, RegistryNotice, SendToRegistry } from '../../registry/host-messages.js';
 import type { Change } from '../../registry/records.js';
 import { nextLife, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
 import { endError } from '../../runtime/end-error.js';
@@ -40,6 +40,7 @@ export class RegistryHost {
   #address: Required<SchemaRegistryOptions> | null = null;
   /** The records of the schemas from the option `schemas`. */
   #loaded: readonly Change[] = [];
+  #hasChanged = false;
 
   constructor(system: ActorSystem, options: ResolvedOptions, brokers: Brokers) {
     this.#system = system;
@@ -61,7 +62,7 @@ export class RegistryHost {
       strict: this.#options.brokers.settings.strict,
     };
     const { port1, port2: findings } = new MessageChannel();
-    this.#findings = port1.on('message', (finding: RegistryFinding) => this.#brokers.addFinding(finding));
+    this.#findings = port1.on('message', (notice: RegistryNotice) => this.#onNotice(notice));
     this.#system.hold(port1);
     const options = { life: nextLife(), labels: { schema: 'registry' }, config, ports: { findings } };
     const actor = this.#system.spawn<RegistryControl>({ kind: 'schema-registry', ...options });
@@ -101,7 +102,18 @@ export class RegistryHost {
   /** Takes the findings that are still on their way. The registry posts each before it responds. */
   drainNotices(): void {
     for (let received; (received = this.#findings && receiveMessageOnPort(this.#findings));)
-      this.#brokers.addFinding(received.message as RegistryFinding);
+      this.#onNotice(received.message as RegistryNotice);
+  }
+
+  #onNotice(notice: RegistryNotice): void {
+    if (notice === 'changed') this.#hasChanged = true;
+    else this.#brokers.addFinding(notice);
+  }
+
+  /** Whether a request has changed it since its last reset, or its thread has ended. */
+  needsReset(): boolean {
+    this.drainNotices();
+    return this.#hasChanged || this.#actor === null;
   }
 
   /** Returns the broker's end of a new channel. Undefined: there is no registry. */
@@ -121,7 +133,11 @@ export class RegistryHost {
     const announce = (): void => void this.#actor?.call('expectReset', [baseline], MAX_DELAY_MS).catch(() => undefined);
     announce();
     this.drainNotices();
-    await deleteTopics();
+    this.#hasChanged = false;
+    await deleteTopics().catch((error: unknown) => {
+      this.#hasChanged = true;
+      throw error;
+    });
     if (this.#address === null) return;
     if (this.#actor !== null) return open(this.#actor);
     const listen = this.spawn(this.#address);

@@ -1,19 +1,18 @@
 /** What the steps of one clear share. */
-import { groupBy } from '../../collections/group-by.js';
 import { ClusterError } from '../../errors/errors.js';
-import type { ClusterMetadata, TopicInfo } from '../../metadata/model.js';
+import type { TopicInfo } from '../../metadata/model.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import { deadlineIn, remainingMs, type Deadline } from '../../store/waiting.js';
 import type { RegistryHost } from '../hosts/registry-host.js';
-import type { WatchedCluster } from '../waits/idle.js';
+import type { WatchedCluster } from '../waits/looks.js';
 import type { BaselineContent } from './baseline.js';
-import type { TopicMark } from './last-clear.js';
+import type { KnownMetadata, KnownTopic } from '../waits/known-metadata.js';
 
 /** This many partitions with the longest names fit into one operation. */
 const PARTITIONS_PER_OPERATION = 2_000;
 
 export interface Clearing extends WatchedCluster {
-  readonly registry: Pick<RegistryHost, 'topics' | 'resetWith'>;
+  readonly registry: Pick<RegistryHost, 'topics' | 'needsReset' | 'resetWith'>;
   readonly baseline: BaselineContent | null;
   readonly idleTimeoutMs: number;
   readonly quietMs: number;
@@ -39,17 +38,12 @@ export function shapeOf(info: TopicInfo): string {
   return `${topicIdOf(info)} ${info.numPartitions}`;
 }
 
-export function markTopics({ topics, partitions }: ClusterMetadata): Map<string, TopicMark> {
-  const byTopic = groupBy(Object.values(partitions), ({ topic }) => topic);
-  const epochsOf = (name: string): string =>
-    byTopic
-      .get(name)
-      ?.map(({ leaderEpoch }) => leaderEpoch)
-      .join() ?? '';
-  return new Map(
-    Object.values(topics).map((info) => [
-      info.name,
-      { shape: shapeOf(info), leaderEpochs: epochsOf(info.name), config: info.config },
-    ]),
-  );
+/** Whether the last clear says nothing about any topic. */
+export function isAllTouched({ baseline, brokers: { lastClear } }: Clearing, known: KnownMetadata): boolean {
+  return baseline !== lastClear.baseline || known.othersChangedAt > lastClear.restoredAt;
+}
+
+/** Whether its settings or partitions may differ from those that the last clear has restored. */
+export function isTouched(clearing: Clearing, known: KnownMetadata, { changedAt }: KnownTopic): boolean {
+  return changedAt > clearing.brokers.lastClear.restoredAt || isAllTouched(clearing, known);
 }

@@ -1,21 +1,26 @@
 /** What one clear has left for the test after it, and for the next clear. */
-import type { TopicConfig } from '../../metadata/model.js';
+import { NOTHING_KNOWN, type KnownMetadata } from '../waits/known-metadata.js';
+import type { BaselineContent } from './baseline.js';
 
 export interface LastClear {
-  /** By topic. */
-  readonly topics: ReadonlyMap<string, TopicMark>;
+  /** As they were at its end. */
+  readonly known: KnownMetadata;
+  /** The topics and settings were as in `baseline` at this index. */
+  readonly restoredAt: number;
+  readonly baseline: BaselineContent | null;
+  /** In Unix ms. */
+  readonly endedAt: number;
   /** The numbers of the transactions that stayed open, by their ids. */
   readonly openTransactions: ReadonlyMap<string, number>;
   /** Sentences about the work whose results may reach the next test. */
   readonly possibleWork: readonly string[];
 }
 
-/** The two texts differ once consumers have something to catch up with. */
-export interface TopicMark {
-  /** Its id and its number of partitions. */
-  readonly shape: string;
-  readonly leaderEpochs: string;
-  readonly config: Readonly<TopicConfig>;
-}
-
-export const NO_CLEAR: LastClear = { topics: new Map(), openTransactions: new Map(), possibleWork: [] };
+export const NO_CLEAR: LastClear = {
+  known: NOTHING_KNOWN,
+  restoredAt: -1,
+  baseline: null,
+  endedAt: 0,
+  openTransactions: new Map(),
+  possibleWork: [],
+};

@@ -10,7 +10,7 @@ import { partitionId } from '../../metadata/model.js';
 import { deadlineIn, type Deadline } from '../../store/waiting.js';
 import { watchFetches } from '../waits/consumer-positions.js';
 import type { Consumers } from '../waits/consumers.js';
-import { lookAtConsumers, repeatUntil, type WatchedCluster } from '../waits/idle.js';
+import { lookAtConsumers, repeatUntil, type WatchedCluster } from '../waits/looks.js';
 import { createMemberSweep } from './vanished-members.js';
 
 /** Without a quorum the groups cannot be read, and the reset must bring that back. */

@@ -39,7 +39,8 @@ export async function onRevivedNodes<Result>(
         if (refusal?.code === 'CorruptLog') await cluster.node(id).restart({ wipe: true });
       }
       const result = await work();
-      if (!(await host.status(false)).healthy) await cluster.waitForHealthy();
+      // The work has shown that a single node is healthy.
+      if (host.nodes.size > 1 && !(await host.status(false)).healthy) await cluster.waitForHealthy();
       return result;
     } catch (error) {
       if (host.stopped || !mayPass(error) || remainingMs(deadline) === 0) throw error;

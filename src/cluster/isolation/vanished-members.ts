@@ -1,7 +1,7 @@
 /** Removes the members whose clients are gone. They would hold their partitions until their sessions end. */
 import { ClusterError } from '../../errors/errors.js';
 import type { Consumers } from '../waits/consumers.js';
-import type { WatchedCluster } from '../waits/idle.js';
+import type { WatchedCluster } from '../waits/looks.js';
 
 /** Longer than the usual interval of heartbeats, and than the pause of a client before it connects again. */
 const SILENCE_MS = 6_000;

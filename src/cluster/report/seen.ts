@@ -8,7 +8,8 @@ import type { ConsumerGroup } from '../../store/consumer-groups.js';
 import { deadlineIn, endsBy } from '../../store/waiting.js';
 import type { Cluster } from '../cluster.js';
 import { listFaults } from '../faults/faults-in-force.js';
-import { isOpen, listTransactions, type WatchedCluster } from '../waits/idle.js';
+import { isOpen } from '../waits/idle.js';
+import type { WatchedCluster } from '../waits/looks.js';
 import type { HelperCall } from './call-log.js';
 
 /** The moment at which a test began. */
@@ -44,7 +45,7 @@ export interface Seen {
   readonly bootstrapServers: readonly string[];
 }
 
-const NO_ACTIVITY: Activity = { connections: [], lateStarts: [], written: [], completeSince: Infinity };
+const NO_ACTIVITY: Activity = { connections: [], lateStarts: [], fetchedAt: [], written: [], completeSince: Infinity };
 
 export interface ReportedCluster extends WatchedCluster {
   readonly cluster: Cluster;
@@ -64,7 +65,7 @@ export async function gatherSeen(reported: ReportedCluster, since: Beginning, li
     writing,
     orNull(brokers.clients()),
     orNull(listGroups(reported)),
-    orNull(listTransactions(reported)),
+    orNull(brokers.readMetadata().then((known) => known.transactions)),
     // After the logs, so that it has the writer of each message.
     orNull(writing.then(() => brokers.activity(true))),
     orNull(readFaults(cluster)),

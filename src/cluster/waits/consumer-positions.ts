@@ -10,7 +10,7 @@ import type { Clock } from '../../time/clock.js';
 import type { GroupApi } from '../../store/group-calls.js';
 import type { BrokerSet } from '../hosts/broker-set.js';
 import type { Consumers } from './consumers.js';
-import { consumersOf, describeGroups } from './looks.js';
+import { consumersOf } from './looks.js';
 import { Readers } from './readers.js';
 
 /** How long the leader of a group has to notice new partitions by itself. */
@@ -33,7 +33,7 @@ export function watchFetches(
     const activity = await brokers.activity();
     return positions.findMissing(
       partitions,
-      consumersOf(brokers, await describeGroups(groups), activity, clock.unixMs()),
+      consumersOf(brokers, await brokers.readMetadata(), activity, clock.unixMs()),
     );
   };
 }

@@ -23,9 +23,13 @@ export class Consumers {
   readonly facts: ConsumerFacts;
   /** The latest news of each member, by `keyOf`. */
   readonly #latest = new Map<string, Membership>();
+  /** By client id. */
+  readonly #fetchedAt = new Map<string, number>();
 
   constructor(facts: ConsumerFacts) {
     this.facts = facts;
+    for (const [clientId, at] of facts.activity.fetchedAt)
+      this.#fetchedAt.set(clientId, Math.max(at, this.lastFetchOf(clientId)));
     const rankOf = ({ state, at }: Membership): number => (state === 'accepted' ? Infinity : at);
     for (const each of [
       ...facts.disconnected,
@@ -101,11 +105,7 @@ export class Consumers {
 
   /** When a client with this id last asked for messages. 0: never. */
   lastFetchOf(clientId: string): number {
-    let latest = 0;
-    for (const each of this.facts.activity.connections)
-      if (each.clientId === clientId)
-        for (const { at } of each.lastFetch?.positions ?? []) latest = Math.max(latest, at);
-    return latest;
+    return this.#fetchedAt.get(clientId) ?? 0;
   }
 }
 

@@ -4,14 +4,11 @@
 import { ClusterError } from '../../errors/errors.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
 import { isEnding } from '../../metadata/transactions/transaction.js';
-import type { Clock } from '../../time/clock.js';
-import type { MetadataStore } from '../../store/metadata-store.js';
-import { checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
-import type { BrokerSet } from '../hosts/broker-set.js';
-import type { Consumers, ConsumerFacts } from './consumers.js';
+import type { Deadline } from '../../store/waiting.js';
+import type { ConsumerFacts } from './consumers.js';
 import { findUnread, topicsRead, type PartitionRange } from './unread.js';
-import { consumersOf, describeGroups, readOffsets } from './looks.js';
-import { describeUncommitted, findUncommitted, type GroupOffsets } from './uncommitted.js';
+import { counts, lookAt, repeatUntil, type Look, type WatchedCluster } from './looks.js';
+import { describeUncommitted, findUncommitted } from './uncommitted.js';
 import { printable } from '../../text/printable.js';
 
 const MAX_NAMED = 5;
@@ -20,96 +17,72 @@ const BACK_OFF_MS = 1_500;
 /** A group whose lag stands for longer is taken to skip commits. */
 const LONGEST_WORK_MS = 10_000;
 
-export interface WatchedCluster {
-  readonly store: MetadataStore;
-  readonly brokers: BrokerSet;
-  readonly clock: Clock;
-  /** Whether a clear and the waits leave this topic alone. */
-  readonly isKept?: (topic: string) => boolean;
-  /** Waits before the next look. Rejects once the cluster has stopped. */
-  readonly rest: (deadline: Deadline) => Promise<void>;
-}
-
 export interface Idleness {
   readonly quietMs: number;
   /** Members that have not fetched since this time in Unix ms are not waited for. */
   readonly activeSince: number;
+  /** The quiet time begins no earlier, by `clock.now()`. */
+  readonly notBeforeMs: number;
 }
 
+/** The call itself counts as activity: the test may just have started work that no broker has seen yet. */
 export async function waitForIdle(cluster: WatchedCluster, quietMs: number, deadline: Deadline): Promise<void> {
-  const busy = await findBusyAt(cluster, { quietMs, activeSince: 0 }, deadline);
+  const busy = await findBusyAt(cluster, { quietMs, activeSince: 0, notBeforeMs: cluster.clock.now() }, deadline);
   if (busy.length > 0)
     throw new ClusterError('Timeout', `no ${deadline.what} within the time given: ${busy.join('; ')}`);
 }
 
 /** Resolves with nothing once the cluster is idle, and otherwise at the deadline with who is busy. */
 export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, deadline: Deadline): Promise<string[]> {
+  const { clock } = cluster;
   const { quietMs } = idleness;
+  let { notBeforeMs } = idleness;
   let busy = [`the ${quietMs} ms of quietMs have not passed`];
-  let quiet: { readonly sinceMs: number; readonly written: number } | null = null;
+  let quiet: { readonly endsMs: number; readonly written: number } | null = null;
   // A commit that comes within the quiet time costs nothing more.
   let hasLagOutlasted = false;
-  const isIdle = await repeatUntil(cluster, deadline, async () => {
-    const lookedAtMs = cluster.clock.now();
-    const consumers = await lookAtConsumers(cluster);
-    const written = consumers.facts.activity.written.reduce(
-      (sum, [topic, count]) => sum + (counts(cluster, topic) ? count : 0),
-      0,
-    );
-    const { waiting, working } = await findBusy(cluster, consumers, idleness.activeSince);
+  const isQuiet = async (): Promise<boolean> => {
+    const look = await lookAt(cluster);
+    const written = countWritten(cluster, look);
+    const { waiting, working } = findBusy(cluster, look, idleness.activeSince);
     const found = hasLagOutlasted ? [...waiting, ...working] : waiting;
-    if (found.length === 0 && quiet?.written === written) {
-      const hasPassed = lookedAtMs - quiet.sinceMs >= quietMs;
-      hasLagOutlasted ||= hasPassed && working.length > 0;
-      return hasPassed && working.length === 0;
+    if (found.length > 0) {
+      [busy, quiet, notBeforeMs] = [found, null, look.beganMs];
+      return false;
     }
-    if (found.length > 0) busy = found;
-    else if (quiet !== null) busy = [await describeWriters(cluster, quietMs)];
-    quiet = found.length === 0 ? { sinceMs: cluster.clock.now(), written } : null;
-    return false;
-  });
+    if (quiet?.written !== written) {
+      if (quiet !== null) busy = [await describeWriters(cluster, quietMs)];
+      quiet = { endsMs: Math.max(notBeforeMs, lastActivityMs(cluster, look)) + quietMs, written };
+    }
+    if (look.beganMs < quiet.endsMs) return false;
+    hasLagOutlasted ||= working.length > 0;
+    if (working.length > 0) busy = working;
+    return working.length === 0;
+  };
+  const restMs = (): number | undefined => (quiet === null ? undefined : Math.max(0, quiet.endsMs - clock.now()));
+  const isIdle = await repeatUntil(cluster, deadline, isQuiet, restMs);
   if (isIdle) return [];
   return firstOf(busy);
+}
+
+function countWritten(cluster: WatchedCluster, { consumers }: Look): number {
+  return consumers.facts.activity.written.reduce(
+    (sum, [topic, count]) => sum + (counts(cluster, topic) ? count : 0),
+    0,
+  );
+}
+
+/** By `clock.now()`. What the last clear has changed in the metadata does not count. */
+function lastActivityMs({ brokers, clock }: WatchedCluster, { known, stirredAt }: Look): number {
+  const modifiedAt = known.lastModified > brokers.lastClear.endedAt ? known.lastModified : 0;
+  // A time in whole ms may be up to one too early.
+  return clock.now() - Math.max(0, clock.unixMs() - Math.max(stirredAt, modifiedAt) - 1);
 }
 
 /** Clients choose their own names, which must not steer a terminal. */
 export function firstOf(sentences: readonly string[]): string[] {
   const first = sentences.slice(0, MAX_NAMED).map(printable);
   return sentences.length > MAX_NAMED ? [...first, `and ${sentences.length - MAX_NAMED} more`] : first;
-}
-
-/** Resolves with false if the time runs out first. It goes on while the metadata have no quorum. */
-export async function repeatUntil(
-  { rest }: WatchedCluster,
-  deadline: Deadline,
-  isDone: () => Promise<boolean>,
-): Promise<boolean> {
-  const orRetry = (error: unknown): false => {
-    if (error instanceof ClusterError && error.retryable) return false;
-    throw error;
-  };
-  try {
-    while (!(await endsBy(isDone().catch(orRetry), deadline))) {
-      checkDeadline(deadline);
-      await rest(deadline);
-    }
-    return true;
-  } catch (error) {
-    if (error instanceof ClusterError && error.code === 'Timeout') return false;
-    throw error;
-  }
-}
-
-export function counts({ isKept }: WatchedCluster, topic: string): boolean {
-  return isKept?.(topic) !== true;
-}
-
-export async function lookAtConsumers(cluster: WatchedCluster): Promise<Consumers> {
-  const { store, brokers, clock } = cluster;
-  const groups = await describeGroups(store.groups);
-  const consumers = consumersOf(brokers, groups, await brokers.activity(), clock.unixMs());
-  brokers.habits.learn(consumers, (topic) => counts(cluster, topic));
-  return consumers;
 }
 
 /** Both in sentences. */
@@ -119,27 +92,19 @@ interface Busy {
   readonly working: string[];
 }
 
-async function findBusy(cluster: WatchedCluster, consumers: Consumers, activeSince: number): Promise<Busy> {
+function findBusy(cluster: WatchedCluster, look: Look, activeSince: number): Busy {
+  const { known, consumers } = look;
   const unsettled = consumers.findUnsettled();
   if (unsettled.size > 0) return { waiting: [...unsettled.values()], working: [] };
   const read = [...topicsRead(consumers)].filter((topic) => counts(cluster, topic));
-  const [transactions, ranges, committed] = await Promise.all([
-    listTransactions(cluster),
-    readRanges(cluster, read),
-    readOffsets(cluster.store.groups, consumers.facts.groups),
-  ]);
-  const open = transactions.filter((each) => isOpen(each) && isAtWork(cluster, consumers.facts, each));
+  const ranges = new Map(read.map((topic) => [topic, rangesOf(look, topic)]));
+  const open = known.transactions.filter((each) => isOpen(each) && isAtWork(cluster, consumers.facts, each));
   const waiting = [
     ...open.map(({ transactionalId }) => `producer ${transactionalId} has an open transaction`),
     ...findUnwritten(cluster, consumers.facts),
-    ...findUnread({ consumers, ranges, committed, activeSince }),
+    ...findUnread({ consumers, ranges, known, activeSince }),
   ];
-  return { waiting, working: findWorking(cluster, consumers, committed) };
-}
-
-export async function listTransactions({ store }: WatchedCluster): Promise<DescribedTransaction[]> {
-  const { value } = await store.query({ type: 'list_transactions' });
-  return value as DescribedTransaction[];
+  return { waiting, working: findWorking(cluster, look) };
 }
 
 export function isOpen(transaction: DescribedTransaction): boolean {
@@ -156,11 +121,11 @@ function isAtWork(cluster: WatchedCluster, { activity }: ConsumerFacts, transact
   );
 }
 
-function findWorking(cluster: WatchedCluster, consumers: Consumers, committed: GroupOffsets): string[] {
+function findWorking(cluster: WatchedCluster, { consumers, known }: Look): string[] {
   const { habits } = cluster.brokers;
   const { groups, unixMs } = consumers.facts;
   if (groups.every(({ groupId }) => habits.leastLagOf(groupId) === Infinity)) return [];
-  const lagging = findUncommitted(consumers, committed).filter(
+  const lagging = findUncommitted(consumers, known).filter(
     ({ topic, group, from, to }) => counts(cluster, topic) && to - from >= habits.leastLagOf(group.groupId),
   );
   const moving = new Set(lagging.filter(({ movedAt }) => unixMs - movedAt < LONGEST_WORK_MS).map(({ group }) => group));
@@ -183,29 +148,14 @@ function findUnwritten(cluster: WatchedCluster, { activity, unixMs }: ConsumerFa
   });
 }
 
-async function readRanges(
-  { store, brokers }: WatchedCluster,
-  topics: Iterable<string>,
-): Promise<Map<string, (PartitionRange | null)[]>> {
-  const ranges = new Map<string, (PartitionRange | null)[]>();
-  const partitions = [];
-  for (const topic of topics) {
-    const length = (await store.getTopic(topic, { consistency: 'local' }).catch(orMalformed))?.numPartitions ?? 0;
-    ranges.set(topic, []);
-    for (let partition = 0; partition < length; partition += 1) partitions.push({ topic, partition });
-  }
-  const found = await brokers.ranges(partitions);
-  for (const [index, { topic, partition }] of partitions.entries()) {
-    const range = found[index] ?? null;
-    ranges.get(topic)?.push(range && { topic, partition, start: range.start, end: range.written });
+function rangesOf({ known, rangeOf }: Look, topic: string): (PartitionRange | null)[] {
+  const found = known.topics.get(topic);
+  const ranges = new Array<PartitionRange | null>(found?.info.numPartitions ?? 0).fill(null);
+  for (const each of found?.partitions ?? []) {
+    const range = rangeOf(each);
+    ranges[each.partition] = range && { topic, partition: each.partition, start: range.start, end: range.written };
   }
   return ranges;
-}
-
-/** A member may subscribe to a name that no topic can have. */
-function orMalformed(error: unknown): undefined {
-  if (error instanceof ClusterError && error.code === 'InvalidArgument') return undefined;
-  throw error;
 }
 
 async function describeWriters(cluster: WatchedCluster, quietMs: number): Promise<string> {

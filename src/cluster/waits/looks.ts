@@ -1,37 +1,97 @@
-/** Gathers what the metadata and the brokers know about consumers. */
+/** Gathers what the metadata and the brokers know, and repeats that until a wait is over. */
 import type { Activity } from '../../broker/clients/activity.js';
-import type { GroupDescription } from '../../metadata/groups/queries.js';
-import type { GroupApi } from '../../store/group-calls.js';
+import type { LogRange } from '../../broker/control/survey.js';
+import { ClusterError } from '../../errors/errors.js';
+import type { MetadataStore } from '../../store/metadata-store.js';
+import { checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
+import type { Clock } from '../../time/clock.js';
 import type { BrokerSet } from '../hosts/broker-set.js';
 import { Consumers } from './consumers.js';
-import type { GroupOffsets } from './uncommitted.js';
-import { partitionId } from '../../metadata/model.js';
+import type { KnownMetadata, KnownPartition } from './known-metadata.js';
+import { createRest } from './rests.js';
 
-/** Those with members. */
-export async function describeGroups(groups: GroupApi): Promise<GroupDescription[]> {
-  const listed = (await groups.list()).filter(({ state }) => state !== 'Empty');
-  const described = await Promise.all(listed.map(({ groupId }) => groups.describe(groupId)));
-  return described.filter((group) => group !== undefined);
+/** As one call sees it. */
+export interface WatchedCluster {
+  readonly store: MetadataStore;
+  readonly brokers: BrokerSet;
+  readonly clock: Clock;
+  /** Whether a clear and the waits leave this topic alone. */
+  readonly isKept?: (topic: string) => boolean;
+  /** It may end earlier, and does so at the deadline. Rejects once the cluster has stopped. */
+  readonly sleep: (ms: number, deadline: Deadline) => Promise<void>;
+  /** The steps of a call share it. Whoever waits or changes something sets it to null. */
+  look: Promise<Look> | null;
 }
 
-export async function readOffsets(
-  groups: GroupApi,
-  wanted: readonly { readonly groupId: string }[],
-): Promise<GroupOffsets> {
-  const offsetsOf = async ({ groupId }: { readonly groupId: string }) => {
-    const offsets = await groups.fetchOffsets(groupId);
-    return [groupId, new Map(offsets.map((each) => [partitionId(each.topic, each.partition), each]))] as const;
-  };
-  return new Map(await Promise.all(wanted.map(offsetsOf)));
+export interface Look {
+  /** When it began, by `clock.now()`. */
+  readonly beganMs: number;
+  /** They were read before all else. */
+  readonly known: KnownMetadata;
+  /** Without the fetches that only wait at the end of logs that are as the last clear has left them. */
+  readonly consumers: Consumers;
+  /** Null: it has no leader that responds. */
+  readonly rangeOf: (partition: KnownPartition) => LogRange | null;
+  /** The last activity on any broker, in Unix ms. */
+  readonly stirredAt: number;
 }
 
-export function consumersOf(
-  brokers: Pick<BrokerSet, 'clientUses'>,
-  groups: readonly GroupDescription[],
-  activity: Activity,
-  unixMs: number,
-): Consumers {
+export function lookAt(cluster: WatchedCluster): Promise<Look> {
+  return (cluster.look ??= takeLook(cluster));
+}
+
+async function takeLook(cluster: WatchedCluster): Promise<Look> {
+  const { brokers, clock } = cluster;
+  const beganMs = clock.now();
+  const known = await brokers.readMetadata();
+  const { activity, rangeOf, stirredAt } = await brokers.survey(known.changedAt);
+  const consumers = consumersOf(brokers, known, activity, clock.unixMs());
+  brokers.habits.learn(consumers, (topic) => counts(cluster, topic));
+  return { beganMs, known, consumers, rangeOf, stirredAt };
+}
+
+/** With all fetches. */
+export async function lookAtConsumers({ brokers, clock }: WatchedCluster): Promise<Consumers> {
+  const known = await brokers.readMetadata();
+  return consumersOf(brokers, known, await brokers.activity(), clock.unixMs());
+}
+
+export function consumersOf(brokers: BrokerSet, known: KnownMetadata, activity: Activity, unixMs: number): Consumers {
   const uses = brokers.clientUses();
+  const groups = Array.from(known.groups.values(), ({ group }) => group).filter(({ state }) => state !== 'Empty');
   const disconnected = [...uses.disconnectedMembers];
   return new Consumers({ unixMs, groups, activity, disconnected, hasClient: (id) => uses.hasClient(id) });
+}
+
+export function counts({ isKept }: WatchedCluster, topic: string): boolean {
+  return isKept?.(topic) !== true;
+}
+
+/**
+ * Resolves with false if the time runs out first. It goes on while the metadata have no quorum. `restMs`: how long
+ * nothing can change unless a broker sees it, if that is known.
+ */
+export async function repeatUntil(
+  cluster: WatchedCluster,
+  deadline: Deadline,
+  isDone: () => Promise<boolean>,
+  restMs?: () => number | undefined,
+): Promise<boolean> {
+  const rest = createRest({ ...cluster, sleep: (ms) => cluster.sleep(ms, deadline) });
+  const orRetry = (error: unknown): false => {
+    if (error instanceof ClusterError && error.retryable) return false;
+    throw error;
+  };
+  try {
+    while (!(await endsBy(isDone().catch(orRetry), deadline))) {
+      checkDeadline(deadline);
+      await rest(restMs?.());
+      cluster.look = null;
+    }
+    return true;
+  } catch (error) {
+    cluster.look = null;
+    if (error instanceof ClusterError && error.code === 'Timeout') return false;
+    throw error;
+  }
 }

@@ -8,7 +8,7 @@ import type { Delivery, FetchPosition } from '../../broker/clients/activity.js';
 import type { NamedPartition } from '../../broker/log/partition-state.js';
 import { groupBy } from '../../collections/group-by.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
-import { readPartitionsOf } from '../../metadata/groups/readers.js';
+import { readPartitionsOf, subscriptionOf } from '../../metadata/groups/readers.js';
 import { partitionId } from '../../metadata/model.js';
 import type { Consumers } from './consumers.js';
 
@@ -30,6 +30,20 @@ export interface Fetcher extends Reader, FetchPosition {
   readonly delivery: Delivery | undefined;
 }
 
+const subscriptions = new WeakMap<GroupDescription, ReadonlySet<string>>();
+
+/** The topics to which any member subscribes. They are decoded once, since most groups stay as they are. */
+export function topicsOf(group: GroupDescription): ReadonlySet<string> {
+  const topics = subscriptions.get(group) ?? subscriptionOf(group);
+  subscriptions.set(group, topics);
+  return topics;
+}
+
+/** A member may still have partitions of a topic that it no longer subscribes to, but only while it rebalances. */
+export function groupsReading({ facts }: Consumers, isWanted: (topic: string) => boolean): GroupDescription[] {
+  return facts.groups.filter((group) => topicsOf(group).size === 0 || [...topicsOf(group)].some(isWanted));
+}
+
 export class Readers {
   readonly members: readonly MemberReader[];
   readonly fetchers: readonly Fetcher[];
@@ -37,8 +51,9 @@ export class Readers {
   readonly #namesakes: ReadonlyMap<string, readonly MemberReader[]>;
   readonly #fetchers: ReadonlyMap<string, readonly Fetcher[]>;
 
-  constructor(consumers: Consumers) {
-    const { groups, activity } = consumers.facts;
+  /** `groups`: at least those that read the partitions in question. */
+  constructor(consumers: Consumers, groups = consumers.facts.groups) {
+    const { activity } = consumers.facts;
     this.members = groups.flatMap((group) => readersIn(consumers, group));
     this.fetchers = activity.connections.flatMap(({ clientId, lastFetch, partitions }) => {
       if (lastFetch === null) return [];

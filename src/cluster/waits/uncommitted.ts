@@ -1,11 +1,8 @@
 /** The messages that members have received, and that their groups have not committed. Pure. */
-import type { NamedPartition } from '../../broker/log/partition-state.js';
 import { partitionId } from '../../metadata/model.js';
 import type { Consumers } from './consumers.js';
-import { Readers, type MemberReader } from './readers.js';
-
-/** By the ids of groups and of partitions. */
-export type GroupOffsets = ReadonlyMap<string, ReadonlyMap<string, NamedPartition & { readonly offset: number }>>;
+import { groupsReading, Readers, type MemberReader } from './readers.js';
+import type { KnownMetadata } from './known-metadata.js';
 
 export interface Uncommitted extends MemberReader {
   readonly from: number;
@@ -15,16 +12,19 @@ export interface Uncommitted extends MemberReader {
   readonly movedAt: number;
 }
 
-export function findUncommitted(consumers: Consumers, offsets: GroupOffsets): Uncommitted[] {
-  const readers = new Readers(consumers);
-  const commits = consumers.facts.activity.connections.flatMap(({ partitions }) =>
-    partitions.flatMap((each) => each.commits),
+export function findUncommitted(consumers: Consumers, { groups }: KnownMetadata): Uncommitted[] {
+  const records = consumers.facts.activity.connections.flatMap(({ partitions }) => partitions);
+  const delivered = new Set(records.filter((each) => each.delivered.length > 0).map(({ topic }) => topic));
+  const readers = new Readers(
+    consumers,
+    groupsReading(consumers, (topic) => delivered.has(topic)),
   );
+  const commits = records.flatMap((each) => each.commits);
   const committedAt = new Map<string, number>();
   for (const { groupId, firstAt } of commits)
     committedAt.set(groupId, Math.max(firstAt, committedAt.get(groupId) ?? 0));
   return readers.members.flatMap((member) => {
-    const committed = offsets.get(member.group.groupId)?.get(partitionId(member.topic, member.partition));
+    const committed = groups.get(member.group.groupId)?.offsets.get(partitionId(member.topic, member.partition));
     const from = committed?.offset ?? readers.provenFor(member, ({ delivery }) => delivery?.from ?? -1);
     const to = readers.provenFor(member, ({ delivery }) => delivery?.to ?? -1);
     const deliveredAt = readers.provenFor(member, ({ delivery }) => delivery?.lastAt ?? -1);

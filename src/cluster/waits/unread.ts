@@ -5,11 +5,11 @@
 import type { NamedPartition } from '../../broker/log/partition-state.js';
 import { groupBy } from '../../collections/group-by.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
-import { readPartitionsOf, subscriptionOf } from '../../metadata/groups/readers.js';
+import { readPartitionsOf } from '../../metadata/groups/readers.js';
 import { partitionId } from '../../metadata/model.js';
 import type { Consumers } from './consumers.js';
-import { Readers, type Fetcher, type Reader } from './readers.js';
-import type { GroupOffsets } from './uncommitted.js';
+import { groupsReading, Readers, topicsOf, type Fetcher, type Reader } from './readers.js';
+import type { KnownMetadata } from './known-metadata.js';
 
 /** A consumer without a group that has not asked for a partition for this long counts as no longer reading it. */
 const LONE_READER_MS = 5_000;
@@ -26,7 +26,7 @@ export interface ReadFacts {
   readonly consumers: Consumers;
   /** By topic and partition, for all topics that someone reads. Null: it has no leader that answers. */
   readonly ranges: ReadonlyMap<string, readonly (PartitionRange | null)[]>;
-  readonly committed: GroupOffsets;
+  readonly known: KnownMetadata;
   /** Members that have not fetched since this time in Unix ms are not waited for. */
   readonly activeSince: number;
 }
@@ -39,7 +39,7 @@ interface NamedReader extends Reader {
 export function topicsRead(consumers: Consumers): Set<string> {
   const { groups, activity } = consumers.facts;
   return new Set([
-    ...groups.flatMap((group) => [...subscriptionOf(group)]),
+    ...groups.flatMap((group) => [...topicsOf(group)]),
     ...activity.connections.flatMap(({ lastFetch }) => lastFetch?.positions.map(({ topic }) => topic) ?? []),
   ]);
 }
@@ -47,12 +47,16 @@ export function topicsRead(consumers: Consumers): Set<string> {
 /** Returns sentences. */
 export function findUnread(facts: ReadFacts): string[] {
   const { consumers } = facts;
-  const groups = consumers.facts.groups.filter((group) => consumers.presentIn(group).length > 0);
-  const readers = new Readers(consumers);
+  const mayBeUnread = (topic: string): boolean =>
+    facts.ranges.get(topic)?.some((range) => range === null || range.start < range.end) ?? false;
+  const groups = groupsReading(consumers, mayBeUnread).filter((group) => consumers.presentIn(group).length > 0);
+  const readers = new Readers(consumers, groups);
   const ofMembers = readers.members.flatMap((reader) => {
     if (!isActive(facts, reader)) return [];
     const fetched = readers.provenFor(reader, ({ offset }) => offset);
-    const committed = facts.committed.get(reader.group.groupId)?.get(partitionId(reader.topic, reader.partition));
+    const committed = facts.known.groups
+      .get(reader.group.groupId)
+      ?.offsets.get(partitionId(reader.topic, reader.partition));
     return describeUnread(facts, reader, Math.max(fetched, committed?.offset ?? 0));
   });
   const unassigned = groups.flatMap((group) => findUnassigned(facts, group));
@@ -81,7 +85,7 @@ function isActive({ consumers, activeSince }: ReadFacts, { clientId, group }: Na
 
 function findUnassigned({ ranges }: ReadFacts, group: GroupDescription): string[] {
   const assigned = new Set(Array.from(readPartitionsOf(group), (each) => partitionId(each.topic, each.partition)));
-  const all = [...subscriptionOf(group)].flatMap((topic) => ranges.get(topic) ?? []);
+  const all = [...topicsOf(group)].flatMap((topic) => ranges.get(topic) ?? []);
   return all.flatMap((range) => {
     if (range === null || range.start >= range.end || assigned.has(partitionId(range.topic, range.partition)))
       return [];

@@ -99,7 +99,7 @@ function listingOf(group: Group): GroupListing {
 }
 
 /** Returns the same as Kafka's DescribeGroups. */
-function describeGroup(group: Group): GroupDescription {
+export function describeGroup(group: Group): GroupDescription {
   return {
     ...listingOf(group),
     ...(hasEpochs(group) ? { subscribed: group.subscribed } : {}),
@@ -126,7 +126,7 @@ function idsOf({ memberId, instanceId }: GroupMember): Pick<GroupMember, 'member
   return instanceId === undefined ? { memberId } : { memberId, instanceId };
 }
 
-function fetchOffsets(image: Image, groupId: string): GroupQueryValue['fetch_offsets'] {
+export function fetchOffsets(image: Image, groupId: string): GroupQueryValue['fetch_offsets'] {
   const record = findGroup(image, groupId);
   if (record === undefined) return [];
   return listOffsets(record.offsets).map(({ committedAt: _, ...offset }) =>

@@ -24,7 +24,7 @@ export interface OffsetsTopicNews extends OffsetsTopicState {
 export function newsOf(image: Image, ring: ChangeRing<KeptChange>, input: InputReader): OffsetsTopicNews {
   const afterIndex = input.has('afterIndex') ? input.integer('afterIndex', 0, Number.MAX_SAFE_INTEGER) : -1;
   const state = offsetsTopicIn(image);
-  const index = ring.end > ring.first ? ring.indexAt(ring.end - 1) : ring.horizon;
+  const index = ring.lastIndex;
   const isWhole = afterIndex < ring.horizon;
   const history = entriesSince(image, ring, isWhole ? ring.first : ring.sequenceAfter(afterIndex));
   if (!isWhole) return { ...state, index, isWhole, entries: history };

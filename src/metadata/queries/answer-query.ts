@@ -32,6 +32,7 @@ import { answerTransactionQuery, TRANSACTION_QUERY_TYPES, type TransactionQueryT
 import { newsOf } from '../offsets-topic/news.js';
 import type { ChangeRing } from '../watching/change-ring.js';
 import type { KeptChange } from '../watching/kept-change.js';
+import { changedSince } from './changed-since.js';
 
 type RecordQueryType = Exclude<QueryType, GroupQueryType | TransactionQueryType>;
 
@@ -49,9 +50,13 @@ const QUERY_TYPES: readonly RecordQueryType[] = [
   'balance',
   'baseline',
   'offsets_topic_news',
+  'changed_since',
   'browse',
   'validate',
 ];
+
+/** These need the changes that the node keeps. */
+const LOOKS_BACK = { offsets_topic_news: newsOf, changed_since: changedSince };
 
 const MAX_SHOWN_TYPE = 40;
 
@@ -124,7 +129,8 @@ function answerKnown({ image, replicas, ring }: State, type: RecordQueryType, in
     case 'baseline':
       return { value: baselineOf(image) };
     case 'offsets_topic_news':
-      return ring === null ? unknownQuery(type) : { value: newsOf(image, ring, input) };
+    case 'changed_since':
+      return ring === null ? unknownQuery(type) : { value: LOOKS_BACK[type](image, ring, input) };
     case 'browse':
       return atOnce(browse(image, input));
     case 'validate':

@@ -19,6 +19,7 @@ import type {
 import type { BalanceReport } from '../placement/balance.js';
 import type { TransactionQueryMembers, TransactionQueryValue } from '../transactions/queries.js';
 import type { OffsetsTopicNews } from '../offsets-topic/news.js';
+import type { ChangedSince } from './changed-since.js';
 
 export interface QueryMembers extends GroupQueryMembers, TransactionQueryMembers {
   get_broker: { id: number };
@@ -47,6 +48,8 @@ export interface QueryMembers extends GroupQueryMembers, TransactionQueryMembers
   baseline: object;
   /** For the broker that leads `__consumer_offsets`. */
   offsets_topic_news: { afterIndex?: number };
+  /** For `cluster.clear()` and the waits. */
+  changed_since: { afterIndex?: number };
   /** One page of the matching brokers, topics or partitions. */
   browse: BrowseMembers;
   /** The result that the operation would have now, including errors. Writes nothing. */
@@ -92,6 +95,7 @@ export interface QueryValue extends GroupQueryValue, TransactionQueryValue {
   balance: BalanceReport;
   baseline: MetadataBaseline;
   offsets_topic_news: OffsetsTopicNews;
+  changed_since: ChangedSince;
   browse: BrowsePage;
   /** The operation's answer. */
   validate: unknown;

@@ -44,7 +44,7 @@ export function answerTransactionQuery(image: Image, type: TransactionQueryType,
       return { value: found === undefined ? undefined : described(image, found) };
     }
     case 'list_transactions':
-      return { value: listTransactions(image).map((each) => described(image, each)) };
+      return { value: describeTransactions(image) };
     case 'pending_offsets':
       return { value: pendingOffsets(image, readGroupId(input)) };
     default:
@@ -52,8 +52,9 @@ export function answerTransactionQuery(image: Image, type: TransactionQueryType,
   }
 }
 
-function listTransactions(image: Image): Transaction[] {
-  return [...eachTransaction(image)].sort((a, b) => compareCodeUnits(a.transactionalId, b.transactionalId));
+export function describeTransactions(image: Image): DescribedTransaction[] {
+  const all = [...eachTransaction(image)].sort((a, b) => compareCodeUnits(a.transactionalId, b.transactionalId));
+  return all.map((each) => described(image, each));
 }
 
 function described(image: Image, transaction: Transaction): DescribedTransaction {

@@ -41,6 +41,11 @@ export class ChangeRing<Item extends object> {
     return this.#horizon;
   }
 
+  /** That of the newest change, or else the horizon. */
+  get lastIndex(): number {
+    return this.#lastIndex;
+  }
+
   /** The sequence number of the oldest change kept, or of the next one. */
   get first(): number {
     return this.#first;

@@ -6,6 +6,7 @@ import { SimulatedMetadata, type Proposed } from '../../../src/simulation/replic
 import { createMetadataStore } from '../../../src/store/routed-store.js';
 import type { Router } from '../../../src/store/router.js';
 import type { VirtualTime } from './time.js';
+import { Publisher } from '../../../src/metadata/watching/publisher.js';
 
 export const BROKER_SESSION_MS = 6_000;
 
@@ -16,6 +17,8 @@ export class ControlledMetadata extends SimulatedMetadata {
   readonly #controller = createController(this.machine, { brokerSessionTimeoutMs: BROKER_SESSION_MS });
   /** The reads that have no answer yet. */
   readonly #parked: (() => void)[] = [];
+  /** It keeps the changes for the queries that look back. */
+  readonly #publisher = new Publisher(this.machine, 0, () => undefined);
   #wakesAt = Infinity;
 
   constructor(time: VirtualTime) {
@@ -61,6 +64,7 @@ export class ControlledMetadata extends SimulatedMetadata {
   }
 
   #applied() {
+    this.#publisher.applied(this.index);
     for (const read of this.#parked.splice(0)) read();
     this.#control();
   }

@@ -26,6 +26,7 @@ import { startReader } from '../wire/readers.js';
 import { SimulatedBrokers } from './brokers.js';
 import { ControlledMetadata } from './metadata.js';
 import { VirtualTime } from './time.js';
+import { createRest } from '../../../src/cluster/waits/rests.js';
 
 const PATIENCE_MS = 30_000;
 const QUIET_MS = 100;
@@ -71,7 +72,7 @@ async function startCluster(plan: Plan, time: VirtualTime) {
   const brokers = new SimulatedBrokers({ plan, time, metadata, store });
   await Promise.all(brokers.ids.map((id) => brokers.restart(brokers.get(id))));
   const within = (ms: number | undefined, what: string) => deadlineIn(ms ?? PATIENCE_MS, null, what, time);
-  const watched = { store, brokers, clock: time, rest: () => time.sleep(LOOK_EVERY_MS), isKept: () => false };
+  const watched = { store, brokers, clock: time, sleep: (ms: number) => time.sleep(ms), look: null };
   const own = reachOwnCluster(
     { brokers, options: { proposalTimeoutMs: NEVER.timeoutMs } } as never,
     () => store.groups,
@@ -81,7 +82,10 @@ async function startCluster(plan: Plan, time: VirtualTime) {
     const deadline = within(timeoutMs, 'result');
     return {
       ...own,
-      rest: () => watched.rest().then(() => checkDeadline(deadline)),
+      createRest() {
+        const rest = createRest(watched);
+        return () => rest().then(() => checkDeadline(deadline));
+      },
     };
   };
   const topic = (name: string, timeoutMs?: number) => {
@@ -93,10 +97,14 @@ async function startCluster(plan: Plan, time: VirtualTime) {
       const value = await poll();
       if (value !== null) return value;
       checkDeadline(deadline);
-      await watched.rest();
+      await time.sleep(LOOK_EVERY_MS);
     }
   };
-  const registry = { topics: () => Promise.resolve([]), resetWith: (work: () => Promise<void>) => work() };
+  const registry = {
+    topics: () => Promise.resolve([]),
+    needsReset: () => false,
+    resetWith: (work: () => Promise<void>) => work(),
+  };
   const stuckGroups = new Set<string>();
   let baseline: BaselineContent | null = null;
   const cluster: TestedCluster = {
@@ -118,7 +126,7 @@ async function startCluster(plan: Plan, time: VirtualTime) {
     consumerGroups: () => consumerGroups(store.groups, (partitions) => brokers.endOffsets(partitions)),
     waitForGroup: (groupId, options) => waitForGroup(reach(options?.timeoutMs), groupId, NEVER),
     waitForConsumers: (groupId, options) => waitForConsumers(reach(options?.timeoutMs), groupId, NEVER),
-    waitForIdle: ({ timeoutMs }) => waitForIdle(watched, QUIET_MS, within(timeoutMs, 'idle cluster')),
+    waitForIdle: ({ timeoutMs }) => waitForIdle({ ...watched }, QUIET_MS, within(timeoutMs, 'idle cluster')),
     async setBaseline() {
       baseline = { metadata: (await store.query({ type: 'baseline' })).value as MetadataBaseline, schemas: [] };
     },
@@ -137,7 +145,8 @@ async function startCluster(plan: Plan, time: VirtualTime) {
         }),
       };
     },
-    reset: ({ rejoinTimeoutMs }) => resetAndRejoin(watched, () => brokers.reset(baseline?.metadata), rejoinTimeoutMs),
+    reset: ({ rejoinTimeoutMs }) =>
+      resetAndRejoin({ ...watched }, () => brokers.reset(baseline?.metadata), rejoinTimeoutMs),
   };
   return { cluster, brokers };
 }

@@ -1,0 +1,100 @@
+/** The step of a clear that restores topics and settings, and removes what no client uses. It skips what is as it was. */
+import { isDeepStrictEqual } from 'node:util';
+import type { MetadataBaseline } from '../../metadata/baseline.js';
+import type { GroupDescription } from '../../metadata/groups/queries.js';
+import type { ClearMetadata } from '../../metadata/operations.js';
+import { topicIdOf } from '../../metadata/topic-id.js';
+import type { Uses } from '../hosts/client-uses.js';
+import type { KnownMetadata, KnownTopic } from '../waits/known-metadata.js';
+import { counts, lookAt, type Look } from '../waits/looks.js';
+import { topicsOf } from '../waits/readers.js';
+import { isAllTouched, isTouched, type Clearing } from './clearing.js';
+import { createMemberSweep } from './vanished-members.js';
+
+const STREAMS_TOPIC = /-(changelog|repartition)$/;
+
+/** Returns an index at which the metadata were as they must be. */
+export async function clearMetadata(clearing: Clearing): Promise<number> {
+  const { store, brokers, registry, baseline } = clearing;
+  const look = await lookAt(clearing);
+  const { known, consumers } = look;
+  // No client could reach the replicas of a broker that is only a record.
+  for (const { id } of brokers.ids.length === 0 ? [] : known.brokers)
+    if (!brokers.ids.includes(id)) await store.unregisterBroker(id);
+  await createMemberSweep(clearing)(consumers);
+  const living = consumers.facts.groups.filter((group) => consumers.goneFrom(group).length < group.members.length);
+  const uses = brokers.clientUses().all();
+  const isUsed = usedBy(uses.topic, living);
+  const ofRegistry = await registry.topics();
+  const renewsRegistry = ofRegistry.some((name) => needsRenewal(clearing, look, name));
+  const counted = new Map(baseline?.metadata.topics.map(({ name, partitions }) => [name, partitions]));
+  const staying = [...known.topics.values()].filter(
+    ({ info: { name, numPartitions } }) =>
+      counted.get(name) === numPartitions || isUsed(name) || ofRegistry.includes(name) || !counts(clearing, name),
+  );
+  const isAsLeft = !isAllTouched(clearing, known) && known.changedAt <= brokers.lastClear.restoredAt;
+  const keepsAll = staying.length === known.topics.size && keepsGroups(known, living, uses);
+  if (isAsLeft && keepsAll && !renewsRegistry) return brokers.lastClear.restoredAt;
+  const data: ClearMetadata = {
+    baseline: toRestore(clearing, known, staying),
+    topics: staying.map(({ info }) => info.name),
+    groups: [...uses.group],
+    transactionalIds: [...uses.transactionalId],
+    renewedTopics: renewsRegistry ? ofRegistry : [],
+  };
+  let index = -1;
+  const propose = async (): Promise<void> => {
+    ({ index } = await store.propose({ type: 'clear_metadata', data }));
+    await brokers.reach(index);
+  };
+  await (renewsRegistry ? registry.resetWith(propose, baseline?.schemas ?? []) : propose());
+  clearing.look = null;
+  return index;
+}
+
+/** Kafka Streams creates its internal topics only once, and may not have written to them yet. */
+function usedBy(byConnections: ReadonlySet<string>, groups: readonly GroupDescription[]): (topic: string) => boolean {
+  const subscribed = new Set(groups.flatMap((group) => [...topicsOf(group)]));
+  const isInternal = (name: string): boolean =>
+    STREAMS_TOPIC.test(name) && groups.some(({ groupId }) => name.startsWith(`${groupId}-`));
+  return (name) => byConnections.has(name) || subscribed.has(name) || isInternal(name);
+}
+
+/** Whether every group and every transactional id is in use. */
+function keepsGroups(
+  { groups, transactions }: KnownMetadata,
+  living: readonly GroupDescription[],
+  uses: Uses,
+): boolean {
+  const attended = new Set(living.map(({ groupId }) => groupId));
+  return (
+    [...groups.keys()].every((groupId) => attended.has(groupId) || uses.group.has(groupId)) &&
+    transactions.every(({ transactionalId }) => uses.transactionalId.has(transactionalId))
+  );
+}
+
+/** `name`: of a topic of the registry. Clients can write to it too. */
+function needsRenewal(clearing: Clearing, { known, consumers }: Look, name: string): boolean {
+  const topic = known.topics.get(name);
+  const isSame = topic !== undefined && topic === clearing.brokers.lastClear.known.topics.get(name);
+  const isWritten = consumers.facts.activity.written.some(([written]) => written === name);
+  return !isSame || isWritten || isAllTouched(clearing, known) || clearing.registry.needsReset();
+}
+
+/** A topic in use outside the baseline stays, but loses the settings that a test has changed. */
+function toRestore(clearing: Clearing, known: KnownMetadata, staying: readonly KnownTopic[]): MetadataBaseline {
+  const { brokers, baseline } = clearing;
+  const { topics = [], settings = [] } = baseline?.metadata ?? {};
+  const inBaseline = new Set(topics.map(({ name }) => name));
+  const untouched = new Set(staying.filter((topic) => !isTouched(clearing, known, topic)).map(({ info }) => info.name));
+  const others = staying.filter(
+    ({ info: { name } }) => !inBaseline.has(name) && !untouched.has(name) && counts(clearing, name),
+  );
+  const altered = others.flatMap(({ info, firstConfig }) => {
+    const { name, numPartitions: partitions, replicationFactor } = info;
+    const last = brokers.lastClear.known.topics.get(name)?.info;
+    const config = last !== undefined && topicIdOf(last) === topicIdOf(info) ? last.config : firstConfig;
+    return isDeepStrictEqual(config, info.config) ? [] : { name, partitions, replicationFactor, config };
+  });
+  return { topics: [...topics.filter(({ name }) => !untouched.has(name)), ...altered], settings };
+}

@@ -1,0 +1,99 @@
+/** The metadata as the clear and the waits have last read them. Each reading brings only what has changed. Pure. */
+import { partitionKey, type NamedPartition, type PartitionKey } from '../../broker/log/partition-state.js';
+import type { GroupDescription } from '../../metadata/groups/queries.js';
+import {
+  partitionId,
+  type BrokerInfo,
+  type PartitionInfo,
+  type TopicConfig,
+  type TopicInfo,
+} from '../../metadata/model.js';
+import type { ChangedSince, WholeGroup, WholeTopic } from '../../metadata/queries/changed-since.js';
+import { topicIdOf } from '../../metadata/topic-id.js';
+import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
+
+/** What has not changed is the same object in the next one. Each `changedAt` is an index at or after the change. */
+export interface KnownMetadata {
+  readonly index: number;
+  readonly lastModified: number;
+  readonly brokers: readonly BrokerInfo[];
+  readonly topics: ReadonlyMap<string, KnownTopic>;
+  readonly groups: ReadonlyMap<string, KnownGroup>;
+  readonly transactions: readonly DescribedTransaction[];
+  /** Of any broker, topic or setting. */
+  readonly changedAt: number;
+  /** Of the brokers, and of the settings outside topics. */
+  readonly othersChangedAt: number;
+}
+
+export interface KnownTopic {
+  readonly info: TopicInfo;
+  readonly partitions: readonly KnownPartition[];
+  /** The settings at its creation, as far as that is known. */
+  readonly firstConfig: TopicConfig;
+  readonly changedAt: number;
+}
+
+export interface KnownPartition extends PartitionInfo {
+  readonly key: PartitionKey;
+}
+
+export interface KnownGroup {
+  readonly group: GroupDescription;
+  /** By the ids of partitions. */
+  readonly offsets: ReadonlyMap<string, NamedPartition & { readonly offset: number }>;
+}
+
+export const NOTHING_KNOWN: KnownMetadata = {
+  index: -1,
+  lastModified: 0,
+  brokers: [],
+  topics: new Map(),
+  groups: new Map(),
+  transactions: [],
+  changedAt: -1,
+  othersChangedAt: -1,
+};
+
+export function learnChanges(before: KnownMetadata, changed: ChangedSince): KnownMetadata {
+  const { index, lastModified, brokers, transactions } = changed;
+  const known = changed.isWhole ? NOTHING_KNOWN : before;
+  return {
+    index,
+    lastModified,
+    brokers: brokers ?? known.brokers,
+    topics: withNews(known.topics, changed.topics, (topic) =>
+      knownTopic(topic, before.topics.get(topic.info.name), index),
+    ),
+    groups: withNews(known.groups, changed.groups, knownGroup),
+    transactions,
+    changedAt: brokers === null && changed.topics.length === 0 ? known.changedAt : index,
+    othersChangedAt: brokers === null ? known.othersChangedAt : index,
+  };
+}
+
+function withNews<Whole, Known>(
+  known: ReadonlyMap<string, Known>,
+  news: readonly (readonly [string, Whole | null])[],
+  learn: (whole: Whole) => Known,
+): ReadonlyMap<string, Known> {
+  if (news.length === 0) return known;
+  const next = new Map(known);
+  for (const [name, whole] of news) {
+    if (whole === null) next.delete(name);
+    else next.set(name, learn(whole));
+  }
+  return next;
+}
+
+function knownTopic(topic: WholeTopic, before: KnownTopic | undefined, changedAt: number): KnownTopic {
+  const { info, formerConfig } = topic;
+  const id = topicIdOf(info);
+  const partitions = topic.partitions.map((each) => ({ ...each, key: partitionKey(id, each.partition) }));
+  const firstConfig = before !== undefined && topicIdOf(before.info) === id ? before.firstConfig : formerConfig;
+  return { info, partitions, firstConfig, changedAt };
+}
+
+function knownGroup({ group, offsets }: WholeGroup): KnownGroup {
+  return { group, offsets: new Map(offsets.map((each) => [partitionId(each.topic, each.partition), each])) };
+}

@@ -1,0 +1,107 @@
+/**
+ * The query `changed_since`: the present form of all that has changed after an index. It follows from the changes that
+ * the node keeps for watches, so it costs nothing for what has stayed as it was.
+ */
+import { must } from '../../errors/assert.js';
+import { describeGroup, fetchOffsets } from '../groups/answer-group-query.js';
+import { findGroup, listGroups } from '../groups/group-image.js';
+import type { GroupDescription, GroupQueryValue } from '../groups/queries.js';
+import { findTopic, listBrokers, listPartitionsOf, listTopicRecords, nameOfTopic, type Image } from '../image.js';
+import type { InputReader } from '../input-reader.js';
+import type { BrokerInfo, PartitionInfo, TopicConfig, TopicInfo } from '../model.js';
+import { describeTransactions, type DescribedTransaction } from '../transactions/queries.js';
+import type { ChangeRing } from '../watching/change-ring.js';
+import { changeOf, type KeptChange } from '../watching/kept-change.js';
+import { TouchedRecords } from '../watching/touched-records.js';
+import { topicIdOf } from '../topic-id.js';
+
+export interface ChangedSince {
+  /** To be given as `afterIndex` the next time. */
+  readonly index: number;
+  /** The changes are no longer kept, so this has all that exists. */
+  readonly isWhole: boolean;
+  readonly lastModified: number;
+  /** All of them. Null: neither a broker nor a setting outside a topic has changed. */
+  readonly brokers: readonly BrokerInfo[] | null;
+  /** Null stands for one that is gone. */
+  readonly topics: readonly (readonly [name: string, topic: WholeTopic | null])[];
+  readonly groups: readonly (readonly [groupId: string, group: WholeGroup | null])[];
+  /** All of them, since their changes are not kept. */
+  readonly transactions: readonly DescribedTransaction[];
+}
+
+export interface WholeTopic {
+  readonly info: TopicInfo;
+  readonly partitions: readonly PartitionInfo[];
+  /** Its settings before the first of these changes that is still kept. */
+  readonly formerConfig: TopicConfig;
+}
+
+export interface WholeGroup {
+  readonly group: GroupDescription;
+  readonly offsets: GroupQueryValue['fetch_offsets'];
+}
+
+interface Touched {
+  readonly hasOthers: boolean;
+  readonly topics: Iterable<string>;
+  readonly groups: Iterable<string>;
+}
+
+export function changedSince(image: Image, ring: ChangeRing<KeptChange>, input: InputReader): ChangedSince {
+  const afterIndex = input.has('afterIndex') ? input.integer('afterIndex', 0, Number.MAX_SAFE_INTEGER) : -1;
+  const isWhole = afterIndex < ring.horizon;
+  const kept = touchedAfter(ring, Math.max(afterIndex, ring.horizon));
+  const touched = isWhole ? allIn(image) : kept;
+  return {
+    index: Math.max(afterIndex, ring.lastIndex),
+    isWhole,
+    lastModified: image.lastModified,
+    brokers: touched.hasOthers ? listBrokers(image) : null,
+    topics: Array.from(touched.topics, (name) => {
+      const record = findTopic(image, name);
+      if (record === undefined) return [name, null];
+      const { info } = record;
+      const formerConfig = kept.configs.get(topicIdOf(info)) ?? info.config;
+      return [name, { info, partitions: listPartitionsOf(record), formerConfig }];
+    }),
+    groups: Array.from(touched.groups, (groupId) => {
+      const group = findGroup(image, groupId)?.group;
+      return [
+        groupId,
+        group === undefined ? null : { group: describeGroup(group), offsets: fetchOffsets(image, groupId) },
+      ];
+    }),
+    transactions: describeTransactions(image),
+  };
+}
+
+function allIn(image: Image): Touched {
+  return {
+    hasOthers: true,
+    topics: listTopicRecords(image).map(nameOfTopic),
+    groups: listGroups(image).map(({ group }) => group.groupId),
+  };
+}
+
+/** `configs`: by the ids of topics. */
+function touchedAfter(ring: ChangeRing<KeptChange>, index: number): Touched & { configs: Map<string, TopicConfig> } {
+  const configs = new Map<string, TopicConfig>();
+  const touched = new TouchedRecords();
+  const groups = new Set<string>();
+  for (let sequence = ring.sequenceAfter(index); sequence < ring.end; sequence += 1) {
+    const change = changeOf(ring.indexAt(sequence), must(ring.get(sequence), 'a kept change'));
+    touched.add(change);
+    for (const record of change.records) {
+      if (record.kind === 'group') groups.add(must(record.after ?? record.before, 'a side').group.groupId);
+      if (record.kind === 'topic' && record.before && !configs.has(topicIdOf(record.before)))
+        configs.set(topicIdOf(record.before), record.before.config);
+    }
+  }
+  return {
+    hasOthers: touched.brokers.size + touched.settings.size > 0,
+    topics: touched.topics.keys(),
+    groups,
+    configs,
+  };
+}
