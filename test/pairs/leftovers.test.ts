@@ -65,7 +65,7 @@ test('a group is unsettled if a look has the news of an abandoned member, and no
   const consumers = new Consumers({
     unixMs: 1,
     groups: [{ groupId: 'copier', state: 'Stable', members } as never],
-    activity: { connections: [], completeSince: 0, lateStarts: [], written: [] },
+    activity: { connections: [], completeSince: 0, lateStarts: [], fetchedAt: [], written: [] },
     disconnected: [{ groupId: 'copier', memberId: 'old', clientId: 'service', state: 'abandoned', at: 0 }],
     hasClient: () => true,
   });

@@ -401,6 +401,21 @@ withOrders(
   },
 );
 
+test('the registry starts again only after a test has changed it', () =>
+  withSharedCluster('untouched registry', { ...OPTIONS, schemaRegistry: true }, async (cluster) => {
+    const idAfterClear = async () => {
+      await cluster.clear();
+      return (await topicsOf(cluster))['_schemas'];
+    };
+    const first = await idAfterClear();
+    assert.equal([await idAfterClear(), await idAfterClear()], [first, first]);
+    await cluster.topic('_schemas').send({ key: 'stray', value: 'message' });
+    const second = await idAfterClear();
+    assert.is.not(second, first);
+    await askRegistry(cluster, 'PUT /config', { compatibility: 'NONE' });
+    assert.is.not(await idAfterClear(), second);
+  }));
+
 test('schemas return to the baseline, and their ids stay readable', () =>
   withSharedCluster('schemas', { ...OPTIONS, brokers: 1, schemaRegistry: true }, async (cluster) => {
     await register(cluster, 'kept', '"int"');

@@ -186,7 +186,7 @@ class OffsetReader extends Reader {
         continue;
       }
       const aborted = new AbortedTransactions(check(answer).abortedTransactions ?? []);
-      for (const batch of batchesIn(answer.records ?? Buffer.alloc(0))) await this.#take(partition, batch, aborted);
+      await this.#take(partition, [...batchesIn(answer.records ?? Buffer.alloc(0))], aborted);
       await this.#commit(partition);
     }
   }
@@ -207,17 +207,23 @@ class OffsetReader extends Reader {
     this.#uncommitted.delete(partitionIndex);
   }
 
-  async #take(partition: number, batch: Uint8Array, aborted: AbortedTransactions) {
-    const header = readHeader(batch);
+  /** It receives all batches at once, however long it then works on them. */
+  async #take(partition: number, batches: readonly Uint8Array[], aborted: AbortedTransactions) {
     const position = this.#positions.get(partition) ?? 0;
-    if (header === null) return;
-    const records = aborted.shows(header, batch) ? [...readRecords(batch)] : [];
+    let end = -1;
+    const records = batches.flatMap((batch) => {
+      const header = readHeader(batch);
+      if (header === null) return [];
+      end = header.lastOffset + 1;
+      return aborted.shows(header, batch) ? [...readRecords(batch)] : [];
+    });
+    if (end < 0) return;
     const values = records
       .filter(({ offset }) => offset >= position)
       .map(({ value }) => decoder.decode(value ?? undefined));
     for (const value of values) this.reading.received(value);
     for (const value of values) await this.handle(value);
-    this.#positions.set(partition, Math.max(position, header.lastOffset + 1));
+    this.#positions.set(partition, Math.max(position, end));
     this.#uncommitted.add(partition);
   }
 
