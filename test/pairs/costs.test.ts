@@ -36,7 +36,7 @@ function withService(
         const beganAt = network.unixMs();
         await work;
         return network.unixMs() - beganAt;
-      }).finally(copier.close);
+      }).finally(() => copier.close());
     }),
   );
 }

@@ -64,9 +64,10 @@ export class PartitionRecords {
     for (const topic of request.topics) {
       for (const { partition, fetchOffset: offset } of topic.partitions) {
         const entry = this.#entryOf(topic, partition);
-        if (entry?.asked === null) began(entry, offset);
-        if (entry?.asked?.offset !== offset) this.#broker.stirs.note(at);
-        if (entry !== undefined) entry.asked = { offset, at };
+        if (entry === undefined) continue;
+        if (entry.asked === null) began(entry, offset);
+        if (entry.asked?.offset !== offset) this.#broker.stirs.note(at);
+        entry.asked = { offset, at };
       }
     }
     // A session has gone on reading these partitions since they were last named.
@@ -107,9 +108,10 @@ export class PartitionRecords {
     for (const topic of responses) {
       for (const { partitionIndex, records, abortedTransactions, highWatermark } of topic.partitions) {
         const entry = records?.length ? this.#entryOf(topic, partitionIndex) : undefined;
-        if (entry !== undefined) entry.receivedTo = highWatermark;
-        const found = entry && records && messagesIn(records, entry.asked?.offset ?? 0, abortedTransactions ?? []);
-        if (entry && found) this.#deliver(entry, { ...found, groupId: null, firstAt: at, lastAt: at });
+        if (entry === undefined || !records) continue;
+        entry.receivedTo = highWatermark;
+        const found = messagesIn(records, entry.asked?.offset ?? 0, abortedTransactions ?? []);
+        if (found) this.#deliver(entry, { ...found, groupId: null, firstAt: at, lastAt: at });
       }
     }
   }

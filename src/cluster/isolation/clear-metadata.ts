@@ -1,4 +1,4 @@
-/** The step of a clear that restores topics and settings, and removes what no client uses. It skips what is as it was. */
+/** The step of a clear that restores topics and settings, and removes what no client uses. It skips the untouched. */
 import { isDeepStrictEqual } from 'node:util';
 import type { MetadataBaseline } from '../../metadata/baseline.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
@@ -15,7 +15,7 @@ const STREAMS_TOPIC = /-(changelog|repartition)$/;
 
 /** Returns an index at which the metadata were as they must be. */
 export async function clearMetadata(clearing: Clearing): Promise<number> {
-  const { store, brokers, registry, baseline } = clearing;
+  const { store, brokers, registry } = clearing;
   const look = await lookAt(clearing);
   const { known, consumers } = look;
   // No client could reach the replicas of a broker that is only a record.
@@ -27,7 +27,7 @@ export async function clearMetadata(clearing: Clearing): Promise<number> {
   const isUsed = usedBy(uses.topic, living);
   const ofRegistry = await registry.topics();
   const renewsRegistry = ofRegistry.some((name) => needsRenewal(clearing, look, name));
-  const counted = new Map(baseline?.metadata.topics.map(({ name, partitions }) => [name, partitions]));
+  const counted = new Map(clearing.baseline?.metadata.topics.map(({ name, partitions }) => [name, partitions]));
   const staying = [...known.topics.values()].filter(
     ({ info: { name, numPartitions } }) =>
       counted.get(name) === numPartitions || isUsed(name) || ofRegistry.includes(name) || !counts(clearing, name),
@@ -35,19 +35,23 @@ export async function clearMetadata(clearing: Clearing): Promise<number> {
   const isAsLeft = !isAllTouched(clearing, known) && known.changedAt <= brokers.lastClear.restoredAt;
   const keepsAll = staying.length === known.topics.size && keepsGroups(known, living, uses);
   if (isAsLeft && keepsAll && !renewsRegistry) return brokers.lastClear.restoredAt;
-  const data: ClearMetadata = {
+  return propose(clearing, {
     baseline: toRestore(clearing, known, staying),
     topics: staying.map(({ info }) => info.name),
     groups: [...uses.group],
     transactionalIds: [...uses.transactionalId],
     renewedTopics: renewsRegistry ? ofRegistry : [],
-  };
+  });
+}
+
+async function propose(clearing: Clearing, data: Required<ClearMetadata>): Promise<number> {
+  const { store, brokers, registry, baseline } = clearing;
   let index = -1;
-  const propose = async (): Promise<void> => {
+  const change = async (): Promise<void> => {
     ({ index } = await store.propose({ type: 'clear_metadata', data }));
     await brokers.reach(index);
   };
-  await (renewsRegistry ? registry.resetWith(propose, baseline?.schemas ?? []) : propose());
+  await (data.renewedTopics.length > 0 ? registry.resetWith(change, baseline?.schemas ?? []) : change());
   clearing.look = null;
   return index;
 }
