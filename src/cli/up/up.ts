@@ -295,7 +295,9 @@ async function prepare(run: Run, cluster: Cluster, requested: UpFilling, startMs
 
   const missing = missingFrom(found, filling);
   const brokers = recovered.brokers + missing.brokers.length;
-  await checkFilling(found, missing, wait);
+  // A test's cluster in memory ends with a refusal and leaves nothing, so it need not load the code for a rehearsal.
+  const isForTests = run.defaults.hasFreePorts && !run.isCheck;
+  if (options.data !== null || !isForTests) await checkFilling(found, missing, wait);
   const partitions = missing.topics.reduce((sum, topic) => sum + topic.partitions, recovered.partitions);
   const running = brokersToRun([...Object.values(found.brokers), ...missing.brokers], partitions, (line) => {
     remark(terminal.stderr, line);
