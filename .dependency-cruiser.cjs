@@ -304,7 +304,7 @@ const shape = [
     from: {
       orphan: true,
       pathNot:
-        '^(actors|test|bench)/|^src/(index|cli/main|build/(run|verify)|simulation/command/(main|worker)|page/vite\\.config)\\.ts$|\\.d\\.ts$',
+        '^(actors|test|bench)/|^src/(index|cli/main|runtime/without-break|build/(run|verify)|simulation/command/(main|worker)|page/vite\\.config)\\.ts$|\\.d\\.ts$',
     },
     to: {},
   },

@@ -5,7 +5,11 @@
 import fs from 'node:fs';
 import { basename, relative, resolve, sep } from 'node:path';
 
-const THREADS = ['dist/src/runtime/thread.js', 'dist/src/cli/launch/request-thread.js'];
+const THREADS = [
+  'dist/src/runtime/thread.js',
+  'dist/src/runtime/without-break.js',
+  'dist/src/cli/launch/request-thread.js',
+];
 const ACTORS = ['raft-node', 'metadata-store', 'transport-link', 'etcd-log', 'broker', 'schema-registry'];
 /** The packages that become part of the bundles, each with its file. Those that end in `.js` are CommonJS. */
 const INCLUDED = {

@@ -31,7 +31,7 @@ const codeCacheFolder = findCodeCacheFolder();
  * `ports`: all ports of the task, which move to the thread. `online`: called once the thread runs and loads its code.
  */
 export function startThread(task: ActorTask, ports: readonly MessagePort[], online: () => void): Thread {
-  const debuggerOptions = withoutDebugger(process.execArgv, process.env);
+  const debuggerOptions = withoutDebugger(process.execArgv, process.env, `${folder}without-break.cjs`);
   const pool = new Piscina({
     atomics: 'disabled',
     minThreads: 0,

@@ -18,7 +18,9 @@ export class Requester {
   constructor() {
     // Flags may preload a mock, or make the thread wait for a debugger.
     const { NODE_OPTIONS: _flags, ...env } = process.env;
-    this.#thread = new Worker(fileURLToPath(THREAD_FILE), { execArgv: [], env, stdout: true, stderr: true });
+    // A debugger would stop at the first line of a file, but not of a script.
+    const script = `require(${JSON.stringify(fileURLToPath(THREAD_FILE))})`;
+    this.#thread = new Worker(script, { eval: true, execArgv: [], env, stdout: true, stderr: true });
     this.#thread.on('error', (error) => (this.#reason = messageOf(error))).on('exit', () => (this.#hasEnded = true));
     this.#thread.unref();
   }

@@ -48,13 +48,15 @@ test('a cluster starts after one continue under --inspect-brk', async () => {
   }
 });
 
-test('threads lose the flags that wait for a debugger, and keep those that load code', () => {
-  assert.equal(withoutDebugger(['--inspect', '--expose-gc'], { NODE_OPTIONS: '--inspect' }), {});
-  assert.equal(
-    withoutDebugger(['--inspect-wait=0', '--expose-gc', '--import', 'tsx', '--require=./a.js'], {}).execArgv,
-    ['--import', 'tsx', '--require=./a.js'],
+test('threads lose the flags for a debugger, and keep those that load code', () => {
+  assert.equal(withoutDebugger(['--expose-gc'], { NODE_OPTIONS: '-r ./no--inspect.js' }, 'first'), {});
+  const { execArgv } = withoutDebugger(
+    ['--inspect-wait=0', '--expose-gc', '--import', 'tsx', '--require=a'],
+    {},
+    'first',
   );
-  const { env } = withoutDebugger([], { NODE_OPTIONS: '--inspect-brk=9230 -r "a b.js"', OTHER: 'kept' });
+  assert.equal(execArgv, ['--require', 'first', '--import', 'tsx', '--require=a']);
+  const { env } = withoutDebugger([], { NODE_OPTIONS: '--inspect-brk=9230 -r "a b.js"', OTHER: 'kept' }, 'first');
   assert.equal(env, { NODE_OPTIONS: ' -r "a b.js"', OTHER: 'kept' });
 });
 
