@@ -40,6 +40,7 @@ const FOUND: readonly (readonly [string, number, number[]])[] = [
   ['a clear waits for a member that was cut off and evicted', 980805, [2, 4, 7, 9, 11, 12]],
   ['a topic gets its settings back although its broker died at once', 1101935, [2, 9, 10, 11]],
   ['a consumer skips nothing if its topic was replaced just before a reset', 1102945, [3, 6, 9, 11]],
+  ['a reset waits for a cut-off member although a namesake has visited its group', 1202320, [4, 9, 12, 13, 15]],
 ];
 
 for (const [name, seed, numbers] of FOUND) {

@@ -127,10 +127,8 @@ async function awaitAssignments(
   deadline: Deadline,
 ): Promise<boolean> {
   if (reshaped.size === 0) return false;
-  const groupIds = await findReadingGroups(clearing, (group) =>
-    [...topicsOf(group)].some((name) => reshaped.has(name)),
-  );
-  await waitForRejoin(clearing, groupIds, deadline);
+  const reading = await findReadingGroups(clearing, (group) => [...topicsOf(group)].some((name) => reshaped.has(name)));
+  await waitForRejoin(clearing, reading, deadline);
   clearing.look = null;
-  return groupIds.length > 0;
+  return reading.length > 0;
 }

@@ -25,17 +25,23 @@ export async function resetAndRejoin(
 ): Promise<void> {
   // A paused broker would not tell who reads from it.
   cluster.brokers.resume();
-  const groupIds = await findReadingGroups(cluster);
+  const reading = await findReadingGroups(cluster);
   await reset();
-  await waitForRejoin(cluster, groupIds, deadlineIn(timeoutMs, null, 'consumers', cluster.clock));
+  await waitForRejoin(cluster, reading, deadlineIn(timeoutMs, null, 'consumers', cluster.clock));
+}
+
+export interface ReadingGroup {
+  readonly groupId: string;
+  /** No connection speaks for one of its members. Another client with the same id may hide that it was cut off. */
+  readonly hasUnheard: boolean;
 }
 
 /** Also those that are about to read. */
 export async function findReadingGroups(
   cluster: WatchedCluster,
   isWanted?: (group: GroupDescription) => boolean,
-): Promise<string[]> {
-  let reading: string[] = [];
+): Promise<ReadingGroup[]> {
+  let reading: ReadingGroup[] = [];
   if (!cluster.brokers.clientUses().hasClients) return reading;
   await repeatUntil(cluster, deadlineIn(LOOK_MS, null, 'groups', cluster.clock), async () => {
     const consumers = await lookAtConsumers(cluster);
@@ -58,7 +64,9 @@ export async function findReadingGroups(
         .presentIn(group)
         .some((member) => group.type === 'share' || readersOf(group).size === 0 || reads(clientOf(member).id)),
     );
-    reading = [...new Set([...unsettled.keys(), ...active.map(({ groupId }) => groupId), ...cutOff])];
+    const unheard = new Set(groups.flatMap((group) => (consumers.unheardIn(group).length > 0 ? group.groupId : [])));
+    const ids = new Set([...unsettled.keys(), ...active.map(({ groupId }) => groupId), ...cutOff]);
+    reading = Array.from(ids, (groupId) => ({ groupId, hasUnheard: unheard.has(groupId) }));
     return true;
   });
   return reading;
@@ -77,25 +85,28 @@ export function findCutOffGroups({ brokers }: WatchedCluster, consumers: Consume
 /** Waits for their positions. It creates no topic, and waits for no client that disconnects or does not react. */
 export async function waitForRejoin(
   cluster: WatchedCluster,
-  groupIds: readonly string[],
+  reading: readonly ReadingGroup[],
   deadline: Deadline,
 ): Promise<void> {
   const { store, brokers, clock } = cluster;
-  const watches = new Map(
-    groupIds.map((groupId) => [groupId, watchFetches({ brokers, groups: store.groups, clock }, groupId)]),
-  );
-  if (watches.size === 0) return;
+  const watches = reading.map((each) => ({
+    ...each,
+    findMissing: watchFetches({ brokers, groups: store.groups, clock }, each.groupId),
+  }));
+  if (watches.length === 0) return;
   const reconnectedAt = clock.now() + RECONNECT_MS;
+  const mayReturn = (consumers: Consumers, groupId: string, hasUnheard: boolean): boolean =>
+    clock.now() < reconnectedAt && (hasUnheard || seeksCoordinator(cluster, consumers, groupId));
   const sweep = createMemberSweep(cluster);
   await repeatUntil(cluster, deadline, async () => {
     const consumers = await lookAtConsumers(cluster);
     await sweep(consumers);
     const unsettled = consumers.findUnsettled();
-    for (const [groupId, findMissing] of watches) {
+    for (const { groupId, hasUnheard, findMissing } of watches) {
       if (unsettled.has(groupId)) return false;
       const group = consumers.facts.groups.find((each) => each.groupId === groupId);
       const isAbsent = group === undefined || consumers.presentIn(group).length === 0;
-      if (isAbsent && clock.now() < reconnectedAt && seeksCoordinator(cluster, consumers, groupId)) return false;
+      if (isAbsent && mayReturn(consumers, groupId, hasUnheard)) return false;
       if (isAbsent) continue;
       const partitions = await listPartitions(cluster, subscriptionOf(group));
       if ((await findMissing(group.members.length, partitions)) !== null) return false;
