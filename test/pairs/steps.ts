@@ -112,7 +112,10 @@ export class Steps {
     if (this.#plan.between === 'clear') {
       this.hasLeftWork = (await cluster.clear({ idleTimeoutMs: IDLE_TIMEOUT_MS })).busy.length > 0;
     } else {
+      // The manual: it waits for the groups that were reading, which a paused one is not.
+      const isHeld = [...this.#service.readers.values()].some((seen) => seen.isHeld);
       this.#service.release();
+      if (isHeld) await this.#stage.network.sleep(2 * BEAT_MS);
       await cluster.reset({ rejoinTimeoutMs: patienceMs });
       this.hasLeftWork = true;
       // The manual: transactional producers are fenced until they initialize again.
