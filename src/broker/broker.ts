@@ -117,6 +117,8 @@ export class Broker {
   readonly #imageWaits = new Set<Waiting>();
   /** Partitions whose log has grown, whose commit has advanced, or whose follower has caught up. */
   readonly #moved = new Set<PartitionKey>();
+  /** Those that have moved since a survey last found them as a clear had left them. */
+  readonly unsurveyed = new Set<PartitionKey>();
   #image = ViewImage.empty;
   /** Topic names by id. Newer clients identify topics only by id. */
   readonly #topicNames = new Map<string, string>();
@@ -173,8 +175,8 @@ export class Broker {
     return this.#replicas.values();
   }
 
-  leads(key: PartitionKey): boolean {
-    return (this.#replicas.get(key)?.leadership ?? null) !== null;
+  replicaAt(key: PartitionKey): Replica | undefined {
+    return this.#replicas.get(key);
   }
 
   get unopened(): Iterable<PartitionState> {
@@ -274,9 +276,10 @@ export class Broker {
 
   /** Deletes the messages before these ends. Returns false if the disk has failed. */
   clear(cleared: ClearedOffsets): boolean {
+    if (cleared.producers.size + this.cleared.producers.size > 0)
+      for (const { log } of this.#replicas.values()) log.producers.survivors = cleared.producers;
     this.cleared = cleared;
     this.sharePartitions.forgetLost();
-    for (const { log } of this.#replicas.values()) log.producers.survivors = cleared.producers;
     let isDone = true;
     for (const [key, end] of cleared.ends) {
       const replica = this.#replicas.get(key);
@@ -397,6 +400,7 @@ export class Broker {
   }
 
   #move(key: PartitionKey): void {
+    this.unsurveyed.add(key);
     this.#moved.add(key);
     this.fetchSessions.moved(key);
   }
@@ -625,6 +629,7 @@ export class Broker {
     this.#unproven.delete(state.key);
     for (const { following } of this.#peers.values()) following.leave(state.key);
     this.grew(replica, -log.bytes);
+    this.unsurveyed.delete(state.key);
   }
 
   open(state: PartitionState, origin: Origin): void {

@@ -41,6 +41,7 @@ const FOUND: readonly (readonly [string, number, number[]])[] = [
   ['a topic gets its settings back although its broker died at once', 1101935, [2, 9, 10, 11]],
   ['a consumer skips nothing if its topic was replaced just before a reset', 1102945, [3, 6, 9, 11]],
   ['a reset waits for a cut-off member although a namesake has visited its group', 1202320, [4, 9, 12, 13, 15]],
+  ['a producer is busy while it waits for the topic that it has created', 1203502, [4, 10, 12, 16]],
 ];
 
 for (const [name, seed, numbers] of FOUND) {

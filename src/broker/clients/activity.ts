@@ -4,12 +4,15 @@ import type { NamedPartition } from '../log/partition-state.js';
 /** A consumer that has not fetched for longer is not polled any more. It may be idle between two tests. */
 export const POLLED_MS = 2_000;
 
+/** The Java client, librdkafka and kafka-go pause for up to a second before they repeat a request. */
+export const BACK_OFF_MS = 1_500;
+
 export interface Activity {
   readonly connections: readonly ConnectionRecord[];
   /** Earlier requests may be missing, since a broker has started later or has forgotten closed connections. */
   readonly completeSince: number;
   readonly lateStarts: readonly LateStart[];
-  /** When each open connection has last asked for messages. */
+  /** When the open connections of a client id have last asked for messages. An id may have several entries. */
   readonly fetchedAt: readonly (readonly [clientId: string, at: number])[];
   /**
    * How many messages were written since the last reset or clear, also by the helpers. A topic may have several
@@ -32,6 +35,7 @@ export interface ConnectionRecord {
   readonly lastSync: Sync | null;
   readonly lastFetch: LastFetch | null;
   readonly lastWrite: LastWrite | null;
+  readonly lastLookUp: LookUp | null;
   /** The topics that did not exist when it asked for them in Metadata, with the time of the last response. */
   readonly missedTopics: readonly (readonly [topic: string, at: number])[];
   /** Those with messages or commits since the last reset or clear. */
@@ -73,6 +77,13 @@ export interface FetchPosition extends NamedPartition {
   readonly at: number;
   /** This broker responds with messages, so the consumer need not look for another. */
   readonly isServed: boolean;
+}
+
+/** A Metadata request that may create topics. */
+export interface LookUp {
+  /** Those that were not ready. The client will ask again. */
+  readonly missed: readonly string[];
+  readonly at: number;
 }
 
 export interface LastWrite {

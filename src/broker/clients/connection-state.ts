@@ -13,7 +13,7 @@ import type { Broker } from '../broker.js';
 import type { ReceivedRequest } from '../connection/dispatch.js';
 import type { Connection } from '../connection/observer.js';
 import { keptText } from '../findings/kept-text.js';
-import type { LastWrite, Membership, Sync } from './activity.js';
+import type { LastWrite, LookUp, Membership, Sync } from './activity.js';
 import { MAX_NAMES, RecentErrors, type ClientError, type ClientInfo } from './client-info.js';
 import type { ClientNotice, UseKind } from './client-notices.js';
 import type { ConsumerStarts } from './consumer-starts.js';
@@ -99,6 +99,7 @@ export class ConnectionState {
   lastSync: Sync | null = null;
   lastFetch: ReceivedFetch | null = null;
   lastWrite: LastWrite | null = null;
+  lastLookUp: LookUp | null = null;
   errors: RecentErrors | null = null;
   /** Also those that the request has created, which are not among the errors. */
   readonly missedTopics = new Map<string, number>();
@@ -113,6 +114,8 @@ export class ConnectionState {
   /** By group: the id in its last JoinGroup, until it learns of that member's end. Other requests may name old ids. */
   readonly #joinedAs = new Map<string, string>();
   readonly #recorder: Recorder;
+  /** It has had a response or an error since the last reset or clear. */
+  #isUsed = false;
 
   constructor(recorder: Recorder, origin: Origin) {
     this.#recorder = recorder;
@@ -161,6 +164,7 @@ export class ConnectionState {
 
   responded(request: ReceivedRequest, response: object): void {
     const at = this.#recorder.broker.shell.unixMs();
+    this.#isUsed = true;
     this.#noteStir(request.api.name, at);
     if (this.#noteResponse(request, response, at)) return;
     for (const found of findErrors(this.#recorder.broker, request, response))
@@ -179,6 +183,8 @@ export class ConnectionState {
 
   /** Forgets what belongs to the test that has ended. */
   reset(): void {
+    if (!this.#isUsed) return;
+    this.#isUsed = false;
     for (const names of Object.values(this.names)) names.clear();
     this.errors = null;
     this.missedTopics.clear();
@@ -243,7 +249,7 @@ export class ConnectionState {
         if (!this.origin.isClosed) this.partitions.acquired((message as Naming).groupId ?? null, response, at);
         return false;
       case 'Metadata':
-        this.#noteMissedTopics(response, at);
+        this.#noteMissedTopics(message as RequestOf<typeof metadata> | null, response, at);
         return false;
       case 'OffsetCommit':
       case 'TxnOffsetCommit':
@@ -254,7 +260,15 @@ export class ConnectionState {
     }
   }
 
-  #noteMissedTopics({ topics = [] }: Partial<ResponseOf<typeof metadata>>, at: number): void {
+  #noteMissedTopics(
+    request: RequestOf<typeof metadata> | null,
+    { topics = [] }: Partial<ResponseOf<typeof metadata>>,
+    at: number,
+  ): void {
+    if (request?.allowAutoTopicCreation === true) {
+      const missed = topics.filter(({ errorCode }) => REPEATED.includes(errorCode)).slice(0, MAX_NAMES);
+      this.lastLookUp = { missed: missed.map(({ name }) => keptText(name ?? '')), at };
+    }
     for (const { name, errorCode } of topics)
       if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && name)
         setNewest(this.missedTopics, keptText(name), at, MAX_NAMES);
@@ -349,6 +363,7 @@ export class ConnectionState {
   #addError(error: Omit<ClientError, 'at' | 'broker' | 'count'>): void {
     const { shell, options, stirs } = this.#recorder.broker;
     stirs.note();
+    this.#isUsed = true;
     (this.errors ??= new RecentErrors()).add({ at: shell.unixMs(), broker: options.id, ...error, count: 1 });
   }
 }

@@ -7,7 +7,7 @@ import type { Broker } from '../broker.js';
 import type { ReceivedRequest } from '../connection/dispatch.js';
 import type { ConnectionObserver } from '../connection/observer.js';
 import { keptText } from '../findings/kept-text.js';
-import type { Activity, ConnectionRecord, LastFetch, Membership } from './activity.js';
+import { BACK_OFF_MS, type Activity, type ConnectionRecord, type LastFetch, type Membership } from './activity.js';
 import { keyOfClient, MAX_LEFT_CLIENTS, mergeClient, mergeClients, type ClientInfo } from './client-info.js';
 import { ConnectionState, type Origin, type Recorder } from './connection-state.js';
 import { ConsumerStarts } from './consumer-starts.js';
@@ -18,6 +18,7 @@ import type { ReadPosition } from '../shortcuts/former-topics.js';
 /** franz-go and kafka-go close a connection after 20 to 30 idle seconds, and open another when they need it. */
 const IDLE_MS = 15_000;
 const MAX_CLOSED_CONNECTIONS = 1_000;
+const NONE = Object.freeze([]);
 
 export class Connections implements ConnectionObserver {
   readonly #broker: Broker;
@@ -118,24 +119,27 @@ export class Connections implements ConnectionObserver {
   /** Of a connection that only waits at partitions for which `rests` holds, it has no fetch, or nothing at all. */
   outline(rests: (key: PartitionKey) => boolean): Activity {
     const records: ConnectionRecord[] = [];
+    const since = this.#broker.shell.unixMs() - BACK_OFF_MS;
     for (const state of this.#open) {
-      const { memberships, lastWrite, partitions } = state;
+      const { memberships, lastWrite, lastLookUp, partitions } = state;
+      const isRecent = (lastLookUp?.at ?? 0) > since;
       if (!partitions.isResting(rests)) records.push(this.#recordOf(state));
-      else if (memberships.size > 0 || lastWrite !== null) records.push(this.#recordOf(state, null));
+      else if (memberships.size > 0 || lastWrite !== null || isRecent) records.push(this.#bareRecordOf(state));
     }
     return this.#activityOf(records);
   }
 
   #activityOf(connections: readonly ConnectionRecord[]): Activity {
     const unixMs = this.#broker.shell.unixMs();
-    const fetchedAt: [string, number][] = [];
+    const fetchedAt = new Map<string, number>();
     for (const { clientId, lastFetch } of this.#open)
-      if (lastFetch !== null) fetchedAt.push([clientId ?? '', lastFetch.answeredAt ?? unixMs]);
+      if (lastFetch !== null)
+        fetchedAt.set(clientId ?? '', Math.max(lastFetch.answeredAt ?? unixMs, fetchedAt.get(clientId ?? '') ?? 0));
     return {
       connections,
       completeSince: this.#completeSince,
       lateStarts: this.#recorder.starts.list(),
-      fetchedAt,
+      fetchedAt: [...fetchedAt],
       written: [...this.#broker.traffic.byTopic],
     };
   }
@@ -164,20 +168,32 @@ export class Connections implements ConnectionObserver {
     return [...lost, ...present];
   }
 
-  #recordOf(state: ConnectionState, lastFetch = this.#fetchOf(state)): ConnectionRecord {
-    const { origin, clientId, closedAt, transactionalId, lastSync, lastWrite } = state;
-    const isOpen = closedAt === null;
+  #recordOf(state: ConnectionState): ConnectionRecord {
+    const record = {
+      ...this.#bareRecordOf(state),
+      missedTopics: [...state.missedTopics],
+      partitions: state.partitions.describe(),
+    };
+    return state.closedAt === null
+      ? { ...record, lastFetch: this.#fetchOf(state) }
+      : { ...record, memberships: [], lastWrite: null };
+  }
+
+  /** Without anything about topics. */
+  #bareRecordOf(state: ConnectionState): ConnectionRecord {
+    const { origin, clientId, closedAt, transactionalId, lastSync, lastWrite, lastLookUp } = state;
     return {
       id: origin.id,
       clientId: clientId ?? '',
       closedAt,
       transactionalId,
-      memberships: isOpen ? this.#membershipsOf(state) : [],
+      memberships: this.#membershipsOf(state),
       lastSync,
-      lastFetch: isOpen ? lastFetch : null,
-      lastWrite: isOpen ? lastWrite : null,
-      missedTopics: [...state.missedTopics],
-      partitions: state.partitions.describe(),
+      lastFetch: null,
+      lastWrite,
+      lastLookUp,
+      missedTopics: NONE,
+      partitions: NONE,
     };
   }
 

@@ -3,6 +3,7 @@ import type { Broker } from '../broker.js';
 import type { Activity } from '../clients/activity.js';
 import type { Connections } from '../clients/connections.js';
 import type { NamedPartition, PartitionKey, PartitionState } from '../log/partition-state.js';
+import type { Replica } from '../replication/replica.js';
 
 export interface LogRange {
   readonly start: number;
@@ -26,14 +27,24 @@ export interface Survey {
 
 export function survey(broker: Broker, connections: Connections): Survey {
   const touched = Array.from(broker.unopened, (state) => logOf(state, null));
-  for (const { state, log, leadership, highWatermark: committed } of broker.replicas) {
-    const { startOffset: start, endOffset: written } = log;
-    if (start === written && written === (broker.cleared.ends.get(state.key) ?? 0)) continue;
-    touched.push(logOf(state, leadership?.knowsItsEnd === true ? { start, committed, written } : null));
+  for (const key of broker.unsurveyed) {
+    const replica = broker.replicaAt(key);
+    if (replica === undefined || isAsCleared(broker, replica)) broker.unsurveyed.delete(key);
+    else touched.push(logOf(replica.state, rangeOf(replica)));
   }
   const keys = new Set(touched.map(({ key }) => key));
-  const rests = (key: PartitionKey): boolean => !keys.has(key) && broker.leads(key);
+  const rests = (key: PartitionKey): boolean => !keys.has(key) && Boolean(broker.replicaAt(key)?.leadership);
   return { touched, activity: connections.outline(rests), stirredAt: broker.stirs.lastAt };
+}
+
+function isAsCleared({ cleared }: Broker, { log, state }: Replica): boolean {
+  return log.startOffset === log.endOffset && log.endOffset === (cleared.ends.get(state.key) ?? 0);
+}
+
+function rangeOf({ log, leadership, highWatermark }: Replica): LogRange | null {
+  return leadership?.knowsItsEnd === true
+    ? { start: log.startOffset, committed: highWatermark, written: log.endOffset }
+    : null;
 }
 
 function logOf({ key, topic, partition }: PartitionState, range: LogRange | null): TouchedLog {

@@ -54,6 +54,8 @@ export type ReachedBroker = Pick<
 export interface Surveyed extends Pick<Survey, 'activity' | 'stirredAt'> {
   /** Null: it has no leader that responds. */
   readonly rangeOf: (partition: KnownPartition) => LogRange | null;
+  /** The topics with a log that is not as the last clear has left it. Null: a broker has not answered. */
+  readonly touchedTopics: ReadonlySet<string> | null;
 }
 
 export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
@@ -146,11 +148,13 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     );
     const silent = new Set(answers.flatMap(([id, survey]) => (survey === null ? id : [])));
     const all = answers.flatMap(([, survey]) => survey ?? []);
-    const touched = await this.#rangesOf(all.flatMap((each) => each.touched));
+    const logs = all.flatMap((each) => each.touched);
+    const touched = await this.#rangesOf(logs);
     const { ends } = this.cleared;
     return {
       activity: this.#merged(all.map(({ activity }) => activity)),
       stirredAt: Math.max(0, ...all.map(({ stirredAt }) => stirredAt)),
+      touchedTopics: silent.size > 0 ? null : new Set(logs.map(({ topic }) => topic)),
       rangeOf: ({ key, leader }) => {
         const range = touched.get(key);
         if (range !== undefined || silent.has(leader) || !this.hosts.has(leader)) return range ?? null;
@@ -311,6 +315,11 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     };
     await Promise.all(this.each(clear));
     this.#forgetTest();
+  }
+
+  /** Up to where the last clear has deleted. */
+  get clearedEnds(): ClearedOffsets['ends'] {
+    return this.cleared.ends;
   }
 
   resume(): void {

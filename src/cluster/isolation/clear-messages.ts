@@ -6,28 +6,34 @@ import type { AdvanceOffsets } from '../../metadata/operations.js';
 import { firstOf, isOpen } from '../waits/idle.js';
 import type { KnownGroup, KnownMetadata, KnownPartition } from '../waits/known-metadata.js';
 import { counts, lookAt, repeatUntil, type Look } from '../waits/looks.js';
-import { topicsOf } from '../waits/readers.js';
 import { describeUncommitted, findUncommitted } from '../waits/uncommitted.js';
 import { inParts, late, type Clearing } from './clearing.js';
+import type { Restored } from './clear-metadata.js';
 
+/** Those of the partitions whose messages a clear deletes. It lacks the ends at 0. */
 type Ends = ReadonlyMap<PartitionKey, number>;
+type IsCleared = (partition: KnownPartition) => boolean;
 
-/** `busy`: who was still busy after the wait. `restoredAt`: see `LastClear`. */
-export async function deleteMessages(clearing: Clearing, busy: readonly string[], restoredAt: number): Promise<void> {
+/** `busy`: who was still busy after the wait. */
+export async function deleteMessages(clearing: Clearing, busy: readonly string[], restored: Restored): Promise<void> {
   const { brokers, baseline, clock } = clearing;
   // An offset that is read before the end can lie beyond it only if the log has lost messages.
   const look = await lookAt(clearing);
   const { known } = look;
-  const ends = await readEnds(clearing, look);
-  await Promise.all(Array.from(known.groups.values(), (group) => moveToEnds(clearing, known, group, ends)));
+  const renewed = await clearing.registry.topics();
+  const running = brokers.ids;
+  const isCleared: IsCleared = ({ topic, leader }) =>
+    running.includes(leader) && !renewed.includes(topic) && counts(clearing, topic);
+  const ends = await readEnds(clearing, look, isCleared);
+  await Promise.all(findMoving(clearing, look).map((group) => moveToEnds(clearing, known, group, { ends, isCleared })));
   await brokers.clear({
-    ends: new Map([...ends].filter(([, end]) => end > 0)),
+    ends,
     groups: new Set(known.groups.keys()),
     producers: new Set(known.transactions.map(({ producerId }) => producerId)),
   });
   brokers.lastClear = {
     known,
-    restoredAt,
+    ...restored,
     baseline,
     endedAt: clock.unixMs(),
     openTransactions: new Map(
@@ -38,21 +44,26 @@ export async function deleteMessages(clearing: Clearing, busy: readonly string[]
 }
 
 /** Resolves once the messages that the leaders have now are committed, since no others may be deleted. */
-async function readEnds(clearing: Clearing, first: Look): Promise<Ends> {
-  const { brokers, registry, deadline } = clearing;
-  const renewed = await registry.topics();
-  const running = brokers.ids;
-  const ends = new Map<PartitionKey, number>();
+async function readEnds(clearing: Clearing, first: Look, isCleared: IsCleared): Promise<Ends> {
+  const { brokers, deadline } = clearing;
+  const { touchedTopics, known } = first;
+  const touched = [...(touchedTopics ?? known.topics.keys())].flatMap(
+    (name) => known.topics.get(name)?.partitions ?? [],
+  );
+  const ends = new Map(touchedTopics === null ? [] : brokers.clearedEnds);
+  for (const each of touched) {
+    // The brokers compare each log with its end here, so a partition that this clear leaves alone keeps that.
+    const kept = isCleared(each) ? undefined : brokers.clearedEnds.get(each.key);
+    if (kept === undefined) ends.delete(each.key);
+    else ends.set(each.key, kept);
+  }
   const isCommitted = ({ key }: KnownPartition, range: LogRange | null): boolean => {
     if (range === null) return false;
     const end = Math.min(ends.get(key) ?? Infinity, range.written);
-    ends.set(key, end);
+    if (end > 0) ends.set(key, end);
     return range.committed >= end;
   };
-  let open: KnownPartition[] = [];
-  for (const [name, { partitions }] of first.known.topics)
-    for (const each of renewed.includes(name) || !counts(clearing, name) ? [] : partitions)
-      if (running.includes(each.leader) && !isCommitted(each, first.rangeOf(each))) open.push(each);
+  let open = touched.filter((each) => isCleared(each) && !isCommitted(each, first.rangeOf(each)));
   if (open.length === 0) return ends;
   await repeatUntil(clearing, deadline, async () => {
     const ranges = await brokers.ranges(open);
@@ -68,23 +79,32 @@ async function readEnds(clearing: Clearing, first: Look): Promise<Ends> {
   );
 }
 
+/** The others have stayed at the ends to which the last clear moved them. */
+function findMoving({ brokers }: Clearing, { known, touchedTopics }: Look): KnownGroup[] {
+  const groups = [...known.groups.values()];
+  if (touchedTopics === null || known.transactions.some(({ offsets }) => offsets.length > 0)) return groups;
+  const touched = [...touchedTopics];
+  const last = brokers.lastClear.known.groups;
+  return groups.filter(
+    (each) => each !== last.get(each.group.groupId) || touched.some((name) => each.topics.has(name)),
+  );
+}
+
 /**
  * A consumer without a committed offset would begin at the end after a rebalance, and miss messages of the next test.
  */
-async function moveToEnds(clearing: Clearing, known: KnownMetadata, moving: KnownGroup, ends: Ends): Promise<void> {
-  const { group, offsets: committed } = moving;
-  const { groupId } = group;
-  const topics = new Set([
-    ...(group.state === 'Empty' ? [] : topicsOf(group)),
-    ...Array.from(committed.values(), ({ topic }) => topic),
-  ]);
-  const moved = [...topics]
-    .flatMap((name) => known.topics.get(name)?.partitions ?? [])
-    .flatMap(({ topic, partition, key }): AdvanceOffsets['offsets'] => {
-      const offset = ends.get(key);
-      const former = committed.get(partitionId(topic, partition))?.offset ?? -1;
-      return offset === undefined ? [] : [{ topic, partition, offset, ...(former >= 0 && { former }) }];
-    });
+async function moveToEnds(
+  clearing: Clearing,
+  known: KnownMetadata,
+  moving: KnownGroup,
+  { ends, isCleared }: { readonly ends: Ends; readonly isCleared: IsCleared },
+): Promise<void> {
+  const { groupId } = moving.group;
+  const partitions = [...moving.topics].flatMap((name) => known.topics.get(name)?.partitions ?? []).filter(isCleared);
+  const moved = partitions.map(({ topic, partition, key }): AdvanceOffsets['offsets'][number] => {
+    const former = moving.offsets.get(partitionId(topic, partition))?.offset ?? -1;
+    return { topic, partition, offset: ends.get(key) ?? 0, ...(former >= 0 && { former }) };
+  });
   if (moved.every(({ offset, former }) => offset === former) && !hasMoreThanOffsets(clearing, known, moving)) return;
   for (const part of inParts(moved))
     await clearing.store.propose({

@@ -4,17 +4,19 @@ import type { MetadataBaseline } from '../../metadata/baseline.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import type { ClearMetadata } from '../../metadata/operations.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
-import type { Uses } from '../hosts/client-uses.js';
+import type { ClientUses } from '../hosts/client-uses.js';
 import type { KnownMetadata, KnownTopic } from '../waits/known-metadata.js';
 import { counts, lookAt, type Look } from '../waits/looks.js';
 import { topicsOf } from '../waits/readers.js';
-import { isAllTouched, isTouched, type Clearing } from './clearing.js';
+import { isAllTouched, isAsLeft, isTouched, type Clearing } from './clearing.js';
 import { createMemberSweep } from './vanished-members.js';
+import type { LastClear } from './last-clear.js';
 
 const STREAMS_TOPIC = /-(changelog|repartition)$/;
 
-/** Returns an index at which the metadata were as they must be. */
-export async function clearMetadata(clearing: Clearing): Promise<number> {
+export type Restored = Pick<LastClear, 'restoredAt' | 'extraTopics'>;
+
+export async function clearMetadata(clearing: Clearing): Promise<Restored> {
   const { store, brokers, registry } = clearing;
   const look = await lookAt(clearing);
   const { known, consumers } = look;
@@ -22,26 +24,28 @@ export async function clearMetadata(clearing: Clearing): Promise<number> {
   for (const { id } of brokers.ids.length === 0 ? [] : known.brokers)
     if (!brokers.ids.includes(id)) await store.unregisterBroker(id);
   await createMemberSweep(clearing)(consumers);
-  const living = consumers.facts.groups.filter((group) => consumers.goneFrom(group).length < group.members.length);
-  const uses = brokers.clientUses().all();
-  const isUsed = usedBy(uses.topic, living);
+  const deserted = consumers.doubtful.filter((group) => consumers.goneFrom(group).length === group.members.length);
+  const living = consumers.facts.groups.filter((group) => !deserted.includes(group));
+  const uses = brokers.clientUses();
   const ofRegistry = await registry.topics();
   const renewsRegistry = ofRegistry.some((name) => needsRenewal(clearing, look, name));
+  const isUsed = usedBy(uses, living);
+  const stays = (name: string): boolean => ofRegistry.includes(name) || !counts(clearing, name) || isUsed(name);
+  const { restoredAt, extraTopics } = brokers.lastClear;
+  const keepsAll = isAsLeft(clearing, known) && extraTopics.every(stays) && keepsGroups(known, living, uses);
+  if (keepsAll && !renewsRegistry) return { restoredAt, extraTopics };
   const counted = new Map(clearing.baseline?.metadata.topics.map(({ name, partitions }) => [name, partitions]));
-  const staying = [...known.topics.values()].filter(
-    ({ info: { name, numPartitions } }) =>
-      counted.get(name) === numPartitions || isUsed(name) || ofRegistry.includes(name) || !counts(clearing, name),
-  );
-  const isAsLeft = !isAllTouched(clearing, known) && known.changedAt <= brokers.lastClear.restoredAt;
-  const keepsAll = staying.length === known.topics.size && keepsGroups(known, living, uses);
-  if (isAsLeft && keepsAll && !renewsRegistry) return brokers.lastClear.restoredAt;
-  return propose(clearing, {
+  const isExtra = ({ info }: KnownTopic): boolean => counted.get(info.name) !== info.numPartitions;
+  const staying = [...known.topics.values()].filter((topic) => !isExtra(topic) || stays(topic.info.name));
+  const { group, transactionalId } = uses.all();
+  const index = await propose(clearing, {
     baseline: toRestore(clearing, known, staying),
     topics: staying.map(({ info }) => info.name),
-    groups: [...uses.group],
-    transactionalIds: [...uses.transactionalId],
+    groups: [...group],
+    transactionalIds: [...transactionalId],
     renewedTopics: renewsRegistry ? ofRegistry : [],
   });
+  return { restoredAt: index, extraTopics: staying.filter(isExtra).map(({ info }) => info.name) };
 }
 
 async function propose(clearing: Clearing, data: Required<ClearMetadata>): Promise<number> {
@@ -57,23 +61,27 @@ async function propose(clearing: Clearing, data: Required<ClearMetadata>): Promi
 }
 
 /** Kafka Streams creates its internal topics only once, and may not have written to them yet. */
-function usedBy(byConnections: ReadonlySet<string>, groups: readonly GroupDescription[]): (topic: string) => boolean {
-  const subscribed = new Set(groups.flatMap((group) => [...topicsOf(group)]));
+function usedBy(uses: ClientUses, groups: readonly GroupDescription[]): (topic: string) => boolean {
+  let used: ReadonlySet<string> | undefined;
+  const findUsed = (): Set<string> =>
+    new Set([...uses.all().topic, ...groups.flatMap((group) => [...topicsOf(group)])]);
   const isInternal = (name: string): boolean =>
     STREAMS_TOPIC.test(name) && groups.some(({ groupId }) => name.startsWith(`${groupId}-`));
-  return (name) => byConnections.has(name) || subscribed.has(name) || isInternal(name);
+  return (name) => (used ??= findUsed()).has(name) || isInternal(name);
 }
 
 /** Whether every group and every transactional id is in use. */
 function keepsGroups(
   { groups, transactions }: KnownMetadata,
   living: readonly GroupDescription[],
-  uses: Uses,
+  uses: ClientUses,
 ): boolean {
-  const attended = new Set(living.map(({ groupId }) => groupId));
+  if (groups.size === living.length && transactions.length === 0) return true;
+  const { group, transactionalId } = uses.all();
+  for (const { groupId } of living) group.add(groupId);
   return (
-    [...groups.keys()].every((groupId) => attended.has(groupId) || uses.group.has(groupId)) &&
-    transactions.every(({ transactionalId }) => uses.transactionalId.has(transactionalId))
+    [...groups.keys()].every((id) => group.has(id)) &&
+    transactions.every((each) => transactionalId.has(each.transactionalId))
   );
 }
 

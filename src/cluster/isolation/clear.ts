@@ -7,7 +7,7 @@ import { topicsOf } from '../waits/readers.js';
 import { findStrayGroups } from '../waits/unread.js';
 import { deleteMessages } from './clear-messages.js';
 import { clearMetadata } from './clear-metadata.js';
-import { inParts, isTouched, late, shapeOf, within, type Clearing } from './clearing.js';
+import { inParts, isAsLeft, isTouched, late, shapeOf, within, type Clearing } from './clearing.js';
 import { planPlacement } from './placement.js';
 import { findCutOffGroups, findReadingGroups, RECONNECT_MS, waitForRejoin } from './rejoin.js';
 import { createMemberSweep } from './vanished-members.js';
@@ -25,11 +25,11 @@ export async function clearCluster(clearing: Clearing): Promise<string[]> {
   if (hasRestarted) clearing.look = null;
   let busy = await awaitWork(clearing);
   const { known: former } = await lookAt(clearing);
-  const restoredAt = await clearMetadata(clearing);
+  const restored = await clearMetadata(clearing);
   const hasMoved = (await restorePlacement(clearing)) || hasRestarted;
   // A consumer that was cut off has only now received what it had missed.
   if ((await awaitMembers(clearing, former, hasMoved)) || hasMoved) busy = await awaitWork(clearing);
-  await deleteMessages(clearing, busy, restoredAt);
+  await deleteMessages(clearing, busy, restored);
   return busy;
 }
 
@@ -48,8 +48,8 @@ async function restorePlacement(clearing: Clearing): Promise<boolean> {
   let lacking = '';
   const isRestored = await repeatUntil(clearing, deadline, async () => {
     const { known } = await lookAt(clearing);
+    if (isAsLeft(clearing, known)) return true;
     const touched = [...known.topics.values()].filter((topic) => isTouched(clearing, known, topic));
-    if (touched.length === 0) return true;
     const plan = planPlacement(
       touched.flatMap(({ partitions }) => partitions),
       baseline?.metadata,
@@ -87,7 +87,7 @@ async function awaitMembers(clearing: Clearing, former: KnownMetadata, haveLeade
   await repeatUntil(clearing, settled, async () => {
     const consumers = isAnyShaken ? await lookAtConsumers(clearing) : (await lookAt(clearing)).consumers;
     await sweep(consumers);
-    if (consumers.facts.groups.some((group) => consumers.goneFrom(group).length > 0)) return false;
+    if (consumers.doubtful.some((group) => consumers.goneFrom(group).length > 0)) return false;
     unsettled = [
       ...consumers.findUnsettled().keys(),
       ...(isAnyShaken ? findStrayGroups(consumers, since, isShaken) : []),
@@ -109,7 +109,9 @@ async function findChanged(
 ): Promise<Record<'reshaped' | 'shaken', Set<string>>> {
   const epochsOf = ({ partitions }: KnownTopic): string => partitions.map(({ leaderEpoch }) => leaderEpoch).join();
   const changed = { reshaped: new Set<string>(), shaken: new Set<string>() };
-  for (const [name, topic] of (await lookAt(clearing)).known.topics) {
+  const { topics } = (await lookAt(clearing)).known;
+  if (topics === former.topics && topics === clearing.brokers.lastClear.known.topics) return changed;
+  for (const [name, topic] of topics) {
     const before = former.topics.get(name);
     const last = clearing.brokers.lastClear.known.topics.get(name) ?? topic;
     if (last === topic && before === topic) continue;

@@ -43,6 +43,11 @@ export function isAllTouched({ baseline, brokers: { lastClear } }: Clearing, kno
   return baseline !== lastClear.baseline || known.othersChangedAt > lastClear.restoredAt;
 }
 
+/** Whether all topics and settings are as the last clear has restored them. */
+export function isAsLeft({ baseline, brokers: { lastClear } }: Clearing, known: KnownMetadata): boolean {
+  return baseline === lastClear.baseline && known.changedAt <= lastClear.restoredAt;
+}
+
 /** Whether its settings or partitions may differ from those that the last clear has restored. */
 export function isTouched(clearing: Clearing, known: KnownMetadata, { changedAt }: KnownTopic): boolean {
   return changedAt > clearing.brokers.lastClear.restoredAt || isAllTouched(clearing, known);

@@ -8,6 +8,8 @@ export interface LastClear {
   /** The topics and settings were as in `baseline` at this index. */
   readonly restoredAt: number;
   readonly baseline: BaselineContent | null;
+  /** The topics that stayed only because they were in use or kept. */
+  readonly extraTopics: readonly string[];
   /** In Unix ms. */
   readonly endedAt: number;
   /** The numbers of the transactions that stayed open, by their ids. */
@@ -20,6 +22,7 @@ export const NO_CLEAR: LastClear = {
   known: NOTHING_KNOWN,
   restoredAt: -1,
   baseline: null,
+  extraTopics: [],
   endedAt: 0,
   openTransactions: new Map(),
   possibleWork: [],

@@ -74,12 +74,11 @@ export async function findReadingGroups(
 
 /** A member that was removed while it was cut off shows in no group and on no connection. */
 export function findCutOffGroups({ brokers }: WatchedCluster, consumers: Consumers): string[] {
+  const cutOff = brokers.clientUses().cutOffGroups();
+  if (cutOff.length === 0) return [];
   const attended = consumers.facts.groups.filter((group) => consumers.presentIn(group).length > 0);
   const ids = new Set(attended.map(({ groupId }) => groupId));
-  return brokers
-    .clientUses()
-    .cutOffGroups()
-    .filter((id) => !ids.has(id));
+  return cutOff.filter((id) => !ids.has(id));
 }
 
 /** Waits for their positions. It creates no topic, and waits for no client that disconnects or does not react. */

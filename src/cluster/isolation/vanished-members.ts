@@ -16,7 +16,7 @@ export function createMemberSweep({ store, clock }: WatchedCluster): (consumers:
   return async (consumers) => {
     const before = silentSince;
     silentSince = new Map();
-    for (const group of consumers.facts.groups) {
+    for (const group of consumers.doubtful) {
       const { groupId } = group;
       const gone = consumers.goneFrom(group);
       for (const member of consumers.unheardIn(group)) {

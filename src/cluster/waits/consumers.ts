@@ -23,6 +23,8 @@ export class Consumers {
   readonly facts: ConsumerFacts;
   /** The latest news of each member, by `keyOf`. */
   readonly #latest = new Map<string, Membership>();
+  /** The groups that are not settled, or have a member that no connection shows as accepted. Most groups are sound. */
+  readonly doubtful: readonly GroupDescription[];
   /** By client id. */
   readonly #fetchedAt = new Map<string, number>();
 
@@ -39,6 +41,13 @@ export class Consumers {
       const known = this.#latest.get(key);
       if (known === undefined || rankOf(each) >= rankOf(known)) this.#latest.set(key, each);
     }
+    this.doubtful = facts.groups.filter(
+      (group) => !isSettled(group) || !group.members.every((member) => this.#isAccepted(group, member)),
+    );
+  }
+
+  #isAccepted({ groupId }: GroupDescription, { memberId, consumer }: GroupMemberDescription): boolean {
+    return this.#latest.get(keyOf(groupId, memberId))?.state === 'accepted' && (consumer?.memberEpoch ?? 0) >= 0;
   }
 
   /** The members that are Kafka clients and have not disconnected. */
@@ -69,7 +78,7 @@ export class Consumers {
   /** Why members may still lose their partitions or fail to commit, by the ids of their groups. */
   findUnsettled(): Map<string, string> {
     const found = this.findReturning();
-    for (const group of this.facts.groups) {
+    for (const group of this.doubtful) {
       const { groupId, state } = group;
       const present = this.presentIn(group);
       const lost = present.find(({ memberId }) => this.#latest.get(keyOf(groupId, memberId))?.state !== 'accepted');
@@ -85,6 +94,8 @@ export class Consumers {
   /** The same for the connected clients that their group does not have, and that are expected to join it. */
   findReturning(): Map<string, string> {
     const { groups, unixMs } = this.facts;
+    const count = groups.reduce((sum, { members }) => sum + members.length, 0);
+    if (this.doubtful.length === 0 && count === this.#latest.size) return new Map();
     const known = new Set(
       groups.flatMap(({ groupId, members }) => members.map((each) => keyOf(groupId, each.memberId))),
     );

@@ -10,10 +10,9 @@ import { findUnread, topicsRead, type PartitionRange } from './unread.js';
 import { counts, lookAt, repeatUntil, type Look, type WatchedCluster } from './looks.js';
 import { describeUncommitted, findUncommitted } from './uncommitted.js';
 import { printable } from '../../text/printable.js';
+import { BACK_OFF_MS, type LookUp } from '../../broker/clients/activity.js';
 
 const MAX_NAMED = 5;
-/** The Java client, librdkafka and kafka-go pause for up to a second before they repeat a write. */
-const BACK_OFF_MS = 1_500;
 /** A group whose lag stands for longer is taken to skip commits. */
 const LONGEST_WORK_MS = 10_000;
 
@@ -96,12 +95,13 @@ function findBusy(cluster: WatchedCluster, look: Look, activeSince: number): Bus
   const { known, consumers } = look;
   const unsettled = consumers.findUnsettled();
   if (unsettled.size > 0) return { waiting: [...unsettled.values()], working: [] };
-  const read = [...topicsRead(consumers)].filter((topic) => counts(cluster, topic));
+  const read = [...(look.touchedTopics ?? topicsRead(consumers))].filter((topic) => counts(cluster, topic));
   const ranges = new Map(read.map((topic) => [topic, rangesOf(look, topic)]));
   const open = known.transactions.filter((each) => isOpen(each) && isAtWork(cluster, consumers.facts, each));
   const waiting = [
     ...open.map(({ transactionalId }) => `producer ${transactionalId} has an open transaction`),
     ...findUnwritten(cluster, consumers.facts),
+    ...findLookingUp(cluster, look),
     ...findUnread({ consumers, ranges, known, activeSince }),
   ];
   return { waiting, working: findWorking(cluster, look) };
@@ -145,6 +145,18 @@ function findUnwritten(cluster: WatchedCluster, { activity, unixMs }: ConsumerFa
     if (outcome === 'open') return `client ${clientId} waits for the response to a write`;
     const mayRepeat = outcome !== 'done' && unixMs - at < BACK_OFF_MS && at > (doneAt.get(clientId) ?? 0);
     return mayRepeat ? `client ${clientId} may repeat a write that was refused with ${outcome}` : [];
+  });
+}
+
+/** A producer whose first write creates a topic pauses before it asks for the leaders again. */
+function findLookingUp(cluster: WatchedCluster, { known, consumers: { facts } }: Look): string[] {
+  const latest = new Map<string, LookUp>();
+  for (const { clientId, lastLookUp } of facts.activity.connections)
+    if (lastLookUp !== null && lastLookUp.at > (latest.get(clientId)?.at ?? facts.unixMs - BACK_OFF_MS))
+      latest.set(clientId, lastLookUp);
+  return [...latest].flatMap(([clientId, { missed }]) => {
+    const topic = missed.find((name) => known.topics.has(name) && counts(cluster, name));
+    return topic === undefined ? [] : `client ${clientId} has not yet learned of the new topic ${topic}`;
   });
 }
 

@@ -11,6 +11,7 @@ import {
 import type { ChangedSince, WholeGroup, WholeTopic } from '../../metadata/queries/changed-since.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
+import { subscriptionOf } from '../../metadata/groups/readers.js';
 
 /** What has not changed is the same object in the next one. Each `changedAt` is an index at or after the change. */
 export interface KnownMetadata {
@@ -40,6 +41,8 @@ export interface KnownPartition extends PartitionInfo {
 
 export interface KnownGroup {
   readonly group: GroupDescription;
+  /** Those that it subscribes to, or has offsets of. */
+  readonly topics: ReadonlySet<string>;
   /** By the ids of partitions. */
   readonly offsets: ReadonlyMap<string, NamedPartition & { readonly offset: number }>;
 }
@@ -95,5 +98,9 @@ function knownTopic(topic: WholeTopic, before: KnownTopic | undefined, changedAt
 }
 
 function knownGroup({ group, offsets }: WholeGroup): KnownGroup {
-  return { group, offsets: new Map(offsets.map((each) => [partitionId(each.topic, each.partition), each])) };
+  const topics = new Set([
+    ...(group.state === 'Empty' ? [] : subscriptionOf(group)),
+    ...offsets.map(({ topic }) => topic),
+  ]);
+  return { group, topics, offsets: new Map(offsets.map((each) => [partitionId(each.topic, each.partition), each])) };
 }

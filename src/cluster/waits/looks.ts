@@ -32,6 +32,8 @@ export interface Look {
   readonly consumers: Consumers;
   /** Null: it has no leader that responds. */
   readonly rangeOf: (partition: KnownPartition) => LogRange | null;
+  /** All other topics are as the last clear has left them. Null: that is not known of any. */
+  readonly touchedTopics: ReadonlySet<string> | null;
   /** The last activity on any broker, in Unix ms. */
   readonly stirredAt: number;
 }
@@ -44,10 +46,11 @@ async function takeLook(cluster: WatchedCluster): Promise<Look> {
   const { brokers, clock } = cluster;
   const beganMs = clock.now();
   const known = await brokers.readMetadata();
-  const { activity, rangeOf, stirredAt } = await brokers.survey(known.changedAt);
+  const { activity, rangeOf, stirredAt, ...surveyed } = await brokers.survey(known.changedAt);
+  const touchedTopics = known.changedAt > brokers.lastClear.restoredAt ? null : surveyed.touchedTopics;
   const consumers = consumersOf(brokers, known, activity, clock.unixMs());
   brokers.habits.learn(consumers, (topic) => counts(cluster, topic));
-  return { beganMs, known, consumers, rangeOf, stirredAt };
+  return { beganMs, known, consumers, rangeOf, touchedTopics, stirredAt };
 }
 
 /** With all fetches. */

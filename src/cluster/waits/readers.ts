@@ -39,9 +39,13 @@ export function topicsOf(group: GroupDescription): ReadonlySet<string> {
   return topics;
 }
 
-/** A member may still have partitions of a topic that it no longer subscribes to, but only while it rebalances. */
-export function groupsReading({ facts }: Consumers, isWanted: (topic: string) => boolean): GroupDescription[] {
-  return facts.groups.filter((group) => topicsOf(group).size === 0 || [...topicsOf(group)].some(isWanted));
+/** And those whose subscriptions only their clients understand. */
+export function groupsReading({ facts }: Consumers, topics: readonly string[]): GroupDescription[] {
+  if (topics.length === 0) return [];
+  return facts.groups.filter((group) => {
+    const subscribed = topicsOf(group);
+    return subscribed.size === 0 || topics.some((topic) => subscribed.has(topic));
+  });
 }
 
 export class Readers {

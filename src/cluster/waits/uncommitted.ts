@@ -15,10 +15,7 @@ export interface Uncommitted extends MemberReader {
 export function findUncommitted(consumers: Consumers, { groups }: KnownMetadata): Uncommitted[] {
   const records = consumers.facts.activity.connections.flatMap(({ partitions }) => partitions);
   const delivered = new Set(records.filter((each) => each.delivered.length > 0).map(({ topic }) => topic));
-  const readers = new Readers(
-    consumers,
-    groupsReading(consumers, (topic) => delivered.has(topic)),
-  );
+  const readers = new Readers(consumers, groupsReading(consumers, [...delivered]));
   const commits = records.flatMap((each) => each.commits);
   const committedAt = new Map<string, number>();
   for (const { groupId, firstAt } of commits)

@@ -24,7 +24,7 @@ export interface PartitionRange extends NamedPartition {
 
 export interface ReadFacts {
   readonly consumers: Consumers;
-  /** By topic and partition, for all topics that someone reads. Null: it has no leader that answers. */
+  /** By topic and partition, for all topics that may have unread messages. Null: it has no leader that answers. */
   readonly ranges: ReadonlyMap<string, readonly (PartitionRange | null)[]>;
   readonly known: KnownMetadata;
   /** Members that have not fetched since this time in Unix ms are not waited for. */
@@ -47,8 +47,9 @@ export function topicsRead(consumers: Consumers): Set<string> {
 /** Returns sentences. */
 export function findUnread(facts: ReadFacts): string[] {
   const { consumers } = facts;
-  const mayBeUnread = (topic: string): boolean =>
-    facts.ranges.get(topic)?.some((range) => range === null || range.start < range.end) ?? false;
+  const mayBeUnread = [...facts.ranges].flatMap(([topic, ranges]) =>
+    ranges.some((range) => range === null || range.start < range.end) ? topic : [],
+  );
   const groups = groupsReading(consumers, mayBeUnread).filter((group) => consumers.presentIn(group).length > 0);
   const readers = new Readers(consumers, groups);
   const ofMembers = readers.members.flatMap((reader) => {

@@ -401,6 +401,29 @@ withOrders(
   },
 );
 
+withOrders('a group stays at the end of a topic that one clear has kept', async (cluster) => {
+  await cluster.topic('orders').send(['a', 'b']);
+  await cluster.clear();
+  await cluster.waitForIdle();
+  await create(cluster, 'other');
+  await cluster.clear({ keptTopics: ['orders'] });
+  const { groups } = cluster.store();
+  const { memberId } = await groups.join({
+    groupId: 'g',
+    protocolType: 'consumer',
+    protocols: [{ name: 'range', metadata: JSON.stringify({ topics: ['orders'] }) }],
+    memberId: '',
+    sessionTimeoutMs: 300_000,
+    rebalanceTimeoutMs: 1_000,
+  });
+  await cluster.clear();
+  assert.equal(
+    (await groups.fetchOffsets('g')).map(({ offset }) => offset),
+    [2],
+  );
+  await groups.leave({ groupId: 'g', memberId });
+});
+
 test('the registry starts again only after a test has changed it', () =>
   withSharedCluster('untouched registry', { ...OPTIONS, schemaRegistry: true }, async (cluster) => {
     const idAfterClear = async () => {

@@ -1,3 +1,4 @@
+/** The query `changed_since`, and the metadata that the host keeps from its answers. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { learnChanges, NOTHING_KNOWN, type KnownMetadata } from '../../../src/cluster/waits/known-metadata.js';
