@@ -195,7 +195,15 @@ async function start<Result>(
     const hasListener = options.hasService === true && !hasFixedAddress(options, config);
     const settings = config.settings.map((each) => (hasListener ? withServiceListener(each, security) : each));
     const firstId = options.kafka.firstBrokerId ?? 1;
-    const brokers = { count: 0, firstId, ...modes, ...release, ...security, config: settings, onWarning };
+    const brokers = {
+      ...initialBrokers(run, requested),
+      firstId,
+      ...modes,
+      ...release,
+      ...security,
+      config: settings,
+      onWarning,
+    };
     // The warnings come at once, so the spinner begins after them.
     const starting = startCluster({ ...clusterOptions(options, log, wait), brokers });
     progress.begin(startingText(options));
@@ -237,6 +245,16 @@ function portsOf({ options, config, defaults }: Run, { hasGivenIds }: UpFilling)
   if (config.namesPorts) return 'configured';
   if (defaults.hasFreePorts) return 'free';
   return hasGivenIds ? 'inOrder' : 'byId';
+}
+
+/** The plain brokers of a test's cluster start beside its nodes. Others may depend on what those have stored. */
+function initialBrokers(run: Run, requested: UpFilling): { count: number; racks?: string[] } {
+  const isPlain =
+    run.options.data === null && !run.isCheck && !requested.hasGivenIds && portsOf(run, requested) === 'free';
+  const partitions = requested.topics.reduce((sum, topic) => sum + topic.partitions, 0);
+  const running = isPlain ? brokersToRun(requested.brokers, partitions, () => undefined) : [];
+  const racks = running.flatMap(({ rack }) => rack ?? []);
+  return running.length > 0 && racks.length === running.length ? { count: running.length, racks } : { count: 0 };
 }
 
 function startingText({ nodes, data }: ClusterRequest): string {
@@ -291,7 +309,7 @@ async function prepare(run: Run, cluster: Cluster, requested: UpFilling, startMs
   const isWanted = !requested.isSample || hasOnlySample(found, requested);
   const filling = { ...requested, topics: isWanted ? requested.topics : [] };
   for (const line of differencesFrom(found, filling)) remark(terminal.stderr, line);
-  if (recovered.brokers > 0) progress.end(`${countsText(recovered)} found`);
+  if (recovered.brokers > cluster.brokerIds.length) progress.end(`${countsText(recovered)} found`);
 
   const missing = missingFrom(found, filling);
   const brokers = recovered.brokers + missing.brokers.length;
@@ -303,7 +321,7 @@ async function prepare(run: Run, cluster: Cluster, requested: UpFilling, startMs
     remark(terminal.stderr, line);
   });
   progress.begin(`Starting ${counted(running.length, 'broker')}`);
-  await runBrokers(cluster, running, portsOf(run, requested));
+  if (cluster.brokerIds.length === 0) await runBrokers(cluster, running, portsOf(run, requested));
   const records = missing.brokers.filter((broker) => !running.includes(broker));
   progress.begin(`Creating ${counted(missing.topics.length, 'topic')}`);
   const createdAtMs = performance.now();
