@@ -43,6 +43,10 @@ export class ClientDisturbances {
     return fault.handle(until);
   }
 
+  get hasAny(): boolean {
+    return this.#faults.some(({ isOver }) => !isOver);
+  }
+
   inForce(until: Until): DisturbedRequests[] {
     return this.#faults.filter(({ left }) => left > 0).map((fault) => fault.handle(until));
   }

@@ -129,6 +129,11 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     };
   }
 
+  /** As they were last read. */
+  get known(): KnownMetadata {
+    return this.#known;
+  }
+
   /** Asks only for what has changed since the last call. Needs a quorum. */
   async readMetadata(): Promise<KnownMetadata> {
     const before = this.#known;
@@ -290,15 +295,18 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
   }
 
   /**
-   * Brings every broker back with its messages. Needs a quorum. `readRecords` is called once the requests that were on
-   * their way have taken effect. Returns whether a broker had to be started.
+   * Brings every broker back with its messages. Needs a quorum. `readRecords` must first wait for its argument, by
+   * which the requests that were on their way have taken effect. Returns whether a broker had to be started.
    */
-  async revive(readRecords: () => Promise<readonly BrokerInfo[]>): Promise<boolean> {
+  async revive(readRecords: (prepared: Promise<unknown>) => Promise<readonly BrokerInfo[]>): Promise<boolean> {
+    const wasDisturbed = this.disturbances.hasAny || this.servingIds.length < this.hosts.size;
     await this.#endFaults();
-    const prepared = await Promise.allSettled(this.servingIds.map((id) => prepareReset(this.hostOf(id), false)));
-    const broken = await this.#restoreRegistrations(await readRecords());
+    const prepared = Promise.allSettled(this.servingIds.map((id) => prepareReset(this.hostOf(id), false)));
+    // Further requests may have waited behind those that a fault has held.
+    if (wasDisturbed) await prepared.then(() => this.readMetadata());
+    const broken = await this.#restoreRegistrations(await readRecords(prepared));
     if (broken.length === 0) {
-      for (const result of prepared) if (result.status === 'rejected') throw result.reason;
+      for (const result of await prepared) if (result.status === 'rejected') throw result.reason;
       return false;
     }
     await Promise.all(broken.map((host) => this.track(this.#replace(host, false))));

@@ -17,7 +17,6 @@ type IsCleared = (partition: KnownPartition) => boolean;
 /** `busy`: who was still busy after the wait. */
 export async function deleteMessages(clearing: Clearing, busy: readonly string[], restored: Restored): Promise<void> {
   const { brokers, baseline, clock } = clearing;
-  // An offset that is read before the end can lie beyond it only if the log has lost messages.
   const look = await lookAt(clearing);
   const { known } = look;
   const renewed = await clearing.registry.topics();

@@ -21,7 +21,7 @@ const SETTLE_MS = 15_000;
  */
 export async function clearCluster(clearing: Clearing): Promise<string[]> {
   const { brokers } = clearing;
-  const hasRestarted = await brokers.revive(async () => (await lookAt(clearing)).known.brokers);
+  const hasRestarted = await brokers.revive(async (prepared) => (await lookAt(clearing, prepared)).known.brokers);
   if (hasRestarted) clearing.look = null;
   let busy = await awaitWork(clearing);
   const { known: former } = await lookAt(clearing);

@@ -5,10 +5,11 @@ import { ClusterError } from '../../errors/errors.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
 import type { Clock } from '../../time/clock.js';
-import type { BrokerSet } from '../hosts/broker-set.js';
+import type { BrokerSet, Surveyed } from '../hosts/broker-set.js';
 import { Consumers } from './consumers.js';
 import type { KnownMetadata, KnownPartition } from './known-metadata.js';
 import { createRest } from './rests.js';
+import type { NamedPartition } from '../../broker/log/partition-state.js';
 
 /** As one call sees it. */
 export interface WatchedCluster {
@@ -26,7 +27,7 @@ export interface WatchedCluster {
 export interface Look {
   /** When it began, by `clock.now()`. */
   readonly beganMs: number;
-  /** They were read before all else. */
+  /** The brokers knew their topics. An offset lies beyond the end of its log only if that has lost messages. */
   readonly known: KnownMetadata;
   /** Without the fetches that only wait at the end of logs that are as the last clear has left them. */
   readonly consumers: Consumers;
@@ -38,19 +39,36 @@ export interface Look {
   readonly stirredAt: number;
 }
 
-export function lookAt(cluster: WatchedCluster): Promise<Look> {
-  return (cluster.look ??= takeLook(cluster));
+/** `written`: the metadata are read only after it. */
+export function lookAt(cluster: WatchedCluster, written?: Promise<unknown>): Promise<Look> {
+  return (cluster.look ??= takeLook(cluster, written));
 }
 
-async function takeLook(cluster: WatchedCluster): Promise<Look> {
+async function takeLook(cluster: WatchedCluster, written?: Promise<unknown>): Promise<Look> {
   const { brokers, clock } = cluster;
   const beganMs = clock.now();
-  const known = await brokers.readMetadata();
-  const { activity, rangeOf, stirredAt, ...surveyed } = await brokers.survey(known.changedAt);
+  const before = brokers.known;
+  const [early, known] = await Promise.all([
+    brokers.survey(before.changedAt),
+    Promise.resolve(written).then(() => brokers.readMetadata()),
+  ]);
+  const isOutdated = known.changedAt !== before.changedAt || isAhead(known, before, early);
+  const { activity, rangeOf, stirredAt, ...surveyed } = isOutdated ? await brokers.survey(known.changedAt) : early;
   const touchedTopics = known.changedAt > brokers.lastClear.restoredAt ? null : surveyed.touchedTopics;
   const consumers = consumersOf(brokers, known, activity, clock.unixMs());
   brokers.habits.learn(consumers, (topic) => counts(cluster, topic));
   return { beganMs, known, consumers, rangeOf, touchedTopics, stirredAt };
+}
+
+/** Whether a group has committed messages that were written after the survey. */
+function isAhead({ groups, topics }: KnownMetadata, before: KnownMetadata, { rangeOf }: Surveyed): boolean {
+  const isBeyond = ({ topic, partition, offset }: NamedPartition & { offset: number }): boolean => {
+    const found = topics.get(topic)?.partitions[partition];
+    // A topic may lack some of its partitions.
+    return found?.partition !== partition || offset > (rangeOf(found)?.written ?? offset);
+  };
+  const changed = [...groups].filter(([groupId, group]) => group !== before.groups.get(groupId));
+  return changed.some(([, { offsets }]) => [...offsets.values()].some(isBeyond));
 }
 
 /** With all fetches. */
