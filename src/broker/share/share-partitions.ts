@@ -42,6 +42,7 @@ export class SharePartitions {
   readonly #writes = new Map<SharePartition, Done[]>();
   #isWriting = false;
   #sequence = 0;
+  #clears = 0;
 
   constructor(host: ShareHost) {
     this.#host = host;
@@ -120,6 +121,7 @@ export class SharePartitions {
 
   /** For `cluster.clear()`, which has moved the stored state back to the end of a log that has lost messages. */
   forgetLost(): void {
+    this.#clears += 1;
     for (const partition of this.#partitions.values()) {
       if (partition.deliveries?.exceeds(partition.replica.log.endOffset) !== true) continue;
       this.#forget(partition);
@@ -160,9 +162,15 @@ export class SharePartitions {
       }
     }
     const data = { writes: taken.map(({ write }) => write) };
+    const clears = this.#clears;
     this.#host.shell.callStore('propose', [{ type: 'write_share_state', data }], (answer) => {
       const results = 'error' in answer ? [] : (answer.value.value as ShareWritten[]);
-      const codes = taken.map(({ partition, write }, index) => this.#learn(partition, write, results[index]));
+      // A clear may have moved the state back since a claim has read it, so that is made again.
+      const codes = taken.map(({ partition, write }, index) =>
+        write.claim === undefined && clears !== this.#clears ? null : this.#learn(partition, write, results[index]),
+      );
+      for (const [index, { partition, waiting }] of taken.entries())
+        for (const done of codes[index] === null ? waiting.splice(0) : []) this.#queue(this.#claims, partition, done);
       this.#isWriting = false;
       if (this.#writes.size + this.#claims.size > 0) this.#writeSoon('error' in answer ? RETRY_MS : 0);
       for (const [index, { waiting }] of taken.entries())
