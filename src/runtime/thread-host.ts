@@ -23,6 +23,12 @@ interface Thread {
  * little work that takes thousands of tests, and looks like a leak. This size is reached in the first few hundred.
  */
 const YOUNG_GENERATION_MB = 12;
+/**
+ * With a limit of 2 GB or more, V8 lets the old generation grow to four times its live objects before it collects, and
+ * below that to twice. Node's `--max-old-space-size` replaces this limit.
+ */
+const OLD_GENERATION_MB = 2_000;
+const HEAP_LIMITS = { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB, maxOldGenerationSizeMb: OLD_GENERATION_MB };
 
 const folder = fileURLToPath(new URL('../../threads/', import.meta.url));
 const codeCacheFolder = findCodeCacheFolder();
@@ -41,7 +47,7 @@ export function startThread(task: ActorTask, ports: readonly MessagePort[], onli
     recordTiming: false,
     ...debuggerOptions,
     // A store reaches the default soon, and would lose a fifth of its throughput with less.
-    ...(task.kind !== 'metadata-store' && { resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB } }),
+    ...(task.kind !== 'metadata-store' && { resourceLimits: HEAP_LIMITS }),
   });
   let started: Promise<unknown>;
   try {
