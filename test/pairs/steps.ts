@@ -122,9 +122,17 @@ export class Steps {
       await this.#service.producers.get('transactional')?.renew();
     }
     // The manual: some producers create a deleted topic again whenever they ask for metadata.
-    if ((await this.#store.getTopic('extra')) === undefined)
-      for (const producer of this.#writersOfExtra) await producer.renew();
+    if ((await this.#store.getTopic('extra')) === undefined) await this.#renewWritersOfExtra();
     this.#dead = null;
+  }
+
+  async #renewWritersOfExtra() {
+    for (const producer of this.#writersOfExtra) await producer.renew();
+    const transactional = this.#service.producers.get('transactional');
+    const hasAborted =
+      this.#isTransactionOpen && transactional !== undefined && this.#writersOfExtra.has(transactional);
+    // The marker of that abort belongs to the first test.
+    if (hasAborted && this.#plan.between === 'clear') await this.#stage.cluster.clear({ idleTimeoutMs: 0 });
   }
 
   endFaults() {
