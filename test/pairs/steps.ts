@@ -118,6 +118,9 @@ export class Steps {
       if (isHeld) await this.#stage.network.sleep(2 * BEAT_MS);
       await cluster.reset({ rejoinTimeoutMs: patienceMs });
       this.hasLeftWork = true;
+      // The manual: a consumer without a group whose broker has died must fetch once before new messages come.
+      const hasDied = this.#plan.first.some(({ kind }) => ['kill', 'bounce', 'loseData'].includes(kind));
+      if (hasDied && this.#service.readers.has('tail')) await this.#stage.network.sleep(2 * BEAT_MS);
       // The manual: transactional producers are fenced until they initialize again.
       await this.#service.producers.get('transactional')?.renew();
     }
