@@ -11,17 +11,20 @@ import { clientLimits } from './limits.js';
 const LEFT_OUT: ReadonlySet<string> = new Set(['undefined', 'function', 'symbol']);
 
 /** Returns the known members of an argument, each read once. Throws `InvalidArgument` for an unknown one. */
-export function pick(given: unknown, { names, returned }: Shape): Record<string, unknown> {
+export function pick(given: unknown, shape: Shape): Record<string, unknown> {
+  const members = checkNames(given, shape);
+  return Object.fromEntries(shape.names.map((name) => [name, members[name]]));
+}
+
+function checkNames(given: unknown, { members, names, returned }: Shape): Readonly<Record<string, unknown>> {
   if (typeof given !== 'object' || given === null || Array.isArray(given))
     throw invalid('an argument must be an object');
-  const picked: Record<string, unknown> = {};
-  for (const name of names) picked[name] = (given as Record<string, unknown>)[name];
   for (const name of Object.keys(given)) {
-    if (Object.hasOwn(picked, name) || returned.has(name)) continue;
+    if (Object.hasOwn(members, name) || returned.has(name)) continue;
     if (LEFT_OUT.has(typeof (given as Record<string, unknown>)[name])) continue;
     throw invalid(unknownName(name, names, 'member'));
   }
-  return picked;
+  return given as Record<string, unknown>;
 }
 
 /**
@@ -63,11 +66,13 @@ class Copier {
     this.#spend(2);
     if (Array.isArray(value)) {
       this.#spend(value.length);
-      return Array.from(value, (element: unknown) => this.copy(element, depth + 1, shape));
+      const copy: unknown[] = [];
+      for (const element of value) copy.push(this.copy(element, depth + 1, shape));
+      return copy;
     }
-    const members = shape === null ? (value as Record<string, unknown>) : pick(value, shape);
+    const members = shape === null ? (value as Record<string, unknown>) : checkNames(value, shape);
     const copy: Record<string, unknown> = {};
-    for (const name of Object.keys(members)) {
+    for (const name of shape?.names ?? Object.keys(members)) {
       const given = members[name];
       if (given === undefined) continue;
       this.#spend(name.length);

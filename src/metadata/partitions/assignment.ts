@@ -78,8 +78,13 @@ export function checkLeader(leader: number, isr: readonly number[]): Refusal {
   return rejected('InvalidAssignment', `leader ${leader} is not in the ISR ${shown(isr)}`);
 }
 
+/** Searching such a list takes less time than making a set of it. */
+const SHORT_LIST = 8;
+
 function areDistinct(ids: readonly number[]): boolean {
-  return new Set(ids).size === ids.length;
+  return ids.length <= SHORT_LIST
+    ? ids.every((id, index) => ids.indexOf(id) === index)
+    : new Set(ids).size === ids.length;
 }
 
 const SHOWN_IDS = 16;

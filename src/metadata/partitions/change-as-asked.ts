@@ -15,7 +15,7 @@ import { electLeader } from './elections.js';
 import { MAX_GIVEN_EPOCH } from '../limits.js';
 import type { PartitionInfo } from '../model.js';
 import { type PartitionParts, revisePartition } from './partition.js';
-import { completed, withIsr } from './reassignment.js';
+import { completed, isReassigning, withIsr } from './reassignment.js';
 
 /** Absent values stay as they are, or follow from the given ones. */
 export interface WantedChange {
@@ -69,7 +69,8 @@ function changedLists(image: ReadableImage, current: PartitionInfo, wanted: Want
   const offlineReplicas = wanted.offlineReplicas
     ? withFenced(image, wanted.offlineReplicas, replicas)
     : staying(current.offlineReplicas);
-  const assignment = wanted.replicas ? { replicas, isr } : completed(withIsr(current, isr));
+  if (wanted.replicas !== undefined || !isReassigning(current)) return { value: { replicas, isr, offlineReplicas } };
+  const assignment = completed(withIsr(current, isr));
   const stays = (id: number): boolean => assignment.replicas.includes(id);
   const ended = assignment.replicas !== replicas;
   return { value: { ...assignment, offlineReplicas: ended ? offlineReplicas.filter(stays) : offlineReplicas } };

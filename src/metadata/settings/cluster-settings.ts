@@ -48,7 +48,8 @@ type Name = keyof typeof CLUSTER_DEFAULTS;
 export const CLUSTER_SETTINGS = Object.keys(CLUSTER_DEFAULTS) as readonly Name[];
 
 const SESSION_SETTINGS = CLUSTER_SETTINGS.filter((name) => name.endsWith('.session.timeout.ms'));
-const KEYS = [settingsKey({ kind: 'broker', name: '' }), settingsKey(STATIC_SETTINGS)];
+const CHANGED_KEY = settingsKey({ kind: 'broker', name: '' });
+const GIVEN_KEY = settingsKey(STATIC_SETTINGS);
 /** Each check looks at everything that can expire. */
 const MIN_CHECK_INTERVAL_MS = 100;
 const CHECKS_PER_LIFETIME = 10;
@@ -66,8 +67,8 @@ export function clusterSetting<Which extends Name>(
   name: Which,
 ): (typeof CLUSTER_DEFAULTS)[Which] {
   const usual = CLUSTER_DEFAULTS[name];
-  const [changed, given] = KEYS.map((key) => findSettings(image, key)?.values[name]);
-  const text = (changed ?? given)?.trim().toLowerCase();
+  const given = findSettings(image, CHANGED_KEY)?.values[name] ?? findSettings(image, GIVEN_KEY)?.values[name];
+  const text = given?.trim().toLowerCase();
   if (text === undefined || !has(image.rules, 'brokerSettings')) return usual;
   if (typeof usual === 'number') return Number(text) >= 1 ? (Number(text) as typeof usual) : usual;
   return (typeof usual === 'boolean' ? text === 'true' : text) as typeof usual;

@@ -101,6 +101,7 @@ function keepExact(config: TopicConfig, name: string, text?: string): void {
   const field = FIELDS.find((each) => each === name);
   const held = field === undefined ? config.extra[name] : config[field];
   const isNeeded = text !== undefined && text !== String(held) && (field === undefined || exactNumber(text) === held);
+  if (!isNeeded && config.exactValues === undefined) return;
   const texts = { ...config.exactValues, [name]: isNeeded ? text : undefined };
   const kept = EXACT_NAMES.flatMap((each) => (texts[each] === undefined ? [] : [[each, texts[each]] as const]));
   delete config.exactValues;
