@@ -37,7 +37,7 @@ import {
 } from './partitions/partition-operations.js';
 import { alterReassignments } from './partitions/reassignment-operations.js';
 import { beginAfterRecovery, uniqueIndex } from './recovery.js';
-import { ReplicaIndex } from './partitions/replica-index.js';
+import { indexesOf, type Indexes } from './indexes.js';
 import { followReplicas } from './partitions/replication-factor.js';
 import { resetMetadata } from './reset.js';
 import { alterSettings, clearSettings } from './settings/resource-settings.js';
@@ -93,7 +93,7 @@ const HANDLER_OF: ReadonlyMap<string, OperationHandler> = new Map(Object.entries
 const MAX_SHOWN_TYPE = 40;
 
 /** The part of the context that comes from the log, not from the operation. */
-type LogEntry = Pick<OperationContext, 'index' | 'replicas'>;
+type LogEntry = Pick<OperationContext, 'index' | 'indexes'>;
 
 /** The draft's `changes` must be empty. Afterwards they are those of this operation. */
 export function applyCommand(draft: ImageDraft, command: Uint8Array, entry: LogEntry): OperationAnswer {
@@ -112,8 +112,8 @@ function applyOperation(draft: ImageDraft, given: unknown, entry: LogEntry): Ope
   const handler = HANDLER_OF.get(type);
   if (handler === undefined) return rejected('UnknownOperation', `unknown operation ${type.slice(0, MAX_SHOWN_TYPE)}`);
   // Built member by member, since this runs for every operation and an object from a spread is much slower to copy.
-  const { index, replicas } = entry;
-  const context = { index: uniqueIndex(draft, index), timestamp, placementSeed, replicas };
+  const { index, indexes } = entry;
+  const context = { index: uniqueIndex(draft, index), timestamp, placementSeed, indexes };
   const input = new InputReader(operation.value('data'), '', { problem: undefined, rules: draft.rules });
   const answer = handler(draft, input, context);
   if (draft.changes.length > 0) {
@@ -139,13 +139,13 @@ function orValidateOnly(handler: OperationHandler): OperationHandler {
 const NO_INDEX = 0;
 
 /** Returns the result that an operation would have, without changing the state. `operation` is untrusted JSON data. */
-export function dryRun(image: Image, replicas: ReplicaIndex, operation: unknown): OperationAnswer {
-  return applyOperation(draftOf(image), operation, { index: NO_INDEX, replicas });
+export function dryRun(image: Image, indexes: Indexes, operation: unknown): OperationAnswer {
+  return applyOperation(draftOf(image), operation, { index: NO_INDEX, indexes });
 }
 
 /** The log may already allow operations that only the newest rules know, and its settings may have raised limits. */
 const nothing = { ...emptyImage(), rules: NEWEST_RULES, settings: WIDEST_SETTINGS };
-const noReplicas = new ReplicaIndex();
+const noIndexes = indexesOf(nothing);
 /** An empty image refuses most operations, which leaves their draft as it was. */
 let unusedDraft: ImageDraft | null = null;
 
@@ -156,7 +156,7 @@ let unusedDraft: ImageDraft | null = null;
 export function refuseMalformed(operation: unknown): ErrorValue | null {
   const draft = unusedDraft ?? draftOf(nothing);
   unusedDraft = null;
-  const answer = applyOperation(draft, operation, { index: NO_INDEX, replicas: noReplicas });
+  const answer = applyOperation(draft, operation, { index: NO_INDEX, indexes: noIndexes });
   if (!('error' in answer)) return null;
   unusedDraft = draft;
   const { code } = answer.error;

@@ -123,7 +123,7 @@ export function unregisterBroker(draft: ImageDraft, input: InputReader, context:
   if (input.problem !== undefined) return malformed(input.problem);
   const broker = findBroker(draft, id);
   if (broker === undefined) return rejected('BrokerNotFound', `broker ${id} is not registered`);
-  const count = has(draft.rules, 'unregisterWithReplicas') ? 0 : context.replicas.replicaCount(id);
+  const count = has(draft.rules, 'unregisterWithReplicas') ? 0 : context.indexes.replicas.replicaCount(id);
   if (count > 0) return rejected('InvalidAssignment', `broker ${id} still holds ${count} replicas`);
   withdrawBroker(draft, broker, context);
   return { value: null };

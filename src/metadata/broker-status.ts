@@ -31,13 +31,13 @@ export function withdrawBroker(draft: ImageDraft, broker: Readonly<BrokerInfo>, 
   changePartitions(draft, change, context);
 }
 
-function changePartitions(draft: ImageDraft, change: BrokerTurn, { timestamp, replicas }: OperationContext): void {
+function changePartitions(draft: ImageDraft, change: BrokerTurn, { timestamp, indexes }: OperationContext): void {
   const { id } = change;
   if (change.before === change.after && change.renewed === undefined) return;
   const brokers = brokerStates(draft);
   const changed: PartitionInfo[] = [];
   let rules: (ChangeContext & { readonly topic: string }) | undefined;
-  for (const partition of replicas.partitionsOf(id, draft)) {
+  for (const partition of indexes.replicas.partitionsOf(id, draft)) {
     const { topic } = partition;
     if (rules?.topic !== topic) {
       const { config } = must(findTopic(draft, topic), 'the topic of a partition').info;

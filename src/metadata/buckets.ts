@@ -28,9 +28,9 @@ export function withChanges<Key, Kept>(
   return next;
 }
 
-/** FNV-1a over code units. */
-export function hashOf(key: string): number {
-  let hash = 0x811c9dc5;
+/** FNV-1a over code units. `start`: the hash of the text before this one. */
+export function hashOf(key: string, start = 0x811c9dc5): number {
+  let hash = start | 0;
   for (let position = 0; position < key.length; position += 1) {
     hash = Math.imul(hash ^ key.charCodeAt(position), 0x01000193);
   }

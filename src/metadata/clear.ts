@@ -3,10 +3,9 @@ import { has } from '../versions/rules.js';
 import { malformed, type OperationAnswer } from './answer.js';
 import { readBaseline } from './baseline.js';
 import { refusePartition } from './groups/commit.js';
-import { findGroup, listGroups, putGroup, removeGroup } from './groups/group-image.js';
+import { findGroup, listGroups, putGroup, putOffsets, removeGroup } from './groups/group-image.js';
 import { readGroupId } from './groups/group-input.js';
-import { GroupRecord } from './groups/group-record.js';
-import { findOffset, withOffsets, type CommittedOffset } from './groups/offsets.js';
+import { findOffset, type CommittedOffset } from './groups/offsets.js';
 import { removeOffsetsOfTopic } from './groups/retention.js';
 import { eachTopicRecord, type ImageDraft } from './image.js';
 import type { InputReader } from './input-reader.js';
@@ -37,7 +36,7 @@ export function clearMetadata(draft: ImageDraft, input: InputReader, context: Op
     const stays = topics.has(name) || baseline?.partitionCounts.get(name) === numPartitions;
     return !stays || renewed.has(name);
   });
-  for (const { info } of removeTopics(draft, removed)) removeOffsetsOfTopic(draft, info);
+  for (const { info } of removeTopics(draft, removed)) removeOffsetsOfTopic(draft, info, context);
   removeSettings(draft, ({ kind }) => kind !== 'offsetsTopic');
   baseline?.restore();
   return { value: null };
@@ -69,7 +68,8 @@ export function advanceOffsets(draft: ImageDraft, input: InputReader, context: O
     return (isBehind || isBeyond) && refusePartition(draft, each) === undefined;
   });
   const committed = moved.map(({ former: _, ...each }) => ({ ...each, metadata: '', committedAt: context.timestamp }));
-  if (committed.length > 0) putGroup(draft, new GroupRecord(group, withOffsets(offsets, committed)));
+  // It counts as a change even if the offsets are the same, as it does in every stored log.
+  if (committed.length > 0 && !putOffsets(draft, group, committed)) putGroup(draft, group);
   // While they are pending, a member that joins cannot read its offsets.
   if (restores) dropPending(draft, groupId, given);
   return { value: null };

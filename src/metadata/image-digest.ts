@@ -5,7 +5,7 @@ import { canonicalJson } from '../consensus/state-machine/canonical-json.js';
 import { digestOf } from '../consensus/state-machine/digest.js';
 import { compareCodeUnits } from './code-units.js';
 import { plainGroup, type Group, type GroupRecord } from './groups/group-record.js';
-import type { CommittedOffset } from './groups/offsets.js';
+import { eachShard, SHARDS, type OffsetTable } from './groups/offsets.js';
 import type { Image, TopicRecord } from './image.js';
 import { listPartitionsOf } from './image.js';
 import type { BrokerInfo } from './model.js';
@@ -34,7 +34,7 @@ export function digestImage(image: Image): string {
   for (const bucket of image.groups) digests += digestBucket(bucket, groupParts);
   // Older rules know no transactions. Without any, an image keeps the digest that it had under them.
   if (image.transactions.some(({ size }) => size > 0)) {
-    for (const bucket of image.transactions) digests += digestBucket(bucket, valueParts);
+    for (const bucket of image.transactions) digests += digestBucket(bucket, transactionParts);
   }
   if (image.settings.size > 0) digests += canonicalJson(Object.fromEntries(image.settings));
   return digestOf([digests]);
@@ -70,8 +70,15 @@ function* groupParts(bucket: ReadonlyMap<string, GroupRecord>): Generator<string
   const records = [...bucket.values()].sort((a, b) => compareCodeUnits(a.group.groupId, b.group.groupId));
   for (const { group, offsets } of records) {
     yield* groupTexts(group);
-    yield offsets.map((shard) => digestBucket(shard, valueParts)).join('');
+    yield digestOffsets(offsets);
   }
+}
+
+/** The digests of all shards in a row. */
+function digestOffsets(table: OffsetTable): string {
+  const digests = new Array<string>(SHARDS).fill((emptyBucket ??= digestOf([])));
+  for (const [number, shard] of eachShard(table)) digests[number] = digestOf(shard.map((each) => canonicalJson(each)));
+  return digests.join('');
 }
 
 /** Yields the canonical JSON member by member, since the whole may exceed the maximum length of a string. */
@@ -86,7 +93,7 @@ function* groupTexts(group: Group): Generator<string> {
   yield `]${after}`;
 }
 
-function* valueParts(shard: ReadonlyMap<string, CommittedOffset | Transaction>): Generator<string> {
+function* transactionParts(shard: ReadonlyMap<string, Transaction>): Generator<string> {
   const entries = [...shard].sort(([a], [b]) => compareCodeUnits(a, b));
   for (const [, value] of entries) yield canonicalJson(value);
 }

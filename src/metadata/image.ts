@@ -7,7 +7,7 @@
 import type { Buckets } from './buckets.js';
 import { emptyBuckets, hashOf } from './buckets.js';
 import { compareCodeUnits } from './code-units.js';
-import type { GroupRecord } from './groups/group-record.js';
+import type { GroupRecord, GroupSide } from './groups/group-record.js';
 import type { GroupHeartbeat } from './groups/queries.js';
 import type { BrokerInfo, PartitionInfo, TopicInfo } from './model.js';
 import type { ResourceSettings } from './model.js';
@@ -95,7 +95,7 @@ export type RecordChange =
   | ({ readonly kind: 'broker' } & Replaced<BrokerInfo>)
   | ({ readonly kind: 'topic' } & Replaced<TopicInfo>)
   | ({ readonly kind: 'partition' } & Replaced<PartitionInfo>)
-  | ({ readonly kind: 'group' } & Replaced<GroupRecord>)
+  | ({ readonly kind: 'group' } & Replaced<GroupSide>)
   /** Brokers need them, and nobody else watches them. */
   | ({ readonly kind: 'settings' } & Replaced<ResourceSettings>)
   /** A topic that was created or deleted, with everything in it. */

@@ -10,7 +10,7 @@ import type { Image, TopicRecord } from './image.js';
 import { findBroker, findTopic, listBrokers, listPartitionsOf, PARTITIONS_PER_CHUNK } from './image.js';
 import type { PartitionInfo } from './model.js';
 import { partitionId } from './model.js';
-import { ReplicaIndex } from './partitions/replica-index.js';
+import { indexesOf, type Indexes } from './indexes.js';
 
 export type MetadataRule =
   | 'leader in the ISR'
@@ -25,7 +25,7 @@ export type MetadataRule =
   | 'partition count of the topic'
   | 'topic and partitions agree'
   | 'broker is found by its id'
-  | 'replica index is that of the image'
+  | 'indexes fit the image'
   | 'groups are sound'
   | 'generation only grows'
   | 'version only grows';
@@ -34,9 +34,9 @@ export type MetadataRule =
 export type Judge = (holds: boolean, rule: MetadataRule, describe: () => string) => void;
 
 /** An index that followed every change must equal one that is built from the image. */
-export function judgeReplicas(image: Image, replicas: ReplicaIndex, judge: Judge): void {
-  const [followed, rebuilt] = [replicas, ReplicaIndex.of(image)].map((index) => JSON.stringify(index));
-  judge(followed === rebuilt, 'replica index is that of the image', () => `the index ${followed} is not ${rebuilt}`);
+export function judgeIndexes(image: Image, indexes: Indexes, judge: Judge): void {
+  const [followed, rebuilt] = [indexes, indexesOf(image)].map((index) => JSON.stringify(index));
+  judge(followed === rebuilt, 'indexes fit the image', () => `the index ${followed} is not ${rebuilt}`);
 }
 
 /** `before`: an earlier valid image of the same history. Null: check all of `image`. */

@@ -3,10 +3,9 @@
  * cost nothing until someone reads them. `image-draft.ts` collects them.
  */
 import { must, unreachable } from '../errors/assert.js';
-import type { GroupRecord, PlainGroup } from './groups/group-record.js';
+import type { GroupSide, PlainGroup } from './groups/group-record.js';
 import { plainGroup } from './groups/group-record.js';
 import type { CommittedOffset } from './groups/offsets.js';
-import { differingOffsets, NO_OFFSETS } from './groups/offsets.js';
 import type { RecordChange, Replaced, TopicRecord } from './image.js';
 import { listPartitionsOf } from './image.js';
 import type { BrokerInfo, PartitionInfo, TopicInfo } from './model.js';
@@ -92,13 +91,10 @@ export function partitionEvent(change: Replaced<PartitionInfo>): MetadataEvent {
   return eventOf('partition', change, ({ topic, partition }) => partitionId(topic, partition));
 }
 
-function groupEvent({ before, after }: Replaced<GroupRecord>): MetadataEvent {
-  const side = (record: GroupRecord, other: GroupRecord | undefined): ChangedGroup =>
-    Object.freeze({
-      ...plainGroup(record.group),
-      offsets: differingOffsets(record.offsets, other?.offsets ?? NO_OFFSETS),
-    });
-  const sides = { before: before && side(before, after), after: after && side(after, before) };
+function groupEvent({ before, after }: Replaced<GroupSide>): MetadataEvent {
+  const side = ({ group, offsets }: GroupSide): ChangedGroup =>
+    Object.freeze({ ...plainGroup(group), offsets: [...offsets] });
+  const sides = { before: before && side(before), after: after && side(after) };
   return eventOf('group', sides, ({ groupId }) => groupId);
 }
 

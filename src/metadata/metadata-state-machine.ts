@@ -33,7 +33,7 @@ import { digestImage } from './image-digest.js';
 import { MetadataChange } from './metadata-change.js';
 import { decodeJson } from './operation-codec.js';
 import { postAnswer } from './queries/posted-answer.js';
-import { ReplicaIndex } from './partitions/replica-index.js';
+import { followChanges, indexesOf, type Indexes } from './indexes.js';
 import { readSnapshot, writeSnapshot } from './snapshot.js';
 import type { ChangeRing } from './watching/change-ring.js';
 import type { KeptChange } from './watching/kept-change.js';
@@ -63,16 +63,18 @@ export interface MetadataMachine extends HostedStateMachine {
   dump(): MetadataDump;
   /** Do not call it between `begin` and `end`. For tests that check conditions on every image. */
   readonly image: () => Image;
-  /** Belongs to that image. */
-  readonly replicas: () => ReplicaIndex;
+  /** They belong to that image. */
+  readonly indexes: () => Indexes;
 }
 
 export function createMetadataMachine(): MetadataMachine {
   let image: Image = emptyImage();
-  let replicas = new ReplicaIndex();
+  let indexes = indexesOf(image);
   const rebalances = new RebalanceHistory();
   let draft: ImageDraft | null = null;
   let changes: MetadataChange[] = [];
+  /** The groups of this batch in which more than offsets has changed. */
+  const regrouped = new Set<string>();
   let changedKeys: ReadonlySet<string> = NO_KEYS;
   let committers: GroupHeartbeat[] = [];
   let ring: ChangeRing<KeptChange> | null = null;
@@ -88,10 +90,13 @@ export function createMetadataMachine(): MetadataMachine {
     },
     apply(command, { index }) {
       assert(draft !== null, 'operations are applied within a batch');
-      const answer = applyCommand(draft, command, { index, replicas });
+      const answer = applyCommand(draft, command, { index, indexes });
       if (draft.changes.length === 0) return answer;
-      replicas.follow(draft.changes);
+      followChanges(indexes, draft.changes);
       rebalances.follow(draft, command);
+      for (const change of draft.changes)
+        if (change.kind === 'group' && change.before && change.before.group !== change.after?.group)
+          regrouped.add(change.before.group.groupId);
       changes.push(new MetadataChange(index, draft.changes));
       draft.changes = [];
       return answer;
@@ -102,7 +107,8 @@ export function createMetadataMachine(): MetadataMachine {
       const changed = draft;
       image = immer.produce<Image, MutableImage>(image, (containers) => writeDraft(changed, containers));
       draft = null;
-      changedKeys = keysOf(changed);
+      changedKeys = keysOf(changed, regrouped);
+      regrouped.clear();
       committers = changed.committers;
     },
     changedKeys: () => changedKeys,
@@ -119,7 +125,7 @@ export function createMetadataMachine(): MetadataMachine {
       ring = kept;
     },
     query(request) {
-      const state = { image: shown(settled()), replicas, rebalances, ring };
+      const state = { image: shown(settled()), indexes, rebalances, ring };
       return answerQuery(state, request instanceof Uint8Array ? decodeJson(request) : request);
     },
     queryInPieces: (request) => answerInPieces(shown(settled()), request),
@@ -127,14 +133,14 @@ export function createMetadataMachine(): MetadataMachine {
     restore(snapshot) {
       settled();
       image = readSnapshot(snapshot);
-      replicas = ReplicaIndex.of(image);
+      indexes = indexesOf(image);
       rebalances.clear();
       changes = [];
     },
     dump: () => dumpImage(settled()),
     digest: () => digestImage(settled()),
     image: settled,
-    replicas: () => replicas,
+    indexes: () => indexes,
   };
 }
 
@@ -149,13 +155,16 @@ function captured(image: Image): CapturedState {
 }
 
 /** The keys for which answers may wait: those of group members and brokers. */
-function keysOf({ base, changedGroups, changedBrokers }: ImageDraft): ReadonlySet<string> {
-  if (changedGroups.size === 0 && changedBrokers.size === 0) return NO_KEYS;
+function keysOf(
+  { base, changedGroups, changedBrokers }: ImageDraft,
+  regrouped: ReadonlySet<string>,
+): ReadonlySet<string> {
+  if (regrouped.size === 0 && changedBrokers.size === 0) return NO_KEYS;
   const keys = new Set<string>();
-  for (const [groupId, after] of changedGroups) {
+  for (const groupId of regrouped) {
     const before = findGroup(base, groupId)?.group;
     if (before === undefined) continue;
-    for (const key of keysOfDueAnswers(before, after?.group)) keys.add(key);
+    for (const key of keysOfDueAnswers(before, changedGroups.get(groupId)?.group)) keys.add(key);
   }
   for (const id of changedBrokers.keys()) keys.add(brokerKey(id));
   return keys;

@@ -3,7 +3,7 @@ import { has, type RuleName } from '../versions/rules.js';
 import { rejected, type OperationAnswer } from './answer.js';
 import type { ImageDraft } from './image.js';
 import type { InputReader } from './input-reader.js';
-import type { ReplicaIndex } from './partitions/replica-index.js';
+import type { Indexes } from './indexes.js';
 
 /** The context from the operation's log entry. */
 export interface OperationContext {
@@ -17,7 +17,7 @@ export interface OperationContext {
   /** Determines all random choices of a placement. */
   readonly placementSeed: number;
   /** As before the operation. */
-  readonly replicas: ReplicaIndex;
+  readonly indexes: Indexes;
 }
 
 /**

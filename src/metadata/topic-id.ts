@@ -3,8 +3,8 @@
  * and the place in the log at which the topic was created, so that all nodes agree.
  */
 import type { TopicInfo } from './model.js';
+import { hashOf } from './buckets.js';
 
-const PRIME = 0x0100_0193;
 const SEEDS = [0x811c_9dc5, 0x1b87_3593] as const;
 const TWO_TO_32 = 2 ** 32;
 
@@ -12,8 +12,8 @@ const TWO_TO_32 = 2 ** 32;
 export function makeTopicId(name: string, created: number): string {
   const bytes = new DataView(new ArrayBuffer(16));
   // Without the first bit, the text never begins with a dash, which tools take for an option.
-  bytes.setUint32(0, hash(name, SEEDS[0]) >>> 1);
-  bytes.setUint32(4, hash(name, SEEDS[1]));
+  bytes.setUint32(0, hashOf(name, SEEDS[0]) >>> 1);
+  bytes.setUint32(4, hashOf(name, SEEDS[1]));
   bytes.setUint32(8, Math.floor(created / TWO_TO_32));
   bytes.setUint32(12, created >>> 0);
   const text = btoa(String.fromCharCode(...new Uint8Array(bytes.buffer)));
@@ -27,11 +27,4 @@ export function topicIdOf({ id, name, createdAt }: Readonly<TopicInfo>): string 
 
 export function isTopicId(text: string): boolean {
   return /^[A-Za-z0-9_-]{22}$/.test(text);
-}
-
-/** FNV-1a over code units. */
-function hash(text: string, seed: number): number {
-  let value: number = seed;
-  for (let index = 0; index < text.length; index += 1) value = Math.imul(value ^ text.charCodeAt(index), PRIME);
-  return value >>> 0;
 }

@@ -76,12 +76,12 @@ function collisionText(name: string, existing: string): string {
   return `topic ${name} collides with ${existing}: '.' and '_' are the same in metric names`;
 }
 
-export function deleteTopic(draft: ImageDraft, input: InputReader): OperationAnswer {
+export function deleteTopic(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
   const name = readTopicName(input, 'name');
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findTopic(draft, name);
   if (record === undefined) return topicNotFound(name);
-  removeOffsetsOfTopic(draft, record.info);
+  removeOffsetsOfTopic(draft, record.info, context);
   removeTopic(draft, record);
   return { value: null };
 }

@@ -41,7 +41,7 @@ export function createTester(brokers = 0, rules?: number): MetadataTester {
     machine.begin();
     const answer = machine.apply(encodeJson(operation), { index });
     machine.end();
-    assert.equal(findViolations(machine.image(), machine.replicas()), []);
+    assert.equal(findViolations(machine.image(), machine.indexes()), []);
     return answer;
   };
   const tester: MetadataTester = {

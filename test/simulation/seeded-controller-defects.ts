@@ -120,8 +120,8 @@ export const CONTROLLER_DEFECTS: readonly SeededDefect[] = [
     row: 75,
     name: 'a restored snapshot keeps the index of the state before',
     file: 'metadata/metadata-state-machine',
-    text: 'replicas = ReplicaIndex.of(image);',
-    replacement: '',
+    text: 'indexes = indexesOf(image);\n            rebalances.clear();',
+    replacement: 'rebalances.clear();',
     detector: 'control plane',
   },
 ];

@@ -16,7 +16,7 @@ import { topicIdOf } from '../topic-id.js';
 import { topicNotFound } from '../topic-operations.js';
 import { dropPending } from '../transactions/pending-offsets.js';
 import { readClaims, refuseGeneration, refuseInstance, refuseVersion } from './claims.js';
-import { findGroup, putGroup } from './group-image.js';
+import { findGroup, putGroup, putOffsets } from './group-image.js';
 import {
   groupNotFound,
   illegalGeneration,
@@ -30,9 +30,9 @@ import {
 } from './group-input.js';
 import { usesClassicProtocol, type GroupMember } from './group-member.js';
 import { readerKeyOf } from './streams/tasks.js';
-import { emptyGroup, GroupRecord, hasEpochs, type Group } from './group-record.js';
+import { emptyGroup, hasEpochs, type GroupRecord, type Group } from './group-record.js';
 import { refuseType } from './group-types.js';
-import { findOffset, NO_OFFSETS, withOffsets, withoutOffsets, type CommittedOffset } from './offsets.js';
+import type { CommittedOffset } from './offsets.js';
 import type { Claims, RefusedOffset } from './operations.js';
 import { lookUpIn } from './partition-sets.js';
 import { heldSince } from './consumer/reconciliation.js';
@@ -60,7 +60,7 @@ export function commitOffsets(draft: ImageDraft, input: InputReader, { timestamp
   const { known, refused } = sortOut(draft, offsets);
   const [first] = refused;
   if (first !== undefined && (!has(draft.rules, 'partialCommits') || known.length === 0)) return { error: first.error };
-  putOffsets(draft, group, known, isNew);
+  if (!putOffsets(draft, group, known) && isNew) putGroup(draft, group);
   const { memberId, generation } = committer;
   if (generation !== NO_GENERATION) draft.committers.push({ groupId, memberId, generation });
   return { value: refused.length === 0 ? null : refused };
@@ -129,24 +129,15 @@ export function commitPending(
   );
 }
 
-function putOffsets(draft: ImageDraft, group: Group, committed: readonly CommittedOffset[], isNew = false): void {
-  const before = findGroup(draft, group.groupId)?.offsets ?? NO_OFFSETS;
-  const after = withOffsets(before, committed);
-  if (after !== before || isNew) putGroup(draft, new GroupRecord(group, after));
-}
-
 function readOffsets(input: InputReader, draft: ImageDraft, committedAt: number): CommittedOffset[] {
   const most = maxOffsetMetadataLength(draft);
   return input.readers('offsets', MAX_OFFSETS_PER_COMMIT).map((each) => {
     const { topic, partition, offset, metadata } = readOffset(each, draft.rules, most);
-    return {
-      topic,
-      partition,
-      offset,
-      metadata,
-      ...(has(draft.rules, 'offsetLeaderEpochs') ? readLeaderEpoch(each) : {}),
-      committedAt,
-    };
+    const { leaderEpoch } = has(draft.rules, 'offsetLeaderEpochs') ? readLeaderEpoch(each) : {};
+    // Built member by member, since a spread would take longer than the rest of a commit.
+    return leaderEpoch === undefined
+      ? { topic, partition, offset, metadata, committedAt }
+      : { topic, partition, offset, metadata, leaderEpoch, committedAt };
   });
 }
 
@@ -201,8 +192,7 @@ export function deleteOffsets(draft: ImageDraft, input: InputReader): OperationA
   const subscribed = earlier === undefined ? subscribedTopics(record.group, draft.rules) : new Set(earlier);
   const read = removed.find(({ topic }) => subscribed === null || subscribed.has(topic));
   if (read !== undefined) return rejected('GroupNotEmpty', `members of group ${groupId} read ${read.topic}`);
-  const known = removed.filter((each) => findOffset(record.offsets, each) !== undefined);
-  if (known.length > 0) putGroup(draft, new GroupRecord(record.group, withoutOffsets(record.offsets, known)));
+  putOffsets(draft, record.group, [], removed);
   dropPending(draft, groupId, removed);
   return { value: null };
 }

@@ -7,9 +7,18 @@ import type { ImageDraft, ReadableImage } from '../image.js';
 import { groupBucket, isDraft } from '../image.js';
 import { compareCodeUnits } from '../code-units.js';
 import { isBytes } from './bytes-as-text.js';
-import { GroupRecord, hasEpochs, type Group } from './group-record.js';
-import { NO_OFFSETS } from './offsets.js';
+import { GroupRecord, hasEpochs, type Group, type GroupSide } from './group-record.js';
+import {
+  changeOffsets,
+  listOffsets,
+  NO_OFFSETS,
+  type CommittedOffset,
+  type OffsetChange,
+  type OffsetPlace,
+} from './offsets.js';
 import { subscribedTopics } from './classic/server-assignment.js';
+
+const NONE: readonly CommittedOffset[] = Object.freeze([]);
 
 export function findGroup(image: ReadableImage, groupId: string): GroupRecord | undefined {
   if (!isDraft(image)) return image.groups[groupBucket(groupId)]?.get(groupId);
@@ -17,10 +26,34 @@ export function findGroup(image: ReadableImage, groupId: string): GroupRecord | 
   return changed === undefined ? findGroup(image.base, groupId) : (changed ?? undefined);
 }
 
-export function putGroup(draft: ImageDraft, record: GroupRecord): void {
-  const { groupId } = record.group;
-  draft.changes.push({ kind: 'group', before: findGroup(draft, groupId), after: record });
-  draft.changedGroups.set(groupId, record);
+/** Adds or replaces a group. It keeps its offsets. */
+export function putGroup(draft: ImageDraft, group: Group): void {
+  const known = findGroup(draft, group.groupId);
+  replace(draft, known, group, { table: known?.offsets ?? NO_OFFSETS, before: NONE, after: NONE });
+}
+
+/** Removes first, and then stores. `group` is added if it is new. Returns false, and does nothing, if no offset differs. */
+export function putOffsets(
+  draft: ImageDraft,
+  group: Group,
+  committed: readonly CommittedOffset[],
+  removed?: readonly OffsetPlace[],
+): boolean {
+  const known = findGroup(draft, group.groupId);
+  const change = changeOffsets(known?.offsets ?? NO_OFFSETS, committed, removed);
+  if (change !== null) replace(draft, known, group, change);
+  return change !== null;
+}
+
+function replace(draft: ImageDraft, known: GroupRecord | undefined, group: Group, change: OffsetChange): void {
+  const before = known && { group: known.group, offsets: change.before };
+  draft.changes.push({ kind: 'group', before, after: { group, offsets: change.after } });
+  draft.changedGroups.set(group.groupId, new GroupRecord(group, change.table));
+}
+
+/** For a group that is new or removed. */
+export function wholeSideOf({ group, offsets }: GroupRecord): GroupSide {
+  return { group, offsets: listOffsets(offsets) };
 }
 
 /**
@@ -28,7 +61,7 @@ export function putGroup(draft: ImageDraft, record: GroupRecord): void {
  * before its leader has assigned. The server's own assignors still need theirs.
  */
 export function putMembers(draft: ImageDraft, group: Group): void {
-  const { group: before, offsets = NO_OFFSETS } = findGroup(draft, group.groupId) ?? {};
+  const before = findGroup(draft, group.groupId)?.group;
   const isAbandoned =
     before?.state === 'CompletingRebalance' && group.type === 'classic' && group.members !== before.members;
   const members =
@@ -36,7 +69,7 @@ export function putMembers(draft: ImageDraft, group: Group): void {
       ? group.members.map((member) => (isBytes(member.assignment) ? { ...member, assignment: '' } : member))
       : group.members;
   const next = members === group.members ? group : Object.freeze({ ...group, members });
-  putGroup(draft, new GroupRecord(withGenerationTopics(next, before, draft.rules), offsets));
+  putGroup(draft, withGenerationTopics(next, before, draft.rules));
 }
 
 function withGenerationTopics(group: Group, before: Group | undefined, rules: number): Group {
@@ -49,22 +82,19 @@ function withGenerationTopics(group: Group, before: Group | undefined, rules: nu
 }
 
 export function removeGroup(draft: ImageDraft, record: GroupRecord): void {
-  draft.changes.push({ kind: 'group', before: record, after: undefined });
+  draft.changes.push({ kind: 'group', before: wholeSideOf(record), after: undefined });
   draft.changedGroups.set(record.group.groupId, null);
 }
 
-/** Sorted by id, in code-unit order. `isWanted` spares the others the sort. */
-export function listGroups(
-  image: ReadableImage,
-  isWanted: (record: GroupRecord) => boolean = () => true,
-): GroupRecord[] {
+/** Sorted by id, in code-unit order. */
+export function listGroups(image: ReadableImage): GroupRecord[] {
   const records: GroupRecord[] = [];
   if (isDraft(image)) {
     const { base, changedGroups } = image;
-    records.push(...listGroups(base, isWanted).filter(({ group }) => !changedGroups.has(group.groupId)));
-    for (const record of changedGroups.values()) if (record !== null && isWanted(record)) records.push(record);
+    records.push(...listGroups(base).filter(({ group }) => !changedGroups.has(group.groupId)));
+    for (const record of changedGroups.values()) if (record !== null) records.push(record);
   } else {
-    for (const bucket of image.groups) for (const record of bucket.values()) if (isWanted(record)) records.push(record);
+    for (const bucket of image.groups) for (const record of bucket.values()) records.push(record);
   }
   return records.sort((a, b) => compareCodeUnits(a.group.groupId, b.group.groupId));
 }

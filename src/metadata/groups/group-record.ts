@@ -5,7 +5,7 @@
  */
 import type { GroupMember } from './group-member.js';
 import { MemberList } from './member-list.js';
-import type { OffsetTable } from './offsets.js';
+import type { CommittedOffset, OffsetTable } from './offsets.js';
 import type { StreamsState } from './streams/model.js';
 
 /**
@@ -71,6 +71,13 @@ export class GroupRecord {
     this.group = group;
     this.offsets = offsets;
   }
+}
+
+/** A group before or after a change, with the offsets that the other side lacks or has with another value. */
+export interface GroupSide {
+  readonly group: Group;
+  /** Sorted by topic and partition. */
+  readonly offsets: readonly CommittedOffset[];
 }
 
 export function emptyGroup(groupId: string, timestamp: number): Group {

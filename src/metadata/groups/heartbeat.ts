@@ -10,8 +10,7 @@ import { maxSessionMs } from '../settings/cluster-settings.js';
 import { applyHeartbeat } from './consumer/consumer-heartbeat.js';
 import { readConsumerHeartbeat, type HeartbeatRead } from './consumer/consumer-input.js';
 import { findGroup, putGroup } from './group-image.js';
-import { GroupRecord, type Group } from './group-record.js';
-import { NO_OFFSETS } from './offsets.js';
+import type { Group } from './group-record.js';
 import type { ConsumerHeartbeatAnswer } from './operations.js';
 import { applyShareHeartbeat } from './share/share-heartbeat.js';
 import { applyStreamsHeartbeat } from './streams/streams-heartbeat.js';
@@ -45,7 +44,7 @@ function written<Beat extends HeartbeatRead, Answer>(
     const result = apply(draft, record?.group, beat, timestamp);
     if ('error' in result) return result;
     const { group, answer } = result.value;
-    if (group !== record?.group) putGroup(draft, new GroupRecord(group, record?.offsets ?? NO_OFFSETS));
+    if (group !== record?.group) putGroup(draft, group);
     return { value: answer };
   };
 }

@@ -1,15 +1,20 @@
 /**
- * The committed offsets of one group as an immutable, sharded map. A commit copies only the few small maps that contain
- * its partitions. Neighbouring partitions of a topic share a shard. The number of shards, the size of a neighbourhood
- * and the hash are constants of the format.
+ * The committed offsets of one group as an immutable table. It is a list of sorted buckets that grows with its content,
+ * so a commit copies only a short list and one bucket.
+ *
+ * Snapshots and digests sort offsets into shards, in which neighbouring partitions of a topic stay together. The number
+ * of shards, the size of a neighbourhood and the hash are constants of the format. A bucket holds whole shards.
  */
-import type { Buckets } from '../buckets.js';
-import { emptyBuckets, hashOf, withChanges } from '../buckets.js';
+import { groupBy } from '../../collections/group-by.js';
+import { must } from '../../errors/assert.js';
+import { hashOf } from '../buckets.js';
 import { compareCodeUnits } from '../code-units.js';
 import { partitionId } from '../model.js';
 
-const SHARDS = 512;
+export const SHARDS = 512;
 const NEIGHBOURS = 32;
+/** A table whose buckets have more offsets than this on average gets twice as many buckets, up to one for each shard. */
+const BUCKET_LENGTH = 16;
 
 export interface CommittedOffset {
   readonly topic: string;
@@ -24,90 +29,145 @@ export interface CommittedOffset {
   readonly committedAt: number;
 }
 
-/** Keyed by `partitionId`. Empty shards share one map, since most groups have few offsets. */
-export type OffsetTable = Buckets<string, CommittedOffset>;
+export type OffsetPlace = Pick<CommittedOffset, 'topic' | 'partition'>;
 
-export const NO_OFFSETS: OffsetTable = emptyBuckets(SHARDS);
+/** Sorted by topic and partition. */
+type Offsets = readonly CommittedOffset[];
 
-/** The later of two offsets for one partition counts. Returns the same table if nothing changes. */
-export function withOffsets(table: OffsetTable, committed: readonly CommittedOffset[]): OffsetTable {
-  const changes = new Map<string, CommittedOffset>();
-  for (const each of committed) changes.set(partitionId(each.topic, each.partition), Object.freeze(each));
-  for (const [id, each] of changes) if (isSame(each, table[shardOf(id)]?.get(id))) changes.delete(id);
-  return changes.size === 0 ? table : withChanges(table, changes, shardOf);
+export interface OffsetTable {
+  readonly size: number;
+  /** Their number is a power of two. */
+  readonly buckets: readonly Offsets[];
 }
 
-function isSame(one: CommittedOffset, other: CommittedOffset | undefined): boolean {
+export const NO_OFFSETS: OffsetTable = { size: 0, buckets: [[]] };
+
+/** `before` and `after` have only the offsets that differ. */
+export interface OffsetChange {
+  readonly table: OffsetTable;
+  readonly before: Offsets;
+  readonly after: Offsets;
+}
+
+/** Removes first. The later of two offsets for one partition counts. Null: nothing changes. */
+export function changeOffsets(
+  table: OffsetTable,
+  committed: readonly CommittedOffset[],
+  removed: readonly OffsetPlace[] = [],
+): OffsetChange | null {
+  const count = bucketsFor(table, committed.length);
+  const shared = count === table.buckets.length ? table.buckets : spread(table, count);
+  const buckets = shared.slice();
+  const before: CommittedOffset[] = [];
+  const after: CommittedOffset[] = [];
+  const replace = (place: OffsetPlace, next: CommittedOffset | undefined): void => {
+    const number = shardOf(place) & (count - 1);
+    let bucket = buckets[number] as CommittedOffset[];
+    const position = positionIn(bucket, place);
+    const known = isAt(bucket[position], place) ? bucket[position] : undefined;
+    if (isSame(next, known)) return;
+    if (bucket === shared[number]) buckets[number] = bucket = bucket.slice();
+    if (known !== undefined) before.push(known);
+    if (next !== undefined) after.push(Object.freeze(next));
+    if (next === undefined) bucket.splice(position, 1);
+    else if (known === undefined) bucket.splice(position, 0, next);
+    else bucket[position] = next;
+  };
+  for (const place of removed) replace(place, undefined);
+  for (const each of lastOfEach(committed)) replace(each, each);
+  if (before.length + after.length === 0) return null;
+  if (removed.length > 0) before.sort(compare);
+  // Copies of exact length, since changes are kept and a list that has grown reserves space for more.
+  return {
+    table: { size: table.size + after.length - before.length, buckets },
+    before: before.slice(),
+    after: after.slice(),
+  };
+}
+
+export function findOffset({ buckets }: OffsetTable, place: OffsetPlace): CommittedOffset | undefined {
+  const bucket = buckets[shardOf(place) & (buckets.length - 1)] as Offsets;
+  const found = bucket[positionIn(bucket, place)];
+  return isAt(found, place) ? found : undefined;
+}
+
+/** Those of the first `partitions` partitions of a topic, in order. */
+export function offsetsOfTopic(table: OffsetTable, topic: string, partitions: number): CommittedOffset[] {
+  if (table.size < partitions)
+    return listOffsets(table).filter((each) => each.topic === topic && each.partition < partitions);
+  return Array.from({ length: partitions }, (_, partition) => findOffset(table, { topic, partition }) ?? []).flat();
+}
+
+/** Sorted by topic and partition. */
+export function listOffsets({ buckets }: OffsetTable): CommittedOffset[] {
+  return buckets.flat().sort(compare);
+}
+
+/** The shards that have offsets, by their numbers and in that order. Each is sorted by the ids of its partitions. */
+export function* eachShard({ buckets }: OffsetTable): Generator<[number, CommittedOffset[]], void, void> {
+  if (buckets.length < SHARDS) {
+    const shards = groupBy(buckets.flat(), shardOf);
+    for (const [number, shard] of [...shards].sort(([a], [b]) => a - b)) yield [number, sortById(shard)];
+  } else {
+    for (const [number, bucket] of buckets.entries()) if (bucket.length > 0) yield [number, sortById(bucket)];
+  }
+}
+
+function sortById(offsets: Offsets): CommittedOffset[] {
+  const keyed = offsets.map((each) => [partitionId(each.topic, each.partition), each] as const);
+  return keyed.sort(([a], [b]) => compareCodeUnits(a, b)).map(([, each]) => each);
+}
+
+function bucketsFor({ size, buckets }: OffsetTable, added: number): number {
+  let count = buckets.length;
+  // A commit usually replaces offsets, so the table grows at the next one unless it is very large.
+  while (count < SHARDS && Math.max(size, added) > count * BUCKET_LENGTH) count *= 2;
+  return count;
+}
+
+function spread(table: OffsetTable, count: number): Offsets[] {
+  const buckets = Array.from({ length: count }, (): CommittedOffset[] => []);
+  for (const each of table.buckets.flat()) must(buckets[shardOf(each) & (count - 1)], 'a bucket').push(each);
+  return buckets;
+}
+
+/** Sorted, with the last one for each partition. */
+function lastOfEach(committed: readonly CommittedOffset[]): Offsets {
+  if (committed.length <= 1) return committed;
+  return committed.toSorted(compare).filter((each, index, all) => !isAt(all[index + 1], each));
+}
+
+/** Of the first offset that does not come before this place. */
+function positionIn(bucket: Offsets, place: OffsetPlace): number {
+  let low = 0;
+  let high = bucket.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (compare(bucket[middle] as CommittedOffset, place) < 0) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+function compare(one: OffsetPlace, other: OffsetPlace): number {
+  return compareCodeUnits(one.topic, other.topic) || one.partition - other.partition;
+}
+
+function isAt(offset: CommittedOffset | undefined, { topic, partition }: OffsetPlace): boolean {
+  return offset?.partition === partition && offset.topic === topic;
+}
+
+function isSame(one: CommittedOffset | undefined, other: CommittedOffset | undefined): boolean {
+  if (one === undefined || other === undefined) return one === other;
   return (
-    one.offset === other?.offset &&
+    one.offset === other.offset &&
     one.metadata === other.metadata &&
     one.leaderEpoch === other.leaderEpoch &&
     one.committedAt === other.committedAt
   );
 }
 
-export function findOffset(
-  table: OffsetTable,
-  { topic, partition }: Pick<CommittedOffset, 'topic' | 'partition'>,
-): CommittedOffset | undefined {
-  const id = partitionId(topic, partition);
-  return table[shardOf(id)]?.get(id);
-}
-
-export function withoutOffsets(
-  table: OffsetTable,
-  removed: readonly Pick<CommittedOffset, 'topic' | 'partition'>[],
-): OffsetTable {
-  const changes = removed.map(({ topic, partition }) => [partitionId(topic, partition), null] as const);
-  return withChanges(table, new Map(changes), shardOf);
-}
-
-/** Sorted by topic and partition. */
-export function listOffsets(table: OffsetTable): CommittedOffset[] {
-  return differingOffsets(table, NO_OFFSETS);
-}
-
-/** The offsets that the other table lacks or has with another value, sorted by topic and partition. */
-export function differingOffsets(table: OffsetTable, other: OffsetTable): CommittedOffset[] {
-  const offsets: CommittedOffset[] = [];
-  table.forEach((shard, number) => {
-    const counterpart = other[number];
-    if (shard === counterpart) return;
-    for (const [id, committed] of shard) if (counterpart?.get(id) !== committed) offsets.push(committed);
-  });
-  return offsets.sort((a, b) => compareCodeUnits(a.topic, b.topic) || a.partition - b.partition);
-}
-
-/** The same offsets as a table of one shard at most, which only `differingOffsets` can read. */
-export function differingPart(table: OffsetTable, other: OffsetTable): OffsetTable {
-  if (table === other) return [];
-  return [new Map(differingOffsets(table, other).map((each) => [partitionId(each.topic, each.partition), each]))];
-}
-
-/**
- * The returned function finds the offsets of a topic in a table. It searches only their shards, whose hashes all tables
- * share.
- */
-export function createTopicFinder(topic: string, partitions: number): (table: OffsetTable) => CommittedOffset[] {
-  const ids = Array.from({ length: partitions }, (_, partition) => partitionId(topic, partition));
-  const shards = ids.filter((_, partition) => partition % NEIGHBOURS === 0).map(shardOf);
-  return (table) => {
-    const offsets: CommittedOffset[] = [];
-    for (let at = 0; at < shards.length; at += 1) {
-      const shard = table[shards[at] as number];
-      if (shard === undefined || shard.size === 0) continue;
-      for (const id of ids.slice(at * NEIGHBOURS, (at + 1) * NEIGHBOURS)) {
-        const committed = shard.get(id);
-        if (committed !== undefined) offsets.push(committed);
-      }
-    }
-    return offsets;
-  };
-}
-
-/** `id`: a `partitionId`. */
-function shardOf(id: string): number {
-  const colon = id.lastIndexOf(':');
-  const neighbourhood = Math.floor(Number(id.slice(colon + 1)) / NEIGHBOURS);
-  return hashOf(`${id.slice(0, colon)}:${neighbourhood}`) % SHARDS;
+/** The hash of "topic:neighbourhood". */
+function shardOf({ topic, partition }: OffsetPlace): number {
+  return hashOf(String(Math.floor(partition / NEIGHBOURS)), hashOf(':', hashOf(topic))) % SHARDS;
 }

@@ -10,11 +10,11 @@ import type { TopicInfo } from '../model.js';
 import type { OperationContext } from '../operation-handler.js';
 import { offsetsRetentionMs } from '../settings/cluster-settings.js';
 import { dropPending } from '../transactions/pending-offsets.js';
-import { findGroup, listGroups, putGroup, removeGroup } from './group-image.js';
+import { findGroup, putOffsets, removeGroup } from './group-image.js';
 import { groupNotFound, readGroupId } from './group-input.js';
-import { GroupRecord } from './group-record.js';
+import type { GroupRecord } from './group-record.js';
 import type { CommittedOffset } from './offsets.js';
-import { createTopicFinder, withoutOffsets } from './offsets.js';
+import { offsetsOfTopic } from './offsets.js';
 import { subscribedTopics } from './classic/server-assignment.js';
 import { ageAt } from '../ages.js';
 
@@ -42,7 +42,7 @@ export function expireOffsets(draft: ImageDraft, input: InputReader, { timestamp
 export function expireGroup(draft: ImageDraft, record: GroupRecord, timestamp: number): number {
   const { expired, groupEnds } = expiry(record, timestamp, draft);
   if (groupEnds) removeGroup(draft, record);
-  else if (expired.length > 0) putGroup(draft, new GroupRecord(record.group, withoutOffsets(record.offsets, expired)));
+  else putOffsets(draft, record.group, [], expired);
   return expired.length;
 }
 
@@ -58,8 +58,8 @@ export function expiry(
   if (base === null) return { expired: [], groupEnds: false };
   const expired: CommittedOffset[] = [];
   let kept = 0;
-  for (const shard of record.offsets) {
-    for (const offset of shard.values()) {
+  for (const bucket of record.offsets.buckets) {
+    for (const offset of bucket) {
       if (ageAt(image, base(offset), timestamp) >= retentionMs) expired.push(offset);
       else kept += 1;
     }
@@ -80,8 +80,11 @@ function retentionBase({ group }: GroupRecord, rules: number): ((offset: Committ
 }
 
 /** The topic is deleted. A later topic of the same name starts with new offsets. */
-export function removeOffsetsOfTopic(draft: ImageDraft, { name, numPartitions }: TopicInfo): void {
-  const findIn = createTopicFinder(name, numPartitions);
-  for (const { group, offsets } of listGroups(draft, (record) => findIn(record.offsets).length > 0))
-    putGroup(draft, new GroupRecord(group, withoutOffsets(offsets, findIn(offsets))));
+export function removeOffsetsOfTopic(draft: ImageDraft, topic: TopicInfo, { indexes }: OperationContext): void {
+  for (const groupId of indexes.offsets.groupsOf(topic.name)) {
+    // The same operation may have removed the group.
+    const record = findGroup(draft, groupId);
+    if (record !== undefined)
+      putOffsets(draft, record.group, [], offsetsOfTopic(record.offsets, topic.name, topic.numPartitions));
+  }
 }

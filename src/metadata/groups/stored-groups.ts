@@ -4,7 +4,6 @@
  * anything that operations could not have created throws.
  */
 import { assert, must } from '../../errors/assert.js';
-import { compareCodeUnits } from '../code-units.js';
 import type { ImageDraft } from '../image.js';
 import { InputReader } from '../input-reader.js';
 import {
@@ -21,15 +20,15 @@ import type { Assignment } from './assignors.js';
 import { readLeaderEpoch, readOffset } from './commit.js';
 import { LEAVES_FOR_A_MOMENT, readChanges } from './consumer/consumer-input.js';
 import { findRecordProblem } from './group-invariants.js';
-import { findGroup, listGroups, putGroup } from './group-image.js';
+import { findGroup, listGroups, putGroup, putOffsets } from './group-image.js';
 import { readClient, readGroupId, readInstanceId, readMemberId, readName } from './group-input.js';
 import type { ConsumerMember, GroupMember } from './group-member.js';
 import type { Group, GroupState, SubscribedTopic } from './group-record.js';
-import { GroupRecord, plainGroup } from './group-record.js';
+import { plainGroup, type GroupRecord } from './group-record.js';
 import { MemberList } from './member-list.js';
 import { readProtocols } from './classic/join.js';
 import type { CommittedOffset } from './offsets.js';
-import { NO_OFFSETS, withOffsets } from './offsets.js';
+import { eachShard } from './offsets.js';
 import { GROUP_TYPE_NAMES } from './group-types.js';
 import { readStreamsMember, readStreamsState } from './streams/streams-input.js';
 import { isTaskKey } from './streams/tasks.js';
@@ -92,13 +91,9 @@ function numbered(groupId: string, number: number): string {
 
 export function* offsetEntries(groups: Iterable<GroupRecord>): Generator<Entry, void, void> {
   for (const { group, offsets } of groups) {
-    if (offsets === NO_OFFSETS) continue;
     const { groupId } = group;
-    for (const [number, shard] of offsets.entries()) {
-      if (shard.size === 0) continue;
-      const sorted = [...shard].sort(([a], [b]) => compareCodeUnits(a, b)).map(([, committed]) => listed(committed));
-      yield [numbered(groupId, number), { groupId, offsets: sorted }];
-    }
+    for (const [number, shard] of eachShard(offsets))
+      yield [numbered(groupId, number), { groupId, offsets: shard.map(listed) }];
   }
 }
 
@@ -118,10 +113,10 @@ function listed({ topic, partition, offset, metadata, committedAt, leaderEpoch }
 
 /** The draft must already contain the topics. */
 export function putStoredGroups(draft: ImageDraft, groups: readonly unknown[], shards: readonly unknown[]): void {
-  for (const record of groups) putGroup(draft, new GroupRecord(readGroupRecord(draft, record), NO_OFFSETS));
+  for (const record of groups) putGroup(draft, readGroupRecord(draft, record));
   for (const { groupId, offsets } of shards.map(readShard)) {
-    const { group, offsets: before } = must(findGroup(draft, groupId), 'every offset is of a group');
-    putGroup(draft, new GroupRecord(group, withOffsets(before, offsets)));
+    const { group } = must(findGroup(draft, groupId), 'every offset is of a group');
+    putOffsets(draft, group, offsets);
   }
   for (const record of listGroups(draft)) {
     const problem = findRecordProblem(draft, record);

@@ -4,8 +4,7 @@ import type { Assignment } from '../groups/assignors.js';
 import { textToBytes } from '../groups/bytes-as-text.js';
 import { isConsumer } from '../groups/consumer/consumer-groups.js';
 import { metadataOf, type GroupMember } from '../groups/group-member.js';
-import type { Group, GroupRecord } from '../groups/group-record.js';
-import { differingOffsets, NO_OFFSETS } from '../groups/offsets.js';
+import type { Group, GroupSide } from '../groups/group-record.js';
 import { isEmptySet } from '../groups/partition-sets.js';
 import type { Image, Replaced } from '../image.js';
 import { topicIdOf } from '../topic-id.js';
@@ -20,12 +19,12 @@ export function idOfEntry({ type, key }: GroupEntry): string {
   return JSON.stringify([type, ...Object.values(key)]);
 }
 
-export function entriesOfChange(image: Image, change: Replaced<GroupRecord>): GroupEntry[] {
+export function entriesOfChange(image: Image, change: Replaced<GroupSide>): GroupEntry[] {
   // Readers would take a share group for a consumer group, and its state for commits.
   const [before, after] = [change.before, change.after].map((each) =>
     each?.group.type === 'share' ? undefined : each,
   );
-  const offsets = withTombstones(offsetEntries(image, before, after), offsetEntries(image, after, before));
+  const offsets = withTombstones(offsetEntries(image, before), offsetEntries(image, after));
   const group = groupEntries(before?.group, after?.group);
   // As in Kafka, a group comes before its offsets, and goes after them.
   return after === undefined ? [...offsets, ...group] : [...group, ...offsets];
@@ -38,11 +37,10 @@ function withTombstones(before: readonly GroupEntry[], after: readonly GroupEntr
   return [...gone.map((entry) => ({ ...entry, value: null })), ...after];
 }
 
-/** For the offsets that the other record lacks, or has with another value. */
-function offsetEntries(image: Image, record: GroupRecord | undefined, other: GroupRecord | undefined): GroupEntry[] {
-  if (record === undefined) return [];
-  const { groupId } = record.group;
-  return differingOffsets(record.offsets, other?.offsets ?? NO_OFFSETS).map((committed) => {
+function offsetEntries(image: Image, side: GroupSide | undefined): GroupEntry[] {
+  if (side === undefined) return [];
+  const { groupId } = side.group;
+  return side.offsets.map((committed) => {
     const { topic, partition, offset, leaderEpoch = -1, metadata, committedAt: commitTimestamp } = committed;
     const info = findReadTopic(image, topic)?.info;
     const value = { offset, leaderEpoch, metadata, commitTimestamp, topicId: info && topicIdOf(info) };

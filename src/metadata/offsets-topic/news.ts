@@ -4,7 +4,7 @@
  */
 import { must } from '../../errors/assert.js';
 import type { GroupEntry } from '../../kafka/protocol/schemas/offsets-topic.js';
-import { listGroups } from '../groups/group-image.js';
+import { listGroups, wholeSideOf } from '../groups/group-image.js';
 import type { Image, RecordChange } from '../image.js';
 import type { ChangeRing } from '../watching/change-ring.js';
 import { changeOf, type KeptChange } from '../watching/kept-change.js';
@@ -28,7 +28,9 @@ export function newsOf(image: Image, ring: ChangeRing<KeptChange>, input: InputR
   const isWhole = afterIndex < ring.horizon;
   const history = entriesSince(image, ring, isWhole ? ring.first : ring.sequenceAfter(afterIndex));
   if (!isWhole) return { ...state, index, isWhole, entries: history };
-  const present = listGroups(image).flatMap((after) => entriesOfChange(image, { before: undefined, after }));
+  const present = listGroups(image).flatMap((record) =>
+    entriesOfChange(image, { before: undefined, after: wholeSideOf(record) }),
+  );
   const latest = new Map(history.map((entry) => [idOfEntry(entry), entry]));
   // Readers may have seen the history from an earlier leader, and their groups must not seem to move back.
   const entries =

@@ -26,7 +26,7 @@ import { placeReplicas } from '../placement/place-replicas.js';
 import { beginOn } from '../broker-states.js';
 import type { QueryType } from './queries.js';
 import { isReassigning } from '../partitions/reassignment.js';
-import type { ReplicaIndex } from '../partitions/replica-index.js';
+import type { Indexes } from '../indexes.js';
 import { readTopicName, readTopicShape } from '../topic-operations.js';
 import { answerTransactionQuery, TRANSACTION_QUERY_TYPES, type TransactionQueryType } from '../transactions/queries.js';
 import { newsOf } from '../offsets-topic/news.js';
@@ -63,8 +63,8 @@ const MAX_SHOWN_TYPE = 40;
 /** The data to answer from. */
 interface State {
   readonly image: Image;
-  /** Belongs to the image. */
-  readonly replicas: ReplicaIndex;
+  /** They belong to the image. */
+  readonly indexes: Indexes;
   readonly rebalances: RebalanceHistory;
   /** The latest changes. Null: nobody keeps them. */
   readonly ring: ChangeRing<KeptChange> | null;
@@ -92,7 +92,7 @@ function unknownQuery(type: string): OperationAnswer {
   return rejected('UnknownOperation', `unknown query ${type.slice(0, MAX_SHOWN_TYPE)}`);
 }
 
-function answerKnown({ image, replicas, ring }: State, type: RecordQueryType, input: InputReader): OperationAnswer {
+function answerKnown({ image, indexes, ring }: State, type: RecordQueryType, input: InputReader): OperationAnswer {
   switch (type) {
     case 'get_broker':
       return { value: findBroker(image, input.integer('id', 1, MAX_BROKER_ID)) };
@@ -134,7 +134,7 @@ function answerKnown({ image, replicas, ring }: State, type: RecordQueryType, in
     case 'browse':
       return atOnce(browse(image, input));
     case 'validate':
-      return dryRun(image, replicas, input.value('operation'));
+      return dryRun(image, indexes, input.value('operation'));
     default:
       return unreachable(type);
   }

@@ -3,9 +3,9 @@
  * and deletions is that of TxnOffsetCommit, not that of the transaction's end. Rules before 11 do not follow this.
  */
 import { has } from '../../versions/rules.js';
-import { findGroup, putGroup } from '../groups/group-image.js';
-import { emptyGroup, GroupRecord } from '../groups/group-record.js';
-import { findOffset, NO_OFFSETS, withOffsets, type CommittedOffset } from '../groups/offsets.js';
+import { findGroup, putGroup, putOffsets } from '../groups/group-image.js';
+import { emptyGroup } from '../groups/group-record.js';
+import { findOffset, NO_OFFSETS, type CommittedOffset } from '../groups/offsets.js';
 import type { ImageDraft } from '../image.js';
 import { partitionId } from '../model.js';
 import { eachTransaction, putTransaction } from './transaction-image.js';
@@ -22,7 +22,7 @@ export function withPending(pending: readonly PendingOffsets[], added: PendingOf
 export function beginPending(draft: ImageDraft, added: PendingOffsets, timestamp: number): PendingOffsets {
   const { groupId } = added;
   const committed = findGroup(draft, groupId)?.offsets;
-  if (committed === undefined) putGroup(draft, new GroupRecord(emptyGroup(groupId, timestamp), NO_OFFSETS));
+  if (committed === undefined) putGroup(draft, emptyGroup(groupId, timestamp));
   const offsets = added.offsets.map((each) => {
     return { ...each, committedAt: Math.max(timestamp, findOffset(committed ?? NO_OFFSETS, each)?.committedAt ?? 0) };
   });
@@ -34,8 +34,7 @@ export function commitNewest(draft: ImageDraft, { groupId, offsets }: PendingOff
   const record = findGroup(draft, groupId);
   const before = record?.offsets ?? NO_OFFSETS;
   const newest = offsets.filter((each) => (findOffset(before, each)?.committedAt ?? 0) <= each.committedAt);
-  const after = withOffsets(before, newest);
-  if (after !== before) putGroup(draft, new GroupRecord(record?.group ?? emptyGroup(groupId, timestamp), after));
+  putOffsets(draft, record?.group ?? emptyGroup(groupId, timestamp), newest);
 }
 
 /** A group or some of its offsets are deleted. `places` null: all of them. */

@@ -3,8 +3,6 @@
  * record, and a list around each would double the memory.
  */
 import { must } from '../../errors/assert.js';
-import { GroupRecord } from '../groups/group-record.js';
-import { differingPart } from '../groups/offsets.js';
 import type { RecordChange } from '../image.js';
 import { MetadataChange } from '../metadata-change.js';
 
@@ -16,19 +14,7 @@ export type KeptChange = RecordChange | readonly RecordChange[];
 export function keepChange({ records }: MetadataChange): KeptChange {
   const [first] = records;
   // A copy of exact length, since a list that has grown reserves space for more.
-  return records.length === 1 ? slim(must(first, 'a record')) : records.map(slim);
-}
-
-/** Events name only the offsets that differ. A whole table would keep 4 KB alive for each commit. */
-function slim(change: RecordChange): RecordChange {
-  if (change.kind !== 'group') return change;
-  const { before, after } = change;
-  if (before === undefined || after === undefined) return change;
-  return {
-    kind: 'group',
-    before: new GroupRecord(before.group, differingPart(before.offsets, after.offsets)),
-    after: new GroupRecord(after.group, differingPart(after.offsets, before.offsets)),
-  };
+  return records.length === 1 ? must(first, 'a record') : records.slice();
 }
 
 export function changeOf(index: number, kept: KeptChange): MetadataChange {

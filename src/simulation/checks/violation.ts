@@ -45,7 +45,7 @@ export const INVARIANTS = [
   'partition count of the topic',
   'topic and partitions agree',
   'broker is found by its id',
-  'replica index is that of the image',
+  'indexes fit the image',
   'groups are sound',
   'generation only grows',
   'fenced member commits nothing',

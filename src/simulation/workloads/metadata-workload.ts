@@ -6,7 +6,7 @@ import { must } from '../../errors/assert.js';
 import { drawChance, drawFraction, drawInteger, type Random } from '../../random/random.js';
 import { createController } from '../../metadata/controller/controller.js';
 import type { Image } from '../../metadata/image.js';
-import { judgeImage, judgeReplicas } from '../../metadata/invariants.js';
+import { judgeImage, judgeIndexes } from '../../metadata/invariants.js';
 import { createMetadataMachine, type MetadataMachine } from '../../metadata/metadata-state-machine.js';
 import type { ConfigChange, NewTopic } from '../../metadata/model.js';
 import type { OperationData, OperationType } from '../../metadata/operations.js';
@@ -54,8 +54,8 @@ function createMachine({ brokerSessionTimeoutMs }: Plan): WorkloadMachine {
       const image = hosted.image();
       fenced.check();
       judgeImage(image, judged, demand);
-      // The index depends on the topics alone, and is expensive to compare.
-      if (image.topics !== judged?.topics) judgeReplicas(image, hosted.replicas(), demand);
+      // The indexes are expensive to compare, and their mistakes last.
+      if (image.topics !== judged?.topics) judgeIndexes(image, hosted.indexes(), demand);
       judged = image;
     },
     restored() {

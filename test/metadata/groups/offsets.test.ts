@@ -2,8 +2,8 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { RefusedOffset } from '../../../src/metadata/groups/operations.js';
-import type { OffsetTable } from '../../../src/metadata/groups/offsets.js';
-import { listOffsets, NO_OFFSETS, withOffsets } from '../../../src/metadata/groups/offsets.js';
+import type { CommittedOffset, OffsetTable } from '../../../src/metadata/groups/offsets.js';
+import { changeOffsets, listOffsets, NO_OFFSETS } from '../../../src/metadata/groups/offsets.js';
 import { findGroup } from '../../../src/metadata/groups/group-image.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
@@ -223,15 +223,18 @@ const committed = (partition: number, offset: number) => {
   return { topic: 'wide', partition, offset, metadata: '', committedAt: TIME };
 };
 
+const withOffsets = (known: OffsetTable, offsets: CommittedOffset[]) =>
+  must(changeOffsets(known, offsets), 'a change').table;
+
 table('a commit among 100,000 offsets copies a fraction of them, and what was read before stays', () => {
   const before = withOffsets(
     NO_OFFSETS,
     Array.from({ length: 100_000 }, (_, partition) => committed(partition, 0)),
   );
   const after = withOffsets(before, [committed(64, 1), committed(95, 2)]);
-  const copied = after.filter((shard, number) => shard !== before[number]);
+  const copied = after.buckets.filter((bucket, number) => bucket !== before.buckets[number]);
   assert.is(copied.length, 1, 'neighbours share a shard');
-  assert.ok(must(copied[0], 'one').size < 1_000);
+  assert.ok(must(copied[0], 'one').length < 1_000);
   const sum = (all: OffsetTable) => listOffsets(all).reduce((total, { offset }) => total + offset, 0);
   assert.equal([listOffsets(after).length, sum(before), sum(after)], [100_000, 0, 3]);
 });

@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
 import { readConsumerHeartbeat } from '../../../src/metadata/groups/consumer/consumer-input.js';
-import { findGroup } from '../../../src/metadata/groups/group-image.js';
+import { findGroup, wholeSideOf } from '../../../src/metadata/groups/group-image.js';
 import { answerUnwritten } from '../../../src/metadata/groups/heartbeat.js';
 import type { ConsumerHeartbeat, ConsumerHeartbeatAnswer } from '../../../src/metadata/groups/operations.js';
 import { assignShares } from '../../../src/metadata/groups/share/simple-assignor.js';
@@ -122,7 +122,7 @@ test('a share group takes no commits or other members, never expires, and is not
   beat('a');
   assert.equal(metadata.accept('remove_members', { groupId, members: [{ memberId: 'a' }] }), ['unknown']);
   const image = metadata.machine.image();
-  assert.equal(entriesOfChange(image, { before: undefined, after: findGroup(image, groupId) }), []);
+  assert.equal(entriesOfChange(image, { before: undefined, after: wholeSideOf(findGroup(image, groupId)!) }), []);
   metadata.accept('fence_consumers', { groupId, members: [{ memberId: 'a', memberEpoch: 2 }] });
   assert.is(metadata.reject('commit_offsets', { groupId, offsets }), 'GroupNotFound');
   assert.is(metadata.reject('delete_offsets', { groupId, offsets }), 'GroupNotFound');

@@ -32,7 +32,7 @@ export function drawOperation(machine: MetadataMachine, type: string, known: Kno
   const operation = drawing.object({ type });
   drawing.whileReading(() => {
     operation['data'] = drawing.object();
-    dryRun(machine.image(), machine.replicas(), operation);
+    dryRun(machine.image(), machine.indexes(), operation);
   });
   return JSON.stringify(operation, (_, value: unknown) => (Object.is(value, -0) ? '-0' : value)).replaceAll(
     '"-0"',

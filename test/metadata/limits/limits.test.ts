@@ -68,7 +68,7 @@ test('every reader accepts the results of operations at their limits', async () 
         break;
       }
       if (step % CHECKED_EVERY === 0) {
-        assert.equal(findViolations(machine.image(), machine.replicas()), []);
+        assert.equal(findViolations(machine.image(), machine.indexes()), []);
         await assertReadable(state, machine);
       }
     }

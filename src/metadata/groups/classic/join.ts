@@ -28,8 +28,7 @@ import {
 } from '../group-input.js';
 import { usesClassicProtocol, type GroupMember, type GroupProtocol } from '../group-member.js';
 import type { Group } from '../group-record.js';
-import { emptyGroup, GroupRecord, isReserved, withoutReserved } from '../group-record.js';
-import { NO_OFFSETS } from '../offsets.js';
+import { emptyGroup, isReserved, withoutReserved } from '../group-record.js';
 import { sameProtocols, supportsProtocols, withJoined, withReplaced } from './rebalance.js';
 import { refuseType } from '../group-types.js';
 
@@ -83,7 +82,7 @@ export function reserveMember(draft: ImageDraft, input: InputReader, { timestamp
   const others = (group.reserved ?? []).filter(({ until }) => until > timestamp).slice(1 - MAX_GROUP_MEMBERS);
   const until = Math.min(timestamp + sessionTimeoutMs, Number.MAX_SAFE_INTEGER);
   const reserved = Object.freeze([...others, Object.freeze({ memberId, until })]);
-  putGroup(draft, new GroupRecord(Object.freeze({ ...group, reserved }), record?.offsets ?? NO_OFFSETS));
+  putGroup(draft, Object.freeze({ ...group, reserved }));
   return { value: null };
 }
 

@@ -14,6 +14,7 @@ import type { Claims } from '../operations.js';
 import { refuseClassicMember } from '../consumer/classic-members.js';
 import { isConsumer } from '../consumer/consumer-groups.js';
 import { findGroup, putGroup } from '../group-image.js';
+import type { Group } from '../group-record.js';
 import {
   illegalGeneration,
   memberOf,
@@ -24,8 +25,6 @@ import {
   unknownMember,
 } from '../group-input.js';
 import type { GroupMember } from '../group-member.js';
-import type { Group } from '../group-record.js';
-import { GroupRecord } from '../group-record.js';
 import { withAssigned, withSynced } from './rebalance.js';
 import { assignByServer } from './server-assignment.js';
 import { findReadTopic } from '../../offsets-topic/state.js';
@@ -45,7 +44,7 @@ export function syncGroup(draft: ImageDraft, input: InputReader, { timestamp }: 
   if (refusal !== undefined || isConsumer(member)) return refusal ?? { value: null };
   const synced = sync(draft, { group, member, given }, timestamp);
   if ('error' in synced) return synced;
-  if (synced.value !== group) putGroup(draft, new GroupRecord(synced.value, record.offsets));
+  if (synced.value !== group) putGroup(draft, synced.value);
   return { value: null };
 }
 

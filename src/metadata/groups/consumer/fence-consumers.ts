@@ -11,7 +11,6 @@ import type { OperationContext } from '../../operation-handler.js';
 import { LEAVES_FOR_A_MOMENT } from './consumer-input.js';
 import { findGroup, putGroup } from '../group-image.js';
 import { groupNotFound, readGroupId, readMemberId } from '../group-input.js';
-import { GroupRecord } from '../group-record.js';
 import { withoutLeavers } from '../group-types.js';
 
 export function fenceConsumers(
@@ -27,11 +26,11 @@ export function fenceConsumers(
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findGroup(draft, groupId);
   if (record === undefined) return groupNotFound(groupId);
-  const { group, offsets } = record;
+  const { group } = record;
   const isStill = ({ memberId, memberEpoch }: (typeof fenced)[number]): boolean =>
     group.members.find(memberId)?.consumer?.memberEpoch === memberEpoch;
   const removed = [...new Set(fenced.filter(isStill).map(({ memberId }) => memberId))];
   if (removed.length === 0) return { value: [] };
-  putGroup(draft, new GroupRecord(withoutLeavers(draft, group, removed, timestamp), offsets));
+  putGroup(draft, withoutLeavers(draft, group, removed, timestamp));
   return { value: removed };
 }

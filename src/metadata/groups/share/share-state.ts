@@ -9,11 +9,11 @@ import { LONGEST_OFFSET_METADATA, MAX_LEADER_EPOCH, MAX_OFFSETS_PER_COMMIT } fro
 import type { OperationContext } from '../../operation-handler.js';
 import { readTopicPartition } from '../../partitions/partition-operations.js';
 import { topicIdOf } from '../../topic-id.js';
-import { findGroup, putGroup } from '../group-image.js';
+import { findGroup, putGroup, putOffsets } from '../group-image.js';
 import { readGroupId } from '../group-input.js';
-import { GroupRecord } from '../group-record.js';
+import type { GroupRecord } from '../group-record.js';
 import { refuseType } from '../group-types.js';
-import { createTopicFinder, findOffset, NO_OFFSETS, withOffsets, withoutOffsets } from '../offsets.js';
+import { findOffset, offsetsOfTopic } from '../offsets.js';
 import { emptyShareGroup } from './share-groups.js';
 import type { ShareWrite, ShareWritten } from './state-operations.js';
 import { decodeDeliveries, encodeDeliveries, STORED_RUNS, type StoredDeliveries } from './stored-deliveries.js';
@@ -59,7 +59,7 @@ function store(draft: ImageDraft, write: ShareWrite, timestamp: number): ShareWr
   const stored = decodeDeliveries(metadata);
   const put = (start: number, next: StoredDeliveries): void => {
     const changed = { topic, partition, leaderEpoch, committedAt, offset: start, metadata: encodeDeliveries(next) };
-    putGroup(draft, new GroupRecord(record.group, withOffsets(record.offsets, [changed])));
+    putOffsets(draft, record.group, [changed]);
   };
   if (claim === undefined) {
     if (isClaimed) return { offset, runs: stored.runs, claim: stored.claim };
@@ -87,7 +87,7 @@ function creationOf(draft: ImageDraft, { topic, topicId, partition, leaderEpoch 
 function isAdded(draft: ImageDraft, { offsets }: GroupRecord, topic: string, createdAt: number): boolean {
   const info = findTopic(draft, topic)?.info;
   if (info === undefined || createdAt <= info.createdAt) return false;
-  return createTopicFinder(topic, info.numPartitions)(offsets).some(({ committedAt }) => committedAt < createdAt);
+  return offsetsOfTopic(offsets, topic, info.numPartitions).some(({ committedAt }) => committedAt < createdAt);
 }
 
 export function alterShareOffsets(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
@@ -97,7 +97,7 @@ export function alterShareOffsets(draft: ImageDraft, input: InputReader, context
     .map((each) => ({ ...readTopicPartition(each), offset: each.integer('offset', -1, Number.MAX_SAFE_INTEGER) }));
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findGroup(draft, groupId);
-  const { group = emptyShareGroup(groupId, context.timestamp), offsets = NO_OFFSETS } = record ?? {};
+  const group = record?.group ?? emptyShareGroup(groupId, context.timestamp);
   const refusal = refuseType(group, 'share');
   if (refusal !== undefined) return refusal;
   if (group.state !== 'Empty') return rejected('GroupNotEmpty', `group ${groupId} has ${group.members.length} members`);
@@ -105,11 +105,8 @@ export function alterShareOffsets(draft: ImageDraft, input: InputReader, context
     const found = findTopic(draft, topic);
     return offset >= 0 && found !== undefined && findPartition(found, partition) !== undefined;
   });
-  const removed = given.filter((each) => each.offset < 0 && findOffset(offsets, each) !== undefined);
-  const next = withOffsets(
-    removed.length === 0 ? offsets : withoutOffsets(offsets, removed),
-    kept.map((each) => ({ ...each, metadata: '', committedAt: context.timestamp })),
-  );
-  if (next !== offsets || record === undefined) putGroup(draft, new GroupRecord(group, next));
+  const removed = given.filter(({ offset }) => offset < 0);
+  const committed = kept.map((each) => ({ ...each, metadata: '', committedAt: context.timestamp }));
+  if (!putOffsets(draft, group, committed, removed) && record === undefined) putGroup(draft, group);
   return { value: null };
 }

@@ -1,0 +1,18 @@
+/** What a machine derives from its image, so that an operation need not search all records. */
+import { OffsetIndex } from './groups/offset-index.js';
+import type { ReadableImage, RecordChange } from './image.js';
+import { ReplicaIndex } from './partitions/replica-index.js';
+
+export interface Indexes {
+  readonly replicas: ReplicaIndex;
+  readonly offsets: OffsetIndex;
+}
+
+export function indexesOf(image: ReadableImage): Indexes {
+  return { replicas: ReplicaIndex.of(image), offsets: OffsetIndex.of(image) };
+}
+
+export function followChanges({ replicas, offsets }: Indexes, changes: readonly RecordChange[]): void {
+  replicas.follow(changes);
+  offsets.follow(changes);
+}
