@@ -45,7 +45,7 @@ import { agedSince, agesKey } from '../metadata/ages.js';
 import { messageAgesIn } from '../metadata/message-ages.js';
 import { SharePartitions } from './share/share-partitions.js';
 import { ShareSessions } from './share/share-sessions.js';
-import { Stirs } from './clients/stirs.js';
+import { Stirs } from './stirs.js';
 
 /** How often ISRs are checked, and idle followers learn how far the log is committed. */
 const TICK_MS = 500;

@@ -73,8 +73,6 @@ export function createMetadataMachine(): MetadataMachine {
   const rebalances = new RebalanceHistory();
   let draft: ImageDraft | null = null;
   let changes: MetadataChange[] = [];
-  /** The groups of this batch in which more than offsets has changed. */
-  const regrouped = new Set<string>();
   let changedKeys: ReadonlySet<string> = NO_KEYS;
   let committers: GroupHeartbeat[] = [];
   let ring: ChangeRing<KeptChange> | null = null;
@@ -94,9 +92,6 @@ export function createMetadataMachine(): MetadataMachine {
       if (draft.changes.length === 0) return answer;
       followChanges(indexes, draft.changes);
       rebalances.follow(draft, command);
-      for (const change of draft.changes)
-        if (change.kind === 'group' && change.before && change.before.group !== change.after?.group)
-          regrouped.add(change.before.group.groupId);
       changes.push(new MetadataChange(index, draft.changes));
       draft.changes = [];
       return answer;
@@ -107,8 +102,7 @@ export function createMetadataMachine(): MetadataMachine {
       const changed = draft;
       image = immer.produce<Image, MutableImage>(image, (containers) => writeDraft(changed, containers));
       draft = null;
-      changedKeys = keysOf(changed, regrouped);
-      regrouped.clear();
+      changedKeys = keysOf(changed, changes);
       committers = changed.committers;
     },
     changedKeys: () => changedKeys,
@@ -155,11 +149,17 @@ function captured(image: Image): CapturedState {
 }
 
 /** The keys for which answers may wait: those of group members and brokers. */
-function keysOf(
-  { base, changedGroups, changedBrokers }: ImageDraft,
-  regrouped: ReadonlySet<string>,
-): ReadonlySet<string> {
-  if (regrouped.size === 0 && changedBrokers.size === 0) return NO_KEYS;
+function keysOf(draft: ImageDraft, changes: readonly MetadataChange[]): ReadonlySet<string> {
+  // Commits leave the group itself as it is.
+  const regrouped = new Set<string>();
+  for (const { records } of changes)
+    for (const each of records)
+      if (each.kind === 'group' && each.before && each.before.group !== each.after?.group)
+        regrouped.add(each.before.group.groupId);
+  return regrouped.size + draft.changedBrokers.size === 0 ? NO_KEYS : keysFor(draft, regrouped);
+}
+
+function keysFor({ base, changedGroups, changedBrokers }: ImageDraft, regrouped: ReadonlySet<string>): Set<string> {
   const keys = new Set<string>();
   for (const groupId of regrouped) {
     const before = findGroup(base, groupId)?.group;

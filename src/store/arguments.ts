@@ -64,12 +64,17 @@ class Copier {
   #copyObject(value: object, depth: number, shape: Shape | null): unknown {
     if (depth === clientLimits.maxArgumentDepth) throw invalid('an argument is cyclic or nested too deeply');
     this.#spend(2);
-    if (Array.isArray(value)) {
-      this.#spend(value.length);
-      const copy: unknown[] = [];
-      for (const element of value) copy.push(this.copy(element, depth + 1, shape));
-      return copy;
-    }
+    return Array.isArray(value) ? this.#copyList(value, depth, shape) : this.#copyMembers(value, depth, shape);
+  }
+
+  #copyList(list: readonly unknown[], depth: number, shape: Shape | null): unknown[] {
+    this.#spend(list.length);
+    const copy: unknown[] = [];
+    for (const element of list) copy.push(this.copy(element, depth + 1, shape));
+    return copy;
+  }
+
+  #copyMembers(value: object, depth: number, shape: Shape | null): Record<string, unknown> {
     const members = shape === null ? (value as Record<string, unknown>) : checkNames(value, shape);
     const copy: Record<string, unknown> = {};
     for (const name of shape?.names ?? Object.keys(members)) {

@@ -15,6 +15,7 @@ import {
   type MetadataStore,
   type Wait,
 } from '../../index.js';
+import type { BrokerOptions } from '../../cluster/options/broker-options.js';
 import { printableJson } from '../../text/printable.js';
 import type { Lending } from '../../service/parts.js';
 import type { Service } from '../../service/service.js';
@@ -189,21 +190,7 @@ async function start<Result>(
   };
   try {
     const startedAtMs = performance.now();
-    const modes = { strict: options.strict, eager: options.eager === true, advice: options.advice };
-    const { kafkaVersion } = options.kafka;
-    const release = kafkaVersion === undefined ? {} : { kafkaVersion };
-    const hasListener = options.hasService === true && !hasFixedAddress(options, config);
-    const settings = config.settings.map((each) => (hasListener ? withServiceListener(each, security) : each));
-    const firstId = options.kafka.firstBrokerId ?? 1;
-    const brokers = {
-      ...initialBrokers(run, requested),
-      firstId,
-      ...modes,
-      ...release,
-      ...security,
-      config: settings,
-      onWarning,
-    };
+    const brokers = { ...brokerOptions(run, security), ...initialBrokers(run, requested), onWarning };
     // The warnings come at once, so the spinner begins after them.
     const starting = startCluster({ ...clusterOptions(options, log, wait), brokers });
     progress.begin(startingText(options));
@@ -245,6 +232,15 @@ function portsOf({ options, config, defaults }: Run, { hasGivenIds }: UpFilling)
   if (config.namesPorts) return 'configured';
   if (defaults.hasFreePorts) return 'free';
   return hasGivenIds ? 'inOrder' : 'byId';
+}
+
+function brokerOptions({ options, config }: Run, security: Parameters<typeof withServiceListener>[1]): BrokerOptions {
+  const modes = { strict: options.strict, eager: options.eager === true, advice: options.advice };
+  const { kafkaVersion, firstBrokerId: firstId = 1 } = options.kafka;
+  const release = kafkaVersion === undefined ? {} : { kafkaVersion };
+  const hasListener = options.hasService === true && !hasFixedAddress(options, config);
+  const settings = config.settings.map((each) => (hasListener ? withServiceListener(each, security) : each));
+  return { firstId, ...modes, ...release, ...security, config: settings };
 }
 
 /** The plain brokers of a test's cluster start beside its nodes. Others may depend on what those have stored. */

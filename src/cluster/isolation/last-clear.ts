@@ -1,13 +1,13 @@
 /** What one clear has left for the test after it, and for the next clear. */
 import { NOTHING_KNOWN, type KnownMetadata } from '../waits/known-metadata.js';
-import type { BaselineContent } from './baseline.js';
 
 export interface LastClear {
   /** As they were at its end. */
   readonly known: KnownMetadata;
   /** The topics and settings were as in `baseline` at this index. */
   readonly restoredAt: number;
-  readonly baseline: BaselineContent | null;
+  /** It is only compared with the next one. */
+  readonly baseline: object | null;
   /** The topics that stayed only because they were in use or kept. */
   readonly extraTopics: readonly string[];
   /** In Unix ms. */

@@ -60,10 +60,14 @@ export function commitOffsets(draft: ImageDraft, input: InputReader, { timestamp
   const { known, refused } = sortOut(draft, offsets);
   const [first] = refused;
   if (first !== undefined && (!has(draft.rules, 'partialCommits') || known.length === 0)) return { error: first.error };
-  if (!putOffsets(draft, group, known) && isNew) putGroup(draft, group);
+  store(draft, group, known, isNew);
   const { memberId, generation } = committer;
   if (generation !== NO_GENERATION) draft.committers.push({ groupId, memberId, generation });
   return { value: refused.length === 0 ? null : refused };
+}
+
+function store(draft: ImageDraft, group: Group, offsets: readonly CommittedOffset[], isNew: boolean): void {
+  if (!putOffsets(draft, group, offsets) && isNew) putGroup(draft, group);
 }
 
 function createsGroup(input: InputReader, known: GroupRecord | undefined): boolean {

@@ -32,7 +32,7 @@ export function putGroup(draft: ImageDraft, group: Group): void {
   replace(draft, known, group, { table: known?.offsets ?? NO_OFFSETS, before: NONE, after: NONE });
 }
 
-/** Removes first, and then stores. `group` is added if it is new. Returns false, and does nothing, if no offset differs. */
+/** Removes first. It adds `group` if that is new. Returns false, and does nothing, if no offset differs. */
 export function putOffsets(
   draft: ImageDraft,
   group: Group,

@@ -13,7 +13,7 @@ import { partitionId } from '../model.js';
 
 export const SHARDS = 512;
 const NEIGHBOURS = 32;
-/** A table whose buckets have more offsets than this on average gets twice as many buckets, up to one for each shard. */
+/** A table whose buckets have more offsets than this on average doubles them, up to one for each shard. */
 const BUCKET_LENGTH = 16;
 
 export interface CommittedOffset {

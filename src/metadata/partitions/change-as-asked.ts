@@ -69,11 +69,15 @@ function changedLists(image: ReadableImage, current: PartitionInfo, wanted: Want
   const offlineReplicas = wanted.offlineReplicas
     ? withFenced(image, wanted.offlineReplicas, replicas)
     : staying(current.offlineReplicas);
-  if (wanted.replicas !== undefined || !isReassigning(current)) return { value: { replicas, isr, offlineReplicas } };
+  const isPlain = wanted.replicas !== undefined || !isReassigning(current);
+  return { value: isPlain ? { replicas, isr, offlineReplicas } : duringReassignment(current, isr, offlineReplicas) };
+}
+
+function duringReassignment(current: PartitionInfo, isr: number[], offline: number[]): Lists {
   const assignment = completed(withIsr(current, isr));
   const stays = (id: number): boolean => assignment.replicas.includes(id);
-  const ended = assignment.replicas !== replicas;
-  return { value: { ...assignment, offlineReplicas: ended ? offlineReplicas.filter(stays) : offlineReplicas } };
+  const ended = assignment.replicas !== current.replicas;
+  return { ...assignment, offlineReplicas: ended ? offline.filter(stays) : offline };
 }
 
 /** The data survives only on replicas that were in sync. */

@@ -122,7 +122,10 @@ test('a share group takes no commits or other members, never expires, and is not
   beat('a');
   assert.equal(metadata.accept('remove_members', { groupId, members: [{ memberId: 'a' }] }), ['unknown']);
   const image = metadata.machine.image();
-  assert.equal(entriesOfChange(image, { before: undefined, after: wholeSideOf(findGroup(image, groupId)!) }), []);
+  assert.equal(
+    entriesOfChange(image, { before: undefined, after: wholeSideOf(must(findGroup(image, groupId), 'the group')) }),
+    [],
+  );
   metadata.accept('fence_consumers', { groupId, members: [{ memberId: 'a', memberEpoch: 2 }] });
   assert.is(metadata.reject('commit_offsets', { groupId, offsets }), 'GroupNotFound');
   assert.is(metadata.reject('delete_offsets', { groupId, offsets }), 'GroupNotFound');

@@ -2,21 +2,27 @@
  * When something has last happened on a broker: a log that it leads has moved, or a client has done more than an idle
  * one does. The waits of the host count their quiet time from it, and wake at it.
  */
-import type { Broker } from '../broker.js';
-import type { Replica } from '../replication/replica.js';
+import type { Deadlines } from './deadlines.js';
+import type { Replica } from './replication/replica.js';
+import type { BrokerShell } from './shell.js';
 
 /** The host then asks again, if it still waits. */
 const LONGEST_WAIT_MS = 500;
 
+interface Host {
+  readonly shell: BrokerShell;
+  readonly deadlines: Deadlines;
+}
+
 export class Stirs {
   /** In Unix ms. */
   lastAt: number;
-  readonly #broker: Pick<Broker, 'shell' | 'deadlines'>;
+  readonly #broker: Host;
   readonly #waiting = new Set<() => void>();
   /** The sum of the end and the high watermark of each led log. */
   readonly #marks = new WeakMap<Replica, number>();
 
-  constructor(broker: Pick<Broker, 'shell' | 'deadlines'>) {
+  constructor(broker: Host) {
     this.#broker = broker;
     this.lastAt = broker.shell.unixMs();
   }
