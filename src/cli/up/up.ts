@@ -15,7 +15,6 @@ import {
   type MetadataStore,
   type Wait,
 } from '../../index.js';
-import type { BrokerOptions } from '../../cluster/options/broker-options.js';
 import { printableJson } from '../../text/printable.js';
 import type { Lending } from '../../service/parts.js';
 import type { Service } from '../../service/service.js';
@@ -234,7 +233,10 @@ function portsOf({ options, config, defaults }: Run, { hasGivenIds }: UpFilling)
   return hasGivenIds ? 'inOrder' : 'byId';
 }
 
-function brokerOptions({ options, config }: Run, security: Parameters<typeof withServiceListener>[1]): BrokerOptions {
+function brokerOptions(
+  { options, config }: Run,
+  security: Parameters<typeof withServiceListener>[1],
+): Exclude<ClusterOptions['brokers'], number | undefined> {
   const modes = { strict: options.strict, eager: options.eager === true, advice: options.advice };
   const { kafkaVersion, firstBrokerId: firstId = 1 } = options.kafka;
   const release = kafkaVersion === undefined ? {} : { kafkaVersion };
