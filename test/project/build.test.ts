@@ -45,6 +45,8 @@ test.before(() => {
   write('src/runtime/thread.ts', "export { two } from './two.js';\n");
   write('src/runtime/two.ts', 'export const two = 2;\n');
   write('src/runtime/load-library.ts', 'export {};\n');
+  write('src/runtime/without-break.ts', 'export {};\n');
+  write('src/cli/launch/request-thread.ts', 'export {};\n');
   write('src/index.ts', 'export {};\n');
   write('src/metadata/apply.ts', 'export {};\n');
   write('src/cli/command.ts', 'export {};\n');

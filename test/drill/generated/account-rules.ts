@@ -2,7 +2,7 @@
 import type { DrillAccount } from '../../../src/index.js';
 import { distinct } from './evidence-rules.js';
 import type { Drilled } from './faults.js';
-import { NO_RESPONSE, type Ledger } from './ledger.js';
+import { beside, isPast, NO_RESPONSE, type Ledger } from './ledger.js';
 import { OUTPUT_TOPICS } from './plan.js';
 import { CLIENT } from './service.js';
 import { isWithin, type Rule } from './statements.js';
@@ -14,10 +14,24 @@ export function checkAccounts({ result, ledger, quiet }: Drilled) {
     const truths = [ledger, ...quiet].map((run) => countOf(run, row));
     // A write to a dead broker never arrives.
     const unanswered = row.step === 'not stored' ? ledger.all('produce', { error: NO_RESPONSE }).length : 0;
-    const isTrue = truths.every((truth, run) => isWithin(`${cells[run]}`, truth - (run === 0 ? unanswered : 0), truth));
+    const mosts = [ledger, ...quiet].map((run) => mostOf(run, row));
+    const isTrue = truths.every((truth, run) =>
+      isWithin(`${cells[run]}`, truth - (run === 0 ? unanswered : 0), mosts[run] ?? truth),
+    );
     return isTrue ? [] : `the accounts have ${JSON.stringify(row)}, but the ledger ${truths.join()}`;
   });
   return { checked: 3 * rows.length, errors };
+}
+
+/** A commit counts although a later one goes back, or the service stops before its response. */
+function mostOf(ledger: Ledger, row: DrillAccount): number {
+  if (row.step !== 'committed') return countOf(ledger, row);
+  const commits = ledger.all('offsetCommit', { group: row.party.replace('group ', '') });
+  const offsets = commits
+    .filter(({ error }) => error === null || error === NO_RESPONSE)
+    .flatMap(({ entries }) => entries);
+  return ledger.in(row.topic).filter((order) => offsets.filter(beside(order)).some((each) => isPast(each, order)))
+    .length;
 }
 
 /** NaN: the row is unknown. */
