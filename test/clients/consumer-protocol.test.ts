@@ -72,6 +72,8 @@ test("Apache Kafka's consumers share a topic without losing or repeating a messa
       const read = [...first.lines, ...(await Promise.all(others.map((each) => each.end()))).flat()];
       await producer.disconnect();
       assert.equal([...read].sort(), [...sent].sort());
+      // The lag is unknown while a broker takes more than a second to answer.
+      await eventually(async () => (await cluster.consumerGroups())[0]?.lag !== null, 'the lag', START_MS);
       const [group] = await cluster.consumerGroups();
       assert.is(`${group?.state} ${group?.type} ${group?.lag}`, 'Empty consumer 0');
     },
