@@ -10,6 +10,7 @@ import { eventually } from '../../support/deadline.js';
 import * as kafka from '../../support/kafka-client.js';
 import { PartitionClient } from '../../support/partition-client.js';
 import { askRegistry, register } from '../../support/registry.js';
+import { describeProducers } from '../../../src/kafka/protocol/schemas/transactions.js';
 
 const test = suite('cluster: clear');
 
@@ -422,6 +423,20 @@ withOrders('a group stays at the end of a topic that one clear has kept', async 
     [2],
   );
   await groups.leave({ groupId: 'g', memberId });
+});
+
+withOrders('a log forgets the producers of earlier tests, which can still go on', async (cluster, open) => {
+  const writer = await open();
+  const batch = (baseSequence: number) => kafka.batchOf(['a'], { producerId: 7, producerEpoch: 0, baseSequence });
+  await writer.produce(batch(0));
+  for (let round = 0; round < 5; round += 1) {
+    await cluster.topic('orders').send('tea');
+    await cluster.clear();
+  }
+  const asked = { topics: [{ name: 'orders', partitionIndexes: [0] }] };
+  const { topics } = await kafka.ask(cluster.broker(1).address, describeProducers, asked);
+  assert.is(topics[0]?.partitions[0]?.activeProducers.length, 1);
+  assert.is(await writer.produce(batch(1)), 6);
 });
 
 test('the registry starts again only after a test has changed it', () =>
