@@ -10,7 +10,6 @@ import { eventually } from '../../support/deadline.js';
 import * as kafka from '../../support/kafka-client.js';
 import { PartitionClient } from '../../support/partition-client.js';
 import { askRegistry, register } from '../../support/registry.js';
-import { describeProducers } from '../../../src/kafka/protocol/schemas/transactions.js';
 
 const test = suite('cluster: clear');
 
@@ -434,7 +433,7 @@ withOrders('a log forgets the producers of earlier tests, which can still go on'
     await cluster.clear();
   }
   const asked = { topics: [{ name: 'orders', partitionIndexes: [0] }] };
-  const { topics } = await kafka.ask(cluster.broker(1).address, describeProducers, asked);
+  const { topics } = await kafka.ask(cluster.broker(1).address, kafka.describeProducers, asked);
   assert.is(topics[0]?.partitions[0]?.activeProducers.length, 1);
   assert.is(await writer.produce(batch(1)), 6);
 });
