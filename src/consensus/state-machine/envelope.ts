@@ -123,42 +123,47 @@ export function openEnvelope(payload: Uint8Array): OpenedEnvelope | null {
 
 /** Opens the envelopes of packed entries without copying them. */
 export class EnvelopeReader {
-  readonly #packed: Uint8Array;
+  readonly #buffer: ArrayBufferLike;
+  readonly #start: number;
   readonly #bytes: Buffer;
+  /** Reads numbers several times faster than the methods of a Buffer. */
+  readonly #view: DataView;
   /** The last session read and its offset, since most entries belong to the same session as the one before. */
   #session = '';
   #sessionOffset = -1;
 
   constructor(packed: Uint8Array) {
-    this.#packed = packed;
+    this.#buffer = packed.buffer;
+    this.#start = packed.byteOffset;
     this.#bytes = Buffer.from(packed.buffer, packed.byteOffset, packed.length);
+    this.#view = new DataView(packed.buffer, packed.byteOffset, packed.length);
   }
 
   /** Opens the payload from `start` to `end`. Null if it has another form. */
   open(start: number, end: number): OpenedEnvelope | null {
-    const bytes = this.#bytes;
+    const view = this.#view;
     let commandOffset = start + HEADER_BYTES;
     if (end < commandOffset) return null;
-    const flags = bytes.readUInt8(start + 1);
+    const flags = view.getUint8(start + 1);
     if (flags === FLAG_UNADDRESSED) return null;
     let requestId: string | undefined;
     if ((flags & FLAG_REQUEST_ID) !== 0) {
       const textOffset = commandOffset + 2;
       if (end < textOffset) return null;
-      commandOffset = textOffset + bytes.readUInt16LE(commandOffset);
+      commandOffset = textOffset + view.getUint16(commandOffset, true);
       if (end < commandOffset) return null;
-      requestId = bytes.toString('utf8', textOffset, commandOffset);
+      requestId = this.#bytes.toString('utf8', textOffset, commandOffset);
     }
     const opensSession = (flags & FLAG_OPEN_SESSION) !== 0;
     if (opensSession && end - commandOffset !== KNOWN_INDEX_BYTES) return null;
     return {
       session: this.#sessionAt(start + SESSION_OFFSET),
-      sequence: bytes.readUInt32LE(start + SEQUENCE_OFFSET),
-      lowestUnanswered: bytes.readUInt32LE(start + LOWEST_OFFSET),
-      fingerprint: bytes.readUInt32LE(start + FINGERPRINT_OFFSET),
+      sequence: view.getUint32(start + SEQUENCE_OFFSET, true),
+      lowestUnanswered: view.getUint32(start + LOWEST_OFFSET, true),
+      fingerprint: view.getUint32(start + FINGERPRINT_OFFSET, true),
       requestId,
       opensSession,
-      command: this.#packed.subarray(commandOffset, end),
+      command: new Uint8Array(this.#buffer, this.#start + commandOffset, end - commandOffset),
     };
   }
 
@@ -171,8 +176,8 @@ export class EnvelopeReader {
   }
 
   #isRepeated(offset: number): boolean {
-    for (let position = 0; position < SESSION_BYTES; position += 1) {
-      if (this.#packed[offset + position] !== this.#packed[this.#sessionOffset + position]) return false;
+    for (let position = 0; position < SESSION_BYTES; position += 4) {
+      if (this.#view.getInt32(offset + position) !== this.#view.getInt32(this.#sessionOffset + position)) return false;
     }
     return true;
   }

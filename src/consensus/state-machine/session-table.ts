@@ -9,6 +9,7 @@ import { isIndexOrTerm } from '../raft/well-formed.js';
 import { canonicalJson } from './canonical-json.js';
 import type { Outcome } from './outcome.js';
 import { outcomeFromJson, outcomeToJson } from './outcome.js';
+import { KeptAnswers, type ReadonlyAnswers } from './kept-answers.js';
 
 export const MAX_SESSIONS = 10_000;
 /** Over all sessions. */
@@ -24,13 +25,13 @@ export interface Session {
   readonly usedIndex: number;
   /** Answers to lower sequences are dropped, and writes with lower sequences are never executed. */
   readonly lowestUnanswered: number;
-  readonly answers: ReadonlyMap<number, Outcome>;
+  readonly answers: ReadonlyAnswers;
 }
 
 interface KeptSession extends Session {
   usedIndex: number;
   lowestUnanswered: number;
-  readonly answers: Map<number, Outcome>;
+  readonly answers: KeptAnswers;
   /** The generation of captures that may share this object. */
   readonly generation: number;
 }
@@ -68,14 +69,7 @@ export class SessionTable {
     const known = this.use(id, index, 0);
     if (known !== undefined) return known;
     if (knownIndex < this.#horizon) return undefined;
-    const session = {
-      id,
-      openedIndex: index,
-      usedIndex: index,
-      lowestUnanswered: 1,
-      answers: new Map<number, Outcome>(),
-      generation: this.#generation,
-    };
+    const session = this.#own({ id, openedIndex: index, usedIndex: index, lowestUnanswered: 1, answers: [] });
     this.#append(session);
     if (this.#sessions.size > this.#maxSessions) this.#evictOldest();
     return session;
@@ -127,7 +121,7 @@ export class SessionTable {
     this.#latest = undefined;
     this.#answersKept = 0;
     for (const session of sessions) {
-      this.#append({ ...session, answers: new Map(session.answers), generation: this.#generation });
+      this.#append(this.#own(session));
       this.#answersKept += session.answers.size;
     }
   }
@@ -150,10 +144,17 @@ export class SessionTable {
       if (this.#answersKept <= enough) return;
       if (session.answers.size === 0) continue;
       this.#answersKept -= session.answers.size;
-      const lowestUnanswered = highestOf(session.answers.keys()) + 1;
+      const lowestUnanswered = session.answers.highest + 1;
       // A new object instead of a changed one, so it does not matter whether a capture shares the old one.
-      this.#sessions.set(session.id, { ...session, lowestUnanswered, answers: new Map() });
+      this.#sessions.set(session.id, this.#own({ ...session, lowestUnanswered, answers: [] }));
     }
+  }
+
+  /** A copy that no capture shares. All have one shape, since V8 discards the code of every write at a new one. */
+  #own(session: Omit<Session, 'answers'> & { readonly answers: Iterable<[number, Outcome]> }): KeptSession {
+    const { id, openedIndex, usedIndex, lowestUnanswered } = session;
+    const answers = new KeptAnswers(session.answers);
+    return { id, openedIndex, usedIndex, lowestUnanswered, answers, generation: this.#generation };
   }
 
   #append(session: KeptSession): void {
@@ -164,7 +165,7 @@ export class SessionTable {
   #writable(id: string): KeptSession | undefined {
     const session = this.#latest?.id === id ? this.#latest : this.#sessions.get(id);
     if (session === undefined || session.generation === this.#generation) return session;
-    const copy = { ...session, answers: new Map(session.answers), generation: this.#generation };
+    const copy = this.#own(session);
     this.#sessions.set(id, copy);
     if (session === this.#latest) this.#latest = copy;
     return copy;
@@ -185,7 +186,7 @@ export function* sessionLines(sessions: Iterable<Session>, toJson = outcomeToJso
   for (const session of sessions) {
     let answers: string[] = [];
     let length = 0;
-    for (const [sequence, outcome] of [...session.answers].sort(([a], [b]) => a - b)) {
+    for (const [sequence, outcome] of session.answers) {
       if (length >= LINE_LENGTH) {
         yield lineOf(session, answers);
         answers = [];
@@ -211,7 +212,7 @@ export function sessionsFromLines(lines: Iterable<string>): Session[] {
   for (const line of lines) {
     const session = sessionFromLine(line);
     const answers = [...(sessions.get(session.id)?.answers ?? []), ...session.answers];
-    sessions.set(session.id, { ...session, answers: new Map(answers) });
+    sessions.set(session.id, { ...session, answers: new KeptAnswers(answers) });
   }
   return [...sessions.values()];
 }
@@ -219,28 +220,17 @@ export function sessionsFromLines(lines: Iterable<string>): Session[] {
 function sessionFromLine(line: string): Session {
   const json = JSON.parse(line) as Omit<Session, 'answers'> & { answers: [number, unknown][] };
   const { id, openedIndex, usedIndex, lowestUnanswered } = json;
-  const answers = new Map(json.answers.map(([sequence, outcome]) => [sequence, outcomeFromJson(outcome)]));
-  const counts = [openedIndex, usedIndex, lowestUnanswered, ...answers.keys()];
+  const answers = json.answers.map(([sequence, outcome]) => [sequence, outcomeFromJson(outcome)] as const);
+  const counts = [openedIndex, usedIndex, lowestUnanswered, ...answers.map(([sequence]) => sequence)];
   assert(typeof id === 'string' && counts.every(isIndexOrTerm), 'a session has an id and counts');
-  return { id, openedIndex, usedIndex, lowestUnanswered, answers };
+  return { id, openedIndex, usedIndex, lowestUnanswered, answers: new KeptAnswers(answers) };
 }
 
 /** Drops the answers below `lowest`, and returns their number. */
 function dropBelow(session: KeptSession, lowest: number): number {
   if (lowest <= session.lowestUnanswered) return 0;
   const held = session.answers.size;
-  // Iterates over the smaller set: the skipped sequences, or the stored answers.
-  if (lowest - session.lowestUnanswered <= session.answers.size) {
-    for (let sequence = session.lowestUnanswered; sequence < lowest; sequence += 1) session.answers.delete(sequence);
-  } else {
-    for (const sequence of session.answers.keys()) if (sequence < lowest) session.answers.delete(sequence);
-  }
+  session.answers.dropBelow(lowest);
   session.lowestUnanswered = lowest;
   return held - session.answers.size;
-}
-
-function highestOf(sequences: Iterable<number>): number {
-  let highest = 0;
-  for (const sequence of sequences) highest = Math.max(highest, sequence);
-  return highest;
 }

@@ -1,6 +1,8 @@
 /** The table of sessions. It finds the session used last without a look-up, which must never be one that is gone. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { KeptAnswers } from '../../../src/consensus/state-machine/kept-answers.js';
+import { createRandom, drawInteger } from '../../../src/random/random.js';
 import { SessionTable } from '../../../src/consensus/state-machine/session-table.js';
 
 const outcome = (index: number): { fingerprint: number; index: number; result: string } => {
@@ -29,6 +31,25 @@ test('answers remembered after a capture are kept, and are not in the capture', 
   table.remember('a', 2, outcome(3));
   assert.is(table.find('a')?.answers.size, 2);
   assert.is(captured.sessions[0]?.answers.size, 0);
+});
+
+test('kept answers are a sorted map, in whatever order they arrive', () => {
+  const random = createRandom(1);
+  const kept = new KeptAnswers();
+  const model = new Map<number, ReturnType<typeof outcome>>();
+  for (let step = 1; step <= 500; step += 1) {
+    const sequence = step + drawInteger(random, 0, 20);
+    kept.set(sequence, outcome(step));
+    model.set(sequence, outcome(step));
+    const lowest = step - drawInteger(random, -20, 200);
+    kept.dropBelow(lowest);
+    for (const each of model.keys()) if (each < lowest) model.delete(each);
+    assert.equal(
+      [...kept],
+      [...model].sort(([one], [other]) => one - other),
+    );
+    assert.equal([kept.size, kept.get(step)], [model.size, model.get(step)]);
+  }
 });
 
 test.run();

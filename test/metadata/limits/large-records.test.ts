@@ -67,7 +67,8 @@ test('a session with long answers takes several lines', () => {
   ];
   const lines = [...sessionLines(sessions)];
   assert.is(lines.length, 3);
-  assert.equal(sessionsFromLines(lines), sessions);
+  const read = sessionsFromLines(lines).map((session) => ({ ...session, answers: new Map(session.answers) }));
+  assert.equal(read, sessions);
 });
 
 test.run();
