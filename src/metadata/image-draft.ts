@@ -1,6 +1,6 @@
 /**
- * The only way to change an image: a draft for a batch of operations. It collects added, replaced and removed records,
- * and is written into the next image at the end of the batch. Functions that change a record also report the change.
+ * The only way to change an image: a draft. It collects added, replaced and removed records, and is written into the
+ * next image when that is needed. Functions that change a record also report the change.
  */
 import { assert, must } from '../errors/assert.js';
 import { withChanges } from './buckets.js';
@@ -45,7 +45,7 @@ export function copyOfDraft(draft: ImageDraft): ImageDraft {
 }
 
 /**
- * `into` contains the same data as the draft's base. Its buckets are copied here, once for each batch. As immer drafts
+ * `into` contains the same data as the draft's base. Its buckets are copied here, once for each draft. As immer drafts
  * they would take most of the time of a large batch.
  */
 export function writeDraft(draft: ImageDraft, into: MutableImage): void {
@@ -113,10 +113,10 @@ export function removeTopic(draft: ImageDraft, record: TopicRecord): void {
 export function replacePartition(draft: ImageDraft, record: TopicRecord, partition: PartitionInfo): void {
   const position = Math.floor(partition.partition / PARTITIONS_PER_CHUNK);
   const index = partition.partition % PARTITIONS_PER_CHUNK;
-  const chunk = [...must(record.chunks[position], 'a chunk for every partition of the topic')];
+  const chunk = must(record.chunks[position], 'a chunk for every partition of the topic').slice();
   const before = must(chunk[index], 'a partition to replace');
   chunk[index] = frozenPartition(partition, before);
-  const chunks = [...record.chunks];
+  const chunks = record.chunks.slice();
   chunks[position] = chunk;
   draft.changedTopics.set(collisionKey(record.info.name), new TopicRecord(record.info, chunks));
   draft.changes.push({ kind: 'partition', before, after: partition });
@@ -132,13 +132,13 @@ export function putPartitions(draft: ImageDraft, topic: string, partitions: read
 }
 
 function withPartitions(record: TopicRecord, partitions: readonly PartitionInfo[]): TopicRecord {
-  const chunks = [...record.chunks];
+  const chunks = record.chunks.slice();
   const copied = new Map<number, (PartitionInfo | null)[]>();
   for (const partition of partitions) {
     const position = Math.floor(partition.partition / PARTITIONS_PER_CHUNK);
     let chunk = copied.get(position);
     if (chunk === undefined) {
-      chunk = [...must(chunks[position], 'a chunk for every partition of the topic')];
+      chunk = must(chunks[position], 'a chunk for every partition of the topic').slice();
       copied.set(position, chunk);
       chunks[position] = chunk;
     }

@@ -58,9 +58,9 @@ export interface Image {
 export type MutableImage = { -readonly [Member in keyof Image]: Image[Member] };
 
 /**
- * The changes of a batch so far, on top of the image with which it began. Null marks a removed record. The maps are
- * written into the image's containers once, at the end of the batch, since a proxy around every lookup would cost more
- * than the rest of an operation.
+ * The changes of one or more batches, on top of the image with which they began. Null marks a removed record. The maps
+ * are written into the image's containers once, since a proxy around every lookup would cost more than the rest of an
+ * operation. No result may depend on whether a record is still in the base.
  */
 export interface ImageDraft {
   readonly base: Image;
@@ -135,17 +135,24 @@ export function findBroker(image: ReadableImage, id: number): Readonly<BrokerInf
   return changed === undefined ? findBroker(image.base, id) : (changed ?? undefined);
 }
 
+/** Every placement needs this list, and brokers rarely change. */
+const sortedBrokers = new WeakMap<Image['brokers'], readonly Readonly<BrokerInfo>[]>();
+
 /** By id. */
 export function listBrokers(image: ReadableImage): Readonly<BrokerInfo>[] {
-  const brokers: Readonly<BrokerInfo>[] = [];
   if (isDraft(image)) {
     const { base, changedBrokers } = image;
-    brokers.push(...listBrokers(base).filter(({ id }) => !changedBrokers.has(id)));
+    if (changedBrokers.size === 0) return listBrokers(base);
+    const brokers = listBrokers(base).filter(({ id }) => !changedBrokers.has(id));
     for (const broker of changedBrokers.values()) if (broker !== null) brokers.push(broker);
-  } else {
-    for (const bucket of image.brokers) brokers.push(...bucket.values());
+    return brokers.sort((a, b) => a.id - b.id);
   }
-  return brokers.sort((a, b) => a.id - b.id);
+  let sorted = sortedBrokers.get(image.brokers);
+  if (sorted === undefined) {
+    sorted = image.brokers.flatMap((bucket) => [...bucket.values()]).sort((a, b) => a.id - b.id);
+    sortedBrokers.set(image.brokers, sorted);
+  }
+  return sorted.slice();
 }
 
 export function findTopic(image: ReadableImage, name: string): TopicRecord | undefined {
@@ -162,7 +169,7 @@ export function findCollision(image: ReadableImage, name: string): TopicRecord |
 }
 
 export function isDraft(image: ReadableImage): image is ImageDraft {
-  return 'base' in image;
+  return (image as Partial<ImageDraft>).base !== undefined;
 }
 
 export function nameOfTopic({ info }: TopicRecord): string {

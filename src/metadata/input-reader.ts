@@ -21,17 +21,18 @@ interface Findings {
 
 export class InputReader {
   readonly #members: Readonly<Record<string, unknown>>;
-  readonly #path: string;
+  /** Its own, or how to build it. Only a problem needs it. */
+  readonly #path: string | (() => string);
   readonly #findings: Findings;
 
-  constructor(data: unknown, path = '', findings: Findings = { problem: undefined }) {
+  constructor(data: unknown, path: string | (() => string) = '', findings: Findings = { problem: undefined }) {
     this.#findings = findings;
     this.#path = path;
     if (isObject(data)) {
       this.#members = data;
     } else {
       this.#members = {};
-      this.report(path === '' ? 'data' : path.slice(0, -1), 'an object', data);
+      this.report(path === '' ? 'data' : this.#pathOf('').slice(0, -1), 'an object', data);
     }
   }
 
@@ -73,10 +74,11 @@ export class InputReader {
     return 0;
   }
 
-  text(name: string, wanted: string, fits: (text: string) => boolean): string {
+  /** `wanted` may be a function, so that a text with numbers is built only for a problem. */
+  text(name: string, wanted: string | (() => string), fits: (text: string) => boolean): string {
     const value = this.value(name);
     if (typeof value === 'string' && fits(value)) return value;
-    this.#refuse(name, wanted, value);
+    this.#refuse(name, typeof wanted === 'string' ? wanted : wanted(), value);
     return '';
   }
 
@@ -119,12 +121,12 @@ export class InputReader {
   /** A list of objects. */
   readers(name: string, maxLength: number): InputReader[] {
     return this.list(name, maxLength).map(
-      (value, position) => new InputReader(value, `${this.#path}${name}[${position}].`, this.#findings),
+      (value, position) => new InputReader(value, () => this.#pathOf(`${name}[${position}].`), this.#findings),
     );
   }
 
   nested(name: string): InputReader {
-    return new InputReader(this.value(name), `${this.#path}${name}.`, this.#findings);
+    return new InputReader(this.value(name), () => this.#pathOf(`${name}.`), this.#findings);
   }
 
   /** For additional rules of the caller. `subject`: the full path of the value. */
@@ -144,7 +146,11 @@ export class InputReader {
   }
 
   #refuse(name: string, wanted: string, found: unknown): void {
-    this.report(this.#path + name, wanted, found);
+    this.report(this.#pathOf(name), wanted, found);
+  }
+
+  #pathOf(name: string): string {
+    return (typeof this.#path === 'string' ? this.#path : this.#path()) + name;
   }
 }
 

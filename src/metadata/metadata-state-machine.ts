@@ -1,10 +1,11 @@
 /**
  * The metadata as a state machine. Commands are `Operation`s in the form of `operation-codec.ts`, requests are
- * `Query`s, and every answer is an `OperationAnswer`. It holds the current image and, within a batch, its draft. It
- * knows nothing of sessions or Raft.
+ * `Query`s, and every answer is an `OperationAnswer`. It holds an image, and a draft with the changes since. The draft
+ * becomes the next image only when somebody reads, which on a follower is mostly for a snapshot. It knows nothing of
+ * sessions or Raft.
  */
 import { Immer } from 'immer';
-import { assert } from '../errors/assert.js';
+import { assert, must } from '../errors/assert.js';
 import { demandKnownRules } from '../versions/rules.js';
 import { joinBytes } from '../consensus/state-machine/canonical-json.js';
 import { NotYet } from '../consensus/state-machine/state-machine.js';
@@ -37,14 +38,13 @@ import { followChanges, indexesOf, type Indexes } from './indexes.js';
 import { readSnapshot, writeSnapshot } from './snapshot.js';
 import type { ChangeRing } from './watching/change-ring.js';
 import type { KeptChange } from './watching/kept-change.js';
+import type { Group } from './groups/group-record.js';
 
 /**
  * Creates drafts only of the image itself. Records freeze themselves. Freezing every container too would cost a third
  * of the throughput, and more for single writes.
  */
 const immer = new Immer({ autoFreeze: false });
-
-const NO_KEYS: ReadonlySet<string> = new Set();
 
 export interface MetadataMachine extends HostedStateMachine {
   apply(command: Uint8Array, context: Pick<ApplyContext, 'index'>): OperationAnswer;
@@ -72,22 +72,28 @@ export function createMetadataMachine(): MetadataMachine {
   let indexes = indexesOf(image);
   const rebalances = new RebalanceHistory();
   let draft: ImageDraft | null = null;
+  let isInBatch = false;
   let changes: MetadataChange[] = [];
-  let changedKeys: ReadonlySet<string> = NO_KEYS;
+  let changedKeys: ReadonlySet<string> = new Set();
   let committers: GroupHeartbeat[] = [];
   let ring: ChangeRing<KeptChange> | null = null;
   let shown = (settledImage: Image): Image => settledImage;
   const settled = (): Image => {
-    assert(draft === null, 'the image is settled only between batches');
+    assert(!isInBatch, 'the image is settled only between batches');
+    const changed = draft;
+    if (changed !== null) image = immer.produce<Image, MutableImage>(image, (next) => writeDraft(changed, next));
+    draft = null;
     return image;
   };
   return {
     begin() {
-      draft = draftOf(settled());
+      assert(!isInBatch, 'a batch begins after the last one has ended');
+      isInBatch = true;
+      draft ??= draftOf(image);
       changes = [];
     },
     apply(command, { index }) {
-      assert(draft !== null, 'operations are applied within a batch');
+      assert(isInBatch && draft !== null, 'operations are applied within a batch');
       const answer = applyCommand(draft, command, { index, indexes });
       if (draft.changes.length === 0) return answer;
       followChanges(indexes, draft.changes);
@@ -96,18 +102,16 @@ export function createMetadataMachine(): MetadataMachine {
       draft.changes = [];
       return answer;
     },
-    useRules: (version) => raiseRules(draft, version),
+    useRules: (version) => raiseRules(isInBatch ? draft : null, version),
     end() {
-      assert(draft !== null, 'a batch that ends has begun');
-      const changed = draft;
-      image = immer.produce<Image, MutableImage>(image, (containers) => writeDraft(changed, containers));
-      draft = null;
-      changedKeys = keysOf(changed, changes);
-      committers = changed.committers;
+      assert(isInBatch && draft !== null, 'a batch that ends has begun');
+      isInBatch = false;
+      changedKeys = keysOf(draft, changes);
+      committers = draft.committers.splice(0);
     },
     changedKeys: () => changedKeys,
     takeChanges() {
-      settled();
+      assert(!isInBatch, 'changes are taken between batches');
       return changes.splice(0);
     },
     takeCommitters: () => committers.splice(0),
@@ -150,23 +154,20 @@ function captured(image: Image): CapturedState {
 
 /** The keys for which answers may wait: those of group members and brokers. */
 function keysOf(draft: ImageDraft, changes: readonly MetadataChange[]): ReadonlySet<string> {
-  // Commits leave the group itself as it is.
-  const regrouped = new Set<string>();
-  for (const { records } of changes)
-    for (const each of records)
-      if (each.kind === 'group' && each.before && each.before.group !== each.after?.group)
-        regrouped.add(each.before.group.groupId);
-  return regrouped.size + draft.changedBrokers.size === 0 ? NO_KEYS : keysFor(draft, regrouped);
-}
-
-function keysFor({ base, changedGroups, changedBrokers }: ImageDraft, regrouped: ReadonlySet<string>): Set<string> {
   const keys = new Set<string>();
-  for (const groupId of regrouped) {
-    const before = findGroup(base, groupId)?.group;
-    if (before === undefined) continue;
-    for (const key of keysOfDueAnswers(before, changedGroups.get(groupId)?.group)) keys.add(key);
+  /** As they were before the batch. */
+  const regrouped = new Map<string, Group>();
+  for (const { records } of changes) {
+    for (const { kind, before, after } of records) {
+      if (kind === 'broker') keys.add(brokerKey(must(after ?? before, 'a side of the change').id));
+      // Commits leave the group itself as it is.
+      if (kind !== 'group' || before === undefined || before.group === after?.group) continue;
+      if (!regrouped.has(before.group.groupId)) regrouped.set(before.group.groupId, before.group);
+    }
   }
-  for (const id of changedBrokers.keys()) keys.add(brokerKey(id));
+  for (const [groupId, before] of regrouped) {
+    for (const key of keysOfDueAnswers(before, findGroup(draft, groupId)?.group)) keys.add(key);
+  }
   return keys;
 }
 

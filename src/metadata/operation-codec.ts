@@ -19,6 +19,13 @@ const LISTED: Listed = {
   update_isr: ['topic', 'partition', 'isr'],
   update_replica_list: ['topic', 'partition', 'replicas'],
 };
+/** The same the other way. Literals take a fraction of the time of members that are added by name. */
+const DATA_OF: { readonly [Type in ListedType]: (list: readonly unknown[]) => Record<Listed[Type][number], unknown> } =
+  {
+    update_leader: (list) => ({ topic: list[1], partition: list[2], leader: list[3], leaderEpoch: list[4] }),
+    update_isr: (list) => ({ topic: list[1], partition: list[2], isr: list[3] }),
+    update_replica_list: (list) => ({ topic: list[1], partition: list[2], replicas: list[3] }),
+  };
 const MEMBERS_OF: ReadonlyMap<unknown, readonly string[]> = new Map(Object.entries(LISTED));
 const MEMBERS_BESIDE_DATA = 2;
 
@@ -79,7 +86,6 @@ function operationOf(list: readonly unknown[]): unknown {
   const [type] = list;
   const members = MEMBERS_OF.get(type);
   if (list.length !== (members?.length ?? 0) + MEMBERS_BESIDE_DATA || members === undefined) return list;
-  const data: Record<string, unknown> = {};
-  for (let index = 0; index < members.length; index += 1) data[members[index] as string] = list[index + 1];
+  const data = DATA_OF[type as ListedType](list);
   return { type, data, timestamp: list.at(-1) };
 }

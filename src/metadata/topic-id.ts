@@ -7,17 +7,16 @@ import { hashOf } from './buckets.js';
 
 const SEEDS = [0x811c_9dc5, 0x1b87_3593] as const;
 const TWO_TO_32 = 2 ** 32;
+const bytes = Buffer.alloc(16);
 
 /** 128 bits as URL-safe Base64, as Kafka's tools print them. `created`: a log index. */
 export function makeTopicId(name: string, created: number): string {
-  const bytes = new DataView(new ArrayBuffer(16));
   // Without the first bit, the text never begins with a dash, which tools take for an option.
-  bytes.setUint32(0, hashOf(name, SEEDS[0]) >>> 1);
-  bytes.setUint32(4, hashOf(name, SEEDS[1]));
-  bytes.setUint32(8, Math.floor(created / TWO_TO_32));
-  bytes.setUint32(12, created >>> 0);
-  const text = btoa(String.fromCharCode(...new Uint8Array(bytes.buffer)));
-  return text.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+  bytes.writeUInt32BE(hashOf(name, SEEDS[0]) >>> 1, 0);
+  bytes.writeUInt32BE(hashOf(name, SEEDS[1]), 4);
+  bytes.writeUInt32BE(Math.floor(created / TWO_TO_32) >>> 0, 8);
+  bytes.writeUInt32BE(created >>> 0, 12);
+  return bytes.toString('base64url');
 }
 
 /** The id of a topic from before there were ids is derived from its time of creation. */

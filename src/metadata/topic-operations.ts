@@ -54,19 +54,14 @@ export function createTopic(draft: ImageDraft, input: InputReader, context: Oper
   const existing = findCollision(draft, name)?.info.name;
   if (existing === name) return rejected('TopicExists', `topic ${name} already exists`);
   if (existing !== undefined) return malformed(collisionText(name, existing));
-  const beginnings = beginPartitions(draft, { ...shape, topic: name, seed, config, existing: [] }, assignment);
+  const beginnings = beginPartitions(draft, { topic: name, seed, config, existing: [], ...shape }, assignment);
   if ('error' in beginnings) return beginnings;
 
-  const info: TopicInfo = {
-    name,
-    // An operation that is only tried out has no place in the log, and so no id.
-    ...(has(draft.rules, 'topicIds') && index > 0 ? { id: makeTopicId(name, index) } : {}),
-    numPartitions: shape.partitions,
-    replicationFactor: shape.replicationFactor,
-    config,
-    createdAt: timestamp,
-    modifiedAt: timestamp,
-  };
+  const { partitions: numPartitions, replicationFactor } = shape;
+  const described = { numPartitions, replicationFactor, config, createdAt: timestamp, modifiedAt: timestamp };
+  // An operation that is only tried out has no place in the log, and so no id.
+  const hasId = has(draft.rules, 'topicIds') && index > 0;
+  const info: TopicInfo = hasId ? { name, id: makeTopicId(name, index), ...described } : { name, ...described };
   const partitions = beginnings.value.map((beginning) => newPartition(beginning, timestamp, leaderEpoch));
   addTopic(draft, info, partitions);
   return { value: info };
@@ -120,7 +115,10 @@ function beginPartitions(
   const lists = placeReplicas(image, request);
   if ('error' in lists) return lists;
   return {
-    value: lists.value.map((replicas, partition) => ({ topic, partition, replicas, ...beginOn(image, replicas) })),
+    value: lists.value.map((replicas, partition) => {
+      const { isr, offlineReplicas } = beginOn(image, replicas);
+      return { topic, partition, replicas, isr, offlineReplicas };
+    }),
   };
 }
 

@@ -171,16 +171,9 @@ export class Proposals {
     const session = this.#openSession(writer);
     const lowestUnanswered = session.lowestUnanswered();
     const sequence = session.takeSequence();
-    const payload = sealEnvelope(
-      {
-        session: session.id,
-        sequence,
-        lowestUnanswered,
-        fingerprint: command.fingerprint,
-        ...(options.requestId === undefined ? {} : { requestId: options.requestId }),
-      },
-      command.bytes,
-    );
+    const { fingerprint, bytes } = command;
+    const { requestId } = options;
+    const payload = sealEnvelope({ session: session.id, sequence, lowestUnanswered, fingerprint, requestId }, bytes);
     return this.#link(new Write(this, { writer, session, sequence, payload }, options, settlement));
   }
 

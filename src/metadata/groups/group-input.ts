@@ -33,7 +33,7 @@ export function readName(input: InputReader, member: string, least = 0): string 
   const most = limitOf(input.rules, 'name');
   return input.text(
     member,
-    `a text of ${least} to ${most} characters`,
+    () => `a text of ${least} to ${most} characters`,
     ({ length }) => length >= least && length <= most,
   );
 }
@@ -59,7 +59,7 @@ const GENERATED_ID = /^([^]+?)-\d{1,16}-\d{1,16}(?:-\d{1,5})?$/;
 export function readMemberId(input: InputReader, member = 'memberId'): string {
   const most = limitOf(input.rules, 'name');
   const fits = (text: string): boolean => text.length <= most || (GENERATED_ID.exec(text)?.[1] ?? text).length <= most;
-  return input.text(member, `a text of at most ${most} characters`, fits);
+  return input.text(member, () => `a text of at most ${most} characters`, fits);
 }
 
 /** Most members have none. */

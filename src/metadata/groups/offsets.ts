@@ -14,7 +14,7 @@ import { partitionId } from '../model.js';
 export const SHARDS = 512;
 const NEIGHBOURS = 32;
 /** A table whose buckets have more offsets than this on average doubles them, up to one for each shard. */
-const BUCKET_LENGTH = 16;
+const BUCKET_LENGTH = 8;
 
 export interface CommittedOffset {
   readonly topic: string;
@@ -150,7 +150,8 @@ function positionIn(bucket: Offsets, place: OffsetPlace): number {
 }
 
 function compare(one: OffsetPlace, other: OffsetPlace): number {
-  return compareCodeUnits(one.topic, other.topic) || one.partition - other.partition;
+  if (one.topic === other.topic) return one.partition - other.partition;
+  return one.topic < other.topic ? -1 : 1;
 }
 
 function isAt(offset: CommittedOffset | undefined, { topic, partition }: OffsetPlace): boolean {

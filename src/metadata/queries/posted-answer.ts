@@ -35,11 +35,7 @@ export function postAnswer(answer: OperationAnswer): unknown {
     replicas.length,
     isr.length,
   ];
-  const posted: unknown[] = members;
-  for (const id of replicas) posted.push(id);
-  for (const id of isr) posted.push(id);
-  for (const id of offlineReplicas) posted.push(id);
-  return posted;
+  return (members as unknown[]).concat(replicas, isr, offlineReplicas);
 }
 
 /** Decodes what `postAnswer` returned. */

@@ -5,7 +5,7 @@
 import { assert } from '../../errors/assert.js';
 import { has } from '../../versions/rules.js';
 import { malformed, type OperationAnswer } from '../answer.js';
-import type { ImageDraft, ReadableImage } from '../image.js';
+import { isDraft, type ImageDraft, type ReadableImage } from '../image.js';
 import { InputReader } from '../input-reader.js';
 import { MAX_SETTING_LENGTH, MAX_SETTINGS_PER_RESOURCE } from '../limits.js';
 import { settingsKey, type ResourceKind, type ResourceSettings } from '../model.js';
@@ -35,7 +35,7 @@ const SETTING = /^[a-z][a-z0-9._-]{0,127}$/;
 export const STATIC_SETTINGS = { kind: 'broker', name: 'static' } as const;
 
 export function findSettings(image: ReadableImage, key: string): ResourceSettings | undefined {
-  if (!('base' in image)) return image.settings.get(key);
+  if (!isDraft(image)) return image.settings.get(key);
   const changed = image.changedSettings.get(key);
   return changed === undefined ? image.base.settings.get(key) : (changed ?? undefined);
 }

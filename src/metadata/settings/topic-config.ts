@@ -172,9 +172,9 @@ export function settingText(config: Readonly<TopicConfig>, name: string): string
 }
 
 export function equalConfigs(a: Readonly<TopicConfig>, b: Readonly<TopicConfig>): boolean {
+  if (FIELDS.some((field) => a[field] !== b[field])) return false;
   const extraNames = Object.keys(a.extra);
   return (
-    FIELDS.every((field) => a[field] === b[field]) &&
     EXACT_NAMES.every((name) => a.exactValues?.[name] === b.exactValues?.[name]) &&
     String(a.setToDefault) === String(b.setToDefault) &&
     extraNames.length === Object.keys(b.extra).length &&

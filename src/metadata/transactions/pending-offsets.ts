@@ -8,7 +8,7 @@ import { emptyGroup } from '../groups/group-record.js';
 import { findOffset, NO_OFFSETS, type CommittedOffset } from '../groups/offsets.js';
 import type { ImageDraft } from '../image.js';
 import { partitionId } from '../model.js';
-import { eachTransaction, putTransaction } from './transaction-image.js';
+import { listWithOffsets, putTransaction } from './transaction-image.js';
 import type { PendingOffsets, TransactionPartition } from './transaction.js';
 
 export function withPending(pending: readonly PendingOffsets[], added: PendingOffsets): readonly PendingOffsets[] {
@@ -47,7 +47,7 @@ export function dropPending(
   const ids = new Set(partitions?.map(idOf));
   const stays = (offset: CommittedOffset): boolean => partitions !== null && !ids.has(idOf(offset));
   const isAffected = (each: PendingOffsets): boolean => each.groupId === groupId && !each.offsets.every(stays);
-  for (const transaction of [...eachTransaction(draft)].filter(({ offsets }) => offsets.some(isAffected))) {
+  for (const transaction of listWithOffsets(draft).filter(({ offsets }) => offsets.some(isAffected))) {
     const offsets = transaction.offsets.map((each) =>
       isAffected(each) ? { groupId, offsets: each.offsets.filter(stays) } : each,
     );

@@ -7,7 +7,7 @@ import type { Image } from '../image.js';
 import type { InputReader } from '../input-reader.js';
 import { endingOf, type EndingTransaction } from './ending.js';
 import { readTransactionalId } from './transaction-input.js';
-import { eachTransaction, findTransaction } from './transaction-image.js';
+import { eachTransaction, findTransaction, listWithOffsets } from './transaction-image.js';
 import { isEnding, type Transaction, type TransactionPartition } from './transaction.js';
 
 export interface TransactionQueryMembers {
@@ -63,7 +63,7 @@ function described(image: Image, transaction: Transaction): DescribedTransaction
 
 function pendingOffsets(image: Image, groupId: string): TransactionPartition[] {
   const pending: TransactionPartition[] = [];
-  for (const transaction of eachTransaction(image)) {
+  for (const transaction of listWithOffsets(image)) {
     for (const { offsets } of transaction.offsets.filter((each) => each.groupId === groupId)) {
       pending.push(...offsets.map(({ topic, partition }) => ({ topic, partition })));
     }

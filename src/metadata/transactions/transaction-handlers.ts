@@ -16,7 +16,7 @@ import { endingOf } from './ending.js';
 import { expireTransactionalIds, forgetExpiredIds } from './expiry.js';
 import type { TransactionOperationData } from './operations.js';
 import { beginPending, commitNewest, idOf, withPending } from './pending-offsets.js';
-import { eachTransaction, findTransaction, putTransaction } from './transaction-image.js';
+import { countTransactions, eachTransaction, findTransaction, putTransaction } from './transaction-image.js';
 import { readClaim, readPartitions, readTimeout, readTransactionalId } from './transaction-input.js';
 import {
   identityOf,
@@ -105,8 +105,9 @@ function newTransaction(transactionalId: string, timestamp: number): Omit<Transa
 /** Once there are too many ids, the expired ones do not wait for the controller. */
 function makeRoom(draft: ImageDraft, timestamp: number): boolean {
   const stored = draft.base.transactions.reduce((sum, { size }) => sum + size, 0);
+  // This sum may be too high, and spares most calls the exact count.
   if (stored + draft.changedTransactions.size < MAX_TRANSACTIONS) return true;
-  return forgetExpiredIds(draft, timestamp) > 0;
+  return countTransactions(draft) < MAX_TRANSACTIONS || forgetExpiredIds(draft, timestamp) > 0;
 }
 
 function addToTransaction(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {

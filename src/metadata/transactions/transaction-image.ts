@@ -1,5 +1,5 @@
 /** Reads and changes the transactions of an image, or of a batch on top of one. */
-import type { ImageDraft, ReadableImage } from '../image.js';
+import type { Image, ImageDraft, ReadableImage } from '../image.js';
 import { isDraft, transactionBucket } from '../image.js';
 import type { Transaction } from './transaction.js';
 
@@ -16,6 +16,31 @@ export function* eachTransaction(image: ReadableImage): Generator<Transaction, v
     for (const [id, transaction] of bucket) if (!changedTransactions.has(id)) yield transaction;
   }
   for (const transaction of changedTransactions.values()) if (transaction !== null) yield transaction;
+}
+
+export function countTransactions({ base, changedTransactions }: ImageDraft): number {
+  let count = base.transactions.reduce((sum, { size }) => sum + size, 0);
+  for (const [id, transaction] of changedTransactions) {
+    count += Number(transaction !== null) - Number(findTransaction(base, id) !== undefined);
+  }
+  return count;
+}
+
+/** Buckets never change, so each is searched once. */
+const withOffsetsIn = new WeakMap<Image['transactions'][number], readonly Transaction[]>();
+
+/** The few transactions that have pending offsets, in no particular order. */
+export function listWithOffsets(image: ReadableImage): Transaction[] {
+  const { base, changedTransactions } = isDraft(image) ? image : { base: image, changedTransactions: NO_CHANGES };
+  const hasOffsets = (each: Transaction | null): each is Transaction => each !== null && each.offsets.length > 0;
+  const found = [...changedTransactions.values()].filter(hasOffsets);
+  for (const bucket of base.transactions) {
+    if (bucket.size === 0) continue;
+    const stored = withOffsetsIn.get(bucket) ?? [...bucket.values()].filter(hasOffsets);
+    withOffsetsIn.set(bucket, stored);
+    for (const each of stored) if (!changedTransactions.has(each.transactionalId)) found.push(each);
+  }
+  return found;
 }
 
 const NO_CHANGES: ReadonlyMap<string, Transaction | null> = new Map();

@@ -20,6 +20,8 @@ export class ChangeRing<Item extends object> {
   /** An item is stored at its sequence number modulo the length. */
   #items = new Array<Item | null>(FIRST_LENGTH).fill(null);
   #indexes = new Float64Array(FIRST_LENGTH);
+  /** Kept beside the items, so that dropping one need not load it from memory again. */
+  #sizes = new Uint32Array(FIRST_LENGTH);
   /** The sequence number of the oldest item ... */
   #first = 0;
   /** ... and the one after the newest. */
@@ -65,7 +67,9 @@ export class ChangeRing<Item extends object> {
     this.#indexes[position] = index;
     this.#lastIndex = index;
     this.#end += 1;
-    this.#records += this.#sizeOf(item);
+    const size = this.#sizeOf(item);
+    this.#sizes[position] = size;
+    this.#records += size;
     const { maxChanges, maxRecords } = this.#bounds;
     while (this.#end - this.#first > maxChanges || (this.#records > maxRecords && this.#end - this.#first > 1)) {
       this.#dropOldest();
@@ -107,12 +111,10 @@ export class ChangeRing<Item extends object> {
 
   #dropOldest(): void {
     const index = this.#placeOf(this.#first);
-    const oldest = this.#items[index];
-    assert(oldest !== undefined && oldest !== null, 'a change to drop');
     this.#horizon = this.indexAt(this.#first);
     this.#items[index] = null;
     this.#first += 1;
-    this.#records -= this.#sizeOf(oldest);
+    this.#records -= this.#sizes[index] ?? 0;
   }
 
   #placeOf(sequence: number): number {
@@ -123,11 +125,14 @@ export class ChangeRing<Item extends object> {
     const length = 2 * this.#items.length;
     const items = new Array<Item | null>(length).fill(null);
     const indexes = new Float64Array(length);
+    const sizes = new Uint32Array(length);
     for (let sequence = this.#first; sequence < this.#end; sequence += 1) {
       items[sequence % length] = this.get(sequence) ?? null;
       indexes[sequence % length] = this.indexAt(sequence);
+      sizes[sequence % length] = this.#sizes[this.#placeOf(sequence)] ?? 0;
     }
     this.#items = items;
     this.#indexes = indexes;
+    this.#sizes = sizes;
   }
 }

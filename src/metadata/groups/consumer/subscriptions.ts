@@ -1,7 +1,7 @@
 /** The topics that members of the consumer protocol subscribe to, by name or by a regular expression. */
 import { compareCodeUnits } from '../../code-units.js';
-import type { ReadableImage } from '../../image.js';
-import { eachTopicRecord } from '../../image.js';
+import type { Image, ReadableImage } from '../../image.js';
+import { eachTopicRecord, isDraft } from '../../image.js';
 import type { TopicInfo } from '../../model.js';
 import { topicIdOf } from '../../topic-id.js';
 import type { ConsumerMember } from '../group-member.js';
@@ -14,6 +14,8 @@ interface Wanted {
   readonly names: ReadonlySet<string>;
   readonly patterns: readonly TopicPattern[];
   readonly rules: number;
+  /** The other topics that the patterns match. */
+  readonly matched: WeakMap<Image['topics'], readonly SubscribedTopic[]>;
 }
 
 /** Each list of members never changes. */
@@ -32,13 +34,20 @@ export function subscribedTopicsOf(image: ReadableImage, members: MemberList): S
     const record = findReadTopic(image, name);
     if (record !== undefined) topics.push(subscribed(record.info));
   }
-  if (patterns.length > 0) {
-    for (const { info } of eachTopicRecord(image)) {
-      if (!names.has(info.name) && patterns.some((pattern) => pattern.matches(info.name)))
-        topics.push(subscribed(info));
-    }
-  }
+  if (patterns.length > 0) for (const topic of matchedBy(wanted, image)) topics.push(topic);
   return topics.sort((a, b) => compareCodeUnits(a.name, b.name));
+}
+
+/** Most heartbeats see the same topics as the one before. */
+function matchedBy({ names, patterns, matched }: Wanted, image: ReadableImage): readonly SubscribedTopic[] {
+  const search = (): SubscribedTopic[] =>
+    Array.from(eachTopicRecord(image), ({ info }) => info)
+      .filter(({ name }) => !names.has(name) && patterns.some((pattern) => pattern.matches(name)))
+      .map(subscribed);
+  if (isDraft(image)) return search();
+  const topics = matched.get(image.topics) ?? search();
+  matched.set(image.topics, topics);
+  return topics;
 }
 
 function wantedBy(members: MemberList, rules: number): Wanted {
@@ -48,7 +57,7 @@ function wantedBy(members: MemberList, rules: number): Wanted {
     for (const name of [...(consumer?.topics ?? []), ...(consumer?.permitted ?? [])]) names.add(name);
     if (consumer?.pattern !== undefined && consumer.permitted === undefined) patterns.add(consumer.pattern);
   }
-  return { names, patterns: [...patterns].map((text) => topicPattern(text, rules)), rules };
+  return { names, patterns: [...patterns].map((text) => topicPattern(text, rules)), rules, matched: new WeakMap() };
 }
 
 function subscribed(info: Readonly<TopicInfo>): SubscribedTopic {
