@@ -9,6 +9,7 @@ import {
   contender,
   countText,
   inTurns,
+  LONE_WARM_UP_MS,
   medianFigure,
   medianOf,
   rateFigure,
@@ -28,6 +29,8 @@ export async function measureClients({ quick }: { readonly quick: boolean }): Pr
   await using floor = await startFloor();
   await using cluster = await startOpaqueCluster({});
   const propose = (): Promise<unknown> => cluster.propose(opaqueEntry);
+  await floor.run(1, LONE_WARM_UP_MS / 4);
+  await runClosedLoop(1, LONE_WARM_UP_MS, propose);
   await floor.run(256, quick ? 500 : 1500);
   await runClosedLoop(256, quick ? 1000 : 3000, propose);
   const figures: Figure[] = [];

@@ -17,7 +17,7 @@ const goals = { throughputPercent: 15 };
 const manyClients = 256;
 
 export async function measureOperations({ quick }: { readonly quick: boolean }): Promise<Figure[]> {
-  const turns: Turns = quick ? { rounds: 3, runMs: 300, warmUpMs: 700 } : { rounds: 5, runMs: 600, warmUpMs: 2000 };
+  const turns: Turns = quick ? { rounds: 3, runMs: 300, warmUpMs: 2000 } : { rounds: 5, runMs: 600, warmUpMs: 2000 };
   await using floor = await startFloor();
   await using cluster = await startCluster({ nodes: 3 });
   const store = cluster.store();

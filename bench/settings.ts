@@ -30,7 +30,7 @@ Questions:
   ${questions.join(', ')}
 
 Examples:
-  $ conclave bench --quick                          only the figures with a goal, in less than a minute
+  $ conclave bench --quick                          only the figures with a goal, in about two minutes
   $ conclave bench --json before.json               everything, in seven minutes; 22 more with Apache Kafka
   $ conclave bench --compare before.json            what has changed since
   $ conclave bench --only clients,failover          only these questions

@@ -1,6 +1,6 @@
 /** What the rounds of the warm loads show: whether a side is warm, its rates and ratios, and the goals. Pure. */
 import { must } from '../../src/errors/assert.js';
-import { median, quantity, type Figure } from '../report/figure.js';
+import { goalWithin, median, quantity, type Figure } from '../report/figure.js';
 import type { ContenderName } from './contenders.js';
 import type { Method, Round } from './java-client.js';
 
@@ -9,8 +9,6 @@ const MAX_RISE = 1.05;
 /** Figures that fall further show a machine that has slowed down, which can hide a rise. */
 const MIN_RISE = 0.9;
 const MB_A_MESSAGE = 1_024 / 1e6;
-/** The goal where the one of the load is beyond its limit. */
-const PERCENT_OF_LIMIT = 80;
 
 const LIMITS: Partial<Record<ContenderName, ContenderName>> = {
   'Conclave on disk': 'limit on disk',
@@ -92,9 +90,8 @@ function ratioOf(measured: Measured, side: Side, limit: Side | undefined): Figur
   };
   if (side.name !== 'Conclave on disk') return ratio;
   const most = limit === undefined ? Infinity : warmOf(limit) / warmOf(kafka);
-  if (goal <= most) return { ...ratio, goal: { atLeast: goal } };
-  const remark = `${PERCENT_OF_LIMIT} % of the limit, since ${quantity(goal, 'x')} is beyond it`;
-  const atLeast = (most * PERCENT_OF_LIMIT) / 100;
+  const { atLeast, remark } = goalWithin(goal, most);
+  if (remark === undefined) return { ...ratio, goal: { atLeast } };
   return { ...ratio, goal: { atLeast }, bar: { ...bar, remark }, note: `${ratio.note}; the goal is ${remark}` };
 }
 

@@ -21,7 +21,7 @@ export interface FilledMachine {
   nextOperations(count: number): PlainOperation[];
   /** The same changes, as a log holds them. */
   nextCommands(count: number): Uint8Array[];
-  /** Applies them in one batch. Every command must be accepted. */
+  /** Applies them in one batch, and takes the image as a leader does. Every command must be accepted. */
   applyAll(commands: readonly Uint8Array[]): void;
 }
 
@@ -36,6 +36,7 @@ export function fillMachine(partitions: number): FilledMachine {
       if ('error' in answer) throw new Error(`refused: ${answer.error.message}`);
     }
     machine.end();
+    machine.image();
   };
   applyAll(encodeAll(registrations()));
   applyAll(encodeAll(topicNames(partitions).map((name) => ({ type: 'create_topic', data: { name, ...topicShape } }))));

@@ -22,6 +22,9 @@ export type Contender = (clients: number, durationMs: number) => Promise<LoopRes
  */
 const settleShare = 0.15;
 
+/** The code of a turn is compiled only after thousands of turns, and a lone client causes them soonest. */
+export const LONE_WARM_UP_MS = 4000;
+
 export function contender(call: () => Promise<unknown>): Contender {
   return (clients, durationMs) => runClosedLoop(clients, durationMs, call);
 }

@@ -5,13 +5,23 @@
 import { must } from '../../src/errors/assert.js';
 import { startCluster } from '../../src/index.js';
 import { withDataDir } from '../load/data-dir.js';
-import { median, type Figure } from '../report/figure.js';
+import { goalWithin, median, quantity, type Figure } from '../report/figure.js';
 import { countText } from '../load/in-turns.js';
 import { leaderChanges, registerBrokers } from '../load/leader-changes.js';
 import { opaqueEntry, startOpaqueCluster } from '../load/opaque-entries.js';
 import { findProgram, importInstalled, notInstalled } from './availability.js';
 import { startEtcd, type InstalledEtcd } from './etcd-cluster.js';
-import { compareRates, loadsOf, ofLoad, runLoad, runLoads, type Load, type Run } from './side-by-side.js';
+import {
+  compareRates,
+  FIRST_WARM_UP_MS,
+  loadsOf,
+  ofLoad,
+  runLoad,
+  runLoads,
+  type Load,
+  type Run,
+} from './side-by-side.js';
+import { startFloor } from '../floor.js';
 
 const peer = 'etcd';
 const keyCount = 1000;
@@ -49,13 +59,15 @@ export async function measureEtcd({ quick }: { readonly quick: boolean }): Promi
   const runMs = quick ? 600 : 1200;
   const loads: Loads = {
     writes: loadsOf(quick ? [manyClients, 1] : [manyClients, 256, 1], runMs),
-    reads: { clients: readers, warmUpMs: runMs / 2, runMs },
+    reads: { clients: readers, warmUpMs: FIRST_WARM_UP_MS, runMs },
   };
   const etcdReady: Ready[] = [];
   const conclaveReady: Ready[] = [];
+  const bareReady: Ready[] = [];
   for (let start = 0; start < startsAlone; start += 1) {
     etcdReady.push(await startEtcdAlone({ program, library }));
     conclaveReady.push(await startConclave(() => Promise.resolve({})));
+    bareReady.push(await startBareThreads());
   }
   const ofEtcd: EtcdRun[] = [];
   const ofConclave: ConclaveRun[] = [];
@@ -67,13 +79,18 @@ export async function measureEtcd({ quick }: { readonly quick: boolean }): Promi
   return [
     ...writeFigures(loads, ofEtcd, ofConclave),
     ...otherFigures(ofEtcd, ofConclave),
-    ...readyFigures([...etcdReady, ...ofEtcd], [...conclaveReady, ...ofConclave], ofEtcd[0]?.version ?? ''),
+    ...readyFigures([...etcdReady, ...ofEtcd], [...conclaveReady, ...ofConclave], bareReady, ofEtcd[0]?.version ?? ''),
   ];
 }
 
 async function startEtcdAlone(installed: InstalledEtcd): Promise<Ready> {
   await using etcd = await startEtcd(installed);
   return { readyMs: etcd.readyMs };
+}
+
+async function startBareThreads(): Promise<Ready> {
+  await using floor = await startFloor();
+  return { readyMs: floor.upMs };
 }
 
 /** Runs a cluster with synced files until `use` has ended. */
@@ -169,7 +186,12 @@ function otherFigures(ofEtcd: readonly EtcdRun[], ofConclave: readonly ConclaveR
   ];
 }
 
-function readyFigures(ofEtcd: readonly Ready[], ofConclave: readonly Ready[], version: string): Figure[] {
+function readyFigures(
+  ofEtcd: readonly Ready[],
+  ofConclave: readonly Ready[],
+  bare: readonly Ready[],
+  version: string,
+): Figure[] {
   const work = 'start to first acknowledged write, fsync';
   const of = (starts: readonly Ready[]): Pick<Figure, 'value' | 'unit' | 'repeats'> => {
     const repeats = starts.map(({ readyMs }) => readyMs);
@@ -177,6 +199,9 @@ function readyFigures(ofEtcd: readonly Ready[], ofConclave: readonly Ready[], ve
   };
   const etcd = of(ofEtcd);
   const conclave = of(ofConclave);
+  const limit = etcd.value / of(bare).value;
+  const { atLeast, remark } = goalWithin(goals.ready, limit);
+  const ofLimit = `nine bare threads, the limit, reach ${quantity(limit, 'x')}`;
   return [
     { name: `${work}: etcd`, ...etcd, note: `etcd ${version}; at times it needs a second election` },
     { name: `${work}: Conclave`, ...conclave, note: '' },
@@ -184,8 +209,8 @@ function readyFigures(ofEtcd: readonly Ready[], ofConclave: readonly Ready[], ve
       name: `${work}: times faster than etcd`,
       value: etcd.value / conclave.value,
       unit: 'x',
-      goal: { atLeast: goals.ready },
-      note: `medians of ${ofEtcd.length}, in turns`,
+      goal: { atLeast },
+      note: `medians of ${ofEtcd.length}, in turns; ${ofLimit}${remark === undefined ? '' : `; the goal is ${remark}`}`,
     },
   ];
 }

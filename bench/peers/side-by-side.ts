@@ -6,7 +6,7 @@
 import type { ChartPoint } from '../report/chart-list.js';
 import { runClosedLoop, type LoopResult } from '../load/closed-loop.js';
 import { median, quantity, type Figure } from '../report/figure.js';
-import { rateFigure, rateOf, ratios } from '../load/in-turns.js';
+import { LONE_WARM_UP_MS, rateFigure, rateOf, ratios } from '../load/in-turns.js';
 import type { ServerProcesses } from './server-processes.js';
 
 /** `cpuUs` is the CPU time of this process: all of Conclave, or the peer's client. */
@@ -24,9 +24,7 @@ export interface Load {
   readonly runMs: number;
 }
 
-const FIRST_WARM_UP_MS = 1000;
-/** A lone client runs one turn per operation, and its code is compiled only after thousands of turns. */
-const LONE_WARM_UP_MS = 1500;
+export const FIRST_WARM_UP_MS = 2000;
 
 /**
  * The most clients come first, with a warm-up that also serves the loads after it. A lone client has a longer one of

@@ -29,6 +29,16 @@ export interface Figure {
   readonly note: string;
 }
 
+/** The goal where the wanted one is beyond its limit. */
+const PERCENT_OF_LIMIT = 80;
+
+/** `limit`: the best ratio that bare threads have reached in the same run. `remark`: only if it has lowered the goal. */
+export function goalWithin(wanted: number, limit: number): { readonly atLeast: number; readonly remark?: string } {
+  if (wanted <= limit) return { atLeast: wanted };
+  const remark = `${PERCENT_OF_LIMIT} % of the limit, since ${quantity(wanted, 'x')} is beyond it`;
+  return { atLeast: (limit * PERCENT_OF_LIMIT) / 100, remark };
+}
+
 export function isMeasured({ value }: Figure): boolean {
   return !Number.isNaN(value);
 }
