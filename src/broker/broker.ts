@@ -46,6 +46,7 @@ import { messageAgesIn } from '../metadata/message-ages.js';
 import { SharePartitions } from './share/share-partitions.js';
 import { ShareSessions } from './share/share-sessions.js';
 import { Stirs } from './stirs.js';
+import { FirstJoins } from './shortcuts/first-joins.js';
 
 /** How often ISRs are checked, and idle followers learn how far the log is committed. */
 const TICK_MS = 500;
@@ -87,8 +88,7 @@ export class Broker {
   readonly formerTopics = new FormerTopics();
   cleared = NOTHING_CLEARED;
   readonly #throttle: ReplicationThrottle;
-  /** By the id of a consumer group without members: joins that are waiting for others. */
-  readonly gatheredJoins = new Map<string, (() => void)[]>();
+  readonly firstJoins = new FirstJoins(this);
   /** Distinguishes these logs from earlier ones of the same broker. */
   readonly logsId: string;
   /**

@@ -23,6 +23,8 @@ export interface BrokerOptions {
   readonly defaultReplicationFactor: number;
   /** How long the first members of a consumer group wait for others. */
   readonly initialRebalanceDelayMs: number;
+  /** How long they wait for a topic that does not exist yet. */
+  readonly missingTopicWaitMs?: number;
   /** The cluster has started with these brokers. They coordinate groups and transactions. */
   readonly initialIds?: readonly number[];
   /** Kafka's clients see the ids of brokers lower by this. */

@@ -14,7 +14,7 @@ import type { ViewImage } from '../../metadata/watching/view-image.js';
 import type { Broker } from '../broker.js';
 import { refusesLikeKafka } from '../findings/findings.js';
 import { Operation } from '../security/access-rules.js';
-import { defaultReplicationFactor } from './shared/brokers.js';
+import { defaultPartitions, defaultReplicationFactor } from './shared/brokers.js';
 import { defineHandler, type Exchange, type RequestContext } from './shared/handler.js';
 import { invalidRequest, outcomeOf, type Outcome } from './shared/outcome.js';
 import { MAX_REQUEST_PARTITIONS, PartitionReservation, TOO_MANY_IN_REQUEST } from './shared/partition-limits.js';
@@ -186,8 +186,8 @@ function outcomeOfTopic(broker: Broker, topic: RequestedTopic, error: ErrorValue
   return nameRefusal(broker, name) ?? { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, errorMessage: error.message };
 }
 
-function partitionsOf({ numPartitions, assignments }: RequestedTopic, { options }: Broker): number {
-  return assignments.length || (numPartitions === AS_CONFIGURED ? options.defaultPartitions : numPartitions);
+function partitionsOf({ numPartitions, assignments }: RequestedTopic, broker: Broker): number {
+  return assignments.length || (numPartitions === AS_CONFIGURED ? defaultPartitions(broker) : numPartitions);
 }
 
 function newTopicOf(topic: RequestedTopic, broker: Broker): { name: string } & NewTopic {

@@ -6,6 +6,7 @@ import type { ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { joinGroup } from '../../kafka/protocol/schemas/groups.js';
 import { bytesToText, textToBytes } from '../../metadata/groups/bytes-as-text.js';
+import { topicsInBytes } from '../../metadata/groups/consumer-data.js';
 import type { JoinGroup } from '../../metadata/groups/operations.js';
 import type { GroupListing, JoinedGroup } from '../../metadata/groups/queries.js';
 import { MAX_REBALANCE_TIMEOUT_MS, MIN_SESSION_TIMEOUT_MS } from '../../metadata/limits.js';
@@ -54,7 +55,7 @@ export const joinGroupHandler = defineHandler({
       });
     };
     const mayBeNew = isFirst || (request.groupInstanceId === null && isMadeHere(memberId));
-    if (mayBeNew && broker.options.initialRebalanceDelayMs > 0) gather(broker, request.groupId, goOn);
+    if (mayBeNew) joinWithFirst(exchange, call, goOn);
     else goOn();
   },
 });
@@ -184,35 +185,21 @@ function join(exchange: Exchange<typeof joinGroup>, call: JoinGroup, done: Callb
   attempt(call.isNew === true);
 }
 
-/**
- * The first members of a group join together. Otherwise the very first would receive all partitions and have to return
- * them at once. They wait as long as further members arrive.
- */
-function gather(broker: Broker, groupId: string, join: () => void): void {
-  const { deadlines, gatheredJoins, options, shell } = broker;
-  const known = gatheredJoins.get(groupId);
-  if (known !== undefined) {
-    known.push(join);
-    return;
-  }
-  const joins = [join];
-  const wait = (): void => {
-    const before = joins.length;
-    deadlines.add(shell.now() + options.initialRebalanceDelayMs, () => {
-      if (joins.length > before) {
-        wait();
-        return;
-      }
-      gatheredJoins.delete(groupId);
-      for (const each of joins) each();
-    });
-  };
-  gatheredJoins.set(groupId, joins);
-  findListing(broker, groupId, (group) => {
-    if (group === undefined || group.state === 'Empty') wait();
-    else {
-      gatheredJoins.delete(groupId);
-      for (const each of joins) each();
-    }
-  });
+function joinWithFirst(exchange: Exchange<typeof joinGroup>, call: JoinGroup, goOn: () => void): void {
+  const { broker, connection } = exchange;
+  const { groupId, rebalanceTimeoutMs, sessionTimeoutMs } = call;
+  const waitMs = Math.min(broker.options.missingTopicWaitMs ?? 0, rebalanceTimeoutMs, sessionTimeoutMs / 2);
+  // A reset waits for the members that it has removed, and nobody creates their topics meanwhile.
+  const missing = waitMs === 0 || connection?.isOfEarlierTest === true ? [] : missingTopicsOf(broker, call);
+  broker.firstJoins.add(groupId, { missing, join: goOn }, waitMs, (done) =>
+    findListing(broker, groupId, (group) => done(group === undefined || group.state === 'Empty')),
+  );
+}
+
+function missingTopicsOf({ image }: Broker, { groupId, protocolType, protocols: [protocol] }: JoinGroup): string[] {
+  if (protocolType !== 'consumer' || protocol === undefined) return [];
+  // Kafka Streams creates its internal topics only once its group has begun.
+  const isInternal = (topic: string): boolean => protocol.name === 'stream' && topic.startsWith(`${groupId}-`);
+  const topics = topicsInBytes(protocol.metadata) ?? [];
+  return topics.filter((topic) => image.findTopic(topic) === undefined && !isInternal(topic));
 }

@@ -12,7 +12,7 @@ import { topicIdOf } from '../../metadata/topic-id.js';
 import type { Broker } from '../broker.js';
 import { refusesLikeKafka } from '../findings/findings.js';
 import { Operation } from '../security/access-rules.js';
-import { addressOf, runningBrokers, defaultReplicationFactor } from './shared/brokers.js';
+import { addressOf, defaultPartitions, defaultReplicationFactor, runningBrokers } from './shared/brokers.js';
 import { defineHandler, type Exchange, type RequestContext } from './shared/handler.js';
 import { PartitionReservation } from './shared/partition-limits.js';
 import { onceEach } from './shared/repeated-entries.js';
@@ -74,7 +74,7 @@ export const metadataHandler = defineHandler({
     if (missing.length === 0) respond(describeCluster(exchange, wanted));
     else {
       // Kafka reports the topics as unknown while it creates them, and not every client asks again.
-      const before = broker.options.strict ? describeCluster(exchange, wanted) : null;
+      const before = broker.options.strict ? whileCreating(broker, describeCluster(exchange, wanted), missing) : null;
       createTopics(broker, missing, () => respond(before ?? describeCluster(exchange, wanted)));
     }
   },
@@ -114,7 +114,7 @@ function isCreatable(broker: Broker, name: string): boolean {
 
 /** Responds only once this broker knows the topics and their leaders, so that the client need not ask again. */
 function createTopics(broker: Broker, names: readonly string[], respond: () => void): void {
-  const { defaultPartitions: partitions } = broker.options;
+  const partitions = defaultPartitions(broker);
   const replicationFactor = defaultReplicationFactor(broker);
   const reservation = new PartitionReservation(broker);
   // The others are reported as unknown, so the client asks for them again.
@@ -136,6 +136,16 @@ function createTopics(broker: Broker, names: readonly string[], respond: () => v
     if (broker.options.eager === true) broker.whenAllKnow(areKnown, done, MAX_WAIT_MS);
     else broker.awaitImage(areKnown, done, MAX_WAIT_MS);
   });
+}
+
+/** With ZooKeeper, the topics exist at once but have no leaders yet. More clients ask again after that error. */
+function whileCreating({ settings }: Broker, response: Response, names: readonly string[]): Response {
+  if (settings.release.has('kraft')) return response;
+  const created = new Set<string | null | undefined>(names);
+  const topics = response.topics.map((topic) =>
+    created.has(topic.name) ? { ...topic, errorCode: ErrorCode.LEADER_NOT_AVAILABLE } : topic,
+  );
+  return { ...response, topics };
 }
 
 function isKnown({ image }: Broker, name: string): boolean {

@@ -61,6 +61,7 @@ export class ServedConnection implements Connection {
   readonly #socket: Transport;
   readonly #requests: ClientConnection;
   readonly #cancelLoginTimeout: (() => void) | null;
+  readonly #resetsAtOpen: number;
   /** The number of resets before the socket closed. Later ones discard the requests that it has left. */
   #resetsAtClose = Number.POSITIVE_INFINITY;
 
@@ -70,6 +71,7 @@ export class ServedConnection implements Connection {
     const { id, incarnationId, config = {} } = broker.options;
     this.id = `${id}-${incarnationId.slice(0, LIFE_DIGITS)}-${(serving.connections += 1)}`;
     this.#serving = serving;
+    this.#resetsAtOpen = serving.resets;
     this.#socket = socket;
     this.host = socket.host;
     this.entrance = socket.entrance;
@@ -91,6 +93,10 @@ export class ServedConnection implements Connection {
 
   get isClosed(): boolean {
     return this.#socket.isClosed();
+  }
+
+  get isOfEarlierTest(): boolean {
+    return this.#resetsAtOpen < this.#serving.resets;
   }
 
   get queuedApiKey(): number | null | undefined {

@@ -63,7 +63,8 @@ export class ControlledBroker implements BrokerQuestions {
       callGroups: (method, parameters, done) => shell.callGroups(method, parameters, this.#counted(done)),
       sendReason: notify,
       onSettings: (index) => {
-        notify({ kind: 'topicDefaults', index, values: broker.settings.changedTopicDefaults });
+        const { changedTopicDefaults: values, lentPartitions: partitions } = broker.settings;
+        notify({ kind: 'topicDefaults', index, values, partitions });
         this.limits.review();
       },
     });
@@ -111,11 +112,11 @@ export class ControlledBroker implements BrokerQuestions {
   // ------------------------------------------------------------ between tests
 
   async prepareReset(deletesTopics: boolean): Promise<boolean> {
-    const { formerTopics, gatheredJoins } = this.broker;
+    const { formerTopics, firstJoins } = this.broker;
     if (deletesTopics && !formerTopics.isResetting) formerTopics.note(this.#polledPositions(), this.#shell.now());
     this.serving.resets += 1;
     this.input(() => this.faults.releaseAll());
-    for (const joins of gatheredJoins.values()) for (const join of joins.splice(0)) this.input(join);
+    this.input(() => firstJoins.releaseAll());
     if (this.#openCalls === 0 && !this.#hasFailedCall) return true;
     this.#hasFailedCall = false;
     const isDrained = await this.#shell.drainStore();

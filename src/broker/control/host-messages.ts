@@ -75,6 +75,8 @@ export interface ChangedTopicDefaults {
   readonly kind: 'topicDefaults';
   readonly index: number;
   readonly values: Readonly<Record<string, string>>;
+  /** Of new topics, while a launcher has replaced `num.partitions`. */
+  readonly partitions?: number | undefined;
 }
 
 /** What a broker posts by itself. It does so before it responds to the client that has caused it. */

@@ -107,6 +107,12 @@ export class SettingsInForce {
     return (this.#forCluster ??= new SettingsInForce(this.#given, this.#id, NONE, this.#cluster));
   }
 
+  /** No client can change `num.partitions`. Only a launcher that has borrowed the cluster stores it. */
+  get lentPartitions(): number | undefined {
+    const count = Number(this.#cluster['num.partitions']);
+    return Number.isInteger(count) && count > 0 ? count : undefined;
+  }
+
   /** Of the settings that someone has set. */
   get names(): string[] {
     return [...new Set(this.#layers.slice(0, -1).flatMap(([, values]) => Object.keys(values)))];

@@ -35,8 +35,8 @@ export function sendDeadLetters(
     host.shell.log('warn', `share group ${groupId} writes no dead letters: ${problem}`, { topic });
     done(dead);
   } else if (info === undefined) {
-    const { defaultPartitions: partitions, defaultReplicationFactor } = host.options;
-    const replicationFactor = Math.min(defaultReplicationFactor, host.image.brokers.size);
+    const partitions = host.settings.lentPartitions ?? host.options.defaultPartitions;
+    const replicationFactor = Math.min(host.options.defaultReplicationFactor, host.image.brokers.size);
     const created = { name: topic, partitions, replicationFactor, config: { extra: { [ENABLED]: 'true' } } };
     host.shell.callStore('createTopics', [[created]], () => done(null));
   } else {

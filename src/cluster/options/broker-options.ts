@@ -75,7 +75,7 @@ export interface BrokerOptions {
   defaultReplicationFactor?: number;
   /**
    * How long the first members of a consumer group wait for others, so that the very first does not receive all
-   * partitions. Default: 50, and 0 with `eager`. Kafka's default is 3,000.
+   * partitions. Default: 50, and 0 with `eager`, but up to Kafka's 3,000 while one of their topics is missing.
    */
   initialRebalanceDelayMs?: number;
   /**
@@ -267,6 +267,8 @@ function sharedOptions(
     throw wrongSetting('cluster.id', 'must be one word');
   const byDefault = findSetting(creates)?.default === 'true';
   const eager = flag('eager', false);
+  const delay = 'group.initial.rebalance.delay.ms';
+  const hasOwnDelay = options.initialRebalanceDelayMs !== undefined || given.texts.has(delay);
   const settings = {
     ...(clusterId !== undefined && { clusterId }),
     config: readLimits(given),
@@ -281,11 +283,8 @@ function sharedOptions(
     advice: flag('advice', false),
     defaultPartitions: number('defaultPartitions', 'num.partitions'),
     defaultReplicationFactor: number('defaultReplicationFactor', 'default.replication.factor'),
-    initialRebalanceDelayMs: number(
-      'initialRebalanceDelayMs',
-      'group.initial.rebalance.delay.ms',
-      eager ? 0 : undefined,
-    ),
+    initialRebalanceDelayMs: number('initialRebalanceDelayMs', delay, eager ? 0 : undefined),
+    missingTopicWaitMs: hasOwnDelay ? 0 : Number(findSetting(delay)?.default),
   };
   const sessionMs = given.integer('broker.session.timeout.ms');
   refuseFixed(given);

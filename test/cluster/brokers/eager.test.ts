@@ -2,6 +2,8 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
+import { textToBytes } from '../../../src/metadata/groups/bytes-as-text.js';
+import { writeSubscription } from '../../../src/metadata/groups/consumer-data.js';
 import { withCluster, withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import * as kafka from '../../support/kafka-client.js';
@@ -46,6 +48,41 @@ test('a second member that would have been there from the start in Kafka is advi
     await ask(address, kafka.joinGroup, join);
     first.close();
     await eventually(() => cluster.findings().some(({ rule }) => rule === 'lone-start'), 'the finding');
+  }));
+
+async function openMember(cluster: Cluster, groupId: string, topic: string, name = 'range') {
+  const connection = await kafka.Connection.open(cluster.broker(1).address);
+  await connection.ask(kafka.apiVersions, { clientSoftwareName: 'test', clientSoftwareVersion: '1' }, 3);
+  const protocols = [{ name, metadata: textToBytes(writeSubscription([topic])) }];
+  const times = { sessionTimeoutMs: 60_000, rebalanceTimeoutMs: 60_000 };
+  const request = { groupId, memberId: '', ...times, protocolType: 'consumer', protocols };
+  /** Resolves with the milliseconds until the response. */
+  return async (): Promise<number> => {
+    const begunAt = performance.now();
+    assert.is((await connection.ask(kafka.joinGroup, request, 3)).errorCode, ErrorCode.NONE);
+    connection.close();
+    return performance.now() - begunAt;
+  };
+}
+
+test("a new group waits for a missing topic as long as Kafka's first delay, and no longer than it is missing", () =>
+  withSharedCluster('missing topic', EAGER, async (cluster) => {
+    const living = await openMember(cluster, 'living', 'never');
+    await cluster.reset();
+    const joins = [
+      living,
+      await openMember(cluster, 'streams', 'streams-counts-repartition', 'stream'),
+      await openMember(cluster, 'late', 'late'),
+      await openMember(cluster, 'never', 'never'),
+    ];
+    const order: number[] = [];
+    const waits = joins.map((join, place) => join().finally(() => order.push(place)));
+    await Promise.all(waits.slice(0, 2));
+    await cluster.topic('other').send('one');
+    assert.is(order.length, 2);
+    await cluster.topic('late').send('one');
+    const [lateMs = 0, neverMs = 0] = await Promise.all(waits.slice(2));
+    assert.ok(lateMs < neverMs && neverMs > 2_900, `${lateMs} and ${neverMs} ms`);
   }));
 
 test('timers that the user has set take precedence', () => {

@@ -105,4 +105,50 @@ export const olderDepartures: readonly Departure[] = [
     matches: ({ api, path, here, responses: [kafka] }) =>
       api === 'JoinGroup' && path === 'memberId' && here === '' && !/"errorCode":(0|79)\b/.test(JSON.stringify(kafka)),
   },
+  {
+    request: 'in 3.6, InitProducerId that is repeated after it has aborted the open transaction of its own epoch',
+    kafka: 'fences the producer',
+    here: 'gives it the next epoch, as in 4.4',
+    reason: 'the metadata is the same for all releases',
+    matches: ({ api, kafka, here, earlier }) =>
+      api === 'InitProducerId' &&
+      (kafka === ErrorCode.PRODUCER_FENCED || kafka === ErrorCode.INVALID_PRODUCER_EPOCH) &&
+      here === ErrorCode.NONE &&
+      earlier.some(
+        ({ label, response }) =>
+          label.startsWith('InitProducerId') &&
+          JSON.stringify(response).includes(`"errorCode":${ErrorCode.CONCURRENT_TRANSACTIONS}`),
+      ),
+    endsRun: true,
+  },
+  {
+    request: 'in 3.6, Produce into an open transaction with an epoch that the coordinator has not given out',
+    kafka: 'takes the batch',
+    here: '`INVALID_PRODUCER_EPOCH`, as in 4.4',
+    reason: 'no client makes up an epoch',
+    matches: ({ api, kafka, here, request }) =>
+      api === 'Produce' &&
+      kafka === ErrorCode.NONE &&
+      here === ErrorCode.INVALID_PRODUCER_EPOCH &&
+      JSON.stringify(request).includes('"isTransactional":true'),
+    endsRun: true,
+  },
+  {
+    request: 'in 3.6, CreateTopics of `__cluster_metadata`, or of more partitions than a request may create',
+    kafka: '`TOPIC_AUTHORIZATION_FAILED`, or `POLICY_VIOLATION`',
+    here: '`INVALID_REQUEST`, or `INVALID_PARTITIONS`',
+    reason: 'both refuse it, and the message says why',
+    matches: ({ api, kafka, here }) =>
+      api === 'CreateTopics' &&
+      ((kafka === ErrorCode.TOPIC_AUTHORIZATION_FAILED && here === ErrorCode.INVALID_REQUEST) ||
+        (kafka === ErrorCode.POLICY_VIOLATION && here === ErrorCode.INVALID_PARTITIONS)),
+  },
+  {
+    request: 'in 3.6, DescribeConfigs of `node.id` with its synonyms',
+    kafka: 'also lists the default -1',
+    here: 'only the id, as in 4.4',
+    reason: 'every broker has an id',
+    matches: ({ api, path, kafka }) =>
+      api === 'DescribeConfigs' && path.endsWith('synonyms') && JSON.stringify(kafka ?? '').includes('"node.id"'),
+  },
 ];

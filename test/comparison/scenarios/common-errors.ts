@@ -15,6 +15,7 @@ import {
   incrementalAlterConfigs,
 } from '../../../src/kafka/protocol/schemas/administration.js';
 import { saslAuthenticate, saslHandshake } from '../../../src/kafka/protocol/schemas/authentication.js';
+import { metadata } from '../../../src/kafka/protocol/schemas/cluster.js';
 import { consumerGroupHeartbeat, describeGroups, findCoordinator } from '../../../src/kafka/protocol/schemas/groups.js';
 import { alterClientQuotas } from '../../../src/kafka/protocol/schemas/quotas.js';
 import { createAcls } from '../../../src/kafka/protocol/schemas/security.js';
@@ -76,6 +77,11 @@ async function creation(clients: Clients): Promise<void> {
   for (const replicationFactor of [0, -2, 4]) await create(clients, { replicationFactor });
   await create(clients, { configs: [{ name: 'retention.ms', value: null }] });
   await create(clients, {}, '%alice');
+}
+
+async function creationByUse(clients: Clients): Promise<void> {
+  await clients.ask(metadata, 9, { topics: [{ name: '@used', topicId: NO_UUID }], allowAutoTopicCreation: true });
+  await clients.settle();
 }
 
 async function assignment(clients: Clients): Promise<void> {
@@ -235,6 +241,7 @@ async function access(clients: Clients): Promise<void> {
 const start = (clients: Clients): Promise<unknown> => createTopic(clients, '@a.b', [[1], [1]]);
 const MISTAKES = {
   creation,
+  creationByUse,
   assignment,
   growth,
   deletion,

@@ -33,6 +33,10 @@ export function isListedBy(
   return coordinators.find(kind, key)?.id === options.id;
 }
 
+export function defaultPartitions({ options, settings }: Pick<Broker, 'options' | 'settings'>): number {
+  return settings.lentPartitions ?? options.defaultPartitions;
+}
+
 /** The configured factor, limited by the number of running brokers. */
 export function defaultReplicationFactor(broker: Broker): number {
   return Math.min(broker.options.defaultReplicationFactor, runningBrokers(broker).length);

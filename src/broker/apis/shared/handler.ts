@@ -18,7 +18,14 @@ export interface RequestContext {
   /** A fault refuses these partitions of a share session, by their ids. The request must still reach the session. */
   readonly refused?: { readonly ids: ReadonlySet<string>; readonly errorCode: number } | undefined;
   /** On which the request came. */
-  readonly connection?: { readonly isClosed: boolean; readonly queuedApiKey?: number | null | undefined } | undefined;
+  readonly connection?: RequestConnection | undefined;
+}
+
+interface RequestConnection {
+  readonly isClosed: boolean;
+  readonly queuedApiKey?: number | null | undefined;
+  /** It was open before the last reset or clear. */
+  readonly isOfEarlierTest?: boolean;
 }
 
 export interface Exchange<Of> extends RequestContext {

@@ -1,8 +1,7 @@
 /**
  * The transitions of Kafka's classic protocol (KIP-62, ClassicGroup of Kafka 4.0) as functions from one group to the
  * next: members join, change and leave, a generation begins, and the leader's assignment settles it. Steps that need
- * not wait happen at once. There is no `group.initial.rebalance.delay.ms` here, since tests should not wait three
- * seconds for their first member.
+ * not wait happen at once. There is no `group.initial.rebalance.delay.ms` here: brokers hold the first joins.
  */
 import { MAX_GENERATION } from '../../limits.js';
 import type { GroupMember, GroupProtocol } from '../group-member.js';
