@@ -34,6 +34,7 @@ class RegistryActor implements RegistryControl {
     const findings = context.port('findings');
     this.#registry = new Registry({
       timeoutMs: config.timeoutMs,
+      validateNewSchemas: config.validateNewSchemas,
       exchange: (broker, request) => this.#brokers.exchange(broker, request),
       report: config.strict ? null : (finding) => findings.postMessage(finding),
       changed: () => findings.postMessage('changed'),

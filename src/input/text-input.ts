@@ -33,3 +33,8 @@ export function originOf(url: string): string {
   const [, port] = /:(80|443)\/?$/.exec(url) ?? [];
   return port === undefined || origin.endsWith(`:${port}`) ? origin : `${origin}:${port}`;
 }
+
+/** For a file whose lines end only with CR. A comment of Protobuf would otherwise last to its end. */
+export function withLineFeeds(text: string): string {
+  return text.includes('\n') ? text : text.replaceAll('\r', '\n');
+}

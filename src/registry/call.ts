@@ -10,6 +10,8 @@ export interface Surroundings {
   readonly clusterId: string;
   /** Milliseconds since 1970. */
   readonly now: number;
+  /** The default of the setting with this name. Default: true. */
+  readonly validateNewSchemas?: boolean | undefined;
   /** Gets what Confluent's registry would have refused. Null: this one is strict, and refuses it too. */
   readonly report: ((finding: RegistryFinding) => void) | null;
 }

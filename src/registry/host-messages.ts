@@ -12,6 +12,7 @@ export interface RegistryConfig extends Listening {
   readonly timeoutMs: number;
   /** False: what Confluent's registry would refuse is posted to the port `findings`. */
   readonly strict: boolean;
+  readonly validateNewSchemas: boolean;
 }
 
 /** What the registry posts to the port `findings`. */

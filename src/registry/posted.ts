@@ -9,6 +9,9 @@ import type { Reference } from './formats/parse-schema.js';
 import { readContent, type SchemaContent } from './records.js';
 import { configOf, isImporting } from './settings.js';
 
+const WITHOUT_VALIDATION =
+  'to let an old schema in, start the registry with --no-validate-new-schemas or validateNewSchemas: false';
+
 export interface Posted extends SchemaContent {
   readonly parsed: ParsedSchema;
   /** The same before it was normalized, which can lose details. */
@@ -94,7 +97,7 @@ export function completed(call: Call, posted: Posted, version?: { number: number
 /** Throws for a flaw that the subject does not take. `isNew` false: it is only looked up, or imported. */
 export function checkFlaws(call: Call, { parsed, references }: Posted, isNew: boolean): void {
   const config = configOf(call);
-  const validates = isNew && config['validateNewSchemas'] !== false;
+  const validates = isNew && (config['validateNewSchemas'] ?? call.validateNewSchemas) !== false;
   const deleted = references
     .filter(
       ({ subject, version }) => call.state.find({ subject: fullSubject(subject, call.subject), version })?.deleted,
@@ -107,6 +110,6 @@ export function checkFlaws(call: Call, { parsed, references }: Posted, isNew: bo
     const isRefused = { always: true, validation: validates, fields: isNew && config['validateFields'] === true };
     const action = `took a schema that Confluent's refuses: ${reason}`;
     if (refused === 'strict' ? refusesLikeConfluent(call, 'invalid-schema', action) : isRefused[refused])
-      throw new InvalidSchema(reason);
+      throw new InvalidSchema(refused === 'validation' ? `${reason}; ${WITHOUT_VALIDATION}` : reason);
   }
 }

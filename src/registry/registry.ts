@@ -17,7 +17,8 @@ const SEARCH_MS = 5_000;
 const RETRY_MS = 20;
 const NOT_FOUND = 404;
 
-export interface RegistryShell extends Pick<Transport, 'exchange'>, Pick<Surroundings, 'report'> {
+export interface RegistryShell
+  extends Pick<Transport, 'exchange'>, Pick<Surroundings, 'report' | 'validateNewSchemas'> {
   /** How long a change may take. */
   readonly timeoutMs: number;
   now(): number;
@@ -58,9 +59,9 @@ export class Registry {
 
   /** Resolves with the JSON of the response. Rejects with a `RegistryError`. */
   async respond(request: RegistryRequest): Promise<string> {
-    const { timeoutMs } = this.#shell;
+    const { timeoutMs, report, validateNewSchemas } = this.#shell;
     const consider = (): Outcome & { readonly revision: number } => {
-      const around = { clusterId: this.#topic.clusterId, now: this.#shell.unixMs(), report: this.#shell.report };
+      const around = { clusterId: this.#topic.clusterId, now: this.#shell.unixMs(), report, validateNewSchemas };
       return { ...decide({ state: this.#state, ...around }, request), revision: this.#state.revision };
     };
     const first = await this.#whenWhole(REFRESH_MS, consider).catch((error: unknown) => {

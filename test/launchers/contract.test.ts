@@ -158,6 +158,27 @@ test('a given cluster decides how many partitions a topic has by default, and te
     await given.leave();
   }));
 
+test("a drop-in's number of partitions holds on a given cluster until its loan ends", () =>
+  withGiven('--set=num.partitions=4', null, async ({ variables, cluster }) => {
+    for (const [words, count] of [
+      [['--partitions=2'], 2],
+      [[], 4],
+    ] as const) {
+      const given = await launch(variables, { topics: ['a'], arguments: words });
+      await cluster.topic('b').send('tea');
+      assert.equal([given.partitions, await topicsAt(given)], [count, [`a:${count}`, `b:${count}`]]);
+      await given.leave();
+    }
+  }));
+
+test('a cluster in the place of an image has its default for timestamps', () => {
+  const allowsAnyTime = (image: string): boolean =>
+    JSON.stringify((parse('launch', `--like=${image}`) as LaunchRequest).cluster.kafka).includes('timestamp.after');
+  const older = ['apache/kafka:3.9.2', 'confluentinc/cp-kafka:7.6.1', 'kafka:7.9.0-ccs', 'mirror:5000/cp-kafka:5.4.3'];
+  const newer = ['apache/kafka:4.0.0', 'confluentinc/cp-kafka:8.0.0', 'apache/kafka:latest', 'mirror:2/kafka'];
+  assert.equal([...older, ...newer].filter(allowsAnyTime), older);
+});
+
 test('under run, a second worker gets a second cluster with the same options, which ends with the first', async () => {
   let second: Awaited<ReturnType<typeof launch>> | undefined;
   await withGiven('--topic=a --env=OWN={port}', null, async (given) => {

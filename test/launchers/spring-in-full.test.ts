@@ -11,7 +11,7 @@ const test = suite('the JVM launcher under Spring, in full');
 test('a service with transactions lives through 200 tests', () =>
   passInSpring(200, '-Dtest=LivingServiceTest', '-Dturns=200'));
 
-test('the launcher works with Spring Boot 4, JUnit 6 and Testcontainers 2', () => passInSpring(42, '-Pboot4'));
+test('the launcher works with Spring Boot 4, JUnit 6 and Testcontainers 2', () => passInSpring(43, '-Pboot4'));
 
 test('the drop-ins borrow the cluster of conclave run', () => passUnderRun(1, '-Dtest=Borrowing'));
 

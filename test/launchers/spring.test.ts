@@ -10,7 +10,7 @@ import { passInSpring } from './spring-project.js';
 const test = suite('the JVM launcher under Spring');
 
 test('clients live from test to test, set-up ends with its class, failures are explained, and drop-ins run', () =>
-  isInFull ? passInSpring(42) : passInSpring(30, '-Dtest=*Test,!LivingServiceTest,!StreamsTest'));
+  isInFull ? passInSpring(43) : passInSpring(31, '-Dtest=*Test,!LivingServiceTest,!StreamsTest'));
 
 if (isInFull)
   test('a context needs no library of Kafka', () => {

@@ -39,6 +39,20 @@ test('a folder is loaded once into a data folder, and is all that a reset leaves
   assert.match(refusal, /orders-value\.avsc: the schema is incompatible .*note.*data folder.*; lost\.proto: /);
 });
 
+test('an old schema gets in without the validation of new ones, which its refusal names', async () => {
+  const schemas = folderOf(root, {
+    'orders-value.avsc': record('shop.Order', { name: 'remark', type: 'string', default: null }),
+    'bills-value.proto': '// Its lines end with CR.\rsyntax = "proto3";\rmessage Bill {}\r',
+  });
+  await withCluster('old schema', { nodes: 1, brokers: 1 }, async (cluster) => {
+    assert.match(await cluster.startSchemaRegistry({ schemas }).catch(String), /--no-validate-new-schemas/);
+    await cluster.startSchemaRegistry({ schemas, validateNewSchemas: false });
+    await cluster.reset();
+    assert.equal(await askRegistry(cluster, 'GET /subjects'), ['bills-value', 'orders-value']);
+    assert.match(JSON.stringify(await askRegistry(cluster, 'GET /subjects/bills-value/versions/1')), 'message Bill');
+  });
+});
+
 const proto = (text: string): string => `syntax = "proto3";\r\n${text}`;
 
 test('every schema is loaded, whatever its file looks like, and a warning names each file that is left out', async () => {

@@ -5,6 +5,7 @@
 
 import { EventEmitter, once } from 'node:events';
 import { resolve } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { TestMarks } from '../../drill/runs/test-marks.js';
 import { invalid, messageOf } from '../../errors/errors.js';
 import type { Baseline, Cluster, TestOptions, TopicInfo } from '../../index.js';
@@ -204,14 +205,16 @@ class ClusterPool {
   async #prepare(cluster: Cluster, first: Baseline, wanted: Wanted, topics: readonly NamedTopic[]): Promise<void> {
     const baselines = baselinesOf(cluster);
     const lacksRegistry = wanted.schemaRegistry === true && cluster.schemaRegistryUrl === undefined;
+    const { partitions, validateNewSchemas = true } = wanted;
     const meetOptions = async (): Promise<void> => {
       await checkOptions(cluster, wanted, this.#naming.cluster);
-      if (lacksRegistry) await cluster.startSchemaRegistry();
+      if (lacksRegistry) await cluster.startSchemaRegistry({ validateNewSchemas });
+      if (partitions !== undefined) await setPartitions(cluster, partitions);
       await provide(cluster, topics);
     };
     await baselines.replace(first);
     const present = topicsIn(first);
-    if (!lacksRegistry && topics.every(({ name }) => present.has(name))) {
+    if (!lacksRegistry && partitions === undefined && topics.every(({ name }) => present.has(name))) {
       // There is nothing to add, so a service that has just started can go on.
       await this.aroundReset(() => cluster.reset());
       return meetOptions();
@@ -306,10 +309,13 @@ async function checkOptions(cluster: Cluster, wanted: Wanted, started: ClusterRe
   // A value may be a password.
   const flagOf = ([name, value]: readonly [string, unknown]): string =>
     `--set ${name}=${holdsSecret(name) ? '…' : String(value)}`;
+  const validatesTooMuch =
+    wanted.validateNewSchemas === false && started.schemaRegistry !== false && started.validateNewSchemas !== false;
   const lacking = [
     ...(brokers === cluster.brokerIds.length ? [] : [`with --brokers ${brokers}`]),
     ...(strict === started.strict ? [] : [`${strict ? 'with' : 'without'} --strict`]),
     ...(hasSchemas(started, wanted) ? [] : [`with --schemas ${String(wanted.schemas)}`]),
+    ...(validatesTooMuch ? ['with --no-validate-new-schemas'] : []),
     ...Object.entries(settings).flatMap((setting) => (holds(setting) ? [] : [`with ${flagOf(setting)}`])),
   ];
   if (lacking.length > 0) throw unmet(lacking.join(', '));
@@ -317,6 +323,21 @@ async function checkOptions(cluster: Cluster, wanted: Wanted, started: ClusterRe
 
 function hasSchemas({ schemas }: ClusterRequest, wanted: Wanted): boolean {
   return wanted.schemas === undefined || (schemas !== undefined && resolve(schemas) === wanted.schemas);
+}
+
+/** It lasts as long as the loan's baseline. */
+async function setPartitions(cluster: Cluster, count: number): Promise<void> {
+  const setting = 'num.partitions';
+  const changes = [{ setting, value: String(count) }];
+  const store = cluster.store();
+  try {
+    await store.propose({ type: 'alter_settings', data: { kind: 'broker', name: '', changes } });
+  } finally {
+    await store.close();
+  }
+  const knows = async (id: number): Promise<boolean> =>
+    (await cluster.broker(id).settings()).some(({ key, value }) => key === setting && Number(value) === count);
+  for (const id of cluster.brokerIds) while (!(await knows(id))) await setImmediate();
 }
 
 /** Creates those that are missing. */

@@ -7,6 +7,7 @@ import type { TestOptions } from '../../index.js';
 import { unknownName } from '../../input/known-names.js';
 import { isObject } from '../../input/objects.js';
 import { usageError } from '../errors.js';
+import { countUpTo } from '../options.js';
 import { keptTopicOption, quietOption, testOptionsIn, type ParsedTestOptions } from '../remote/test-options.js';
 import { repeatable } from '../remote/verbs.js';
 import { parseSetting } from '../up/broker-config-options.js';
@@ -17,6 +18,7 @@ import {
   type ClusterRequest,
   type ParsedClusterOptions,
 } from '../up/up-command.js';
+import { defaultsOfImage } from './image-defaults.js';
 
 export interface LaunchRequest {
   command: 'launch';
@@ -55,7 +57,9 @@ export interface Wanted {
   /** Each as `--topic` takes it. */
   topics?: readonly string[];
   settings?: Readonly<Record<string, string>>;
-  /** Absent if there are none, since an older command refuses the member. */
+  /** These three are absent unless they are asked for, since an older command refuses them. */
+  partitions?: number;
+  validateNewSchemas?: false;
   testOptions?: TestOptions;
 }
 
@@ -63,6 +67,8 @@ interface ParsedLaunchOptions extends ParsedClusterOptions, ParsedTestOptions {
   options?: string;
   fromStdin?: boolean;
   prefer?: (readonly [name: string, value: string])[];
+  like?: string;
+  partitions?: number;
 }
 
 /** `run` and `drill` set it to the URL of their cluster, which launchers may empty. */
@@ -83,6 +89,9 @@ const FOR_ANY = [
   'topic',
   'set',
   'prefer',
+  'like',
+  'partitions',
+  'no-validate-new-schemas',
   'quiet-for',
   'kept-topic',
   'empty',
@@ -106,6 +115,8 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
     .option('--no-strict', 'only report what Apache Kafka refuses')
     .option('--no-eager', 'let clients wait as long as Apache Kafka does')
     .option('--prefer <name=value>', 'a setting that a given cluster need not have', repeatable(parseSetting))
+    .option('--like <image>', 'for a cluster of its own: the defaults of a test container with this image')
+    .option('--partitions <count>', 'of topics that name no number, also on a given cluster', countUpTo(10_000))
     .addOption(quietOption())
     .addOption(keptTopicOption())
     .addHelpText('after', LAUNCH_HELP);
@@ -128,13 +139,16 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
     if (isFromStdin && typed.length > 1) throw usageError('--from-stdin takes the place of all other flags');
     const refused = typed.find((name) => REFUSED.includes(name));
     if (refused !== undefined) throw usageError(`a launcher empties its cluster for each test: remove --${refused}`);
-    const { brokers, strict, schemaRegistry, schemas, set = [], prefer = [] } = options;
+    const { brokers, strict, schemaRegistry, schemas, like, set = [], prefer = [] } = options;
     const settings = Object.fromEntries(set);
+    const partitions = Object.hasOwn(settings, 'num.partitions') ? undefined : options.partitions;
     const preferred = prefer.filter(([name]) => !Object.hasOwn(settings, name));
+    if (partitions !== undefined) preferred.push(['num.partitions', String(partitions)]);
+    const kafka = { set: [...preferred, ...set], ...(like !== undefined && { ofImage: defaultsOfImage(like) }) };
     const testOptions = testOptionsIn(options);
     ask({
       command: 'launch',
-      cluster: clusterRequest({ nodes: 1, strict: true, eager: true, ...options, set: [...preferred, ...set] }),
+      cluster: clusterRequest({ nodes: 1, strict: true, eager: true, ...options, ...kafka }),
       wanted: {
         brokers,
         strict,
@@ -142,6 +156,8 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
         ...(schemas !== undefined && { schemas: resolve(schemas) }),
         topics,
         settings,
+        ...(partitions !== undefined && { partitions }),
+        ...(options.validateNewSchemas === false && { validateNewSchemas: false }),
         ...(Object.keys(testOptions).length > 0 && { testOptions }),
       },
       ownFlags: typed.filter((name) => !FOR_ANY.includes(name)).map((name) => `--${name}`),

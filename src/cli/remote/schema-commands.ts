@@ -13,6 +13,7 @@ import type {
 } from '../../service/schema-routes.js';
 import { counted } from '../../text/words.js';
 import { ExitCode } from '../errors.js';
+import { withLineFeeds } from '../../input/text-input.js';
 import { readTextFile } from '../input/text-file.js';
 import { expandHome } from '../options.js';
 import { factLines, type Column } from '../output/tables.js';
@@ -158,7 +159,7 @@ function verdict(checked: CheckedSchema, file: string): Answer {
 
 async function bodyOf(file: string, options: FileOptions): Promise<object> {
   const { format = FORMATS[extname(file).toLowerCase()], reference: references, force } = options;
-  const schema = await readTextFile(expandHome(file));
+  const schema = withLineFeeds(await readTextFile(expandHome(file)));
   return { schema, schemaType: format?.toUpperCase(), references, force };
 }
 

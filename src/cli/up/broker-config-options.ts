@@ -26,6 +26,8 @@ export interface BrokerConfigOptions {
   racks?: string[];
   empty?: boolean;
   topic?: NamedTopic[];
+  /** The defaults of what a drop-in replaces. All other settings count before them. */
+  ofImage?: readonly (readonly [name: string, value: string])[];
 }
 
 const FLAGS = {
@@ -38,6 +40,7 @@ const FLAGS = {
   racks: '--racks',
   empty: '--empty',
   topic: '--topic',
+  ofImage: '--like',
 } as const satisfies Record<keyof BrokerConfigOptions, string>;
 
 export const TOPIC_FORM = 'NAME[:PARTITIONS[:REPLICAS]], such as orders:6:1';

@@ -62,6 +62,7 @@ export interface ClusterRequest extends UpWork {
   schemaRegistry: boolean | ListenAddress;
   /** The folder whose schemas the registry starts with. */
   schemas?: string;
+  validateNewSchemas?: false;
   /** Null: Kafka clients connect without TLS and passwords. */
   security: SecurityFiles | null;
   /** The brokers get a second listener for it, unless their address is fixed. */
@@ -164,7 +165,12 @@ export function addClusterOptions(command: Command, defaults: ClusterDefaults): 
     '--schemas <folder>',
     `run a schema registry with the .avsc, .proto and JSON Schema files of this folder; ${SUBJECT_RULE}`,
   ).implies({ schemaRegistry: true });
-  return addSecurityOptions(command.addOption(registry.argParser(parseListenAddress)).addOption(schemas));
+  const unchecked = new Option(
+    '--no-validate-new-schemas',
+    'run a schema registry that takes what older ones took, such as an Avro default of the wrong type',
+  ).implies({ schemaRegistry: true });
+  command.addOption(registry.argParser(parseListenAddress)).addOption(schemas).addOption(unchecked);
+  return addSecurityOptions(command);
 }
 
 function addWorkOptions(command: Command, { brokers, hasSample, hasFreePorts }: ClusterDefaults): Command {
@@ -247,10 +253,12 @@ export function clusterRequest(options: ParsedClusterOptions): ClusterRequest {
     schemaRegistry,
     security,
     ...(schemas !== undefined && { schemas }),
+    ...(options.validateNewSchemas === false && { validateNewSchemas: false }),
   };
 }
 
-function registryFlag({ schemas }: ParsedClusterOptions): string {
+function registryFlag({ schemas, validateNewSchemas }: ParsedClusterOptions): string {
+  if (validateNewSchemas === false) return '--no-validate-new-schemas';
   return schemas === undefined ? '--schema-registry' : '--schemas';
 }
 
@@ -306,6 +314,7 @@ export interface ParsedClusterOptions
   eager?: boolean;
   schemaRegistry?: true | ListenAddress;
   schemas?: string;
+  validateNewSchemas?: boolean;
   advice?: boolean;
   nodes?: number;
   brokers?: number;

@@ -52,7 +52,7 @@ export async function readUpConfig(
 }
 
 async function gather(
-  { config: paths = [], set = [], configFromEnv }: BrokerConfigOptions,
+  { config: paths = [], set = [], configFromEnv, ofImage = [] }: BrokerConfigOptions,
   given: NodeJS.ProcessEnv,
   warn: (line: string) => void,
 ): Promise<Map<string, string>[]> {
@@ -60,7 +60,7 @@ async function gather(
   const environment = configFromEnv === true ? await withFileVariables(given, warn) : {};
   const variables = settingsIn(environment);
   const typed = new Set(set.map(([name]) => name));
-  const all = (files.length === 0 ? [[]] : files).map((file) => new Map([...file, ...variables, ...set]));
+  const all = (files.length === 0 ? [[]] : files).map((file) => new Map([...ofImage, ...file, ...variables, ...set]));
   for (const settings of all) {
     for (const [name, value] of settings) if (value === '' && isBrokerSetting(name)) settings.delete(name);
     if (configFromEnv === true) await completeLikeImages(settings, { environment, typed, warn });

@@ -37,7 +37,7 @@ export async function fillingOf(
     runsBrokers && present.length <= MAX_RUNNING && present.includes(broker);
   const listed = file.brokers.map((broker) => (runsHere(broker) ? { ...broker, addr: addressOf(broker.id) } : broker));
   const wanted = count ?? (listed.length > 0 ? 0 : config.ids.length || defaults.brokers);
-  const requested = requestedBrokers(wanted, config, defaults).map((broker, at) => {
+  const requested = requestedBrokers(wanted, config, defaults, kafka.ofImage === undefined).map((broker, at) => {
     const rack = kafka.racks?.[at % kafka.racks.length];
     return rack === undefined ? broker : { ...broker, rack };
   });
@@ -60,10 +60,15 @@ async function readFilling(path: string | null, brokerOffset: number): Promise<F
 }
 
 /** Brokers that the settings describe have only the rack that these name. */
-function requestedBrokers(count: number, { ids, settings }: UpConfig, { hasSample }: ClusterDefaults): NewBroker[] {
+function requestedBrokers(
+  count: number,
+  { ids, settings }: UpConfig,
+  { hasSample }: ClusterDefaults,
+  hasRacks: boolean,
+): NewBroker[] {
   // With fewer or more brokers, the pairs of `up` would fill the racks unevenly, and so would the leaders.
   const isPaired = hasSample && count > 3 && (count < 8 || count % 6 === 0);
-  if (ids.length === 0 && settings[0]?.['broker.rack'] === undefined)
+  if (hasRacks && ids.length === 0 && settings[0]?.['broker.rack'] === undefined)
     return localBrokers(count).map((broker, at) => (isPaired ? broker : { ...broker, rack: `rack-${(at % 3) + 1}` }));
   return Array.from({ length: count }, (_, index) => {
     const id = ids[index] ?? Math.max(0, ...ids) + index - ids.length + 1;

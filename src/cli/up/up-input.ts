@@ -18,7 +18,16 @@ export async function readClusterInput(
   // Clusters on free ports run side by side, so they cannot share the folder that a file names.
   const config = await readUpConfig(request.kafka, environment, defaults.hasFreePorts, warn);
   const requested = await fillingOf(request, defaults, config, true);
+  warnOfReplicas(request, config, requested, warn);
   return { config, requested, security: request.security === null ? {} : await readSecurity(request.security, warn) };
+}
+
+/** Whoever brings Kafka's own file or variables expects Kafka's default. */
+function warnOfReplicas({ kafka }: ClusterRequest, { settings }: UpConfig, { brokers }: UpFilling, warn: Warn): void {
+  const name = 'default.replication.factor';
+  const isOfKafka = kafka.config !== undefined || kafka.configFromEnv === true;
+  if (!isOfKafka || brokers.length < 2 || settings.some((each) => name in each)) return;
+  warn(`new topics get ${Math.min(3, brokers.length)} replicas, but one in Apache Kafka: set ${name} to choose`);
 }
 
 /** Rejects with a usage `CommandError`. */

@@ -252,7 +252,7 @@ function initialBrokers(run: Run, requested: UpFilling): { count: number; racks?
   const partitions = requested.topics.reduce((sum, topic) => sum + topic.partitions, 0);
   const running = isPlain ? brokersToRun(requested.brokers, partitions, () => undefined) : [];
   const racks = running.flatMap(({ rack }) => rack ?? []);
-  return running.length > 0 && racks.length === running.length ? { count: running.length, racks } : { count: 0 };
+  return racks.length === 0 || racks.length === running.length ? { count: running.length, racks } : { count: 0 };
 }
 
 function startingText({ nodes, data }: ClusterRequest): string {
@@ -351,18 +351,19 @@ async function describeSchemas(folder: string): Promise<string> {
 
 /** If its default port is taken, it uses a free one. */
 async function runRegistry(
-  { options: { schemaRegistry, schemas }, defaults, progress, terminal }: Run,
+  { options: { schemaRegistry, schemas, validateNewSchemas }, defaults, progress, terminal }: Run,
   cluster: Cluster,
 ): Promise<void> {
   if (schemaRegistry === false) return;
   progress.begin('Starting the schema registry');
   const defaultRegistry = { port: defaults.hasFreePorts ? 0 : REGISTRY_PORT };
+  const content = { schemas, validateNewSchemas: validateNewSchemas ?? true };
   const url = await cluster
-    .startSchemaRegistry({ ...(schemaRegistry === true ? defaultRegistry : schemaRegistry), schemas })
+    .startSchemaRegistry({ ...(schemaRegistry === true ? defaultRegistry : schemaRegistry), ...content })
     .catch((error: unknown) => {
       if (schemaRegistry !== true || !isPortInUse(error)) throw error;
       remark(terminal.stderr, `port ${REGISTRY_PORT} is in use, so the schema registry takes a free one`);
-      return cluster.startSchemaRegistry({ schemas });
+      return cluster.startSchemaRegistry(content);
     });
   progress.end(`Schema registry at ${url}`);
 }

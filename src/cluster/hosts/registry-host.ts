@@ -52,11 +52,13 @@ export class RegistryHost {
    * Starts the thread. Call the result once brokers serve: the registry then reads its topic and its folder, and
    * listens.
    */
-  spawn({ host, port, schemas }: Required<SchemaRegistryOptions>): (onProgress?: () => void) => Promise<string> {
+  spawn(given: Required<SchemaRegistryOptions>): (onProgress?: () => void) => Promise<string> {
     if (this.#actor !== null) throw invalid('a schema registry runs already');
+    const { host, port, schemas, validateNewSchemas } = given;
     const config: RegistryConfig = {
       host,
       port,
+      validateNewSchemas,
       isLocal: isLoopback(host),
       timeoutMs: this.#options.proposalTimeoutMs,
       strict: this.#options.brokers.settings.strict,
@@ -89,12 +91,12 @@ export class RegistryHost {
     await patiently(OPEN_TIMEOUT_MS, (timeoutMs) => open(actor, timeoutMs));
     const observer = { onProgress, onWarning: this.#options.brokers.onWarning };
     const loaded = folder === undefined ? this.#loaded : await load(actor, folder, observer);
-    const { host, isLocal } = config;
+    const { host, isLocal, validateNewSchemas } = config;
     const port = await actor.call('listen', [], MAX_DELAY_MS);
     if (typeof port === 'string') throw cannotListen(NAME, config, port);
     const risk = 'anyone who can reach it may read, change and delete its schemas';
     if (!isLocal) this.#options.brokers.onWarning(`${NAME} listens on ${addressText({ host, port })}: ${risk}`);
-    this.#address = { host, port, schemas: undefined };
+    this.#address = { host, port, schemas: undefined, validateNewSchemas };
     this.#loaded = loaded;
     return (this.url = `http://${addressText({ host: ALL_ADDRESSES.includes(host) ? '127.0.0.1' : host, port })}`);
   }

@@ -63,12 +63,12 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
   }
 
   /** The defaults of topics that hold on all brokers, and which of them clients have set. */
-  get topicDefaults(): Pick<TopicDefaults, 'settings' | 'changed'> {
+  get topicDefaults(): Pick<TopicDefaults, 'settings' | 'changed' | 'partitions'> {
     this.drainNotices();
-    const { values } = this.changed;
+    const { values, partitions } = this.changed;
     const changed = Object.keys(values).sort();
     const settings = { ...this.#options.options.brokers.settings.topicDefaults, ...values };
-    return { settings, ...(changed.length > 0 && { changed }) };
+    return { settings, ...(changed.length > 0 && { changed }), ...(partitions !== undefined && { partitions }) };
   }
 
   /** Starts their threads, while the nodes elect a leader. */

@@ -15,21 +15,26 @@ export interface SchemaRegistryOptions {
    * path.
    */
   schemas?: string | undefined;
+  /** False: it takes what older registries took, such as an Avro default of the wrong type. Default: true. */
+  validateNewSchemas?: boolean;
 }
 
 export function registryOptions(given: unknown, brokerCount: number): Required<SchemaRegistryOptions> {
   const options = given === true ? {} : given;
   if (typeof options !== 'object' || options === null)
-    throw invalid('schemaRegistry must be true, or { host, port, schemas }');
-  refuseUnknown(options, ['host', 'port', 'schemas'], 'option of schemaRegistry');
+    throw invalid('schemaRegistry must be true, or { host, port, schemas, validateNewSchemas }');
+  refuseUnknown(options, ['host', 'port', 'schemas', 'validateNewSchemas'], 'option of schemaRegistry');
   if (brokerCount === 0) throw invalid('the schema registry keeps its schemas in a topic, so it needs brokers');
-  const { host = '127.0.0.1', port, schemas } = options as Readonly<Record<string, unknown>>;
+  const { host = '127.0.0.1', port, schemas, validateNewSchemas = true } = options as Readonly<Record<string, unknown>>;
   if (typeof host !== 'string' || host === '') throw invalid('schemaRegistry: host must be a host name or an address');
   if (schemas !== undefined && (typeof schemas !== 'string' || schemas === ''))
     throw invalid('schemaRegistry: schemas must be the path of a folder');
+  if (typeof validateNewSchemas !== 'boolean')
+    throw invalid('schemaRegistry: validateNewSchemas must be true or false');
   return {
     host: host.replace(/^\[(.*)\]$/, '$1'),
     port: integer(port, 'schemaRegistry: port', 0, [0, MAX_PORT]),
     schemas,
+    validateNewSchemas,
   };
 }

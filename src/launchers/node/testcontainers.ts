@@ -8,71 +8,123 @@ import { launchHere } from './launch.js';
 import { TestCluster } from './test-cluster.js';
 
 type Port = number | string | { readonly container: number; readonly host: number };
+/** What the hooks get. */
+interface Inspection {
+  readonly name: string;
+  readonly hostname: string;
+  readonly labels: Record<string, string>;
+}
+
 type Refused = (...given: unknown[]) => never;
 
 const KAFKA_PORT = 9093;
-const NETWORK = "other containers cannot reach it, so give them Conclave's image instead";
+const KRAFT_CLUSTER_ID = '4L6g3nShT-eMCtK--X86sw';
+/** Of the older releases of Testcontainers, which had a default. */
+const DEFAULT_IMAGE = 'confluentinc/cp-kafka:7.2.2';
+const NETWORK = "replace a registry's container by withSchemaRegistry(), and give other containers Conclave's image";
 const SETTINGS = 'give the settings of the broker to withEnvironment()';
 const FILES = 'the broker reads the files of this machine, so name their paths in withEnvironment()';
 const SECURITY = 'give the flags for TLS and users to testCluster(), in its option arguments';
 const HELPERS = 'use the helpers of container.cluster, such as createTopic()';
 
+/** These do not change what a client sees. */
+const IGNORED = [
+  'withName',
+  'withHostname',
+  'withNetworkAliases',
+  'withLabels',
+  'withReuse',
+  'withAutoCleanup',
+  'withAutoRemove',
+  'withStartupTimeout',
+  'withWaitStrategy',
+  'withHealthCheck',
+  'withPullPolicy',
+  'withPlatform',
+  'withUser',
+  'withPrivilegedMode',
+  'withSecurityOpt',
+  'withAddedCapabilities',
+  'withDroppedCapabilities',
+  'withIpcMode',
+  'withWorkingDir',
+  'withTmpFs',
+  'withUlimits',
+  'withResourcesQuota',
+  'withSharedMemorySize',
+  'withDefaultLogDriver',
+  'withLogConsumer',
+] as const;
+
+const REFUSED_BEFORE_START = {
+  withNetwork: NETWORK,
+  withNetworkMode: NETWORK,
+  withExtraHosts: NETWORK,
+  withCommand: SETTINGS,
+  withEntrypoint: SETTINGS,
+  selectWaitStrategy: HELPERS,
+  withBindMounts: FILES,
+  withCopyFilesToContainer: FILES,
+  withCopyDirectoriesToContainer: FILES,
+  withCopyContentToContainer: FILES,
+  withCopyArchivesToContainer: FILES,
+  withCopyToContainerOptions: FILES,
+  withSaslSslListener: SECURITY,
+};
+
+const REFUSED_WHEN_STARTED = {
+  exec: HELPERS,
+  logs: HELPERS,
+  commit: HELPERS,
+  getNetworkNames: NETWORK,
+  getNetworkId: NETWORK,
+  getIpAddress: NETWORK,
+  copyFilesToContainer: FILES,
+  copyDirectoriesToContainer: FILES,
+  copyContentToContainer: FILES,
+  copyArchiveToContainer: FILES,
+  copyArchiveFromContainer: FILES,
+};
+
+/** A subclass of the original may assign these. */
+const DOCKER_FIELDS = [
+  'createOpts',
+  'hostConfig',
+  'networkMode',
+  'filesToCopy',
+  'directoriesToCopy',
+  'contentsToCopy',
+  'archivesToCopy',
+];
+
 /**
  * One broker that creates topics with one partition. It keeps its messages until `stop()` or the end of the process.
  */
-export class KafkaContainer {
+export class KafkaContainer extends withMembers(IGNORED, REFUSED_BEFORE_START) {
   static {
     hideOwnFrames(this);
   }
 
-  #environment: Readonly<Record<string, string>> = {};
-  #port: number | null = null;
+  static readonly fromDockerfile = refused('fromDockerfile', SETTINGS);
+
+  /** Only what the test has given. */
+  protected environment: Record<string, string> = {};
+  protected exposedPorts: Port[] = [KAFKA_PORT];
+  readonly #image: string;
   #hasZooKeeper: boolean;
-  readonly #ignored = (..._given: unknown[]): this => this;
-
-  // These do not change what a client sees.
-  readonly withName = this.#ignored;
-  readonly withHostname = this.#ignored;
-  readonly withNetworkAliases = this.#ignored;
-  readonly withLabels = this.#ignored;
-  readonly withReuse = this.#ignored;
-  readonly withAutoCleanup = this.#ignored;
-  readonly withAutoRemove = this.#ignored;
-  readonly withStartupTimeout = this.#ignored;
-  readonly withWaitStrategy = this.#ignored;
-  readonly withHealthCheck = this.#ignored;
-  readonly withPullPolicy = this.#ignored;
-  readonly withPlatform = this.#ignored;
-  readonly withUser = this.#ignored;
-  readonly withPrivilegedMode = this.#ignored;
-  readonly withSecurityOpt = this.#ignored;
-  readonly withAddedCapabilities = this.#ignored;
-  readonly withDroppedCapabilities = this.#ignored;
-  readonly withIpcMode = this.#ignored;
-  readonly withWorkingDir = this.#ignored;
-  readonly withTmpFs = this.#ignored;
-  readonly withUlimits = this.#ignored;
-  readonly withResourcesQuota = this.#ignored;
-  readonly withSharedMemorySize = this.#ignored;
-  readonly withDefaultLogDriver = this.#ignored;
-  readonly withLogConsumer = this.#ignored;
-
-  readonly withNetwork = refused('withNetwork', NETWORK);
-  readonly withNetworkMode = refused('withNetworkMode', NETWORK);
-  readonly withExtraHosts = refused('withExtraHosts', NETWORK);
-  readonly withCommand = refused('withCommand', SETTINGS);
-  readonly withEntrypoint = refused('withEntrypoint', SETTINGS);
-  readonly withBindMounts = refused('withBindMounts', FILES);
-  readonly withCopyFilesToContainer = refused('withCopyFilesToContainer', FILES);
-  readonly withCopyDirectoriesToContainer = refused('withCopyDirectoriesToContainer', FILES);
-  readonly withCopyContentToContainer = refused('withCopyContentToContainer', FILES);
-  readonly withCopyArchivesToContainer = refused('withCopyArchivesToContainer', FILES);
-  readonly withCopyToContainerOptions = refused('withCopyToContainerOptions', FILES);
-  readonly withSaslSslListener = refused('withSaslSslListener', SECURITY);
+  #hasRegistry = false;
 
   /** Confluent's images before 8 run with ZooKeeper, and so did the default image of older Testcontainers. */
-  constructor(image?: string) {
-    this.#hasZooKeeper = image === undefined || /:[0-7]\.[^/]*$/.test(image);
+  constructor(image = DEFAULT_IMAGE) {
+    super();
+    this.#image = image;
+    this.#hasZooKeeper = /:[0-7]\.[^/]*$/.test(image);
+  }
+
+  /** Also runs a schema registry, in the place of a second container. */
+  withSchemaRegistry(): this {
+    this.#hasRegistry = true;
+    return this;
   }
 
   withKraft(): this {
@@ -87,26 +139,57 @@ export class KafkaContainer {
 
   /** `KAFKA_*` variables become settings of the broker. */
   withEnvironment(environment: Readonly<Record<string, string>>): this {
-    this.#environment = { ...this.#environment, ...environment };
+    this.environment = { ...this.environment, ...environment };
     return this;
   }
 
   /** `{ container: 9093, host }` fixes the port of the broker. */
   withExposedPorts(...ports: Port[]): this {
-    for (const port of ports) if (typeof port === 'object' && port.container === KAFKA_PORT) this.#port = port.host;
+    this.exposedPorts = [...this.exposedPorts, ...ports];
     return this;
   }
 
+  protected hasExposedPort(port: Port): boolean {
+    return this.exposedPorts.some((each) => numberOf(each) === numberOf(port));
+  }
+
+  // The hooks of a subclass, in the order in which they are called.
+  protected async beforeContainerCreated(): Promise<void> {}
+  protected async containerCreated(_id: string): Promise<void> {}
+  protected async containerStarting(_inspection: Inspection, _isReused: boolean): Promise<void> {}
+  protected async containerStarted(
+    _started: StartedKafkaContainer,
+    _inspection: Inspection,
+    _isReused = false,
+  ): Promise<void> {}
+
   async start(): Promise<StartedKafkaContainer> {
+    await this.beforeContainerCreated();
+    const field = DOCKER_FIELDS.find((name) => name in this);
+    if (field !== undefined) throw invalid(`${field} needs a container, and Conclave has none: ${SETTINGS}`);
+    const fixed = this.exposedPorts.findLast((port) => typeof port === 'object' && port.container === KAFKA_PORT);
+    const options = optionsOfContainer(this.environment, typeof fixed === 'object' ? fixed.host : null);
+    const identity = this.#hasZooKeeper ? [] : [`--prefer=cluster.id=${KRAFT_CLUSTER_ID}`];
+    const words = [`--like=${this.#image}`, ...identity, ...(options.arguments ?? [])];
     // Strict brokers are like Kafka 4. With ZooKeeper, kafkajs can still subscribe to a topic that does not exist yet.
     const preferred = { brokers: 1, strict: !this.#hasZooKeeper };
-    const acquired = await launchHere(optionsOfContainer(this.#environment, this.#port), preferred);
+    const acquired = await launchHere({ ...options, schemaRegistry: this.#hasRegistry, arguments: words }, preferred);
     const cluster = new TestCluster(new Client(() => Promise.resolve(acquired)), () => acquired);
-    return new StartedKafkaContainer(cluster, () => acquired.release());
+    const started = new StartedKafkaContainer(cluster, () => acquired.release());
+    const inspection = { name: started.getName(), hostname: started.getHostname(), labels: started.getLabels() };
+    try {
+      await this.containerCreated(started.getId());
+      await this.containerStarting(inspection, false);
+      await this.containerStarted(started, inspection, false);
+    } catch (error) {
+      await started.stop();
+      throw error;
+    }
+    return started;
   }
 }
 
-export class StartedKafkaContainer implements AsyncDisposable {
+export class StartedKafkaContainer extends withMembers([], REFUSED_WHEN_STARTED) implements AsyncDisposable {
   static {
     hideOwnFrames(this);
   }
@@ -114,23 +197,27 @@ export class StartedKafkaContainer implements AsyncDisposable {
   /** The helpers and the faults. */
   readonly cluster: TestCluster;
   readonly #release: () => Promise<void>;
-  readonly #id = randomUUID().replaceAll('-', '');
+  readonly #id: string;
 
-  readonly exec = refused('exec', HELPERS);
-  readonly logs = refused('logs', HELPERS);
-  readonly commit = refused('commit', HELPERS);
-  readonly getNetworkNames = refused('getNetworkNames', NETWORK);
-  readonly getNetworkId = refused('getNetworkId', NETWORK);
-  readonly getIpAddress = refused('getIpAddress', NETWORK);
-  readonly copyFilesToContainer = refused('copyFilesToContainer', FILES);
-  readonly copyDirectoriesToContainer = refused('copyDirectoriesToContainer', FILES);
-  readonly copyContentToContainer = refused('copyContentToContainer', FILES);
-  readonly copyArchiveToContainer = refused('copyArchiveToContainer', FILES);
-  readonly copyArchiveFromContainer = refused('copyArchiveFromContainer', FILES);
+  /** A subclass passes the result of `start()`, as with Testcontainers. */
+  constructor(started: StartedKafkaContainer);
+  constructor(cluster: TestCluster, release: () => Promise<void>);
+  constructor(given: StartedKafkaContainer | TestCluster, release = (): Promise<void> => Promise.resolve()) {
+    super();
+    const isStarted = given instanceof StartedKafkaContainer;
+    this.cluster = isStarted ? given.cluster : given;
+    this.#release = isStarted ? async () => void (await given.stop()) : release;
+    this.#id = isStarted ? given.getId() : randomUUID().replaceAll('-', '');
+  }
 
-  constructor(cluster: TestCluster, release: () => Promise<void>) {
-    this.cluster = cluster;
-    this.#release = release;
+  protected get startedTestContainer(): StartedKafkaContainer {
+    return this;
+  }
+
+  getSchemaRegistryUrl(): string {
+    const url = this.cluster.schemaRegistryUrl;
+    if (url === undefined) throw invalid('there is no schema registry: call withSchemaRegistry() first');
+    return url;
   }
 
   getHost(): string {
@@ -172,10 +259,14 @@ export class StartedKafkaContainer implements AsyncDisposable {
     await this.cluster.waitForHealthy({ brokers: true });
   }
 
-  async stop(_options?: object): Promise<{ getId(): string }> {
-    await this.#release();
-    return { getId: () => this.#id };
+  async stop(_options?: object): Promise<{ getId(): string; copyArchiveFromContainer: Refused }> {
+    await this.containerStopping().finally(this.#release);
+    await this.containerStopped();
+    return { getId: () => this.#id, copyArchiveFromContainer: refused('copyArchiveFromContainer', FILES) };
   }
+
+  protected async containerStopping(): Promise<void> {}
+  protected async containerStopped(): Promise<void> {}
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.stop();
@@ -184,6 +275,25 @@ export class StartedKafkaContainer implements AsyncDisposable {
   #address(): URL {
     return new URL(`kafka://${this.cluster.bootstrapServers[0] ?? ''}`);
   }
+}
+
+/** A base class with these methods. As fields of each object, they would hide the methods of a subclass. */
+function withMembers<Ignored extends string, Name extends string>(
+  ignored: readonly Ignored[],
+  advice: Readonly<Record<Name, string>>,
+): new () => Record<Ignored, <Self>(this: Self, ...given: unknown[]) => Self> & Record<Name, Refused> {
+  class Members {}
+  function withoutEffect(this: unknown): unknown {
+    return this;
+  }
+  for (const name of ignored) Object.assign(Members.prototype, { [name]: withoutEffect });
+  for (const [name, text] of Object.entries<string>(advice))
+    Object.assign(Members.prototype, { [name]: refused(name, text) });
+  return Members as never;
+}
+
+function numberOf(port: Port): number {
+  return typeof port === 'object' ? port.container : Number.parseInt(String(port), 10);
 }
 
 function refused(name: string, advice: string): Refused {

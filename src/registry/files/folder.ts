@@ -3,7 +3,7 @@ import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { join, resolve, sep } from 'node:path';
 import { ClusterError, invalid } from '../../errors/errors.js';
 import { causeOf } from '../../errors/system-errors.js';
-import { decodeText } from '../../input/text-input.js';
+import { decodeText, withLineFeeds } from '../../input/text-input.js';
 import type { SendToRegistry } from '../host-messages.js';
 import { planFiles, type PlannedFile, type TextFile } from './plan.js';
 import { register, type Registered } from './requests.js';
@@ -44,7 +44,7 @@ export async function readFolder(folder: string, onProgress?: () => void): Promi
     const paths = await findFiles(folder, onProgress);
     const texts: TextFile[] = [];
     for (const path of paths.filter((each) => READABLE.test(each))) {
-      texts.push({ path, text: await readText(join(folder, path)) });
+      texts.push({ path, text: withLineFeeds(await readText(join(folder, path))) });
       onProgress?.();
     }
     const files = planFiles(texts, resolve(folder).replaceAll(sep, '/'));

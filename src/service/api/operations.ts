@@ -241,6 +241,8 @@ const ofCluster: Record<string, Operation> = {
       schemas: text,
       topics: listOf(text),
       settings: mapOf(text),
+      partitions: whole,
+      validateNewSchemas: flag,
       testOptions: record('TestOptions', TEST_OPTIONS),
     },
     gives: 'application/x-ndjson',

@@ -6,7 +6,7 @@ import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Fixture } from '../../../src/launchers/node/fixture.js';
-import { KafkaContainer, type StartedKafkaContainer } from '../../../src/launchers/node/testcontainers.js';
+import { KafkaContainer, StartedKafkaContainer } from '../../../src/launchers/node/testcontainers.js';
 import { findFreePorts } from '../../../bench/peers/free-ports.js';
 
 const test = suite('KafkaContainer');
@@ -38,6 +38,34 @@ test('what only a container can do is refused by name', () => {
   assert.throws(() => new KafkaContainer().withNetwork({}), /withNetwork\(\) needs a container/);
   assert.throws(() => container.exec(['ls']), /exec\(\) needs a container.*container\.cluster/);
   assert.throws(() => container.getMappedPort(2181), /getMappedPort\(2181\) needs a container/);
+});
+
+test('the hooks of a subclass are called, and a container can have a registry', async () => {
+  const called: string[] = [];
+  class ShopKafka extends KafkaContainer {
+    override async beforeContainerCreated() {
+      this.withEnvironment({ KAFKA_NUM_PARTITIONS: '4' }).withSchemaRegistry();
+    }
+    override async containerStarted(started: StartedKafkaContainer) {
+      await started.cluster.topic('orders').send('tea');
+    }
+  }
+  class StartedShop extends StartedKafkaContainer {
+    override async containerStopping() {
+      called.push(`stopping ${(await this.cluster.getTopic('orders')).numPartitions}`);
+    }
+    override async containerStopped() {
+      called.push('stopped');
+    }
+  }
+  const shop = new StartedShop(await new ShopKafka().start());
+  const { status } = await fetch(`${shop.getSchemaRegistryUrl()}/subjects`).finally(() => shop.stop());
+  assert.equal([status, called], [200, ['stopping 4', 'stopped']]);
+  assert.throws(() => new KafkaContainer().withNetwork({}), /withSchemaRegistry/);
+  assert.equal(
+    (await container.cluster.listBrokers()).map(({ rack }) => rack),
+    [''],
+  );
 });
 
 test('messages have the forms of the library, also if they need several requests', async () => {

@@ -48,6 +48,22 @@ def test_variables_and_a_fixed_port_take_effect(tmp_path):
     assert len(metadata.topics["orders"].partitions) == 4
 
 
+def test_the_hooks_of_a_subclass_are_called_and_it_can_have_a_registry():
+    class ShopKafka(KafkaContainer):
+        def configure(self):
+            super().configure()
+            self.with_env("KAFKA_NUM_PARTITIONS", 4).with_schema_registry()
+
+        def tc_start(self):
+            self.cluster.topic("orders").send({"value": "tea", "timestamp": 4_000_000_000_000})
+
+    with ShopKafka() as container:
+        assert len(container.cluster.topic("orders").offsets()) == 4
+        assert container.get_schema_registry_url() == container.cluster.schema_registry_url
+    with pytest.raises(ConclaveError, match="with_schema_registry"):
+        KafkaContainer().with_network(object())
+
+
 def test_what_needs_a_container_is_refused_by_name():
     container = KafkaContainer()
     for name, call in {

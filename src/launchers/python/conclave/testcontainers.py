@@ -28,12 +28,13 @@ _OF_CONTAINER = re.compile(
 )
 _NEEDS_DOCKER = ("network", "network_mode", "volumes", "mounts", "transferables")
 _PROTOCOLS = "listener.security.protocol.map"
-_DEFAULTS = {"group.initial.rebalance.delay.ms": "0"}
 _KRAFT_CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qk"
 
 
 def _refusal(call: str) -> ConclaveError:
     advice = "remove it, use the faults and helpers of .cluster, or keep the container of testcontainers here"
+    if "network" in call:
+        advice = "replace a registry's container by with_schema_registry(), and give other containers Conclave's image"
     return ConclaveError(f"{call} needs a real container, and Conclave runs none: {advice}", "InvalidArgument")
 
 
@@ -45,7 +46,10 @@ def _refused(method: str) -> Callable[..., NoReturn]:
 
 
 class KafkaContainer:
-    """One broker, which runs from start() to stop() and is never emptied. The image has no effect."""
+    """One broker, which runs from start() to stop() and is never emptied. The image gives only defaults."""
+
+    TC_START_SCRIPT = "/tc-start.sh"
+    MIN_KRAFT_TAG = "7.0.0"
 
     def __init__(
         self,
@@ -66,7 +70,24 @@ class KafkaContainer:
         self.listeners = f"{listener_name}://0.0.0.0:{port},BROKER://0.0.0.0:9092"
         self.kraft_enabled = False
         self.cluster_id = _KRAFT_CLUSTER_ID
-        self.env: dict[str, Any] = dict(env or {})
+        self.wait_for = re.compile(wait_strategy_check_string)
+        self.boot_command = ""
+        self.ports: dict[str, int | None] = {str(port): None}
+        self.volumes: dict[str, Any] = {}
+        self.tmpfs: dict[str, str] = {}
+        # The original sets these by itself. A borrowed cluster need not follow them.
+        self._own_env = {
+            "KAFKA_LISTENERS": self.listeners,
+            "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP": self.security_protocol_map,
+            "KAFKA_INTER_BROKER_LISTENER_NAME": "BROKER",
+            "KAFKA_BROKER_ID": "1",
+            "KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR": "1",
+            "KAFKA_OFFSETS_TOPIC_NUM_PARTITIONS": "1",
+            "KAFKA_LOG_FLUSH_INTERVAL_MESSAGES": "10000000",
+            "KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS": "0",
+        }
+        self.env: dict[str, Any] = {**self._own_env, **(env or {})}
+        self._has_registry = False
         self._host_port = 0
         self._cluster: KafkaCluster | None = None
         self.with_kwargs(**kwargs)
@@ -84,14 +105,51 @@ class KafkaContainer:
 
     def start(self, timeout: float = 30) -> Self:
         """Under conclave run or drill, it borrows their cluster, to which the container's defaults do not apply."""
-        if self._cluster is None:
-            flags = [f"--port={self._host_port}"] if self._host_port else []
-            if os.environ.get("CONCLAVE_TEST_CLUSTER"):
-                self._cluster = start_cluster(settings=self._settings(), arguments=flags)
-            else:
-                identity = {"cluster.id": self.cluster_id} if self.kraft_enabled else {}
-                self._cluster = _start_broker(_DEFAULTS | identity | self._settings(), flags)
+        if self._cluster is not None:
+            return self
+        self.configure()
+        self._configure()
+        for name in ("boot_command", "volumes"):
+            if getattr(self, name):
+                raise _refusal(name)
+        flags = [f"--port={self._host_port}"] if self._host_port else []
+        flags += ["--schema-registry"] if self._has_registry else []
+        if os.environ.get("CONCLAVE_TEST_CLUSTER"):
+            self._cluster = start_cluster(settings=self._settings(), arguments=flags)
+        else:
+            identity = {"cluster.id": self.cluster_id} if self.kraft_enabled else {}
+            self._cluster = _start_broker(identity | self._settings(), [f"--like={self.image}", *flags])
+        try:
+            self.tc_start()
+        except BaseException:
+            self.stop()
+            raise
         return self
+
+    def configure(self) -> None:
+        """This hook and the next four are called where the original calls them."""
+        if self.kraft_enabled:
+            self._configure_kraft()
+        else:
+            self._configure_zookeeper()
+
+    def _configure_kraft(self) -> None: ...
+
+    def _configure_zookeeper(self) -> None: ...
+
+    def _configure(self) -> None: ...
+
+    def tc_start(self) -> None: ...
+
+    def with_schema_registry(self) -> Self:
+        """Also runs a schema registry, in the place of a second container."""
+        self._has_registry = True
+        return self
+
+    def get_schema_registry_url(self) -> str:
+        if self.cluster.schema_registry_url is None:
+            raise ConclaveError("there is no schema registry: call with_schema_registry() first")
+        return self.cluster.schema_registry_url
 
     def stop(self, force: bool = True, delete_volume: bool = True) -> None:
         if self._cluster is not None:
@@ -112,6 +170,9 @@ class KafkaContainer:
         return "127.0.0.1"
 
     def get_exposed_port(self, port: int | str) -> int:
+        return self._get_exposed_port(port)
+
+    def _get_exposed_port(self, port: int | str) -> int:
         self._expect_kafka_port("get_exposed_port", port)
         return int(self.get_bootstrap_server().rpartition(":")[2])
 
@@ -121,8 +182,12 @@ class KafkaContainer:
         return self
 
     def with_kraft(self) -> Self:
+        self._verify_min_kraft_version()
         self.kraft_enabled = True
         return self
+
+    def _verify_min_kraft_version(self) -> None:
+        """Conclave has KRaft with every image."""
 
     def with_cluster_id(self, cluster_id: str) -> Self:
         self.cluster_id = cluster_id
@@ -163,6 +228,8 @@ class KafkaContainer:
     copy_into_container = _refused("copy_into_container")
     copy_from_container = _refused("copy_from_container")
     create_file = _refused("create_file")
+    _get_network_alias = _refused("_get_network_alias")
+    _transfer_into_container = _refused("_transfer_into_container")
     exec = _refused("exec")
     wait = _refused("wait")
     get_logs = _refused("get_logs")
@@ -181,6 +248,7 @@ class KafkaContainer:
             _setting_of(name): str(value)
             for name, value in self.env.items()
             if name == "CLUSTER_ID" or (name.startswith("KAFKA_") and not _OF_CONTAINER.fullmatch(name))
+            if value != self._own_env.get(name)
         }
         protocols = settings.pop(_PROTOCOLS, self.security_protocol_map)
         if re.search(r":\s*(SASL|SSL)", protocols):

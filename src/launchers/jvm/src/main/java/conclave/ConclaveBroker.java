@@ -151,7 +151,7 @@ public abstract class ConclaveBroker implements EmbeddedKafkaBroker {
     if (!isInTime) throw new IllegalStateException("the consumer has got no partitions of " + names);
   }
 
-  private short count() { return (short) getBrokersAsString().split(",").length; }
+  private short count() { return (short) cluster().bootstrapServers().split(",").length; }
 
   /** The value for a topic that was created is null. */
   private Map<String, Exception> create(List<NewTopic> wanted) {

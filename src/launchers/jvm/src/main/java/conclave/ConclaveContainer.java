@@ -3,12 +3,17 @@ package conclave;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.model.ContainerConfig;
+import com.github.dockerjava.api.model.NetworkSettings;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -26,15 +31,65 @@ public abstract class ConclaveContainer<S extends ConclaveContainer<S>> extends 
   private static final Pattern OF_CONTAINER = Pattern.compile(
       "KAFKA_(.*OPTS|(JMX|LOG4J|TOOLS_LOG4J|ZOOKEEPER|CONTROLLER)_.*|PROCESS_ROLES|(ADVERTISED_)?LISTENERS)");
   private static final String PROTOCOLS = "listener.security.protocol.map";
+  private static final Map<String, String> OF_ORIGINALS = Map.of(
+      "KAFKA_INTER_BROKER_LISTENER_NAME", "BROKER",
+      "KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR", "1",
+      "KAFKA_OFFSETS_TOPIC_NUM_PARTITIONS", "1",
+      "KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR", "1",
+      "KAFKA_TRANSACTION_STATE_LOG_MIN_ISR", "1",
+      "KAFKA_LOG_FLUSH_INTERVAL_MESSAGES", String.valueOf(Long.MAX_VALUE),
+      "KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS", "0");
+  protected static final String FIXED_CLUSTER_ID = "4L6g3nShT-eMCtK--X86sw";
 
   private final DockerImageName image;
   private final int kafkaPort;
+  private final String id = UUID.randomUUID().toString().replace("-", "");
+  /** The variables that the original sets by itself. A borrowed cluster need not follow them. */
+  private final Map<String, String> ownVariables = new HashMap<>();
+  private boolean hasRegistry;
   private volatile DropIn running;
 
-  protected ConclaveContainer(DockerImageName image, int kafkaPort) {
+  /** @param variables those of the original, beside the ones that all its classes have */
+  @SuppressWarnings("this-escape")
+  protected ConclaveContainer(DockerImageName image, int kafkaPort, Map<String, String> variables) {
     super(image);
     this.image = image;
     this.kafkaPort = kafkaPort;
+    OF_ORIGINALS.forEach(this::addOwnVariable);
+    variables.forEach(this::addOwnVariable);
+    addExposedPort(kafkaPort);
+    dockerClient = (DockerClient) Proxy.newProxyInstance(DockerClient.class.getClassLoader(),
+        new Class<?>[] {DockerClient.class}, (client, method, arguments) -> getDockerClient());
+  }
+
+  protected ConclaveContainer(DockerImageName image, int kafkaPort) {
+    this(image, kafkaPort, variablesWithKraft());
+  }
+
+  /** Those of the classes in org.testcontainers.kafka. */
+  protected static Map<String, String> variablesWithKraft() {
+    return Map.of("CLUSTER_ID", FIXED_CLUSTER_ID, "KAFKA_NODE_ID", "1",
+        "KAFKA_LISTENERS", "PLAINTEXT://0.0.0.0:9092,BROKER://0.0.0.0:9093,CONTROLLER://0.0.0.0:9094",
+        "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP", "BROKER:PLAINTEXT,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
+        "KAFKA_PROCESS_ROLES", "broker,controller", "KAFKA_CONTROLLER_LISTENER_NAMES", "CONTROLLER",
+        "KAFKA_CONTROLLER_QUORUM_VOTERS", "1@localhost:9094");
+  }
+
+  protected final void addOwnVariable(String name, String value) {
+    ownVariables.put(name, value);
+    getEnvMap().putIfAbsent(name, value);
+  }
+
+  /** Also runs a schema registry, in the place of a second container. */
+  public S withSchemaRegistry() {
+    hasRegistry = true;
+    return self();
+  }
+
+  public String getSchemaRegistryUrl() {
+    String url = cluster().schemaRegistryUrl();
+    if (url == null) throw new IllegalStateException("there is no schema registry: call withSchemaRegistry() first");
+    return url;
   }
 
   /** The faults and helpers. */
@@ -49,19 +104,47 @@ public abstract class ConclaveContainer<S extends ConclaveContainer<S>> extends 
   @Override
   public synchronized void start() {
     if (running != null) return;
-    refuseIf(getNetwork() != null || getNetworkMode() != null, "withNetwork");
-    refuseIf(!getBinds().isEmpty(), "withFileSystemBind");
-    refuseIf(!getPortBindings().isEmpty(), "setPortBindings or addFixedExposedPort");
-    refuseIf(getCommandParts() != null && getCommandParts().length > 0, "withCommand");
     Startables.deepStart(dependencies).join();
-    running = DropIn.start(List.of(), settings(), List.of("--brokers=1"));
+    doStart();
   }
+
+  /** Calls the hooks of a subclass in the order of Testcontainers. */
+  @Override
+  protected void doStart() {
+    configure();
+    refuseWhatNeedsDocker();
+    containerIsCreated(id);
+    var defaults = new ArrayList<>(List.of("--brokers=1", "--like=" + getDockerImageName()));
+    if (ownVariables.containsKey("CLUSTER_ID")) defaults.add("--prefer=cluster.id=" + ownVariables.get("CLUSTER_ID"));
+    running = DropIn.start(hasRegistry ? List.of("--schema-registry") : List.of(), settings(), defaults);
+    try {
+      containerIsStarting(new Inspection(), false);
+      waitUntilContainerStarted();
+      containerIsStarted(new Inspection(), false);
+    } catch (RuntimeException | Error error) {
+      stop();
+      throw error;
+    }
+  }
+
+  /** The cluster serves clients as soon as it has started. */
+  @Override
+  protected void waitUntilContainerStarted() {}
 
   @Override
   public synchronized void stop() {
-    if (running != null) running.stop();
-    running = null;
+    if (running == null) return;
+    try {
+      containerIsStopping(new Inspection());
+    } finally {
+      running.stop();
+      running = null;
+    }
+    containerIsStopped(new Inspection());
   }
+
+  @Override
+  public String getContainerId() { return isRunning() ? id : null; }
 
   @Override
   public boolean isRunning() { return running != null; }
@@ -74,6 +157,10 @@ public abstract class ConclaveContainer<S extends ConclaveContainer<S>> extends 
 
   @Override
   public String getHost() { return "localhost"; }
+
+  @Override
+  @Deprecated
+  public String getTestHostIpAddress() { return getHost(); }
 
   @Override
   public Integer getFirstMappedPort() {
@@ -135,22 +222,41 @@ public abstract class ConclaveContainer<S extends ConclaveContainer<S>> extends 
   @Override
   public InspectContainerResponse getContainerInfo() { throw refusal("getContainerInfo"); }
 
-  /** All other calls that need Docker come here. */
+  /** All other calls that need Docker come here, and are named by the method of Testcontainers that has asked. */
   @Override
-  public DockerClient getDockerClient() { throw refusal("getDockerClient, which execInContainer and others call,"); }
+  public DockerClient getDockerClient() {
+    throw refusal(StackWalker.getInstance().walk(frames -> frames.skip(1)
+        .takeWhile(frame -> frame.getClassName().startsWith("org.testcontainers."))
+        .map(StackWalker.StackFrame::getMethodName).reduce("getDockerClient", (inner, outer) -> outer)));
+  }
 
   protected static UnsupportedOperationException refusal(String call) {
     String advice = "remove it, use the faults and helpers of cluster(), or keep the container of Testcontainers here";
     return new UnsupportedOperationException(call + " needs a real container, and Conclave runs none: " + advice);
   }
 
-  private static void refuseIf(boolean isUsed, String call) {
+  protected static void refuseIf(boolean isUsed, String call) {
     if (isUsed) throw refusal(call);
+  }
+
+  @SuppressWarnings("deprecation")
+  private void refuseWhatNeedsDocker() {
+    if (getNetwork() != null || getNetworkMode() != null) {
+      throw new UnsupportedOperationException("withNetwork or withNetworkMode needs a real container, and Conclave runs "
+          + "none: replace a registry's container by withSchemaRegistry(), and give other containers Conclave's image");
+    }
+    refuseIf(!getBinds().isEmpty(), "withFileSystemBind or withClasspathResourceMapping");
+    refuseIf(!getPortBindings().isEmpty(), "setPortBindings or addFixedExposedPort");
+    refuseIf(getCommandParts() != null && getCommandParts().length > 0, "withCommand");
+    refuseIf(!getVolumesFroms().isEmpty(), "withVolumesFrom");
+    refuseIf(!getLinkedContainers().isEmpty(), "addLink");
+    refuseIf(!getCopyToFileContainerPathMap().isEmpty(), "setCopyToFileContainerPathMap");
   }
 
   private Map<String, String> settings() {
     var settings = new HashMap<String, String>();
     getEnvMap().forEach((name, value) -> {
+      if (value.equals(ownVariables.get(name))) return;
       if (name.equals("CLUSTER_ID")) settings.put("cluster.id", value);
       if (name.startsWith("KAFKA_") && !OF_CONTAINER.matcher(name).matches()) settings.put(settingOf(name), value);
     });
@@ -165,5 +271,23 @@ public abstract class ConclaveContainer<S extends ConclaveContainer<S>> extends 
   private static String settingOf(String variable) {
     String name = variable.substring("KAFKA_".length()).toLowerCase(Locale.ROOT);
     return name.replace('_', '.').replace("...", "-").replace("..", "_");
+  }
+
+  /** What the hooks get. */
+  private final class Inspection extends InspectContainerResponse {
+    @Override
+    public String getId() { return id; }
+
+    @Override
+    public String getName() { return getContainerName(); }
+
+    @Override
+    public ContainerConfig getConfig() { throw refusal("getConfig() in a hook"); }
+
+    @Override
+    public NetworkSettings getNetworkSettings() { throw refusal("getNetworkSettings() in a hook"); }
+
+    @Override
+    public ContainerState getState() { throw refusal("getState() in a hook"); }
   }
 }

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.utils.AppInfoParser;
 import org.springframework.kafka.test.EmbeddedKafkaBroker;
 
 /** A broker that starts a cluster with the defaults of Spring's. It is public for those in conclave-embedded-kafka. */
@@ -27,6 +28,19 @@ public abstract class EmbeddedBroker extends ConclaveBroker {
 
   /** Spring's broker for KRaft takes free ports, whichever a test names. */
   protected abstract boolean usesNamedPorts();
+
+  /** The settings of the original that differ from Kafka's defaults, each as NAME=VALUE. */
+  protected List<String> ownDefaults() { return List.of(); }
+
+  protected final int[] ports() { return ports.clone(); }
+
+  protected final synchronized boolean isRunning() { return running != null; }
+
+  /** The system properties that have the addresses. */
+  protected final List<String> addressProperties() {
+    String named = property == null ? System.getProperty(BROKER_LIST_PROPERTY) : property;
+    return named == null ? List.of(SPRING_EMBEDDED_KAFKA_BROKERS) : List.of(named, SPRING_EMBEDDED_KAFKA_BROKERS);
+  }
 
   @Override
   protected synchronized KafkaCluster cluster() {
@@ -66,15 +80,16 @@ public abstract class EmbeddedBroker extends ConclaveBroker {
     if (running != null) return;
     // Spring adds this setting to those of the test, and Conclave has it anyway.
     settings.remove(TRANSACTION_REPLICAS, String.valueOf(Math.min(3, count)));
-    var defaults = List.of("--brokers=" + count, "--first-broker-id=0", "--prefer=num.partitions=" + partitions,
-        "--prefer=default.replication.factor=1");
+    // Spring runs the release of Kafka whose client is on the class path.
+    var defaults = new ArrayList<>(List.of("--brokers=" + count, "--like=kafka:" + AppInfoParser.getVersion()));
+    defaults.add("--first-broker-id=0");
+    ownDefaults().forEach(setting -> defaults.add("--prefer=" + setting));
     var flags = new ArrayList<>(portFlags());
+    if (!settings.containsKey("num.partitions")) flags.add("--partitions=" + partitions);
     if (count > 1) flags.add("--brokers=" + count);
-    topics.forEach(name -> flags.add("--topic=" + name + ":" + partitions + (count > 3 ? ":" + count : "")));
+    topics.forEach(name -> flags.add("--topic=" + name + ":" + partitions + (count > 1 ? ":" + count : "")));
     running = DropIn.start(flags, settings, defaults);
-    String named = property == null ? System.getProperty(BROKER_LIST_PROPERTY) : property;
-    if (named != null) System.setProperty(named, getBrokersAsString());
-    System.setProperty(SPRING_EMBEDDED_KAFKA_BROKERS, getBrokersAsString());
+    addressProperties().forEach(name -> System.setProperty(name, getBrokersAsString()));
   }
 
   @Override

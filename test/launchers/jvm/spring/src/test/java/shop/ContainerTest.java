@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.github.dockerjava.api.command.InspectContainerResponse;
 import conclave.testcontainers.ConfluentKafkaContainer;
 import conclave.testcontainers.KafkaContainer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Test;
@@ -22,6 +25,7 @@ import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
+import org.testcontainers.containers.BindMode;
 import org.testcontainers.containers.Network;
 import org.testcontainers.junit.jupiter.Container;
 import org.testcontainers.junit.jupiter.Testcontainers;
@@ -82,11 +86,43 @@ class ContainerTest {
   }
 
   @Test
+  void theHooksOfASubclassAreCalledAndItCanHaveARegistry() {
+    var called = new ArrayList<String>();
+    var shop = new KafkaContainer("apache/kafka:3.9.2") {
+      @Override
+      protected void configure() { withEnv("KAFKA_NUM_PARTITIONS", "5").withSchemaRegistry(); }
+
+      @Override
+      protected void containerIsStarted(InspectContainerResponse info) { cluster().topic("orders").send("tea"); }
+
+      @Override
+      protected void containerIsStopping(InspectContainerResponse info) {
+        called.add("stopping " + cluster().topic("orders").offsets().size());
+      }
+
+      @Override
+      protected void containerIsStopped(InspectContainerResponse info) { called.add("stopped"); }
+    };
+    try (shop) {
+      shop.start();
+      assertTrue(shop.getSchemaRegistryUrl().startsWith("http://"));
+      try (var admin = Admin.create(Map.of("bootstrap.servers", shop.getBootstrapServers()))) {
+        assertEquals(KafkaContainer.DEFAULT_CLUSTER_ID, admin.describeCluster().clusterId().toCompletionStage()
+            .toCompletableFuture().join());
+      }
+    }
+    assertEquals(List.of("stopping 5", "stopped"), called);
+  }
+
+  @Test
   void whatNeedsAContainerIsRefusedByName() {
     Map.<String, Executable>of(
         "execInContainer", () -> kafka.execInContainer("ls"),
         "getMappedPort(2181)", () -> kafka.getMappedPort(2181),
         "getLogs", kafka::getLogs,
+        "followOutput", () -> kafka.followOutput(frame -> {}),
+        "execInContainerWithUser", () -> kafka.execInContainerWithUser("root", "ls"),
+        "withVolumesFrom", () -> new KafkaContainer("apache/kafka").withVolumesFrom(kafka, BindMode.READ_ONLY).start(),
         "withNetwork", () -> new KafkaContainer("apache/kafka").withNetwork(Network.SHARED).start()
     ).forEach((name, call) -> {
       assertTrue(assertThrows(UnsupportedOperationException.class, call).getMessage().startsWith(name));

@@ -2,6 +2,7 @@
 package shop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -87,6 +88,8 @@ class EmbeddedTest {
     } finally {
       broker.destroy();
     }
+    assertEquals("127.0.0.1:" + port, broker.getBrokersAsString());
+    assertNull(System.getProperty("spring.kafka.bootstrap-servers"));
   }
 
   @SpringJUnitConfig(Object.class)
