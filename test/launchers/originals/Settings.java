@@ -8,11 +8,17 @@ import org.springframework.kafka.test.EmbeddedKafkaBroker;
 public class Settings {
   /** The arguments are ZK or Kraft, and the number of brokers. */
   public static void main(String[] words) throws Exception {
+    Thread.currentThread().setUncaughtExceptionHandler((thread, error) -> {
+      error.printStackTrace();
+      Runtime.getRuntime().halt(1);
+    });
     var broker = construct(words[0], Integer.parseInt(words[1]));
     broker.afterPropertiesSet();
     try (var admin = Admin.create(Map.<String, Object>of("bootstrap.servers", broker.getBrokersAsString()))) {
       var nodes = admin.describeCluster().nodes().get();
       print("brokers", nodes.stream().map(node -> node.id() + " in the rack " + node.rack()).sorted().toList());
+      // Spring does not wait until each broker knows the topic.
+      Thread.sleep(3_000);
       var partitions = admin.describeTopics(List.of("orders")).allTopicNames().get().get("orders").partitions();
       print("replicas", partitions.stream().map(partition -> partition.replicas().size()).toList());
       printAll(admin, "", new ConfigResource(ConfigResource.Type.BROKER, "0"));
