@@ -253,6 +253,12 @@ const packages = [
     comment: 'The parser takes as long to load as a quarter of the start of a cluster.',
   }),
   packagesOnlyIn({
+    name: 'jose-only-for-signed-tokens',
+    packages: ['jose'],
+    in: '^src/broker/security/signed-token\\.ts$|^test/',
+    comment: 'A broker without keys for tokens does not load it.',
+  }),
+  packagesOnlyIn({
     name: 'schema-libraries-only-in-formats',
     packages: ['protobufjs', '@cfworker/json-schema'],
     in: '^src/registry/formats/|^test/',

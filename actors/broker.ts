@@ -144,6 +144,8 @@ class BrokerActor implements BrokerControl {
       randomBytes: () => randomBytes(SALT_BYTES),
       unixMs: () => Date.now(),
       agedSince: (unixMs: number) => agedSince(this.#broker.image, unixMs),
+      readKeys: async (url: URL, signal: AbortSignal) =>
+        (await import('../src/platform/read-url.js')).readUrl(url, signal),
       findKeys: (...names: readonly [string, ScramMechanism]) => findScramKeys(this.#broker.image, ...names),
     };
     const users = sasl === null ? null : new SaslUsers(sasl, sources);

@@ -1,12 +1,14 @@
 /**
  * The thread of the schema registry: its HTTP server, and its ports to the brokers. `src/registry` contains the logic.
  */
+import { setMaxListeners } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { setTimeout } from 'node:timers/promises';
 import type { MessagePort } from 'node:worker_threads';
 import { listen, type Listening } from '../src/platform/listen.js';
 import { RegistryError } from '../src/registry/errors.js';
-import type { RegistryConfig, RegistryControl } from '../src/registry/host-messages.js';
+import { isSelected, LOOKUPS, takeFault, type RegistryCall, type RegistryDisturbance } from '../src/registry/faults.js';
+import type { RegistryConfig, RegistryControl, RegistryNotice } from '../src/registry/host-messages.js';
 import { serveRequest, type HttpOptions } from '../src/registry/http.js';
 import type { Change, Members } from '../src/registry/records.js';
 import { Registry } from '../src/registry/registry.js';
@@ -26,18 +28,22 @@ class RegistryActor implements RegistryControl {
   readonly #brokers = new ExchangePorts();
   readonly #registry: Registry;
   readonly #server: Server;
+  readonly #notify: (notice: RegistryNotice) => void;
   #listening: Listening | null = null;
+  #faults: readonly RegistryDisturbance[] = [];
+  #delays = createDelays();
 
   constructor(context: ActorContext<RegistryConfig>) {
     const { config, log } = context;
     this.#config = config;
     const findings = context.port('findings');
+    this.#notify = (notice) => findings.postMessage(notice);
     this.#registry = new Registry({
       timeoutMs: config.timeoutMs,
       validateNewSchemas: config.validateNewSchemas,
       exchange: (broker, request) => this.#brokers.exchange(broker, request),
-      report: config.strict ? null : (finding) => findings.postMessage(finding),
-      changed: () => findings.postMessage('changed'),
+      report: config.strict ? null : (finding) => this.#notify({ kind: 'finding', finding }),
+      changed: () => this.#notify({ kind: 'changed' }),
       unixMs: () => Date.now(),
       now: () => performance.now(),
       sleep: (ms) => setTimeout(ms),
@@ -45,12 +51,32 @@ class RegistryActor implements RegistryControl {
     const options: HttpOptions = {
       ...config,
       respond: (request) => this.#registry.respond(request),
+      admit: (method, path) => this.#admit({ at: Date.now(), method, path }),
       report: (error) => log('error', 'unexpected exception', { error: error instanceof Error ? error.stack : error }),
     };
     this.#server = createServer({ keepAliveTimeout: KEEP_ALIVE_MS }, (...pair) => void serveRequest(options, ...pair));
     this.#server.on('error', ({ message }) => {
       if (this.#server.listening) log('warn', 'connection not accepted', { reason: message });
     });
+  }
+
+  async #admit(call: RegistryCall): ReturnType<HttpOptions['admit']> {
+    if (isSelected(LOOKUPS, call)) this.#notify({ kind: 'lookup', at: call.at });
+    const { fault, isFirst } = takeFault(this.#faults, call) ?? {};
+    if (fault === undefined) return null;
+    if (isFirst === true) this.#notify({ kind: 'firedFirst', fault: fault.id, call });
+    const isDropped = await setTimeout(fault.delayMs, false, { signal: this.#delays.signal }).catch(() => true);
+    if (isDropped || fault.disconnects) return 'closed';
+    return fault.status === null ? null : { status: fault.status };
+  }
+
+  disturb(faults: readonly RegistryDisturbance[]): void {
+    this.#faults = faults;
+  }
+
+  dropDelayed(): void {
+    this.#delays.abort();
+    this.#delays = createDelays();
   }
 
   attachBroker(id: number, port: MessagePort): void {
@@ -93,10 +119,17 @@ class RegistryActor implements RegistryControl {
   }
 
   stop(): void {
+    this.#delays.abort();
     void this.#listening?.close();
     this.#server.closeAllConnections();
     this.#brokers.close();
   }
+}
+
+function createDelays(): AbortController {
+  const delays = new AbortController();
+  setMaxListeners(0, delays.signal);
+  return delays;
 }
 
 function messageOf(error: unknown): string {

@@ -53,6 +53,8 @@ export {
 export type { SchemaRegistryOptions } from './cluster/options/registry-options.js';
 export type { UsedSchema } from './registry/codec.js';
 export type { HelperCall } from './cluster/report/call-log.js';
+export type { DisturbedRegistry, RegistryFault } from './cluster/faults/registry-disturbances.js';
+export type { RegistryCall } from './registry/faults.js';
 export type { DisturbedRequests, RequestFault, RequestRecord } from './cluster/faults/disturbed-requests.js';
 export type { ClusterEvent } from './cluster/events.js';
 export type { LinkFaults } from './cluster/faults/link-faults.js';

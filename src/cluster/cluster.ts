@@ -11,6 +11,7 @@ import type { Rebalance } from '../broker/findings/given-reasons.js';
 import type { ConsumerGroup, GroupOptions } from '../store/consumer-groups.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import type { CallOptions, ReadOptions, Wait } from '../store/options.js';
+import type { DisturbedRegistry, RegistryFault } from './faults/registry-disturbances.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from './faults/disturbed-requests.js';
 import type { ClusterEvent } from './events.js';
 import type { LinkFaults } from './faults/link-faults.js';
@@ -148,6 +149,13 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
   disturbRequests(fault: RequestFault): Promise<DisturbedRequests>;
   /** The faults of `disturbRequests` that have not ended, the oldest first. */
   disturbances(): DisturbedRequests[];
+  /**
+   * Refuses or delays the next HTTP requests to the schema registry, or closes their connections. For instance,
+   * `{ path: '/schemas/ids/*', status: 503, count: 4 }` refuses the next four lookups. The helpers are never hit.
+   */
+  disturbRegistry(fault: RegistryFault): Promise<DisturbedRegistry>;
+  /** The faults of `disturbRegistry` that have not ended, the oldest first. */
+  registryDisturbances(): DisturbedRegistry[];
   /** The access control lists, and what applies besides them. With authorization, a broker must be serving. */
   acls(): Promise<AccessControl>;
   /**

@@ -1,6 +1,9 @@
-/** Lets the service reach the schema registry of a cluster without sockets, which a test's mock of HTTP would catch. */
+/** Lets the service and drills reach the schema registry without sockets, which a test's mock of HTTP would catch. */
 import type { SendToRegistry } from '../registry/host-messages.js';
 import type { Cluster } from './cluster.js';
 
 /** Each running cluster enters itself. */
-export const ownRegistries = new WeakMap<Cluster, { readonly send: SendToRegistry }>();
+export const ownRegistries = new WeakMap<
+  Cluster,
+  { readonly send: SendToRegistry; lookupsSince(at: number): number[] }
+>();

@@ -33,6 +33,7 @@ import type {
   TopicHandle,
 } from './cluster.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from './faults/disturbed-requests.js';
+import type { DisturbedRegistry, RegistryFault } from './faults/registry-disturbances.js';
 import type { ClusterEvent } from './events.js';
 import { CallLog, type HelperCall } from './report/call-log.js';
 import { gatherMetrics } from './metrics/gather.js';
@@ -387,6 +388,15 @@ export class RunningCluster implements Cluster {
 
   disturbances(): DisturbedRequests[] {
     return this.#host.brokers.disturbances.inForce((poll, deadline) => this.#until(poll, deadline));
+  }
+
+  async disturbRegistry(fault: RegistryFault): Promise<DisturbedRegistry> {
+    this.#checkRuns();
+    return this.#host.registry.disturb(fault, (poll, deadline) => this.#until(poll, deadline));
+  }
+
+  registryDisturbances(): DisturbedRegistry[] {
+    return this.#host.registry.disturbances((poll, deadline) => this.#until(poll, deadline));
   }
 
   async acls(options?: unknown): Promise<AccessControl> {

@@ -20,6 +20,8 @@ export interface Recording {
   readonly isCut?: boolean;
   /** Those of the test's helpers. */
   readonly calls?: readonly HelperCall[];
+  /** When clients asked the schema registry for a schema by its id. */
+  readonly lookups?: readonly number[] | undefined;
   readonly serviceStarts?: readonly { readonly at: number; readonly number: number }[] | undefined;
   /** In the order of their creation, including those that the test has deleted. */
   readonly topics: readonly TopicInfo[];
@@ -44,8 +46,8 @@ export interface Hit {
   readonly subject: string;
   /** The group whose member was disturbed. Null: the fault was not about a member. */
   readonly group: string | null;
-  /** The offsets of the tombstones that the fault has written, by partition. */
-  readonly tombstones: ReadonlyMap<number, number>;
+  /** The messages that the fault has written. */
+  readonly planted: readonly { readonly partition: number; readonly offset: number }[];
   /** When the fault was over. Null: the test ended first. */
   readonly overAt: number | null;
   /** When the broker was killed. What it had written since the hit had reached no follower. */

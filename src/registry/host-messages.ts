@@ -1,6 +1,7 @@
 /** The messages between the registry's thread and the host. */
 import type { MessagePort } from 'node:worker_threads';
 import type { AskRegistry } from './codec.js';
+import type { RegistryCall, RegistryDisturbance } from './faults.js';
 import type { Listening } from './http.js';
 import type { Change, Members } from './records.js';
 import type { RegistryFinding } from './call.js';
@@ -16,7 +17,11 @@ export interface RegistryConfig extends Listening {
 }
 
 /** What the registry posts to the port `findings`. */
-export type RegistryNotice = RegistryFinding | 'changed';
+export type RegistryNotice =
+  | { readonly kind: 'finding'; readonly finding: RegistryFinding }
+  | { readonly kind: 'changed' }
+  | { readonly kind: 'lookup'; readonly at: number }
+  | { readonly kind: 'firedFirst'; readonly fault: number; readonly call: RegistryCall };
 
 /** A request to the REST API. A refusal has a status of 400 or more, and a `message` in its body. */
 export type SendToRegistry = (
@@ -36,6 +41,10 @@ export interface RegistryControl {
   expectReset(baseline: readonly Change[]): void;
   /** Resolves with the port, or with the system's code of the error. */
   listen(): Promise<number | string>;
+  /** These faults replace the earlier ones. They hit only requests over HTTP. */
+  disturb(faults: readonly RegistryDisturbance[]): void;
+  /** Closes the connections of the requests that faults delay, so that none takes effect in the next test. */
+  dropDelayed(): void;
   readonly get: AskRegistry;
   readonly send: SendToRegistry;
   stop(): void;

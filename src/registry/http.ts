@@ -8,6 +8,7 @@ import type { RegistryRequest } from './routes.js';
 const MAX_BODY_BYTES = 4 * 1024 * 1024;
 const MEDIA_TYPE = 'application/vnd.schemaregistry.v1+json';
 const ACCEPTED = [MEDIA_TYPE, 'application/vnd.schemaregistry+json', 'application/json', 'application/octet-stream'];
+const INJECTED = 'A fault of the test has refused this request.';
 
 export interface Listening {
   readonly host: string;
@@ -17,6 +18,8 @@ export interface Listening {
 
 export interface HttpOptions extends Listening {
   respond(request: RegistryRequest): Promise<string>;
+  /** Resolves once a fault lets the request go on, with what it gets instead of its response. */
+  admit(method: string, path: string): Promise<{ readonly status: number } | 'closed' | null>;
   /** Gets each error that is a bug. */
   report(error: unknown): void;
 }
@@ -34,6 +37,9 @@ export async function serveRequest(
   try {
     checkCaller(headers, options);
     const body = method === 'POST' || method === 'PUT' ? await readBody(request) : {};
+    const fault = await options.admit(method, url.replace(/\?.*/s, ''));
+    if (fault === 'closed') return void response.destroy();
+    if (fault !== null) return send(fault.status, JSON.stringify({ error_code: fault.status, message: INJECTED }));
     const json = await options.respond({ method, url, body });
     send(json === '' && method === 'DELETE' ? 204 : 200, json);
   } catch (error) {

@@ -1,6 +1,7 @@
 /**
  * The routes that disturb requests, and those that change groups, transactions, leaders and coordinators under clients.
  */
+import type { Cluster } from '../index.js';
 import { longWaitOf, readWhole } from './body.js';
 import { withBrokers } from './brokers.js';
 import { invalid } from './error-response.js';
@@ -9,19 +10,38 @@ import type { Parts } from './parts.js';
 import type { BegunDisturbance } from './served.js';
 import type { Context, RouteTable } from './route-table.js';
 
+/** The faults of Kafka's requests and those of the schema registry have the same routes. */
+interface DisturbanceKind {
+  readonly path: string;
+  readonly disturbances: Map<number, BegunDisturbance>;
+  begin(cluster: Cluster, fault: object): Promise<BegunDisturbance['requests']>;
+  inForce(cluster: Cluster): BegunDisturbance['requests'][];
+}
+
 export function addFaultRoutes(app: RouteTable, parts: Parts): void {
   const { served } = parts;
   app.get('/v1/faults', async (context) => {
     const [status, metrics] = await Promise.all([served.status(), served.metrics({ metadata: false })]);
     return context.json(faultsInForce(served, status, metrics));
   });
-  addDisturbanceRoutes(app, parts);
+  addDisturbanceRoutes(app, parts, {
+    path: '/v1/disturbances',
+    disturbances: served.begun.disturbances,
+    begin: (cluster, fault) => cluster.disturbRequests(fault),
+    inForce: (cluster) => cluster.disturbances(),
+  });
+  addDisturbanceRoutes(app, parts, {
+    path: '/v1/registry-disturbances',
+    disturbances: served.begun.registryDisturbances,
+    begin: (cluster, fault) => cluster.disturbRegistry(fault),
+    inForce: (cluster) => cluster.registryDisturbances(),
+  });
   addStateRoutes(app, parts);
 }
 
 /** Disturbances that have ended stay as long as there is room, since a test may ask later whether they have fired. */
-function addDisturbanceRoutes(app: RouteTable, { served: { cluster, begun }, limits }: Parts): void {
-  const { disturbances } = begun;
+function addDisturbanceRoutes(app: RouteTable, { served: { cluster }, limits }: Parts, kind: DisturbanceKind): void {
+  const { path, disturbances } = kind;
   let lastId = 0;
   const idOf = (context: Context): number => {
     const id = readWhole(context.req.param('id'), 'the id of a disturbance');
@@ -33,37 +53,41 @@ function addDisturbanceRoutes(app: RouteTable, { served: { cluster, begun }, lim
     if (found === undefined) throw invalid(`disturbance ${idOf(context)} is not known any more`);
     return found;
   };
-  app.post('/v1/disturbances', async (context) => {
+  app.post(path, async (context) => {
     const fault = context.var.body;
     for (const [id, { requests }] of disturbances) {
       if (disturbances.size >= limits.disturbances && requests.left === 0) disturbances.delete(id);
     }
     if (disturbances.size >= limits.disturbances) throw invalid(`at most ${limits.disturbances} disturbances can wait`);
     const given = fault['count'] === 'all' ? { ...fault, count: Infinity } : fault;
-    const requests = await withBrokers(cluster).disturbRequests(given);
+    const requests = await kind.begin(withBrokers(cluster), given);
     lastId = Math.max(lastId, requests.id);
     disturbances.set(requests.id, { fault, requests });
     return context.json(shown({ fault, requests }), 201);
   });
-  app.get('/v1/disturbances', (context) =>
+  app.get(path, (context) =>
     context.json([...disturbances.values()].filter(({ requests }) => requests.left > 0).map(shown)),
   );
-  app.get('/v1/disturbances/:id', (context) => {
+  app.get(`${path}/:id`, (context) => {
     const found = find(context);
     return context.json({ ...shown(found), hits: found.requests.hits });
   });
-  app.post('/v1/disturbances/:id/wait', async (context) => {
+  app.post(`${path}/:id/wait`, async (context) => {
     const { answered = false } = context.var.body;
     if (typeof answered !== 'boolean') throw invalid('answered must be true or false');
-    return context.json(await find(context).requests[answered ? 'answered' : 'fired'](longWaitOf(context)));
+    const { requests } = find(context);
+    const wait = longWaitOf(context);
+    return context.json(await (answered && 'answered' in requests ? requests.answered(wait) : requests.fired(wait)));
   });
-  app.delete('/v1/disturbances', (context) => {
+  app.delete(path, (context) => {
     for (const { requests } of disturbances.values()) requests.end();
     return context.noContent();
   });
-  app.delete('/v1/disturbances/:id', (context) => {
+  app.delete(`${path}/:id`, (context) => {
     // It may be one that a drill has begun through the library.
-    const inForce = cluster?.disturbances().find(({ id }) => String(id) === context.req.param('id'));
+    const inForce = (cluster === null ? [] : kind.inForce(cluster)).find(
+      ({ id }) => String(id) === context.req.param('id'),
+    );
     (inForce ?? disturbances.get(idOf(context))?.requests)?.end();
     return context.noContent();
   });

@@ -9,6 +9,7 @@ import type {
   ClusterStatus,
   ConnectedStore,
   ConsumerGroup,
+  DisturbedRegistry,
   DisturbedRequests,
   EtcdStatus,
   GroupOptions,
@@ -39,14 +40,15 @@ export interface TestTrace {
 interface Begun {
   record: RequestRecord | null;
   trace: TestTrace | null;
-  /** By id. */
+  /** These two are by id. */
   readonly disturbances: Map<number, BegunDisturbance>;
+  readonly registryDisturbances: Map<number, BegunDisturbance>;
 }
 
 export interface BegunDisturbance {
   /** As the client has sent it. */
   readonly fault: Readonly<Record<string, unknown>>;
-  readonly requests: DisturbedRequests;
+  readonly requests: DisturbedRequests | DisturbedRegistry;
 }
 
 export type ServedStatus = ClusterStatus | EtcdStatus;
@@ -54,7 +56,7 @@ export type ServedStatus = ClusterStatus | EtcdStatus;
 export function servedOf(given: Cluster | ConnectedStore): Served {
   const isCluster = 'nodeIds' in given;
   const store = isCluster ? given.store() : given;
-  const begun: Begun = { record: null, trace: null, disturbances: new Map() };
+  const begun: Begun = { record: null, trace: null, disturbances: new Map(), registryDisturbances: new Map() };
   return {
     store,
     begun,
@@ -64,7 +66,8 @@ export function servedOf(given: Cluster | ConnectedStore): Served {
     consumerGroups: (options) => given.consumerGroups(options),
     events: (options) => given.events(options),
     async close() {
-      for (const { requests } of begun.disturbances.values()) requests.end();
+      for (const { requests } of [...begun.disturbances.values(), ...begun.registryDisturbances.values()])
+        requests.end();
       await begun.record?.stop();
       await begun.trace?.stop();
       if (isCluster) await store.close();

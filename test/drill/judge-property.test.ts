@@ -178,7 +178,7 @@ function verdictOn(world: World, bug: Bug): DrillResult {
     killedAt: null,
     ended: [],
     group: world.fault === 'evicted' ? 'g' : null,
-    tombstones: new Map(),
+    planted: [],
     overAt: world.fault !== 'outage' ? at : world.waitMs < OUTAGE_MS ? null : at + OUTAGE_MS,
   };
   const trial = {

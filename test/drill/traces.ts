@@ -26,7 +26,7 @@ const HIT: Hit = {
   listener: 'PLAINTEXT',
   subject: 'g',
   group: 'g',
-  tombstones: new Map(),
+  planted: [],
 };
 
 export function traceOf(run: Recording, { quiet = [QUIET, QUIET], hit, result, secrets = [] }: Given = {}): Trace {

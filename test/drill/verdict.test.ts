@@ -51,7 +51,7 @@ function judged(
           at,
           overAt: at,
           killedAt: null,
-          tombstones: new Map(),
+          planted: [],
           ...more.hit,
         };
   const trial = {

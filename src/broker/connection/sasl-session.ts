@@ -38,6 +38,7 @@ interface Login {
   readonly at: number;
   /** Null: never. */
   readonly expiresAt: number | null;
+  readonly isAccessKey: boolean;
 }
 
 /** Returns whether this broker refuses what Kafka refuses. See `refusesLikeKafka`. */
@@ -50,6 +51,8 @@ interface Frames {
   /** Throws `MalformedMessage`. */
   readonly read: (frame: Uint8Array) => Request;
   readonly handleApiVersions: HandleFrame;
+  /** Handles a frame later. `work` throws what `handleFrame` does. */
+  readonly after: (prepared: Promise<void>, work: () => void) => void;
 }
 
 export class SaslSession implements Authentication {
@@ -94,6 +97,19 @@ export class SaslSession implements Authentication {
 
   /** Throws `ClientRefused` and `MalformedMessage`. */
   readonly handleFrame: HandleFrame = (frame, respond) => {
+    const { exchange, header } = this.#begun ?? {};
+    if (exchange?.prepare === undefined) {
+      this.#handle(frame, respond);
+      return;
+    }
+    // The memory of a frame is used again.
+    const kept = Uint8Array.from(frame);
+    const message = header?.version === 0 ? { authBytes: kept } : this.#frames.read(kept).message;
+    const { authBytes = new Uint8Array(0) } = (message ?? {}) as Partial<RequestOf<typeof saslAuthenticate>>;
+    this.#frames.after(exchange.prepare(Buffer.from(authBytes).toString()), () => this.#handle(kept, respond));
+  };
+
+  readonly #handle: HandleFrame = (frame, respond) => {
     const begun = this.#begun;
     // After the first version of the handshake, which kafka-python sends, tokens are frames without a header.
     if (begun?.header.version === 0) {
@@ -173,7 +189,9 @@ export class SaslSession implements Authentication {
     }
   }
 
-  #complete({ mechanism, header }: Begun, user: string, { expiresAt, repeatsNonce = false }: SaslAnswer): void {
+  #complete({ mechanism, header }: Begun, named: string, answer: SaslAnswer): void {
+    const { expiresAt, repeatsNonce = false, isAccessKey = false } = answer;
+    const user = isAccessKey && this.#login?.isAccessKey === true ? this.#login.user : named;
     const describe = (): string =>
       'repeated its part of the nonce in SCRAM, like librdkafka before 2.6.1; Apache Kafka refuses the login';
     if (repeatsNonce && this.#refuses(header, 'scram-nonce', describe)) {
@@ -185,7 +203,7 @@ export class SaslSession implements Authentication {
       expiresAt ?? Infinity,
       this.#users.unixMs() + (this.#users.lifetimesMs[mechanism] ?? Infinity),
     );
-    this.#login = { user, mechanism, at: this.#users.unixMs(), expiresAt: end === Infinity ? null : end };
+    this.#login = { user, mechanism, at: this.#users.unixMs(), expiresAt: end === Infinity ? null : end, isAccessKey };
     this.#begun = null;
   }
 }

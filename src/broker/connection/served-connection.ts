@@ -76,7 +76,12 @@ export class ServedConnection implements Connection {
     this.host = socket.host;
     this.entrance = socket.entrance;
     const refuses: Refuses = (header, ...rule) => refusesLikeKafka({ broker, header }, ...rule);
-    const frames = { read: (frame: Uint8Array) => readOffered(broker, frame), handleApiVersions: this.#handleFrame };
+    const frames = {
+      read: (frame: Uint8Array) => readOffered(broker, frame),
+      handleApiVersions: this.#handleFrame,
+      after: (prepared: Promise<void>, work: () => void) =>
+        void prepared.then(() => this.#run(() => this.#orRefuse(work))),
+    };
     this.session = users && new SaslSession(users, frames, refuses, this.#handleLogin);
     const effects = { ...socket, later: (work: () => void) => socket.later(this.#run, work), refuse: this.#refuse };
     this.#requests = new ClientConnection(effects, this.#handleFrame, this.session, config['socket.request.max.bytes']);
@@ -157,15 +162,16 @@ export class ServedConnection implements Connection {
   };
 
   readonly #handleLogin: DisturbLogin = (request, step, send) => {
-    const handle: Handle = (_, respond) => {
-      try {
-        respond(step());
-      } catch (error) {
-        this.#requests.refuse(error);
-      }
-    };
-    this.#handle({ ...request, isLogin: true }, handle, send);
+    this.#handle({ ...request, isLogin: true }, (_, respond) => this.#orRefuse(() => respond(step())), send);
   };
+
+  #orRefuse(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      this.#requests.refuse(error);
+    }
+  }
 
   #handle(request: ReceivedRequest, handle: Handle, send: Parameters<HandleFrame>[1]): void {
     const { broker, observers, faults, guard, flushSoon } = this.#serving;

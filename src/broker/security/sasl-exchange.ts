@@ -1,12 +1,13 @@
 /**
- * The server's side of the SASL mechanisms PLAIN (RFC 4616), SCRAM (RFC 5802) and OAUTHBEARER (RFC 7628). Their
- * messages are tokens: the client sends the first one, and the server answers each.
+ * The server's side of the SASL mechanisms PLAIN (RFC 4616), SCRAM (RFC 5802), OAUTHBEARER (RFC 7628) and
+ * AWS_MSK_IAM. Their messages are tokens: the client sends the first one, and the server answers each.
  */
 import type { SaslMechanism, SaslUsers } from './sasl-users.js';
 import { isProof, serverSignature, type ScramMechanism } from '../../kafka/protocol/scram-proof.js';
-import { readUnsignedToken } from './unsigned-token.js';
+import { MSK_VERSION, readMskMessage, readMskToken } from './msk-login.js';
+import { readUnsignedToken, type TokenOwner } from './unsigned-token.js';
 
-export interface SaslAnswer {
+export interface SaslAnswer extends Pick<TokenOwner, 'isAccessKey'> {
   readonly token: Uint8Array;
   /** The client has authenticated as this user. Null: more tokens follow. */
   readonly user: string | null;
@@ -16,8 +17,12 @@ export interface SaslAnswer {
   readonly repeatsNonce?: boolean;
 }
 
-/** Answers the next token. Throws `WrongCredentials`. */
-export type SaslExchange = (token: string) => SaslAnswer;
+export interface SaslExchange {
+  /** Answers the next token. Throws `WrongCredentials`. */
+  (token: string): SaslAnswer;
+  /** If it is there, it must have settled for a token before that is answered. It never rejects. */
+  readonly prepare?: (token: string) => Promise<void>;
+}
 
 /** The message is for the log of the broker. The client must not learn which users exist. */
 export class WrongCredentials extends Error {
@@ -31,6 +36,8 @@ export class WrongCredentials extends Error {
 }
 
 const MAX_SHOWN = 40;
+/** Identity providers stay far below this, since their tokens must fit into a header of HTTP. */
+const MAX_TOKEN_LENGTH = 65_536;
 
 /** `serverNonce`: any text that no other exchange has used. */
 export function beginExchange(
@@ -39,6 +46,7 @@ export function beginExchange(
   serverNonce = users.randomBytes().toString('base64'),
 ): SaslExchange {
   if (mechanism === 'OAUTHBEARER') return bearer(users);
+  if (mechanism === 'AWS_MSK_IAM') return mskIam(users);
   return mechanism === 'PLAIN' ? plain(users) : scram(users, mechanism, serverNonce);
 }
 
@@ -91,11 +99,20 @@ export const INVALID_TOKEN = '{"status":"invalid_token"}';
 
 /** An invalid token is answered with a challenge. The exchange fails once the client has confirmed that. */
 function bearer(users: SaslUsers): SaslExchange {
+  const { checkSigned, mechanisms } = users;
+  // A JSON Web Token has dots, and a URL in base64 has none.
+  const isOfMsk = (token: string): boolean =>
+    mechanisms.includes('AWS_MSK_IAM') && (checkSigned === null || !token.includes('.'));
   let problem: string | null = null;
-  return (message) => {
+  let signedOwner = (): TokenOwner | string => 'it has not been checked';
+  const ownerOf = (token: string): TokenOwner | string => {
+    if (isOfMsk(token)) return readMskToken(token, users);
+    return checkSigned === null ? readUnsignedToken(token, users.unixMs()) : signedOwner();
+  };
+  const exchange = (message: string): SaslAnswer => {
     if (problem !== null && message === SEPARATOR) throw new WrongCredentials(`wrong token: ${problem}`, INVALID_TOKEN);
     const { actingFor, token } = readBearerMessage(message);
-    const owner = readUnsignedToken(token, users.unixMs());
+    const owner = ownerOf(token);
     if (typeof owner === 'string') {
       problem = owner;
       return { token: Buffer.from(INVALID_TOKEN), user: null };
@@ -103,10 +120,39 @@ function bearer(users: SaslUsers): SaslExchange {
     checkActing(owner.user, actingFor);
     return { token: new Uint8Array(0), ...owner };
   };
+  if (checkSigned === null) return exchange;
+  const prepare = async (message: string): Promise<void> => {
+    try {
+      const { token } = readBearerMessage(message);
+      const owner = isOfMsk(token) ? 'it is of Amazon MSK' : await checkSigned(token);
+      signedOwner = () => owner;
+    } catch (error) {
+      signedOwner = () => {
+        throw error;
+      };
+    }
+  };
+  return Object.assign(exchange, { prepare });
+}
+
+function mskIam(users: SaslUsers): SaslExchange {
+  return (message) => {
+    checkLength(message);
+    const owner = readMskMessage(message, users);
+    if (typeof owner === 'string') throw new WrongCredentials(`wrong login: ${owner}`, `wrong login: ${owner}`);
+    const answer = { version: MSK_VERSION, 'request-id': users.randomBytes().toString('hex') };
+    return { token: Buffer.from(JSON.stringify(answer)), ...owner };
+  };
+}
+
+function checkLength(message: string): void {
+  const problem = `its token has more than ${MAX_TOKEN_LENGTH} characters`;
+  if (message.length > MAX_TOKEN_LENGTH) throw new WrongCredentials(problem, problem);
 }
 
 /** The pairs beside `auth` are extensions. Like Kafka without a validator, brokers accept all of them. */
 function readBearerMessage(message: string): { readonly actingFor: string; readonly token: string } {
+  checkLength(message);
   const [start = '', ...pairs] = message.slice(0, -2).split(SEPARATOR);
   const header = BEARER_HEADER.exec(start);
   const token = BEARER_TOKEN.exec(pairs.findLast((pair) => pair.startsWith('auth=')) ?? '')?.[1];

@@ -2,18 +2,39 @@
  * The users that may connect, and what each SASL mechanism needs to check their passwords. They come from the options
  * of the cluster and from Kafka's tools. What a tool has set counts first.
  */
+import { must } from '../../errors/assert.js';
 import { isSameSecret, scramKeys, type ScramKeys, type ScramMechanism } from '../../kafka/protocol/scram-proof.js';
+import type { TokenOwner } from './unsigned-token.js';
 
 export const PASSWORD_MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
-/** With OAUTHBEARER, any client can claim to be any user. So it is never a default. */
-export const SASL_MECHANISMS = [...PASSWORD_MECHANISMS, 'OAUTHBEARER'] as const;
+/** These need no users, and may let any client in. So they are never a default. */
+const TOKEN_MECHANISMS = ['OAUTHBEARER', 'AWS_MSK_IAM'] as const;
+export const SASL_MECHANISMS = [...PASSWORD_MECHANISMS, ...TOKEN_MECHANISMS] as const;
 export type SaslMechanism = (typeof SASL_MECHANISMS)[number];
+
+export function hasTokens(mechanisms: readonly SaslMechanism[]): boolean {
+  return TOKEN_MECHANISMS.some((each) => mechanisms.includes(each));
+}
+
+/** What a signed token must have. */
+export interface TokenRules {
+  readonly keysUrl: string;
+  readonly refreshMs: number;
+  /** It needs one of them. Empty: it needs none. */
+  readonly audiences: readonly string[];
+  readonly issuer: string | null;
+  readonly subjectClaim: string;
+  readonly scopeClaim: string;
+  readonly skewSeconds: number;
+}
 
 export interface SaslConfig {
   readonly mechanisms: readonly SaslMechanism[];
   readonly passwords: ReadonlyMap<string, string>;
   /** `connections.max.reauth.ms`, where it is positive. */
   readonly lifetimesMs?: Readonly<Partial<Record<SaslMechanism, number>>>;
+  /** Absent or null: tokens have no signature. */
+  readonly tokenRules?: TokenRules | null;
 }
 
 export interface SaslSources {
@@ -24,6 +45,8 @@ export interface SaslSources {
   readonly unixMs: () => number;
   /** The keys that a tool has set. Null: there are none. */
   readonly findKeys: (user: string, mechanism: ScramMechanism) => ScramKeys | null;
+  /** Resolves with the text of a file or a response. */
+  readonly readKeys?: (url: URL, signal: AbortSignal) => Promise<string>;
 }
 
 export class SaslUsers {
@@ -32,14 +55,16 @@ export class SaslUsers {
   readonly randomBytes: SaslSources['randomBytes'];
   readonly unixMs: SaslSources['unixMs'];
   readonly agedSince: NonNullable<SaslSources['agedSince']>;
+  /** Null: tokens have no signature. */
+  readonly checkSigned: ((token: string) => Promise<TokenOwner | string>) | null = null;
   readonly #findKeys: SaslSources['findKeys'];
   readonly #passwords: ReadonlyMap<string, string>;
   /** Computed when a user first connects with a mechanism. */
   readonly #keys = new Map<string, ScramKeys>();
 
   constructor(
-    { mechanisms, passwords, lifetimesMs = {} }: SaslConfig,
-    { randomBytes, unixMs, findKeys, agedSince = () => 0 }: SaslSources,
+    { mechanisms, passwords, lifetimesMs = {}, tokenRules = null }: SaslConfig,
+    { randomBytes, unixMs, findKeys, readKeys, agedSince = () => 0 }: SaslSources,
   ) {
     this.agedSince = agedSince;
     this.mechanisms = mechanisms;
@@ -48,6 +73,16 @@ export class SaslUsers {
     this.unixMs = unixMs;
     this.#findKeys = findKeys;
     this.#passwords = passwords;
+    if (tokenRules === null) return;
+    const sources = { readKeys: must(readKeys, 'a source of keys'), unixMs };
+    const check = import('./signed-token.js').then(({ createTokenCheck }) => createTokenCheck(tokenRules, sources));
+    this.checkSigned = async (token) => (await check)(token);
+  }
+
+  /** Undefined: there is no such user. Null: a tool has created it, so only a digest of its password is known. */
+  secretOf(user: string): string | null | undefined {
+    const hasKeys = (['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const).some((each) => this.#findKeys(user, each) !== null);
+    return this.#passwords.get(user) ?? (hasKeys ? null : undefined);
   }
 
   /** Null: there is no such user with PLAIN. Tools set no passwords for it. */

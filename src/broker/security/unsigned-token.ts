@@ -7,6 +7,8 @@ export interface TokenOwner {
   readonly user: string;
   /** Unix ms. */
   readonly expiresAt: number;
+  /** The user is a key of AWS. A client may get another one, and stays the same principal. */
+  readonly isAccessKey?: true;
 }
 
 const UNSIGNED = /^([\w-]+=*)\.([\w-]+=*)\.$/;

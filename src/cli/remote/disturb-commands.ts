@@ -1,7 +1,7 @@
-/** The verbs of `conclave request` that begin, await, list and end the faults of requests. */
+/** The verbs of `conclave request` and `conclave schema` that begin, await, list and end faults. */
 
 import { Argument, Option, type Command } from 'commander';
-import type { RequestFault } from '../../index.js';
+import type { RegistryFault, RequestFault } from '../../index.js';
 import { done, rowsOf } from './answer.js';
 import { usageError } from '../errors.js';
 import { parseDuration, parseId } from '../options.js';
@@ -79,15 +79,50 @@ export function disturbanceVerbs(ask: AskRemote): Command[] {
     readingVerb('disturbances', 'list the disturbances that have not ended').action((options: ParsedRemoteOptions) => {
       ask(options, async (remote) => rowsOf((await remote.get('/disturbances')) as Disturbance[], COLUMNS));
     }),
-    verb('heal', 'end a disturbance, or all of them')
-      .addArgument(new Argument('[id]', 'number of a disturbance').argParser(parseWholeNumber))
-      .action((id: number | undefined, options: ParsedRemoteOptions) => {
-        ask(options, async (remote) => {
-          await remote.send('DELETE', id === undefined ? '/disturbances' : `/disturbances/${id}`);
-          return done({ ended: id ?? 'all' }, id === undefined ? 'all disturbances ended' : `disturbance ${id} ended`);
-        });
-      }),
+    healVerb(ask, '/disturbances'),
   ];
+}
+
+export function registryDisturbanceVerbs(ask: AskRemote): Command[] {
+  const disturb = verb('disturb', 'refuse or delay the next requests to the registry, or close their connections')
+    .addOption(new Option('--status <status>', 'from 400 to 599').argParser(parseWholeNumber))
+    .addOption(delayOption())
+    .addOption(disconnectOption().conflicts('status'))
+    .addOption(countOption())
+    .addOption(durationOption())
+    .option('--method <method>', 'only requests with this method, such as GET')
+    .option('--path <path>', "only requests for this path, such as '/schemas/ids/*'")
+    .action((options: DisturbOptions & Pick<RegistryFault, 'status' | 'method' | 'path'>) => {
+      const { status, delay: delayMs, disconnect, count, duration: durationMs, method, path } = options;
+      if ((status ?? delayMs ?? disconnect) === undefined) throw usageError('give --status, --delay or --disconnect');
+      begin(ask, options, '/registry-disturbances', { status, delayMs, disconnect, count, durationMs, method, path });
+    });
+  return [disturb, healVerb(ask, '/registry-disturbances')];
+}
+
+const delayOption = (): Option => new Option('--delay <time>', 'such as 500ms').argParser(parseDuration);
+const disconnectOption = (): Option => new Option('--disconnect', 'close the connection instead of answering');
+const countOption = (): Option =>
+  new Option('--count <count>', 'how many requests, or all (default: 1)').argParser(parseCount);
+const durationOption = (): Option =>
+  new Option('--duration <time>', 'all requests for this long after the first').argParser(parseDuration);
+
+function begin(ask: AskRemote, options: ParsedRemoteOptions, path: string, fault: object): void {
+  ask(options, async (remote) => {
+    const begun = (await remote.send('POST', path, fault)) as Disturbance;
+    return done(begun, `disturbance ${begun.id} begun`);
+  });
+}
+
+function healVerb(ask: AskRemote, path: string): Command {
+  return verb('heal', 'end a disturbance, or all of them')
+    .addArgument(new Argument('[id]', 'number of a disturbance').argParser(parseWholeNumber))
+    .action((id: number | undefined, options: ParsedRemoteOptions) => {
+      ask(options, async (remote) => {
+        await remote.send('DELETE', id === undefined ? path : `${path}/${id}`);
+        return done({ ended: id ?? 'all' }, id === undefined ? 'all disturbances ended' : `disturbance ${id} ended`);
+      });
+    });
 }
 
 function disturbVerb(ask: AskRemote): Command {
@@ -95,13 +130,13 @@ function disturbVerb(ask: AskRemote): Command {
     new Option(flags, description).argParser(parseWholeNumber);
   return verb('disturb', 'refuse or delay the next requests, or close their connections')
     .option('--error <name>', "Kafka's name or number, such as NOT_ENOUGH_REPLICAS")
-    .addOption(new Option('--delay <time>', 'such as 500ms').argParser(parseDuration))
-    .addOption(new Option('--disconnect', 'close the connection instead of answering').conflicts('error'))
+    .addOption(delayOption())
+    .addOption(disconnectOption().conflicts('error'))
     .addOption(whole('--end-fetch-at <offset>', 'deliver only earlier messages').conflicts(['error', 'disconnect']))
     .option('--after-effect', 'let the request take effect first')
     .option('--no-after-effect', 'not even for errors that mean that it was written')
-    .addOption(new Option('--count <count>', 'how many requests, or all (default: 1)').argParser(parseCount))
-    .addOption(new Option('--duration <time>', 'all requests for this long after the first').argParser(parseDuration))
+    .addOption(countOption())
+    .addOption(durationOption())
     .option('--api <names>', "only requests with Kafka's names, such as Produce,Fetch")
     .addOption(new Option('--broker <id>', 'only requests to this broker').argParser(parseId))
     .option('--client-id <id>', 'only requests of this client')
@@ -110,13 +145,7 @@ function disturbVerb(ask: AskRemote): Command {
     .option('--topic <name>', 'only requests for this topic')
     .addOption(whole('--partition <number>', 'only requests for this partition'))
     .addOption(whole('--offset <offset>', 'only writes, fetches and commits from this offset on'))
-    .action((options: DisturbOptions) => {
-      const fault = faultOf(options);
-      ask(options, async (remote) => {
-        const begun = (await remote.send('POST', '/disturbances', fault)) as Disturbance;
-        return done(begun, `disturbance ${begun.id} begun`);
-      });
-    });
+    .action((options: DisturbOptions) => begin(ask, options, '/disturbances', faultOf(options)));
 }
 
 function faultOf(options: DisturbOptions): object {

@@ -14,6 +14,7 @@ import type {
 import { counted } from '../../text/words.js';
 import { ExitCode } from '../errors.js';
 import { withLineFeeds } from '../../input/text-input.js';
+import { registryDisturbanceVerbs } from './disturb-commands.js';
 import { readTextFile } from '../input/text-file.js';
 import { expandHome } from '../options.js';
 import { factLines, type Column } from '../output/tables.js';
@@ -36,6 +37,7 @@ const EXAMPLES = [
   'schema show orders-value',
   'schema show orders-value 1 --raw > order.avsc',
   'schema delete orders-value',
+  "schema disturb --path '/schemas/ids/*' --status 503 --duration 10s",
 ];
 
 const REFERENCES_HELP = `
@@ -89,8 +91,9 @@ export function schemaCommands(ask: AskRemote): Command {
       },
     ),
     deleteVerb(ask),
+    ...registryDisturbanceVerbs(ask),
   ];
-  const command = noun('schema', 'register, show, check and delete the schemas of the registry', EXAMPLES);
+  const command = noun('schema', 'register, show, check and delete schemas, and disturb their registry', EXAMPLES);
   for (const each of verbs) command.addCommand(each);
   return command;
 }

@@ -77,6 +77,8 @@ Faults:
   lock-expired         the locks of a share consumer expire just before it accepts
   write-denied         a write gets an error that is not retried (with --all)
   offset-expired       retention passes the committed offset of a group (with --all)
+  unreadable           an input topic gets messages that cannot be decoded (with --all)
+  registry-outage      the schema registry fails at a consumer's first lookup (with --all)
 
 Faults of the --service, which the drill starts for each run. Only its clients are disturbed.
   service-killed-after-delivery  kill -9 and a restart, after messages have arrived

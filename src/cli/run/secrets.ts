@@ -44,6 +44,9 @@ const MENTIONS = new RegExp(`${SECRET}|key|pass|authorization`, 'i');
 const IN_GO = /(Pass(?:word)?:)()("?)[^\s"}]+\3/g;
 const IN_JAAS = /(\buser_[\w.-]{1,99}=)(\\?")[^"]{0,999}?\2/g;
 const IN_URL = /(:\/\/[^\s/:@]*:)[^\s/@]+@/g;
+/** A JSON Web Token, and the signed URL of Amazon MSK in base64 or as it is. */
+const LOGIN_TOKEN =
+  /(?<![\w-])(?:eyJ[\w-]{8,999}\.eyJ[\w.-]+|aHR0cHM6Ly9rYWZrYS[\w-]+)|(?<=x-amz-signature\W{1,5})[\da-f]{64}/gi;
 /** The address of MySQL in Go. */
 const IN_DSN = /:[^\s:@]{1,99}@(?=(?:tcp|unix)\()/g;
 /** A diff or a message may repeat such a value without its name. */
@@ -124,6 +127,7 @@ function withoutSecrets(text: string, known: RegExp | null): string {
   const named = text.includes('LoginModule') ? text.replace(IN_JAAS, `$1$2${HIDDEN}$2`) : text;
   const rest = (known === null ? named : named.replace(known, HIDDEN))
     .replace(IN_URL, `$1${HIDDEN}@`)
+    .replace(LOGIN_TOKEN, HIDDEN)
     .replace(IN_DSN, `:${HIDDEN}@`);
   if (!MENTIONS.test(rest)) return rest;
   return [...ASSIGNMENTS, IN_GO].reduce((all, pattern) => all.replace(pattern, `$1$2$3${HIDDEN}$3`), rest);

@@ -31,7 +31,7 @@ export interface SecurityFiles {
 export type Security = Pick<Exclude<ClusterOptions['brokers'], number | undefined>, 'tls' | 'sasl' | 'authorization'>;
 type Mechanisms = NonNullable<NonNullable<Security['sasl']>['mechanisms']>;
 
-const MECHANISMS: Mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'];
+const MECHANISMS: Mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER', 'AWS_MSK_IAM'];
 
 export function addSecurityOptions(command: Command): Command {
   return command
@@ -40,7 +40,7 @@ export function addSecurityOptions(command: Command): Command {
     .option('--sasl-users <file>', 'file with the users of Kafka clients, a line NAME:PASSWORD for each')
     .option(
       '--sasl-mechanisms <names>',
-      'SASL mechanisms, separated by commas (default: PLAIN and SCRAM); OAUTHBEARER accepts unsigned tokens of any user',
+      'SASL mechanisms, separated by commas (default: PLAIN and SCRAM); OAUTHBEARER and AWS_MSK_IAM need no users, and by default let any client in',
       readMechanisms,
     )
     .option(
@@ -79,8 +79,9 @@ export function securityFiles(options: ParsedSecurityOptions & { check?: boolean
 
 function loginsOf(options: ParsedSecurityOptions): Omit<SecurityFiles, 'tls'> {
   const { saslUsers = null, saslMechanisms: mechanisms, superUsers = null } = options;
-  if (saslUsers === null && mechanisms?.includes('OAUTHBEARER') !== true) {
-    if (mechanisms !== undefined) throw usageError('--sasl-mechanisms requires --sasl-users, except for OAUTHBEARER');
+  if (saslUsers === null && mechanisms?.some((each) => /^(OAUTHBEARER|AWS_MSK_IAM)$/.test(each)) !== true) {
+    if (mechanisms !== undefined)
+      throw usageError('--sasl-mechanisms requires --sasl-users, except for OAUTHBEARER and AWS_MSK_IAM');
     if (superUsers !== null) {
       throw usageError('--super-users requires --sasl-users or OAUTHBEARER, since only a login shows who a client is');
     }

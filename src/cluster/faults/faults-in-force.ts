@@ -4,6 +4,7 @@ import type { BrokerLinkHandle, BrokerLinkStatus, Cluster } from '../cluster.js'
 import type { BrokerMetrics, ClusterMetrics, LinkMetrics } from '../metrics/metrics.js';
 import type { ClusterStatus, NodeStatus } from '../status.js';
 import type { DisturbedRequests, RequestFault } from './disturbed-requests.js';
+import type { DisturbedRegistry } from './registry-disturbances.js';
 
 export interface FaultInForce {
   /** One line for people. */
@@ -30,6 +31,7 @@ export function faultsBesideHealth(cluster: Cluster, status: ClusterStatus): Fau
   const links = linksOf(cluster).map((link) => link.status());
   return [
     ...cluster.disturbances().map(ofRequests),
+    ...cluster.registryDisturbances().map(ofRegistry),
     ...links.filter(({ ends }) => ends.every((id) => isMember(status, id))).flatMap(ofBrokerLink),
   ];
 }
@@ -92,21 +94,40 @@ const SELECTORS = [
 const MAX_NAME_LENGTH = 250;
 
 function ofRequests({ id, fault, left, hits }: DisturbedRequests): FaultInForce {
-  const { api = fault.endFetchAt === undefined ? 'all' : 'Fetch', durationMs, count } = fault;
+  const { api = fault.endFetchAt === undefined ? 'all' : 'Fetch' } = fault;
   const selectors = SELECTORS.flatMap(([name, words]) => {
     const value = fault[name];
     if (typeof value !== 'string') return value === undefined ? [] : `${words} ${value}`;
-    return `${words} "${value.slice(0, MAX_NAME_LENGTH)}${value.length > MAX_NAME_LENGTH ? '…' : ''}"`;
+    return `${words} ${quoted(value)}`;
   });
   const requests = [[...new Set([api].flat())].join(', '), 'requests', ...selectors].join(' ');
+  return {
+    text: `${requests} ${effectOf(fault)}${limitsOf(fault, left)}`,
+    path: `/v1/disturbances/${id}`,
+    remedy: 'end',
+    hits,
+  };
+}
+
+function ofRegistry({ id, fault, left, hits }: DisturbedRegistry): FaultInForce {
+  const { method = 'all', path, status } = fault;
+  const requests = `${method} requests to the schema registry${path === undefined ? '' : ` for ${quoted(path)}`}`;
+  const text = `${requests} ${effectOf({ ...fault, ...(status !== undefined && { error: status }) })}${limitsOf(fault, left)}`;
+  return { text, path: `/v1/registry-disturbances/${id}`, remedy: 'end', hits };
+}
+
+function quoted(name: string): string {
+  return `"${name.slice(0, MAX_NAME_LENGTH)}${name.length > MAX_NAME_LENGTH ? '…' : ''}"`;
+}
+
+function limitsOf({ when, count, durationMs }: RequestFault, left: number): string {
   const isCounted = count === undefined ? durationMs === undefined : count !== Infinity;
   const limits = [
-    fault.when !== undefined && 'if a callback selects them',
+    when !== undefined && 'if a callback selects them',
     isCounted && `${left} left`,
     durationMs !== undefined && `for ${durationMs} ms from the first hit`,
   ].filter(Boolean);
-  const text = `${requests} ${effectOf(fault)}${limits.length === 0 ? '' : ` (${limits.join(', ')})`}`;
-  return { text, path: `/v1/disturbances/${id}`, remedy: 'end', hits };
+  return limits.length === 0 ? '' : ` (${limits.join(', ')})`;
 }
 
 function effectOf({ hold, delayMs, error, disconnect, endFetchAt, afterEffect }: RequestFault): string {

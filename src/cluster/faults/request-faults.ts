@@ -26,7 +26,7 @@ const MEMBERS: readonly (keyof RequestFault)[] = [
   'count',
   'durationMs',
 ];
-const LONGEST_DELAY_MS = 600_000;
+export const LONGEST_DELAY_MS = 600_000;
 const MAX_INT32 = 2 ** 31 - 1;
 
 export async function readFault(given: unknown): Promise<CheckedFault> {
@@ -61,7 +61,7 @@ export async function readFault(given: unknown): Promise<CheckedFault> {
   return { given: Object.freeze(fault), broker: number('broker', 0, MAX_INT32), disturbance };
 }
 
-function readCount({ durationMs, count = durationMs === undefined ? 1 : Infinity }: RequestFault): number {
+export function readCount({ durationMs, count = durationMs === undefined ? 1 : Infinity }: RequestFault): number {
   return count === Infinity ? MAX_INT32 : integer(count, 'count', 1, [0, MAX_INT32]);
 }
 

@@ -72,6 +72,7 @@ export class ClusterHost {
     this.registry = new RegistryHost(this.system, options, {
       attachRegistry: () => this.brokers.attachRegistry(),
       addFinding: (finding) => this.brokers.addFinding(finding),
+      announce: () => this.changes.announce(),
     });
     this.brokers = new RunningBrokers({
       system: this.system,

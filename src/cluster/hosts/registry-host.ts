@@ -11,12 +11,15 @@ import { nextLife, type Actor, type ActorSystem } from '../../runtime/actor-syst
 import { endError } from '../../runtime/end-error.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
 import { patiently } from '../../store/waiting.js';
+import type { Until } from '../faults/active-fault.js';
+import type { DisturbedRegistry, RegistryDisturbances, RegistryFault } from '../faults/registry-disturbances.js';
 import { isLoopback } from '../options/listener-options.js';
 import type { ResolvedOptions } from '../options/options.js';
 import type { SchemaRegistryOptions } from '../options/registry-options.js';
 
 /** The brokers may still elect a leader for its topic. */
 const OPEN_TIMEOUT_MS = 30_000;
+const MAX_LOOKUPS = 10_000;
 const NAME = 'the schema registry';
 const ALL_ADDRESSES = ['0.0.0.0', '::'];
 
@@ -24,6 +27,8 @@ interface Brokers {
   /** Calls `connect` for those that serve. */
   attachRegistry(): void;
   addFinding(finding: RegistryFinding): void;
+  /** A fault has fired, for which a test may wait. */
+  announce(): void;
 }
 
 export class RegistryHost {
@@ -41,6 +46,9 @@ export class RegistryHost {
   /** The records of the schemas from the option `schemas`. */
   #loaded: readonly Change[] = [];
   #hasChanged = false;
+  /** Loaded by the first fault. */
+  #faults: RegistryDisturbances | null = null;
+  #lookups: number[] = [];
 
   constructor(system: ActorSystem, options: ResolvedOptions, brokers: Brokers) {
     this.#system = system;
@@ -108,8 +116,45 @@ export class RegistryHost {
   }
 
   #onNotice(notice: RegistryNotice): void {
-    if (notice === 'changed') this.#hasChanged = true;
-    else this.#brokers.addFinding(notice);
+    switch (notice.kind) {
+      case 'changed':
+        this.#hasChanged = true;
+        return;
+      case 'finding':
+        this.#brokers.addFinding(notice.finding);
+        return;
+      case 'lookup':
+        if (this.#lookups.push(notice.at) > 2 * MAX_LOOKUPS) this.#lookups = this.#lookups.slice(-MAX_LOOKUPS);
+        return;
+      case 'firedFirst':
+        this.#faults?.noteFirst(notice.fault, notice.call);
+        this.#brokers.announce();
+    }
+  }
+
+  /** When clients have asked for a schema by its id, at most for the latest 10,000 times. */
+  lookupsSince(since: number): number[] {
+    this.drainNotices();
+    return this.#lookups.filter((at) => at >= since);
+  }
+
+  async disturb(fault: RegistryFault, until: Until): Promise<DisturbedRegistry> {
+    const actor = this.#running();
+    const { RegistryDisturbances } = await import('../faults/registry-disturbances.js');
+    const faults = (this.#faults ??= new RegistryDisturbances());
+    const begun = faults.begin(fault, until);
+    await actor.call('disturb', [faults.inForce], MAX_DELAY_MS);
+    return begun;
+  }
+
+  disturbances(until: Until): DisturbedRegistry[] {
+    return this.#faults?.list(until) ?? [];
+  }
+
+  async endFaults(): Promise<void> {
+    if (this.#faults === null) return;
+    this.#faults.end();
+    await this.#actor?.call('dropDelayed', [], MAX_DELAY_MS).catch(() => undefined);
   }
 
   /** Whether a request has changed it since its last reset, or its thread has ended. */
@@ -166,8 +211,12 @@ export class RegistryHost {
 
   /** Without sockets, so that a test's mock of `fetch` does not get in the way. */
   reach(): AskRegistry {
-    const actor = this.#actor;
-    if (actor !== null) return (path) => actor.call('get', [path], MAX_DELAY_MS);
+    const actor = this.#running();
+    return (path) => actor.call('get', [path], MAX_DELAY_MS);
+  }
+
+  #running(): Actor<RegistryControl> {
+    if (this.#actor !== null) return this.#actor;
     throw invalid(
       this.problems[0] ?? 'no schema registry runs here: start the cluster with schemaRegistry, or --schema-registry',
     );

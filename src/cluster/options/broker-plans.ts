@@ -19,6 +19,7 @@ import {
 import { readSecurity, type GivenSecurity } from './listener-security.js';
 import { wrongSetting, type SettingReader } from './setting-reader.js';
 import { shownTexts } from './shared-settings.js';
+import { hasTokens } from '../../broker/security/sasl-users.js';
 
 export interface BrokerPlan {
   readonly id: number;
@@ -147,7 +148,7 @@ function checkLogins({ listeners }: BrokerPlan, given: GivenSecurity): void {
     );
   }
   const admits = ({ sasl }: Listener): boolean =>
-    sasl === null || sasl.passwords.size > 0 || sasl.mechanisms.includes('OAUTHBEARER');
+    sasl === null || sasl.passwords.size > 0 || hasTokens(sasl.mechanisms);
   // A tool can create the users of SCRAM through another listener.
   const mayAdmit = ({ sasl }: Listener): boolean =>
     sasl?.mechanisms.some((each) => each !== 'PLAIN') === true && listeners.some(admits);
@@ -163,7 +164,9 @@ function warningsOf({ name, bound, advertised, tls, sasl }: Listener): string[] 
     const advice = 'name another host for it in listeners if clients are elsewhere';
     return [`the listener ${name} advertises ${advertised.host}, but only this machine can reach it; ${advice}`];
   }
-  const needsPassword = sasl !== null && !sasl.mechanisms.includes('OAUTHBEARER');
+  const isOpen = (mechanism: string): boolean =>
+    mechanism === 'AWS_MSK_IAM' || (mechanism === 'OAUTHBEARER' && !sasl?.tokenRules);
+  const needsPassword = sasl !== null && !sasl.mechanisms.some(isOpen);
   if (needsPassword || (tls?.requestCert === true && tls.rejectUnauthorized !== false)) return [];
   const where =
     bound.port === 0 ? bound.host || 'all interfaces' : addressText({ ...bound, host: bound.host || '0.0.0.0' });

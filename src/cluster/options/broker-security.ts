@@ -6,6 +6,7 @@ import { createSecureContext } from 'node:tls';
 import type { BrokerTls } from '../../broker/control/host-messages.js';
 import type { AuthorizationConfig } from '../../broker/security/access-rules.js';
 import {
+  hasTokens,
   PASSWORD_MECHANISMS,
   SASL_MECHANISMS,
   type SaslConfig,
@@ -28,9 +29,12 @@ export interface BrokerTlsOptions {
 }
 
 export interface BrokerSaslOptions {
-  /** The password of each user. Required unless `mechanisms` has OAUTHBEARER. */
+  /** The password of each user. Required unless `mechanisms` has OAUTHBEARER or AWS_MSK_IAM. */
   users?: Readonly<Record<string, string>>;
-  /** Default: PLAIN and SCRAM. OAUTHBEARER takes tokens without a signature, so any client can be any user. */
+  /**
+   * Default: PLAIN and SCRAM. Without keys in `config`, OAUTHBEARER takes unsigned tokens, so any client can be any user.
+   * AWS_MSK_IAM takes any access key, and verifies the signature of those that are `users`.
+   */
   mechanisms?: readonly SaslMechanism[];
 }
 
@@ -86,7 +90,7 @@ export function saslOption(given: unknown): SaslConfig | null {
   const options = { ...given } as Record<keyof BrokerSaslOptions, unknown>;
   refuseUnknown(options, ['users', 'mechanisms'], 'option of sasl');
   const mechanisms = mechanismsOf(options.mechanisms);
-  const hasUsers = options.users !== undefined || !mechanisms.includes('OAUTHBEARER');
+  const hasUsers = options.users !== undefined || !hasTokens(mechanisms);
   return { passwords: hasUsers ? passwordsOf(options.users) : new Map(), mechanisms };
 }
 

@@ -15,20 +15,14 @@ import { keptFiles } from '../../input/kept-files.js';
 import { causeOf } from '../../errors/system-errors.js';
 import { findCipherSuite } from './cipher-suites.js';
 import { listIn, wrongSetting, type SettingReader } from './setting-reader.js';
+import { readTokenRules } from './token-rules.js';
 
 /** From the options `tls` and `sasl`. They serve the listeners whose settings lack a certificate, and add users. */
 export type GivenSecurity = Pick<Listener, 'tls' | 'sasl'>;
 
 /** With each, the only value that it can have. */
 const FIXED_FOR_TLS = { 'ssl.engine.factory.class': null };
-const FIXED_FOR_SASL = { 'sasl.server.callback.handler.class': null };
-const FIXED_FOR_TOKENS = {
-  'sasl.oauthbearer.jwks.endpoint.url': null,
-  'sasl.oauthbearer.expected.audience': null,
-  'sasl.oauthbearer.expected.issuer': null,
-  'sasl.oauthbearer.jwt.validator.class': null,
-  'sasl.oauthbearer.sub.claim.name': 'sub',
-};
+const HANDLER = 'sasl.server.callback.handler.class';
 
 export function readSecurity(settings: SettingReader, endpoint: Endpoint, given: GivenSecurity): GivenSecurity {
   const own = new ListenerSettings(settings, endpoint);
@@ -175,11 +169,12 @@ function readStore<Content>(
 
 function readSasl(own: ListenerSettings, given: SaslConfig | null): SaslConfig {
   const mechanisms = readMechanisms(own, given);
-  own.refuseOthers(FIXED_FOR_SASL);
-  if (mechanisms.includes('OAUTHBEARER')) own.refuseOthers(FIXED_FOR_TOKENS);
+  const nameForTokens = (name: string): string =>
+    own.all.nameFor(own.endpoint.name, `OAUTHBEARER.${name}`) ?? own.nameOf(name);
+  const tokenRules = mechanisms.includes('OAUTHBEARER') ? readTokenRules(own.all, nameForTokens) : null;
   const passwords = new Map<string, string>();
   for (const mechanism of mechanisms) {
-    own.refuseOthers({ [`${mechanism}.sasl.server.callback.handler.class`]: null });
+    if (mechanism !== 'OAUTHBEARER') own.refuseOthers({ [HANDLER]: null, [`${mechanism}.${HANDLER}`]: null });
     const name = own.all.nameFor(own.endpoint.name, `${mechanism}.sasl.jaas.config`) ?? own.nameOf('sasl.jaas.config');
     for (const [option, value] of jaasOptions(own.all.text(name) ?? '')) {
       if (option.startsWith('unsecuredValidator'))
@@ -188,7 +183,7 @@ function readSasl(own: ListenerSettings, given: SaslConfig | null): SaslConfig {
     }
   }
   const lifetimesMs = readLifetimes(own, mechanisms);
-  return { mechanisms, passwords: new Map([...passwords, ...(given?.passwords ?? [])]), lifetimesMs };
+  return { mechanisms, passwords: new Map([...passwords, ...(given?.passwords ?? [])]), lifetimesMs, tokenRules };
 }
 
 function readLifetimes(own: ListenerSettings, mechanisms: readonly SaslMechanism[]): Record<string, number> {

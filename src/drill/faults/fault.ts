@@ -65,8 +65,8 @@ export interface FaultContext extends RecordedCluster {
   readonly placeRequests: PlaceRequests;
   readonly moment: Moment;
   readonly outageMs: number;
-  /** The offsets of the tombstones that the fault has written, by partition. */
-  readonly tombstones: Map<number, number>;
+  /** The messages that the fault has written. */
+  readonly planted: Hit['planted'][number][];
   /** For calls that wait. They reject once the test has ended. */
   readonly wait: { readonly signal: AbortSignal; readonly timeoutMs: number };
   /** Null: the drill has no service. */

@@ -11,6 +11,7 @@ import { leaderMoved } from './leader-moved.js';
 import { offsetExpired } from './offset-expired.js';
 import { outage } from './outage.js';
 import { rebalance } from './rebalance.js';
+import { registryOutage } from './registry-outage.js';
 import { serviceDoubled } from './service-doubled.js';
 import { serviceFrozen } from './service-frozen.js';
 import {
@@ -22,6 +23,7 @@ import {
 import { serviceStopped } from './service-stopped.js';
 import { tombstone } from './tombstone.js';
 import { transactionExpired } from './transaction-expired.js';
+import { unreadable } from './unreadable.js';
 import { writeDenied } from './write-denied.js';
 import { writeRefused } from './write-refused.js';
 
@@ -37,6 +39,8 @@ export const FAULTS: readonly Fault[] = [
   rebalance,
   coordinatorMoved,
   tombstone,
+  unreadable,
+  registryOutage,
   endTxnLost,
   transactionExpired,
   acceptanceLost,

@@ -1,4 +1,4 @@
-/** Keys for tombstones. A service may parse its keys, so a new one should look like those that the topic has. */
+/** Keys for planted messages. A service may parse its keys, so a new one should look like those that the topic has. */
 
 const ALPHABETS = ['9876543210', 'fedcba', 'zyxwvutsrqponmlkjihg', 'FEDCBA', 'ZYXWVUTSRQPONMLKJIHG'];
 /** Digits can be read as text, as a number and as JSON, and eight bytes also as a long. */

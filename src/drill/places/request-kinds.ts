@@ -89,6 +89,21 @@ export const READS: RequestKind = {
   subjectsOf: (request) => WRITES.subjectsOf(request),
 };
 
+/** The last delivery before each lookup of a schema. */
+export const READS_WITH_LOOKUPS: RequestKind = {
+  ...READS,
+  absence: 'no client looks up a schema after it has got messages',
+  isRare: true,
+  occurrences(recording) {
+    const reads = READS.occurrences(recording).sort((one, other) => one.request.answeredAt - other.request.answeredAt);
+    const lookups = (recording.lookups ?? []).toReversed();
+    return reads.filter(({ request }, at) => {
+      while ((lookups.at(-1) ?? Infinity) < request.answeredAt) lookups.pop();
+      return (lookups.at(-1) ?? Infinity) < (reads[at + 1]?.request.answeredAt ?? Infinity);
+    });
+  },
+};
+
 /** Reads of clients as members of a group. One with the same id may read other topics by assignment. */
 export const GROUP_READS: RequestKind = {
   ...READS,

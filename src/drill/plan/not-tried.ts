@@ -16,6 +16,8 @@ export function notTried({ steps, unchosen }: Plan, own: number, { selection, sh
     ].join(', ');
   const usual = namesOf(false);
   const optional = selection.isAll ? '' : namesOf(true);
+  const hasRegistry = steps.some(({ fault }) => fault.name === 'registry-outage');
+  const registry = hasRegistry ? `${selection.owns ? ',' : ' and'} the schema registry` : '';
   const sentences = [
     [own < steps.length, `${counted(steps.length - own, 'place')} of the other ${counted(shard.count - 1, 'shard')}.`],
     [usual !== '', `Places of ${usual} that the options leave out.`],
@@ -24,7 +26,10 @@ export function notTried({ steps, unchosen }: Plan, own: number, { selection, sh
       `${optional === '' ? 'F' : `${optional}, and f`}aults at a middle and at the last message: --all tries them.`,
     ],
     [selection.owns === undefined, `${OF_SERVICE}: conclave drill --service tries them.`],
-    [true, `Several faults at once, and the failure of anything but Kafka${selection.owns ? ' and the service' : ''}.`],
+    [
+      true,
+      `Several faults at once, and the failure of anything but Kafka${registry}${selection.owns ? ' and the service' : ''}.`,
+    ],
   ] as const;
   const general = sentences.filter(([applies]) => applies).map(([, sentence]) => sentence);
   return selection.isEachTest === true ? general : [...laterTests(steps), ...general];

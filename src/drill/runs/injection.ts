@@ -37,7 +37,7 @@ export class Injection implements FaultContext {
   readonly moment: Moment;
   readonly outageMs: number;
   readonly wait: FaultContext['wait'];
-  readonly tombstones = new Map<number, number>();
+  readonly planted: FaultContext['planted'] = [];
   readonly owns: Owns | null;
   unmet: string | null = null;
   hit: Hit | null = null;
@@ -195,9 +195,9 @@ export class Injection implements FaultContext {
     const { broker, clientId, listener, subject } = request;
     // A Fetch may have waited for long.
     const at = request.api === 'Fetch' ? Date.now() : request.at;
-    const { tombstones } = this;
+    const { planted } = this;
     const later = { overAt: null, killedAt: null, ended: [] };
-    this.hit = { at, faultId: handle.id, broker, clientId, listener, subject, group, tombstones, ...later };
+    this.hit = { at, faultId: handle.id, broker, clientId, listener, subject, group, planted, ...later };
   }
 
   markKilled(): void {

@@ -1,6 +1,7 @@
 /** Runs the user's test once, with or without a fault, on a cluster that is as it was at its start. */
 import type { Finding } from '../../broker/findings/findings.js';
 import type { Baseline, Cluster } from '../../cluster/cluster.js';
+import { ownRegistries } from '../../cluster/own-registry.js';
 import { ClusterError, invalid } from '../../errors/errors.js';
 import type { TopicInfo } from '../../metadata/model.js';
 import { Date } from '../../time/real-time.js';
@@ -117,6 +118,7 @@ export class Rehearsals {
         requests,
         isCut: recorded.record.isCut,
         calls,
+        lookups: ownRegistries.get(cluster)?.lookupsSince(times.startedAt),
         serviceStarts: run.service?.starts,
         topics: watch.topics,
         keys,

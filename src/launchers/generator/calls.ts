@@ -66,9 +66,10 @@ const HANDLES: Readonly<Record<string, readonly [path: string, about: string]>> 
   node: ['/v1/nodes/:id', 'A Raft node, which holds the metadata.'],
   link: ['/v1/links/:a/:b', 'The link between two Raft nodes.'],
   disturbedRequests: ['/v1/disturbances/:id', 'A fault of requests.'],
+  disturbedRegistry: ['/v1/registry-disturbances/:id', 'A fault of the schema registry.'],
   requestRecord: ['/v1/requests', 'A record of the requests of Kafka clients.'],
 };
-const OPENED = ['cluster', 'disturbedRequests', 'requestRecord'];
+const OPENED = ['cluster', 'disturbedRequests', 'disturbedRegistry', 'requestRecord'];
 const EXTENDED = ['cluster', 'topic'];
 const WRAPPED = ['topic.send', 'topic.trace'];
 const TIMEOUT = { timeoutMs: described(whole, 'How long the call may wait.') };

@@ -313,6 +313,14 @@ type CaughtRequest struct {
 	Partitions []CaughtPartition `json:"partitions"`
 }
 
+// RegistryCall is a result of a call.
+type RegistryCall struct {
+	// Milliseconds since 1970.
+	At     int64  `json:"at"`
+	Method string `json:"method"`
+	Path   string `json:"path"`
+}
+
 // ClientRequest is a result of a call.
 type ClientRequest struct {
 	// Milliseconds since 1970.
@@ -536,6 +544,24 @@ type DisturbRequestsOptions struct {
 	DurationMs int `json:"durationMs,omitempty"`
 }
 
+// DisturbRegistryOptions holds the options of a call.
+type DisturbRegistryOptions struct {
+	// Such as 'GET'. Default: any.
+	Method string `json:"method,omitempty"`
+	// Without the query, such as '/subjects/orders-*'. Default: any.
+	Path string `json:"path,omitempty"`
+	// From 400 to 599.
+	Status int `json:"status,omitempty"`
+	// The request waits for this time.
+	DelayMs int `json:"delayMs,omitempty"`
+	// Closes the connection instead of responding.
+	Disconnect bool `json:"disconnect,omitempty"`
+	// How many requests. Default: 1.
+	Count any `json:"count,omitempty"`
+	// The fault ends this long after its first hit.
+	DurationMs int `json:"durationMs,omitempty"`
+}
+
 // AddBrokerOptions holds the options of a call.
 type AddBrokerOptions struct {
 	ID   int    `json:"id,omitempty"`
@@ -707,6 +733,12 @@ func (h *Cluster) Link(a int, b int) Link {
 
 // DisturbedRequests stands for a fault of requests.
 type DisturbedRequests struct {
+	client *client
+	ID     int
+}
+
+// DisturbedRegistry stands for a fault of the schema registry.
+type DisturbedRegistry struct {
 	client *client
 	ID     int
 }
@@ -914,6 +946,21 @@ func (h *Cluster) DisturbRequests(options ...DisturbRequestsOptions) (DisturbedR
 // Disturbances lists the faults of requests that have not ended.
 func (h *Cluster) Disturbances() ([]DisturbedRequests, error) {
 	all, err := call[[]DisturbedRequests](h.client, request{"GET /v1/disturbances", []any{}, members{}, nil})
+	for at := range all {
+		all[at].client = h.client
+	}
+	return all, err
+}
+
+// DisturbRegistry refuses or delays the next requests to the schema registry, or closes their connections.
+func (h *Cluster) DisturbRegistry(options ...DisturbRegistryOptions) (DisturbedRegistry, error) {
+	got, err := call[struct{ ID int }](h.client, request{"POST /v1/registry-disturbances", []any{}, members{}, options})
+	return DisturbedRegistry{h.client, got.ID}, err
+}
+
+// RegistryDisturbances lists the faults of the registry that have not ended.
+func (h *Cluster) RegistryDisturbances() ([]DisturbedRegistry, error) {
+	all, err := call[[]DisturbedRegistry](h.client, request{"GET /v1/registry-disturbances", []any{}, members{}, nil})
 	for at := range all {
 		all[at].client = h.client
 	}
@@ -1134,6 +1181,29 @@ func (h DisturbedRequests) Answered(options ...WaitOptions) (CaughtRequest, erro
 // End ends the fault.
 func (h DisturbedRequests) End() error {
 	_, err := call[any](h.client, request{"DELETE /v1/disturbances/{}", []any{h.ID}, members{}, nil})
+	return err
+}
+
+// Hits counts the requests that the fault has hit.
+func (h DisturbedRegistry) Hits() (int, error) {
+	got, err := call[struct{ Hits int }](h.client, request{"GET /v1/registry-disturbances/{}", []any{h.ID}, members{}, nil})
+	return got.Hits, err
+}
+
+// Left counts the requests that it may still hit, or is 'all'.
+func (h DisturbedRegistry) Left() (any, error) {
+	got, err := call[struct{ Left any }](h.client, request{"GET /v1/registry-disturbances/{}", []any{h.ID}, members{}, nil})
+	return got.Left, err
+}
+
+// Fired waits for the first request that the fault hits, and returns it.
+func (h DisturbedRegistry) Fired(options ...WaitOptions) (RegistryCall, error) {
+	return call[RegistryCall](h.client, request{"POST /v1/registry-disturbances/{}/wait", []any{h.ID}, members{}, options})
+}
+
+// End ends the fault.
+func (h DisturbedRegistry) End() error {
+	_, err := call[any](h.client, request{"DELETE /v1/registry-disturbances/{}", []any{h.ID}, members{}, nil})
 	return err
 }
 

@@ -286,6 +286,13 @@ export interface CaughtRequest {
   partitions: Array<CaughtPartition>;
 }
 
+export interface RegistryCall {
+  /** Milliseconds since 1970. */
+  at: number;
+  method: string;
+  path: string;
+}
+
 export interface ClientRequest {
   /** Milliseconds since 1970. */
   at: number;
@@ -506,6 +513,23 @@ export interface DisturbRequestsOptions {
   afterEffect?: boolean;
   /** Fetches deliver only the messages before this offset. */
   endFetchAt?: number;
+  /** How many requests. Default: 1. */
+  count?: number | 'all';
+  /** The fault ends this long after its first hit. */
+  durationMs?: number;
+}
+
+export interface DisturbRegistryOptions {
+  /** Such as 'GET'. Default: any. */
+  method?: string;
+  /** Without the query, such as '/subjects/orders-*'. Default: any. */
+  path?: string;
+  /** From 400 to 599. */
+  status?: number;
+  /** The request waits for this time. */
+  delayMs?: number;
+  /** Closes the connection instead of responding. */
+  disconnect?: boolean;
   /** How many requests. Default: 1. */
   count?: number | 'all';
   /** The fault ends this long after its first hit. */
@@ -926,6 +950,21 @@ export class ClusterCalls {
     );
   }
 
+  /** Refuses or delays the next requests to the schema registry, or closes their connections. */
+  async disturbRegistry(options?: DisturbRegistryOptions): Promise<DisturbedRegistry> {
+    checkArguments('disturbRegistry(options)', arguments);
+    const { id } = await this.client.call<{ id: number }>('POST /v1/registry-disturbances', [], { ...options });
+    return new DisturbedRegistry(this.client, id);
+  }
+
+  /** Lists the faults of the registry that have not ended. */
+  async registryDisturbances(): Promise<DisturbedRegistry[]> {
+    checkArguments('registryDisturbances()', arguments);
+    return (await this.client.call<{ id: number }[]>('GET /v1/registry-disturbances', [], {})).map(
+      ({ id }) => new DisturbedRegistry(this.client, id),
+    );
+  }
+
   /** Begins a record of the requests of Kafka clients, in place of an earlier one. */
   async recordRequests(): Promise<RequestRecord> {
     checkArguments('recordRequests()', arguments);
@@ -1260,6 +1299,45 @@ export class DisturbedRequests {
   async end(): Promise<void> {
     checkArguments('end()', arguments);
     await this.client.call<unknown>('DELETE /v1/disturbances/{}', [this.id], {});
+  }
+}
+
+/** A fault of the schema registry. */
+export class DisturbedRegistry {
+  static {
+    hideOwnFrames(this);
+  }
+
+  protected readonly client: Client;
+  readonly id: number;
+
+  constructor(client: Client, id: number) {
+    this.client = client;
+    this.id = id;
+  }
+
+  /** Counts the requests that the fault has hit. */
+  async hits(): Promise<number> {
+    checkArguments('hits()', arguments);
+    return (await this.client.call<{ hits: number }>('GET /v1/registry-disturbances/{}', [this.id], {})).hits;
+  }
+
+  /** Counts the requests that it may still hit, or is 'all'. */
+  async left(): Promise<number | 'all'> {
+    checkArguments('left()', arguments);
+    return (await this.client.call<{ left: number | 'all' }>('GET /v1/registry-disturbances/{}', [this.id], {})).left;
+  }
+
+  /** Waits for the first request that the fault hits, and returns it. */
+  async fired(options?: WaitOptions): Promise<RegistryCall> {
+    checkArguments('fired(options)', arguments, 'waits');
+    return await this.client.call<RegistryCall>('POST /v1/registry-disturbances/{}/wait', [this.id], { ...options });
+  }
+
+  /** Ends the fault. */
+  async end(): Promise<void> {
+    checkArguments('end()', arguments);
+    await this.client.call<unknown>('DELETE /v1/registry-disturbances/{}', [this.id], {});
   }
 }
 

@@ -8,4 +8,5 @@ export const DEFAULT_WAITS_MS: Readonly<Record<string, number>> = {
   'POST /v1/groups/{}/rebalance': 30000,
   'POST /v1/topics/{}/read': 5000,
   'POST /v1/disturbances/{}/wait': 30000,
+  'POST /v1/registry-disturbances/{}/wait': 30000,
 };

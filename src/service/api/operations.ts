@@ -525,6 +525,36 @@ const ofRequests: Record<string, Operation> = {
     ],
   },
   'DELETE /v1/disturbances/:id': { does: 'ends the fault', calls: ['disturbedRequests.end'] },
+  'POST /v1/registry-disturbances': {
+    does: 'refuses or delays the next requests to the schema registry, or closes their connections',
+    body: is.REGISTRY_FAULT,
+    isPassedOn: true,
+    gives: is.DISTURBANCE,
+    status: 201,
+    calls: [{ name: 'disturbRegistry', opens: 'disturbedRegistry' }],
+  },
+  'GET /v1/registry-disturbances': {
+    does: 'lists the faults of the registry that have not ended',
+    gives: listOf(is.DISTURBANCE),
+    calls: [{ name: 'registryDisturbances', opens: 'disturbedRegistry' }],
+  },
+  'DELETE /v1/registry-disturbances': { does: 'ends all faults of the registry' },
+  'GET /v1/registry-disturbances/:id': {
+    does: 'describes a fault of the registry',
+    gives: is.DISTURBANCE,
+    calls: [
+      { name: 'disturbedRegistry.hits', does: 'counts the requests that the fault has hit', picks: 'hits' },
+      { name: 'disturbedRegistry.left', does: "counts the requests that it may still hit, or is 'all'", picks: 'left' },
+    ],
+  },
+  'POST /v1/registry-disturbances/:id/wait': {
+    does: 'waits for the first request that the fault hits, and returns it',
+    waits: true,
+    defaultWaitMs: CLIENT_WAIT_TIMEOUT_MS,
+    gives: is.REGISTRY_CALL,
+    calls: ['disturbedRegistry.fired'],
+  },
+  'DELETE /v1/registry-disturbances/:id': { does: 'ends the fault', calls: ['disturbedRegistry.end'] },
   'POST /v1/requests': {
     does: 'begins a record of the requests of Kafka clients, in place of an earlier one',
     calls: [{ name: 'recordRequests', opens: 'requestRecord' }],
@@ -654,6 +684,6 @@ export const OPERATIONS = new Map(Object.values(SUBJECTS).flatMap((operations) =
 
 /** The parameters in a path. The ids of groups and transactions are texts, and the others numbers. */
 export function parametersOf(path: string): Members {
-  const isNumbered = /^\/v1\/(brokers|nodes|disturbances|scopes|set-ups|links|broker-links)\//.test(path);
+  const isNumbered = /^\/v1\/(brokers|nodes|(registry-)?disturbances|scopes|set-ups|links|broker-links)\//.test(path);
   return Object.fromEntries(Array.from(path.matchAll(/:(\w+)/g), ([, name = '']) => [name, isNumbered ? whole : text]));
 }

@@ -323,6 +323,18 @@ export const REQUEST_FAULT: MembersOf<Omit<Library.RequestFault, 'when' | 'hold'
   durationMs: described(whole, 'The fault ends this long after its first hit.'),
 };
 
+export const REGISTRY_FAULT: MembersOf<Library.RegistryFault> = {
+  method: described(text, "Such as 'GET'. Default: any."),
+  path: described(text, "Without the query, such as '/subjects/orders-*'. Default: any."),
+  status: described(whole, 'From 400 to 599.'),
+  delayMs: REQUEST_FAULT.delayMs,
+  disconnect: REQUEST_FAULT.disconnect,
+  count: REQUEST_FAULT.count,
+  durationMs: REQUEST_FAULT.durationMs,
+};
+
+export const REGISTRY_CALL = record<Library.RegistryCall>('RegistryCall', { at: time, method: text, path: text });
+
 const disturbance = { id: whole, left: either(whole, word('all')), hits: optional(whole) };
 export const DISTURBANCE = record<typeof disturbance>('Disturbance', disturbance);
 

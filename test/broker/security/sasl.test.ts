@@ -19,9 +19,10 @@ const passwords = new Map([
   ['a,b=c', 'secret'],
 ]);
 const salt = Buffer.from('W22ZaJ0SNY7soEsUEjb6gQ==', 'base64');
+const mechanisms = SASL_MECHANISMS.filter((each) => each !== 'AWS_MSK_IAM');
 let now = 1_000_000;
 const users = new SaslUsers(
-  { mechanisms: SASL_MECHANISMS, passwords },
+  { mechanisms, passwords },
   { randomBytes: () => salt, unixMs: () => now, findKeys: () => null },
 );
 
@@ -90,6 +91,7 @@ function createScene(isStrict = false, known = users) {
     known,
     {
       read: (frame) => readRequest(frame, APIS),
+      after: () => undefined,
       handleApiVersions(_, answer) {
         served.push('versions');
         answer([]);
@@ -136,7 +138,7 @@ test('a client asks for versions, names a mechanism, authenticates, and is then 
   const { receive, served, refusal } = createScene();
   receive(writeRequest(apiVersions, 3, { clientSoftwareName: 'a', clientSoftwareVersion: '1' }));
   const known = readResponse(saslHandshake, 1, receive(handshake('PLAIN')));
-  assert.equal(known, { errorCode: ErrorCode.NONE, mechanisms: [...SASL_MECHANISMS] });
+  assert.equal(known, { errorCode: ErrorCode.NONE, mechanisms });
   const answer = readResponse(saslAuthenticate, 2, receive(token('\0user\0pencil')));
   assert.equal([answer.errorCode, answer.sessionLifetimeMs], [ErrorCode.NONE, 0]);
   receive(askMetadata);
@@ -262,7 +264,7 @@ test('a session ends with its token, unless the same user authenticates again', 
 test('connections.max.reauth.ms ends a login with a password, and shortens one with a token', () => {
   const lifetimesMs = { PLAIN: 5_000, OAUTHBEARER: 30_000 };
   const sources = { randomBytes: () => salt, unixMs: () => now, findKeys: () => null };
-  const limited = new SaslUsers({ mechanisms: SASL_MECHANISMS, passwords, lifetimesMs }, sources);
+  const limited = new SaslUsers({ mechanisms, passwords, lifetimesMs }, sources);
   const logIn = ({ receive }: ReturnType<typeof createScene>, mechanism = 'PLAIN', text = '\0user\0pencil'): number => {
     receive(handshake(mechanism));
     return readResponse(saslAuthenticate, 2, receive(token(text))).sessionLifetimeMs;

@@ -327,6 +327,14 @@ class CaughtRequest:
 
 
 @dataclass(frozen=True)
+class RegistryCall:
+    at: int
+    """Milliseconds since 1970."""
+    method: str
+    path: str
+
+
+@dataclass(frozen=True)
 class ClientRequest:
     at: int
     """Milliseconds since 1970."""
@@ -525,6 +533,23 @@ class DisturbRequestsOptions(TypedDict, total=False):
     """The request takes effect first, and only its response is disturbed."""
     end_fetch_at: int
     """Fetches deliver only the messages before this offset."""
+    count: int | Literal["all"]
+    """How many requests. Default: 1."""
+    duration_ms: int
+    """The fault ends this long after its first hit."""
+
+
+class DisturbRegistryOptions(TypedDict, total=False):
+    method: str
+    """Such as 'GET'. Default: any."""
+    path: str
+    """Without the query, such as '/subjects/orders-*'. Default: any."""
+    status: int
+    """From 400 to 599."""
+    delay_ms: int
+    """The request waits for this time."""
+    disconnect: bool
+    """Closes the connection instead of responding."""
     count: int | Literal["all"]
     """How many requests. Default: 1."""
     duration_ms: int
@@ -835,6 +860,16 @@ class ClusterCalls:
         return [DisturbedRequests(self._client, each["id"]) for each in self._client.call("GET /v1/disturbances", [], {})]
     disturbances_async = awaitable(disturbances)
 
+    def disturb_registry(self, **options: Unpack[DisturbRegistryOptions]) -> DisturbedRegistry:
+        """Refuses or delays the next requests to the schema registry, or closes their connections."""
+        return DisturbedRegistry(self._client, self._client.call("POST /v1/registry-disturbances", [], {**options})["id"])
+    disturb_registry_async = awaitable(disturb_registry)
+
+    def registry_disturbances(self) -> list[DisturbedRegistry]:
+        """Lists the faults of the registry that have not ended."""
+        return [DisturbedRegistry(self._client, each["id"]) for each in self._client.call("GET /v1/registry-disturbances", [], {})]
+    registry_disturbances_async = awaitable(registry_disturbances)
+
     def record_requests(self) -> RequestRecord:
         """Begins a record of the requests of Kafka clients, in place of an earlier one."""
         self._client.call("POST /v1/requests", [], {})
@@ -1072,6 +1107,34 @@ class DisturbedRequests:
     def end(self) -> None:
         """Ends the fault."""
         self._client.call("DELETE /v1/disturbances/{}", [self.id], {})
+    end_async = awaitable(end)
+
+
+class DisturbedRegistry:
+    """A fault of the schema registry."""
+
+    def __init__(self, client: Client, id: int) -> None:
+        self._client = client
+        self.id = id
+
+    @property
+    def hits(self) -> int:
+        """Counts the requests that the fault has hit."""
+        return cast('int', self._client.call("GET /v1/registry-disturbances/{}", [self.id], {})["hits"])
+
+    @property
+    def left(self) -> int | Literal["all"]:
+        """Counts the requests that it may still hit, or is 'all'."""
+        return cast('int | Literal["all"]', self._client.call("GET /v1/registry-disturbances/{}", [self.id], {})["left"])
+
+    def fired(self, **options: Unpack[WaitOptions]) -> RegistryCall:
+        """Waits for the first request that the fault hits, and returns it."""
+        return load(RegistryCall, self._client.call("POST /v1/registry-disturbances/{}/wait", [self.id], {**options}))
+    fired_async = awaitable(fired)
+
+    def end(self) -> None:
+        """Ends the fault."""
+        self._client.call("DELETE /v1/registry-disturbances/{}", [self.id], {})
     end_async = awaitable(end)
 
 

@@ -152,6 +152,13 @@ public final class Api {
    * A result of a call.
    *
    * @param at Milliseconds since 1970.
+   */
+  public record RegistryCall(long at, String method, String path) {}
+
+  /**
+   * A result of a call.
+   *
+   * @param at Milliseconds since 1970.
    * @param answeredAt Milliseconds since 1970.
    * @param fault The id of the fault that hit it.
    */
@@ -340,6 +347,24 @@ public final class Api {
     public DisturbRequestsOptions count(String value) { set("count", value); return this; }
     /** The fault ends this long after its first hit. */
     public DisturbRequestsOptions durationMs(int value) { set("durationMs", value); return this; }
+  }
+
+  public static final class DisturbRegistryOptions extends Options {
+    /** Such as 'GET'. Default: any. */
+    public DisturbRegistryOptions method(String value) { set("method", value); return this; }
+    /** Without the query, such as '/subjects/orders-*'. Default: any. */
+    public DisturbRegistryOptions path(String value) { set("path", value); return this; }
+    /** From 400 to 599. */
+    public DisturbRegistryOptions status(int value) { set("status", value); return this; }
+    /** The request waits for this time. */
+    public DisturbRegistryOptions delayMs(int value) { set("delayMs", value); return this; }
+    /** Closes the connection instead of responding. */
+    public DisturbRegistryOptions disconnect(boolean value) { set("disconnect", value); return this; }
+    /** How many requests. Default: 1. */
+    public DisturbRegistryOptions count(int value) { set("count", value); return this; }
+    public DisturbRegistryOptions count(String value) { set("count", value); return this; }
+    /** The fault ends this long after its first hit. */
+    public DisturbRegistryOptions durationMs(int value) { set("durationMs", value); return this; }
   }
 
   public static final class AddBrokerOptions extends Options {
@@ -784,6 +809,21 @@ public final class Api {
       return ((List<?>) client.call("GET /v1/disturbances", List.of(), Map.of())).stream().map(each -> new DisturbedRequests(client, Json.pick(Integer.class, each, "id"))).toList();
     }
 
+    /** Refuses or delays the next requests to the schema registry, or closes their connections. */
+    public DisturbedRegistry disturbRegistry() {
+      return disturbRegistry(options -> {});
+    }
+
+    /** Refuses or delays the next requests to the schema registry, or closes their connections. */
+    public DisturbedRegistry disturbRegistry(Consumer<DisturbRegistryOptions> options) {
+      return new DisturbedRegistry(client, Json.pick(Integer.class, client.call("POST /v1/registry-disturbances", List.of(), Options.of(new DisturbRegistryOptions(), options, Map.of())), "id"));
+    }
+
+    /** Lists the faults of the registry that have not ended. */
+    public List<DisturbedRegistry> registryDisturbances() {
+      return ((List<?>) client.call("GET /v1/registry-disturbances", List.of(), Map.of())).stream().map(each -> new DisturbedRegistry(client, Json.pick(Integer.class, each, "id"))).toList();
+    }
+
     /** Begins a record of the requests of Kafka clients, in place of an earlier one. */
     public RequestRecord recordRequests() {
       client.call("POST /v1/requests", List.of(), Map.of());
@@ -1119,6 +1159,44 @@ public final class Api {
     /** Ends the fault. */
     public void end() {
       client.call("DELETE /v1/disturbances/{}", List.of(id), Map.of());
+    }
+  }
+
+  /** A fault of the schema registry. */
+  public static final class DisturbedRegistry {
+    final Client client;
+    final int id;
+
+    DisturbedRegistry(Client client, int id) {
+      this.client = client;
+      this.id = id;
+    }
+
+    public int id() { return id; }
+
+    /** Counts the requests that the fault has hit. */
+    public int hits() {
+      return Json.pick(Integer.class, client.call("GET /v1/registry-disturbances/{}", List.of(id), Map.of()), "hits");
+    }
+
+    /** Counts the requests that it may still hit, or is 'all'. */
+    public Object left() {
+      return Json.pick(Object.class, client.call("GET /v1/registry-disturbances/{}", List.of(id), Map.of()), "left");
+    }
+
+    /** Waits for the first request that the fault hits, and returns it. */
+    public RegistryCall fired() {
+      return fired(options -> {});
+    }
+
+    /** Waits for the first request that the fault hits, and returns it. */
+    public RegistryCall fired(Consumer<WaitOptions> options) {
+      return Json.load(RegistryCall.class, client.call("POST /v1/registry-disturbances/{}/wait", List.of(id), Options.of(new WaitOptions(), options, Map.of())));
+    }
+
+    /** Ends the fault. */
+    public void end() {
+      client.call("DELETE /v1/registry-disturbances/{}", List.of(id), Map.of());
     }
   }
 

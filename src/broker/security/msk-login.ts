@@ -1,0 +1,90 @@
+/**
+ * The login of Amazon MSK: a request to connect, signed by AWS Signature Version 4. It comes as JSON under the mechanism
+ * AWS_MSK_IAM, and as a URL under OAUTHBEARER. The user is the access key, and the password its secret.
+ */
+import { createHash, createHmac } from 'node:crypto';
+import { isObject } from '../../input/objects.js';
+import { isSameSecret } from '../../kafka/protocol/scram-proof.js';
+import type { SaslUsers } from './sasl-users.js';
+import type { TokenOwner } from './unsigned-token.js';
+
+export const MSK_VERSION = '2020_10_22';
+
+/** In the order in which they are signed. */
+const SIGNED = [
+  'Action',
+  'X-Amz-Algorithm',
+  'X-Amz-Credential',
+  'X-Amz-Date',
+  'X-Amz-Expires',
+  'X-Amz-Security-Token',
+  'X-Amz-SignedHeaders',
+];
+const ALGORITHM = 'AWS4-HMAC-SHA256';
+const CREDENTIAL = /^([^/]+)\/((\d{8})\/[\w-]+\/kafka-cluster\/aws4_request)$/;
+const DATE = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
+/** These two are AWS's limits for every signed URL. */
+const MAX_AHEAD_MS = 15 * 60_000;
+const MAX_SECONDS = 7 * 86_400;
+
+/** By the names in lower case, with `host`. */
+type Members = Readonly<Record<string, unknown>>;
+
+/** These two return the reason if the login is not valid. */
+export function readMskToken(token: string, users: SaslUsers): TokenOwner | string {
+  const text = Buffer.from(token, 'base64url').toString();
+  if (!URL.canParse(text)) return 'it is not a signed URL of Amazon MSK';
+  const { host, searchParams } = new URL(text);
+  const members = Array.from(searchParams, ([name, value]) => [name.toLowerCase(), value] as const);
+  return ownerOf({ ...Object.fromEntries(members), host }, users);
+}
+
+export function readMskMessage(message: string, users: SaslUsers): TokenOwner | string {
+  let members: unknown;
+  try {
+    members = JSON.parse(message);
+  } catch {
+    members = null;
+  }
+  if (isObject(members) && members['version'] === MSK_VERSION) return ownerOf(members, users);
+  return `it is not JSON with the version ${MSK_VERSION}`;
+}
+
+function ownerOf(members: Members, users: SaslUsers): TokenOwner | string {
+  const get = (name: string): string => {
+    const value = members[name.toLowerCase()];
+    return typeof value === 'string' ? value : '';
+  };
+  const [, user, scope = '', day = ''] = CREDENTIAL.exec(get('X-Amz-Credential')) ?? [];
+  const date = get('X-Amz-Date');
+  const signedAt = DATE.test(date) ? Date.parse(date.replace(DATE, '$1-$2-$3T$4:$5:$6Z')) : NaN;
+  const seconds = Number(get('X-Amz-Expires'));
+  const isConnect = get('Action') === 'kafka-cluster:Connect' && get('X-Amz-Algorithm') === ALGORITHM;
+  const isSigned = get('X-Amz-SignedHeaders') === 'host' && /^[\da-f]{64}$/.test(get('X-Amz-Signature'));
+  if (user === undefined || !isConnect || !isSigned) return 'it is not a signed request for kafka-cluster:Connect';
+  if (Number.isNaN(signedAt) || !date.startsWith(day) || !(seconds > 0 && seconds <= MAX_SECONDS))
+    return 'its date or its expiry is malformed';
+  const expiresAt = signedAt + Math.round(seconds * 1_000);
+  if (signedAt > users.unixMs() + MAX_AHEAD_MS) return 'it was signed in the future';
+  if (expiresAt <= users.unixMs()) return 'it has expired';
+  const secret = users.secretOf(user);
+  const isRight =
+    secret === undefined || (secret !== null && isSameSecret(signatureOf(get, scope, secret), get('X-Amz-Signature')));
+  return isRight ? { user, expiresAt, isAccessKey: true } : 'its signature is wrong';
+}
+
+function signatureOf(get: (name: string) => string, scope: string, secret: string): string {
+  const hash = (text: string): string => createHash('sha256').update(text).digest('hex');
+  const sign = (key: string | Buffer, text: string): Buffer => createHmac('sha256', key).update(text).digest();
+  const query = SIGNED.filter((name) => get(name) !== '').map((name) => `${name}=${escaped(get(name))}`);
+  const request = ['GET', '/', query.join('&'), `host:${get('host')}\n`, 'host', hash('')].join('\n');
+  const key = scope.split('/').reduce<string | Buffer>(sign, `AWS4${secret}`);
+  return sign(key, [ALGORITHM, get('X-Amz-Date'), scope, hash(request)].join('\n')).toString('hex');
+}
+
+/** As RFC 3986 demands. */
+function escaped(text: string): string {
+  return Buffer.from(text)
+    .toString('latin1')
+    .replace(/[^\w.~-]/g, (byte) => `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`);
+}

@@ -1,0 +1,134 @@
+/** `disturbRegistry`: its types and checks, and the faults of the schema registry as the host knows them. */
+import { createCounts, endCounts, hitsOf, leftOf } from '../../broker/faults/fault-counts.js';
+import { ClusterError, invalid } from '../../errors/errors.js';
+import { refuseUnknown } from '../../input/known-names.js';
+import { isObject } from '../../input/objects.js';
+import type { RegistryCall, RegistryDisturbance } from '../../registry/faults.js';
+import { readFlag, type Wait } from '../../store/options.js';
+import { integer, MAX_DELAY_MS, textOption } from '../../store/start-options.js';
+import { callerDeadline } from '../../store/waiting.js';
+import { CLIENT_WAIT_TIMEOUT_MS } from '../../time/default-timeouts.js';
+import { Date } from '../../time/real-time.js';
+import type { Until } from './active-fault.js';
+import type { RequestFault } from './disturbed-requests.js';
+import { LONGEST_DELAY_MS, readCount } from './request-faults.js';
+
+export interface RegistryFault extends Pick<RequestFault, 'delayMs' | 'disconnect' | 'count' | 'durationMs'> {
+  /** Such as 'GET'. Default: any. */
+  method?: string;
+  /** Without the query, such as '/schemas/ids/*', where `*` stands for any text. Default: any. */
+  path?: string;
+  /** From 400 to 599. The request has no effect. Default: the request is answered. */
+  status?: number;
+}
+
+export interface DisturbedRegistry {
+  readonly id: number;
+  /** The members with which it was begun. */
+  readonly fault: Readonly<RegistryFault>;
+  /** How many requests are still to be disturbed. */
+  readonly left: number;
+  /** How many requests it has disturbed. */
+  readonly hits: number;
+  /** Resolves with the first request that it hits, within 30 s by default. Rejects with `Aborted` if it ends before. */
+  fired(options?: Wait): Promise<RegistryCall>;
+  /** The registry answers as usual again. Requests that are already delayed go on waiting. */
+  end(): void;
+}
+
+interface Begun {
+  readonly given: Readonly<RegistryFault>;
+  readonly disturbance: RegistryDisturbance;
+  first: RegistryCall | null;
+}
+
+const MEMBERS: readonly (keyof RegistryFault)[] = [
+  'method',
+  'path',
+  'status',
+  'delayMs',
+  'disconnect',
+  'count',
+  'durationMs',
+];
+const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'OPTIONS'];
+
+export class RegistryDisturbances {
+  #begun: readonly Begun[] = [];
+  #lastId = 0;
+
+  /** For the registry's thread. */
+  get inForce(): RegistryDisturbance[] {
+    return this.#begun.filter(isInForce).map(({ disturbance }) => disturbance);
+  }
+
+  /** Throws `InvalidArgument`. */
+  begin(given: RegistryFault, until: Until): DisturbedRegistry {
+    const disturbance = { ...readFault(given), id: (this.#lastId += 1) };
+    const begun = { given: Object.freeze({ ...given }), disturbance, first: null };
+    const isUntold = (each: Begun): boolean => each.first === null && hitsOf(each.disturbance.counts) > 0;
+    this.#begun = [...this.#begun.filter((each) => isInForce(each) || isUntold(each)), begun];
+    return handleOf(begun, until);
+  }
+
+  list(until: Until): DisturbedRegistry[] {
+    return this.#begun.filter(isInForce).map((each) => handleOf(each, until));
+  }
+
+  noteFirst(id: number, call: RegistryCall): void {
+    for (const each of this.#begun) if (each.disturbance.id === id) each.first = call;
+  }
+
+  end(): void {
+    for (const { disturbance } of this.#begun) endCounts(disturbance.counts);
+  }
+}
+
+function isInForce({ disturbance }: Begun): boolean {
+  return leftOf(disturbance.counts, Date.now()) > 0;
+}
+
+function handleOf(begun: Begun, until: Until): DisturbedRegistry {
+  const { id, counts } = begun.disturbance;
+  const poll = (): RegistryCall | null => {
+    if (isInForce(begun) || hitsOf(counts) > 0) return begun.first;
+    throw new ClusterError('Aborted', `fault ${id} of the schema registry has ended before any request reached it`);
+  };
+  return {
+    id,
+    fault: begun.given,
+    get left() {
+      return leftOf(counts, Date.now());
+    },
+    get hits() {
+      return hitsOf(counts);
+    },
+    fired: async (options) =>
+      until(poll, callerDeadline(options, CLIENT_WAIT_TIMEOUT_MS, `request for fault ${id} of the schema registry`)),
+    end: () => endCounts(counts),
+  };
+}
+
+function readFault(fault: RegistryFault): Omit<RegistryDisturbance, 'id'> {
+  if (!isObject(fault)) throw invalid('a fault must be an object, such as { status: 503, count: 4 }');
+  refuseUnknown(fault, MEMBERS, 'member of a fault of the registry');
+  const given: RegistryFault = fault;
+  const method = textOption(given.method, 'method')?.toUpperCase() ?? null;
+  const path = textOption(given.path, 'path') ?? null;
+  const status = given.status === undefined ? null : integer(given.status, 'status', 0, [400, 599]);
+  const disconnects = readFlag(given, 'disconnect');
+  if (method !== null && !METHODS.includes(method)) throw invalid(`method must be one of ${METHODS.join(', ')}`);
+  if (path !== null && !/^[/*][^?]*$/.test(path)) throw invalid("path must be like '/schemas/ids/*', without a query");
+  if (status !== null && disconnects) throw invalid('a fault cannot have both status and disconnect');
+  if (status === null && !disconnects && given.delayMs === undefined)
+    throw invalid('a fault of the registry needs a status, a delayMs or disconnect');
+  return {
+    method,
+    path,
+    status,
+    disconnects,
+    delayMs: integer(given.delayMs, 'delayMs', 0, [0, LONGEST_DELAY_MS]),
+    durationMs: given.durationMs === undefined ? null : integer(given.durationMs, 'durationMs', 0, [1, MAX_DELAY_MS]),
+    counts: createCounts(readCount(given)),
+  };
+}

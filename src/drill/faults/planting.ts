@@ -1,0 +1,46 @@
+/** What the faults share that put a strange message into each partition of a topic that a client reads. */
+import type { Aftermath } from '../recording.js';
+import type { FaultContext } from './fault.js';
+import { unusedKeys } from './unused-keys.js';
+
+/** Each partition gets one message for each value. */
+export async function plant(context: FaultContext, values: readonly (Uint8Array | null)[]): Promise<void> {
+  const { cluster, placeRequests, planted, wait } = context;
+  const keys = unusedKeys(placeRequests.keys);
+  const write = async (topic: string, partitions: readonly number[]): Promise<void> => {
+    const messages = partitions.flatMap((partition) =>
+      values.map((value) => ({ partition, key: Buffer.from(keys.next().value, 'latin1'), value })),
+    );
+    planted.push(...(await cluster.topic(topic).send(messages, wait)));
+  };
+  // They precede the test's own messages. Otherwise the test could pass before the service crashes.
+  let writing: Promise<void> | undefined;
+  if (context.moment === 'first') context.onTopic((topic, count) => (writing = write(topic, [...Array(count).keys()])));
+  await context.strike({
+    async hold({ subject, partitions }) {
+      await writing;
+      // A consumer that begins at the end would miss those.
+      const isPast = ({ topic, partition, offset }: (typeof partitions)[number]): boolean =>
+        topic === subject && (offset ?? 0) > (lastIn(planted, partition) ?? -1);
+      await write(
+        subject,
+        partitions.filter(isPast).map(({ partition }) => partition),
+      );
+    },
+  });
+}
+
+export function hasComePastPlanted({ requests, hit }: Aftermath): boolean {
+  const isPast = (topic: string, partition: number, offset: number): boolean =>
+    topic === hit.subject && offset > (lastIn(hit.planted, partition) ?? Infinity);
+  return requests.some(
+    ({ clientId, delivered, commits }) =>
+      clientId === hit.clientId &&
+      (delivered.some(({ topic, partition, to }) => isPast(topic, partition, to - 1)) ||
+        commits.some(({ topic, partition, offset }) => isPast(topic, partition, offset))),
+  );
+}
+
+function lastIn(planted: Aftermath['hit']['planted'], partition: number): number | undefined {
+  return planted.findLast((each) => each.partition === partition)?.offset;
+}

@@ -1,0 +1,23 @@
+/** A topic that a client reads gets messages that nobody can decode. It exposes consumers that hang or crash there. */
+import { READS } from '../places/request-kinds.js';
+import type { Fault } from './fault.js';
+import { hasComePastPlanted, plant } from './planting.js';
+
+/** This is neither UTF-8 nor JSON, and names no schema. */
+const GARBLED = Uint8Array.of(0xff, 0xfe, 0x80, 0x7b);
+/** It names the highest id, which a registry gives out last. */
+const OF_UNKNOWN_SCHEMA = Uint8Array.of(0, 0x7f, 0xff, 0xff, 0xff, 0x80);
+/** Only Kafka Streams itself writes to these. */
+const INTERNAL = /-(changelog|repartition)$/;
+
+export const unreadable: Fault = {
+  name: 'unreadable',
+  requestKind: READS,
+  isOptional: true,
+  permitsNothing: true,
+  obstacle: ({ topic }) => (INTERNAL.test(topic?.name ?? '') ? 'clients read only topics of Kafka Streams' : null),
+  describe: ({ client, subject }) => `The ${subject}, which ${client} reads, got messages that cannot be decoded.`,
+  inject: (context) =>
+    plant(context, context.cluster.schemaRegistryUrl === undefined ? [GARBLED] : [GARBLED, OF_UNKNOWN_SCHEMA]),
+  hasRecovered: hasComePastPlanted,
+};
