@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { javaArguments } from '../../bench/kafka/jars.js';
 import { findFreePorts } from '../../bench/peers/free-ports.js';
 import { ServerProcesses } from '../../bench/peers/server-processes.js';
-import { SASL_MECHANISMS } from '../../src/broker/security/sasl-users.js';
+import { PASSWORD_MECHANISMS } from '../../src/broker/security/sasl-users.js';
 import { startCluster } from '../../src/index.js';
 import { releaseOf } from '../../src/kafka/protocol/releases.js';
 import { findCoordinator } from '../../src/kafka/protocol/schemas/groups.js';
@@ -151,7 +151,10 @@ export async function startConclave(scenarios: readonly Scenario[], kafkaVersion
       strict: true,
       ...(kafkaVersion === undefined ? {} : { kafkaVersion }),
       initialRebalanceDelayMs: 0,
-      sasl: { users: Object.fromEntries(USERS.map((user) => [user, PASSWORD])), mechanisms: SASL_MECHANISMS },
+      sasl: {
+        users: Object.fromEntries(USERS.map((user) => [user, PASSWORD])),
+        mechanisms: [...PASSWORD_MECHANISMS, 'OAUTHBEARER'],
+      },
       authorization: { superUsers: ['admin'] },
       ...(Object.keys(config).length > 0 ? { config } : {}),
     },

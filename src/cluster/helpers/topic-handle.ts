@@ -23,6 +23,7 @@ import {
   type SendOptions,
   type TopicMessage,
 } from './topic-messages.js';
+import { plantings } from '../report/call-log.js';
 
 const SENDING: readonly (keyof SendOptions)[] = ['partitioner', 'subject', 'version', 'messageType', 'keySubject'];
 
@@ -40,7 +41,8 @@ export function createTopic(cluster: ReachedCluster, name: string, more: readonl
       const sending = readSending(messages, options);
       if (sending.messages.length === 0) return [];
       const writing = import('./topic-calls.js').then(({ send }) => send(callOptions, sending));
-      return noteOf(cluster)({ name: 'send', subject: name }, writing, (places) => ({
+      const isPlanted = plantings.has(messages as object);
+      return noteOf(cluster)({ name: isPlanted ? 'plant' : 'send', subject: name }, writing, (places) => ({
         count: places.length,
         sent: places.slice(0, MAX_RECORDED_KEYS).map((place, at) => {
           const key = sending.messages[at]?.key;

@@ -5,7 +5,7 @@ import { messageOf } from '../../errors/errors.js';
 import { Date } from '../../time/real-time.js';
 
 export interface HelperCall {
-  /** Such as `send`, `waitForGroup` or `reset`. */
+  /** Such as `send`, `waitForGroup` or `reset`. `plant` is a drill's own sending. */
   readonly name: string;
   /** Its topic or group. Empty: it has none. */
   readonly subject: string;
@@ -26,6 +26,9 @@ export type NoteCall = <Result>(
   work: Promise<Result>,
   outcome?: (result: Result) => Pick<HelperCall, 'count' | 'sent'>,
 ) => Promise<Result>;
+
+/** The lists of messages that a drill sends as its fault, so that no report takes them for the test's. */
+export const plantings = new WeakSet<object>();
 
 /** Later calls are left out. */
 const MAX_CALLS = 100_000;

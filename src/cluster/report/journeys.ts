@@ -54,7 +54,10 @@ function follow(seen: Seen, partitions: readonly Written[], topic: string, passa
   const total = (kind: 'messages' | 'aborted' | 'undecided'): number =>
     partitions.reduce((sum, each) => sum + each[kind], 0);
   const isRecent = ({ lastAt }: Span): boolean => lastAt >= seen.beganAt;
-  const sends = seen.calls.filter(({ name, subject, count = 0 }) => name === 'send' && subject === topic && count > 0);
+  const sendsOf = (call: string): Pick<Span, 'firstAt' | 'lastAt'>[] =>
+    seen.calls.flatMap(({ name, subject, at, count = 0 }) =>
+      name === call && subject === topic && count > 0 ? { firstAt: at, lastAt: at } : [],
+    );
   const byParty = [...groupBy(passages, ({ who }) => who)];
   const deliveries = byParty.flatMap(([who, own]) => {
     const byPartition = groupBy(own, ({ partition }) => partition);
@@ -78,10 +81,8 @@ function follow(seen: Seen, partitions: readonly Written[], topic: string, passa
     aborted: total('aborted'),
     undecided: total('undecided'),
     writes: [
-      ...stepOf(
-        'the test',
-        sends.map(({ at }) => ({ firstAt: at, lastAt: at })),
-      ),
+      ...stepOf('the drill', sendsOf('plant')),
+      ...stepOf('the test', sendsOf('send')),
       ...byParty.flatMap(([who, own]) =>
         stepOf(
           who,

@@ -42,11 +42,10 @@ function isPartial({ account: { recording } }: Run): boolean {
 }
 
 /** The record has only the number of their messages. */
-function ofHelpers({ run, quiet, hit }: Comparison): Evidence[] {
-  const [all = 0, ...usual] = [run, ...quiet].map(({ account: { recording } }) =>
+function ofHelpers({ run, quiet }: Comparison): Evidence[] {
+  const [count = 0, ...usual] = [run, ...quiet].map(({ account: { recording } }) =>
     sum((recording.calls ?? []).map((call) => (call.name === 'send' ? (call.count ?? 0) : 0))),
   );
-  const count = all - hit.planted.length;
   const text = `The helpers sent ${counted(count, 'message')}, and ${[...new Set(usual)].join(' or ')} without the fault.`;
   return usual.every((each) => each === count) ? [] : [{ kind: 'unproven', text }];
 }

@@ -7,6 +7,8 @@ import type { Comparison } from './comparison.js';
 import type { Run } from './groups.js';
 
 const MAX_ROWS = 12;
+/** By the name of their calls. */
+const SENDERS: Readonly<Record<string, string>> = { send: 'the helpers', plant: 'the drill' };
 
 type Entry = Pick<DrillAccount, 'test' | 'topic' | 'step' | 'party'> & {
   readonly count: number;
@@ -56,9 +58,10 @@ function entriesOf({ account, groups, readers }: Run, doubtful: ReadonlySet<stri
     };
   };
   return [
-    ...(account.recording.calls ?? []).flatMap(({ name, at, subject, count = 0 }) =>
-      name === 'send' ? { ...entry(at, account.topicLabel(subject), 'written', 'the helpers'), count } : [],
-    ),
+    ...(account.recording.calls ?? []).flatMap(({ name, at, subject, count = 0 }) => {
+      const party = SENDERS[name];
+      return party === undefined ? [] : { ...entry(at, account.topicLabel(subject), 'written', party), count };
+    }),
     ...account.stored.map((each) => ofWrite('written', each)),
     ...account.failed.map((each) => ofWrite('not stored', each)),
     ...account.deliveries.map(ofDelivery),

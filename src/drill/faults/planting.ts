@@ -1,4 +1,5 @@
 /** What the faults share that put a strange message into each partition of a topic that a client reads. */
+import { plantings } from '../../cluster/report/call-log.js';
 import type { Aftermath } from '../recording.js';
 import type { FaultContext } from './fault.js';
 import { unusedKeys } from './unused-keys.js';
@@ -11,6 +12,7 @@ export async function plant(context: FaultContext, values: readonly (Uint8Array 
     const messages = partitions.flatMap((partition) =>
       values.map((value) => ({ partition, key: Buffer.from(keys.next().value, 'latin1'), value })),
     );
+    plantings.add(messages);
     planted.push(...(await cluster.topic(topic).send(messages, wait)));
   };
   // They precede the test's own messages. Otherwise the test could pass before the service crashes.

@@ -169,7 +169,7 @@ test('a refused client gets the reason, but does not learn which users exist', (
   const { receive, refusal } = createScene();
   const { errorCode } = readResponse(saslHandshake, 1, receive(handshake('GSSAPI')));
   assert.is(errorCode, ErrorCode.UNSUPPORTED_SASL_MECHANISM);
-  assert.is(refusal(), `the client asks for "GSSAPI"; known are ${SASL_MECHANISMS.join(', ')}`);
+  assert.is(refusal(), `the client asks for "GSSAPI"; known are ${mechanisms.join(', ')}`);
 });
 
 test('anything else before the authentication ends the connection', () => {

@@ -2,7 +2,7 @@
 import type { DrillAccount } from '../../../src/index.js';
 import { distinct } from './evidence-rules.js';
 import type { Drilled } from './faults.js';
-import { beside, isPast, NO_RESPONSE, type Ledger } from './ledger.js';
+import { at, beside, DRILL, isPast, NO_RESPONSE, type Ledger } from './ledger.js';
 import { OUTPUT_TOPICS } from './plan.js';
 import { CLIENT } from './service.js';
 import { isWithin, type Rule } from './statements.js';
@@ -40,15 +40,21 @@ function countOf(ledger: Ledger, { topic, step, party }: DrillAccount): number {
   const writes = ledger.all('produce', { client: CLIENT }).filter(({ topics }) => topics.includes(topic));
   switch (`${step}, ${group === undefined ? party : 'a group'}`) {
     case 'written, the helpers':
+      return topic === 'orders' ? ledger.sent.length : 0;
+    case `written, ${DRILL}`:
+      return topic === 'orders' ? ledger.in(topic).length - ledger.sent.length : 0;
     case `written, client ${CLIENT}`:
-      return (topic === 'orders') === (party === 'the helpers') ? ledger.in(topic).length : 0;
+      return topic === 'orders' ? 0 : ledger.in(topic).length;
     case `not stored, client ${CLIENT}`:
       return writes.length - ledger.in(topic).length;
     case 'delivered, a group':
     case `delivered, client ${CLIENT}`:
       return ledger.all('fetch', group === undefined ? {} : { group }).flatMap(({ got }) => got).length;
     case 'committed, a group':
-      return ledger.in(topic).filter((order) => ledger.isCommitted(String(group), order)).length;
+      return ledger
+        .in(topic)
+        .filter((order) => ledger.sent.some(at(order)) || ledger.deliveries(String(group), order) > 0)
+        .filter((order) => ledger.isCommitted(String(group), order)).length;
     default:
       return NaN;
   }

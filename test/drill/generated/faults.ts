@@ -9,6 +9,7 @@ import { WatchedTest } from './watched-test.js';
 
 const OF_ONE_BROKER = ['ack-lost', 'write-refused', 'outage', 'write-denied', 'evicted', 'rebalance'];
 const OF_TWO_BROKERS = ['leader-moved', 'leader-lost', 'coordinator-moved', 'write-refused'];
+const OF_DECODING = ['unreadable', 'registry-outage'];
 /** Under a fault, a test gives up after this time. Any moment will do, since the ledger says what was true then. */
 const GIVES_UP_MS = { hasty: 200, patient: 4_000 };
 
@@ -28,7 +29,11 @@ export interface Drilled extends Run {
   readonly runs: readonly Run[];
 }
 
-export async function drillService(plan: Plan, only = plan.brokers === 1 ? OF_ONE_BROKER : OF_TWO_BROKERS) {
+function faultsOf({ brokers, decoding }: Plan): string[] {
+  return [...(brokers === 1 ? OF_ONE_BROKER : OF_TWO_BROKERS), ...(decoding === null ? [] : OF_DECODING)];
+}
+
+export async function drillService(plan: Plan, only = faultsOf(plan)) {
   const runs: Run[] = [];
   const drilled: Drilled[] = [];
   const ended = new AbortController();
@@ -49,7 +54,7 @@ export async function drillService(plan: Plan, only = plan.brokers === 1 ? OF_ON
       throw new Error(`the test of seed ${plan.seed} has crashed at ${result.id}: ${result.output}`);
     drilled.push({ ...described, plan, result, runs: own, quiet: runs.slice(0, 2).map(({ ledger }) => ledger) });
   };
-  const cluster = { brokers: { count: plan.brokers } };
+  const cluster = { brokers: { count: plan.brokers }, schemaRegistry: plan.decoding !== null };
   const options = { ...PATIENT, only, cluster, onProgress, outageMs: 900, signal: ended.signal };
   await drill(test, { ...options, failOn: 'harm' }).catch((error: unknown) => {
     if (!ended.signal.aborted) throw error;
@@ -75,6 +80,7 @@ async function runTest(scene: WatchedTest, hasFault: boolean): Promise<Run> {
     await scene.service?.stop();
   }
   ledger.stored = await scene.read();
+  ledger.notePlanted();
   const isExact = (chain: string[]) => results.filter((duty) => chain.includes(duty)).join() === chain.join();
   const hasPassed = plan.isStrict ? chainsOf(plan).every(isExact) : results.length > 0;
   const end = { began: Date.now(), ended: Infinity };

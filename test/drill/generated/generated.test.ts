@@ -40,4 +40,13 @@ test('drills permit no harm, fail no harmless pass, and say only what is true', 
   assert.ok(drills.every((runs) => runs.some(({ checked }) => checked > 0)));
 });
 
+test('a consumer that skips or retries all that it cannot decode fails under one fault, and a careful one under none', async () => {
+  const drills = await Promise.all([13, 34, 30].map((seed) => judgeService(seed, ['unreadable', 'registry-outage'])));
+  assertTrue(drills.flat());
+  assert.equal(
+    drills.map((runs) => runs.map(({ kind }) => kind.split(' ')[0]).join()),
+    ['passed,failed', 'failed,passed', 'passed,passed'],
+  );
+});
+
 test.run();

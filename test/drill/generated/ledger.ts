@@ -32,6 +32,7 @@ export interface Act extends Interval {
 }
 
 export const TEST = 'the test';
+export const DRILL = 'the drill';
 export const NO_RESPONSE = 'no response';
 
 /** kafkajs has the former names of these errors. */
@@ -88,6 +89,13 @@ export class Ledger {
   /** The orders that the test has sent. */
   get sent(): Entry[] {
     return this.all('produce', { client: TEST }).flatMap(({ entries }) => entries);
+  }
+
+  /** Once all clients have ended: the orders that the test has not sent were planted, at some time of the run. */
+  notePlanted(): void {
+    const entries = this.in('orders').filter((order) => !this.sent.some(at(order)));
+    const act = { name: 'produce', client: DRILL, group: null, got: [], topics: ['orders'], error: null };
+    if (entries.length > 0) this.acts.push({ ...act, entries, began: 0, ended: Infinity });
   }
 
   /** Whether the last commit for its partition that was confirmed by that time lies past the message. */

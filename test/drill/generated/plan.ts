@@ -8,6 +8,9 @@ const ERRORS = ['retry', 'retry', 'idempotent', 'rewind', 'drop', 'drop', 'stop'
 /** `marks-first` skips the orders that it has seen before, even if their work has failed. */
 const BUGS = [null, null, null, null, 'acks-1', 'latest', 'marks-first'] as const;
 
+/** What follows an order that cannot be decoded, or a lookup that the registry refuses. `tells-apart` is right. */
+const DECODINGS = ['tells-apart', 'skips', 'retries'] as const;
+
 export type Plan = ReturnType<typeof planOf>;
 
 export interface Order {
@@ -52,6 +55,8 @@ export function planOf(seed: number) {
     isHasty: drawChance(random, 0.25),
     /** Some runners make the report after the teardown. */
     stopsBeforeReport: drawChance(random, 0.4),
+    /** Null: it uses no schema registry. */
+    decoding: drawChance(random, 0.25) ? pick(random, DECODINGS) : null,
   };
 }
 

@@ -2,7 +2,7 @@
  * The statements of a failed test's report, each with its check. The clients go on while a report is made, so a number
  * must lie between what had surely happened when the report began, and what may have happened when it ended.
  */
-import { at, beside, isPast, NO_RESPONSE, TEST, type Act, type Entry, type Interval } from './ledger.js';
+import { at, beside, DRILL, isPast, NO_RESPONSE, TEST, type Act, type Entry, type Interval } from './ledger.js';
 import { TRANSACTIONAL_ID } from './service.js';
 import { isWithin, numberIn, type Rule } from './statements.js';
 import type { Said, WatchedTest } from './watched-test.js';
@@ -10,7 +10,7 @@ import type { Said, WatchedTest } from './watched-test.js';
 /** Threads round their clocks. */
 const CLOCK_MS = 25;
 const TIME = '([\\d,]+) ms';
-const WHO = '(?:client )?(the test|\\w+)';
+const WHO = '(?:client )?(the test|the drill|\\w+)';
 const MESSAGES = '(\\d+) messages?';
 const NAMES = '(\\w+(?:, (?!and )\\w+(?=[,.]|$)(?<!lag))*)';
 
@@ -186,10 +186,14 @@ function writeRules(view: View): Rule[] {
       (count) => fitsCount(count, view.messages(view.subject, 'open')),
     ],
     [
-      `by ${WHO} (?:at|until) ${TIME}`,
+      `(?:by |(?=the test))${WHO} (?:at|until) ${TIME}`,
       (client, time) => {
         const [sure, possible] = view.writes(view.subject, 'any');
-        return [...sure].every((act) => act.client === client) && view.isLast(time, [sure, possible]);
+        if (client === DRILL) return possible.some((act) => act.client === DRILL);
+        return (
+          [...sure].every((act) => act.client === client) &&
+          view.isLast(time, [sure, possible.filter((act) => act.client === client)])
+        );
       },
     ],
   ];
@@ -300,6 +304,7 @@ function faultRules({ fault, test: { ledger } }: View): Rule[] {
       'Fault +Produce requests of client "(\\w+)" for topic "(\\w+)" get the error (\\w+) \\(.*\\)',
       (client, topic, error) => fault === 'outage' && struck(client, topic, error),
     ],
+    ['Fault +GET requests to the schema registry for "\\S+" get the error 503', () => fault === 'registry-outage'],
     [
       'Fault +(?:broker \\d (?:was killed|is stopped)|the link between brokers 1 and 2 is cut)',
       () => fault === 'leader-lost',

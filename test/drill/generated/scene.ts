@@ -1,6 +1,7 @@
 /** One run of a generated test: its topics, its service, and its calls of the helpers, which the ledger gets too. */
 import type { Cluster } from '../../../src/index.js';
 import { eventually } from '../../support/deadline.js';
+import { register } from '../../support/registry.js';
 import { Ledger, TEST, type Entry } from './ledger.js';
 import { OUTPUT_TOPICS, type Order, type Plan } from './plan.js';
 import { Service, type Wiring } from './service.js';
@@ -27,10 +28,14 @@ export class Scene {
   }
 
   async start(wiring?: Wiring): Promise<Service> {
-    const service = (this.service = new Service(this.plan, this.ledger, this.cluster.bootstrapServers, wiring));
+    const { bootstrapServers, schemaRegistryUrl } = this.cluster;
+    const schemaUrl =
+      schemaRegistryUrl &&
+      `${schemaRegistryUrl}/schemas/ids/${await register(this.cluster, 'orders-value', '"bytes"')}`;
+    const service = (this.service = new Service(this.plan, this.ledger, bootstrapServers, { ...wiring, schemaUrl }));
     await service.start();
     const hasFetched = (group: string) => this.ledger.all('fetch', { group }).length >= this.cluster.brokerIds.length;
-    if (wiring?.neverRuns !== true) await this.until(() => service.groups.every(hasFetched));
+    if (wiring?.neverRuns !== true) await this.until(() => service.groups.every(hasFetched) || this.ledger.hasStopped);
     return service;
   }
 

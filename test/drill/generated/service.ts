@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { Partitioners, type Consumer, type EachBatchPayload, type Producer, type Transaction } from 'kafkajs';
 import { pause } from '../../support/pause.js';
 import type { Ledger } from './ledger.js';
-import { dutiesOf, outputsOf, type Order, type Output, type Plan } from './plan.js';
+import { dutiesOf, ORDERS, outputsOf, type Order, type Output, type Plan } from './plan.js';
 import { tapped } from './tap.js';
 
 export const CLIENT = 'biller';
@@ -19,6 +19,8 @@ export interface Wiring {
   readonly transaction?: 'open' | 'aborted';
   /** The work waits for it. */
   readonly slowUntil?: Promise<unknown>;
+  /** It needs this schema for its orders. */
+  readonly schemaUrl?: string | undefined;
 }
 
 export class Service {
@@ -34,6 +36,7 @@ export class Service {
   readonly #done = new Map<number, number>();
   #transaction: Promise<Transaction> | undefined;
   #halting: Promise<unknown> | null = null;
+  #hasSchema = false;
 
   constructor(plan: Plan, ledger: Ledger, brokers: string[], wiring: Wiring = {}) {
     this.#plan = plan;
@@ -111,12 +114,34 @@ export class Service {
     for (const chunk of isWhole ? [messages] : messages.map((message) => [message])) {
       const next = Number(chunk.at(-1)?.offset) + 1;
       if (commits === 'before' && !this.#isHalted()) await commit(payload, next);
-      await this.#work(chunk.map(({ key, value }) => ({ key: String(key), id: String(value) })));
+      await this.#work(await this.#decode(chunk.map(({ key, value }) => ({ key: String(key), id: String(value) }))));
       if (this.#isHalted()) return;
       if (commits === 'after') await commit(payload, next);
       this.#done.set(partition, next);
       payload.resolveOffset(String(next - 1));
     }
+  }
+
+  /** Returns the orders that it will work on. */
+  async #decode(messages: readonly Order[]): Promise<Order[]> {
+    const { decoding } = this.#plan;
+    const { schemaUrl } = this.#wiring;
+    const ledger = this.#ledger;
+    const orders = messages.filter(({ id }) => ORDERS.some((order) => order.id === id));
+    const duties = dutiesOf(outputsOf(this.#plan, orders));
+    if (schemaUrl === undefined) return orders;
+    if (decoding === 'retries' && orders.length < messages.length) ledger.hasStopped = true;
+    while (!this.#isHalted()) {
+      this.#hasSchema ||= await fetch(schemaUrl).then(
+        async (response) => (await response.text()) !== '' && response.ok,
+      );
+      if (this.#hasSchema && !ledger.hasStopped) return orders;
+      if (decoding === 'skips') break;
+      if (!ledger.hasStopped) for (const duty of duties) ledger.owed.add(duty);
+      await pause(PAUSE_MS);
+    }
+    if (decoding === 'skips') for (const duty of duties) ledger.dropped.add(duty);
+    return [];
   }
 
   async #work(orders: readonly Order[]): Promise<void> {
