@@ -43,7 +43,7 @@ const parts = {
     ],
   },
   etcd: { may: ['consensus', 'metadata', 'runtime', 'store', 'cluster', 'offline'], types: ['ports', 'metrics'] },
-  drill: { may: ['cluster', 'store', 'kafka/protocol/member-apis'], types: ['broker', 'metadata'] },
+  drill: { may: ['cluster', 'store', 'kafka/protocol/member-apis', 'registry/faults'], types: ['broker', 'metadata'] },
   index: {
     may: ['cluster', 'drill', 'etcd', 'offline', 'store', 'metadata'],
     types: ['broker', 'consensus', 'ports', 'metrics', 'runtime', 'registry'],
@@ -269,7 +269,7 @@ const packages = [
     comment: 'A static import would load the libraries of its formats with the public API.',
     from: { path: '^src/', pathNot: '^src/(registry/|cluster/helpers/schema-messages\\.ts$)' },
     to: {
-      path: '^src/(registry/(?!files/|contexts)|cluster/helpers/schema-messages\\.ts$)',
+      path: '^src/(registry/(?!files/|contexts|faults)|cluster/helpers/schema-messages\\.ts$)',
       dependencyTypesNot: ['dynamic-import', 'type-only'],
     },
   },

@@ -203,11 +203,11 @@ export default defineConfig({
         'no-restricted-imports': ['error', { patterns: [nodeBuiltins, realTime] }],
       },
     },
-    // Codecs use Buffer, digests and SCRAM node:crypto: all are functions of their input alone.
+    // Codecs use Buffer, digests and logins node:crypto: all are functions of their input alone.
     {
       files: [
         'src/{consensus/state-machine,etcd/log,kafka/protocol,broker}/**/*.ts',
-        'src/metadata/groups/bytes-as-text.ts',
+        'src/metadata/{groups/bytes-as-text,topic-id}.ts',
       ],
       rules: { 'no-restricted-globals': ['error', ...restrictedGlobals] },
     },
@@ -215,6 +215,7 @@ export default defineConfig({
       files: [
         'src/consensus/state-machine/digest.ts',
         'src/broker/control/host-messages.ts',
+        'src/broker/security/msk-login.ts',
         'src/kafka/protocol/scram-proof.ts',
       ],
       rules: { 'no-restricted-imports': 'off' },

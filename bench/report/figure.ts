@@ -32,7 +32,7 @@ export interface Figure {
 /** The goal where the wanted one is beyond its limit. */
 const PERCENT_OF_LIMIT = 80;
 
-/** `limit`: the best ratio that bare threads have reached in the same run. `remark`: only if it has lowered the goal. */
+/** `limit`: the best ratio that bare threads reached in the same run. `remark`: only if it has lowered the goal. */
 export function goalWithin(wanted: number, limit: number): { readonly atLeast: number; readonly remark?: string } {
   if (wanted <= limit) return { atLeast: wanted };
   const remark = `${PERCENT_OF_LIMIT} % of the limit, since ${quantity(wanted, 'x')} is beyond it`;

@@ -174,7 +174,7 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
   /**
    * Makes another broker the coordinator of a group or a transactional id, and resolves with its id once all running
    * brokers know that. The others then respond with NOT_COORDINATOR, even without `strict`. Default: the next running
-   * broker. The choice holds whenever that broker runs, until `reset()`.
+   * broker. The choice holds whenever that broker runs, until `clear()` or `reset()`.
    */
   moveCoordinator(target: { group: string } | { transactionalId: string }, brokerId?: number): Promise<number>;
   /**

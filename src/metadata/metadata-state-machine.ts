@@ -80,8 +80,7 @@ export function createMetadataMachine(): MetadataMachine {
   let shown = (settledImage: Image): Image => settledImage;
   const settled = (): Image => {
     assert(!isInBatch, 'the image is settled only between batches');
-    const changed = draft;
-    if (changed !== null) image = immer.produce<Image, MutableImage>(image, (next) => writeDraft(changed, next));
+    if (draft !== null) image = withDraft(image, draft);
     draft = null;
     return image;
   };
@@ -122,10 +121,7 @@ export function createMetadataMachine(): MetadataMachine {
     lookBackThrough(kept) {
       ring = kept;
     },
-    query(request) {
-      const state = { image: shown(settled()), indexes, rebalances, ring };
-      return answerQuery(state, request instanceof Uint8Array ? decodeJson(request) : request);
-    },
+    query: (request) => answerQuery({ image: shown(settled()), indexes, rebalances, ring }, decoded(request)),
     queryInPieces: (request) => answerInPieces(shown(settled()), request),
     capture: () => captured(settled()),
     restore(snapshot) {
@@ -142,10 +138,18 @@ export function createMetadataMachine(): MetadataMachine {
   };
 }
 
+function withDraft(image: Image, draft: ImageDraft): Image {
+  return immer.produce<Image, MutableImage>(image, (next) => writeDraft(draft, next));
+}
+
 function raiseRules(draft: ImageDraft | null, version: number): void {
   assert(draft !== null, 'rules change within a batch');
   demandKnownRules(version, 'the log');
   draft.rules = Math.max(draft.rules, version);
+}
+
+function decoded(request: unknown): unknown {
+  return request instanceof Uint8Array ? decodeJson(request) : request;
 }
 
 function captured(image: Image): CapturedState {
@@ -157,18 +161,19 @@ function keysOf(draft: ImageDraft, changes: readonly MetadataChange[]): Readonly
   const keys = new Set<string>();
   /** As they were before the batch. */
   const regrouped = new Map<string, Group>();
-  for (const { records } of changes) {
-    for (const { kind, before, after } of records) {
-      if (kind === 'broker') keys.add(brokerKey(must(after ?? before, 'a side of the change').id));
-      // Commits leave the group itself as it is.
-      if (kind !== 'group' || before === undefined || before.group === after?.group) continue;
-      if (!regrouped.has(before.group.groupId)) regrouped.set(before.group.groupId, before.group);
-    }
-  }
+  for (const { records } of changes) for (const record of records) noteRecord(record, keys, regrouped);
   for (const [groupId, before] of regrouped) {
     for (const key of keysOfDueAnswers(before, findGroup(draft, groupId)?.group)) keys.add(key);
   }
   return keys;
+}
+
+function noteRecord(record: MetadataChange['records'][number], keys: Set<string>, regrouped: Map<string, Group>): void {
+  const { kind, before, after } = record;
+  if (kind === 'broker') keys.add(brokerKey(must(after ?? before, 'a side of the change').id));
+  // Commits leave the group itself as it is.
+  if (kind !== 'group' || before === undefined || before.group === after?.group) return;
+  if (!regrouped.has(before.group.groupId)) regrouped.set(before.group.groupId, before.group);
 }
 
 /**

@@ -1,5 +1,5 @@
 /** The faults that a test has given to the registry, and which of them hits a request. */
-import { takeHit, type FaultCounts } from '../broker/faults/fault-counts.js';
+import { takeHit, type FaultCounts } from '../collections/fault-counts.js';
 import { fits } from '../text/wildcards.js';
 
 /** See `RegistryFault`. A selector that is null selects all. */

@@ -38,15 +38,18 @@ export async function serveRequest(
     checkCaller(headers, options);
     const body = method === 'POST' || method === 'PUT' ? await readBody(request) : {};
     const fault = await options.admit(method, url.replace(/\?.*/s, ''));
-    if (fault === 'closed') return void response.destroy();
-    if (fault !== null) return send(fault.status, JSON.stringify({ error_code: fault.status, message: INJECTED }));
-    const json = await options.respond({ method, url, body });
-    send(json === '' && method === 'DELETE' ? 204 : 200, json);
+    if (fault === null) send(...withStatus(method, await options.respond({ method, url, body })));
+    else if (fault === 'closed') response.destroy();
+    else send(fault.status, JSON.stringify({ error_code: fault.status, message: INJECTED }));
   } catch (error) {
     if (!(error instanceof RegistryError) && request.errored === null) options.report(error);
     const known = error instanceof RegistryError ? error : new RegistryError('INTERNAL', String(error));
     send(known.status, JSON.stringify({ error_code: known.code, message: known.message }));
   }
+}
+
+function withStatus(method: string, json: string): [status: number, json: string] {
+  return [json === '' && method === 'DELETE' ? 204 : 200, json];
 }
 
 /**

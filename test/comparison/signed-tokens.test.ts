@@ -29,7 +29,9 @@ const OF_LISTENER = 'listener.name.sasl_plaintext.oauthbearer';
 const TAKEN = 'logged in for 10 min';
 const REFUSED = '{"status":"invalid_token"}, then SASL_AUTHENTICATION_FAILED: {"status":"invalid_token"}';
 
-const [own, foreign, elliptic] = [makeKey('one'), makeKey('one'), makeKey('two', 'ES256')];
+const own = makeKey('one');
+const foreign = makeKey('one');
+const elliptic = makeKey('two', 'ES256');
 const keysOf = (...keys: SigningKey[]): string => JSON.stringify({ keys: keys.map(({ jwk }) => jwk) });
 const inSeconds = (seconds: number): number => Math.floor(Date.now() / 1_000) + seconds;
 const withHeader = (header: SigningKey['header']): SigningKey => ({ ...own, header });
@@ -115,7 +117,7 @@ test('a broker takes only tokens with the right signature and claims, and logs n
     assert.not.match(lines.join(), 'eyJ');
   }));
 
-(isInFull ? test : test.skip)('Apache Kafka gives the same responses', async () => {
+async function tryOnKafka(): Promise<void> {
   await using processes = new ServerProcesses('kafka');
   const [controller, plain, address] = (await findFreePorts(3)).map((port) => `127.0.0.1:${port}`);
   const keysUrl = writeKeys(processes.folder);
@@ -138,7 +140,9 @@ test('a broker takes only tokens with the right signature and claims, and logs n
   const serves = (): Promise<boolean> => logIn(address, 'OAUTHBEARER', bearer(token())).then(Boolean, () => false);
   await processes.whenReady(() => eventually(serves, 'Apache Kafka serves', 120_000), 120_000);
   await tryCases(address);
-});
+}
+
+if (isInFull) test('Apache Kafka gives the same responses', tryOnKafka);
 
 test('keys come from a server, whose failure the client learns, and a new key is found', async () => {
   let served: [status: number, body: string] = [503, ''];
@@ -170,7 +174,9 @@ test('a session ends when the cluster is aged past its token, and only the same 
         await converse(connection, 'OAUTHBEARER', bearer(token()));
         return connection;
       };
-      const [renewed, changed, silent] = [await open(), await open(), await open()];
+      const renewed = await open();
+      const changed = await open();
+      const silent = await open();
       await cluster.age(11 * 60_000);
       assert.is(await converse(renewed, 'OAUTHBEARER', bearer(token())), TAKEN);
       assert.is((await renewed.ask(metadata, { topics: [] })).brokers.length, 1);

@@ -2,6 +2,8 @@
 import { askBroker } from '../../src/kafka/client/connection.js';
 import type { Api } from '../../src/kafka/protocol/api.js';
 import type { Draft, Fields, Message } from '../../src/kafka/protocol/fields.js';
+import { textToBytes } from '../../src/metadata/groups/bytes-as-text.js';
+import { writeSubscription } from '../../src/metadata/groups/consumer-data.js';
 import { withDeadline } from './deadline.js';
 
 export * from '../../src/kafka/protocol/schemas/administration.js';
@@ -30,4 +32,9 @@ export function ask<Request extends Fields, Answer extends Fields>(
   version = api.newest,
 ): Promise<Message<Answer>> {
   return withDeadline(`an answer to ${api.name}`, DEADLINE_MS, askBroker(address ?? '', api, message, version));
+}
+
+/** What a consumer sends in JoinGroup. */
+export function subscriptionTo(topic: string): Uint8Array {
+  return textToBytes(writeSubscription([topic]));
 }

@@ -10,13 +10,8 @@ import { framed, writeResponse, type Request, type RequestHeader } from '../../k
 import { saslAuthenticate, saslHandshake } from '../../kafka/protocol/schemas/authentication.js';
 import { apiVersions } from '../../kafka/protocol/schemas/cluster.js';
 import { isValidRequest } from '../apis/api-versions.js';
-import {
-  INVALID_TOKEN,
-  beginExchange,
-  WrongCredentials,
-  type SaslAnswer,
-  type SaslExchange,
-} from '../security/sasl-exchange.js';
+import { INVALID_TOKEN, beginExchange, type SaslAnswer, type SaslExchange } from '../security/sasl-exchange.js';
+import { WrongCredentials } from '../security/wrong-credentials.js';
 import type { SaslMechanism, SaslUsers } from '../security/sasl-users.js';
 import { ClientRefused, type Authentication, type HandleFrame } from './connection.js';
 import { handlerOf, type Values } from './dispatch.js';
@@ -189,9 +184,14 @@ export class SaslSession implements Authentication {
     }
   }
 
+  /** At Amazon, the principal is the session of a role, which outlives its keys. */
+  #userOfKey(key: string): string {
+    return this.#login?.isAccessKey === true ? this.#login.user : key;
+  }
+
   #complete({ mechanism, header }: Begun, named: string, answer: SaslAnswer): void {
     const { expiresAt, repeatsNonce = false, isAccessKey = false } = answer;
-    const user = isAccessKey && this.#login?.isAccessKey === true ? this.#login.user : named;
+    const user = isAccessKey ? this.#userOfKey(named) : named;
     const describe = (): string =>
       'repeated its part of the nonce in SCRAM, like librdkafka before 2.6.1; Apache Kafka refuses the login';
     if (repeatsNonce && this.#refuses(header, 'scram-nonce', describe)) {

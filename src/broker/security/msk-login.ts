@@ -1,6 +1,6 @@
 /**
- * The login of Amazon MSK: a request to connect, signed by AWS Signature Version 4. It comes as JSON under the mechanism
- * AWS_MSK_IAM, and as a URL under OAUTHBEARER. The user is the access key, and the password its secret.
+ * The login of Amazon MSK: a request to connect, signed by AWS Signature Version 4. It comes as JSON under the
+ * mechanism AWS_MSK_IAM, and as a URL under OAUTHBEARER. The user is the access key, and the password its secret.
  */
 import { createHash, createHmac } from 'node:crypto';
 import { isObject } from '../../input/objects.js';
@@ -21,7 +21,7 @@ const SIGNED = [
   'X-Amz-SignedHeaders',
 ];
 const ALGORITHM = 'AWS4-HMAC-SHA256';
-const CREDENTIAL = /^([^/]+)\/((\d{8})\/[\w-]+\/kafka-cluster\/aws4_request)$/;
+const CREDENTIAL = /^([^/]+)\/(\d{8}\/[\w-]+\/kafka-cluster\/aws4_request)$/;
 const DATE = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
 /** These two are AWS's limits for every signed URL. */
 const MAX_AHEAD_MS = 15 * 60_000;
@@ -50,30 +50,42 @@ export function readMskMessage(message: string, users: SaslUsers): TokenOwner | 
   return `it is not JSON with the version ${MSK_VERSION}`;
 }
 
+type Get = (name: string) => string;
+
 function ownerOf(members: Members, users: SaslUsers): TokenOwner | string {
-  const get = (name: string): string => {
+  const get: Get = (name) => {
     const value = members[name.toLowerCase()];
     return typeof value === 'string' ? value : '';
   };
-  const [, user, scope = '', day = ''] = CREDENTIAL.exec(get('X-Amz-Credential')) ?? [];
-  const date = get('X-Amz-Date');
-  const signedAt = DATE.test(date) ? Date.parse(date.replace(DATE, '$1-$2-$3T$4:$5:$6Z')) : NaN;
-  const seconds = Number(get('X-Amz-Expires'));
-  const isConnect = get('Action') === 'kafka-cluster:Connect' && get('X-Amz-Algorithm') === ALGORITHM;
-  const isSigned = get('X-Amz-SignedHeaders') === 'host' && /^[\da-f]{64}$/.test(get('X-Amz-Signature'));
-  if (user === undefined || !isConnect || !isSigned) return 'it is not a signed request for kafka-cluster:Connect';
-  if (Number.isNaN(signedAt) || !date.startsWith(day) || !(seconds > 0 && seconds <= MAX_SECONDS))
-    return 'its date or its expiry is malformed';
-  const expiresAt = signedAt + Math.round(seconds * 1_000);
-  if (signedAt > users.unixMs() + MAX_AHEAD_MS) return 'it was signed in the future';
-  if (expiresAt <= users.unixMs()) return 'it has expired';
+  const [, user, scope = ''] = CREDENTIAL.exec(get('X-Amz-Credential')) ?? [];
+  if (user === undefined || !isSignedConnect(get)) return 'it is not a signed request for kafka-cluster:Connect';
+  const expiresAt = expiryOf(get, scope, users.unixMs());
+  if (typeof expiresAt === 'string') return expiresAt;
   const secret = users.secretOf(user);
   const isRight =
     secret === undefined || (secret !== null && isSameSecret(signatureOf(get, scope, secret), get('X-Amz-Signature')));
   return isRight ? { user, expiresAt, isAccessKey: true } : 'its signature is wrong';
 }
 
-function signatureOf(get: (name: string) => string, scope: string, secret: string): string {
+function isSignedConnect(get: Get): boolean {
+  const isConnect = get('Action') === 'kafka-cluster:Connect' && get('X-Amz-Algorithm') === ALGORITHM;
+  return isConnect && get('X-Amz-SignedHeaders') === 'host' && /^[\da-f]{64}$/.test(get('X-Amz-Signature'));
+}
+
+/** Returns the reason if the login is not valid now. A scope begins with the day of its signature. */
+function expiryOf(get: Get, scope: string, now: number): number | string {
+  const date = get('X-Amz-Date');
+  // oxlint-disable-next-line no-restricted-globals -- it reads no clock
+  const signedAt = DATE.test(date) ? Date.parse(date.replace(DATE, '$1-$2-$3T$4:$5:$6Z')) : NaN;
+  const seconds = Number(get('X-Amz-Expires'));
+  if (Number.isNaN(signedAt) || !scope.startsWith(date.slice(0, 8)) || !(seconds > 0 && seconds <= MAX_SECONDS))
+    return 'its date or its expiry is malformed';
+  if (signedAt > now + MAX_AHEAD_MS) return 'it was signed in the future';
+  const expiresAt = signedAt + Math.round(seconds * 1_000);
+  return expiresAt > now ? expiresAt : 'it has expired';
+}
+
+function signatureOf(get: Get, scope: string, secret: string): string {
   const hash = (text: string): string => createHash('sha256').update(text).digest('hex');
   const sign = (key: string | Buffer, text: string): Buffer => createHmac('sha256', key).update(text).digest();
   const query = SIGNED.filter((name) => get(name) !== '').map((name) => `${name}=${escaped(get(name))}`);

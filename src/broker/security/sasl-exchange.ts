@@ -6,6 +6,7 @@ import type { SaslMechanism, SaslUsers } from './sasl-users.js';
 import { isProof, serverSignature, type ScramMechanism } from '../../kafka/protocol/scram-proof.js';
 import { MSK_VERSION, readMskMessage, readMskToken } from './msk-login.js';
 import { readUnsignedToken, type TokenOwner } from './unsigned-token.js';
+import { WrongCredentials } from './wrong-credentials.js';
 
 export interface SaslAnswer extends Pick<TokenOwner, 'isAccessKey'> {
   readonly token: Uint8Array;
@@ -22,17 +23,6 @@ export interface SaslExchange {
   (token: string): SaslAnswer;
   /** If it is there, it must have settled for a token before that is answered. It never rejects. */
   readonly prepare?: (token: string) => Promise<void>;
-}
-
-/** The message is for the log of the broker. The client must not learn which users exist. */
-export class WrongCredentials extends Error {
-  /** Null: the client only learns that its name or its password is wrong. */
-  readonly forClient: string | null;
-
-  constructor(message: string, forClient: string | null = null) {
-    super(message);
-    this.forClient = forClient;
-  }
 }
 
 const MAX_SHOWN = 40;

@@ -4,6 +4,7 @@
  */
 import { must } from '../../errors/assert.js';
 import { isSameSecret, scramKeys, type ScramKeys, type ScramMechanism } from '../../kafka/protocol/scram-proof.js';
+import type { KeySources, TokenRules } from './signed-token.js';
 import type { TokenOwner } from './unsigned-token.js';
 
 export const PASSWORD_MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
@@ -14,18 +15,6 @@ export type SaslMechanism = (typeof SASL_MECHANISMS)[number];
 
 export function hasTokens(mechanisms: readonly SaslMechanism[]): boolean {
   return TOKEN_MECHANISMS.some((each) => mechanisms.includes(each));
-}
-
-/** What a signed token must have. */
-export interface TokenRules {
-  readonly keysUrl: string;
-  readonly refreshMs: number;
-  /** It needs one of them. Empty: it needs none. */
-  readonly audiences: readonly string[];
-  readonly issuer: string | null;
-  readonly subjectClaim: string;
-  readonly scopeClaim: string;
-  readonly skewSeconds: number;
 }
 
 export interface SaslConfig {
@@ -45,8 +34,7 @@ export interface SaslSources {
   readonly unixMs: () => number;
   /** The keys that a tool has set. Null: there are none. */
   readonly findKeys: (user: string, mechanism: ScramMechanism) => ScramKeys | null;
-  /** Resolves with the text of a file or a response. */
-  readonly readKeys?: (url: URL, signal: AbortSignal) => Promise<string>;
+  readonly readKeys?: KeySources['readKeys'];
 }
 
 export class SaslUsers {

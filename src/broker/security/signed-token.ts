@@ -1,9 +1,26 @@
 /** Checks the signed JSON Web Tokens of OAUTHBEARER as Kafka's `BrokerJwtValidator` does. Loaded on first use. */
 import { createRemoteJWKSet, customFetch, errors, jwtVerify, type JWTPayload, type JWTVerifyOptions } from 'jose';
 import { messageOf } from '../../errors/errors.js';
-import { WrongCredentials } from './sasl-exchange.js';
-import type { SaslSources, TokenRules } from './sasl-users.js';
 import type { TokenOwner } from './unsigned-token.js';
+import { WrongCredentials } from './wrong-credentials.js';
+
+/** What a signed token must have. */
+export interface TokenRules {
+  readonly keysUrl: string;
+  readonly refreshMs: number;
+  /** It needs one of them. Empty: it needs none. */
+  readonly audiences: readonly string[];
+  readonly issuer: string | null;
+  readonly subjectClaim: string;
+  readonly scopeClaim: string;
+  readonly skewSeconds: number;
+}
+
+export interface KeySources {
+  /** Resolves with the text of a file or a response. */
+  readonly readKeys: (url: URL, signal: AbortSignal) => Promise<string>;
+  readonly unixMs: () => number;
+}
 
 /** A token with an unknown key makes the broker ask for the keys again, but not more often than this. */
 const KEYS_PAUSE_MS = 1_000;
@@ -11,7 +28,7 @@ const KEYS_PAUSE_MS = 1_000;
 /** The result resolves with the reason if a token is not valid. Without keys, it rejects with `WrongCredentials`. */
 export function createTokenCheck(
   rules: TokenRules,
-  { readKeys, unixMs }: Required<Pick<SaslSources, 'readKeys' | 'unixMs'>>,
+  { readKeys, unixMs }: KeySources,
 ): (token: string) => Promise<TokenOwner | string> {
   const url = new URL(rules.keysUrl);
   // The rest of the address may be a secret.
@@ -43,6 +60,7 @@ export function createTokenCheck(
     verify(token, {
       requiredClaims: ['exp', 'iat'],
       clockTolerance: rules.skewSeconds,
+      // oxlint-disable-next-line no-restricted-globals -- it reads no clock
       currentDate: new Date(unixMs()),
       ...(rules.audiences.length > 0 && { audience: [...rules.audiences] }),
       ...(rules.issuer !== null && { issuer: rules.issuer }),

@@ -3,7 +3,17 @@
  * but some clients never look again for a topic that was missing when their group began. So the members also wait for
  * their missing topics, for as long as Kafka's delay would have lasted.
  */
-import type { Broker } from '../broker.js';
+import type { ViewImage } from '../../metadata/watching/view-image.js';
+import type { Deadlines } from '../deadlines.js';
+import type { BrokerOptions, BrokerShell } from '../shell.js';
+
+interface Broker {
+  readonly options: BrokerOptions;
+  readonly shell: BrokerShell;
+  readonly deadlines: Deadlines;
+  readonly image: ViewImage;
+  whenAllKnow(isSo: () => boolean, done: () => void, timeoutMs: number): void;
+}
 
 export interface FirstJoin {
   /** Those of its topics that do not exist yet. */

@@ -309,20 +309,23 @@ async function checkOptions(cluster: Cluster, wanted: Wanted, started: ClusterRe
   // A value may be a password.
   const flagOf = ([name, value]: readonly [string, unknown]): string =>
     `--set ${name}=${holdsSecret(name) ? '…' : String(value)}`;
-  const validatesTooMuch =
-    wanted.validateNewSchemas === false && started.schemaRegistry !== false && started.validateNewSchemas !== false;
   const lacking = [
     ...(brokers === cluster.brokerIds.length ? [] : [`with --brokers ${brokers}`]),
     ...(strict === started.strict ? [] : [`${strict ? 'with' : 'without'} --strict`]),
-    ...(hasSchemas(started, wanted) ? [] : [`with --schemas ${String(wanted.schemas)}`]),
-    ...(validatesTooMuch ? ['with --no-validate-new-schemas'] : []),
+    ...lackingInRegistry(started, wanted),
     ...Object.entries(settings).flatMap((setting) => (holds(setting) ? [] : [`with ${flagOf(setting)}`])),
   ];
   if (lacking.length > 0) throw unmet(lacking.join(', '));
 }
 
-function hasSchemas({ schemas }: ClusterRequest, wanted: Wanted): boolean {
-  return wanted.schemas === undefined || (schemas !== undefined && resolve(schemas) === wanted.schemas);
+function lackingInRegistry({ schemas, schemaRegistry, validateNewSchemas }: ClusterRequest, wanted: Wanted): string[] {
+  const hasSchemas = wanted.schemas === undefined || (schemas !== undefined && resolve(schemas) === wanted.schemas);
+  const validatesTooMuch =
+    wanted.validateNewSchemas === false && schemaRegistry !== false && validateNewSchemas !== false;
+  return [
+    ...(hasSchemas ? [] : [`with --schemas ${String(wanted.schemas)}`]),
+    ...(validatesTooMuch ? ['with --no-validate-new-schemas'] : []),
+  ];
 }
 
 /** It lasts as long as the loan's baseline. */

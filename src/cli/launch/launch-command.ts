@@ -139,12 +139,8 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
     if (isFromStdin && typed.length > 1) throw usageError('--from-stdin takes the place of all other flags');
     const refused = typed.find((name) => REFUSED.includes(name));
     if (refused !== undefined) throw usageError(`a launcher empties its cluster for each test: remove --${refused}`);
-    const { brokers, strict, schemaRegistry, schemas, like, set = [], prefer = [] } = options;
-    const settings = Object.fromEntries(set);
-    const partitions = Object.hasOwn(settings, 'num.partitions') ? undefined : options.partitions;
-    const preferred = prefer.filter(([name]) => !Object.hasOwn(settings, name));
-    if (partitions !== undefined) preferred.push(['num.partitions', String(partitions)]);
-    const kafka = { set: [...preferred, ...set], ...(like !== undefined && { ofImage: defaultsOfImage(like) }) };
+    const { brokers, strict, schemaRegistry, schemas } = options;
+    const { kafka, ...wantedSettings } = settingsIn(options);
     const testOptions = testOptionsIn(options);
     ask({
       command: 'launch',
@@ -155,8 +151,7 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
         schemaRegistry: schemaRegistry !== undefined,
         ...(schemas !== undefined && { schemas: resolve(schemas) }),
         topics,
-        settings,
-        ...(partitions !== undefined && { partitions }),
+        ...wantedSettings,
         ...(options.validateNewSchemas === false && { validateNewSchemas: false }),
         ...(Object.keys(testOptions).length > 0 && { testOptions }),
       },
@@ -164,6 +159,21 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
       isFromStdin,
     });
   });
+}
+
+/** `kafka` has the settings of a new cluster. The others are those that a borrowed one must have too. */
+function settingsIn({ like, partitions, set = [], prefer = [] }: ParsedLaunchOptions): Pick<
+  Wanted,
+  'settings' | 'partitions'
+> & {
+  kafka: Partial<ParsedClusterOptions>;
+} {
+  const settings = Object.fromEntries(set);
+  const hasPartitions = partitions !== undefined && !Object.hasOwn(settings, 'num.partitions');
+  const preferred = prefer.filter(([name]) => !Object.hasOwn(settings, name));
+  if (hasPartitions) preferred.push(['num.partitions', String(partitions)]);
+  const kafka = { set: [...preferred, ...set], ...(like !== undefined && { ofImage: defaultsOfImage(like) }) };
+  return { kafka, settings, ...(hasPartitions && { partitions }) };
 }
 
 /** For a launcher that runs no command. Throws a usage `CommandError`. */

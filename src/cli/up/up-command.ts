@@ -231,13 +231,17 @@ function embeddedRequest(options: ParsedUpOptions): UpRequest {
   return { command: 'up', ...clusterRequest(options), output, check };
 }
 
+function refuseWithoutData({ durability, wipe }: ParsedClusterOptions): void {
+  if (durability !== undefined) throw usageError('--durability requires --data');
+  if (wipe.length > 0) throw usageError('--wipe requires --data');
+}
+
 /** Throws a usage `CommandError`. */
 export function clusterRequest(options: ParsedClusterOptions): ClusterRequest {
   const { nodes = null, data = null, durability = 'fsync', wipe, schemaRegistry = false, schemas } = options;
   const work = workOf(options);
   if (schemas === '') throw usageError('--schemas needs the path of a folder');
-  if (data === null && options.durability !== undefined) throw usageError('--durability requires --data');
-  if (data === null && wipe.length > 0) throw usageError('--wipe requires --data');
+  if (data === null) refuseWithoutData(options);
   const strict = options.strict === true;
   const advice = options.advice === true;
   const security = securityFiles(options);

@@ -1,5 +1,5 @@
 /** One fault of requests in the host's thread: it runs the test's callbacks, and knows which request was hit first. */
-import { endCounts, hitsOf, leftOf } from '../../broker/faults/fault-counts.js';
+import { endCounts, hitsOf, leftOf } from '../../collections/fault-counts.js';
 import type { CaughtRequest, Disturbance, FaultNotice } from '../../broker/faults/fault-messages.js';
 import { ClusterError } from '../../errors/errors.js';
 import { Date } from '../../time/real-time.js';

@@ -1,5 +1,5 @@
 /** `disturbRegistry`: its types and checks, and the faults of the schema registry as the host knows them. */
-import { createCounts, endCounts, hitsOf, leftOf } from '../../broker/faults/fault-counts.js';
+import { createCounts, endCounts, hitsOf, leftOf } from '../../collections/fault-counts.js';
 import { ClusterError, invalid } from '../../errors/errors.js';
 import { refuseUnknown } from '../../input/known-names.js';
 import { isObject } from '../../input/objects.js';
@@ -113,22 +113,25 @@ function readFault(fault: RegistryFault): Omit<RegistryDisturbance, 'id'> {
   if (!isObject(fault)) throw invalid('a fault must be an object, such as { status: 503, count: 4 }');
   refuseUnknown(fault, MEMBERS, 'member of a fault of the registry');
   const given: RegistryFault = fault;
-  const method = textOption(given.method, 'method')?.toUpperCase() ?? null;
-  const path = textOption(given.path, 'path') ?? null;
   const status = given.status === undefined ? null : integer(given.status, 'status', 0, [400, 599]);
   const disconnects = readFlag(given, 'disconnect');
-  if (method !== null && !METHODS.includes(method)) throw invalid(`method must be one of ${METHODS.join(', ')}`);
-  if (path !== null && !/^[/*][^?]*$/.test(path)) throw invalid("path must be like '/schemas/ids/*', without a query");
   if (status !== null && disconnects) throw invalid('a fault cannot have both status and disconnect');
   if (status === null && !disconnects && given.delayMs === undefined)
     throw invalid('a fault of the registry needs a status, a delayMs or disconnect');
   return {
-    method,
-    path,
+    ...readSelectors(given),
     status,
     disconnects,
     delayMs: integer(given.delayMs, 'delayMs', 0, [0, LONGEST_DELAY_MS]),
     durationMs: given.durationMs === undefined ? null : integer(given.durationMs, 'durationMs', 0, [1, MAX_DELAY_MS]),
     counts: createCounts(readCount(given)),
   };
+}
+
+function readSelectors(given: RegistryFault): Pick<RegistryDisturbance, 'method' | 'path'> {
+  const method = textOption(given.method, 'method')?.toUpperCase() ?? null;
+  const path = textOption(given.path, 'path') ?? null;
+  if (method !== null && !METHODS.includes(method)) throw invalid(`method must be one of ${METHODS.join(', ')}`);
+  if (path !== null && !/^[/*][^?]*$/.test(path)) throw invalid("path must be like '/schemas/ids/*', without a query");
+  return { method, path };
 }

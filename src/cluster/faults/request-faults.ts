@@ -1,5 +1,5 @@
 /** Checks the fault that a test passes to `disturbRequests`. */
-import { createCounts } from '../../broker/faults/fault-counts.js';
+import { createCounts } from '../../collections/fault-counts.js';
 import type { Disturbance } from '../../broker/faults/fault-messages.js';
 import { invalid } from '../../errors/errors.js';
 import { refuseUnknown } from '../../input/known-names.js';

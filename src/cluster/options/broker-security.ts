@@ -32,8 +32,8 @@ export interface BrokerSaslOptions {
   /** The password of each user. Required unless `mechanisms` has OAUTHBEARER or AWS_MSK_IAM. */
   users?: Readonly<Record<string, string>>;
   /**
-   * Default: PLAIN and SCRAM. Without keys in `config`, OAUTHBEARER takes unsigned tokens, so any client can be any user.
-   * AWS_MSK_IAM takes any access key, and verifies the signature of those that are `users`.
+   * Default: PLAIN and SCRAM. Without keys in `config`, OAUTHBEARER takes unsigned tokens, so any client can be any
+   * user. AWS_MSK_IAM takes any access key, and verifies the signature of those that are `users`.
    */
   mechanisms?: readonly SaslMechanism[];
 }

@@ -3,6 +3,7 @@ import { invalid } from '../../errors/errors.js';
 import { refuseUnknown } from '../../input/known-names.js';
 import { integer } from '../../store/start-options.js';
 import { MAX_PORT } from './listener-options.js';
+import { isObject } from '../../input/objects.js';
 
 export interface SchemaRegistryOptions {
   /** Default: 127.0.0.1. Anyone who can reach another address may read, change and delete all schemas. */
@@ -21,11 +22,10 @@ export interface SchemaRegistryOptions {
 
 export function registryOptions(given: unknown, brokerCount: number): Required<SchemaRegistryOptions> {
   const options = given === true ? {} : given;
-  if (typeof options !== 'object' || options === null)
-    throw invalid('schemaRegistry must be true, or { host, port, schemas, validateNewSchemas }');
+  if (!isObject(options)) throw invalid('schemaRegistry must be true, or { host, port, schemas, validateNewSchemas }');
   refuseUnknown(options, ['host', 'port', 'schemas', 'validateNewSchemas'], 'option of schemaRegistry');
   if (brokerCount === 0) throw invalid('the schema registry keeps its schemas in a topic, so it needs brokers');
-  const { host = '127.0.0.1', port, schemas, validateNewSchemas = true } = options as Readonly<Record<string, unknown>>;
+  const { host = '127.0.0.1', port, schemas, validateNewSchemas = true } = options;
   if (typeof host !== 'string' || host === '') throw invalid('schemaRegistry: host must be a host name or an address');
   if (schemas !== undefined && (typeof schemas !== 'string' || schemas === ''))
     throw invalid('schemaRegistry: schemas must be the path of a folder');

@@ -118,7 +118,7 @@ export class Rehearsals {
         requests,
         isCut: recorded.record.isCut,
         calls,
-        lookups: ownRegistries.get(cluster)?.lookupsSince(times.startedAt),
+        lookups: lookupsOf(cluster, times.startedAt),
         serviceStarts: run.service?.starts,
         topics: watch.topics,
         keys,
@@ -244,4 +244,8 @@ async function untilOverdue(
     activeAt = Math.max(activeAt, isRebalancing ? Date.now() : 0, faultAt, lastProgressAt(requests));
     if (Date.now() >= activeAt + patienceMs) return;
   }
+}
+
+function lookupsOf(cluster: Cluster, since: number): number[] {
+  return ownRegistries.get(cluster)?.lookupsSince(since) ?? [];
 }

@@ -206,7 +206,7 @@ export class StartedKafkaContainer extends withMembers([], REFUSED_WHEN_STARTED)
     super();
     const isStarted = given instanceof StartedKafkaContainer;
     this.cluster = isStarted ? given.cluster : given;
-    this.#release = isStarted ? async () => void (await given.stop()) : release;
+    this.#release = isStarted ? () => given.stop().then(() => undefined) : release;
     this.#id = isStarted ? given.getId() : randomUUID().replaceAll('-', '');
   }
 
@@ -282,6 +282,7 @@ function withMembers<Ignored extends string, Name extends string>(
   ignored: readonly Ignored[],
   advice: Readonly<Record<Name, string>>,
 ): new () => Record<Ignored, <Self>(this: Self, ...given: unknown[]) => Self> & Record<Name, Refused> {
+  // oxlint-disable-next-line typescript/no-extraneous-class -- its prototype gets the methods
   class Members {}
   function withoutEffect(this: unknown): unknown {
     return this;

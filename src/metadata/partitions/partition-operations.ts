@@ -93,20 +93,24 @@ function createAll(
   return { value: created };
 }
 
+const WITH_TOPIC = "; createTopic creates all partitions of a topic, unless you give it assignment: 'none'";
+
 /** Returns the initial partition, or why it cannot be created. */
 function beginningOf(image: ReadableImage, wanted: NewPartition): OperationAnswer<BeginningPartition> {
   const record = findTopic(image, wanted.topic);
   if (record === undefined) return topicNotFound(wanted.topic);
   const { numPartitions, replicationFactor } = record.info;
   if (wanted.partition >= numPartitions) return beyondCount(record.info, wanted.partition);
-  if (findPartition(record, wanted.partition) !== undefined) {
-    return partitionExists(partitionId(wanted.topic, wanted.partition));
+  const existing = findPartition(record, wanted.partition);
+  if (existing !== undefined) {
+    const cameWithTopic = existing.createdAt === record.info.createdAt;
+    return partitionExists(partitionId(wanted.topic, wanted.partition), cameWithTopic ? WITH_TOPIC : '');
   }
   return checkCount(wanted.replicas, replicationFactor) ?? beginAsGiven(image, wanted);
 }
 
-function partitionExists(id: string): { readonly error: ErrorValue } {
-  return rejected('PartitionExists', `partition ${id} already exists`);
+function partitionExists(id: string, advice = ''): { readonly error: ErrorValue } {
+  return rejected('PartitionExists', `partition ${id} already exists${advice}`);
 }
 
 function readNewPartition(input: InputReader): NewPartition {

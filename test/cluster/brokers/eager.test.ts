@@ -2,8 +2,6 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
-import { textToBytes } from '../../../src/metadata/groups/bytes-as-text.js';
-import { writeSubscription } from '../../../src/metadata/groups/consumer-data.js';
 import { withCluster, withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import * as kafka from '../../support/kafka-client.js';
@@ -53,7 +51,7 @@ test('a second member that would have been there from the start in Kafka is advi
 async function openMember(cluster: Cluster, groupId: string, topic: string, name = 'range') {
   const connection = await kafka.Connection.open(cluster.broker(1).address);
   await connection.ask(kafka.apiVersions, { clientSoftwareName: 'test', clientSoftwareVersion: '1' }, 3);
-  const protocols = [{ name, metadata: textToBytes(writeSubscription([topic])) }];
+  const protocols = [{ name, metadata: kafka.subscriptionTo(topic) }];
   const times = { sessionTimeoutMs: 60_000, rebalanceTimeoutMs: 60_000 };
   const request = { groupId, memberId: '', ...times, protocolType: 'consumer', protocols };
   /** Resolves with the milliseconds until the response. */

@@ -136,11 +136,13 @@ export class Service {
         async (response) => (await response.text()) !== '' && response.ok,
       );
       if (this.#hasSchema && !ledger.hasStopped) return orders;
-      if (decoding === 'skips') break;
-      if (!ledger.hasStopped) for (const duty of duties) ledger.owed.add(duty);
+      if (decoding === 'skips') {
+        for (const duty of duties) ledger.dropped.add(duty);
+        break;
+      }
+      for (const duty of duties) ledger.owed.add(duty);
       await pause(PAUSE_MS);
     }
-    if (decoding === 'skips') for (const duty of duties) ledger.dropped.add(duty);
     return [];
   }
 

@@ -157,7 +157,7 @@ test("each member of Node's containers is accounted for, and ours has the type o
     objects.some((object) => {
       const member: unknown = Reflect.get(object, name);
       if (typeof member !== 'function' || member.name !== 'refuse') return false;
-      assert.throws(() => member.call(object), new RegExp(`^${name}\\(\\) needs a container`));
+      assert.throws(() => void member.call(object), new RegExp(`^${name}\\(\\) needs a container`));
       return true;
     });
   const ours = original.filter((name) => objects.some((object) => name in object));

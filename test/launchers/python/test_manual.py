@@ -1,5 +1,8 @@
 """The examples in Python that the manual's guides quote."""
 
+from urllib.error import HTTPError
+from urllib.request import urlopen
+
 import pytest
 from confluent_kafka import Producer
 
@@ -42,6 +45,13 @@ def test_a_value_has_a_schema(kafka_cluster):
     kafka_cluster.topic("orders").send({"value": {"total": 5}}, subject="orders-value")
     [order] = kafka_cluster.topic("orders").messages(as_="schema")
     assert order.value == {"total": 5}
+
+
+def test_the_registry_fails(kafka_cluster):
+    outage = kafka_cluster.disturb_registry(path="/schemas/ids/*", status=503, count=4)
+    with pytest.raises(HTTPError, match="503"):
+        urlopen(f"{kafka_cluster.schema_registry_url}/schemas/ids/1")
+    assert (outage.fired().path, outage.hits, outage.left) == ("/schemas/ids/1", 1, 3)
 
 
 def test_a_client_logs_in(tmp_path):

@@ -59,6 +59,15 @@ test('a partition needs its topic, a number within its count, and a free place',
   assert.is(tester.reject('create_partition', { ...P0, replicas }), 'PartitionExists');
 });
 
+test("PartitionExists names assignment: 'none' only for a partition that came with its topic", () => {
+  const create = (tester: MetadataTester): string =>
+    JSON.stringify(tester.apply('create_partition', { ...P0, replicas: [1, 2, 3] }, TIME + 1));
+  assert.match(create(withTopic()), "unless you give it assignment: 'none'");
+  const byHand = withTopic('none');
+  create(byHand);
+  assert.match(create(byHand), 'already exists"');
+});
+
 test('a new partition has as many replicas as the factor, all distinct and registered, at least one active', () => {
   const tester = withTopic('none');
   for (const replicas of [[], [1, 2], [1, 2, 2], [1, 2, 5], [1, 2, 3, 4]]) {

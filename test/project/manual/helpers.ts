@@ -7,6 +7,7 @@ import { snake } from '../../../src/launchers/generator/python.js';
 const TITLES: Readonly<Record<string, string>> = {
   cluster: 'The cluster',
   disturbedRequests: 'The result of `disturbRequests()`',
+  disturbedRegistry: 'The result of `disturbRegistry()`',
   requestRecord: 'The result of `recordRequests()`',
 };
 

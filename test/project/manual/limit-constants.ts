@@ -47,6 +47,8 @@ export const LIMIT_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
   ],
   '| changes of the metadata': ['watching/limits maxKeptChanges'],
   '| unread events': ['cluster/events MAX_UNREAD_EVENTS', 'watching/limits maxUnreadChanges'],
+  'A connection starts its next request': ['connection/connection MAX_OPEN_WRITES'],
+  'A login with a token': ['sasl-exchange MAX_TOKEN_LENGTH', 'read-url MAX_BYTES'],
   '| the whole request': ['frame-assembler MAX_FRAME_BYTES'],
   '| topics, groups or other entries': ['request-limits MAX_REQUEST_ENTRIES'],
   '| items of all lists': ['request-limits MAX_REQUEST_ITEMS'],

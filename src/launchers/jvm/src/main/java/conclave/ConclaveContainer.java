@@ -242,8 +242,9 @@ public abstract class ConclaveContainer<S extends ConclaveContainer<S>> extends 
   @SuppressWarnings("deprecation")
   private void refuseWhatNeedsDocker() {
     if (getNetwork() != null || getNetworkMode() != null) {
-      throw new UnsupportedOperationException("withNetwork or withNetworkMode needs a real container, and Conclave runs "
-          + "none: replace a registry's container by withSchemaRegistry(), and give other containers Conclave's image");
+      throw new UnsupportedOperationException("withNetwork or withNetworkMode needs a real container, and Conclave "
+          + "runs none: replace a registry's container by withSchemaRegistry(), and give other containers "
+          + "Conclave's image");
     }
     refuseIf(!getBinds().isEmpty(), "withFileSystemBind or withClasspathResourceMapping");
     refuseIf(!getPortBindings().isEmpty(), "setPortBindings or addFixedExposedPort");

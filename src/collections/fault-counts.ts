@@ -1,6 +1,6 @@
 /**
- * How often a fault has fired, and how long it goes on. The host and all brokers share this memory, so a count holds
- * for the whole cluster, and a fault ends without a message.
+ * How often a fault has fired, and how long it goes on. The host shares this memory with all brokers, or with the
+ * registry. So a count holds for the whole cluster, and a fault ends without a message.
  */
 
 export type FaultCounts = BigInt64Array;
