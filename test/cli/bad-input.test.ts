@@ -78,6 +78,8 @@ const REMOTE: Readonly<Record<string, string>> = {
   'schema register': `orders-value ${schemaFile}`,
   'schema check': `orders-value ${schemaFile}`,
   'schema delete': 'orders-value',
+  'schema disturb': '--status 503',
+  'schema heal': '1',
   'node list': '',
   'node add': '',
   'node remove': '3',

@@ -85,6 +85,9 @@ test('every call of the launchers gets a response of the described form', async 
   await call('POST /v1/requests');
   await call('POST /v1/disturbances', { api: 'Produce', error: 'NOT_ENOUGH_REPLICAS' });
   await call('GET /v1/disturbances');
+  await call('POST /v1/registry-disturbances', { path: '/contexts', status: 503 });
+  await call('GET /v1/registry-disturbances');
+  await fetch(`${cluster.schemaRegistryUrl}/contexts`);
   const kafka = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING });
   const consumer = kafka.consumer({ groupId: 'g', maxWaitTimeInMs: 20, heartbeatInterval: 50, sessionTimeout: 5_000 });
   const producer = kafka.producer({ transactionalId: 't', retry: { initialRetryTime: 10, retries: 20 } });
@@ -95,6 +98,9 @@ test('every call of the launchers gets a response of the described form', async 
     'POST /v1/transactions/:id=t/expire',
     'POST /v1/disturbances/:id=1/wait',
     'GET /v1/disturbances/:id=1',
+    'POST /v1/registry-disturbances/:id=1/wait',
+    'GET /v1/registry-disturbances/:id=1',
+    'DELETE /v1/registry-disturbances/:id=1',
     ...['wait-for-consumers', 'wait', 'rebalance'].map((deed) => `POST /v1/groups/:id=g/${deed}`),
     ...['groups', 'groups/:id=g/rebalances', 'clients', 'findings', 'requests', 'acls'].map((of) => `GET /v1/${of}`),
     ...['topics', 'partitions', 'topics/:name=a/offsets', 'brokers/:id=1'].map((of) => `GET /v1/${of}`),

@@ -165,7 +165,9 @@ test('a second incarnation is refused while the first lives, and takes over once
     await beat(store, first);
     const second = { ...registration, incarnationId: 'second' };
     assert.is(await codeOf(store.registerBroker(second)), 'BrokerExists');
-    assert.equal(await store.registerBroker({ ...registration, incarnationId: 'first' }), await store.getBroker(1));
+    const again = await store.registerBroker({ ...registration, incarnationId: 'first' });
+    // A read has the leader's own time of the heartbeat, which may be a millisecond later than the one in the log.
+    assert.equal(again, { ...(await store.getBroker(1)), lastHeartbeat: again.lastHeartbeat });
     await until(async () => (await codeOf(store.registerBroker(second))) === '', store, []);
     const taken = must(await store.getBroker(1), 'a broker');
     assert.ok(taken.brokerEpoch > first.brokerEpoch);

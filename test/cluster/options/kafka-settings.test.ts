@@ -193,10 +193,10 @@ test('what cannot take effect is refused with its name, and without a secret', a
         config: {
           ...sasl,
           'sasl.enabled.mechanisms': 'OAUTHBEARER',
-          'sasl.oauthbearer.jwks.endpoint.url': 'file:keys',
+          'sasl.oauthbearer.expected.issuer': 'shop',
         },
       },
-      /less protected/,
+      /tokens would not be checked/,
     ],
   ];
   for (const [brokers, expected] of cases) {

@@ -2,6 +2,7 @@
 package launchers
 
 import (
+	"net/http"
 	"testing"
 
 	"conclave.test/conclavetest"
@@ -41,5 +42,21 @@ func TestAValueHasASchema(t *testing.T) {
 	}
 	if found[0].RawValue[0] != 0 {
 		t.Fatal("the value lacks the header with the id of its schema")
+	}
+}
+
+func TestTheRegistryFails(t *testing.T) {
+	cluster := conclavetest.Start(t, shop)
+	outage, err := cluster.DisturbRegistry(conclavetest.DisturbRegistryOptions{Path: "/schemas/ids/*", Status: 503})
+	if err != nil {
+		t.Fatal(err)
+	}
+	response, err := http.Get(cluster.SchemaRegistryURL + "/schemas/ids/1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer response.Body.Close()
+	if call, err := outage.Fired(); err != nil || call.Path != "/schemas/ids/1" || response.StatusCode != 503 {
+		t.Fatal(call, err, response.Status)
 	}
 }

@@ -6,7 +6,7 @@ import { messageOf } from '../../../src/errors/errors.js';
 import { Fixture } from '../../../src/launchers/node/fixture.js';
 
 const test = suite("the library's forms in Node's launcher");
-const fixture = new Fixture({ brokers: 2, topics: ['orders:1:2'] }, () => undefined);
+const fixture = new Fixture({ brokers: 2, topics: ['orders:1:2'], schemaRegistry: true }, () => undefined);
 const { cluster } = fixture;
 const refusalOf = (call: Promise<unknown>): Promise<string> => call.then(() => 'it was accepted', String);
 
@@ -38,6 +38,14 @@ test('callbacks, records and groups work as in the library', async () => {
     ['two'],
   );
   assert.match(await refusalOf(cluster.evictMember('one', 'west')), 'group one has no members');
+});
+
+test('a fault of the registry may have no limit', async () => {
+  const outage = await cluster.disturbRegistry({ status: 503, count: Infinity });
+  const { status } = await fetch(`${cluster.schemaRegistryUrl}/subjects`);
+  assert.equal([status, (await outage.fired()).path, await outage.left()], [503, '/subjects', 'all']);
+  await outage.end();
+  assert.equal(await cluster.registryDisturbances(), []);
 });
 
 test('later options reach the cluster', async () => {

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import conclave.ConclaveTest;
 import conclave.KafkaCluster;
 import conclave.NewMessage;
+import java.net.HttpURLConnection;
+import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -40,5 +42,13 @@ class ManualTest {
     var order = cluster.topic("orders").messages(only -> only.as("schema")).get(0);
     assertEquals("{\"total\":5}", order.value());
     assertEquals(0, order.rawValue()[0], "the value begins with the header that has the id of its schema");
+  }
+
+  @Test
+  void theRegistryFails(KafkaCluster cluster) throws Exception {
+    var outage = cluster.disturbRegistry(next -> next.path("/schemas/ids/*").status(503));
+    var lookup = URI.create(cluster.schemaRegistryUrl() + "/schemas/ids/1").toURL().openConnection();
+    assertEquals(503, ((HttpURLConnection) lookup).getResponseCode());
+    assertEquals("/schemas/ids/1", outage.fired().path());
   }
 }
