@@ -287,6 +287,16 @@ test('a password that was printed with its name is hidden later without it, and 
   assert.is(hide('billing config.word2 orders-1'), 'billing config.word2 orders-1');
 });
 
+test('tokens of logins are hidden without a name', () => {
+  const encoded = (text: string): string => Buffer.from(text).toString('base64url');
+  const signed = `${encoded('{"alg":"RS256"}')}.${encoded('{"sub":"ann"}')}.c2lnbmVk`;
+  const ofMsk = encoded('https://kafka.eu-west-1.amazonaws.com/?Action=kafka-cluster%3AConnect');
+  assert.is(
+    createHider([])(`sent ${signed} and ${ofMsk}, with X-Amz-Signature=${'ab'.repeat(32)}`),
+    'sent [hidden] and [hidden], with X-Amz-Signature=[hidden]',
+  );
+});
+
 test('a variable such as DB_PASS is a password', () => {
   const input = { config: { settings: [], ids: [], namesPorts: false, folder: null, topics: [] }, security: {} };
   assert.equal(secretsOf(input, null, { DB_PASS: 'from-env', BYPASS: 'other' }), ['from-env']);

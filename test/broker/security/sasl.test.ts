@@ -127,7 +127,7 @@ function createScene(isStrict = false, known = users) {
     connection.receive(Buffer.concat(chunks));
     return Buffer.concat(sent).subarray(4);
   };
-  return { receive, served, findings, refusal: () => refusal };
+  return { receive, session, served, findings, refusal: () => refusal };
 }
 
 const handshake = (mechanism: string, version = 1) => writeRequest(saslHandshake, version, { mechanism });
@@ -259,6 +259,29 @@ test('a session ends with its token, unless the same user authenticates again', 
   for (const { receive } of scenes) receive(askMetadata);
   assert.equal([renewed.served, silent.served, changed.served], [['request'], [], []]);
   assert.is(silent.refusal(), 'the login of the client has expired');
+});
+
+test('a client of Amazon MSK renews its login with another key, and stays the same user', () => {
+  const sources = { randomBytes: () => salt, unixMs: () => now, findKeys: () => null };
+  const { receive, session } = createScene(false, new SaslUsers({ mechanisms: ['AWS_MSK_IAM'], passwords }, sources));
+  const logIn = (key: string): number => {
+    const members = {
+      version: '2020_10_22',
+      action: 'kafka-cluster:Connect',
+      'x-amz-algorithm': 'AWS4-HMAC-SHA256',
+      'x-amz-credential': `${key}/19700101/eu-west-1/kafka-cluster/aws4_request`,
+      'x-amz-date': new Date(now).toISOString().replace(/[-:]|\.\d+/g, ''),
+      'x-amz-expires': '900',
+      'x-amz-signedheaders': 'host',
+      'x-amz-signature': '0'.repeat(64),
+    };
+    receive(handshake('AWS_MSK_IAM'));
+    return readResponse(saslAuthenticate, 2, receive(token(JSON.stringify(members)))).sessionLifetimeMs;
+  };
+  now = 1_000_000;
+  assert.is(logIn('FIRST'), 900_000);
+  now += 800_000;
+  assert.equal([logIn('SECOND'), session.user], [900_000, 'FIRST']);
 });
 
 test('connections.max.reauth.ms ends a login with a password, and shortens one with a token', () => {

@@ -214,4 +214,13 @@ test('a port that is in use and a wrong setting end the start with the reason', 
   taken.close();
 });
 
+test("further brokers from Kafka's variables warn of their replicas, unless those are set", async () => {
+  const words = ['run', '--config-from-env', '--brokers', '2', '--', process.execPath, '--version'];
+  const runs = [{ KAFKA_NUM_PARTITIONS: '2' }, { KAFKA_DEFAULT_REPLICATION_FACTOR: '1' }].map(async (variables) => {
+    const { exitCode, stderr } = await runCommand(words, variables);
+    return [exitCode, stderr.includes('new topics get 2 replicas, but one in Apache Kafka')];
+  });
+  assert.equal((await Promise.all(runs)).flat(), [0, true, 0, false]);
+});
+
 test.run();
