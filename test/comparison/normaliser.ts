@@ -123,7 +123,7 @@ export function messagesIn(value: unknown, name = ''): string[] {
 function withoutArbitrary(message: string): string {
   return message
     .replace(UUID, 'ID')
-    .replace(/\b1\d{12}\b/g, 'TIME')
+    .replace(/\b1\d{12}\b|-9223370\d{12}\b/g, 'TIME')
     .replace(/(producer(?: ?id)?[ =])\d+/gi, '$1ID');
 }
 

@@ -13,6 +13,7 @@ public class Settings {
       Runtime.getRuntime().halt(1);
     });
     var broker = construct(words[0], Integer.parseInt(words[1]));
+    broker.adminTimeout(120);
     broker.afterPropertiesSet();
     try (var admin = Admin.create(Map.<String, Object>of("bootstrap.servers", broker.getBrokersAsString()))) {
       var nodes = admin.describeCluster().nodes().get();
