@@ -4,7 +4,7 @@
  * exactly-once table are pure (`src/metadata`, `src/consensus/state-machine`).
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { EngineToStore, ReadBatch, StoreToEngine } from '../src/consensus/engine.js';
+import type { AnsweredReads, EngineToStore, ReadBatch, StoreToEngine } from '../src/consensus/engine.js';
 import type {
   HostToStore,
   NodeToStore,
@@ -15,6 +15,7 @@ import type {
 import { unreachable } from '../src/errors/assert.js';
 import { ClusterError } from '../src/errors/errors.js';
 import { buffersToMove } from '../src/ports/messages.js';
+import { packedIfMany } from '../src/ports/packed-answers.js';
 import { NEWEST_RULES } from '../src/versions/rules.js';
 import { MetadataStoreMeters, type MetadataStoreMetrics } from '../src/metrics/metadata-store-meters.js';
 import type { Publisher } from '../src/metadata/watching/publisher.js';
@@ -119,7 +120,7 @@ class StateStore implements StateStoreControl {
     this.#node.on('message', (message: NodeToStore) => {
       this.#orEnd(() => this.#receiveFromNode(message));
     });
-    this.#forwarded = this.#openDesk(this.#node);
+    this.#forwarded = this.#openDesk((message) => this.#node.postMessage(message));
     this.#postNode({ kind: 'pull', bytes: PULL_WINDOW_BYTES, appliedIndex: this.#state.appliedIndex });
   }
 
@@ -198,7 +199,7 @@ class StateStore implements StateStoreControl {
     const answers = this.#state.applyRuns(runs);
     // Must come before the answers, so that views have reached their index when they arrive.
     this.#publisher?.applied(this.#state.appliedIndex);
-    if (answer && answers.length > 0) this.#postAnswers(packAnswers(answers, this.#machine.toPosted));
+    if (answer && answers.length > 0) this.#postAnswers(packAnswers(answers));
     const bytes = runs.reduce((sum, run) => sum + payloadBytes(run), 0);
     this.#consumedBytes += bytes;
     if (this.#consumedBytes >= PULL_AGAIN_BYTES) {
@@ -213,8 +214,12 @@ class StateStore implements StateStoreControl {
   // ------------------------------------------------------------ clients
 
   #serve(port: MessagePort): Client {
-    const post = (message: StoreToHost): void => port.postMessage(message, buffersToMove(packedIn(message)));
-    const reads = this.#openDesk(port, { answer: (request) => this.#machine.queryInPieces?.(request) ?? null, post });
+    const isMetadata = this.#context.config.stateMachine === null;
+    const post = (message: StoreToHost): void => {
+      const posted = isMetadata ? packedIfMany(message) : message;
+      port.postMessage(posted, buffersToMove(packedIn(posted)));
+    };
+    const reads = this.#openDesk(post, { answer: (request) => this.#machine.queryInPieces?.(request) ?? null, post });
     const receive = (message: HostToStore): void => {
       if (message.kind === 'query') reads.answerLocal(message.batch);
       else if (message.kind === 'forget') reads.forget(message.reads);
@@ -297,14 +302,13 @@ class StateStore implements StateStoreControl {
     for (const desk of this.#desks) desk.askAgain();
   }
 
-  /** Sends the answers to `asker`. */
-  #openDesk(asker: MessagePort, inPieces?: ReadDeskOptions['inPieces']): ReadDesk {
+  #openDesk(post: (message: AnsweredReads) => void, inPieces?: ReadDeskOptions['inPieces']): ReadDesk {
     const desk = new ReadDesk({
       ...(inPieces === undefined ? {} : { inPieces }),
       machine: this.#machine,
       answerControl: (request) => this.#seat?.answer(request, this.#moment()),
       appliedIndex: () => this.#state.appliedIndex,
-      post: (message) => asker.postMessage(message),
+      post,
     });
     this.#desks.add(desk);
     return desk;
@@ -343,6 +347,7 @@ function openShelf({ files }: StateStoreConfig, state: ReplicatedState): Snapsho
 
 /** The numbers are packed into new memory for each message, so it can be moved. */
 function packedIn(message: StoreToHost): Float64Array[] {
+  if (message.kind === 'packedAnswers') return [message.records.numbers];
   if (message.kind === 'image') return [message.steps.numbers];
   return message.kind === 'changes' && message.changes !== null ? [message.changes.numbers] : [];
 }

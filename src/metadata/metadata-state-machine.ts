@@ -33,7 +33,6 @@ import { draftOf, writeDraft } from './image-draft.js';
 import { digestImage } from './image-digest.js';
 import { MetadataChange } from './metadata-change.js';
 import { decodeJson } from './operation-codec.js';
-import { postAnswer } from './queries/posted-answer.js';
 import { followChanges, indexesOf, type Indexes } from './indexes.js';
 import { readSnapshot, writeSnapshot } from './snapshot.js';
 import type { ChangeRing } from './watching/change-ring.js';
@@ -114,7 +113,6 @@ export function createMetadataMachine(): MetadataMachine {
       return changes.splice(0);
     },
     takeCommitters: () => committers.splice(0),
-    toPosted: (answer) => postAnswer(answer as OperationAnswer),
     showThrough(show) {
       shown = show;
     },

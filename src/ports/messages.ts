@@ -10,6 +10,7 @@ import type {
   EngineToHost,
   EngineToStore,
   HostToEngine,
+  ParkedAnswers,
   ParkedRead,
   PostedPiece,
   ReadBatch,
@@ -22,6 +23,7 @@ import type { AnswerRun } from '../consensus/state-machine/answer-runs.js';
 import type { NodeFiles } from '../consensus/storage/storage.js';
 import type { DirectionReport, Hello, LinkFaultSettings, LinkReport } from '../consensus/transport/messages.js';
 import type { StoreToSubscriber, SubscriberToStore } from '../metadata/watching/messages.js';
+import type { PackedRecords } from '../metadata/watching/packed-records.js';
 import type { MetadataStoreMetrics } from '../metrics/metadata-store-meters.js';
 import type { RaftNodeMetrics } from '../metrics/raft-node-meters.js';
 import type { ThreadUsage } from '../metrics/thread-meter.js';
@@ -85,11 +87,18 @@ export type HostToStore =
   | { readonly kind: 'more'; readonly read: ParkedRead }
   | SubscriberToStore;
 
-export type StoreToHost =
+export type StoreToHost = ListedAnswers | PackedAnswers | ParkedAnswers | PostedPiece | StoreToSubscriber;
+
+export type ListedAnswers =
   | { readonly kind: 'answers'; readonly runs: readonly AnswerRun[] }
-  | AnsweredReads
-  | PostedPiece
-  | StoreToSubscriber;
+  | Exclude<AnsweredReads, ParkedAnswers>;
+
+/** See `packed-answers.ts`. `frame`: the message with empty lists. */
+export interface PackedAnswers {
+  readonly kind: 'packedAnswers';
+  readonly frame: ListedAnswers;
+  readonly records: PackedRecords;
+}
 
 // ---------------------------------------------------------------- configurations of actors
 

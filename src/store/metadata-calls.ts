@@ -6,10 +6,10 @@
 import { AssertionError } from '../errors/assert.js';
 import type { ErrorValue } from '../errors/errors.js';
 import { ClusterError, toClusterError } from '../errors/errors.js';
+import type { OperationAnswer } from '../metadata/answer.js';
 import type { TopicInfo } from '../metadata/model.js';
 import type { PlainOperation } from '../metadata/operation-codec.js';
 import type { OperationType } from '../metadata/operations.js';
-import { receiveAnswer } from '../metadata/queries/posted-answer.js';
 import type { ControllerRequestType, QueryType } from '../metadata/queries/queries.js';
 import { Date } from '../time/real-time.js';
 import type { AnswerForm, Call } from './call.js';
@@ -33,16 +33,16 @@ export type TopicResult = { name: string; topic: TopicInfo } | { name: string; e
 type ValueOf = (index: number, result: unknown) => unknown;
 
 const valueAlone: ValueOf = (_index, result) => {
-  const answer = receiveAnswer(result);
+  const answer = result as OperationAnswer;
   return 'error' in answer ? toClusterError(answer.error) : answer.value;
 };
 const valueWithIndex: ValueOf = (index, result) => {
-  const answer = receiveAnswer(result);
+  const answer = result as OperationAnswer;
   return 'error' in answer ? toClusterError(answer.error) : { index, value: answer.value };
 };
 
 const topicResults: ValueOf = (_index, result) => {
-  const answer = receiveAnswer(result);
+  const answer = result as OperationAnswer;
   if ('error' in answer) return toClusterError(answer.error);
   const results = answer.value as readonly ({ name: string } & ({ topic: TopicInfo } | { error: ErrorValue }))[];
   return results.map((each): TopicResult => {

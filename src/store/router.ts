@@ -7,6 +7,7 @@ import type { MessagePort } from 'node:worker_threads';
 import { toClusterError, type ClusterError, type ErrorValue } from '../errors/errors.js';
 import { isControllerRequest } from '../metadata/controller-requests.js';
 import type { NodeToHost, StoreToHost } from '../ports/messages.js';
+import { unpackAnswers } from '../ports/packed-answers.js';
 import type { Encoding } from './encode-operation.js';
 import { nextTick, performance, setImmediate } from '../time/real-time.js';
 import { AbortWatch, type AnswerForm, type CallLimits, type Interruption, DeadlineWatch } from './call.js';
@@ -254,7 +255,8 @@ export class Router {
   }
 
   #receiveFromStore(link: AttachedNode, message: StoreToHost): void {
-    if (message.kind === 'answers') this.#proposals.answered(message.runs);
+    if (message.kind === 'packedAnswers') this.#receiveFromStore(link, unpackAnswers(message));
+    else if (message.kind === 'answers') this.#proposals.answered(message.runs);
     else if (message.kind === 'readAnswers' || message.kind === 'parkedAnswers') this.#reads.received(link, message);
     else if (message.kind === 'answerPiece') this.#reads.receivedPiece(link, message);
     else this.#subscriptions.received(message);

@@ -9,16 +9,13 @@ export interface AnswerRun {
   readonly session: string;
   readonly firstSequence: number;
   readonly firstIndex: number;
-  /** One result for each answer, in the form that the machine posts. Undefined: no result. */
+  /** One result for each answer. Undefined: no result. */
   readonly results: readonly unknown[];
   /** Applies to all of them. */
   readonly refusal: Answer['refusal'] | null;
 }
 
-export function packAnswers(
-  answers: readonly Answer[],
-  toPosted: (result: unknown) => unknown = (result) => result,
-): AnswerRun[] {
+export function packAnswers(answers: readonly Answer[]): AnswerRun[] {
   const runs: AnswerRun[] = [];
   let results: unknown[] = [];
   let previous: Answer | null = null;
@@ -28,7 +25,7 @@ export function packAnswers(
       const { session, sequence, index, refusal = null } = answer;
       runs.push({ session, firstSequence: sequence, firstIndex: index, results, refusal });
     }
-    results.push(answer.result === undefined ? undefined : toPosted(answer.result));
+    results.push(answer.result);
     previous = answer;
   }
   return runs;

@@ -30,7 +30,7 @@ interface Unfinished extends ParkedRead {
 type Answered = { readonly value: unknown } | { readonly error: ErrorValue } | NotYet;
 
 export interface ReadDeskOptions {
-  readonly machine: Pick<HostedStateMachine, 'query' | 'toPosted' | 'changedKeys'>;
+  readonly machine: Pick<HostedStateMachine, 'query' | 'changedKeys'>;
   /** Asks the controller. Only for confirmed reads. Undefined: the request is not for the controller. */
   readonly answerControl: (request: unknown) => unknown;
   appliedIndex(): number;
@@ -176,7 +176,7 @@ export class ReadDesk {
     const { machine, answerControl } = this.#options;
     try {
       const value = (confirmed ? answerControl(request) : undefined) ?? machine.query(request);
-      return value instanceof NotYet ? value : { value: machine.toPosted?.(value) ?? value };
+      return value instanceof NotYet ? value : { value };
     } catch (error) {
       // A user's own machine may throw here. Only this read fails.
       return { error: { code: 'InvalidArgument', message: `the query failed: ${String(error)}` } };

@@ -60,11 +60,6 @@ export interface HostedStateMachine {
    * returns one.
    */
   readonly changedKeys?: () => ReadonlySet<string>;
-  /**
-   * Converts an answer to the form that is posted to the host, whose client converts it back. Absent: answers are
-   * posted unchanged.
-   */
-  readonly toPosted?: (answer: unknown) => unknown;
   /** Do not call it between `begin` and `end`. The answer may be a `NotYet`. */
   query(request: unknown): unknown;
   /**

@@ -15,9 +15,8 @@ function createScene() {
   let index = 0;
   const asked: unknown[] = [];
   const posted: StoreToHost[] = [];
-  const machine: Pick<HostedStateMachine, 'query' | 'changedKeys' | 'toPosted'> = {
+  const machine: Pick<HostedStateMachine, 'query' | 'changedKeys'> = {
     changedKeys: () => changed,
-    toPosted: (value) => `posted ${String(value)}`,
     query(key) {
       asked.push(key);
       if (key === 'bad') throw new Error('no such thing');
@@ -61,16 +60,16 @@ test('a batch waits until its index is applied', () => {
   apply();
   assert.equal(posted, []);
   apply();
-  assert.equal(posted, [answered(7, 2, ['posted 1'])]);
+  assert.equal(posted, [answered(7, 2, ['1'])]);
   desk.wait(1, { id: 8, requests: ['a'] });
-  assert.equal(posted.slice(1), [answered(8, 2, ['posted 1'])]);
+  assert.equal(posted.slice(1), [answered(8, 2, ['1'])]);
 });
 
 test('a read without an answer is tried again only when the data that it waits for have changed', () => {
   const { desk, asked, posted, set, apply, taken } = createScene();
   set('b', '2');
   desk.answerLocal({ id: 7, requests: ['a', 'b', 'c'] });
-  assert.equal(taken(posted), [answered(7, 0, [undefined, 'posted 2', undefined], [0, 2])]);
+  assert.equal(taken(posted), [answered(7, 0, [undefined, '2', undefined], [0, 2])]);
   taken(asked);
   apply();
   apply('b');
@@ -82,8 +81,8 @@ test('a read without an answer is tried again only when the data that it waits f
   set('c', '3');
   apply('a', 'c');
   const answers = [
-    { batch: 7, position: 0, value: 'posted 1' },
-    { batch: 7, position: 2, value: 'posted 3' },
+    { batch: 7, position: 0, value: '1' },
+    { batch: 7, position: 2, value: '3' },
   ];
   assert.equal(taken(posted), [{ kind: 'parkedAnswers', index: 4, answers }]);
   apply('a', 'c');
@@ -102,7 +101,7 @@ test('forgotten reads get no answer', () => {
   taken(asked);
   apply('a');
   assert.equal(asked, ['a']);
-  assert.equal(posted, [{ kind: 'parkedAnswers', index: 1, answers: [{ batch: 7, position: 1, value: 'posted 1' }] }]);
+  assert.equal(posted, [{ kind: 'parkedAnswers', index: 1, answers: [{ batch: 7, position: 1, value: '1' }] }]);
 });
 
 test('a restored state may answer all of them', () => {
@@ -111,7 +110,7 @@ test('a restored state may answer all of them', () => {
   set('b', '2');
   taken(posted);
   desk.askAgain();
-  assert.equal(posted, [{ kind: 'parkedAnswers', index: 0, answers: [{ batch: 7, position: 1, value: 'posted 2' }] }]);
+  assert.equal(posted, [{ kind: 'parkedAnswers', index: 0, answers: [{ batch: 7, position: 1, value: '2' }] }]);
 });
 
 test('a query that throws fails without the others', () => {
@@ -119,7 +118,7 @@ test('a query that throws fails without the others', () => {
   set('a', '1');
   desk.answerLocal({ id: 7, requests: ['bad', 'a'] });
   const error = { code: 'InvalidArgument', message: 'the query failed: Error: no such thing' };
-  assert.equal(posted, [{ ...answered(7, 0, [undefined, 'posted 1']), errors: [{ position: 0, error }] }]);
+  assert.equal(posted, [{ ...answered(7, 0, [undefined, '1']), errors: [{ position: 0, error }] }]);
 });
 
 test('after the store has stopped, no read is answered', () => {
@@ -141,17 +140,14 @@ test('only confirmed reads go to the controller, and those that it answers never
   takeControl((request) => (request === 'control' ? answer : undefined));
   desk.wait(0, { id: 1, requests: ['control', 'a'] });
   desk.answerLocal({ id: 2, requests: ['control'] });
-  assert.equal(posted, [
-    answered(1, 0, [undefined, 'posted 1'], [0]),
-    answered(2, 0, ['posted a record of that name']),
-  ]);
+  assert.equal(posted, [answered(1, 0, [undefined, '1'], [0]), answered(2, 0, ['a record of that name'])]);
   assert.equal(asked, ['a', 'control']);
   answer = 'done';
   apply('other');
   assert.is(posted.length, 2);
   apply('control');
   assert.equal(posted.slice(2), [
-    { kind: 'parkedAnswers', index: 2, answers: [{ batch: 1, position: 0, value: 'posted done' }] },
+    { kind: 'parkedAnswers', index: 2, answers: [{ batch: 1, position: 0, value: 'done' }] },
   ]);
 });
 
