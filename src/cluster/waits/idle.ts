@@ -15,6 +15,8 @@ import { BACK_OFF_MS, type LookUp } from '../../broker/clients/activity.js';
 const MAX_NAMED = 5;
 /** A group whose lag stands for longer is taken to skip commits. */
 const LONGEST_WORK_MS = 10_000;
+/** Kafka Streams marks the client id of each consumer, and its producers hold results back as long as a quiet time. */
+const STREAMS = { mark: '-StreamThread-', lingerMs: 100 };
 
 export interface Idleness {
   readonly quietMs: number;
@@ -72,10 +74,21 @@ function countWritten(cluster: WatchedCluster, { consumers }: Look): number {
 }
 
 /** By `clock.now()`. What the last clear has changed in the metadata does not count. */
-function lastActivityMs({ brokers, clock }: WatchedCluster, { known, stirredAt }: Look): number {
+function lastActivityMs(cluster: WatchedCluster, { known, stirredAt, consumers }: Look): number {
+  const { brokers, clock } = cluster;
   const modifiedAt = known.lastModified > brokers.lastClear.endedAt ? known.lastModified : 0;
   // A time in whole ms may be up to one too early.
-  return clock.now() - Math.max(0, clock.unixMs() - Math.max(stirredAt, modifiedAt) - 1);
+  const timeOf = (at: number): number => clock.now() - Math.max(0, clock.unixMs() - at - 1);
+  const lingersUntil = timeOf(lastDeliveryToStreams(cluster, consumers.facts)) + STREAMS.lingerMs;
+  return Math.max(timeOf(Math.max(stirredAt, modifiedAt)), lingersUntil);
+}
+
+/** In Unix ms. 0 if there was none. */
+function lastDeliveryToStreams(cluster: WatchedCluster, { activity }: ConsumerFacts): number {
+  return activity.connections
+    .filter(({ clientId }) => clientId.includes(STREAMS.mark))
+    .flatMap(({ partitions }) => partitions.filter(({ topic }) => counts(cluster, topic)))
+    .reduce((latest, { delivered }) => Math.max(latest, delivered.at(-1)?.lastAt ?? 0), 0);
 }
 
 /** Clients choose their own names, which must not steer a terminal. */

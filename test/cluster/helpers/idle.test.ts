@@ -1,4 +1,5 @@
 /** `waitForIdle()`, and the wait of `reset()` for groups. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -77,6 +78,31 @@ withClient('a member that does not know of its eviction yet is busy', async (clu
   await client.fetch(2);
   await cluster.evictMember('billing');
   await expectBusy(cluster, 'is about to join group billing');
+});
+
+withClient('Kafka Streams is busy for as long as its producer collects messages', async (cluster) => {
+  const clientId = 'billing-StreamThread-1-consumer';
+  const client = new Kafka({ clientId, brokers: [...cluster.bootstrapServers], logLevel: logLevel.NOTHING });
+  const consumer = client.consumer({ groupId: 'billing', maxWaitTimeInMs: 100 });
+  await consumer.subscribe({ topic: 'orders' });
+  await consumer.run({ autoCommit: false, eachMessage: async () => undefined });
+  try {
+    await cluster.waitForConsumers('billing');
+    const late = () => sleep(110).then(() => cluster.clear({ quietMs: 100, idleTimeoutMs: 60_000 }));
+    const waits = [
+      [100, () => cluster.waitForIdle({ quietMs: 0 })],
+      [100, () => cluster.clear({ quietMs: 0, idleTimeoutMs: 60_000 })],
+      [200, late],
+    ] as const;
+    for (const [leastMs, wait] of waits) {
+      const sentAt = Date.now();
+      await cluster.topic('orders').send('c');
+      await wait();
+      assert.ok(Date.now() - sentAt >= leastMs - 2, `the wait ended after ${Date.now() - sentAt} ms`);
+    }
+  } finally {
+    await consumer.disconnect();
+  }
 });
 
 withClient('a producer that goes on writing is named', async (cluster, client) => {
