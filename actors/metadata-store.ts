@@ -15,7 +15,7 @@ import type {
 import { unreachable } from '../src/errors/assert.js';
 import { ClusterError } from '../src/errors/errors.js';
 import { buffersToMove } from '../src/ports/messages.js';
-import { packedIfMany } from '../src/ports/packed-answers.js';
+import { packedIfMany } from '../src/store/packed-answers.js';
 import { NEWEST_RULES } from '../src/versions/rules.js';
 import { MetadataStoreMeters, type MetadataStoreMetrics } from '../src/metrics/metadata-store-meters.js';
 import type { Publisher } from '../src/metadata/watching/publisher.js';

@@ -93,7 +93,7 @@ export type ListedAnswers =
   | { readonly kind: 'answers'; readonly runs: readonly AnswerRun[] }
   | Exclude<AnsweredReads, ParkedAnswers>;
 
-/** See `packed-answers.ts`. `frame`: the message with empty lists. */
+/** See `store/packed-answers.ts`. `frame`: the message with empty lists. */
 export interface PackedAnswers {
   readonly kind: 'packedAnswers';
   readonly frame: ListedAnswers;

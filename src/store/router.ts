@@ -7,7 +7,7 @@ import type { MessagePort } from 'node:worker_threads';
 import { toClusterError, type ClusterError, type ErrorValue } from '../errors/errors.js';
 import { isControllerRequest } from '../metadata/controller-requests.js';
 import type { NodeToHost, StoreToHost } from '../ports/messages.js';
-import { unpackAnswers } from '../ports/packed-answers.js';
+import { unpackAnswers } from './packed-answers.js';
 import type { Encoding } from './encode-operation.js';
 import { nextTick, performance, setImmediate } from '../time/real-time.js';
 import { AbortWatch, type AnswerForm, type CallLimits, type Interruption, DeadlineWatch } from './call.js';

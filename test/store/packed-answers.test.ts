@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { packAnswers } from '../../src/consensus/state-machine/answer-runs.js';
 import { rejected, type OperationAnswer } from '../../src/metadata/answer.js';
 import type { ListedAnswers } from '../../src/ports/messages.js';
-import { packedIfMany, unpackAnswers } from '../../src/ports/packed-answers.js';
+import { packedIfMany, unpackAnswers } from '../../src/store/packed-answers.js';
 import { createTester } from '../metadata/metadata-tester.js';
 
 /** Returns the number of answers that were cloned as objects. */

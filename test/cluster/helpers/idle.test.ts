@@ -1,5 +1,4 @@
 /** `waitForIdle()`, and the wait of `reset()` for groups. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -88,17 +87,18 @@ withClient('Kafka Streams is busy for as long as its producer collects messages'
   await consumer.run({ autoCommit: false, eachMessage: async () => undefined });
   try {
     await cluster.waitForConsumers('billing');
-    const late = () => sleep(110).then(() => cluster.clear({ quietMs: 100, idleTimeoutMs: 60_000 }));
+    const clear = (quietMs: number) => cluster.clear({ quietMs, idleTimeoutMs: 60_000 });
     const waits = [
-      [100, () => cluster.waitForIdle({ quietMs: 0 })],
-      [100, () => cluster.clear({ quietMs: 0, idleTimeoutMs: 60_000 })],
-      [200, late],
-    ] as const;
-    for (const [leastMs, wait] of waits) {
+      { beginsMs: 0, endsMs: 100, wait: () => cluster.waitForIdle({ quietMs: 0 }) },
+      { beginsMs: 0, endsMs: 100, wait: () => clear(0) },
+      { beginsMs: 120, endsMs: 400, wait: () => clear(300) },
+    ];
+    for (const { beginsMs, endsMs, wait } of waits) {
       const sentAt = Date.now();
       await cluster.topic('orders').send('c');
+      await eventually(() => Date.now() - sentAt >= beginsMs, 'the time to begin');
       await wait();
-      assert.ok(Date.now() - sentAt >= leastMs - 2, `the wait ended after ${Date.now() - sentAt} ms`);
+      assert.ok(Date.now() - sentAt >= endsMs - 2, `the wait ended after ${Date.now() - sentAt} ms`);
     }
   } finally {
     await consumer.disconnect();

@@ -5,7 +5,7 @@
 import type { OperationAnswer } from '../metadata/answer.js';
 import type { PartitionInfo } from '../metadata/model.js';
 import { RecordPacker, RecordReader } from '../metadata/watching/packed-records.js';
-import type { ListedAnswers, PackedAnswers, StoreToHost } from './messages.js';
+import type { ListedAnswers, PackedAnswers, StoreToHost } from '../ports/messages.js';
 
 const Kind = { partition: 0, nothing: 1, other: 2 } as const;
 
