@@ -24,7 +24,7 @@ import type { SnapshotWrite } from '../src/consensus/raft/messages.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
-import { packAnswers, type AnswerRun } from '../src/consensus/state-machine/answer-runs.js';
+import { toAnswerRuns, type AnswerRun } from '../src/consensus/state-machine/answer-runs.js';
 import { ControllerSeat } from '../src/consensus/state-machine/controller-seat.js';
 import { createReplicatedState, type ReplicatedState } from '../src/consensus/state-machine/exactly-once.js';
 import type { HostedController, Moment } from '../src/consensus/state-machine/hosted-controller.js';
@@ -199,7 +199,7 @@ class StateStore implements StateStoreControl {
     const answers = this.#state.applyRuns(runs);
     // Must come before the answers, so that views have reached their index when they arrive.
     this.#publisher?.applied(this.#state.appliedIndex);
-    if (answer && answers.length > 0) this.#postAnswers(packAnswers(answers));
+    if (answer && answers.length > 0) this.#postAnswers(toAnswerRuns(answers));
     const bytes = runs.reduce((sum, run) => sum + payloadBytes(run), 0);
     this.#consumedBytes += bytes;
     if (this.#consumedBytes >= PULL_AGAIN_BYTES) {

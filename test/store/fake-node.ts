@@ -7,7 +7,7 @@ import { MessageChannel } from 'node:worker_threads';
 import { must } from '../../src/errors/assert.js';
 import type { HostToEngine, ParkedAnswer, ParkedRead, ReadAnswers, ReadBatch } from '../../src/consensus/engine.js';
 import { packPayloads, payloadAt } from '../../src/consensus/raft/entries.js';
-import { packAnswers } from '../../src/consensus/state-machine/answer-runs.js';
+import { toAnswerRuns } from '../../src/consensus/state-machine/answer-runs.js';
 import { openEnvelope, type Answer, type OpenedEnvelope } from '../../src/consensus/state-machine/envelope.js';
 import type { ReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
 import { NotYet } from '../../src/consensus/state-machine/state-machine.js';
@@ -96,7 +96,7 @@ export class FakeNode {
   }
 
   postAnswers(answers: readonly Answer[]): void {
-    this.#storePort.postMessage({ kind: 'answers', runs: packAnswers(answers) } satisfies StoreToHost);
+    this.#storePort.postMessage({ kind: 'answers', runs: toAnswerRuns(answers) } satisfies StoreToHost);
   }
 
   /** Answers each write with its own text as the result. */

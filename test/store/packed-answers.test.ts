@@ -1,7 +1,7 @@
 /** Every answer is the same after it was packed for another thread. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packAnswers } from '../../src/consensus/state-machine/answer-runs.js';
+import { toAnswerRuns } from '../../src/consensus/state-machine/answer-runs.js';
 import { rejected, type OperationAnswer } from '../../src/metadata/answer.js';
 import type { ListedAnswers } from '../../src/ports/messages.js';
 import { packedIfMany, unpackAnswers } from '../../src/store/packed-answers.js';
@@ -42,7 +42,7 @@ test('packed answers are received as they were', () => {
   const written = answers.map((result, sequence) => ({ session: 'a', sequence, index: 4 + sequence, result }));
   const opened = { session: 'b', sequence: 0, index: 40 };
   const refused = { session: 'b', sequence: 1, index: 41, refusal: 'forgotten' } as const;
-  assertReceived({ kind: 'answers', runs: packAnswers([opened, ...written, refused]) });
+  assertReceived({ kind: 'answers', runs: toAnswerRuns([opened, ...written, refused]) });
 });
 
 test('a single answer is not packed', () => {

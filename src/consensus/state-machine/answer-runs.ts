@@ -15,7 +15,7 @@ export interface AnswerRun {
   readonly refusal: Answer['refusal'] | null;
 }
 
-export function packAnswers(answers: readonly Answer[]): AnswerRun[] {
+export function toAnswerRuns(answers: readonly Answer[]): AnswerRun[] {
   const runs: AnswerRun[] = [];
   let results: unknown[] = [];
   let previous: Answer | null = null;

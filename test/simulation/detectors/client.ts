@@ -11,7 +11,7 @@ import { ClusterError } from '../../../src/errors/errors.js';
 import type { HostToEngine } from '../../../src/consensus/engine.js';
 import { payloadBytes, type PackedPayloads } from '../../../src/consensus/raft/entries.js';
 import { createRandom, drawChance, drawInteger, type Random } from '../../../src/random/random.js';
-import { packAnswers } from '../../../src/consensus/state-machine/answer-runs.js';
+import { toAnswerRuns } from '../../../src/consensus/state-machine/answer-runs.js';
 import type { Answer } from '../../../src/consensus/state-machine/envelope.js';
 import { createReplicatedState, type ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
 import { demand } from './finding.js';
@@ -182,7 +182,7 @@ class ClientRun {
 
   #receive(): void {
     const answers = this.#answers.shift();
-    if (answers !== undefined) this.#proposals.answered(packAnswers(answers));
+    if (answers !== undefined) this.#proposals.answered(toAnswerRuns(answers));
   }
 
   /** The rest of the leader's queue is lost, and so are its last answers. */
