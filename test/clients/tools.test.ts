@@ -185,7 +185,7 @@ test('kafka-acls decides what a user may do', () =>
     const steps: readonly (readonly [more: string[] | undefined, command: string, printed: RegExp])[] = [
       [asAdmin, `${topic} --create`, /Created topic orders/],
       [asAlice, `${topic} --describe`, /does not exist as expected/],
-      [asAlice, 'TopicCommand --topic mine --create', /TopicAuthorizationException/],
+      [asAlice, 'TopicCommand --topic mine --create', /TopicAuthorizationException: Authorization failed\./],
       [asAlice, 'AclCommand --list', /Cluster authorization failed/],
       [asAdmin, `${read} ord --resource-pattern-type prefixed --add`, /Adding ACLs/],
       [

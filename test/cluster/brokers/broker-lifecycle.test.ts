@@ -167,7 +167,9 @@ test('a second incarnation is refused while the first lives, and takes over once
     assert.is(await codeOf(store.registerBroker(second)), 'BrokerExists');
     const again = await store.registerBroker({ ...registration, incarnationId: 'first' });
     // A read has the leader's own time of the heartbeat, which may be a millisecond later than the one in the log.
-    assert.equal(again, { ...(await store.getBroker(1)), lastHeartbeat: again.lastHeartbeat });
+    const read = must(await store.getBroker(1), 'a broker');
+    assert.equal(again, { ...read, lastHeartbeat: again.lastHeartbeat });
+    assert.ok(first.lastHeartbeat <= again.lastHeartbeat && again.lastHeartbeat <= read.lastHeartbeat);
     await until(async () => (await codeOf(store.registerBroker(second))) === '', store, []);
     const taken = must(await store.getBroker(1), 'a broker');
     assert.ok(taken.brokerEpoch > first.brokerEpoch);
