@@ -15,7 +15,7 @@ import { BACK_OFF_MS, type LookUp } from '../../broker/clients/activity.js';
 const MAX_NAMED = 5;
 /** A group whose lag stands for longer is taken to skip commits. */
 const LONGEST_WORK_MS = 10_000;
-/** Kafka Streams marks the client id of each consumer, and its producers hold results back as long as a quiet time. */
+/** What Kafka Streams puts into the client id of each consumer, and the default `linger.ms` of its producers. */
 const STREAMS = { mark: '-StreamThread-', lingerMs: 100 };
 
 export interface Idleness {
@@ -73,7 +73,10 @@ function countWritten(cluster: WatchedCluster, { consumers }: Look): number {
   );
 }
 
-/** By `clock.now()`. What the last clear has changed in the metadata does not count. */
+/**
+ * By `clock.now()`. What the last clear has changed in the metadata does not count. It lies ahead while Kafka Streams
+ * may still hold results.
+ */
 function lastActivityMs(cluster: WatchedCluster, { known, stirredAt, consumers }: Look): number {
   const { brokers, clock } = cluster;
   const modifiedAt = known.lastModified > brokers.lastClear.endedAt ? known.lastModified : 0;
