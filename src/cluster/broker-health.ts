@@ -18,7 +18,7 @@ interface Judged {
 /** Empty unless brokers were started and no Kafka client can be served. */
 export function whyNoBrokerServes({ brokers }: Judged): Problem[] {
   if (brokers === undefined || brokers.serving.length > 0) return [];
-  return [problem('noServingBroker', brokers.started, 'no broker serves Kafka clients')];
+  return [problem('noServingBroker', brokers.started, 'no broker is serving Kafka clients')];
 }
 
 /** Empty if every broker that was started serves, and every partition has a leader and all replicas in sync. */
@@ -28,7 +28,7 @@ export function whyBrokersLack({ brokers = { started: [], serving: [] }, metadat
     metadata?.problems.filter(({ reason }) => reasons.includes(reason)) ?? [];
   const fenced = ofMetadata('fencedBrokers').flatMap(({ names }) => names.map(Number));
   const absent = started.filter((id) => !serving.includes(id) || fenced.includes(id));
-  const detail = absent.map((id) => `broker ${id} does not serve`).join('; ');
+  const detail = absent.map((id) => `broker ${id} is not serving clients`).join('; ');
   return [
     ...(absent.length === 0 ? [] : [problem('absentBrokers', absent, detail)]),
     ...(metadata === null

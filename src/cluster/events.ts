@@ -85,7 +85,10 @@ export class EventFeed {
 
   #push(subscription: Subscription, kind: ClusterEvent['kind'], details: Readonly<Record<string, unknown>>): void {
     if (subscription.unread.length >= MAX_UNREAD_EVENTS) {
-      subscription.failure = new ClusterError('SlowConsumer', `${MAX_UNREAD_EVENTS} events were not read`);
+      subscription.failure = new ClusterError(
+        'SlowConsumer',
+        `The event stream has ${MAX_UNREAD_EVENTS} unread events. Read them faster.`,
+      );
       this.#end(subscription);
       return;
     }

@@ -13,6 +13,7 @@ import type { LinkHandle, LogEntry, NodeHandle } from './cluster.js';
 import { checkDirection, checkFaults, type LinkFaults } from './faults/link-faults.js';
 import type { LinkHost } from './hosts/link-host.js';
 import type { NodeHost } from './hosts/node-host.js';
+import { asSentence } from '../text/words.js';
 
 const DEFAULT_ENTRIES = 20;
 const MAX_ENTRIES = 1_000;
@@ -30,10 +31,10 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
       await node.stop(() => handOver(host, node));
     },
     async restart(given) {
-      const deadline = callerDeadline(given, stepMs(options.files), `restart of node ${node.id}`, ['wipe']);
+      const deadline = callerDeadline(given, stepMs(options.files), `node ${node.id} to restart`, ['wipe']);
       const isWiped = readFlag(given, 'wipe');
-      if (host.stopped) throw new ClusterError('Stopped', 'the cluster is stopped');
-      if (node.life !== null) throw invalid(`node ${node.id} is running; kill or stop it first`);
+      if (host.stopped) throw new ClusterError('Stopped', 'The cluster is stopped.');
+      if (node.life !== null) throw invalid(`Node ${node.id} is running. Kill or stop it first.`);
       try {
         host.restartNode(node, isWiped);
         await endsBy(node.serving(remainingMs(deadline)), deadline);
@@ -51,16 +52,16 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
       return Promise.resolve();
     },
     async takeSnapshot(given) {
-      const deadline = wait(given, `snapshot of node ${node.id}`);
-      if (node.paused) throw new ClusterError('Timeout', `node ${node.id} is paused`);
+      const deadline = wait(given, `a snapshot of node ${node.id}`);
+      if (node.paused) throw new ClusterError('Timeout', `Node ${node.id} is paused.`);
       const taken = node.running().store.call('takeSnapshot', [], remainingMs(deadline));
       return { index: await endsBy(taken, deadline) };
     },
     async entries(given) {
-      const deadline = wait(given, `log entries of node ${node.id}`, ['from', 'limit']);
+      const deadline = wait(given, `the log entries of node ${node.id}`, ['from', 'limit']);
       const { from: wantedFrom, limit: wantedLimit } = given ?? {};
       const limit = integer(wantedLimit, 'limit', DEFAULT_ENTRIES, [1, MAX_ENTRIES]);
-      if (node.paused) throw new ClusterError('Timeout', `node ${node.id} is paused`);
+      if (node.paused) throw new ClusterError('Timeout', `Node ${node.id} is paused.`);
       const { raft } = node.running();
       const { lastLogIndex } = await endsBy(raft.call('status', [], remainingMs(deadline)), deadline);
       const defaultFrom = Math.max(1, lastLogIndex - limit + 1);
@@ -70,9 +71,9 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
       return entries.map(({ index, term, payload }) => describeEntry({ index, term }, payload, commitIndex));
     },
     async dump(given) {
-      const deadline = wait(given, `dump of node ${node.id}`, ['state']);
+      const deadline = wait(given, `a dump of node ${node.id}`, ['state']);
       const withState = readFlag(given, 'state', true);
-      if (node.paused) throw new ClusterError('Timeout', `node ${node.id} is paused`);
+      if (node.paused) throw new ClusterError('Timeout', `Node ${node.id} is paused.`);
       const answer = node.running().store.call('dump', [withState], remainingMs(deadline));
       const { appliedIndex, stateHash, state } = await endsBy(answer, deadline);
       return { appliedIndex, stateHash, state };
@@ -102,9 +103,9 @@ function describeEntry(
 function withWayBack(error: unknown, id: number, majorityLost: boolean): unknown {
   if (!(error instanceof ClusterError) || error.code !== 'CorruptLog') return error;
   const advice = majorityLost
-    ? 'stop the cluster and run `conclave repair` on its data folder'
-    : `restart node ${id} with the option wipe, so that it copies the data of the others`;
-  return new ClusterError(error.code, `${error.message}; ${advice}`, error.details);
+    ? 'Stop the cluster and run `conclave repair` on its data folder.'
+    : `Restart node ${id} with the wipe option, so that it copies the data from the other nodes.`;
+  return new ClusterError(error.code, `${asSentence(error.message)} ${advice}`, error.details);
 }
 
 /** Hands leadership over before a leader stops, if another node can take it. */

@@ -97,8 +97,8 @@ export class RunningCluster implements Cluster {
     const node = this.#host.nodes.get(id);
     if (node === undefined) {
       // The value may be anything, and converting a deeply nested list to text would fail.
-      const name = Number.isInteger(id) ? String(id) : 'of that name';
-      throw new ClusterError('NodeNotFound', `there is no node ${name}`);
+      const name = Number.isInteger(id) ? String(id) : 'with that id';
+      throw new ClusterError('NodeNotFound', `Node ${name} does not exist.`);
     }
     return createNodeHandle(this.#host, node);
   }
@@ -106,7 +106,7 @@ export class RunningCluster implements Cluster {
   link(a: number, b: number): LinkHandle {
     this.node(a);
     this.node(b);
-    if (a === b) throw invalid(`a link joins two nodes, not node ${a} and itself`);
+    if (a === b) throw invalid(`A link needs two different nodes, but got node ${a} twice.`);
     return createLinkHandle(this.#host, this.#host.links.between(a, b));
   }
 
@@ -178,7 +178,7 @@ export class RunningCluster implements Cluster {
     const idleTimeoutMs = integer(options['idleTimeoutMs'], 'idleTimeoutMs', 0, [0, MAX_DELAY_MS]);
     const { quietMs, keptTopics } = readTestOptions(options, this.#testOptions);
     const timeoutMs = Math.min(RETRY_TIMEOUT_MS + 2 * idleTimeoutMs, MAX_DELAY_MS);
-    const deadline = callerDeadline(given, timeoutMs, 'cleared cluster', names);
+    const deadline = callerDeadline(given, timeoutMs, 'the cluster to be cleared', names);
     const { registry, brokers } = this.#host;
     const cleared = this.#inTurn(async () => {
       const { clearCluster } = await import('./isolation/clear.js');
@@ -199,7 +199,7 @@ export class RunningCluster implements Cluster {
   async waitForIdle(options?: IdleWait): Promise<void> {
     const { quietMs, keptTopics } = readTestOptions(readOptions(options, TEST_OPTION_NAMES), this.#testOptions);
     const timeoutMs = Math.min(Math.max(CLIENT_WAIT_TIMEOUT_MS, this.#reached.timeoutMs) + quietMs, MAX_DELAY_MS);
-    const deadline = callerDeadline(options, timeoutMs, 'idle cluster', TEST_OPTION_NAMES);
+    const deadline = callerDeadline(options, timeoutMs, 'the cluster to become idle', TEST_OPTION_NAMES);
     const { waitForIdle } = await import('./waits/idle.js');
     return this.#calls.note(
       { name: 'waitForIdle', subject: '' },
@@ -240,8 +240,8 @@ export class RunningCluster implements Cluster {
 
   async age(ms: number, options?: Wait): Promise<void> {
     if (!Number.isInteger(ms) || ms < 1 || ms > MAX_AGE_MS)
-      throw invalid(`age takes whole milliseconds from 1 to ${MAX_AGE_MS}`);
-    const aged = this.#aged(options, 'end of the clean-up after ageing');
+      throw invalid(`age() takes an integer number of milliseconds from 1 to ${MAX_AGE_MS}.`);
+    const aged = this.#aged(options, 'the cleanup after age() to finish');
     this.#host.brokers.advisor.noteFault();
     await this.#inTurn(async () => (await import('./helpers/ageing.js')).age(aged, ms));
   }
@@ -301,7 +301,7 @@ export class RunningCluster implements Cluster {
     return {
       ...withTrace(createTopic(this.#reached, name, more), this.#reached, this.#host.brokers),
       compact: async (options) => {
-        const aged = this.#aged(options, `compaction of topic ${name}`);
+        const aged = this.#aged(options, `topic "${name}" to be compacted`);
         await (await import('./helpers/ageing.js')).compact(aged, name, this.topicDefaults);
       },
     };
@@ -448,7 +448,7 @@ export class RunningCluster implements Cluster {
   }
 
   addNode(options?: Wait): Promise<NodeHandle> {
-    return this.#changeMembers(() => this.#addNode(this.#deadline(options, 'promotion of the new node')));
+    return this.#changeMembers(() => this.#addNode(this.#deadline(options, 'the new node to become a voter')));
   }
 
   removeNode(id: number, options?: Wait): Promise<void> {
@@ -457,7 +457,7 @@ export class RunningCluster implements Cluster {
       const host = this.#host;
       host.leaving.add(id);
       try {
-        const deadline = this.#deadline(options, `removal of node ${id}`);
+        const deadline = this.#deadline(options, `node ${id} to be removed`);
         await dismiss(host, id, deadline, () => !host.stopped);
         this.#checkRuns();
         await host.discardNode(id);
@@ -469,7 +469,7 @@ export class RunningCluster implements Cluster {
 
   async transferLeadership(to: number, options?: Wait): Promise<void> {
     this.node(to);
-    const deadline = this.#deadline(options, `leadership of node ${to}`);
+    const deadline = this.#deadline(options, `node ${to} to become the leader`);
     await this.#until(async () => {
       if (this.#host.router.leader()?.id === to) return to;
       const leader = this.#host.leader();
@@ -477,7 +477,7 @@ export class RunningCluster implements Cluster {
       const transferred = leader.call('transferLeadership', [to], remainingMs(deadline));
       // The old leader may end or step down before it answers. The next look shows who leads.
       const refused = await transferred.catch(() => null);
-      if (refused === 'unknownMember') throw invalid(`node ${to} is not a voter`);
+      if (refused === 'unknownMember') throw invalid(`Node ${to} is not a voter.`);
       return null;
     }, deadline);
   }
@@ -501,11 +501,11 @@ export class RunningCluster implements Cluster {
 
   #checkMetadata(): void {
     if (this.#host.options.stateMachine === null) return;
-    throw invalid('this cluster runs your own state machine: use propose and query');
+    throw invalid('This cluster runs a custom state machine. Use propose() and query().');
   }
 
   #checkRuns(): void {
-    if (this.#host.stopped) throw new ClusterError('Stopped', 'the cluster is stopped');
+    if (this.#host.stopped) throw new ClusterError('Stopped', 'The cluster is stopped.');
   }
 
   #until<T>(poll: () => T | null | Promise<T | null>, deadline: Deadline): Promise<T> {
@@ -519,7 +519,7 @@ export class RunningCluster implements Cluster {
   async #changeMembers<T>(change: () => Promise<T>): Promise<T> {
     this.#checkRuns();
     if (this.#changingMembers) {
-      throw new ClusterError('ConfigurationInProgress', 'another membership change is in progress');
+      throw new ClusterError('ConfigurationInProgress', 'Another membership change is in progress.');
     }
     this.#changingMembers = true;
     try {
@@ -532,7 +532,7 @@ export class RunningCluster implements Cluster {
   async #addNode(deadline: Deadline): Promise<NodeHandle> {
     const host = this.#host;
     if (host.nodes.size >= MAX_NODES) {
-      throw invalid(`a cluster has at most ${MAX_NODES} nodes`);
+      throw invalid(`A cluster can have at most ${MAX_NODES} nodes.`);
     }
     const added = host.addNode();
     const life = added.running();
@@ -542,10 +542,13 @@ export class RunningCluster implements Cluster {
       // call.
       await host.changes.until(() => added.life !== life || host.membership.knowsItselfVoter(added) || null, deadline);
       if (added.life !== life)
-        throw new ClusterError('Stopped', `node ${added.id} ended: ${added.crash ?? 'it was stopped'}`);
+        throw new ClusterError(
+          'Stopped',
+          `Node ${added.id} ended before it became a voter: ${added.crash ?? 'it was stopped.'}`,
+        );
     } catch (error) {
       // A half-joined member would count for majorities, so the node is removed again, as far as the cluster still can.
-      const undo = deadlineIn(host.options.proposalTimeoutMs, null, 'removal');
+      const undo = deadlineIn(host.options.proposalTimeoutMs, null, 'the new node to be removed');
       const undone = dismiss(host, added.id, undo, () => !host.stopped);
       await undone.catch(() => host.dismissLater(added.id));
       await host.discardNode(added.id);
@@ -559,7 +562,7 @@ export class RunningCluster implements Cluster {
 function optionsOfHook([first]: readonly unknown[]): Wait | undefined {
   if (Array.isArray(first) || typeof first === 'string')
     throw invalid(
-      'reset() and clear() empty all topics; empty one with topic(name).empty(), or give clear() keptTopics',
+      'reset() and clear() empty all topics. To empty one, use topic(name).empty(), or pass keptTopics to clear().',
     );
   return first?.constructor === Object ? first : undefined;
 }
@@ -570,13 +573,13 @@ function pairsBetween(
   check: (id: number) => unknown,
 ): (readonly [number, number])[] {
   if (!Array.isArray(groups) || !groups.every((group) => Array.isArray(group))) {
-    throw invalid('groups must be lists of node ids');
+    throw invalid('groups must be arrays of node ids.');
   }
   const groupOf = new Map<number, number>();
   groups.forEach((group: readonly number[], position) => {
     for (const id of group) {
       check(id);
-      if (groupOf.has(id)) throw invalid(`node ${id} is in two groups`);
+      if (groupOf.has(id)) throw invalid(`Node ${id} is in two groups.`);
       groupOf.set(id, position);
     }
   });

@@ -29,7 +29,7 @@ export async function startCluster(options?: ClusterOptions): Promise<Cluster> {
 export async function startHost(options?: ClusterOptions): Promise<ClusterHost> {
   const resolved = resolveOptions(options);
   const { startTimeoutMs, signal, files } = resolved;
-  const deadline = new StartDeadline(startTimeoutMs, stepMs(files), signal, 'node that has read its files');
+  const deadline = new StartDeadline(startTimeoutMs, stepMs(files), signal, 'the nodes to read their files');
   return startBy(deadline, resolved).finally(() => deadline.end());
 }
 
@@ -57,23 +57,23 @@ async function begin(host: ClusterHost, deadline: StartDeadline): Promise<void> 
   // Its thread loads the libraries of the formats meanwhile.
   const openRegistry = schemaRegistry === null ? null : host.registry.spawn(schemaRegistry);
   const candidates = isNew ? [...host.nodes.values()] : await bestNodes(host, deadline);
-  deadline.advance('majority of nodes that are connected');
+  deadline.advance('a majority of the nodes to connect');
   await campaignOnce(host, candidates, deadline);
-  deadline.advance('leader of the new cluster');
+  deadline.advance('the new cluster to elect a leader');
   const leader = await host.changes.until(() => {
     checkEnoughRun(host);
     const known = host.router.leader();
     return known?.committedInTerm === true ? (host.nodes.get(known.id) ?? null) : null;
   }, deadline);
-  deadline.advance('state machine that has loaded and has applied the log');
+  deadline.advance('the state machine to load and apply the log');
   await replayed(host, leader, deadline);
   if (!isNew) await reconcile(host);
   await storeStaticSettings(host, isNew);
   await listening;
-  deadline.advance('brokers that have read their messages');
+  deadline.advance('the brokers to read their messages');
   await host.brokers.register();
-  deadline.advance('schema registry that has read its topic');
-  await openRegistry?.(() => deadline.advance('schema registry that has loaded its folder'));
+  deadline.advance('the schema registry to read its topic');
+  await openRegistry?.(() => deadline.advance('the schema registry to load its folder'));
 }
 
 /**
@@ -98,7 +98,7 @@ async function openStorage(options: ResolvedOptions, deadline: Deadline): Promis
   const { files, nodes, stateMachine } = options;
   if (files === null) return new ClusterMemory(nodes ?? DEFAULT_NODES);
   const wanted = { nodes, stateMachine: await stateMachineName(stateMachine, deadline) };
-  const what = `proof that no process uses ${files.dataDir}`;
+  const what = `confirmation that no other process uses ${files.dataDir}`;
   return openClusterFolder(files, wanted, () => checkDeadline({ ...deadline, at: deadline.at, what }));
 }
 
@@ -183,9 +183,9 @@ async function reconcile(host: ClusterHost): Promise<void> {
 async function stateMachineName(module: string | null, deadline: Deadline): Promise<string | null> {
   if (module === null) return null;
   const loading = import(module).catch((error: unknown) => {
-    throw invalid(`stateMachine: ${module} cannot be loaded: ${String(error)}`);
+    throw invalid(`Cannot load the stateMachine module ${module}: ${String(error)}`);
   });
   const { name } = (await endsBy(loading, deadline)) as { readonly name?: unknown };
   if (typeof name === 'string' && name !== '') return name;
-  throw invalid(`stateMachine: with a dataDir ${module} must export its name`);
+  throw invalid(`The stateMachine module ${module} must export its name when a dataDir is set.`);
 }

@@ -2,7 +2,7 @@
 import { whyBrokersLack } from './broker-health.js';
 import { ClusterError, invalid } from '../errors/errors.js';
 import { readFlag, type Wait } from '../store/options.js';
-import { callerDeadline, type Deadline } from '../store/waiting.js';
+import { timeoutMessage, callerDeadline, type Deadline } from '../store/waiting.js';
 import type { ClusterHost } from './hosts/cluster-host.js';
 import type { ClusterStatus } from './status.js';
 
@@ -13,10 +13,12 @@ export async function waitForHealthy(
   until: Until,
   options?: Wait & { brokers?: boolean },
 ): Promise<ClusterStatus> {
-  const deadline = callerDeadline(options, host.options.proposalTimeoutMs, 'healthy cluster', ['brokers']);
+  const deadline = callerDeadline(options, host.options.proposalTimeoutMs, 'the cluster to become healthy', [
+    'brokers',
+  ]);
   const withBrokers = readFlag(options, 'brokers');
   if (withBrokers && host.options.stateMachine !== null) {
-    throw invalid('brokers: this cluster runs your own state machine, and has no brokers');
+    throw invalid('The brokers option does not apply: this cluster runs a custom state machine and has no brokers.');
   }
   let lacking: string[] = [];
   const poll = async (): Promise<ClusterStatus | null> => {
@@ -27,6 +29,6 @@ export async function waitForHealthy(
   };
   return until(poll, deadline).catch((error: unknown) => {
     if (!(error instanceof ClusterError) || error.code !== 'Timeout') throw error;
-    throw new ClusterError('Timeout', `${error.message}: ${lacking.join('; ')}`);
+    throw new ClusterError('Timeout', timeoutMessage(deadline, lacking));
   });
 }

@@ -46,7 +46,7 @@ export interface ConnectedStore extends MetadataStore {
  */
 export async function connectStore(options: ConnectOptions): Promise<ConnectedStore> {
   const resolved = resolveConnectOptions(options);
-  const deadline = new StartDeadline(resolved.startTimeoutMs, patienceMs(0), resolved.signal, 'log in etcd');
+  const deadline = new StartDeadline(resolved.startTimeoutMs, patienceMs(0), resolved.signal, 'the log in etcd');
   return connectBy(deadline, resolved).finally(() => deadline.end());
 }
 

@@ -6,7 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { MessageChannel } from 'node:worker_threads';
 import { Router } from '../store/router.js';
 import { MAX_DELAY_MS } from '../store/start-options.js';
-import { Changes, endsBy, type StartDeadline } from '../store/waiting.js';
+import { timeoutMessage, Changes, endsBy, type StartDeadline } from '../store/waiting.js';
 import { ClusterError, toClusterError } from '../errors/errors.js';
 import type { StateStoreControl } from '../ports/messages.js';
 import type { MetadataStoreMetrics } from '../metrics/metadata-store-meters.js';
@@ -107,7 +107,7 @@ export class EtcdHost {
       const { problem } = this.router;
       if (problem !== null) throw toClusterError(problem);
       if (this.router.leader() !== null) throw error;
-      throw new ClusterError('NoLeader', `etcd has not answered ${deadline.within}`);
+      throw new ClusterError('NoLeader', timeoutMessage(deadline, ['etcd has not responded']));
     });
   }
 

@@ -22,13 +22,13 @@ export function refuseUnknown(given: object, known: readonly string[], kind: str
 }
 
 export function unknownName(name: string, known: readonly string[], kind: string): string {
-  return `there is no ${kind} ${JSON.stringify(name.slice(0, MAX_SHOWN))} here; ${alternatives(name, known)}`;
+  return `Unknown ${kind} ${JSON.stringify(name.slice(0, MAX_SHOWN))}. ${alternatives(name, known)}`;
 }
 
 function alternatives(name: string, known: readonly string[]): string {
-  if (known.length === 0) return 'none is taken';
-  if (known.length <= MAX_LISTED) return `known are ${known.join(', ')}`;
-  return `the nearest is ${nearestName(name, known)}`;
+  if (known.length === 0) return 'None are accepted here.';
+  if (known.length <= MAX_LISTED) return `Expected one of: ${known.join(', ')}.`;
+  return `Did you mean "${nearestName(name, known)}"?`;
 }
 
 /**

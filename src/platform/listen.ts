@@ -93,7 +93,7 @@ async function checkUnused(hosts: readonly string[], port: number): Promise<void
     hosts.flatMap((host) => REACHED_AT[host] ?? []).map((host) => isServed(host, port)),
   );
   if (answers.includes(true))
-    throw Object.assign(new Error(`another server answers on the port ${port}`), { code: 'EADDRINUSE' });
+    throw Object.assign(new Error(`another server is listening on port ${port}`), { code: 'EADDRINUSE' });
 }
 
 function isServed(host: string, port: number): Promise<boolean> {

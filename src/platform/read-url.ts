@@ -13,9 +13,9 @@ export async function readUrl(url: URL, signal: AbortSignal): Promise<string> {
     const response = await sendRequest(url.href, { signal });
     if (response.statusCode === 200) return await textOf(response);
     response.destroy();
-    throw new Error(`it responds with the status ${response.statusCode ?? 0}`);
+    throw new Error(`it responded with status ${response.statusCode ?? 0}`);
   } catch (cause) {
-    throw new Error(signal.aborted ? 'it does not respond in time' : causeOf(cause), { cause });
+    throw new Error(signal.aborted ? 'the request timed out' : causeOf(cause), { cause });
   }
 }
 
@@ -24,7 +24,7 @@ async function textOf(stream: Readable): Promise<string> {
   let bytes = 0;
   for await (const chunk of stream as AsyncIterable<Buffer>) {
     bytes += chunk.length;
-    if (bytes > MAX_BYTES) throw new Error(`it has more than ${MAX_BYTES} bytes`);
+    if (bytes > MAX_BYTES) throw new Error(`the response is larger than ${MAX_BYTES} bytes`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString();

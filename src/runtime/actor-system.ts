@@ -225,11 +225,13 @@ function unlessEnded(ended: Promise<ActorEnd>): UnlessEnded {
       };
       const notify = (end: ActorEnd): void => {
         settled();
-        reject(new ClusterError('Stopped', `${what}: the actor has ended (${end.kind})`));
+        reject(new ClusterError('Stopped', `The actor ended (${end.kind}) before it responded to "${what}".`));
       };
       const expire = (): void => {
         settled();
-        reject(new ClusterError('Timeout', `${what}: no answer within ${timeoutMs} ms`));
+        reject(
+          new ClusterError('Timeout', `Timed out after ${timeoutMs} ms waiting for an actor to respond to "${what}".`),
+        );
       };
       // A response that arrived while this thread was blocked must win, so the ports are polled first.
       const timeout = setTimeout(() => setImmediate(expire), timeoutMs);

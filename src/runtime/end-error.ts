@@ -1,10 +1,11 @@
 /** The error of a call to an actor that has ended: the thread's own error, and advice on what to do. */
 import { ClusterError, toClusterError, type ErrorCode } from '../errors/errors.js';
 import type { ActorEnd } from './task.js';
+import { asSentence, capitalized } from '../text/words.js';
 
 const RAISE_LIMITS =
-  'raise the limits of processes and memory (ulimit, cgroup, --max-old-space-size), or start fewer nodes';
-const INSTALL_AGAIN = 'a file of the package is missing or damaged; install it again';
+  'Raise the process and memory limits (ulimit, cgroup, --max-old-space-size), or start fewer nodes.';
+const INSTALL_AGAIN = 'A file of the package is missing or damaged. Reinstall the package.';
 
 /** Keyed by the code of the thread's error. */
 const ADVICE: Readonly<Record<string, readonly [ErrorCode, string]>> = {
@@ -16,12 +17,12 @@ const ADVICE: Readonly<Record<string, readonly [ErrorCode, string]>> = {
 /** `who`: the actor's name, such as `node 1`. */
 export function endError(who: string, end: ActorEnd): ClusterError {
   if (end.kind === 'failed') return toClusterError(end.error);
-  if (end.kind !== 'crashed') return new ClusterError('Stopped', `${who} was ${end.kind}`);
+  if (end.kind !== 'crashed') return new ClusterError('Stopped', `${capitalized(who)} was ${end.kind}.`);
   const { message, cause } = end;
   const { code = '' } = cause as { readonly code?: string };
   // The caller's own input was wrong, and the message says what.
   if (code === 'InvalidArgument') return new ClusterError(code, message, {}, { cause });
   const [known, advice] = ADVICE[cause instanceof SyntaxError ? 'MODULE_NOT_FOUND' : code] ?? ['Stopped', null];
-  const text = `${who} did not start, or crashed: ${message}`;
-  return new ClusterError(known, advice === null ? text : `${text}: ${advice}`, {}, { cause });
+  const text = `${capitalized(who)} crashed or did not start: ${message}`;
+  return new ClusterError(known, advice === null ? text : `${asSentence(text)} ${advice}`, {}, { cause });
 }

@@ -34,7 +34,7 @@ export class ExchangePorts {
   exchange(wanted: number | null, request: Uint8Array): Promise<Uint8Array> {
     const [broker = 0] = wanted === null ? this.#ports.keys() : [wanted];
     const port = this.#ports.get(broker);
-    if (port === undefined) return Promise.reject(new Error('the broker does not run'));
+    if (port === undefined) return Promise.reject(new Error('the broker is not running'));
     const id = (this.#requests += 1);
     return new Promise((resolve, reject) => {
       const end = (frame: Uint8Array | null): void => {

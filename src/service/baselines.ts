@@ -95,7 +95,7 @@ class Baselines {
   /** The baseline gets what has changed since the set-up began. A teardown changes only what set-ups have changed. */
   async endSetUp(id: number, isTeardown: boolean): Promise<void> {
     const before = this.#setUps.get(id);
-    if (before === undefined) throw new Refusal('NotFound', `there is no open set-up ${id}`);
+    if (before === undefined) throw new Refusal('NotFound', `Set-up ${id} is not open.`);
     this.#setUps.delete(id);
     const after = await this.#state();
     if (!isTeardown) this.messages.noteSetUp(before.messages, after.messages);
@@ -110,7 +110,7 @@ class Baselines {
 
   open(): number {
     if (this.#scopes.length >= serviceLimits.scopes)
-      throw invalid(`${serviceLimits.scopes} scopes are open; end some with DELETE /v1/scopes/ID`);
+      throw invalid(`${serviceLimits.scopes} scopes are open, which is the limit. End some with DELETE /v1/scopes/ID`);
     this.#lastId += 1;
     this.#scopes.push({ id: this.#lastId, before: this.baseline });
     return this.#lastId;
@@ -123,7 +123,7 @@ class Baselines {
   async close(id: number): Promise<void> {
     const at = this.#scopes.findIndex((each) => each.id === id);
     const [scope, ...later] = at === -1 ? [] : this.#scopes.slice(at);
-    if (scope === undefined) throw new Refusal('NotFound', `there is no open scope ${id}`);
+    if (scope === undefined) throw new Refusal('NotFound', `Scope ${id} is not open.`);
     this.#scopes.splice(at, 1);
     const [next] = later;
     if (next === undefined) {

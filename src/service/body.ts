@@ -12,14 +12,14 @@ function hasMessages(path: string): boolean {
 /** Throws `TooLarge`. Messages get more room, since those of Kafka's default size must fit in Base64 too. */
 export function checkLength(path: string, limits: ServiceLimits, bytes: number): void {
   const most = hasMessages(path) ? limits.messagesBodyBytes : limits.bodyBytes;
-  if (bytes > most) throw new Refusal('TooLarge', `a body has at most ${most} bytes`);
+  if (bytes > most) throw new Refusal('TooLarge', `The request body exceeds the limit of ${most} bytes.`);
 }
 
 /** The cluster checks the types of the members. The numbers in the values of messages keep their digits. */
 export function parseBody(path: string, bytes: Buffer): Readonly<Record<string, unknown>> {
   const body = parse(bytes, hasMessages(path));
   if (typeof body === 'object' && body !== null && !Array.isArray(body)) return body as Record<string, unknown>;
-  throw invalid('the body must be a JSON object');
+  throw invalid('The body must be a JSON object.');
 }
 
 function parse(bytes: Buffer, keepsDigits: boolean): unknown {
@@ -27,7 +27,7 @@ function parse(bytes: Buffer, keepsDigits: boolean): unknown {
     const text = new TextDecoder('utf-8', { fatal: true }).decode(bytes);
     return keepsDigits ? parseMessages(text) : JSON.parse(text);
   } catch {
-    throw invalid('the body is not JSON in UTF-8');
+    throw invalid('The body is not valid UTF-8 JSON.');
   }
 }
 
@@ -51,7 +51,7 @@ export function longWaitOf(context: Context): { timeoutMs?: number; signal: Abor
 /** `what`: names the value in the error. */
 export function readWhole(text: string | undefined, what: string): number {
   if (text !== undefined && /^\d{1,15}$/.test(text)) return Number(text);
-  throw invalid(`${what} must be a whole number`);
+  throw invalid(`${what} must be an integer.`);
 }
 
 /** Reads a query parameter. Undefined if it is absent. */
@@ -59,5 +59,5 @@ export function readFlag(context: Context, name: string): boolean | undefined {
   const text = context.req.query(name);
   if (text === undefined || text === 'true' || text === 'false')
     return text === undefined ? undefined : text === 'true';
-  throw invalid(`${name} must be true or false`);
+  throw invalid(`${name} must be true or false.`);
 }

@@ -19,12 +19,12 @@ const RECORD = { state: 'record', counts: null } as const;
 
 /** For routes that only a cluster in this process has. */
 export function ownCluster(cluster: Cluster | null): Cluster {
-  if (cluster === null) throw new ClusterError('BrokerNotFound', 'brokers do not run with the engine etcd');
+  if (cluster === null) throw new ClusterError('BrokerNotFound', 'Brokers are not available with the etcd engine.');
   return cluster;
 }
 
 export function withBrokers(given: Cluster | null): Cluster {
   const cluster = ownCluster(given);
-  if (cluster.brokerIds.length === 0) throw new ClusterError('BrokerNotFound', 'no broker runs here');
+  if (cluster.brokerIds.length === 0) throw new ClusterError('BrokerNotFound', 'This cluster has no brokers.');
   return cluster;
 }

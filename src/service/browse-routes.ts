@@ -57,7 +57,7 @@ async function withMessages({ served: { cluster }, store }: Parts, rows: readonl
 /** Only the groups on the page are described, and only their lag is computed. */
 async function browseGroups({ served, store }: Parts, wanted: Wanted): Promise<ServedPage<GroupRow>> {
   const { find = '', topic, onlyProblems = false, offset = 0, limit = DEFAULT_ROWS } = wanted;
-  if (limit < 1 || limit > MAX_ROWS) throw invalid(`limit must be from 1 to ${MAX_ROWS}`);
+  if (limit < 1 || limit > MAX_ROWS) throw invalid(`limit must be from 1 to ${MAX_ROWS}.`);
   const { index, value } = await store.query({ type: 'list_groups', ...(topic === undefined ? {} : { topic }) }, LOCAL);
   const found = (value as GroupListing[]).filter(
     ({ groupId, state }) => groupId.includes(find) && !(onlyProblems && (state === 'Stable' || state === 'Empty')),

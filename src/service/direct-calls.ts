@@ -35,7 +35,7 @@ const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 export function directCalls(routes: readonly Route[], limits: ServiceLimits, isClosed: () => boolean): SendToService {
   const checkOpen = (): void => {
-    if (isClosed()) throw new ClusterError('Stopped', 'the cluster does not respond: it has ended');
+    if (isClosed()) throw new ClusterError('Stopped', 'The cluster does not respond: it has stopped.');
   };
   return async (request, signal) => {
     // A test that polls would otherwise keep its clients from running.

@@ -19,6 +19,9 @@ type RefusalCode =
   | 'Overloaded'
   | 'Internal';
 
+/** Launchers of every release recognise an unknown route by this exact text, so it must not change. */
+const NO_ROUTE = 'this path does not exist';
+
 const refusalStatus: Readonly<Record<RefusalCode, ContentfulStatusCode>> = {
   InvalidArgument: 400,
   Unauthorized: 401,
@@ -97,9 +100,9 @@ export function invalid(message: string): Refusal {
 
 /** `allowed`: the methods that the path has. */
 export function noRoute(allowed: readonly string[]): Refusal {
-  if (allowed.length === 0) return new Refusal('NotFound', 'this path does not exist');
+  if (allowed.length === 0) return new Refusal('NotFound', NO_ROUTE);
   const Allow = allowed.join(', ');
-  return new Refusal('MethodNotAllowed', `this path allows only ${Allow}`, { headers: { Allow } });
+  return new Refusal('MethodNotAllowed', `This path allows only ${Allow}.`, { headers: { Allow } });
 }
 
 /** The body of an error response. */
@@ -128,5 +131,5 @@ export function errorResponse(context: Context, error: unknown): Response {
 }
 
 function asRefusal(error: unknown): Refusal {
-  return error instanceof Refusal ? error : new Refusal('Internal', 'internal error of the service');
+  return error instanceof Refusal ? error : new Refusal('Internal', 'Internal server error.');
 }

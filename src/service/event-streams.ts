@@ -50,9 +50,9 @@ export class EventStreams {
   }
 
   open(response: ServerResponse, request: EventRequest): void {
-    if (this.#closing.signal.aborted) throw new ClusterError('Stopped', 'the service is closing');
+    if (this.#closing.signal.aborted) throw new ClusterError('Stopped', 'The service is closing.');
     if (this.#streams.size >= this.#limits.subscribers) {
-      throw new Refusal('Overloaded', `there are already ${this.#limits.subscribers} event streams`, {
+      throw new Refusal('Overloaded', `The limit of ${this.#limits.subscribers} event streams has been reached.`, {
         status: 503,
       });
     }

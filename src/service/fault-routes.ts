@@ -44,13 +44,13 @@ function addDisturbanceRoutes(app: RouteTable, { served: { cluster }, limits }: 
   const { path, disturbances } = kind;
   let lastId = 0;
   const idOf = (context: Context): number => {
-    const id = readWhole(context.req.param('id'), 'the id of a disturbance');
-    if (id < 1 || id > lastId) throw invalid(`there is no disturbance ${id}`);
+    const id = readWhole(context.req.param('id'), 'The disturbance id');
+    if (id < 1 || id > lastId) throw invalid(`Disturbance ${id} does not exist.`);
     return id;
   };
   const find = (context: Context): BegunDisturbance => {
     const found = disturbances.get(idOf(context));
-    if (found === undefined) throw invalid(`disturbance ${idOf(context)} is not known any more`);
+    if (found === undefined) throw invalid(`Disturbance ${idOf(context)} no longer exists.`);
     return found;
   };
   app.post(path, async (context) => {
@@ -58,7 +58,8 @@ function addDisturbanceRoutes(app: RouteTable, { served: { cluster }, limits }: 
     for (const [id, { requests }] of disturbances) {
       if (disturbances.size >= limits.disturbances && requests.left === 0) disturbances.delete(id);
     }
-    if (disturbances.size >= limits.disturbances) throw invalid(`at most ${limits.disturbances} disturbances can wait`);
+    if (disturbances.size >= limits.disturbances)
+      throw invalid(`At most ${limits.disturbances} disturbances can be pending.`);
     const given = fault['count'] === 'all' ? { ...fault, count: Infinity } : fault;
     const requests = await kind.begin(withBrokers(cluster), given);
     lastId = Math.max(lastId, requests.id);
@@ -74,7 +75,7 @@ function addDisturbanceRoutes(app: RouteTable, { served: { cluster }, limits }: 
   });
   app.post(`${path}/:id/wait`, async (context) => {
     const { answered = false } = context.var.body;
-    if (typeof answered !== 'boolean') throw invalid('answered must be true or false');
+    if (typeof answered !== 'boolean') throw invalid('answered must be true or false.');
     const { requests } = find(context);
     const wait = longWaitOf(context);
     return context.json(await (answered && 'answered' in requests ? requests.answered(wait) : requests.fired(wait)));

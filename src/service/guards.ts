@@ -42,7 +42,7 @@ export function addGuards(app: App, { options, limits }: Parts): void {
 function rateGuard(take: (address: string) => boolean): Guard {
   return ({ env: { incoming } }) => {
     if (take(incoming.socket.remoteAddress ?? '')) return;
-    throw new Refusal('Overloaded', 'too many requests from this address');
+    throw new Refusal('Overloaded', 'Too many requests from this address.');
   };
 }
 
@@ -60,7 +60,7 @@ function hostGuard({ host: listenHost, token }: ServiceOptions): Guard {
     const isContainer = /^[a-z][\w-]*$/.test(hostname);
     const isProbe = PROBE_PATHS.includes(context.req.path);
     if (token === null ? isContainer && isProbe : isContainer || isProbe) return;
-    throw new Refusal('Forbidden', 'the Host header does not name this service');
+    throw new Refusal('Forbidden', 'The Host header does not name this service.');
   };
 }
 
@@ -69,7 +69,7 @@ function originGuard(context: Context): void {
   const { origin, 'sec-fetch-site': site } = context.env.incoming.headers;
   const isForeign = origin !== undefined && hostOf(origin) !== new URL(context.req.url).host;
   const isEmbedded = (site === 'cross-site' || site === 'same-site') && context.req.path.startsWith('/v1/');
-  if (isForeign || isEmbedded) throw new Refusal('Forbidden', 'the request comes from a page on another site');
+  if (isForeign || isEmbedded) throw new Refusal('Forbidden', 'The request comes from a page on another site.');
 }
 
 function hostOf(origin: string): string | null {
@@ -82,7 +82,7 @@ function tokenGuard(token: string): Guard {
     if (OPEN_PATHS.has(context.req.path)) return;
     const given = digest(context.env.incoming.headers.authorization ?? '');
     if (timingSafeEqual(given, expected)) return;
-    throw new Refusal('Unauthorized', 'this service requires a token: Authorization: Bearer TOKEN', {
+    throw new Refusal('Unauthorized', 'This service requires a token. Send the header Authorization: Bearer TOKEN', {
       headers: { 'WWW-Authenticate': 'Bearer' },
     });
   };
@@ -95,7 +95,7 @@ function digest(text: string): Buffer {
 
 function readOnlyGuard({ env: { incoming } }: Context): void {
   if (incoming.method === 'GET' || incoming.method === 'HEAD') return;
-  throw new Refusal('ReadOnly', 'this service is read-only');
+  throw new Refusal('ReadOnly', 'This service is read-only.');
 }
 
 /** A form on another site can send text without a preflight request, but not JSON. */
@@ -103,5 +103,5 @@ function typeGuard({ env: { incoming } }: Context): void {
   if (!hasBody(incoming)) return;
   const [type = ''] = (incoming.headers['content-type'] ?? '').split(';');
   if (type.trim().toLowerCase() === 'application/json') return;
-  throw new Refusal('UnsupportedMediaType', 'a body must be application/json');
+  throw new Refusal('UnsupportedMediaType', 'The request body must be application/json.');
 }

@@ -15,7 +15,7 @@ export function addHealthRoutes(app: RouteTable, { served }: Parts): void {
   });
   app.get('/v1/health', async (context) => {
     const brokers = context.req.query('brokers') ?? 'false';
-    if (brokers !== 'true' && brokers !== 'false') throw invalid('brokers must be true or false');
+    if (brokers !== 'true' && brokers !== 'false') throw invalid('brokers must be true or false.');
     const status = await served.status();
     const faults = served.cluster === null || isEtcd(status) ? [] : faultsBesideHealth(served.cluster, status);
     return context.json({ ...healthOf(status, brokers === 'true'), ...(faults.length > 0 && { faults }) });

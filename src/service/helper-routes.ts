@@ -40,7 +40,7 @@ function addClusterRoutes(app: RouteTable, { served: { cluster } }: Parts): void
   app.get('/v1/clients', async (context) => context.json(await ownCluster(cluster).clients()));
   app.get('/v1/acls', async (context) => context.json(await withBrokers(cluster).acls()));
   app.get('/v1/brokers/:id/configs', async (context) => {
-    const id = readWhole(context.req.param('id'), 'the id of a broker');
+    const id = readWhole(context.req.param('id'), 'The broker id');
     return context.json(await ownCluster(cluster).broker(id).settings());
   });
   app.get('/v1/groups/:id/rebalances', async (context) =>
@@ -88,8 +88,8 @@ function addRecordRoutes(app: RouteTable, { served: { cluster, begun } }: Parts)
     return context.noContent();
   });
   app.get('/v1/requests', async (context) => {
-    const advice = 'begin a record with POST /v1/requests, or with: conclave request record';
-    if (begun.record === null) throw invalid(`requests are not being recorded; ${advice}`);
+    const advice = 'Start recording with POST /v1/requests, or with: conclave request record';
+    if (begun.record === null) throw invalid(`Requests are not being recorded. ${advice}`);
     const { record } = begun;
     const requests = await record.requests(context.req.query('api'));
     if (record.isCut) context.header('Conclave-Forgotten', 'true');
@@ -127,5 +127,5 @@ function addBrokerLinkRoutes(app: RouteTable, { served: { cluster } }: Parts): v
 }
 
 function endOf(context: Context, name: string): number {
-  return readWhole(context.req.param(name), 'an end of a link');
+  return readWhole(context.req.param(name), 'Each end of a link');
 }

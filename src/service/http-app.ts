@@ -40,7 +40,7 @@ export function createHttpApp(parts: Parts, routes: readonly Route[]): HttpApp {
     overrideGlobalObjects: false,
     errorHandler: (error) => {
       const isMalformed = error instanceof RequestError;
-      const reported = isMalformed ? invalid('the request is malformed') : error;
+      const reported = isMalformed ? invalid('The request is malformed.') : error;
       return Response.json(errorBody(reported), { status: isMalformed ? 400 : 500 });
     },
   });

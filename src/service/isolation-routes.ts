@@ -48,13 +48,13 @@ function addEmptyingRoutes(app: RouteTable, parts: Parts): void {
     own: Cluster,
     { betweenTests = 'reset', clearOption = 'betweenTests to clear' }: Body,
   ): Promise<string[]> => {
-    if (typeof clearOption !== 'string') throw invalid('clearOption must be a text');
+    if (typeof clearOption !== 'string') throw invalid('clearOption must be a string.');
     if (betweenTests === 'keep') return [];
     if (betweenTests === 'clear') {
       const idleTimeoutMs = IDLE_TIMEOUT_MS + (testOptionsOf(own).quietMs ?? 0);
       return notes.afterClear((await clear(own, { idleTimeoutMs })).busy, idleTimeoutMs, clearOption);
     }
-    if (betweenTests !== 'reset') throw invalid("betweenTests must be 'reset', 'clear' or 'keep'");
+    if (betweenTests !== 'reset') throw invalid("betweenTests must be 'reset', 'clear' or 'keep'.");
     await reset(own, { rejoinTimeoutMs: REJOIN_TIMEOUT_MS });
     return notes.afterReset(own, clearOption);
   };
@@ -77,8 +77,8 @@ function addTestRoutes(
   app.post('/v1/tests', async (context) => {
     const own = resettable(cluster);
     const { keepsTrace = false, clearOption = '' } = context.var.body;
-    if (typeof keepsTrace !== 'boolean') throw invalid('keepsTrace must be true or false');
-    if (keepsTrace && traceTest === undefined) throw invalid('only conclave launch, run and drill keep traces');
+    if (typeof keepsTrace !== 'boolean') throw invalid('keepsTrace must be true or false.');
+    if (keepsTrace && traceTest === undefined) throw invalid('Only conclave launch, run and drill keep traces.');
     const notes = await prepare(own, context.var.body);
     watch = own.watchTest();
     [keptOption] = optionNames(String(clearOption));
@@ -86,12 +86,12 @@ function addTestRoutes(
     return context.json({ notes });
   });
   app.get('/v1/tests/trace', async (context) => {
-    if (begun.trace === null) throw invalid('the test has no trace; begin it with POST /v1/tests and keepsTrace');
+    if (begun.trace === null) throw invalid('The test has no trace. Begin it with POST /v1/tests and keepsTrace.');
     const name = context.req.query('name') ?? 'test';
     return context.json({ file: fileNameOf(name), html: await begun.trace.page(name) });
   });
   app.get('/v1/tests/report', async (context) => {
-    if (watch === null) throw invalid('no test has begun; begin one with POST /v1/tests');
+    if (watch === null) throw invalid('No test has begun. Begin one with POST /v1/tests');
     const { lines, isUnused } = await watch.review();
     const ofSetUps = baselinesOf(resettable(cluster)).messages.reportLines(keptOption);
     return context.json({ lines: [...lines, ...ofSetUps], isUnused });
@@ -101,8 +101,8 @@ function addTestRoutes(
 function addMarkRoutes(app: RouteTable, { options: { markTest } }: Parts): void {
   app.post('/v1/tests/marks', async (context) => {
     const { name, hasEnded = false } = context.var.body;
-    if (typeof name !== 'string' || name === '') throw invalid('name must be the name of the test');
-    if (typeof hasEnded !== 'boolean') throw invalid('hasEnded must be true or false');
+    if (typeof name !== 'string' || name === '') throw invalid('name must be the name of the test.');
+    if (typeof hasEnded !== 'boolean') throw invalid('hasEnded must be true or false.');
     await markTest?.(name, hasEnded);
     return context.noContent();
   });
@@ -132,19 +132,19 @@ function addBaselineRoutes(app: RouteTable, { served: { cluster } }: Parts): voi
   );
   app.post('/v1/set-ups/:id/end', async (context) => {
     const { isTeardown = false } = context.var.body;
-    if (typeof isTeardown !== 'boolean') throw invalid('isTeardown must be true or false');
-    const id = readWhole(context.req.param('id'), 'the id of a set-up');
+    if (typeof isTeardown !== 'boolean') throw invalid('isTeardown must be true or false.');
+    const id = readWhole(context.req.param('id'), 'The set-up id');
     await baselinesOf(resettable(cluster)).endSetUp(id, isTeardown);
     return context.noContent();
   });
   app.post('/v1/scopes', (context) => context.json({ id: baselinesOf(resettable(cluster)).open() }, 201));
   app.delete('/v1/scopes/:id', async (context) => {
-    await baselinesOf(resettable(cluster)).close(readWhole(context.req.param('id'), 'the id of a scope'));
+    await baselinesOf(resettable(cluster)).close(readWhole(context.req.param('id'), 'The scope id'));
     return context.noContent();
   });
 }
 
 function resettable(cluster: Cluster | null): Cluster {
-  if (cluster === null) throw new Refusal('OtherEngine', 'a store in etcd cannot be reset, and has no baseline');
+  if (cluster === null) throw new Refusal('OtherEngine', 'A store in etcd cannot be reset, and has no baseline.');
   return cluster;
 }

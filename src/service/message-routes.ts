@@ -24,7 +24,7 @@ export function addMessageRoutes(app: RouteTable, { served: { cluster }, limits 
     const topic = topicOf(context);
     const options = { ...longWaitOf(context), ...selection };
     const as = context.req.query('as');
-    if (as !== undefined && as !== 'schema') throw invalid('as must be schema');
+    if (as !== undefined && as !== 'schema') throw invalid('The query parameter "as" must be "schema".');
     const isDecoded = as !== undefined && cluster?.schemaRegistryUrl !== undefined;
     const page = await topic.page<Uint8Array | null>({ ...options, as: isDecoded ? 'schema' : 'bytes' });
     describeTopic(context, page);
@@ -44,7 +44,8 @@ export function addMessageRoutes(app: RouteTable, { served: { cluster }, limits 
   });
   app.post('/v1/topics/:name/messages', async (context) => {
     const { messages, ...options } = context.var.body;
-    if (messages === undefined) throw invalid('the body must be like {"messages":[{"key":"a","value":"first"}]}');
+    if (messages === undefined)
+      throw invalid('The body must have the form {"messages":[{"key":"a","value":"first"}]}.');
     const list: unknown[] = Array.isArray(messages) ? messages : [messages];
     const sent = topicOf(context).send(
       list.map((message) => readPosted(message, options)),
@@ -83,7 +84,7 @@ function readSelection(context: Context): PageOptions {
   const { key, keyBase64, contains, cursor } = context.req.query();
   if (cursor !== undefined) selection.cursor = cursor;
   if (contains !== undefined) selection.contains = contains;
-  if (key !== undefined && keyBase64 !== undefined) throw invalid('use either key or keyBase64');
+  if (key !== undefined && keyBase64 !== undefined) throw invalid('Specify either key or keyBase64, not both.');
   if (key !== undefined) selection.key = key;
   // A plus sign that the client has not encoded arrives as a blank.
   if (keyBase64 !== undefined) selection.key = readBase64(keyBase64.replaceAll(' ', '+'), 'keyBase64');
@@ -94,7 +95,7 @@ function readSelection(context: Context): PageOptions {
 function withCount(selection: PageOptions, { messages: most }: ServiceLimits): PageOptions {
   const { limit, last, atLeast, offset, time } = selection;
   if (Math.max(limit ?? 0, last ?? 0, atLeast ?? 0) > most)
-    throw invalid(`limit, last and atLeast are at most ${most}`);
+    throw invalid(`limit, last and atLeast must be at most ${most}.`);
   if (limit !== undefined || last !== undefined) return selection;
   if (atLeast !== undefined) return { ...selection, limit: most };
   return { ...selection, [offset === undefined && time === undefined ? 'last' : 'limit']: DEFAULT_COUNT };
@@ -128,7 +129,7 @@ function withBytes(given: unknown): unknown {
   const { base64, keyBase64, headersBase64, cut, ...rest } = given;
   const message = Object.fromEntries(Object.entries(rest).filter(([name]) => !DERIVED.includes(name)));
   if (cut === true)
-    throw invalid('the message was cut when it was read; read it alone, with limit=1, to get all of it');
+    throw invalid('The message was truncated when it was read. Read it alone, with limit=1, to get all of it.');
   if (isGiven(base64)) message['value'] = readBytes(base64, message['value'], ['base64', 'value']);
   if (isGiven(keyBase64)) message['key'] = readBytes(keyBase64, message['key'], ['keyBase64', 'key']);
   if (isGiven(headersBase64)) message['headers'] = readHeaders(headersBase64, message['headers'] ?? {});
@@ -141,7 +142,7 @@ function isGiven(value: unknown): boolean {
 }
 
 function readHeaders(encoded: unknown, headers: unknown): object {
-  if (!isObject(encoded) || !isObject(headers)) throw invalid('headers and headersBase64 must be objects');
+  if (!isObject(encoded) || !isObject(headers)) throw invalid('headers and headersBase64 must be objects.');
   const all = new Map(Object.entries(headers));
   for (const [name, values] of Object.entries(encoded)) {
     const texts = [all.get(name)].flat();
@@ -156,7 +157,7 @@ function readHeaders(encoded: unknown, headers: unknown): object {
 function readBytes(encoded: unknown, text: unknown, [name, textName]: readonly [string, string]): Buffer {
   const bytes = readBase64(encoded, name);
   if (isGiven(text) && text !== bytes.toString())
-    throw invalid(`${name} and ${textName} differ; give only one of them`);
+    throw invalid(`${name} and ${textName} differ. Specify only one of them.`);
   return bytes;
 }
 
@@ -167,5 +168,5 @@ function readBase64(encoded: unknown, name: string): Buffer {
     const plain = encoded.replace(/\r?\n/g, '').replace(/={1,2}$/, '');
     if (plain.replaceAll('+', '-').replaceAll('/', '_') === bytes.toString('base64url')) return bytes;
   }
-  throw invalid(`${name} must be bytes in Base64`);
+  throw invalid(`${name} must be bytes in Base64.`);
 }

@@ -40,6 +40,6 @@ async function readPageFile(file: string): Promise<string> {
   try {
     return await readFile(new URL(file, PAGE_FOLDER), 'utf8');
   } catch {
-    throw new Refusal('NotFound', 'the live page is not built: npm run build');
+    throw new Refusal('NotFound', 'The live page is not built. Run: npm run build');
   }
 }

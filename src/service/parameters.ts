@@ -13,11 +13,11 @@ type Named = Pick<Route, 'method' | 'path'>;
 export function checkQuery({ method, path }: Named, given: Readonly<Record<string, readonly string[]>>): void {
   refuseUnknown(given, Object.keys(OPERATIONS.get(`${method} ${path}`)?.query ?? {}), 'query parameter');
   for (const [name, values] of Object.entries(given)) {
-    if (values.length > 1) throw invalid(`the query parameter ${name} is given more than once`);
+    if (values.length > 1) throw invalid(`The query parameter "${name}" is given more than once.`);
   }
 }
 
 export function checkMembers({ method, path }: Named, body: object): void {
   const { body: members = {}, isPassedOn } = OPERATIONS.get(`${method} ${path}`) ?? {};
-  if (isPassedOn !== true) refuseUnknown(body, Object.keys(members), 'member of the body');
+  if (isPassedOn !== true) refuseUnknown(body, Object.keys(members), 'body field');
 }

@@ -8,9 +8,9 @@ export function registryOf(cluster: Cluster | null): SendToRegistry {
   return async (method, path, body) => {
     const registry = cluster?.schemaRegistryUrl === undefined ? undefined : ownRegistries.get(cluster);
     if (registry === undefined)
-      throw new Refusal('NotFound', 'no schema registry runs here: start with --schema-registry');
+      throw new Refusal('NotFound', 'This cluster has no schema registry. Start it with --schema-registry.');
     return registry.send(method, path, body).catch(() => {
-      throw new ClusterError('Stopped', 'the schema registry does not respond');
+      throw new ClusterError('Stopped', 'The schema registry does not respond.');
     });
   };
 }

@@ -147,7 +147,7 @@ function addTopicRoutes(app: RouteTable, { served: { cluster }, store }: Parts):
 }
 
 function topicNotFound(name: string): ClusterError {
-  return new ClusterError('TopicNotFound', `there is no topic ${JSON.stringify(name)}`);
+  return new ClusterError('TopicNotFound', `Topic ${JSON.stringify(name)} does not exist.`);
 }
 
 // ------------------------------------------------------------ partitions
@@ -194,7 +194,7 @@ async function listAll(store: MetadataStore, wait: Wait): Promise<PartitionInfo[
 
 // ------------------------------------------------------------ brokers
 
-const BROKER_ID = 'the id of a broker';
+const BROKER_ID = 'The broker id';
 
 function addBrokerRoutes(app: RouteTable, { served: { cluster }, store }: Parts): void {
   app.get('/v1/brokers', async (context) => {
@@ -225,7 +225,7 @@ function addBrokerRoutes(app: RouteTable, { served: { cluster }, store }: Parts)
 
 async function knownBroker(store: MetadataStore, id: number): Promise<BrokerInfo> {
   const broker = await store.getBroker(id);
-  if (broker === undefined) throw new ClusterError('BrokerNotFound', `there is no broker ${id}`);
+  if (broker === undefined) throw new ClusterError('BrokerNotFound', `Broker ${id} does not exist.`);
   return broker;
 }
 
@@ -244,7 +244,7 @@ function addGroupRoutes(app: RouteTable, { served, store: { groups } }: Parts): 
       served.consumerGroups({ ...wait, groupIds: [id] }),
       served.cluster?.rebalances(id, wait).catch(noneFrom),
     ]);
-    if (group === undefined) throw new ClusterError('GroupNotFound', `there is no group ${JSON.stringify(id)}`);
+    if (group === undefined) throw new ClusterError('GroupNotFound', `Group ${JSON.stringify(id)} does not exist.`);
     const { offsets = [], partitions = [], lag = null, waiting = null } = found ?? {};
     const all = rebalances ?? [];
     return context.json({
@@ -276,7 +276,7 @@ function addMemberRoutes(app: RouteTable, { served: { cluster }, limits }: Parts
   }
   for (const path of MEMBER_PATHS) {
     app.all(path, () => {
-      throw new Refusal('OtherEngine', 'this store keeps its log in etcd: manage the members with etcdctl');
+      throw new Refusal('OtherEngine', 'This store keeps its log in etcd. Manage the members with etcdctl.');
     });
   }
 }
@@ -300,7 +300,7 @@ function addNodeRoutes(app: RouteTable, cluster: Cluster, limits: ServiceLimits)
     return context.json(await node.status(), 201);
   });
   app.delete('/v1/nodes/:id', async (context) => {
-    await cluster.removeNode(readWhole(context.req.param('id'), 'the id of a node'), patience(context));
+    await cluster.removeNode(readWhole(context.req.param('id'), 'The node id'), patience(context));
     return context.noContent();
   });
   app.get('/v1/log', async (context) => context.json(await lastEntries(cluster, limits, context)));
@@ -359,7 +359,7 @@ function addRunningBrokerRoutes(app: RouteTable, { served: { cluster }, store }:
   for (const [name, action] of Object.entries(memberActions)) {
     app.post(`/v1/brokers/:id/${name}`, async (context) => {
       const id = readWhole(context.req.param('id'), BROKER_ID);
-      if (cluster === null) throw new ClusterError('BrokerNotFound', 'brokers do not run with the engine etcd');
+      if (cluster === null) throw new ClusterError('BrokerNotFound', 'Brokers are not available with the etcd engine.');
       await action(cluster.broker(id), { ...context.var.body, ...waitOf(context) });
       return context.json(await describeBroker(cluster, await knownBroker(store, id)));
     });
@@ -368,7 +368,7 @@ function addRunningBrokerRoutes(app: RouteTable, { served: { cluster }, store }:
 
 /** Throws `NodeNotFound`. */
 function nodeOf(cluster: Cluster, context: Context): NodeHandle {
-  return cluster.node(readWhole(context.req.param('id'), 'the id of a node'));
+  return cluster.node(readWhole(context.req.param('id'), 'The node id'));
 }
 
 type LinkAction = (link: LinkHandle, body: Readonly<Record<string, unknown>>) => Promise<void>;
@@ -401,7 +401,7 @@ function addLinkRoutes(app: RouteTable, cluster: Cluster): void {
 
 /** Throws `NodeNotFound`, or `InvalidArgument` if both ids are the same. */
 function linkOf(cluster: Cluster, context: Context): LinkHandle {
-  const [a, b] = ['a', 'b'].map((end) => readWhole(context.req.param(end), 'an end of a link'));
+  const [a, b] = ['a', 'b'].map((end) => readWhole(context.req.param(end), 'Each end of a link'));
   return cluster.link(a as number, b as number);
 }
 

@@ -132,12 +132,15 @@ function answerOf(response: Awaited<ReturnType<SendToRegistry>>): unknown {
 /** The registry checks the rest. A reference without a version means the latest. */
 function readSchema(context: Context): SchemaText {
   const { schema: given, schemaType, references = [] } = context.var.body;
-  if (typeof given !== 'string') throw invalid('schema must be the text of a schema');
-  if (!Array.isArray(references) || !references.every(isObject)) throw invalid('references must be a list of objects');
+  if (typeof given !== 'string') throw invalid('schema must be a string that contains the schema.');
+  if (!Array.isArray(references) || !references.every(isObject))
+    throw invalid('references must be an array of objects.');
   const schema = withoutMark(given);
   const type = schemaType ?? (isAvroPrimitive(schema) ? 'AVRO' : recognize(schema));
   if (type !== 'AVRO' && type !== 'PROTOBUF' && type !== 'JSON')
-    throw invalid('the text is not clearly a schema in Avro, Protobuf or JSON Schema: correct it, or name its format');
+    throw invalid(
+      'Cannot tell whether the schema is Avro, Protobuf or JSON Schema. Correct it, or specify its format.',
+    );
   return {
     schema,
     schemaType: type,

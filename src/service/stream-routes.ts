@@ -14,7 +14,7 @@ export function addStreamRoutes(app: App, parts: Parts, streams: EventStreams): 
 /** A launcher borrows a cluster of `conclave run` or `drill` for as long as its connection lasts. */
 function addLoanRoutes(app: App, { options: { lend } }: Parts): void {
   app.post('/v1/loans', async (context) => {
-    if (lend === undefined) throw new Refusal('Forbidden', 'only conclave run and conclave drill lend their clusters');
+    if (lend === undefined) throw new Refusal('Forbidden', 'Only conclave run and conclave drill lend their clusters.');
     const { outgoing } = context.env;
     const returned = new AbortController();
     outgoing.on('close', () => returned.abort());
@@ -47,6 +47,6 @@ function readTopics(context: Context): ReadonlySet<Topic> {
   if (text === undefined) return new Set(topics.filter((topic) => topic !== 'picture'));
   const known: ReadonlySet<string> = new Set(topics);
   const names = text.split(',');
-  if (!names.every((name) => known.has(name))) throw invalid(`include must be some of ${topics.join(',')}`);
+  if (!names.every((name) => known.has(name))) throw invalid(`include must be one or more of ${topics.join(',')}.`);
   return new Set(names as Topic[]);
 }

@@ -18,11 +18,11 @@ export function pick(given: unknown, shape: Shape): Record<string, unknown> {
 
 function checkNames(given: unknown, { members, names, returned }: Shape): Readonly<Record<string, unknown>> {
   if (typeof given !== 'object' || given === null || Array.isArray(given))
-    throw invalid('an argument must be an object');
+    throw invalid('An argument must be an object.');
   for (const name of Object.keys(given)) {
     if (Object.hasOwn(members, name) || returned.has(name)) continue;
     if (LEFT_OUT.has(typeof (given as Record<string, unknown>)[name])) continue;
-    throw invalid(unknownName(name, names, 'member'));
+    throw invalid(unknownName(name, names, 'field'));
   }
   return given as Record<string, unknown>;
 }
@@ -46,14 +46,14 @@ class Copier {
         this.#spend(value.length);
         return value;
       case 'number':
-        if (!Number.isFinite(value)) throw invalid(`${value} is not a number that can be stored`);
+        if (!Number.isFinite(value)) throw invalid(`The number ${value} cannot be stored.`);
         this.#spend(1);
         return value;
       case 'boolean':
         this.#spend(1);
         return value;
       case 'bigint':
-        throw invalid('a BigInt cannot be stored');
+        throw invalid('A BigInt cannot be stored.');
       case 'object':
         return value === null ? null : this.#copyObject(value, depth, shape);
       default:
@@ -62,7 +62,7 @@ class Copier {
   }
 
   #copyObject(value: object, depth: number, shape: Shape | null): unknown {
-    if (depth === clientLimits.maxArgumentDepth) throw invalid('an argument is cyclic or nested too deeply');
+    if (depth === clientLimits.maxArgumentDepth) throw invalid('An argument is cyclic or nested too deeply.');
     this.#spend(2);
     return Array.isArray(value) ? this.#copyList(value, depth, shape) : this.#copyMembers(value, depth, shape);
   }
@@ -105,5 +105,8 @@ function define(record: Record<string, unknown>, name: string, value: unknown): 
 }
 
 export function tooLarge(): ClusterError {
-  return new ClusterError('TooLarge', `at most ${clientLimits.maxOperationBytes} bytes in one operation or request`);
+  return new ClusterError(
+    'TooLarge',
+    `An operation or request can have at most ${clientLimits.maxOperationBytes} bytes.`,
+  );
 }

@@ -108,7 +108,7 @@ export class BrokerStore {
       this.#quorumWaits.add(wait);
     });
     this.#router.requestLeaderStatus();
-    const deadline = deadlineIn(this.#router.options.proposalTimeoutMs, null, 'status of the leader');
+    const deadline = deadlineIn(this.#router.options.proposalTimeoutMs, null, "the leader's status");
     return endsBy(described, deadline).finally(() => this.#quorumWaits.delete(wait));
   }
 }

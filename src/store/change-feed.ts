@@ -97,6 +97,6 @@ export class ChangeFeed implements SubscriptionOwner {
 }
 
 function tooSlow({ lastIndex }: FeedReader): ClusterError {
-  const message = `more than ${maxUnreadChanges} changes, or ${maxUnreadRecords} records of them, were not read`;
+  const message = `More than ${maxUnreadChanges} changes, or ${maxUnreadRecords} change records, are unread. Read them faster.`;
   return new ClusterError('SlowConsumer', message, { resumeFrom: lastIndex });
 }

@@ -70,7 +70,7 @@ export async function consumerGroups(
   given?: GroupOptions,
 ): Promise<ConsumerGroup[]> {
   const { groupIds, ...options }: GroupOptions = readOptions(given, ['groupIds']);
-  if (groupIds !== undefined && !isListOfTexts(groupIds)) throw invalid('groupIds must be a list of texts');
+  if (groupIds !== undefined && !isListOfTexts(groupIds)) throw invalid('groupIds must be an array of strings.');
   const wanted = groupIds ?? (await groups.list(options)).map(({ groupId }) => groupId);
   const found: FoundGroup[] = [];
   for (let from = 0; from < wanted.length; from += GROUPS_AT_ONCE) {

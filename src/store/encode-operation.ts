@@ -28,7 +28,7 @@ export interface Encoding {
 
 /** `operation`: a plain copy of the caller's argument. Throws the error that the operation would cause in any state. */
 export function encodeOperation(operation: PlainOperation, { random, refuseMalformed }: Encoding): EncodedCommand {
-  if (typeof operation.type !== 'string') throw invalid('the type of an operation must be a text');
+  if (typeof operation.type !== 'string') throw invalid('The operation type must be a string.');
   const refusal = refuseMalformed?.(operation) ?? null;
   if (refusal !== null) throw toClusterError(refusal);
   const { timestamp = Date.now() } = operation;

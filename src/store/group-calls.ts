@@ -166,7 +166,7 @@ export class GroupCalls implements GroupApi {
 function unfinished({ code, message, details }: ClusterError, memberId: string, more = {}): ClusterError {
   const isLate = (code === 'Timeout' || code === 'NoLeader') && details['permanent'] !== true;
   return isLate
-    ? new ClusterError('RebalanceInProgress', 'the rebalance was not complete at the deadline', {
+    ? new ClusterError('RebalanceInProgress', 'Timed out waiting for the rebalance to complete.', {
         memberId,
         cause: code,
       })

@@ -524,7 +524,7 @@ function readConfig(given: unknown): unknown {
       if (!TOPIC_SETTINGS.has(name)) throw invalid(unknownName(name, SETTING_NAMES, 'topic setting'));
       extra[name] = textOf(value);
     } else {
-      if (field in config) throw invalid(`the topic setting ${field} is given twice, also by its name in Kafka`);
+      if (field in config) throw invalid(`The topic setting ${field} is given twice, once under its Kafka name.`);
       const { exactValues, ...typed } = typedSetting(name, field, value);
       Object.assign(config, typed);
       Object.assign(exact, exactValues);

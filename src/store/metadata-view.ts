@@ -55,7 +55,7 @@ export class OpenView implements MetadataView {
 
   /** Throws `Stopped` if the view is closed. */
   get feed(): ViewFeed {
-    if (this.#feed === null) throw new ClusterError('Stopped', 'the view, its store or its cluster is closed');
+    if (this.#feed === null) throw new ClusterError('Stopped', 'The view, its store or its cluster is closed.');
     return this.#feed;
   }
 

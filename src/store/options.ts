@@ -56,7 +56,7 @@ const SHARED_NAMES: readonly (keyof (CallOptions & ReadOptions))[] = [
 /** `more`: the names of this call's additional options. Throws like `readCallArguments`. */
 export function readOptions(options: unknown, more: readonly string[] = []): Readonly<Record<string, unknown>> {
   if (options === undefined) return {};
-  if (typeof options !== 'object' || options === null) throw invalid('options must be an object');
+  if (typeof options !== 'object' || options === null) throw invalid('options must be an object.');
   refuseUnknown(options, more.length === 0 ? SHARED_NAMES : [...more, ...SHARED_NAMES], 'option');
   return options as Record<string, unknown>;
 }
@@ -86,7 +86,7 @@ export function readCallArguments(
 export function readFlag(options: unknown, name: string, absent = false): boolean {
   const { [name]: value = absent } = (options ?? {}) as Readonly<Record<string, unknown>>;
   if (typeof value === 'boolean') return value;
-  throw invalid(`${name} must be true or false`);
+  throw invalid(`${name} must be true or false.`);
 }
 
 /** Throws `InvalidArgument`. */
@@ -107,26 +107,26 @@ export function readWatchOptions(options: unknown): {
 
 export function readLogIndex(index: unknown, name: string): number {
   if (typeof index === 'number' && Number.isSafeInteger(index) && index >= 0) return index;
-  throw invalid(`${name} must be an index of the log`);
+  throw invalid(`${name} must be a log index.`);
 }
 
 /** Returns the rejection after reading an argument threw, since the caller's objects may throw anything. */
 export function unreadable(thrown: unknown): ClusterError {
   if (thrown instanceof ClusterError) return thrown;
-  return invalid('an argument cannot be read: a getter, a proxy or an iterator of it throws');
+  return invalid('Cannot read an argument: one of its getters, proxies or iterators threw.');
 }
 
 function readTimeout(timeoutMs: unknown, defaultTimeoutMs: number): number {
   if (timeoutMs === undefined) return defaultTimeoutMs;
   if (typeof timeoutMs === 'number' && Number.isFinite(timeoutMs) && timeoutMs > 0) return timeoutMs;
-  throw invalid('timeoutMs must be a finite number above 0');
+  throw invalid('timeoutMs must be a finite number above 0.');
 }
 
 export function readSignal(signal: unknown): AbortSignal | undefined {
   if (signal === undefined) return undefined;
   // Reading `aborted` throws on an object that only resembles a signal.
   if (signal instanceof AbortSignal && typeof signal.aborted === 'boolean') return signal;
-  throw invalid('signal must be an AbortSignal');
+  throw invalid('signal must be an AbortSignal.');
 }
 
 function readRequestId(requestId: unknown): string | undefined {
@@ -134,11 +134,11 @@ function readRequestId(requestId: unknown): string | undefined {
   if (typeof requestId === 'string' && requestId !== '' && requestId.length <= clientLimits.maxRequestIdBytes) {
     if (Buffer.byteLength(requestId) <= clientLimits.maxRequestIdBytes) return requestId;
   }
-  throw invalid(`requestId must be a text of 1 to ${clientLimits.maxRequestIdBytes} bytes`);
+  throw invalid(`requestId must be a string of 1 to ${clientLimits.maxRequestIdBytes} bytes.`);
 }
 
 function readConsistency(consistency: unknown): boolean {
   if (consistency === undefined || consistency === 'linearizable') return false;
   if (consistency === 'local') return true;
-  throw invalid("consistency must be 'linearizable' or 'local'");
+  throw invalid("consistency must be 'linearizable' or 'local'.");
 }

@@ -8,7 +8,7 @@ export function outcomeUnknown(write: Write, cause: Interruption): ClusterError 
   const requestId = write.options.requestId ?? write.session.requestId(write.sequence);
   return new ClusterError(
     'OutcomeUnknown',
-    `the write left and no answer came (${cause}); repeat it with its request id`,
+    `The write was sent, but no response arrived (${cause}). Retry it with the same request id.`,
     {
       requestId,
       cause,
@@ -17,7 +17,7 @@ export function outcomeUnknown(write: Write, cause: Interruption): ClusterError 
 }
 
 export function otherOperation({ options: { requestId } }: Write): ClusterError {
-  return invalid('the request id is that of another operation', { requestId });
+  return invalid('The request id belongs to another operation.', { requestId });
 }
 
 /** For reads, and for writes that were never sent: they have no effect. `problem`: why nothing could be done. */
@@ -26,27 +26,27 @@ export function neverSent(cause: Interruption, leader: number | null, problem: E
     case 'Timeout':
       if (problem !== null) return toClusterError(problem);
       return leader === null
-        ? new ClusterError('NoLeader', 'no leader was known at the deadline')
-        : new ClusterError('Timeout', 'the deadline passed first');
+        ? new ClusterError('NoLeader', 'Timed out waiting for a leader.')
+        : new ClusterError('Timeout', 'Timed out before the call could complete.');
     case 'Aborted':
-      return new ClusterError('Aborted', 'aborted by its signal');
+      return new ClusterError('Aborted', 'The call was aborted by its signal.');
     case 'Stopped':
       return stopped();
   }
 }
 
 export function notLeader(nodeId: number, leader: number | null): ClusterError {
-  return new ClusterError('NotLeader', `node ${nodeId} does not lead`, { leader });
+  return new ClusterError('NotLeader', `Node ${nodeId} is not the leader.`, { leader });
 }
 
 export function stopped(): ClusterError {
-  return new ClusterError('Stopped', 'the cluster or the store is stopped');
+  return new ClusterError('Stopped', 'The cluster or the store is stopped.');
 }
 
 export function leaderLostForGood(): ClusterError {
-  return new ClusterError('NoLeader', 'a majority of the voters is lost for good', { permanent: true });
+  return new ClusterError('NoLeader', 'A majority of the voters is permanently lost.', { permanent: true });
 }
 
 export function overloaded(what: string): ClusterError {
-  return new ClusterError('Overloaded', `too many ${what} wait already`);
+  return new ClusterError('Overloaded', `Too many ${what} are pending.`);
 }

@@ -53,7 +53,7 @@ export function createProposer(router: Router): Proposer {
 }
 
 function checkBytes(bytes: unknown): Uint8Array {
-  if (!isUint8Array(bytes)) throw invalid('entries and requests are Uint8Arrays');
+  if (!isUint8Array(bytes)) throw invalid('Entries and requests must be Uint8Arrays.');
   if (bytes.byteLength > clientLimits.maxOperationBytes) throw tooLarge();
   return bytes;
 }

@@ -15,14 +15,14 @@ export function integer(
 ): number {
   if (value === undefined) return fallback;
   if (typeof value !== 'number' || !Number.isInteger(value) || value < least || value > most) {
-    throw invalid(`${name} must be a whole number from ${least} to ${Math.floor(most)}`);
+    throw invalid(`${name} must be an integer from ${least} to ${Math.floor(most)}.`);
   }
   return value;
 }
 
 export function textOption(value: unknown, name: string): string | undefined {
   if (value === undefined || typeof value === 'string') return value;
-  throw invalid(`${name} must be a text`);
+  throw invalid(`${name} must be a string.`);
 }
 
 /** Null: no limit was given. */
@@ -38,7 +38,7 @@ export function loggerOption(value: unknown): HostLogger | LogLevel | LogSink {
     const { level, write } = value as Record<keyof LogSink, unknown>;
     if (isLogLevel(level) && typeof write === 'function') return value as LogSink;
   }
-  throw invalid(`logger must be a pino logger, a sink { level, write }, or one of ${[...LOG_LEVELS].join(', ')}`);
+  throw invalid(`logger must be a pino logger, a sink { level, write }, or one of ${[...LOG_LEVELS].join(', ')}.`);
 }
 
 function isLogLevel(value: unknown): value is LogLevel {
@@ -47,5 +47,5 @@ function isLogLevel(value: unknown): value is LogLevel {
 
 export function signalOption(value: unknown): AbortSignal | undefined {
   if (value === undefined || value instanceof AbortSignal) return value;
-  throw invalid('signal must be an AbortSignal');
+  throw invalid('signal must be an AbortSignal.');
 }

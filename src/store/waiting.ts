@@ -8,21 +8,23 @@ import { Allowance } from '../time/allowance.js';
 import { ClusterError, type ErrorCode } from '../errors/errors.js';
 import { REAL_CLOCK, type Clock } from '../time/clock.js';
 import { clearTimeout, performance, setTimeout } from '../time/real-time.js';
+import { asSentence } from '../text/words.js';
 
 const POLL_INTERVAL_MS = 10;
 
 export interface Deadline {
   readonly at: number;
   readonly signal: AbortSignal | null;
-  /** Names what is missing, as the end of the message "no … within". */
+  /** Completes the message "Timed out after 300 ms waiting for …". */
   readonly what: string;
-  /** Default: 'within the time given'. */
-  readonly within?: string;
+  /** How long the wait was allowed to take, as in "300 ms". */
+  readonly limit: string;
+  /** A sentence that ends the timeout message. */
+  readonly advice?: string;
   /** That of `at`. Default: the real one. */
   readonly clock?: Clock;
 }
 
-const WITHIN = 'within the time given';
 const PATIENCE_MS = 10_000;
 /** The speed of restoring a snapshot on a busy machine. */
 const RESTORED_BYTES_A_MS = 5_000;
@@ -42,7 +44,8 @@ export function patienceMs(storedBytes: number): number {
 export class StartDeadline implements Deadline {
   readonly signal: AbortSignal | null;
   what: string;
-  readonly within: string;
+  readonly limit: string;
+  readonly advice = 'Set a larger startTimeoutMs to allow more time.';
   /** Null: there is a fixed limit. */
   readonly #stepMs: number | null;
   readonly #allowance: Allowance;
@@ -51,10 +54,7 @@ export class StartDeadline implements Deadline {
     this.#allowance = new Allowance(limitMs ?? stepMs);
     this.signal = signal;
     this.what = what;
-    this.within =
-      limitMs === null
-        ? `after ${Math.round(stepMs / 1_000)} s without progress; the option startTimeoutMs allows more`
-        : `${WITHIN}; a larger startTimeoutMs allows more`;
+    this.limit = limitMs === null ? `${Math.round(stepMs / 1_000)} s without progress` : limitText(limitMs);
     this.#stepMs = limitMs === null ? stepMs : null;
   }
 
@@ -102,15 +102,19 @@ export function callerDeadline(
   more: readonly string[] = [],
 ): Deadline {
   try {
-    const { deadline, signal } = readCallArguments(wait, defaultTimeoutMs, more);
-    return { at: deadline, signal: signal ?? null, what };
+    const { calledAtMs, deadline, signal } = readCallArguments(wait, defaultTimeoutMs, more);
+    return { at: deadline, signal: signal ?? null, what, limit: limitText(deadline - calledAtMs) };
   } catch (thrown) {
     throw unreadable(thrown);
   }
 }
 
 export function deadlineIn(timeoutMs: number, signal: AbortSignal | null, what: string, clock = REAL_CLOCK): Deadline {
-  return { at: clock.now() + timeoutMs, signal, what, clock };
+  return { at: clock.now() + timeoutMs, signal, what, limit: limitText(timeoutMs), clock };
+}
+
+function limitText(ms: number): string {
+  return `${Math.round(ms)} ms`;
 }
 
 export function remainingMs({ at, clock = REAL_CLOCK }: Deadline): number {
@@ -122,9 +126,16 @@ export function checkDeadline(deadline: Deadline): void {
   if (deadline.signal?.aborted === true || remainingMs(deadline) === 0) throw overdue(deadline);
 }
 
-function overdue({ signal, what, within = WITHIN }: Deadline): ClusterError {
-  if (signal?.aborted === true) return new ClusterError('Aborted', `aborted while waiting for ${what}`);
-  return new ClusterError('Timeout', `no ${what} ${within}`);
+function overdue(deadline: Deadline): ClusterError {
+  const { signal, what } = deadline;
+  if (signal?.aborted === true) return new ClusterError('Aborted', `Aborted while waiting for ${what}.`);
+  return new ClusterError('Timeout', timeoutMessage(deadline));
+}
+
+/** `found`: the last state that the wait saw, as lower-case clauses such as "the group is rebalancing". */
+export function timeoutMessage({ limit, what, advice }: Deadline, found: readonly string[] = []): string {
+  const message = asSentence([`Timed out after ${limit} waiting for ${what}`, ...found].join('; '));
+  return advice === undefined ? message : `${message} ${advice}`;
 }
 
 /** Settles with the promise, unless the wait must end first. */

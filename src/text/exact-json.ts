@@ -28,7 +28,7 @@ export function writeJson(value: unknown): string {
     return JSON.stringify(value, checkMember).replace(MARKED, '$1');
   } catch (error) {
     if (error instanceof ClusterError) throw error;
-    throw invalid(`the value cannot be written as JSON: ${String((error as Error | null)?.message).split('\n')[0]}`);
+    throw invalid(`Cannot serialize the value as JSON: ${String((error as Error | null)?.message).split('\n')[0]}`);
   }
 }
 
@@ -51,7 +51,7 @@ function checkMember(this: Readonly<Record<string, unknown>>, name: string, valu
   const lost = isOmitted && (name === '' || Array.isArray(this)) ? typeof value : findLost(value, this[name]);
   if (lost === null) return value;
   const place = name === '' ? '' : ` at ${JSON.stringify(name)}`;
-  throw invalid(`the value cannot be written as JSON: it has ${lost}${place}; convert that first`);
+  throw invalid(`Cannot serialize the value as JSON: it contains ${lost}${place}. Convert that first.`);
 }
 
 const WITHOUT_JSON = [
@@ -71,7 +71,7 @@ function findLost(value: unknown, original: unknown): string | null {
   if (typeof value === 'number') return Number.isFinite(value) ? null : String(value);
   if (value === null) return types.isDate(original) ? 'an invalid Date' : null;
   if (typeof value !== 'object' || !WITHOUT_JSON.some((isOne) => isOne(value))) return null;
-  return `an object of the type ${value.constructor.name}`;
+  return `an object of type ${value.constructor.name}`;
 }
 
 /**

@@ -81,8 +81,8 @@ export class ActiveFault {
       get hits() {
         return hitsOf(counts);
       },
-      fired: (options) => wait(options, `request for fault ${id}`, () => true),
-      answered: (options) => wait(options, `answered request for fault ${id}`, () => this.#isAnswered),
+      fired: (options) => wait(options, `a request to hit fault ${id}`, () => true),
+      answered: (options) => wait(options, `the response to a request that hit fault ${id}`, () => this.#isAnswered),
       end: () => this.end(),
     };
   }
@@ -91,7 +91,7 @@ export class ActiveFault {
     if (this.#failure !== null) throw this.#failure.thrown;
     const { id, counts } = this.disturbance;
     if (this.left === 0 && hitsOf(counts) === 0) {
-      throw new ClusterError('Aborted', `fault ${id} has ended before any request reached it`);
+      throw new ClusterError('Aborted', `Fault ${id} ended before any request hit it.`);
     }
     return isDone ? this.#first : null;
   }

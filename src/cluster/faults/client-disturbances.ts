@@ -34,7 +34,7 @@ export class ClientDisturbances {
     const ends = this.#ends;
     const checked = await readFault(given);
     if (checked.broker !== null && !this.#brokers().some(({ id }) => id === checked.broker)) {
-      throw new ClusterError('BrokerNotFound', `no broker ${checked.broker} runs here: see brokerIds`);
+      throw new ClusterError('BrokerNotFound', `Broker ${checked.broker} does not run in this cluster. See brokerIds.`);
     }
     const fault = new ActiveFault(checked, (this.#lastId += 1));
     if (ends !== this.#ends) fault.end();

@@ -11,18 +11,21 @@ export async function expireTransaction(
   store: MetadataStore,
   transactionalId: unknown,
 ): Promise<void> {
-  if (typeof transactionalId !== 'string' || transactionalId === '') throw invalid('a transactional id must be a text');
+  if (typeof transactionalId !== 'string' || transactionalId === '')
+    throw invalid('A transactional id must be a string.');
   const read = async (): Promise<DescribedTransaction | undefined> =>
     (await store.query({ type: 'get_transaction', transactionalId })).value as DescribedTransaction | undefined;
   const open = await read();
-  if (open === undefined) throw invalid(`no producer has the transactional id ${transactionalId}`);
-  if (open.state !== 'Ongoing') throw invalid(`${transactionalId} has no open transaction`);
-  const deadline = deadlineIn(cluster.timeoutMs, null, `end of the transaction of ${transactionalId}`);
+  if (open === undefined) throw invalid(`No producer has the transactional id "${transactionalId}".`);
+  if (open.state !== 'Ongoing') throw invalid(`Producer "${transactionalId}" has no open transaction.`);
+  const deadline = deadlineIn(cluster.timeoutMs, null, `the transaction of producer "${transactionalId}" to end`);
   await withClient(cluster, deadline, 'OutcomeUnknown', async (client) => {
     for (let now = await read(); now?.number === open.number; now = await read()) {
-      if (now.state === 'CompleteCommit') throw invalid(`the transaction of ${transactionalId} was committed first`);
+      if (now.state === 'CompleteCommit')
+        throw invalid(`The transaction of producer "${transactionalId}" was committed before it could expire.`);
       if (now.state === 'CompleteAbort' || now.state === 'Empty') return;
-      const answer = now.state === 'Ongoing' ? await abortTransaction(client, now) : 'its markers are being written';
+      const answer =
+        now.state === 'Ongoing' ? await abortTransaction(client, now) : 'the transaction markers are being written';
       await client.pause(answer);
     }
   });

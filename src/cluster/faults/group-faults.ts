@@ -30,7 +30,10 @@ export async function evictMember(store: MetadataStore, groupId: string, given: 
   if (member === undefined) {
     const known = members.slice(0, MAX_NAMED_MEMBERS).map(({ memberId }) => memberId);
     const more = members.length > known.length ? ' and others' : '';
-    throw new ClusterError('UnknownMember', `group ${groupId} has no member ${name}, but ${known.join(', ')}${more}`);
+    throw new ClusterError(
+      'UnknownMember',
+      `Group "${groupId}" has no member "${name}". Its members are ${known.join(', ')}${more}.`,
+    );
   }
   await store.groups.leave({ groupId, memberId: member.memberId });
   return member.memberId;
@@ -51,7 +54,7 @@ export async function rebalanceGroup(
   options: Wait | undefined,
 ): Promise<void> {
   await describeActive(store, groupId);
-  const deadline = callerDeadline(options, CLIENT_WAIT_TIMEOUT_MS, `end of the rebalance of group ${groupId}`);
+  const deadline = callerDeadline(options, CLIENT_WAIT_TIMEOUT_MS, `group "${groupId}" to finish rebalancing`);
   const rebalance = { cluster, store, groupId, deadline };
   const group = await waitFor(rebalance, isSettled);
   if (group === null) return;
@@ -178,7 +181,7 @@ async function waitFor(
 async function describeActive(store: MetadataStore, groupId: string): Promise<GroupDescription> {
   checkGroupId(groupId);
   const group = await store.groups.describe(groupId);
-  if (group === undefined) throw new ClusterError('GroupNotFound', `there is no group ${groupId}`);
-  if (group.members.length === 0) throw new ClusterError('UnknownMember', `group ${groupId} has no members`);
+  if (group === undefined) throw new ClusterError('GroupNotFound', `Group "${groupId}" does not exist.`);
+  if (group.members.length === 0) throw new ClusterError('UnknownMember', `Group "${groupId}" has no members.`);
   return group;
 }

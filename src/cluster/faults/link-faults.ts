@@ -17,7 +17,7 @@ export interface LinkFaults {
 export function checkDirection(from: unknown, ends: readonly [number, number]): number | null {
   if (from === undefined) return null;
   if (from === ends[0] || from === ends[1]) return from;
-  throw invalid(`from must be one of the link's ends, ${ends[0]} or ${ends[1]}`);
+  throw invalid(`from must be one of the link's ends, ${ends[0]} or ${ends[1]}.`);
 }
 
 const RATES = ['dropRate', 'duplicateRate', 'reorderRate'] as const;
@@ -26,7 +26,7 @@ const MAX_DELAY_MS = 3_600_000;
 
 /** Returns a checked copy. */
 export function checkFaults(given: unknown): LinkFaultSettings {
-  if (typeof given !== 'object' || given === null) throw invalid('faults must be an object');
+  if (typeof given !== 'object' || given === null) throw invalid('faults must be an object.');
   const faults = given as Record<string, unknown>;
   refuseUnknown(faults, ['delayMs', ...RATES, ...COUNTS], 'fault');
   const checked: Record<string, unknown> = {};
@@ -46,7 +46,7 @@ function checkNumber(
   const value = from[name];
   if (value === undefined) return;
   if (typeof value !== 'number' || !allowed(value)) {
-    throw invalid(`${name} is outside its range`);
+    throw invalid(`${name} is out of range.`);
   }
   into[name] = value;
 }
@@ -57,7 +57,7 @@ function checkDelay(delayMs: unknown): number | readonly [number, number] {
     const [least, most] = delayMs as readonly unknown[];
     if (isDelay(least) && isDelay(most) && least <= most) return [least, most];
   }
-  throw invalid('delayMs must be milliseconds, or a pair of them in order');
+  throw invalid('delayMs must be a number of milliseconds, or a pair [min, max].');
 }
 
 function isDelay(value: unknown): value is number {

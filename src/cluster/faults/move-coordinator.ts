@@ -27,19 +27,20 @@ export function moveCoordinator(cluster: ReachedCluster, store: MetadataStore, m
       ({ nodeId }) => nodeId,
       () => null,
     );
-  const deadline = deadlineIn(cluster.timeoutMs, null, `move of the coordinator of ${key}`);
+  const deadline = deadlineIn(cluster.timeoutMs, null, `the coordinator of "${key}" to move`);
   return withClient(cluster, deadline, 'OutcomeUnknown', async (client) => {
     const serving = (await store.listBrokers()).filter(isServing).map(({ id }) => id);
     const running = move.brokerIds.filter((id) => serving.includes(id));
     const present = await findAt(client, null);
     const others = running.filter((id) => id !== present);
     const chosen = move.brokerId ?? others.find((id) => id > (present ?? 0)) ?? others[0];
-    if (chosen === undefined) throw new ClusterError('NotEnoughBrokers', 'no other broker is running');
-    if (!running.includes(chosen)) throw invalid(`broker ${chosen} is not running`);
+    if (chosen === undefined) throw new ClusterError('NotEnoughBrokers', 'No other broker is running.');
+    if (!running.includes(chosen)) throw invalid(`Broker ${chosen} is not running.`);
     const changes = [{ setting: 'broker', value: String(chosen) }];
     await store.propose({ type: 'alter_settings', data: { ...coordinatorResource(kind, key), changes } });
     for (const id of running) {
-      while (((await findAt(client, id)) ?? chosen) !== chosen) await client.pause(`broker ${id} does not know it yet`);
+      while (((await findAt(client, id)) ?? chosen) !== chosen)
+        await client.pause(`broker ${id} does not know the new coordinator yet`);
     }
     return chosen;
   });
@@ -50,5 +51,5 @@ function readTarget(target: unknown): readonly [CoordinatorKind, string] {
   const [kind, other] = COORDINATOR_KINDS.filter((each) => given[each] !== undefined);
   const key = kind === undefined ? undefined : given[kind];
   if (kind !== undefined && other === undefined && typeof key === 'string') return [kind, key];
-  throw invalid("name either a group or a transactional id, such as { group: 'billing' }");
+  throw invalid("Specify either a group or a transactional id, such as { group: 'billing' }.");
 }

@@ -13,18 +13,18 @@ export async function moveLeader(
 ): Promise<number> {
   const { topic, partition } = (topicPartition ?? {}) as Readonly<Record<string, unknown>>;
   if (typeof topic !== 'string' || typeof partition !== 'number') {
-    throw invalid("name a topic and a partition, such as { topic: 'orders', partition: 0 }");
+    throw invalid("Specify a topic and a partition, such as { topic: 'orders', partition: 0 }.");
   }
-  const name = `partition ${partition} of topic ${topic}`;
+  const name = `partition ${partition} of topic "${topic}"`;
   const info = await store.getPartition(topic, partition);
-  if (info === undefined) throw new ClusterError('PartitionNotFound', `there is no ${name}`);
+  if (info === undefined) throw new ClusterError('PartitionNotFound', `Unknown ${name}.`);
   const inSync = brokers.servingIds.filter((id) => info.isr.includes(id));
   const others = inSync.filter((id) => id !== info.leader);
   const leader = brokerId ?? others.find((id) => id > info.leader) ?? others[0];
   if (leader === undefined) {
-    throw new ClusterError('NotEnoughBrokers', `no other running broker has ${name} in sync`);
+    throw new ClusterError('NotEnoughBrokers', `No other running broker is an in-sync replica of ${name}.`);
   }
-  if (!inSync.includes(leader)) throw invalid(`broker ${leader} is not a running in-sync replica of ${name}`);
+  if (!inSync.includes(leader)) throw invalid(`Broker ${leader} is not a running in-sync replica of ${name}.`);
   if (leader === info.leader) return leader;
   const data = { topic, partition, leader, leaderEpoch: info.leaderEpoch + 1 };
   await brokers.reach((await store.propose({ type: 'update_leader', data })).index);

@@ -92,7 +92,7 @@ function handleOf(begun: Begun, until: Until): DisturbedRegistry {
   const { id, counts } = begun.disturbance;
   const poll = (): RegistryCall | null => {
     if (isInForce(begun) || hitsOf(counts) > 0) return begun.first;
-    throw new ClusterError('Aborted', `fault ${id} of the schema registry has ended before any request reached it`);
+    throw new ClusterError('Aborted', `Schema registry fault ${id} ended before any request hit it.`);
   };
   return {
     id,
@@ -104,20 +104,20 @@ function handleOf(begun: Begun, until: Until): DisturbedRegistry {
       return hitsOf(counts);
     },
     fired: async (options) =>
-      until(poll, callerDeadline(options, CLIENT_WAIT_TIMEOUT_MS, `request for fault ${id} of the schema registry`)),
+      until(poll, callerDeadline(options, CLIENT_WAIT_TIMEOUT_MS, `a request to hit schema registry fault ${id}`)),
     end: () => endCounts(counts),
   };
 }
 
 function readFault(fault: RegistryFault): Omit<RegistryDisturbance, 'id'> {
-  if (!isObject(fault)) throw invalid('a fault must be an object, such as { status: 503, count: 4 }');
-  refuseUnknown(fault, MEMBERS, 'member of a fault of the registry');
+  if (!isObject(fault)) throw invalid('A fault must be an object, such as { status: 503, count: 4 }.');
+  refuseUnknown(fault, MEMBERS, 'registry fault field');
   const given: RegistryFault = fault;
   const status = given.status === undefined ? null : integer(given.status, 'status', 0, [400, 599]);
   const disconnects = readFlag(given, 'disconnect');
-  if (status !== null && disconnects) throw invalid('a fault cannot have both status and disconnect');
+  if (status !== null && disconnects) throw invalid('A fault cannot have both status and disconnect.');
   if (status === null && !disconnects && given.delayMs === undefined)
-    throw invalid('a fault of the registry needs a status, a delayMs or disconnect');
+    throw invalid('A registry fault needs one of status, delayMs or disconnect.');
   return {
     ...readSelectors(given),
     status,
@@ -131,7 +131,8 @@ function readFault(fault: RegistryFault): Omit<RegistryDisturbance, 'id'> {
 function readSelectors(given: RegistryFault): Pick<RegistryDisturbance, 'method' | 'path'> {
   const method = textOption(given.method, 'method')?.toUpperCase() ?? null;
   const path = textOption(given.path, 'path') ?? null;
-  if (method !== null && !METHODS.includes(method)) throw invalid(`method must be one of ${METHODS.join(', ')}`);
-  if (path !== null && !/^[/*][^?]*$/.test(path)) throw invalid("path must be like '/schemas/ids/*', without a query");
+  if (method !== null && !METHODS.includes(method)) throw invalid(`method must be one of ${METHODS.join(', ')}.`);
+  if (path !== null && !/^[/*][^?]*$/.test(path))
+    throw invalid("path must be a path without a query, such as '/schemas/ids/*'.");
   return { method, path };
 }

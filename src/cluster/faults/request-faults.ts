@@ -30,15 +30,16 @@ export const LONGEST_DELAY_MS = 600_000;
 const MAX_INT32 = 2 ** 31 - 1;
 
 export async function readFault(given: unknown): Promise<CheckedFault> {
-  if (typeof given !== 'object' || given === null) throw invalid('a fault must be an object, such as { error, count }');
-  refuseUnknown(given, MEMBERS, 'member of a fault');
+  if (typeof given !== 'object' || given === null)
+    throw invalid('A fault must be an object, such as { error, count }.');
+  refuseUnknown(given, MEMBERS, 'fault field');
   const fault = { ...given } as RequestFault;
   checkActions(fault);
   const { checkSelectable, findApi, findError } = await import('../../broker/faults/known-faults.js');
   const number = (name: keyof RequestFault, least: number, most: number): number | null =>
     fault[name] === undefined ? null : integer(fault[name], name, 0, [least, most]);
   const text = (name: keyof RequestFault): string | null => textOption(fault[name], name) ?? null;
-  if (fault.topic === '') throw invalid('topic must be the name of a topic');
+  if (fault.topic === '') throw invalid('topic must be a topic name.');
   const disturbance: CheckedFault['disturbance'] = {
     apis: readApis(fault)?.map(findApi) ?? null,
     clientId: text('clientId'),
@@ -67,19 +68,19 @@ export function readCount({ durationMs, count = durationMs === undefined ? 1 : I
 
 function checkActions(fault: RequestFault): void {
   const actions = ACTIONS.filter((name) => fault[name] !== undefined && fault[name] !== false);
-  if (actions.length === 0) throw invalid('a fault needs an error or a delayMs, or disconnect, endFetchAt or hold');
+  if (actions.length === 0) throw invalid('A fault needs one of error, delayMs, disconnect, endFetchAt or hold.');
   const [one, other] = actions.filter((name) => name !== 'hold' && name !== 'delayMs');
-  if (one !== undefined && other !== undefined) throw invalid(`a fault cannot have both ${one} and ${other}`);
+  if (one !== undefined && other !== undefined) throw invalid(`A fault cannot have both ${one} and ${other}.`);
   for (const name of ['when', 'hold'] as const) {
-    if (!['undefined', 'function'].includes(typeof fault[name])) throw invalid(`${name} must be a function`);
+    if (!['undefined', 'function'].includes(typeof fault[name])) throw invalid(`${name} must be a function.`);
   }
 }
 
 /** Null: any. */
 function readApis({ api, endFetchAt }: RequestFault): readonly unknown[] | null {
   const apis = api === undefined ? null : [api].flat();
-  if (apis?.length === 0) throw invalid('api must name at least one API');
+  if (apis?.length === 0) throw invalid('api must name at least one API.');
   if (endFetchAt === undefined) return apis;
-  if (apis?.some((name) => name !== 'Fetch') === true) throw invalid('endFetchAt works only with the API Fetch');
+  if (apis?.some((name) => name !== 'Fetch') === true) throw invalid('endFetchAt works only with the Fetch API.');
   return ['Fetch'];
 }

@@ -54,8 +54,8 @@ export async function compact(
   if (info === undefined) throw topicNotFound(name);
   const policy = effectiveSettingsOf(info.config, defaults).find(({ key }) => key === 'cleanup.policy')?.value;
   if (policy?.includes('compact') !== true)
-    throw invalid(`topic ${name} is not compacted; give it cleanup.policy=compact`);
+    throw invalid(`Topic "${name}" is not compacted. Set cleanup.policy=compact on it.`);
   if (brokers.servingIds.length === 0)
-    throw new ClusterError('BrokerNotFound', 'no broker is running; restart or resume one');
+    throw new ClusterError('BrokerNotFound', 'No broker is running. Restart or resume one.');
   await brokers.cleanUp(index, name, deadline);
 }

@@ -63,7 +63,7 @@ export async function connectKafka(options: KafkaOptions): Promise<ConnectedKafk
   const servers = readServers(given['bootstrapServers']);
   const security = { tls: readTls(given['tls']), credentials: readSasl(given['sasl']) };
   const registryUrl = readRegistryUrl(given['schemaRegistryUrl']);
-  const deadline = callerDeadline(options, TIMEOUT_MS, `answer from ${servers.join(',')}`, OPTIONS);
+  const deadline = callerDeadline(options, TIMEOUT_MS, `a response from ${servers.join(',')}`, OPTIONS);
   const timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
   const [{ reachOtherCluster }, waits] = await Promise.all([
     import('./other-cluster.js'),
@@ -89,31 +89,31 @@ function readServers(given: unknown): string[] {
   const texts: unknown[] = Array.isArray(given) ? given : [given];
   const isText = texts.every((text) => typeof text === 'string');
   const servers = isText ? texts.flatMap((text) => text.split(/[\s,]+/)).filter((server) => server !== '') : [];
-  if (servers.length === 0) throw invalid("bootstrapServers must name brokers, such as 'localhost:9092'");
+  if (servers.length === 0) throw invalid("bootstrapServers must name brokers, such as 'localhost:9092'.");
   return servers.map((server) => {
     const [, address, port] = /^(?:(?!https?:)[\w-]+:\/\/)?((?:\[[\w:.%]+\]|[\w.-]+):(\d{1,5}))$/i.exec(server) ?? [];
     if (address !== undefined && Number(port) >= 1 && Number(port) <= 65_535) return address;
     // A URL may contain a password.
     const shown = JSON.stringify(server.replace(/^.*@/, '…@'));
-    throw invalid(`bootstrapServers: ${shown} must be the host and port of a broker, such as localhost:9092`);
+    throw invalid(`bootstrapServers: ${shown} must be the host and port of a broker, such as localhost:9092.`);
   });
 }
 
 function readTls(given: unknown): TlsOptions | null {
   if (given === undefined || given === false) return null;
   if (given === true) return {};
-  if (typeof given !== 'object' || given === null) throw invalid('tls must be true, or an object such as { ca }');
-  refuseUnknown(given, ['ca', 'cert', 'key', 'passphrase', 'rejectUnauthorized'], 'member of tls');
+  if (typeof given !== 'object' || given === null) throw invalid('tls must be true, or an object such as { ca }.');
+  refuseUnknown(given, ['ca', 'cert', 'key', 'passphrase', 'rejectUnauthorized'], 'tls option');
   const { ca, cert, key } = given as KafkaTlsOptions;
   for (const [name, texts] of Object.entries({ ca, cert, key })) {
-    if (texts !== undefined && ![texts].flat().every(isPem)) throw invalid(`tls.${name} must be PEM, not a file name`);
+    if (texts !== undefined && ![texts].flat().every(isPem)) throw invalid(`tls.${name} must be PEM, not a file name.`);
   }
-  if ((cert === undefined) !== (key === undefined)) throw invalid('tls needs both cert and key, or neither');
+  if ((cert === undefined) !== (key === undefined)) throw invalid('tls needs both cert and key, or neither.');
   const options = { ...given, rejectUnauthorized: readFlag(given, 'rejectUnauthorized', true) };
   try {
     createSecureContext(options as TlsOptions);
   } catch (error) {
-    throw invalid(`tls: the certificate, its key or the passphrase is wrong: ${causeOf(error)}`);
+    throw invalid(`The TLS certificate, its key or the passphrase is invalid: ${causeOf(error)}`);
   }
   return options;
 }
@@ -124,11 +124,11 @@ function isPem(text: unknown): boolean {
 
 function readSasl(given: unknown): Credentials | null {
   if (given === undefined) return null;
-  if (typeof given !== 'object' || given === null) throw invalid('sasl must be { mechanism, username, password }');
-  refuseUnknown(given, ['mechanism', 'username', 'password'], 'member of sasl');
+  if (typeof given !== 'object' || given === null) throw invalid('sasl must be { mechanism, username, password }.');
+  refuseUnknown(given, ['mechanism', 'username', 'password'], 'sasl option');
   const { mechanism: name = 'PLAIN', username, password } = given as Readonly<Record<string, unknown>>;
   const mechanism = MECHANISMS.find((each) => typeof name === 'string' && each === name.toUpperCase());
-  if (mechanism === undefined) throw invalid(`sasl.mechanism must be one of ${MECHANISMS.join(', ')}`);
+  if (mechanism === undefined) throw invalid(`sasl.mechanism must be one of ${MECHANISMS.join(', ')}.`);
   if (typeof username === 'string' && typeof password === 'string') return { mechanism, username, password };
-  throw invalid('sasl needs a username and a password, as texts');
+  throw invalid('sasl.username and sasl.password must be strings.');
 }

@@ -13,7 +13,7 @@ export async function countMessages(
 ): Promise<(number | null)[]> {
   const names: unknown[] | null = Array.isArray(given) && given.length <= MAX_TOPICS ? Array.from(given) : null;
   if (names?.every((name) => typeof name === 'string') !== true) {
-    throw invalid(`topics must be a list of at most ${MAX_TOPICS} names, such as ['orders']`);
+    throw invalid(`topics must be an array of at most ${MAX_TOPICS} names, such as ['orders'].`);
   }
   const topics = await Promise.all(names.map((name) => store.getTopic(name, { consistency: 'local' })));
   const partitions = topics.flatMap((info) =>

@@ -15,7 +15,7 @@ export function emptyTopic(
     const count = await client.countPartitions(topic);
     if (count === null) throw topicNotFound(topic);
     if (only !== undefined) {
-      if (only >= count) throw new ClusterError('PartitionNotFound', `topic ${topic} has no partition ${only}`);
+      if (only >= count) throw new ClusterError('PartitionNotFound', `Topic "${topic}" has no partition ${only}.`);
       return emptyPartition(client, { topic, partition: only }, before);
     }
     for (let from = 0; from < count; from += PARTITIONS_AT_ONCE) {

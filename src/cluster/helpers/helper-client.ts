@@ -11,7 +11,7 @@ import {
   type Transport,
 } from '../../kafka/client/client.js';
 import type { AskRegistry } from '../../registry/codec.js';
-import { checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
+import { timeoutMessage, checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
 import type { NoteCall } from '../report/call-log.js';
 
 export type WaitedFor =
@@ -69,7 +69,7 @@ export function waitWithClient(
   return withClient(cluster, deadline, 'Timeout', async (client) => {
     for (;;) {
       const missing = await findMissing(client).catch((error: unknown) => {
-        if (error instanceof ClusterError && error.retryable) return error.message;
+        if (error instanceof ClusterError && error.retryable) return `the last attempt failed: ${error.message}`;
         throw error;
       });
       if (missing === null) return;
@@ -86,7 +86,7 @@ export async function withClient<Result>(
   work: (client: KafkaClient) => Promise<Result>,
 ): Promise<Result> {
   const rest = cluster.createRest(deadline);
-  let reason = '';
+  let found: string[] = [];
   let isOver = false;
   /** Such as a wrong password. The client would try again, as after any failure to reach a broker. */
   let refusal: KafkaError | null = null;
@@ -94,7 +94,7 @@ export async function withClient<Result>(
   const checkGoesOn = (): void => {
     checkDeadline(deadline);
     if (refusal !== null) throw refusal;
-    if (isOver) throw new ClusterError('Aborted', 'the call has ended');
+    if (isOver) throw new ClusterError('Aborted', 'The call has already ended.');
   };
   const client = new KafkaClient({
     async exchange(broker, request) {
@@ -108,7 +108,7 @@ export async function withClient<Result>(
     async pause(why) {
       checkGoesOn();
       // Later errors, such as a missing leader, are consequences of this one.
-      if (!reason.includes('KAFKA_STORAGE_ERROR')) reason = `: ${why}`;
+      if (!found.some((reason) => reason.includes('KAFKA_STORAGE_ERROR'))) found = [why];
       await rest();
     },
   });
@@ -118,7 +118,7 @@ export async function withClient<Result>(
     if (error instanceof MissingTopic) throw new ClusterError('TopicNotFound', error.message, { kafka: error.code });
     if (error instanceof KafkaError) throw invalid(error.message, { kafka: error.code });
     if (!(error instanceof ClusterError) || error.code !== 'Timeout') throw error;
-    throw new ClusterError(late, `${error.message}${reason}`);
+    throw new ClusterError(late, timeoutMessage(deadline, found));
   } finally {
     isOver = true;
   }

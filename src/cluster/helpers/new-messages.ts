@@ -34,18 +34,18 @@ export function readMessages(given: unknown, encoded: Encoded): PlainMessage[] {
       return readMessage(message, encoded);
     } catch (error) {
       if (!(error instanceof ClusterError) || given.length === 1) throw error;
-      throw invalid(`message ${at + 1} of ${given.length}: ${error.message}`);
+      throw invalid(`Message ${at + 1} of ${given.length}: ${error.message}`);
     }
   });
 }
 
 function readMessage(given: unknown, encoded: Encoded): PlainMessage {
   if (isField(given)) return readPlainMessage({ value: given }, encoded);
-  if (!isPlainObject(given)) throw invalid('a message must be a text, bytes, or an object with a value');
+  if (!isPlainObject(given)) throw invalid('A message must be a string, bytes, or an object with a value.');
   const unknown = Object.entries(given).find(([name, member]) => member !== undefined && !MEMBERS.includes(name));
   if (unknown === undefined) return readPlainMessage(given as object as NewMessage, encoded);
-  const advice = 'value' in given ? '' : '; to send an object as JSON, write { value: … }';
-  throw invalid(`${unknownName(unknown[0], MESSAGE, 'member of a message')}${advice}`);
+  const advice = 'value' in given ? '' : ' To send an object as JSON, write { value: … }.';
+  throw invalid(`${unknownName(unknown[0], MESSAGE, 'message field')}${advice}`);
 }
 
 function readPlainMessage(
@@ -53,10 +53,12 @@ function readPlainMessage(
   encoded: Encoded,
 ): PlainMessage {
   if (encoded.value === null && given.schema !== undefined) {
-    throw invalid("the value was decoded: give the option subject, or read the message with as: 'bytes'");
+    throw invalid(
+      "The value was decoded with a schema. Pass the subject option, or read the message with as: 'bytes'.",
+    );
   }
   if (encoded.key === null && encoded.value === null) return readNewMessage(given);
-  if (given.value === undefined) throw invalid('a message must have a value, which may be null');
+  if (given.value === undefined) throw invalid('A message must have a value, which may be null.');
   const rest = { ...given, ...(encoded.key && { key: null }), ...(encoded.value && { value: null }) };
   const plain = { key: encoded.key && (given.decodedKey ?? given.key), value: encoded.value && given.value };
   return { ...readNewMessage(rest), plain: copyOf(plain) };
@@ -66,13 +68,13 @@ function copyOf<Value>(value: Value): Value {
   try {
     return structuredClone(value);
   } catch (error) {
-    throw invalid(`only plain data can be encoded: ${(error as Error).message}`);
+    throw invalid(`Only plain data can be encoded: ${(error as Error).message}`);
   }
 }
 
 function readNewMessage(given: NewMessage & Raw): SentMessage {
   const { key = null, value, headers = {}, partition, timestamp, rawKey, rawValue, rawHeaders } = given;
-  if (key !== null && !isField(key)) throw invalid('key must be a text, bytes or null');
+  if (key !== null && !isField(key)) throw invalid('key must be a string, bytes or null.');
   return {
     key: bytesOf(unlessChanged(rawKey, key, 'rawKey'), 'the key'),
     value: bytesOf(unlessChanged(rawValue, readValue(value), 'rawValue'), 'the value'),
@@ -85,7 +87,7 @@ function readNewMessage(given: NewMessage & Raw): SentMessage {
 type Field = string | Uint8Array | null;
 
 function readValue(value: unknown): Field {
-  if (value === undefined) throw invalid('a message must have a value, which may be null');
+  if (value === undefined) throw invalid('A message must have a value, which may be null.');
   if (value === null || isField(value)) return value;
   if (types.isAnyArrayBuffer(value)) return new Uint8Array(value);
   if (ArrayBuffer.isView(value)) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
@@ -93,15 +95,15 @@ function readValue(value: unknown): Field {
 }
 
 function readHeaders(headers: unknown, rawHeaders: unknown = {}): [string, Uint8Array | null][] {
-  if (!isPlainObject(headers)) throw invalid("headers must be a plain object, such as { trace: '1' }");
-  if (!isPlainObject(rawHeaders)) throw invalid('rawHeaders must be a plain object');
+  if (!isPlainObject(headers)) throw invalid("headers must be a plain object, such as { trace: '1' }.");
+  if (!isPlainObject(rawHeaders)) throw invalid('rawHeaders must be a plain object.');
   const raw = new Map<string, unknown>(Object.entries(rawHeaders));
   return Object.entries(headers).flatMap(([name, values]: [string, unknown]) => {
     const what = `header ${JSON.stringify(name)}`;
     checkText(name, `the name of ${what}`);
     const bytes = [raw.get(name)].flat();
     return [values].flat().map((value, at): [string, Uint8Array | null] => {
-      if (value !== null && !isField(value)) throw invalid(`${what} must be a text or bytes`);
+      if (value !== null && !isField(value)) throw invalid(`The value of ${what} must be a string or bytes.`);
       // A header without a value is read as an empty text.
       if (bytes[at] === null) return [name, value === '' ? null : bytesOf(value, what)];
       return [name, bytesOf(unlessChanged(bytes[at], value, 'rawHeaders'), what)];
@@ -112,7 +114,7 @@ function readHeaders(headers: unknown, rawHeaders: unknown = {}): [string, Uint8
 /** The bytes that were read, unless the caller has replaced the text that was read with them. */
 function unlessChanged(bytes: unknown, value: Field, member: string): Field {
   if (bytes === undefined) return value;
-  if (!types.isUint8Array(bytes)) throw invalid(`${member} must be bytes`);
+  if (!types.isUint8Array(bytes)) throw invalid(`${member} must be bytes.`);
   return textOf(bytes) === value ? bytes : value;
 }
 
@@ -123,5 +125,5 @@ function bytesOf(field: Field, what: string): Uint8Array | null {
 }
 
 function checkText(text: string, what: string): void {
-  if (/\p{Surrogate}/u.test(text)) throw invalid(`${what} has half of a surrogate pair, which UTF-8 cannot express`);
+  if (/\p{Surrogate}/u.test(text)) throw invalid(`Cannot encode ${what} as UTF-8: it contains a lone surrogate.`);
 }

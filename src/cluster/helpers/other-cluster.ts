@@ -20,6 +20,7 @@ import { endsBy, remainingMs, type Deadline } from '../../store/waiting.js';
 import { codeOf } from '../../errors/system-errors.js';
 import type { GroupFacts, PositionWatch, ReachedCluster } from './helper-client.js';
 import { askOtherRegistry } from './other-registry.js';
+import { asSentence } from '../../text/words.js';
 
 const BETWEEN_ATTEMPTS_MS = 50;
 /** The time that a consumer gets between its assignment and the lookup of its offsets, which no broker reports. */
@@ -45,7 +46,7 @@ export async function reachOtherCluster(
     reachRegistry: (until) => askOtherRegistry(options.registryUrl, until),
     learn: (brokers) => network.learn(brokers),
     createRest: (until) => async () => {
-      if (network.isClosed) throw new ClusterError('Stopped', 'the connection to Kafka is closed');
+      if (network.isClosed) throw new ClusterError('Stopped', 'The connection to Kafka is closed.');
       await new Promise((resolve) => setTimeout(resolve, Math.min(BETWEEN_ATTEMPTS_MS, remainingMs(until))));
     },
     describeGroup: (client, groupId) => describeGroup(client, groupId, network, shareGroups),
@@ -57,23 +58,29 @@ export async function reachOtherCluster(
 
 function explained(error: unknown, { tls, credentials }: Options): unknown {
   if (error instanceof KafkaError) {
-    const advice = credentials === null ? '; give them as the option sasl' : '';
-    return invalid(`${error.message}${advice}`, { kafka: error.code });
+    const advice = credentials === null ? 'Pass the credentials in the sasl option.' : null;
+    return invalid(withAdvice(error, advice), { kafka: error.code });
   }
   if (error instanceof ClusterError) return error;
   if (!(error instanceof ConnectionLost)) {
-    return new ClusterError('BrokerNotFound', 'the server does not answer as a Kafka broker', {}, { cause: error });
+    return new ClusterError('BrokerNotFound', 'The server does not respond like a Kafka broker.', {}, { cause: error });
   }
-  if (error.failure === 'outdated') return new ClusterError('UnsupportedVersion', `${error.message}; Kafka 2.8 does`);
-  return new ClusterError('BrokerNotFound', `${error.message}${adviceFor(error, tls !== null)}`);
+  if (error.failure === 'outdated')
+    return new ClusterError('UnsupportedVersion', withAdvice(error, 'Use Kafka 2.8 or later.'));
+  return new ClusterError('BrokerNotFound', withAdvice(error, adviceFor(error, tls !== null)));
 }
 
-function adviceFor({ failure, cause }: ConnectionLost, hasTls: boolean): string {
+function withAdvice({ message }: Error, advice: string | null): string {
+  return advice === null ? message : `${asSentence(message)} ${advice}`;
+}
+
+function adviceFor({ failure, cause }: ConnectionLost, hasTls: boolean): string | null {
   const code = codeOf(cause) ?? '';
-  if (!hasTls) return failure === 'closed' || failure === 'foreign' ? '; if it expects TLS, give the option tls' : '';
-  if (/SELF_SIGNED|UNABLE_TO_(VERIFY|GET_ISSUER)/.test(code)) return '; give its authority as tls.ca';
+  if (!hasTls)
+    return failure === 'closed' || failure === 'foreign' ? 'If the broker expects TLS, set the tls option.' : null;
+  if (/SELF_SIGNED|UNABLE_TO_(VERIFY|GET_ISSUER)/.test(code)) return "Pass the broker's CA certificate in tls.ca.";
   const isCutOff = failure === 'closed' || /ECONNRESET|ERR_SSL/.test(code);
-  return isCutOff ? '; it may expect no TLS, or a certificate as tls.cert' : '';
+  return isCutOff ? 'The broker may not use TLS, or may require a client certificate in tls.cert.' : null;
 }
 
 interface Member {
@@ -155,6 +162,6 @@ function watchAssignments(groupId: string): PositionWatch {
     if (performance.now() - seen.atMs >= POSITION_MS) return null;
     const offsets = await readOffsets(client, groupId);
     const committed = new Set(offsets.map(({ topic, partition }) => partitionId(topic, partition)));
-    return partitions.every((id) => committed.has(id)) ? null : 'its partitions have only just been assigned';
+    return partitions.every((id) => committed.has(id)) ? null : "the group's partitions have only just been assigned";
   };
 }

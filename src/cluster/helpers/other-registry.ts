@@ -8,23 +8,23 @@ export function readRegistryUrl(given: unknown): URL | null {
   if (given === undefined) return null;
   const url = typeof given === 'string' && URL.canParse(given) ? new URL(given) : null;
   if (url?.protocol === 'http:' || url?.protocol === 'https:') return url;
-  throw invalid("schemaRegistryUrl must be a URL such as 'http://localhost:8081'");
+  throw invalid("schemaRegistryUrl must be a URL such as 'http://localhost:8081'.");
 }
 
 /** A user and a password in the URL are sent with basic authentication. */
 export function askOtherRegistry(url: URL | null, deadline: Deadline): AskRegistry {
-  if (url === null) throw invalid('schemas need a registry: give connectKafka() the option schemaRegistryUrl');
+  if (url === null) throw invalid('Schemas need a registry. Pass the schemaRegistryUrl option to connectKafka().');
   const base = `${url.origin}${url.pathname.replace(/\/$/, '')}`;
   const login = Buffer.from(decodeURIComponent(`${url.username}:${url.password}`)).toString('base64');
   const headers = url.username === '' ? {} : { Authorization: `Basic ${login}` };
   return async (path) => {
     const signal = AbortSignal.timeout(Math.ceil(remainingMs(deadline)) + 1);
     const { status, body } = await fetchJson(`${base}${path}`, { headers, signal }).catch((cause: unknown) => {
-      throw new ClusterError('Timeout', `the schema registry at ${base} does not respond`, {}, { cause });
+      throw new ClusterError('Timeout', `The schema registry at ${base} does not respond.`, {}, { cause });
     });
     const answer = typeof body === 'object' ? (body as Readonly<Record<string, unknown>> | null) : null;
     if (status >= 200 && status < 300 && answer !== null) return answer;
     if (status === 404 && typeof answer?.['message'] === 'string') return answer['message'];
-    throw invalid(`the schema registry at ${base} responds with the status ${status}, and no schema`);
+    throw invalid(`The schema registry at ${base} responded with status ${status} and no schema.`);
   };
 }

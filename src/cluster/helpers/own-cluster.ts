@@ -16,9 +16,9 @@ export function reachOwnCluster(host: ClusterHost, groups: () => GroupApi, clock
     reachRegistry: () => host.registry.reach(),
     createRest(deadline) {
       const sleep = async (ms: number): Promise<void> => {
-        if (host.stopped) throw new ClusterError('Stopped', 'the cluster is stopped');
+        if (host.stopped) throw new ClusterError('Stopped', 'The cluster is stopped.');
         if (brokers.ids.length === 0) {
-          throw new ClusterError('BrokerNotFound', 'no broker runs here: start the cluster with the option brokers');
+          throw new ClusterError('BrokerNotFound', 'This cluster has no brokers. Start it with the brokers option.');
         }
         await changes.next(deadline, ms);
       };

@@ -33,7 +33,7 @@ export async function resetOffsets(
   const wanted = readTopics(given['topics']);
   const only = given['partition'] === undefined ? null : integer(given['partition'], 'partition', 0, PARTITIONS);
   const validateOnly = readFlag(given, 'validateOnly');
-  const deadline = callerDeadline(options, cluster.timeoutMs, `new offsets of group ${groupId}`, OPTIONS);
+  const deadline = callerDeadline(options, cluster.timeoutMs, `the offsets of group "${groupId}" to be reset`, OPTIONS);
   const wait = (): { timeoutMs: number } => ({ timeoutMs: Math.max(1, remainingMs(deadline)) });
   return withClient(cluster, deadline, 'OutcomeUnknown', async (client) => {
     const [group, committed] = await Promise.all([
@@ -41,7 +41,7 @@ export async function resetOffsets(
       groups.fetchOffsets(groupId, wait()),
     ]);
     if (group !== undefined && group.members.length > 0) {
-      throw new ClusterError('GroupNotEmpty', `group ${groupId} has members; stop its consumers first`);
+      throw new ClusterError('GroupNotEmpty', `Group "${groupId}" has members. Stop its consumers first.`);
     }
     const topics = new Set(wanted ?? committed.map(({ topic }) => topic));
     if (topics.size === 0) throw withoutTopics(groupId, group !== undefined);
@@ -61,33 +61,37 @@ export async function resetOffsets(
       return moved;
     }
     const [refused] = await groups.commitOffsets({ groupId, offsets }, wait());
-    if (refused !== undefined) throw new ClusterError('TopicNotFound', `topic ${refused.topic} was deleted meanwhile`);
+    if (refused !== undefined)
+      throw new ClusterError('TopicNotFound', `Topic "${refused.topic}" was deleted during the call.`);
     return moved;
   });
 }
 
 function withoutTopics(groupId: string, exists: boolean): ClusterError {
-  if (exists) return invalid(`group ${groupId} has no offsets yet; name the topics`);
-  return new ClusterError('GroupNotFound', `there is no group ${groupId}; to create it, name its topics`);
+  if (exists) return invalid(`Group "${groupId}" has no offsets yet. Specify the topics.`);
+  return new ClusterError('GroupNotFound', `Group "${groupId}" does not exist. To create it, specify its topics.`);
 }
 
 async function findPartitions(client: KafkaClient, topic: string, only: number | null): Promise<PartitionOffsets[]> {
   const all = await findOffsets(client, topic);
   if (only === null) return all;
   if (only < all.length) return all.slice(only, only + 1);
-  throw new ClusterError('PartitionNotFound', `topic ${topic} has no partition ${only}, only ${all.length}`);
+  throw new ClusterError(
+    'PartitionNotFound',
+    `Topic "${topic}" has no partition ${only}; its partition count is ${all.length}.`,
+  );
 }
 
 function readTarget(given: Readonly<Record<string, unknown>>): Target {
   if (TARGETS.filter((name) => given[name] !== undefined).length !== 1) {
-    throw invalid("give exactly one of to, time and shiftBy, such as { to: 'earliest' }");
+    throw invalid("Specify exactly one of to, time and shiftBy, such as { to: 'earliest' }.");
   }
   const { to, time, shiftBy } = given;
   if (time !== undefined) return atTime(readTime(time, 'time'));
   if (shiftBy !== undefined) return shifted(integer(shiftBy, 'shiftBy', 0, [-LARGEST, LARGEST]));
   if (to === 'earliest') return ({ start }) => start;
   if (to === 'latest') return ({ end }) => end;
-  if (typeof to !== 'number') throw invalid("to must be 'earliest', 'latest' or an offset");
+  if (typeof to !== 'number') throw invalid("to must be 'earliest', 'latest' or an offset.");
   return atOffset(integer(to, 'to', 0, [0, LARGEST]));
 }
 
@@ -101,13 +105,15 @@ function atTime(time: number): Target {
 function shifted(distance: number): Target {
   return ({ topic, partition, previous, start, end }) => {
     if (previous !== null) return Math.min(end, Math.max(start, previous + distance));
-    throw invalid(`the group has no offset in partition ${partition} of topic ${topic} that could be shifted`);
+    throw invalid(`The group has no committed offset to shift in partition ${partition} of topic "${topic}".`);
   };
 }
 
 function atOffset(offset: number): Target {
   return ({ topic, partition, start, end }) => {
     if (offset >= start && offset <= end) return offset;
-    throw invalid(`partition ${partition} of topic ${topic} has the offsets ${start} to ${end}, not ${offset}`);
+    throw invalid(
+      `Offset ${offset} is out of range: partition ${partition} of topic "${topic}" has offsets ${start} to ${end}.`,
+    );
   };
 }

@@ -30,7 +30,8 @@ export class SchemaMessages {
     for (const message of messages) {
       const shown = await this.#decode(message);
       values += countValues(shown.value) + countValues(shown.decodedKey);
-      if (values > MAX_VALUES) throw invalid(`the messages have more than ${MAX_VALUES} values; select fewer`);
+      if (values > MAX_VALUES)
+        throw invalid(`The decoded messages contain more than ${MAX_VALUES} values. Select fewer messages.`);
       decoded.push(shown);
     }
     return decoded;
@@ -70,7 +71,7 @@ export class SchemaMessages {
         if (encoding === null || given === null) continue;
         const bytes = await this.#codec.encode(given, encoding);
         const which = messages.length === 1 ? '' : ` of message ${at + 1}`;
-        if (typeof bytes === 'string') throw invalid(`the ${part}${which} cannot be encoded: ${bytes}`);
+        if (typeof bytes === 'string') throw invalid(`Cannot encode the ${part}${which}: ${bytes}`);
         message[part] = bytes;
       }
       encoded.push(message);

@@ -73,7 +73,7 @@ async function place(
   sending: Sending,
 ): Promise<(SentMessage & { readonly partition: number })[]> {
   const count = await client.countPartitions(topic, true);
-  if (count === null) throw topicNotFound(topic, ', and auto.create.topics.enable is false; create it first');
+  if (count === null) throw topicNotFound(topic, ', and auto.create.topics.enable is false. Create it first');
   return choosePartitions(topic, count, sending);
 }
 
@@ -139,10 +139,10 @@ async function findTopicOffsets(client: KafkaClient, topic: string): Promise<Top
       const withoutLeader = numbers.filter((partition) => all[partition] === null);
       return { topicId: found.id, partitions: all.filter((each) => each !== null), withoutLeader };
     }
-    await client.pause(`topic ${topic} was deleted`);
+    await client.pause(`topic "${topic}" was deleted`);
   }
 }
 
 export function topicNotFound(topic: string, more = ''): ClusterError {
-  return new ClusterError('TopicNotFound', `there is no topic ${topic}${more}`);
+  return new ClusterError('TopicNotFound', `Topic "${topic}" does not exist${more}.`);
 }

@@ -29,15 +29,16 @@ const SENDING: readonly (keyof SendOptions)[] = ['partitioner', 'subject', 'vers
 
 /** `more`: what the caller has passed after the name. */
 export function createTopic(cluster: ReachedCluster, name: string, more: readonly unknown[]): TopicHelpers {
-  if (typeof name !== 'string' || name === '') throw invalid('the name of a topic must be a text');
-  if (typeof more[0] === 'object') throw invalid('topic() takes only a name; create a topic with settings first');
+  if (typeof name !== 'string' || name === '') throw invalid('The topic name must be a non-empty string.');
+  if (typeof more[0] === 'object')
+    throw invalid('topic() takes only a name. To give a topic settings, create it first.');
   const call = (options: Wait | undefined, what: string, names?: readonly string[]): TopicCall => {
     return { cluster, topic: name, deadline: callerDeadline(options, cluster.timeoutMs, what, names) };
   };
   return {
     name,
     async send(messages: unknown, options?: SendOptions) {
-      const callOptions = call(options, 'acknowledgement', SENDING);
+      const callOptions = call(options, `topic "${name}" to acknowledge the write`, SENDING);
       const sending = readSending(messages, options);
       if (sending.messages.length === 0) return [];
       const writing = import('./topic-calls.js').then(({ send }) => send(callOptions, sending));
@@ -54,7 +55,7 @@ export function createTopic(cluster: ReachedCluster, name: string, more: readonl
       return (await readPage<Value>(cluster, name, options, false)).messages;
     },
     async offsets(options) {
-      const callOptions = call(options, `answer about topic ${name}`);
+      const callOptions = call(options, `the offsets of topic "${name}"`);
       return (await (await import('./topic-calls.js')).offsets(callOptions)).partitions;
     },
   };
@@ -70,9 +71,9 @@ async function readPage<Value>(
   const { selection, ...form } = readSelection(options, names);
   const wanted =
     selection.atLeast === 0
-      ? 'answer about'
-      : `${selection.atLeast === 1 ? 'message' : `${selection.atLeast} messages`} in`;
-  const deadline = callerDeadline(options, cluster.timeoutMs, `${wanted} topic ${topic}`, names);
+      ? 'a read of the messages in'
+      : `${selection.atLeast === 1 ? 'a message' : `${selection.atLeast} messages`} in`;
+  const deadline = callerDeadline(options, cluster.timeoutMs, `${wanted} topic "${topic}"`, names);
   const reading = { ...form, selection: { ...selection, looksAhead: isPaged } };
   const page = import('./topic-calls.js').then(
     ({ read }) => read({ cluster, topic, deadline }, reading) as Promise<MessagePage<Value>>,
@@ -95,27 +96,28 @@ export function withTrace(
     page: <Value>(options?: PageOptions) => readPage<Value>(cluster, topic.name, options, true),
     async describeOffsets(options) {
       const partial = readFlag(readOptions(options, ['partial']), 'partial');
-      const deadline = callerDeadline(options, cluster.timeoutMs, `answer about topic ${topic.name}`, ['partial']);
+      const deadline = callerDeadline(options, cluster.timeoutMs, `the offsets of topic "${topic.name}"`, ['partial']);
       return (await import('./topic-calls.js')).offsets({ cluster, topic: topic.name, deadline }, partial);
     },
     async trace(message, options) {
-      const deadline = callerDeadline(options, cluster.timeoutMs, 'acknowledgement', SENDING);
+      const deadline = callerDeadline(
+        options,
+        cluster.timeoutMs,
+        `topic "${topic.name}" to acknowledge the write`,
+        SENDING,
+      );
       const sending = readSending([message], options);
       return (await import('./topic-calls.js')).trace({ cluster, topic: topic.name, deadline }, sending, brokers);
     },
     async empty(options) {
       const names = ['partition', 'before'];
-      const deadline = callerDeadline(
-        options,
-        cluster.timeoutMs,
-        `deletion of the messages of topic ${topic.name}`,
-        names,
-      );
+      const deadline = callerDeadline(options, cluster.timeoutMs, `topic "${topic.name}" to be emptied`, names);
       const given = readOptions(options, names);
       const [partition, before] = names.map((name) =>
         given[name] === undefined ? undefined : integer(given[name], name, 0, [0, Number.MAX_SAFE_INTEGER]),
       );
-      if (before !== undefined && partition === undefined) throw invalid('before needs the option partition');
+      if (before !== undefined && partition === undefined)
+        throw invalid('The before option requires the partition option.');
       return (await import('./empty-topic.js')).emptyTopic({ cluster, topic: topic.name, deadline }, partition, before);
     },
   };
@@ -127,7 +129,7 @@ function readSending(sent: unknown, options: unknown): PlainSending {
   const encodings = readEncodings(given);
   const messages = readMessages(sent, encodings);
   if (partitioner === 'java' || partitioner === 'librdkafka') return { messages, partitioner, encodings };
-  throw invalid("partitioner must be 'java' (murmur2, as in kafkajs too) or 'librdkafka' (CRC-32)");
+  throw invalid("partitioner must be 'java' (murmur2, as in kafkajs too) or 'librdkafka' (CRC-32).");
 }
 
 function readEncodings(given: Readonly<Record<string, unknown>>): PlainSending['encodings'] {
@@ -135,7 +137,7 @@ function readEncodings(given: Readonly<Record<string, unknown>>): PlainSending['
     textOption(given[name], name),
   );
   if (subject === undefined && (given['version'] ?? messageType) !== undefined) {
-    throw invalid('version and messageType need the option subject');
+    throw invalid('version and messageType require the subject option.');
   }
   const version = given['version'] === undefined ? 'latest' : integer(given['version'], 'version', 1, [1, 2 ** 31 - 1]);
   return {

@@ -155,8 +155,8 @@ export function readSelection(
 } {
   const given: PageOptions = readOptions(options, names);
   const { key, time } = given;
-  if (key !== undefined && !isField(key)) throw invalid('key must be a text or bytes');
-  if (given.limit !== undefined && given.last !== undefined) throw invalid('use either limit or last');
+  if (key !== undefined && !isField(key)) throw invalid('key must be a string or bytes.');
+  if (given.limit !== undefined && given.last !== undefined) throw invalid('Specify either limit or last, not both.');
   const number = (name: 'partition' | 'offset' | 'limit' | 'last'): number | null =>
     given[name] === undefined ? null : integer(given[name], name, 0, ANY_NUMBER);
   const selection = {
@@ -170,7 +170,8 @@ export function readSelection(
     cursor: readCursor(given.cursor),
   };
   const most = selection.limit ?? selection.last ?? Infinity;
-  if (selection.atLeast > most) throw invalid(`atLeast is ${selection.atLeast}, but limit or last allows only ${most}`);
+  if (selection.atLeast > most)
+    throw invalid(`atLeast is ${selection.atLeast}, but limit or last allows only ${most}.`);
   return { selection, ...readForm(given), partial: readFlag(given, 'partial') };
 }
 
@@ -183,15 +184,15 @@ function readCursor(text: unknown): Cursor | null {
   if (text === undefined) return null;
   const [topicId = '', ...places] = typeof text === 'string' ? text.split('.') : [];
   if (!isTopicId(topicId) || !places.every((place) => /^\d{1,10}-\d{1,16}$/.test(place))) {
-    throw invalid('cursor must be the one that the previous page has returned');
+    throw invalid('cursor must be the value that the previous page returned.');
   }
   return { topicId, offsets: new Map(places.map((place) => place.split('-').map(Number) as [number, number])) };
 }
 
 function readForm({ as = 'text', contains = '' }: MessageOptions): Required<Pick<MessageOptions, 'as' | 'contains'>> {
   if (!['text', 'json', 'bytes', 'schema'].includes(as))
-    throw invalid("as must be 'text', 'json', 'bytes' or 'schema'");
-  if (typeof contains !== 'string') throw invalid('contains must be a text');
+    throw invalid("as must be 'text', 'json', 'bytes' or 'schema'.");
+  if (typeof contains !== 'string') throw invalid('contains must be a string.');
   return { as, contains };
 }
 
@@ -204,7 +205,7 @@ export function readTime(time: unknown, name: string): number {
   const isDigits = typeof time === 'bigint' || (typeof time === 'string' && /^\d+$/.test(time));
   const ms = types.isDate(time) || isDigits ? Number(time) : time;
   if (typeof ms === 'number' && Number.isSafeInteger(ms) && ms >= 0) return ms;
-  throw invalid(`${name} must be a date, or a whole number of milliseconds since 1970`);
+  throw invalid(`${name} must be a date, or an integer of milliseconds since 1970.`);
 }
 
 export function shownMessage<Value>(message: ReadMessage, as: 'text' | 'json' | 'bytes'): TopicMessage<Value> {
@@ -249,7 +250,7 @@ function decode(
   try {
     return parseJson(text);
   } catch {
-    throw invalid(`the message at offset ${offset} of partition ${partition} in topic ${topic} is not JSON`);
+    throw invalid(`The message at offset ${offset} of partition ${partition} in topic "${topic}" is not JSON.`);
   }
 }
 

@@ -362,7 +362,7 @@ export class BrokerHost {
     this.#state = 'paused';
     this.#wasPaused = true;
     // Another broker may be able to respond.
-    for (const reject of this.#exchanges) reject(new ClusterError('Timeout', `broker ${this.id} is paused`));
+    for (const reject of this.#exchanges) reject(new ClusterError('Timeout', `Broker ${this.id} is paused.`));
     await actor.pause(this.#options.callTimeoutMs);
   }
 
@@ -383,7 +383,7 @@ export class BrokerHost {
 
   /** Asks the broker as a Kafka client would, but inside the process. Rejects if the broker does not answer. */
   async exchange(request: Uint8Array): Promise<Uint8Array> {
-    if (!this.isServing) throw new ClusterError('Stopped', `broker ${this.id} does not serve clients now`);
+    if (!this.isServing) throw new ClusterError('Stopped', `Broker ${this.id} is not serving clients right now.`);
     return new Promise((resolve, reject) => {
       this.#exchanges.add(reject);
       void this.demand('exchange', [request], EXCHANGE_TIMEOUT_MS)
@@ -410,7 +410,7 @@ export class BrokerHost {
   }
 
   #running(): Actor<BrokerControl> {
-    if (this.#actor === null) throw new ClusterError('Stopped', `broker ${this.id} is stopped`);
+    if (this.#actor === null) throw new ClusterError('Stopped', `Broker ${this.id} is stopped.`);
     return this.#actor;
   }
 

@@ -34,7 +34,7 @@ export class BrokerLinks {
   }
 
   handle<Broker extends LinkedBroker<Broker>>(one: Broker, other: Broker): BrokerLinkHandle {
-    if (one === other) throw invalid(`a link joins two brokers, not broker ${one.id} and itself`);
+    if (one === other) throw invalid(`A link needs two different brokers, but got broker ${one.id} twice.`);
     const change = async (faults: Partial<BrokerLinkFaults>): Promise<void> => {
       this.#faults.set(keyOf(one.id, other.id), { ...this.faultsBetween(one.id, other.id), ...faults });
       await one.connect(other);

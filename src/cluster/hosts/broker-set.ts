@@ -271,7 +271,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
   /** Asks a broker as a Kafka client would. `id` null: any that serves clients. */
   async exchange(id: number | null, request: Uint8Array): Promise<Uint8Array> {
     const host = id === null ? this.each((each) => each).find(({ isServing }) => isServing) : this.hosts.get(id);
-    if (host === undefined) throw new ClusterError('BrokerNotFound', 'no broker runs here');
+    if (host === undefined) throw new ClusterError('BrokerNotFound', 'This cluster has no brokers.');
     return host.exchange(request);
   }
 
@@ -319,7 +319,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     this.cleared = cleared;
     const clear = async (host: Host): Promise<void> => {
       if (await host.demand('clear', [cleared])) return;
-      throw new ClusterError('StorageFailed', `broker ${host.id} cannot delete its messages; see status()`);
+      throw new ClusterError('StorageFailed', `Broker ${host.id} cannot delete its messages. See status().`);
     };
     await Promise.all(this.each(clear));
     this.#forgetTest();
@@ -385,8 +385,9 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
   protected hostOf(id: number): Host {
     const host = this.hosts.get(id);
     if (host !== undefined) return host;
-    const advice = this.hosts.size === 0 ? 'start the cluster with the option brokers, or add one' : 'see brokerIds';
-    throw new ClusterError('BrokerNotFound', `no broker ${String(id)} runs here: ${advice}`);
+    const advice =
+      this.hosts.size === 0 ? 'Start the cluster with the brokers option, or add a broker.' : 'See brokerIds.';
+    throw new ClusterError('BrokerNotFound', `Broker ${String(id)} does not run in this cluster. ${advice}`);
   }
 
   protected drainNotices(): void {
@@ -437,5 +438,5 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
 
 async function prepareReset(host: ReachedBroker, deletesTopics: boolean): Promise<void> {
   const isDrained = await host.demand('prepareReset', [deletesTopics]);
-  if (!isDrained) throw new ClusterError('Timeout', `broker ${host.id} does not reach the metadata`);
+  if (!isDrained) throw new ClusterError('Timeout', `Broker ${host.id} cannot reach the metadata store.`);
 }

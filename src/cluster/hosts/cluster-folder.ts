@@ -89,12 +89,16 @@ export async function openClusterFolder(
 
 function checkWanted(stored: ClusterFile, wanted: WantedCluster): void {
   const differs = (what: string, here: unknown, given: unknown): ClusterError =>
-    invalid(`${what}: the data folder holds ${String(here)}, not ${String(given)}`);
+    invalid(`${what} is ${String(given)}, but the data folder holds ${String(here)}.`);
   if (wanted.nodes !== null && wanted.nodes !== stored.nodes.length) {
     throw differs('nodes', stored.nodes.length, wanted.nodes);
   }
   if (wanted.stateMachine !== stored.stateMachine) {
-    throw differs('stateMachine', stored.stateMachine ?? 'the metadata one', wanted.stateMachine ?? 'the metadata one');
+    throw differs(
+      'stateMachine',
+      stored.stateMachine ?? 'the metadata state machine',
+      wanted.stateMachine ?? 'the metadata state machine',
+    );
   }
 }
 

@@ -66,10 +66,10 @@ async function repeat(
     const refused = await takeStep(host, deadline, nextStep);
     if (refused === 'done') return;
     if (refused === 'lastVoter') {
-      throw invalid('the last voter of a cluster cannot be removed');
+      throw invalid('The last voter of a cluster cannot be removed.');
     }
     if (performance.now() >= deadline.at && refused === 'changeInProgress') {
-      throw new ClusterError('ConfigurationInProgress', 'another membership change has not been committed yet');
+      throw new ClusterError('ConfigurationInProgress', 'Another membership change has not been committed yet.');
     }
     checkDeadline(deadline);
     if (refused !== null) await host.changes.next(deadline);
@@ -130,7 +130,7 @@ export function keepDismissing(host: MembershipHost, id: number, wanted: () => b
 async function persevere(wanted: () => boolean, attempt: (deadline: Deadline) => Promise<void>): Promise<void> {
   while (wanted()) {
     try {
-      await attempt(deadlineIn(SPAN_MS, null, 'membership'));
+      await attempt(deadlineIn(SPAN_MS, null, 'the membership change'));
       return;
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error;

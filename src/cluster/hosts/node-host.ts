@@ -114,7 +114,7 @@ export class NodeHost {
 
   /** The running life. Throws `Stopped` if there is none. */
   running(): NodeLife {
-    if (this.#life === null) throw new ClusterError('Stopped', `node ${this.id} is stopped (${this.#stopReason})`);
+    if (this.#life === null) throw new ClusterError('Stopped', `Node ${this.id} is stopped (${this.#stopReason}).`);
     return this.#life;
   }
 

@@ -16,6 +16,7 @@ import type { DisturbedRegistry, RegistryDisturbances, RegistryFault } from '../
 import { isLoopback } from '../options/listener-options.js';
 import type { ResolvedOptions } from '../options/options.js';
 import type { SchemaRegistryOptions } from '../options/registry-options.js';
+import { asSentence } from '../../text/words.js';
 
 /** The brokers may still elect a leader for its topic. */
 const OPEN_TIMEOUT_MS = 30_000;
@@ -61,7 +62,7 @@ export class RegistryHost {
    * listens.
    */
   spawn(given: Required<SchemaRegistryOptions>): (onProgress?: () => void) => Promise<string> {
-    if (this.#actor !== null) throw invalid('a schema registry runs already');
+    if (this.#actor !== null) throw invalid('A schema registry is already running.');
     const { host, port, schemas, validateNewSchemas } = given;
     const config: RegistryConfig = {
       host,
@@ -80,7 +81,7 @@ export class RegistryHost {
     this.problems = [];
     void actor.ended.then((end) => {
       this.#actor = null;
-      if (end.kind === 'crashed') this.problems = [`${endError(NAME, end).message}; a reset starts it again`];
+      if (end.kind === 'crashed') this.problems = [`${asSentence(endError(NAME, end).message)} A reset restarts it.`];
     });
     this.#brokers.attachRegistry();
     return (onProgress = () => undefined) =>
@@ -200,12 +201,12 @@ export class RegistryHost {
   /** The records that make its present subjects and settings. */
   async describe(): Promise<readonly Change[]> {
     if (this.#address === null) return [];
-    if (this.#actor === null) throw invalid(this.problems[0] ?? `${NAME} has ended`);
+    if (this.#actor === null) throw invalid(this.problems[0] ?? 'The schema registry has stopped.');
     return this.#actor.call('describe', [], MAX_DELAY_MS);
   }
 
   readonly send: SendToRegistry = async (...request) => {
-    if (this.#actor === null) throw new ClusterError('Stopped', this.problems[0] ?? `${NAME} has ended`);
+    if (this.#actor === null) throw new ClusterError('Stopped', this.problems[0] ?? 'The schema registry has stopped.');
     return this.#actor.call('send', request, MAX_DELAY_MS);
   };
 
@@ -218,7 +219,8 @@ export class RegistryHost {
   #running(): Actor<RegistryControl> {
     if (this.#actor !== null) return this.#actor;
     throw invalid(
-      this.problems[0] ?? 'no schema registry runs here: start the cluster with schemaRegistry, or --schema-registry',
+      this.problems[0] ??
+        'This cluster has no schema registry. Start it with the schemaRegistry option or --schema-registry.',
     );
   }
 }
@@ -237,5 +239,5 @@ async function open(actor: Actor<RegistryControl>, timeoutMs = OPEN_TIMEOUT_MS):
     await actor.kill();
     throw endError(NAME, await actor.ended);
   });
-  if (problem !== null) throw new ClusterError('Timeout', `${NAME} cannot open its topic. ${problem}`);
+  if (problem !== null) throw new ClusterError('Timeout', `The schema registry cannot open its topic. ${problem}`);
 }

@@ -108,7 +108,7 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
 
   #anyServing(): BrokerHost {
     const [id] = this.servingIds;
-    if (id === undefined) throw new ClusterError('BrokerNotFound', 'no broker is running; restart or resume one');
+    if (id === undefined) throw new ClusterError('BrokerNotFound', 'No broker is running. Restart or resume one.');
     return this.hostOf(id);
   }
 
@@ -130,9 +130,9 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
     const nextId = Math.max(plans.at(0).id - 1, ...known, ...this.hosts.keys()) + 1;
     const id = integer(options['id'], 'id', nextId, [1, MAX_BROKER_ID]);
     const port = options['port'] === undefined ? undefined : integer(options['port'], 'port', 0, [0, MAX_PORT]);
-    if (this.hosts.has(id)) throw new ClusterError('BrokerExists', `broker ${id} already runs here`);
+    if (this.hosts.has(id)) throw new ClusterError('BrokerExists', `Broker ${id} is already running.`);
     if (this.hosts.size >= MAX_RUNNING_BROKERS) {
-      throw invalid(`at most ${MAX_RUNNING_BROKERS} brokers run in one process`);
+      throw invalid(`At most ${MAX_RUNNING_BROKERS} brokers can run in one process.`);
     }
     const others = [...this.#plans.values()];
     const index = plans.indexFor(
@@ -208,15 +208,15 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
   /** Any broker knows those of the others. */
   async #settingsOf(host: BrokerHost): Promise<BrokerSetting[]> {
     const settings = await (host.isServing ? host : this.#anyServing()).demand('settings', [host.id]);
-    if (settings === null) throw new ClusterError('BrokerNotFound', `broker ${host.id} is not registered`);
+    if (settings === null) throw new ClusterError('BrokerNotFound', `Broker ${host.id} is not registered.`);
     return settings;
   }
 
   protected async restart(host: BrokerHost, options?: Wait & { wipe?: boolean }): Promise<void> {
     const { id } = host;
-    const deadline = callerDeadline(options, stepMs(this.#options.options.files), `restart of broker ${id}`, ['wipe']);
+    const deadline = callerDeadline(options, stepMs(this.#options.options.files), `broker ${id} to restart`, ['wipe']);
     const isWiped = readFlag(options, 'wipe');
-    if (host.isRunning) throw invalid(`broker ${id} is running; kill or stop it first`);
+    if (host.isRunning) throw invalid(`Broker ${id} is running. Kill or stop it first.`);
     if (isWiped) this.wipe(host);
     await endsBy(this.track(host.launch()), deadline);
   }

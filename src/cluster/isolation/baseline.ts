@@ -42,7 +42,7 @@ export function baselineInForce(cluster: Cluster): Baseline | null {
 
 export function contentOf(baseline: Baseline): BaselineContent {
   const content = contents.get(baseline);
-  if (content === undefined) throw invalid('setBaseline takes nothing, null, or the result of an earlier call');
+  if (content === undefined) throw invalid('setBaseline takes no argument, null, or the result of an earlier call.');
   return content;
 }
 
@@ -53,5 +53,5 @@ function fitted(whole: MetadataBaseline): MetadataBaseline {
   const unplaced = { ...whole, topics: whole.topics.map(({ replicas: _, ...topic }) => topic) };
   if (fits(unplaced)) return unplaced;
   const counts = `${whole.topics.length} topics and ${whole.settings.length} users, ACLs and other settings`;
-  throw invalid(`a baseline holds at most 1 MiB, which is too little for ${counts}; delete some of them first`);
+  throw invalid(`A baseline holds at most 1 MiB, which is too little for ${counts}. Delete some of them first.`);
 }

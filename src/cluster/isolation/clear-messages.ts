@@ -74,7 +74,7 @@ async function readEnds(clearing: Clearing, first: Look, isCleared: IsCleared): 
   if (stuck === undefined) return ends;
   throw late(
     deadline,
-    `the leader of partition ${stuck.partition} of topic ${stuck.topic} does not commit its messages`,
+    `the leader of partition ${stuck.partition} of topic "${stuck.topic}" is not committing its messages`,
   );
 }
 

@@ -57,7 +57,7 @@ async function restorePlacement(clearing: Clearing): Promise<boolean> {
     );
     const [first] = plan.unfinished;
     if (first === undefined) return true;
-    lacking = `partition ${first.partition} of topic ${first.topic} has not got its replicas and its leader back`;
+    lacking = `the replicas and leader of partition ${first.partition} of topic "${first.topic}" have not been restored`;
     for (const part of inParts(plan.leaderless)) await store.electLeaders('unclean', part);
     for (const part of inParts(plan.reassignments)) await store.alterReassignments(part);
     for (const part of inParts(plan.ledByOthers)) await store.electLeaders('preferred', part);

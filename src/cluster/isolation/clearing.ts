@@ -2,7 +2,7 @@
 import { ClusterError } from '../../errors/errors.js';
 import type { TopicInfo } from '../../metadata/model.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
-import { deadlineIn, remainingMs, type Deadline } from '../../store/waiting.js';
+import { timeoutMessage, deadlineIn, remainingMs, type Deadline } from '../../store/waiting.js';
 import type { RegistryHost } from '../hosts/registry-host.js';
 import type { WatchedCluster } from '../waits/looks.js';
 import type { BaselineContent } from './baseline.js';
@@ -25,8 +25,11 @@ export function within(deadline: Deadline, ms: number): Deadline {
   return deadlineIn(Math.min(ms, remainingMs(deadline)), deadline.signal, deadline.what, deadline.clock);
 }
 
-export function late({ what }: Deadline, reason: string): ClusterError {
-  return new ClusterError('Timeout', `no ${what} within the time given: ${reason}; reset() deletes the topic instead`);
+export function late(deadline: Deadline, reason: string): ClusterError {
+  return new ClusterError(
+    'Timeout',
+    `${timeoutMessage(deadline, [reason])} Use reset(), which deletes the topic instead.`,
+  );
 }
 
 export function* inParts<Item>(items: readonly Item[]): Generator<Item[], void, void> {

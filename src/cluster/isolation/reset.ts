@@ -17,7 +17,7 @@ export async function resetCluster(
   host: ClusterHost,
   baseline: BaselineContent | null,
 ): Promise<void> {
-  await onRevivedNodes(cluster, host, deadlineIn(RETRY_TIMEOUT_MS, null, 'reset'), () =>
+  await onRevivedNodes(cluster, host, deadlineIn(RETRY_TIMEOUT_MS, null, 'the cluster to be reset'), () =>
     host.registry.resetWith(() => host.brokers.reset(baseline?.metadata), baseline?.schemas ?? []),
   );
 }

@@ -19,7 +19,7 @@ export function readTestOptions(
   if (!isList || !Array.from(keptTopics).every((each) => typeof each === 'string' && TOPIC_PATTERN.test(each))) {
     const example = "such as ['prices', 'metrics-*']";
     throw invalid(
-      `keptTopics must be a list of at most ${MAX_KEPT_TOPICS} names of topics, in which * stands for any text, ${example}`,
+      `keptTopics must be an array of at most ${MAX_KEPT_TOPICS} topic names, in which * matches any characters, ${example}.`,
     );
   }
   return { quietMs, keptTopics: [...(keptTopics as string[])] };

@@ -159,12 +159,12 @@ const NAMES = Object.keys({
 export function brokerOptions(given: unknown = 0, dataDir?: unknown): ResolvedBrokerOptions {
   const isObject = typeof given === 'object' && given !== null;
   const options = (isObject ? { ...given } : { count: given }) as GivenOptions;
-  refuseUnknown(options, NAMES, 'option of brokers');
+  refuseUnknown(options, NAMES, 'brokers option');
   const { host, tls, sasl, onWarning = emitWarning } = options;
   if (host !== undefined && (typeof host !== 'string' || host === '')) {
-    throw invalid('brokers: host must be a host name or an address');
+    throw invalid('brokers.host must be a host name or an address.');
   }
-  if (typeof onWarning !== 'function') throw invalid('brokers: onWarning must be a function');
+  if (typeof onWarning !== 'function') throw invalid('brokers.onWarning must be a function.');
   const configs = configsOf(options.config);
   const first = must(configs[0], 'settings');
   const idShift = 1 - integer(options.firstId, 'brokers: firstId', 1, [0, 1]);
@@ -220,7 +220,7 @@ function emitWarning(message: string): void {
 function configsOf(given: unknown = {}): SettingReader[] {
   const list: unknown[] = Array.isArray(given) ? given : [given];
   if (list.length === 0 || list.length > MAX_RUNNING_BROKERS) {
-    throw invalid(`brokers: config must have the settings of 1 to ${MAX_RUNNING_BROKERS} brokers`);
+    throw invalid(`brokers.config must have the settings of 1 to ${MAX_RUNNING_BROKERS} brokers.`);
   }
   return list.map((each) => new SettingReader(each));
 }
@@ -230,7 +230,9 @@ function initialBrokers(options: GivenOptions, configs: readonly SettingReader[]
     Array.isArray(options.config) ||
     configs.some(({ texts }) => [...texts.keys()].some((name) => OWN_SETTINGS.test(name)));
   const count = integer(options.count, 'brokers: count', areDescribed ? configs.length : 3, [0, MAX_RUNNING_BROKERS]);
-  const ports = listOf('ports', options.ports, count).map((port) => integer(port, 'brokers: a port', 0, [0, MAX_PORT]));
+  const ports = listOf('ports', options.ports, count).map((port) =>
+    integer(port, 'Each broker port', 0, [0, MAX_PORT]),
+  );
   const racks = listOf('racks', options.racks, count).map(String);
   const initial = Array.from({ length: count }, (_, index) => {
     const plan = plans.at(index, ports[index]);
@@ -246,7 +248,7 @@ function sharedOptions(
 ): Pick<ResolvedBrokerOptions, 'settings' | 'sessionTimeoutMs' | 'forMetadata'> {
   const agreed = <Value>(option: keyof BrokerOptions, own: Value, name: string, set: Value | undefined): Value => {
     if (options[option] === undefined || (set ?? own) === own) return set ?? own;
-    throw wrongSetting(name, `differs from the option ${option}: remove one of them`);
+    throw wrongSetting(name, `differs from the ${option} option. Remove one of them`);
   };
   const number = (
     option: keyof BrokerOptions,
@@ -258,7 +260,7 @@ function sharedOptions(
   };
   const flag = (name: keyof BrokerOptions, absent: boolean): boolean => {
     const { [name]: value = absent } = options;
-    if (typeof value !== 'boolean') throw invalid(`brokers: ${name} must be true or false`);
+    if (typeof value !== 'boolean') throw invalid(`brokers.${name} must be true or false.`);
     return value;
   };
   const creates = 'auto.create.topics.enable';
@@ -307,7 +309,7 @@ function selectsByRack(given: SettingReader): boolean {
 function releaseOption(given: unknown): { readonly kafkaVersion?: string } {
   if (given === undefined) return {};
   const kafkaVersion = typeof given === 'string' ? findRelease(given) : undefined;
-  if (kafkaVersion === undefined) throw invalid(`brokers: kafkaVersion must be a text with ${RELEASE_FORM}`);
+  if (kafkaVersion === undefined) throw invalid(`brokers.kafkaVersion must be a string with ${RELEASE_FORM}.`);
   return { kafkaVersion };
 }
 
@@ -332,13 +334,13 @@ function folderOf(settings: SettingReader, dataDir: unknown): string | undefined
   if (!existsSync(join(folder, 'meta.properties'))) return folder;
   throw wrongSetting(
     name,
-    `names ${folder}, which has the files of Apache Kafka; Conclave cannot read them, so name another folder`,
+    `points to ${folder}, which holds Apache Kafka's files. Conclave cannot read them, so choose another folder`,
   );
 }
 
 function listOf(name: string, given: unknown, count: number): readonly unknown[] {
   if (given === undefined) return [];
-  if (!Array.isArray(given)) throw invalid(`brokers: ${name} must be a list with one for each broker`);
-  if (given.length > count) throw invalid(`brokers: ${name} names ${given.length}, and count is ${count}`);
+  if (!Array.isArray(given)) throw invalid(`brokers.${name} must be an array with one entry for each broker.`);
+  if (given.length > count) throw invalid(`brokers.${name} has length ${given.length}, but count is ${count}.`);
   return given;
 }

@@ -144,7 +144,7 @@ function checkLogins({ listeners }: BrokerPlan, given: GivenSecurity): void {
     if (given[kind] === null || listeners.some((listener) => listener[kind] !== null)) continue;
     throw wrongSetting(
       'listeners',
-      `has no listener with the protocol ${protocols}, so the options for ${kind.toUpperCase()} would protect nothing`,
+      `has no listener with the protocol ${protocols}, so the ${kind.toUpperCase()} options would protect nothing`,
     );
   }
   const admits = ({ sasl }: Listener): boolean =>
@@ -155,7 +155,10 @@ function checkLogins({ listeners }: BrokerPlan, given: GivenSecurity): void {
   const closed = listeners.find((listener) => !admits(listener) && !mayAdmit(listener));
   if (closed === undefined) return;
   const setting = `listener.name.${closed.name}.${closed.sasl?.mechanisms[0] ?? ''}.sasl.jaas.config`.toLowerCase();
-  throw wrongSetting(setting, `must name a user as user_NAME="PASSWORD", since nobody could log in to ${closed.name}`);
+  throw wrongSetting(
+    setting,
+    `must define a user as user_NAME="PASSWORD"; otherwise nobody can log in to ${closed.name}`,
+  );
 }
 
 function warningsOf({ name, bound, advertised, tls, sasl }: Listener): string[] {

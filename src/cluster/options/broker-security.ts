@@ -58,22 +58,22 @@ export function tlsOption(given: unknown, hosts: () => readonly string[]): Resol
     const { ca, ...made } = makeCertificate(hosts());
     return { ...made, requestCert: false, madeCa: ca };
   }
-  if (typeof given !== 'object' || given === null) throw invalid('brokers: tls must be true, or { cert, key }');
+  if (typeof given !== 'object' || given === null) throw invalid('brokers.tls must be true or { cert, key }.');
   return ownTls(given);
 }
 
 function ownTls(given: object): ResolvedTls {
   const options = { ...given } as Record<keyof BrokerTlsOptions, unknown>;
-  refuseUnknown(options, ['cert', 'key', 'ca', 'requestCert'], 'option of tls');
+  refuseUnknown(options, ['cert', 'key', 'ca', 'requestCert'], 'tls option');
   const { requestCert = false } = options;
-  if (typeof requestCert !== 'boolean') throw invalid('brokers: tls.requestCert must be true or false');
-  if (requestCert && options.ca === undefined) throw invalid('brokers: tls.requestCert requires tls.ca');
+  if (typeof requestCert !== 'boolean') throw invalid('brokers.tls.requestCert must be true or false.');
+  if (requestCert && options.ca === undefined) throw invalid('brokers.tls.requestCert requires tls.ca.');
   const ca = options.ca === undefined ? {} : { ca: pem('ca', options.ca) };
   const tls = { cert: pem('cert', options.cert), key: pem('key', options.key), ...ca };
   try {
     createSecureContext(tls);
   } catch (error) {
-    throw invalid(`brokers: tls cannot be used: ${causeOf(error)}`);
+    throw invalid(`brokers.tls cannot be used: ${causeOf(error)}`);
   }
   return { ...tls, requestCert, madeCa: null };
 }
@@ -81,14 +81,14 @@ function ownTls(given: object): ResolvedTls {
 function pem(name: string, given: unknown): string {
   const text = given instanceof Uint8Array ? Buffer.from(given).toString() : given;
   if (typeof text === 'string' && text.includes('-----BEGIN ')) return text;
-  throw invalid(`brokers: tls.${name} must be a PEM text, which has a line with BEGIN`);
+  throw invalid(`brokers.tls.${name} must be a PEM string, which has a BEGIN line.`);
 }
 
 export function saslOption(given: unknown): SaslConfig | null {
   if (given === undefined) return null;
-  if (typeof given !== 'object' || given === null) throw invalid('brokers: sasl must be { users: { name: password } }');
+  if (typeof given !== 'object' || given === null) throw invalid('brokers.sasl must be { users: { name: password } }.');
   const options = { ...given } as Record<keyof BrokerSaslOptions, unknown>;
-  refuseUnknown(options, ['users', 'mechanisms'], 'option of sasl');
+  refuseUnknown(options, ['users', 'mechanisms'], 'sasl option');
   const mechanisms = mechanismsOf(options.mechanisms);
   const hasUsers = options.users !== undefined || !hasTokens(mechanisms);
   return { passwords: hasUsers ? passwordsOf(options.users) : new Map(), mechanisms };
@@ -99,11 +99,11 @@ function passwordsOf(users: unknown): Map<string, string> {
   const passwords = new Map<string, string>();
   for (const [user, password] of Object.entries(isObject ? users : {}) as [string, unknown][]) {
     const isText = (text: unknown): text is string => typeof text === 'string' && text !== '' && !text.includes('\0');
-    if (!isText(user)) throw invalid('brokers: sasl.users has a user without a name');
-    if (!isText(password)) throw invalid(`brokers: sasl.users: the password of ${user} must be a text`);
+    if (!isText(user)) throw invalid('brokers.sasl.users has a user without a name.');
+    if (!isText(password)) throw invalid(`The password of "${user}" in brokers.sasl.users must be a string.`);
     passwords.set(user, password);
   }
-  if (passwords.size === 0) throw invalid('brokers: sasl.users must name at least one user and a password');
+  if (passwords.size === 0) throw invalid('brokers.sasl.users must have at least one user with a password.');
   return passwords;
 }
 
@@ -111,7 +111,7 @@ function mechanismsOf(given: unknown): readonly SaslMechanism[] {
   if (given === undefined) return PASSWORD_MECHANISMS;
   const isKnown = (name: unknown): name is SaslMechanism => SASL_MECHANISMS.some((known) => known === name);
   if (Array.isArray(given) && given.length > 0 && given.every(isKnown)) return [...new Set(given)];
-  throw invalid(`brokers: sasl.mechanisms must be a list of some of ${SASL_MECHANISMS.join(', ')}`);
+  throw invalid(`brokers.sasl.mechanisms must be an array with one or more of ${SASL_MECHANISMS.join(', ')}.`);
 }
 
 /** With super users, nothing is open to the others by itself, so that a test finds every permission that is missing. */
@@ -119,12 +119,12 @@ export function authorizationOption(given: unknown): AuthorizationConfig | null 
   if (given === undefined || given === false) return null;
   if (given === true) return { superUsers: [], isOpen: true };
   if (typeof given !== 'object' || given === null) {
-    throw invalid("brokers: authorization must be true or { superUsers: ['name'] }");
+    throw invalid("brokers.authorization must be true or { superUsers: ['name'] }.");
   }
-  refuseUnknown(given, ['superUsers'], 'option of authorization');
+  refuseUnknown(given, ['superUsers'], 'authorization option');
   const { superUsers } = given as Record<keyof BrokerAuthorizationOptions, unknown>;
   if (!Array.isArray(superUsers) || !superUsers.every((name) => typeof name === 'string' && name !== '')) {
-    throw invalid('brokers: authorization.superUsers must be a list of user names');
+    throw invalid('brokers.authorization.superUsers must be an array of user names.');
   }
   return { superUsers: superUsers.map((name) => `User:${name}`), isOpen: false };
 }

@@ -30,11 +30,11 @@ export function readEndpoints(settings: SettingReader, defaults: DefaultListener
   const advertised = readAddresses(settings, 'advertised.listeners') ?? formerAdvertised(settings, listed, defaults);
   const bound = listed ?? boundFor(advertised, defaults);
   if (listed !== null && defaults.host !== undefined)
-    throw wrongSetting('listeners', 'has the hosts: remove the option host');
+    throw wrongSetting('listeners', 'already specifies the hosts. Remove the host option');
   for (const [name, { host }] of advertised) {
     if (!bound.has(name)) throw wrongSetting('advertised.listeners', `has ${name}, which is not in listeners`);
     if (host !== '' && isWildcard(host)) {
-      throw wrongSetting('advertised.listeners', `cannot send clients to ${host}: name a host that they can reach`);
+      throw wrongSetting('advertised.listeners', `cannot advertise ${host}. Use a host that clients can reach`);
     }
   }
   const protocols = readProtocols(settings);
@@ -80,7 +80,7 @@ function parseListener(setting: string, text: string): [name: string, Address] {
   const shown = JSON.stringify(text.slice(0, 100));
   throw wrongSetting(
     setting,
-    `must be a list of NAME://HOST:PORT, such as PLAINTEXT://localhost:9092, and has ${shown}`,
+    `must be a list of NAME://HOST:PORT, such as PLAINTEXT://localhost:9092, but got ${shown}`,
   );
 }
 
@@ -172,8 +172,8 @@ export function checkPorts(endpoints: readonly Endpoint[]): void {
       .slice(0, index)
       .find((each) => each.bound.port === bound.port && sharesHost(each.bound.host));
     if (other === undefined || bound.port === 0) continue;
-    const advice = 'all brokers run on one machine, and each further one takes the next port of every listener';
-    throw wrongSetting('listeners', `would use ${addressText(bound)} twice, for ${other.name} and ${name}; ${advice}`);
+    const advice = 'All brokers run on one machine, and each additional broker takes the next port of every listener';
+    throw wrongSetting('listeners', `would use ${addressText(bound)} twice, for ${other.name} and ${name}. ${advice}`);
   }
 }
 

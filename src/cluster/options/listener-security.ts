@@ -53,8 +53,8 @@ class ListenerSettings {
   refuseOthers(fixed: Readonly<Record<string, string | null>>): void {
     for (const [name, only] of Object.entries(fixed)) {
       if ((this.text(name) ?? only) === only) continue;
-      const weaker = `the listener ${this.endpoint.name} would be less protected than it says`;
-      throw wrongSetting(this.nameOf(name), `cannot take effect here, and ${weaker}: remove it`);
+      const weaker = `listener ${this.endpoint.name} would be less secure than configured`;
+      throw wrongSetting(this.nameOf(name), `is not supported, and without it ${weaker}. Remove it`);
     }
   }
 }
@@ -107,7 +107,7 @@ function readAuthorities(own: ListenerSettings, neededBy: string, { ca }: Broker
   if (found !== undefined) return found;
   throw wrongSetting(
     neededBy,
-    'needs the authorities of the clients, in ssl.truststore.location or ssl.truststore.certificates',
+    "requires the clients' CA certificates in ssl.truststore.location or ssl.truststore.certificates",
   );
 }
 
@@ -123,17 +123,20 @@ function checkNameRules(own: ListenerSettings): void {
 function readProtocols(own: ListenerSettings): Partial<BrokerTls> & Pick<TlsOptions, 'ciphers' | 'dhparam'> {
   const enabled = listIn(own.text('ssl.enabled.protocols') ?? 'TLSv1.2,TLSv1.3');
   if (!enabled.includes('TLSv1.2') && !enabled.includes('TLSv1.3'))
-    throw wrongSetting(own.nameOf('ssl.enabled.protocols'), 'must have TLSv1.2 or TLSv1.3');
+    throw wrongSetting(own.nameOf('ssl.enabled.protocols'), 'must include TLSv1.2 or TLSv1.3');
   const setting = own.nameOf('ssl.cipher.suites');
   const names = listIn(own.all.text(setting));
   if (names.length === 0) return limitedTo(enabled);
   const suites = names.flatMap((name) => {
     const suite = findCipherSuite(name);
     if (suite !== 'unknown') return suite !== 'unused' && enabled.includes(suite.version) ? [suite] : [];
-    throw wrongSetting(setting, `has ${name}, which Java does not know; use names such as TLS_AES_256_GCM_SHA384`);
+    throw wrongSetting(
+      setting,
+      `has ${name}, which is not a Java cipher suite name. Use names such as TLS_AES_256_GCM_SHA384`,
+    );
   });
   if (suites.length === 0)
-    throw wrongSetting(setting, `has no suite that can be used here with ${enabled.join(' or ')}: add one`);
+    throw wrongSetting(setting, `has no supported cipher suite for ${enabled.join(' or ')}. Add one`);
   // As in Java, a version for which the list has no suite is not offered. The suites with DHE need `dhparam`.
   const versions = limitedTo(suites.map(({ version }) => version));
   return { ...versions, ciphers: suites.map(({ name }) => name).join(':'), dhparam: 'auto' };
@@ -177,8 +180,7 @@ function readSasl(own: ListenerSettings, given: SaslConfig | null): SaslConfig {
     if (mechanism !== 'OAUTHBEARER') own.refuseOthers({ [HANDLER]: null, [`${mechanism}.${HANDLER}`]: null });
     const name = own.all.nameFor(own.endpoint.name, `${mechanism}.sasl.jaas.config`) ?? own.nameOf('sasl.jaas.config');
     for (const [option, value] of jaasOptions(own.all.text(name) ?? '')) {
-      if (option.startsWith('unsecuredValidator'))
-        throw wrongSetting(name, `has ${option}, which cannot take effect here`);
+      if (option.startsWith('unsecuredValidator')) throw wrongSetting(name, `has ${option}, which is not supported`);
       if (option.startsWith('user_') && value !== '') passwords.set(option.slice('user_'.length), value);
     }
   }
@@ -203,6 +205,6 @@ function readMechanisms(own: ListenerSettings, given: SaslConfig | null): readon
   if (mechanisms.length > 0 && mechanisms.every((each) => each !== undefined)) return mechanisms;
   throw wrongSetting(
     name,
-    `must be some of ${SASL_MECHANISMS.join(', ')} for the listener ${own.endpoint.name}; there is no Kerberos`,
+    `must be one or more of ${SASL_MECHANISMS.join(', ')} for listener ${own.endpoint.name}. Kerberos is not supported`,
   );
 }

@@ -118,7 +118,7 @@ const NAMES = Object.keys({
 } satisfies Record<keyof ClusterOptions, true>);
 
 export function resolveOptions(given: unknown): ResolvedOptions {
-  if (given !== undefined && (typeof given !== 'object' || given === null)) throw invalid('options must be an object');
+  if (given !== undefined && (typeof given !== 'object' || given === null)) throw invalid('options must be an object.');
   const options = readOptions(given ?? {});
   refuseUnknown(options, NAMES, 'option');
   const electionTimeoutMs = integer(options.electionTimeoutMs, 'electionTimeoutMs', 300, [10, MAX_DELAY_MS / 4]);
@@ -129,7 +129,7 @@ export function resolveOptions(given: unknown): ResolvedOptions {
   ]);
   if (heartbeatIntervalMs * 2 > electionTimeoutMs) {
     throw invalid(
-      `heartbeatIntervalMs (${heartbeatIntervalMs}) must be at most half of electionTimeoutMs (${electionTimeoutMs})`,
+      `heartbeatIntervalMs (${heartbeatIntervalMs}) must be at most half of electionTimeoutMs (${electionTimeoutMs}).`,
     );
   }
   const brokers = brokerOptions(options.brokers, options.dataDir);
@@ -163,26 +163,26 @@ function readOptions(given: object): Record<keyof ClusterOptions, unknown> {
   try {
     return { ...given } as Record<keyof ClusterOptions, unknown>;
   } catch (error) {
-    throw invalid(`options cannot be read: ${String(error)}`);
+    throw invalid(`Cannot read the options: ${String(error)}`);
   }
 }
 
 function fileOptions(dataDir: unknown, durability: unknown): FileOptions | null {
   if (dataDir === undefined) {
     if (durability === undefined || durability === 'memory') return null;
-    throw invalid("durability: only 'memory' is possible without a dataDir");
+    throw invalid("durability must be 'memory' without a dataDir.");
   }
   if (typeof dataDir !== 'string' || dataDir === '' || dataDir.includes('\0')) {
-    throw invalid('dataDir must be the path of a folder');
+    throw invalid('dataDir must be the path of a folder.');
   }
   if (durability !== undefined && durability !== 'os' && durability !== 'fsync') {
-    throw invalid("durability: with a dataDir 'fsync' or 'os'");
+    throw invalid("durability must be 'fsync' or 'os' with a dataDir.");
   }
   return { dataDir: resolve(dataDir), durability: durability ?? 'fsync' };
 }
 
 function moduleUrl(value: unknown): string | null {
   if (value === undefined) return null;
-  if (!(value instanceof URL)) throw invalid('stateMachine must be the URL of a module');
+  if (!(value instanceof URL)) throw invalid('stateMachine must be the URL of a module.');
   return value.href;
 }

@@ -22,15 +22,15 @@ export interface SchemaRegistryOptions {
 
 export function registryOptions(given: unknown, brokerCount: number): Required<SchemaRegistryOptions> {
   const options = given === true ? {} : given;
-  if (!isObject(options)) throw invalid('schemaRegistry must be true, or { host, port, schemas, validateNewSchemas }');
-  refuseUnknown(options, ['host', 'port', 'schemas', 'validateNewSchemas'], 'option of schemaRegistry');
-  if (brokerCount === 0) throw invalid('the schema registry keeps its schemas in a topic, so it needs brokers');
+  if (!isObject(options)) throw invalid('schemaRegistry must be true, or { host, port, schemas, validateNewSchemas }.');
+  refuseUnknown(options, ['host', 'port', 'schemas', 'validateNewSchemas'], 'schemaRegistry option');
+  if (brokerCount === 0) throw invalid('The schema registry keeps its schemas in a topic, so it needs brokers.');
   const { host = '127.0.0.1', port, schemas, validateNewSchemas = true } = options;
-  if (typeof host !== 'string' || host === '') throw invalid('schemaRegistry: host must be a host name or an address');
+  if (typeof host !== 'string' || host === '') throw invalid('schemaRegistry.host must be a host name or an address.');
   if (schemas !== undefined && (typeof schemas !== 'string' || schemas === ''))
-    throw invalid('schemaRegistry: schemas must be the path of a folder');
+    throw invalid('schemaRegistry.schemas must be the path of a folder.');
   if (typeof validateNewSchemas !== 'boolean')
-    throw invalid('schemaRegistry: validateNewSchemas must be true or false');
+    throw invalid('schemaRegistry.validateNewSchemas must be true or false.');
   return {
     host: host.replace(/^\[(.*)\]$/, '$1'),
     port: integer(port, 'schemaRegistry: port', 0, [0, MAX_PORT]),

@@ -3,6 +3,7 @@ import { findSetting, isForListener, rangeOf, SETTINGS, settingsWith } from '../
 import { isIgnoredSetting } from '../../broker/settings/ignored-settings.js';
 import { invalid, type ClusterError } from '../../errors/errors.js';
 import { unknownName } from '../../input/known-names.js';
+import { asSentence } from '../../text/words.js';
 
 /** A misspelt name is compared with these. The first of equally near ones is suggested. */
 const SETTING_NAMES = [...settingsWith('limit'), ...settingsWith('topic'), ...SETTINGS].map(({ name }) => name);
@@ -14,7 +15,7 @@ export function isBrokerSetting(name: string): boolean {
 
 /** `details.setting` has the name. `problem` follows the name in the message, and must not contain a secret. */
 export function wrongSetting(name: string, problem: string): ClusterError {
-  return invalid(`brokers: ${name} ${problem}`, { setting: name });
+  return invalid(asSentence(`Broker setting ${name} ${problem}`), { setting: name });
 }
 
 export class SettingReader {
@@ -23,13 +24,12 @@ export class SettingReader {
   readonly #taken = new Set<string>();
 
   constructor(given: unknown) {
-    if (typeof given !== 'object' || given === null) throw invalid('brokers: config must be an object with settings');
+    if (typeof given !== 'object' || given === null) throw invalid('brokers.config must be an object with settings.');
     for (const [name, value] of Object.entries(given) as [string, unknown][]) {
       if (value === undefined) continue;
-      if (!isBrokerSetting(name))
-        throw invalid(unknownName(name, SETTING_NAMES, 'setting of brokers'), { setting: name });
+      if (!isBrokerSetting(name)) throw invalid(unknownName(name, SETTING_NAMES, 'broker setting'), { setting: name });
       if (typeof value !== 'string' && typeof value !== 'number' && typeof value !== 'boolean') {
-        throw wrongSetting(name, 'must be a text, a number or a boolean');
+        throw wrongSetting(name, 'must be a string, a number or a boolean');
       }
       if (String(value).trim() !== '') this.texts.set(name, String(value).trim());
     }
@@ -54,7 +54,7 @@ export class SettingReader {
     const text = this.text(name);
     if (text === undefined) return undefined;
     if (/^[+-]?\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
-    throw wrongSetting(name, `must be a whole number from ${least} to ${most}`);
+    throw wrongSetting(name, `must be an integer from ${least} to ${most}`);
   }
 
   flag(name: string): boolean | undefined {

@@ -61,7 +61,7 @@ export function checkTexts(settings: SettingReader): void {
   if (!assignorsIn(settings.text('group.consumer.assignors')).every((name) => known.includes(name))) {
     throw wrongSetting(
       'group.consumer.assignors',
-      `must be some of ${known.join(', ')}, since no Java class runs here`,
+      `must be one or more of ${known.join(', ')}, since Conclave cannot load Java classes`,
     );
   }
 }
@@ -108,7 +108,10 @@ export function readAuthorization(
   const authorizer = settings.text('authorizer.class.name');
   if (authorizer === undefined && given === null) return null;
   if (authorizer !== undefined && !AUTHORIZERS.includes(authorizer)) {
-    throw wrongSetting('authorizer.class.name', `must be ${STANDARD_AUTHORIZER}, since no Java class runs here`);
+    throw wrongSetting(
+      'authorizer.class.name',
+      `must be ${STANDARD_AUTHORIZER}, since Conclave cannot load Java classes`,
+    );
   }
   return {
     superUsers: [...(given?.superUsers ?? []), ...listIn(settings.text('super.users'), ';')],
@@ -125,13 +128,13 @@ export function refuseFixed(settings: SettingReader): void {
     );
     const only = fixed?.default;
     if (fixed === undefined || listIn(settings.text(name)?.toLowerCase()).join() === only?.toLowerCase()) continue;
-    const problem = only === undefined || only === '' ? 'cannot take effect here' : `is always ${only} here`;
-    throw wrongSetting(name, `${problem}, and ignoring it would change results: remove it`);
+    const problem = only === undefined || only === '' ? 'is not supported' : `is always ${only} in Conclave`;
+    throw wrongSetting(name, `${problem}, and ignoring it would change results. Remove it`);
   }
   if (!listIn(settings.texts.get('process.roles')?.toLowerCase() ?? 'broker').includes('broker')) {
     throw wrongSetting(
       'process.roles',
-      'describes no broker; Conclave needs no controller, so give it the settings of a broker',
+      'does not include the broker role. Conclave needs no controller, so pass the settings of a broker',
     );
   }
   refuseProvided(settings);
@@ -143,7 +146,7 @@ function refuseProvided(settings: SettingReader): void {
     if (!providers.some((provider) => text.includes(`\${${provider}:`))) continue;
     throw wrongSetting(
       name,
-      'takes its value from config.providers, but no Java class runs here: give the value itself',
+      'takes its value from config.providers, but Conclave cannot load Java classes. Set the value directly',
     );
   }
 }

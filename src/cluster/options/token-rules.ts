@@ -27,19 +27,22 @@ export function readTokenRules(all: SettingReader, nameOf: (name: string) => str
   for (const [name, classes] of Object.entries(CLASSES)) {
     const known = classes.map((each) => `${PACKAGE}.${each}`);
     if (![undefined, ...known].includes(text(name)))
-      throw wrongSetting(nameOf(name), `cannot take effect here, unless it is ${known[0] ?? ''}`);
+      throw wrongSetting(nameOf(name), `is supported only with the value ${known[0] ?? ''}`);
   }
   const keysUrl = text(KEYS);
   if (keysUrl === undefined) {
     const vain = NEED_KEYS.find((name) => (text(name) ?? 'sub') !== 'sub');
     if (vain === undefined) return null;
-    throw wrongSetting(nameOf(vain), `cannot take effect without ${KEYS}, and tokens would not be checked: add that`);
+    throw wrongSetting(
+      nameOf(vain),
+      `has no effect without ${KEYS}, and tokens would not be verified. Add that setting`,
+    );
   }
   checkUrl(nameOf(KEYS), keysUrl);
   const expected = (claim: 'audience' | 'issuer'): string | undefined => {
     const value = all.text(own(`expected.${claim}`));
     if (all.flag(own(`allow.unverified.${claim}`)) === true || value !== undefined) return value;
-    throw wrongSetting(own(`expected.${claim}`), `is missing: give it, or ${own(`allow.unverified.${claim}`)}=true`);
+    throw wrongSetting(own(`expected.${claim}`), `is missing. Set it, or set ${own(`allow.unverified.${claim}`)}=true`);
   };
   return {
     keysUrl,

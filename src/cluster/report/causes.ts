@@ -24,13 +24,13 @@ export function findCause(seen: Seen, journeys: readonly Journey[], { awaited, e
     return `topic ${topic} has ${counted(aborted, 'message')} of aborted transactions, which readers skip`;
   const [first] = writes.toSorted((one, other) => one.firstAt - other.firstAt);
   if (!seen.isComplete || endedAt === null || first === undefined || first.firstAt <= endedAt) return null;
-  return `the wait ran out before ${first.who} wrote to topic ${topic}, at ${timeOf(seen, first.firstAt)}`;
+  return `the wait timed out before ${first.who} wrote to topic ${topic}, at ${timeOf(seen, first.firstAt)}`;
 }
 
 function findMissingGroup({ groups }: Seen, groupId: string): string | null {
   const others = groups?.map((each) => each.groupId);
   if (others === undefined || others.includes(groupId)) return null;
-  return `there is no group ${groupId}${others.length === 0 ? '' : `, but only ${listed(others)}`}`;
+  return `group "${groupId}" does not exist${others.length === 0 ? '' : ` (existing groups: ${listed(others)})`}`;
 }
 
 /** Nothing was written to the topic. */

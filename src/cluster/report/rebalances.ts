@@ -15,7 +15,7 @@ export async function listRebalances(
 ): Promise<Rebalance[]> {
   checkGroupId(groupId);
   const { value } = await store.query({ type: 'list_rebalances', groupId }, options);
-  if (value === undefined) throw new ClusterError('GroupNotFound', `there is no group ${groupId}`);
+  if (value === undefined) throw new ClusterError('GroupNotFound', `Group "${groupId}" does not exist.`);
   const reasons = brokers.givenReasons();
   const withReason = (cause: RebalanceCause): Rebalance['causes'][0] => {
     return { ...cause, clientReason: reasons.find(groupId, cause) };

@@ -1,7 +1,7 @@
 /** The report of a failed test: what the brokers saw, in a few lines. It states nothing that the record lacks. Pure. */
 import type { ClientInfo } from '../../broker/clients/client-info.js';
 import { printable } from '../../text/printable.js';
-import { counted } from '../../text/words.js';
+import { asSentence, counted } from '../../text/words.js';
 import { findCause, type UnmetWait } from './causes.js';
 import { followMessages, type Journey, type Step } from './journeys.js';
 import type { Seen, SeenGroup } from './seen.js';
@@ -42,7 +42,7 @@ export function explainWait(seen: Seen, wait: UnmetWait): string {
   const facts = Object.entries(QUOTED).flatMap(([label, most]) =>
     firstOf(sections[label] ?? [], most).map((line) => `${label}: ${line}`),
   );
-  return printable(cause === undefined ? facts.join('. ') : `Cause: ${cause}`);
+  return printable((cause === undefined ? facts : [`Cause: ${cause}`]).map(asSentence).join(' '));
 }
 
 function sectionsOf(seen: Seen, wait: UnmetWait | null): Sections {
@@ -84,7 +84,7 @@ function firstOf(lines: readonly string[], most: number): string[] {
 }
 
 function waitText(seen: Seen, { awaited, endedAt }: UnmetWait): string {
-  const end = endedAt === null ? '' : `, in vain until ${timeOf(seen, endedAt)}`;
+  const end = endedAt === null ? '' : `, timed out at ${timeOf(seen, endedAt)}`;
   if (awaited.kind !== 'messages') return `for the ${awaited.kind} of group ${awaited.groupId}${end}`;
   const filters = awaited.filters.length === 0 ? '' : `, selected by ${listed(awaited.filters)}`;
   return `for ${counted(awaited.atLeast, 'message')} in topic ${awaited.topic}${filters}${end}`;

@@ -62,7 +62,7 @@ export class TestReports {
       const [{ gatherSeen }, { explainWait }] = await Promise.all([import('./seen.js'), import('./report-lines.js')]);
       const seen = await gatherSeen(this.#reach(), this.#beginning, CAUSE_LIMIT_MS);
       throw seen.isComplete || seen.faults.length + seen.written.length > 0
-        ? new ClusterError('Timeout', `${error.message}. ${explainWait(seen, unmet)}`)
+        ? new ClusterError('Timeout', `${error.message} ${explainWait(seen, unmet)}`)
         : error;
     } finally {
       waits.delete(wait);

@@ -25,7 +25,7 @@ export function watchFetches(
   let positions: Positions | null = null;
   return async (members, partitions) => {
     const group = await groups.describe(groupId);
-    if (group?.state !== 'Stable' || group.members.length !== members) return 'it is rebalancing';
+    if (group?.state !== 'Stable' || group.members.length !== members) return 'the group is rebalancing';
     if (group.type === 'share') return findUnstarted(groups, group, partitions);
     if (positions?.holdFor(group) !== true) positions = new Positions(group, clock.unixMs());
     if (positions.isOverdue(partitions, clock.unixMs())) await rebalance(group);
@@ -101,7 +101,7 @@ class Positions {
   /** Null: all positions are taken. */
   findMissing(partitions: readonly string[], consumers: Consumers): string | null {
     const { groups, activity } = consumers.facts;
-    if (!groups.some((group) => this.holdFor(group))) return 'it is rebalancing';
+    if (!groups.some((group) => this.holdFor(group))) return 'the group is rebalancing';
     const { groupId, generation } = this.#group;
     const syncs = activity.connections.flatMap(({ lastSync }) => (lastSync?.generation === generation ? lastSync : []));
     const assignedAt = new Map(syncs.map(({ memberId, at }) => [memberId, at]));

@@ -26,15 +26,15 @@ export async function waitForGroup(
 ): Promise<void> {
   checkGroupId(groupId);
   const wanted = readTopics(readOptions(options, ['topics'])['topics']);
-  const deadline = callerDeadline(options, cluster.timeoutMs, `group ${groupId} without unread messages`, ['topics']);
+  const deadline = callerDeadline(options, cluster.timeoutMs, `group "${groupId}" to commit all messages`, ['topics']);
   const waiting = waitWithClient(cluster, deadline, async (client) => {
     const [missing] = await findMissing(client, wanted ?? []);
     if (missing !== undefined) throw topicNotFound(missing);
     const group = await cluster.describeGroup(client, groupId);
-    if (group === null) return 'there is no such group';
+    if (group === null) return 'the group does not exist';
     const withOffsets = wanted === undefined ? await cluster.readOffsets(client, groupId) : [];
     const names = new Set(wanted ?? [...group.topics, ...withOffsets.map(({ topic }) => topic)]);
-    if (names.size === 0) return 'it has no topics yet';
+    if (names.size === 0) return 'the group has no topics yet';
     const topics = new Map<string, FoundTopic | null>();
     for (const topic of names) topics.set(topic, await client.findTopic(topic));
     // The offsets are read after the ids, so that those of a deleted topic cannot count for a new one.
@@ -43,7 +43,7 @@ export async function waitForGroup(
     for (const [topic, found] of topics) {
       if (found === null) continue;
       const unread = await unlessGone(client, topic, found.id, () => findUnread(client, topic, found, committed));
-      if (unread === null) return `topic ${topic} was deleted`;
+      if (unread === null) return `topic "${topic}" was deleted`;
       if (unread !== '') return `${unread}${whyUnread(group, topic)}`;
     }
     return null;
@@ -63,7 +63,8 @@ async function findUnread(
     const from = Math.max(committed.get(partitionId(topic, partition)) ?? 0, await findStart(client, topicPartition));
     // The outcomes of transactions have offsets too, which not every client commits.
     for await (const messages of readPartition(client, topicPartition, from, await findEnd(client, topicPartition))) {
-      if (messages.length > 0) return `partition ${partition} of topic ${topic} has messages from offset ${from} on`;
+      if (messages.length > 0)
+        return `partition ${partition} of topic "${topic}" has uncommitted messages from offset ${from}`;
     }
   }
   return '';
@@ -85,7 +86,7 @@ export async function waitForConsumers(
   const given = readOptions(options, names);
   const topics = readTopics(given['topics']);
   const members = integer(given['members'], 'members', 1, [1, MAX_GROUP_MEMBERS]);
-  const what = `position of the consumers of group ${groupId}`;
+  const what = `consumers in group "${groupId}"`;
   const deadline = callerDeadline(options, Math.max(CLIENT_WAIT_TIMEOUT_MS, cluster.timeoutMs), what, names);
   const watchFor = watchByTopics(cluster, groupId);
   let checkSubscribed: ((group: GroupFacts | null) => void) | undefined;
@@ -95,12 +96,12 @@ export async function waitForConsumers(
     checkSubscribed(group);
     // Some clients join only once their topics exist.
     const listed = await listPartitions(client, topics ?? group?.topics ?? []);
-    if (group === null) return 'there is no such group';
-    if (group.members.length < members) return `it has ${group.members.length} of ${members} members`;
-    if (!group.isStable) return 'it is rebalancing';
+    if (group === null) return 'the group does not exist';
+    if (group.members.length < members) return `found ${group.members.length} of ${members} members`;
+    if (!group.isStable) return 'the group is rebalancing';
     if (typeof listed === 'string') return listed;
     const { partitions, topicIds } = listed;
-    if (partitions.length === 0) return 'it has no topics yet';
+    if (partitions.length === 0) return 'the group has no topics yet';
     return (await watchFor(topicIds))(client, group, partitions);
   });
   await (cluster.explain?.({ kind: 'consumers', groupId }, waiting) ?? waiting);
@@ -130,7 +131,9 @@ function watchSubscription(
     if (group === null || unread === undefined) sinceMs = performance.now();
     else if (performance.now() - sinceMs > SUBSCRIPTION_TIMEOUT_MS) {
       const read = [...group.topics].sort().slice(0, 10).join(', ') + (group.topics.size > 10 ? ' and others' : '');
-      throw invalid(`topic ${unread} did not exist, and group ${groupId} does not subscribe to it, but to ${read}`);
+      throw invalid(
+        `Topic "${unread}" did not exist, and group "${groupId}" does not subscribe to it. The group subscribes to ${read}.`,
+      );
     }
   };
 }
@@ -143,7 +146,7 @@ async function listPartitions(
   const listed = { partitions: [] as string[], topicIds: '' };
   for (const topic of topics) {
     const found = await client.findTopic(topic, true);
-    if (found === null) return `there is no topic ${topic}, and auto.create.topics.enable is false`;
+    if (found === null) return `topic "${topic}" does not exist, and auto.create.topics.enable is false`;
     listed.topicIds += found.id;
     for (const partition of found.leaders.keys()) listed.partitions.push(partitionId(topic, partition));
   }
@@ -157,12 +160,12 @@ async function findMissing(client: KafkaClient, topics: readonly string[]): Prom
 }
 
 export function checkGroupId(groupId: unknown): void {
-  if (typeof groupId !== 'string') throw invalid('the id of a group must be a text');
+  if (typeof groupId !== 'string') throw invalid('The group id must be a string.');
 }
 
 export function readTopics(given: unknown): readonly string[] | undefined {
   if (given === undefined) return undefined;
   const names: unknown[] = Array.isArray(given) ? Array.from(given) : [];
   if (names.length > 0 && names.every((name) => typeof name === 'string' && name !== '')) return names as string[];
-  throw invalid("topics must be a list of names, such as ['orders']");
+  throw invalid("topics must be an array of names, such as ['orders'].");
 }

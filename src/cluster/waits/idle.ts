@@ -11,6 +11,7 @@ import { counts, lookAt, repeatUntil, type Look, type WatchedCluster } from './l
 import { describeUncommitted, findUncommitted } from './uncommitted.js';
 import { printable } from '../../text/printable.js';
 import { BACK_OFF_MS, type LookUp } from '../../broker/clients/activity.js';
+import { timeoutMessage } from '../../store/waiting.js';
 
 const MAX_NAMED = 5;
 /** A group whose lag stands for longer is taken to skip commits. */
@@ -29,8 +30,7 @@ export interface Idleness {
 /** The call itself counts as activity: the test may just have started work that no broker has seen yet. */
 export async function waitForIdle(cluster: WatchedCluster, quietMs: number, deadline: Deadline): Promise<void> {
   const busy = await findBusyAt(cluster, { quietMs, activeSince: 0, notBeforeMs: cluster.clock.now() }, deadline);
-  if (busy.length > 0)
-    throw new ClusterError('Timeout', `no ${deadline.what} within the time given: ${busy.join('; ')}`);
+  if (busy.length > 0) throw new ClusterError('Timeout', timeoutMessage(deadline, busy));
 }
 
 /** Resolves with nothing once the cluster is idle, and otherwise at the deadline with who is busy. */
@@ -38,7 +38,7 @@ export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, de
   const { clock } = cluster;
   const { quietMs } = idleness;
   let { notBeforeMs } = idleness;
-  let busy = [`the ${quietMs} ms of quietMs have not passed`];
+  let busy = [`the quiet period of ${quietMs} ms (quietMs) has not passed`];
   let quiet: { readonly endsMs: number; readonly written: number } | null = null;
   // A commit that comes within the quiet time costs nothing more.
   let hasLagOutlasted = false;
@@ -158,9 +158,9 @@ function findUnwritten(cluster: WatchedCluster, { activity, unixMs }: ConsumerFa
   for (const { clientId, outcome, at } of writes)
     if (outcome === 'done') doneAt.set(clientId, Math.max(at, doneAt.get(clientId) ?? 0));
   return writes.flatMap(({ clientId, outcome, at }) => {
-    if (outcome === 'open') return `client ${clientId} waits for the response to a write`;
+    if (outcome === 'open') return `client ${clientId} is waiting for the response to a write`;
     const mayRepeat = outcome !== 'done' && unixMs - at < BACK_OFF_MS && at > (doneAt.get(clientId) ?? 0);
-    return mayRepeat ? `client ${clientId} may repeat a write that was refused with ${outcome}` : [];
+    return mayRepeat ? `client ${clientId} may retry a write that was refused with ${outcome}` : [];
   });
 }
 

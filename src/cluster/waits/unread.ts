@@ -127,5 +127,5 @@ function describeUnread(
   if (range === undefined) return [];
   if (range === null) return [`${who} reads ${where}, which has no leader that responds`];
   const from = Math.max(taken, range.start);
-  return from >= range.end ? [] : [`${who} has not taken ${where} from offset ${from} to ${range.end - 1}`];
+  return from >= range.end ? [] : [`${who} has not fetched ${where} from offset ${from} to ${range.end - 1}`];
 }

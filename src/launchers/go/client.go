@@ -73,7 +73,7 @@ func (c *client) exchange(r request) (int, []byte, error) {
 	}
 	response, err := web.Do(sent)
 	if err != nil {
-		return 0, nil, &Error{"Stopped", fmt.Sprint("the cluster does not respond: ", err)}
+		return 0, nil, &Error{"Stopped", fmt.Sprint("The cluster does not respond: ", err)}
 	}
 	defer response.Body.Close()
 	text, err := io.ReadAll(response.Body)

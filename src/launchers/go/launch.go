@@ -95,7 +95,7 @@ func startProcess(isAnswer func(line []byte) bool, flags ...string) (*process, e
 	}
 	command.Stderr = command.Stdout
 	if err := command.Start(); err != nil {
-		return nil, &Error{"DependencyMissing", fmt.Sprintf("%v: install Conclave, and put its command on PATH", err)}
+		return nil, &Error{"DependencyMissing", fmt.Sprintf("%v. Install Conclave, and put its command on PATH.", err)}
 	}
 	p := &process{input: input, answers: make(chan []byte, 1), ended: make(chan struct{}), command: command}
 	p.output = &p.held

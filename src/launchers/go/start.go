@@ -61,8 +61,8 @@ func (h *Cluster) checkKeptTopics() error {
 	if len(h.keptTopics) == 0 || h.betweenTests == "clear" {
 		return nil
 	}
-	const advice = `set BetweenTests: "clear", or give them to WaitForIdle`
-	return &Error{"InvalidArgument", "the reset before each test empties KeptTopics too: " + advice}
+	const advice = `Set BetweenTests: "clear", or pass them to WaitForIdle.`
+	return &Error{"InvalidArgument", "The reset before each test also empties KeptTopics. " + advice}
 }
 
 // BeginTest empties a cluster that several tests use in turn: the subtests of the test that has called Start, or all

@@ -8,11 +8,11 @@ export function checkArguments(form: string, given: ArrayLike<unknown>, kind?: '
   const names = form.match(/\w+(?=[,)])/g) ?? [];
   const all = Array.from(given);
   const surplus = all.findIndex((value, at) => at >= names.length && value !== undefined);
-  if (surplus !== -1) throw invalid(`argument ${surplus + 1} has no effect in ${form}; remove it`);
+  if (surplus !== -1) throw invalid(`Argument ${surplus + 1} has no effect in ${form}. Remove it.`);
   const options = names.at(-1) === 'options' ? (all[names.length - 1] ?? {}) : {};
-  if (!isRecord(options)) throw invalid(`the options of ${form} must be an object with named members`);
+  if (!isRecord(options)) throw invalid(`The options of ${form} must be an object with named fields.`);
   const unused = ['timeoutMs', 'signal'].find((name) => kind !== 'waits' && options[name] !== undefined);
-  if (unused !== undefined) throw invalid(`${unused} has no effect in ${form}; remove it`);
+  if (unused !== undefined) throw invalid(`${unused} has no effect in ${form}. Remove it.`);
 }
 
 /**

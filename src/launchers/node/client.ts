@@ -37,7 +37,7 @@ export class Client {
 
   async #call<Result>(route: string, gaps: Gaps, members: object, isKnown: boolean): Promise<Result> {
     const { signal, ...others } = members as { signal?: unknown };
-    if (signal !== undefined && !(signal instanceof AbortSignal)) throw invalid('signal must be an AbortSignal');
+    if (signal !== undefined && !(signal instanceof AbortSignal)) throw invalid('signal must be an AbortSignal.');
     const request = this.#prepare(route, gaps, others);
     const reached = await this.#reach();
     const isBorrowed = reached.cluster === null;
@@ -46,7 +46,7 @@ export class Client {
       const { status, text, isJson } = await exchange(reached, request, signal);
       const answer: unknown = isJson ? JSON.parse(text) : text;
       if (status < 400) return answer as Result;
-      if (!isJson) throw new ClusterError('Stopped', `the cluster responds with the status ${status}: ${text}`);
+      if (!isJson) throw new ClusterError('Stopped', `The cluster responded with status ${status}: ${text}`);
       if (status !== TOO_MANY_REQUESTS) {
         const { code, message, details } = (answer as { error: ErrorValue }).error;
         throw new ClusterError(code, isBorrowed && isKnown ? explainRefusal(route, message) : message, details);
@@ -74,12 +74,12 @@ export class Client {
 function refuseCallbacks({ callbacks = {} }: ServiceRequest): void {
   const [name] = Object.keys(callbacks);
   if (name !== undefined)
-    throw invalid(`${name} cannot be sent to the cluster of conclave run or drill, which is in another process`);
+    throw invalid(`${name} cannot be sent to the cluster of conclave run or drill, which is in another process.`);
 }
 
 /** JSON would drop or distort these values in silence. */
 function plainValue(this: Record<string, unknown>, name: string, value: unknown): unknown {
-  if (typeof value === 'function') throw invalid(`${name} cannot be sent to the cluster, since it is a function`);
+  if (typeof value === 'function') throw invalid(`${name} cannot be sent to the cluster, since it is a function.`);
   if (types.isDate(this[name])) return Number(this[name]);
   return value === Infinity ? 'all' : value;
 }
@@ -89,7 +89,7 @@ function exchange({ send }: Reached, request: ServiceRequest, signal?: AbortSign
   const gone = new AbortController();
   return new Promise((resolve, reject) => {
     const abort = (): void => {
-      reject(new ClusterError('Aborted', 'the call was aborted', {}, { cause: signal?.reason }));
+      reject(new ClusterError('Aborted', 'The call was aborted.', {}, { cause: signal?.reason }));
       gone.abort();
     };
     if (signal?.aborted === true) {
@@ -99,7 +99,7 @@ function exchange({ send }: Reached, request: ServiceRequest, signal?: AbortSign
     signal?.addEventListener('abort', abort);
     void send(request, gone.signal)
       .then(resolve, (error: unknown) =>
-        reject(new ClusterError('Stopped', `the cluster does not respond: ${messageOf(error)}`)),
+        reject(new ClusterError('Stopped', `The cluster does not respond: ${messageOf(error)}`)),
       )
       .finally(() => signal?.removeEventListener('abort', abort));
   });

@@ -17,7 +17,7 @@ const REPORT_TIMEOUT_MS = 20_000;
 /** A wait leaves this much of its test's time for the steps before it, and for finding the cause. */
 const SPARE_SHARE = 0.2;
 const NOT_STARTED =
-  'the cluster has not started yet: read its addresses in a test or a hook, or write: const cluster = await testCluster()';
+  'The cluster has not started yet. Read its addresses in a test or a hook, or write: const cluster = await testCluster()';
 
 export class Fixture {
   readonly cluster: StartingCluster;
@@ -103,7 +103,7 @@ export class Fixture {
     if (this.#acquired === null) return [];
     const lines = await this.#askInTime<{ lines: string[] }>('GET /v1/tests/report', {}).then(
       (report) => report.lines,
-      (error: unknown) => [`Conclave: there is no report, since ${messageOf(error)}`],
+      (error: unknown) => [`Conclave cannot report on this test: ${messageOf(error)}`],
     );
     if (this.#traces === '') return lines;
     const place = await this.#keepTrace(name).catch((error: unknown) => `was not written: ${messageOf(error)}`);
@@ -141,7 +141,7 @@ export class Fixture {
   async stop(advice = ''): Promise<void> {
     this.#isolation.forgetEmptying();
     await this.#acquiring?.catch(() => null);
-    this.#acquiring = Promise.reject(new ClusterError('Stopped', `the cluster has ended with its tests${advice}`));
+    this.#acquiring = Promise.reject(new ClusterError('Stopped', `The cluster stopped when its tests ended.${advice}`));
     this.#acquiring.catch(() => undefined);
     setVariables(this.#formerVariables);
     this.#formerVariables = {};
@@ -160,10 +160,9 @@ export class Fixture {
 
   async #launch(): Promise<Acquired> {
     const { betweenTests = 'clear', ...options } = this.#options;
-    if (!['clear', 'reset', 'keep'].includes(betweenTests))
-      throw invalid('the option betweenTests must be clear, reset or keep');
+    if (!['clear', 'reset', 'keep'].includes(betweenTests)) throw invalid('betweenTests must be clear, reset or keep.');
     if (betweenTests === 'reset' && (options.keptTopics?.length ?? 0) > 0)
-      throw invalid("a reset empties keptTopics too: set betweenTests to 'clear', or give them to waitForIdle()");
+      throw invalid("A reset also empties keptTopics. Set betweenTests to 'clear', or pass them to waitForIdle().");
     const acquired = await launchHere(options);
     this.#formerVariables = setVariables(acquired.launched.variables);
     this.#acquired = acquired;
@@ -207,7 +206,7 @@ export class Fixture {
       return await this.#ownClient.call<Result>(route, [], { ...members, signal: late.signal });
     } catch (error) {
       throw late.signal.aborted
-        ? new Error(`the cluster did not respond within ${REPORT_TIMEOUT_MS / 1_000} s`)
+        ? new Error(`The cluster did not respond within ${REPORT_TIMEOUT_MS / 1_000} s.`)
         : error;
     } finally {
       clearTimeout(timer);

@@ -40,7 +40,7 @@ export function findState(): CircusState {
   const key = Object.getOwnPropertySymbols(globalThis).find(({ description }) => description === 'JEST_STATE_SYMBOL');
   if (key !== undefined && 'beforeAll' in globalThis) return Reflect.get(globalThis, key) as CircusState;
   throw invalid(
-    "conclave/jest needs Jest's default runner and its globals; there are also conclave/vitest and conclave/node-test",
+    "conclave/jest needs Jest's default runner and its globals. For other runners, use conclave/vitest or conclave/node-test.",
   );
 }
 

@@ -19,7 +19,7 @@ export type { TestCluster, TestClusterOptions };
 type Test = TestContext & { readonly passed: boolean };
 
 const ENDED_EARLY =
-  '; node:test ends a file when its declared tests have ended, so await other work in a hook, not between tests';
+  ' node:test ends a file once its declared tests have ended, so await other work in a hook, not between tests.';
 
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */
 export function testCluster(options: TestClusterOptions = {}): StartingCluster {

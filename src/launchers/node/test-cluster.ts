@@ -75,7 +75,9 @@ export class TestCluster extends ClusterCalls {
     const { cluster } = this.#running();
     this.#onInProcess?.();
     if (cluster !== null) return cluster;
-    throw invalid('the cluster of conclave run or drill is in another process: use the other helpers, not inProcess');
+    throw invalid(
+      'inProcess is not available, since the cluster of conclave run or drill is in another process. Use the other helpers.',
+    );
   }
 
   /** The messages of a topic. */
@@ -88,7 +90,7 @@ export class TestCluster extends ClusterCalls {
   override async consumerGroups(options?: GroupOptions & { groupIds?: readonly string[] }): Promise<ConsumerGroup[]> {
     checkArguments('consumerGroups(options)', arguments, 'waits');
     const { groupIds, ...others } = options ?? {};
-    if (groupIds !== undefined && !Array.isArray(groupIds)) throw invalid('groupIds must be a list of ids');
+    if (groupIds !== undefined && !Array.isArray(groupIds)) throw invalid('groupIds must be an array of group ids.');
     return (await super.consumerGroups(others)).filter(({ groupId }) => groupIds?.includes(groupId) ?? true);
   }
 

@@ -21,11 +21,12 @@ const KAFKA_PORT = 9093;
 const KRAFT_CLUSTER_ID = '4L6g3nShT-eMCtK--X86sw';
 /** Of the older releases of Testcontainers, which had a default. */
 const DEFAULT_IMAGE = 'confluentinc/cp-kafka:7.2.2';
-const NETWORK = "replace a registry's container by withSchemaRegistry(), and give other containers Conclave's image";
-const SETTINGS = 'give the settings of the broker to withEnvironment()';
-const FILES = 'the broker reads the files of this machine, so name their paths in withEnvironment()';
-const SECURITY = 'give the flags for TLS and users to testCluster(), in its option arguments';
-const HELPERS = 'use the helpers of container.cluster, such as createTopic()';
+const NETWORK =
+  "Replace a registry container with withSchemaRegistry(), and use Conclave's image for other containers.";
+const SETTINGS = 'Pass the broker settings to withEnvironment().';
+const FILES = "The broker reads this machine's files, so pass their paths to withEnvironment().";
+const SECURITY = 'Pass the flags for TLS and users in the arguments option of testCluster().';
+const HELPERS = 'Use the helpers of container.cluster, such as createTopic().';
 
 /** These do not change what a client sees. */
 const IGNORED = [
@@ -166,7 +167,7 @@ export class KafkaContainer extends withMembers(IGNORED, REFUSED_BEFORE_START) {
   async start(): Promise<StartedKafkaContainer> {
     await this.beforeContainerCreated();
     const field = DOCKER_FIELDS.find((name) => name in this);
-    if (field !== undefined) throw invalid(`${field} needs a container, and Conclave has none: ${SETTINGS}`);
+    if (field !== undefined) throw invalid(`${field} needs a container, and Conclave has none. ${SETTINGS}`);
     const fixed = this.exposedPorts.findLast((port) => typeof port === 'object' && port.container === KAFKA_PORT);
     const options = optionsOfContainer(this.environment, typeof fixed === 'object' ? fixed.host : null);
     const identity = this.#hasZooKeeper ? [] : [`--prefer=cluster.id=${KRAFT_CLUSTER_ID}`];
@@ -216,7 +217,7 @@ export class StartedKafkaContainer extends withMembers([], REFUSED_WHEN_STARTED)
 
   getSchemaRegistryUrl(): string {
     const url = this.cluster.schemaRegistryUrl;
-    if (url === undefined) throw invalid('there is no schema registry: call withSchemaRegistry() first');
+    if (url === undefined) throw invalid('No schema registry is running. Call withSchemaRegistry() first.');
     return url;
   }
 
@@ -226,9 +227,7 @@ export class StartedKafkaContainer extends withMembers([], REFUSED_WHEN_STARTED)
 
   getMappedPort(port: number | string, _protocol?: string): number {
     if (Number.parseInt(String(port), 10) === KAFKA_PORT) return this.getFirstMappedPort();
-    throw invalid(
-      `getMappedPort(${port}) needs a container, and Conclave has none: clients use the port ${KAFKA_PORT}`,
-    );
+    throw invalid(`getMappedPort(${port}) needs a container, and Conclave has none. Clients use port ${KAFKA_PORT}.`);
   }
 
   getFirstMappedPort(): number {
@@ -299,6 +298,6 @@ function numberOf(port: Port): number {
 
 function refused(name: string, advice: string): Refused {
   return function refuse(): never {
-    return blameCallerOf(refuse)(invalid(`${name}() needs a container, and Conclave has none: ${advice}`));
+    return blameCallerOf(refuse)(invalid(`${name}() needs a container, and Conclave has none. ${advice}`));
   };
 }

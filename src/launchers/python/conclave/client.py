@@ -84,7 +84,7 @@ class Client:
             connection = connect(self._url)
             return exchange(connection, method, path, body, headers)
         except (OSError, http.client.HTTPException) as error:
-            raise ConclaveError(f"the cluster does not respond: {error}") from error.with_traceback(None)
+            raise ConclaveError(f"The cluster does not respond: {error}") from error.with_traceback(None)
         except BaseException as interruption:
             # The runner's timeout has struck. The report names the wait only while its connection is open.
             if connection is not None:
@@ -117,7 +117,7 @@ def _plain(value: object) -> object:
         return dict(value)
     if isinstance(value, Sequence):
         return list(value)
-    raise TypeError(f"{type(value).__name__} cannot be sent to Conclave")
+    raise TypeError(f"{type(value).__name__} cannot be sent to Conclave.")
 
 
 def load(kind: type[Result], data: Any) -> Result:

@@ -66,8 +66,8 @@ class KafkaCluster(ClusterCalls):
     def begin_test(self) -> list[str]:
         """Empties the cluster as the option between_tests says, and returns notes for the user."""
         if self._has_kept_topics and self._between_tests != "clear":
-            advice = 'set "between_tests": "clear", or give them to wait_for_idle()'
-            raise ConclaveError(f"the reset before each test empties kept_topics too: {advice}", "InvalidArgument")
+            advice = 'Set "between_tests": "clear", or pass them to wait_for_idle().'
+            raise ConclaveError(f"The reset before each test also empties kept_topics. {advice}", "InvalidArgument")
         return self._begin(self._between_tests or "reset")
 
     def report_test(self, name: str = "test") -> list[str]:

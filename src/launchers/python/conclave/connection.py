@@ -51,7 +51,7 @@ def exchange(
     fields = {**headers, "Content-Length": str(len(content))}
     lines = [f"{method} {quote(path, safe=string.punctuation)} HTTP/1.1", *map(": ".join, fields.items())]
     if not all(line.isprintable() for line in lines):
-        raise ValueError("a header for Conclave must not contain a control character")
+        raise ValueError("A header for Conclave must not contain a control character.")
     connection.sendall("\r\n".join([*lines, "", ""]).encode("latin-1") + content)
     with http.client.HTTPResponse(cast("Any", _Incoming(connection)), method=method) as response:
         response.begin()

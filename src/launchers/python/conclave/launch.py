@@ -38,7 +38,7 @@ def launch(options_json: str) -> tuple[subprocess.Popen[str], dict[str, Any]]:
                 print(json.dumps(order), file=process.stdin, flush=True)
             answer = _wait_for_answer(server, secret.encode(), process)
             if answer is None:
-                raise ConclaveError(output.to_end() or f"Conclave has ended with the code {process.wait()}")
+                raise ConclaveError(output.to_end() or f"Conclave exited with code {process.wait()}.")
         except BaseException:
             end(process)
             raise
@@ -67,7 +67,7 @@ def _start() -> subprocess.Popen[str]:
             errors="replace",
         )
     except OSError as error:
-        problem = f"{words[0]} cannot be run ({error.strerror}): name another Node in CONCLAVE_NODE"
+        problem = f"{words[0]} cannot be run ({error.strerror}). Set CONCLAVE_NODE to another Node.js executable."
         raise ConclaveError(problem, "DependencyMissing") from error
 
 

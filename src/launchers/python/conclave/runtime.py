@@ -20,7 +20,7 @@ def command() -> list[str]:
     """The words that run Conclave: with the Node in CONCLAVE_NODE, or else that of the wheel, or else that on PATH."""
     program = FILES / "dist/src/cli/main.js"
     if not program.exists():
-        raise ConclaveError(f"{program} is missing: install the wheel again", "DependencyMissing")
+        raise ConclaveError(f"{program} is missing. Reinstall the wheel.", "DependencyMissing")
     return [_find_node(), str(program)]
 
 
@@ -37,14 +37,14 @@ def _find_node() -> str:
     if chosen := os.environ.get("CONCLAVE_NODE"):
         node, tried = shutil.which(chosen), f"CONCLAVE_NODE names {chosen}, which cannot be run"
     elif not own.exists():
-        node, tried = shutil.which("node"), "there is no node on PATH"
+        node, tried = shutil.which("node"), "node was not found on PATH"
     elif problem := _why_it_fails(own):
-        node, tried = shutil.which("node"), f"{own} does not run here ({problem}), and there is no node on PATH"
+        node, tried = shutil.which("node"), f"{own} does not run here ({problem}), and node was not found on PATH"
     else:
         return str(own)
     if node is None:
-        advice = "install Node.js, or the wheel for this platform, which brings its own"
-        raise ConclaveError(f"{tried}: {advice}", "DependencyMissing")
+        advice = "Install Node.js, or the wheel for this platform, which includes it."
+        raise ConclaveError(f"{tried}. {advice}", "DependencyMissing")
     return node
 
 
@@ -54,7 +54,7 @@ def _why_it_fails(node: Path) -> str | None:
     try:
         ended = subprocess.run([node, "--version"], input=b"", capture_output=True, env=variables, check=False)
     except FileNotFoundError:
-        return "this system lacks its loader, as one without glibc does"
+        return "its loader is missing, as on a system without glibc"
     except OSError as error:
         return error.strerror or str(error)
     if ended.returncode == 0:

@@ -32,10 +32,10 @@ _KRAFT_CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qk"
 
 
 def _refusal(call: str) -> ConclaveError:
-    advice = "remove it, use the faults and helpers of .cluster, or keep the container of testcontainers here"
+    advice = "Remove it, use the faults and helpers of .cluster, or keep the testcontainers container for this test."
     if "network" in call:
-        advice = "replace a registry's container by with_schema_registry(), and give other containers Conclave's image"
-    return ConclaveError(f"{call} needs a real container, and Conclave runs none: {advice}", "InvalidArgument")
+        advice = "Replace a registry container with with_schema_registry(), and give other containers Conclave's image."
+    return ConclaveError(f"{call} needs a real container, and Conclave runs none. {advice}", "InvalidArgument")
 
 
 def _refused(method: str) -> Callable[..., NoReturn]:
@@ -96,7 +96,7 @@ class KafkaContainer:
     def cluster(self) -> KafkaCluster:
         """The faults and helpers."""
         if self._cluster is None:
-            raise ConclaveError("the container is not running: call start() first")
+            raise ConclaveError("The container is not running. Call start() first.")
         return self._cluster
 
     @property
@@ -148,7 +148,7 @@ class KafkaContainer:
 
     def get_schema_registry_url(self) -> str:
         if self.cluster.schema_registry_url is None:
-            raise ConclaveError("there is no schema registry: call with_schema_registry() first")
+            raise ConclaveError("No schema registry is running. Call with_schema_registry() first.")
         return self.cluster.schema_registry_url
 
     def stop(self, force: bool = True, delete_volume: bool = True) -> None:
@@ -212,7 +212,7 @@ class KafkaContainer:
         """Docker's other options, such as limits and labels, have no effect."""
         for name in _NEEDS_DOCKER:
             if kwargs.get(name):
-                raise _refusal(f"the argument {name}")
+                raise _refusal(f"The argument {name}")
         return self
 
     def _without_effect(self, *_: object, **__: object) -> Self:

@@ -72,14 +72,14 @@ class Topic(TopicCalls):
         try:
             return json.loads(message.value)
         except ValueError:
-            place = f"offset {message.offset} of partition {message.partition} in topic {self.name}"
-            raise ConclaveError(f"the message at {place} is not JSON", "InvalidArgument") from None
+            place = f'offset {message.offset} of partition {message.partition} in topic "{self.name}"'
+            raise ConclaveError(f"The message at {place} is not JSON.", "InvalidArgument") from None
 
 
 def _encoded(message: Any, options: Mapping[str, object]) -> dict[str, Any]:
     members = dict(message) if isinstance(message, Mapping) else {"value": message}
     if "value" not in members:
-        raise ConclaveError('a message needs a value, as in {"value": {"total": 5}}', "InvalidArgument")
+        raise ConclaveError('A message needs a value, as in {"value": {"total": 5}}.', "InvalidArgument")
     for name, sent_as, subject in (("key", "keyBase64", "key_subject"), ("value", "base64", "subject")):
         if members.get(name) is not None:
             members[sent_as] = _bytes(members.pop(name), has_schema=bool(options.get(subject)))

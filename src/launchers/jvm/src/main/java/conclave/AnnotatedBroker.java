@@ -47,7 +47,7 @@ final class AnnotatedBroker extends ConclaveBroker {
   public EmbeddedKafkaBroker brokerListProperty(String name) { throw tooLate("bootstrapServersProperty"); }
 
   private static ConclaveException tooLate(String option) {
-    String problem = "the cluster has started: use " + option + " in @ConclaveTest";
+    String problem = "The cluster has already started. Use " + option + " in @ConclaveTest.";
     return new ConclaveException("InvalidArgument", problem, null);
   }
 }

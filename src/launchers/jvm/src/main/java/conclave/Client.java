@@ -49,10 +49,10 @@ record Client(String url, String token) {
         throw new ConclaveException((String) error.get("code"), message, null);
       }
     } catch (ExecutionException error) {
-      throw new ConclaveException("Stopped", "the cluster does not respond: " + error.getCause(), error.getCause());
+      throw new ConclaveException("Stopped", "The cluster does not respond: " + error.getCause(), error.getCause());
     } catch (InterruptedException error) {
       Thread.currentThread().interrupt();
-      throw new ConclaveException("Aborted", "the call was interrupted", error);
+      throw new ConclaveException("Aborted", "The call was interrupted.", error);
     }
   }
 

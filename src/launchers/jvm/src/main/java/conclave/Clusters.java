@@ -60,12 +60,12 @@ final class Clusters {
 
   static KafkaCluster start(ConclaveTest test, UnaryOperator<String> resolve) {
     if (!test.reset() && !test.betweenTests().equals("reset")) {
-      String problem = "reset = false leaves the cluster as it is between tests: remove either that or betweenTests";
+      String problem = "reset = false leaves the cluster as it is between tests. Remove either that or betweenTests.";
       throw new ConclaveException("InvalidArgument", problem, null);
     }
     if (test.reset() && test.betweenTests().equals("reset") && test.keptTopics().length > 0) {
-      String advice = "set betweenTests = \"clear\", or give them to waitForIdle";
-      throw new ConclaveException("InvalidArgument", "a reset empties keptTopics too: " + advice, null);
+      String advice = "Set betweenTests = \"clear\", or pass them to waitForIdle.";
+      throw new ConclaveException("InvalidArgument", "A reset also empties keptTopics. " + advice, null);
     }
     String[] words = flagsOf(test, resolve);
     // The new class borrows the cluster of conclave run or drill next.

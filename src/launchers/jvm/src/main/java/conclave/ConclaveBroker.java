@@ -40,7 +40,7 @@ public abstract class ConclaveBroker implements EmbeddedKafkaBroker {
   /** The faults and helpers of a broker that a test has got from Spring. */
   public static KafkaCluster clusterOf(EmbeddedKafkaBroker broker) {
     if (broker instanceof ConclaveBroker ours) return ours.cluster();
-    String problem = "this broker is Apache Kafka: add conclave-embedded-kafka to the dependencies of your tests";
+    String problem = "This broker is Apache Kafka. Add conclave-embedded-kafka to your test dependencies.";
     throw new ConclaveException("InvalidArgument", problem, null);
   }
 
@@ -91,7 +91,7 @@ public abstract class ConclaveBroker implements EmbeddedKafkaBroker {
     for (NewTopic topic : wanted) {
       if (known.contains(topic.name())) throw new IllegalArgumentException("topic already exists: " + topic);
       if (topic.replicationFactor() > count()) {
-        throw new IllegalArgumentException(topic + " has a replication factor above the number of brokers");
+        throw new IllegalArgumentException(topic + " has a replication factor above the number of brokers.");
       }
     }
     return create(List.of(wanted));
@@ -125,7 +125,7 @@ public abstract class ConclaveBroker implements EmbeddedKafkaBroker {
     var unknown = new ArrayList<>(Arrays.asList(names));
     unknown.removeAll(getTopics());
     if (!unknown.isEmpty()) {
-      throw new IllegalStateException(unknown + " are not in embedded topic list: name them in topics, or add them");
+      throw new IllegalStateException(unknown + " are not in embedded topic list. Name them in topics, or add them.");
     }
     subscribe(consumer, List.of(names));
     if (seekToEnd) consumer.seekToEnd(consumer.assignment());
@@ -148,7 +148,7 @@ public abstract class ConclaveBroker implements EmbeddedKafkaBroker {
       consumer.poll(POLL);
       return hasJoined.get();
     });
-    if (!isInTime) throw new IllegalStateException("the consumer has got no partitions of " + names);
+    if (!isInTime) throw new IllegalStateException("The consumer was assigned no partitions of " + names + ".");
   }
 
   private short count() { return (short) cluster().bootstrapServers().split(",").length; }

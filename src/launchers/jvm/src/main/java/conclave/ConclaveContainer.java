@@ -88,14 +88,14 @@ public abstract class ConclaveContainer<S extends ConclaveContainer<S>> extends 
 
   public String getSchemaRegistryUrl() {
     String url = cluster().schemaRegistryUrl();
-    if (url == null) throw new IllegalStateException("there is no schema registry: call withSchemaRegistry() first");
+    if (url == null) throw new IllegalStateException("No schema registry is running. Call withSchemaRegistry() first.");
     return url;
   }
 
   /** The faults and helpers. */
   public KafkaCluster cluster() {
     DropIn current = running;
-    if (current == null) throw new IllegalStateException("the container is not running: call start() first");
+    if (current == null) throw new IllegalStateException("The container is not running. Call start() first.");
     return current.cluster;
   }
 
@@ -231,8 +231,8 @@ public abstract class ConclaveContainer<S extends ConclaveContainer<S>> extends 
   }
 
   protected static UnsupportedOperationException refusal(String call) {
-    String advice = "remove it, use the faults and helpers of cluster(), or keep the container of Testcontainers here";
-    return new UnsupportedOperationException(call + " needs a real container, and Conclave runs none: " + advice);
+    String advice = "Remove it, use the faults and helpers of cluster(), or keep the Testcontainers container here.";
+    return new UnsupportedOperationException(call + " needs a real container, and Conclave runs none. " + advice);
   }
 
   protected static void refuseIf(boolean isUsed, String call) {
@@ -243,8 +243,8 @@ public abstract class ConclaveContainer<S extends ConclaveContainer<S>> extends 
   private void refuseWhatNeedsDocker() {
     if (getNetwork() != null || getNetworkMode() != null) {
       throw new UnsupportedOperationException("withNetwork or withNetworkMode needs a real container, and Conclave "
-          + "runs none: replace a registry's container by withSchemaRegistry(), and give other containers "
-          + "Conclave's image");
+          + "runs none. Replace a registry container with withSchemaRegistry(), and give other containers "
+          + "Conclave's image.");
     }
     refuseIf(!getBinds().isEmpty(), "withFileSystemBind or withClasspathResourceMapping");
     refuseIf(!getPortBindings().isEmpty(), "setPortBindings or addFixedExposedPort");

@@ -25,7 +25,7 @@ final class Deadline {
       return true;
     } catch (InterruptedException error) {
       Thread.currentThread().interrupt();
-      throw new ConclaveException("Aborted", "the wait was interrupted", error);
+      throw new ConclaveException("Aborted", "The wait was interrupted.", error);
     }
   }
 

@@ -53,7 +53,7 @@ public abstract class EmbeddedBroker extends ConclaveBroker {
 
   @Override
   public EmbeddedKafkaBroker kafkaPorts(int... named) {
-    if (named.length != count) throw new IllegalArgumentException("give " + count + " ports, with 0 for a free one");
+    if (named.length != count) throw new IllegalArgumentException("Pass " + count + " ports, with 0 for a free one.");
     ports = named.clone();
     return this;
   }
@@ -103,7 +103,7 @@ public abstract class EmbeddedBroker extends ConclaveBroker {
     if (namesNone || !usesNamedPorts() || settings.containsKey("listeners")) return List.of();
     for (int index = 0; index < count; index++) {
       if (ports[index] == ports[0] + index) continue;
-      String problem = "Conclave's brokers need ports that follow each other, not " + Arrays.toString(ports);
+      String problem = "Conclave's brokers need consecutive ports, but got " + Arrays.toString(ports) + ".";
       throw new ConclaveException("InvalidArgument", problem, null);
     }
     return List.of("--port=" + ports[0]);

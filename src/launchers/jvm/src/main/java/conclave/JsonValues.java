@@ -51,14 +51,14 @@ final class JsonValues {
     } catch (ReflectiveOperationException | RuntimeException error) {
       throw refusal(value, "cannot be read", error);
     }
-    if (members.isEmpty()) throw refusal(value, "has no JSON here", null);
+    if (members.isEmpty()) throw refusal(value, "cannot be serialized as JSON", null);
     return members;
   }
 
   static ConclaveException refusal(Object value, String problem, Throwable cause) {
-    String name = value instanceof Number ? value.toString() : "a " + value.getClass().getName();
-    String advice = "give a string, bytes, a map, a list, a record, or an object with getters for its fields";
-    return new ConclaveException("InvalidArgument", name + " " + problem + ": " + advice, cause);
+    String name = value instanceof Number ? value.toString() : "A " + value.getClass().getName();
+    String advice = "Pass a string, bytes, a map, a list, a record, or an object with getters for its fields.";
+    return new ConclaveException("InvalidArgument", name + " " + problem + ". " + advice, cause);
   }
 
   /** A property is a field that is public or has a public getter. The fields of the JDK's classes do not count. */

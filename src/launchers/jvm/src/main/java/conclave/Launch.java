@@ -42,7 +42,7 @@ final class Launch {
       passOutputOn();
       return answer.join();
     } catch (IOException error) {
-      throw new ConclaveException("Stopped", "cannot listen on 127.0.0.1: " + error, error);
+      throw new ConclaveException("Stopped", "Cannot listen on 127.0.0.1: " + error, error);
     } finally {
       if (answer.getNow(null) == null) process.destroy();
     }
@@ -96,7 +96,7 @@ final class Launch {
   }
 
   private synchronized ConclaveException failure() {
-    var lines = new ArrayList<>(held.isEmpty() ? List.of("Conclave has ended") : held);
+    var lines = new ArrayList<>(held.isEmpty() ? List.of("Conclave has exited.") : held);
     lines.addAll(command.tried());
     return new ConclaveException("Stopped", String.join("\n", lines), null);
   }

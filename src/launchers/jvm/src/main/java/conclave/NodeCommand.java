@@ -48,7 +48,7 @@ record NodeCommand(String node, Path folder, List<String> tried) {
       return spawn(words, System.getenv().getOrDefault("CONCLAVE_NODE_OPTIONS", ""));
     } catch (IOException error) {
       var lines = new ArrayList<>(tried);
-      lines.add((node.equals("node") ? "There is no usable node on PATH: " : "Node does not start: ") + error);
+      lines.add((node.equals("node") ? "No usable node was found on PATH: " : "Node does not start: ") + error);
       lines.add("Install Node.js, name one in CONCLAVE_NODE, or use the jar for this platform.");
       throw new ConclaveException("DependencyMissing", String.join("\n", lines), error);
     }

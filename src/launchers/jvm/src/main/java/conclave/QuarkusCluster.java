@@ -23,8 +23,8 @@ public final class QuarkusCluster implements QuarkusTestResourceLifecycleManager
   public void init(Map<String, String> initArguments) {
     for (String name : initArguments.keySet()) {
       if (name.equals("arguments")) continue;
-      String advice = "give flags of conclave run in the one named arguments";
-      throw new ConclaveException("InvalidArgument", "there is no init argument " + name + ": " + advice, null);
+      String advice = "Pass flags of conclave run in the init argument \"arguments\".";
+      throw new ConclaveException("InvalidArgument", "Unknown init argument \"" + name + "\". " + advice, null);
     }
     String words = initArguments.getOrDefault("arguments", "").strip();
     if (!words.isEmpty()) flags = List.of(words.split("\\s+"));

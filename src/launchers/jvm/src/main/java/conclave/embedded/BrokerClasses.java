@@ -10,7 +10,7 @@ import java.util.List;
 /** Makes the JVM use our two broker classes, also if Spring's come first on the class path. */
 final class BrokerClasses {
   private static final String PACKAGE = "org.springframework.kafka.test.";
-  private static final String ORDER = "put conclave-embedded-kafka before spring-kafka-test in your dependencies";
+  private static final String ORDER = "Put conclave-embedded-kafka before spring-kafka-test in your dependencies.";
   private static final ClassLoader LOADER = BrokerClasses.class.getClassLoader();
   private static boolean isDone;
 
@@ -21,13 +21,13 @@ final class BrokerClasses {
     try {
       Class<?> neighbour = Class.forName(PACKAGE + "EmbeddedKafkaBroker", false, LOADER);
       if (!neighbour.isInterface()) {
-        throw new IllegalStateException("conclave-embedded-kafka needs spring-kafka-test 3.1 or later: upgrade that");
+        throw new IllegalStateException("conclave-embedded-kafka needs spring-kafka-test 3.1 or later. Upgrade it.");
       }
       define(PACKAGE + "EmbeddedKafkaKraftBroker", neighbour);
       define(PACKAGE + "EmbeddedKafkaZKBroker", neighbour);
       isDone = true;
     } catch (IOException | ReflectiveOperationException | LinkageError | SecurityException error) {
-      throw new IllegalStateException("Conclave cannot replace Spring's embedded broker: " + ORDER, error);
+      throw new IllegalStateException("Conclave cannot replace Spring's embedded broker. " + ORDER, error);
     }
   }
 

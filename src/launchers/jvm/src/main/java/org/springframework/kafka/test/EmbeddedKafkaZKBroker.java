@@ -97,7 +97,7 @@ public class EmbeddedKafkaZKBroker extends EmbeddedBroker {
   }
 
   private static UnsupportedOperationException refusal(String call) {
-    String advice = "use getBrokersAsString() and an admin client";
-    return new UnsupportedOperationException(call + " needs ZooKeeper, and Conclave runs none: " + advice);
+    String advice = "Use getBrokersAsString() and an admin client.";
+    return new UnsupportedOperationException(call + " needs ZooKeeper, and Conclave runs none. " + advice);
   }
 }
