@@ -62,5 +62,5 @@ export function parseAddress(text: string): Address {
 
 /** `who`: such as `broker 1`. `reason`: the system's code, such as EADDRINUSE. */
 export function cannotListen(who: string, bound: Endpoint['bound'], reason: string): ClusterError {
-  return invalid(`${causeOf(reason)}, so ${who} cannot listen on ${addressText(bound)}`, { reason });
+  return invalid(`Cannot listen on ${addressText(bound)} for ${who}: ${causeOf(reason)}.`, { reason });
 }

@@ -40,7 +40,7 @@ export function ageMessages(draft: ImageDraft, input: InputReader): OperationAns
   const readOptional = (topic: InputReader, name: string): number[] =>
     namesEpochs && topic.has(name) ? topic.integers(name, { from: 0, to: UNBOUNDED }, MAX_PARTITIONS_PER_TOPIC) : [];
   const topics = input.readers('topics', Infinity).map((topic) => ({
-    topicId: topic.text('topicId', 'a text', () => true),
+    topicId: topic.text('topicId', 'a string', () => true),
     ends: topic.integers('ends', { from: -1, to: UNBOUNDED }, MAX_PARTITIONS_PER_TOPIC),
     starts: readOptional(topic, 'starts'),
     leaderEpochs: readOptional(topic, 'leaderEpochs'),

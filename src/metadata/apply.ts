@@ -97,24 +97,30 @@ type LogEntry = Pick<OperationContext, 'index' | 'indexes'>;
 
 /** The draft's `changes` must be empty. Afterwards they are those of this operation. */
 export function applyCommand(draft: ImageDraft, command: Uint8Array, entry: LogEntry): OperationAnswer {
-  return applyOperation(draft, decodeOperation(command), entry);
+  return applyOperation(draft, decodeOperation(command), entry, true);
 }
 
-/** `given` is untrusted JSON data. */
-function applyOperation(draft: ImageDraft, given: unknown, entry: LogEntry): OperationAnswer {
-  const operation = new InputReader(given, 'operation.');
-  const type = operation.text('type', 'a text', () => true);
+/** `given` is untrusted JSON data. `isStored`: word validation errors as they are stored for log entries. */
+function applyOperation(draft: ImageDraft, given: unknown, entry: LogEntry, isStored: boolean): OperationAnswer {
+  const operation = new InputReader(given, 'operation.', { problem: undefined, isStored });
+  const type = operation.text('type', 'a string', () => true);
   const timestamp = operation.has('timestamp')
     ? operation.integer('timestamp', 0, Number.MAX_SAFE_INTEGER)
     : draft.lastModified;
   const placementSeed = operation.has('placementSeed') ? operation.integer('placementSeed', 0, MAX_PLACEMENT_SEED) : 0;
   if (operation.problem !== undefined) return malformed(operation.problem);
   const handler = HANDLER_OF.get(type);
-  if (handler === undefined) return rejected('UnknownOperation', `unknown operation ${type.slice(0, MAX_SHOWN_TYPE)}`);
+  if (handler === undefined) {
+    const shown = type.slice(0, MAX_SHOWN_TYPE);
+    return rejected(
+      'UnknownOperation',
+      operation.worded(`Unknown operation "${shown}".`, `unknown operation ${shown}`),
+    );
+  }
   // Built member by member, since this runs for every operation and an object from a spread is much slower to copy.
   const { index, indexes } = entry;
   const context = { index: uniqueIndex(draft, index), timestamp, placementSeed, indexes };
-  const input = new InputReader(operation.value('data'), '', { problem: undefined, rules: draft.rules });
+  const input = new InputReader(operation.value('data'), '', { problem: undefined, rules: draft.rules, isStored });
   const answer = handler(draft, input, context);
   if (draft.changes.length > 0) {
     assert('value' in answer, `a refused ${type} changes nothing`);
@@ -140,7 +146,7 @@ const NO_INDEX = 0;
 
 /** Returns the result that an operation would have, without changing the state. `operation` is untrusted JSON data. */
 export function dryRun(image: Image, indexes: Indexes, operation: unknown): OperationAnswer {
-  return applyOperation(draftOf(image), operation, { index: NO_INDEX, indexes });
+  return applyOperation(draftOf(image), operation, { index: NO_INDEX, indexes }, false);
 }
 
 /** The log may already allow operations that only the newest rules know, and its settings may have raised limits. */
@@ -156,7 +162,7 @@ let unusedDraft: ImageDraft | null = null;
 export function refuseMalformed(operation: unknown): ErrorValue | null {
   const draft = unusedDraft ?? draftOf(nothing);
   unusedDraft = null;
-  const answer = applyOperation(draft, operation, { index: NO_INDEX, indexes: noIndexes });
+  const answer = applyOperation(draft, operation, { index: NO_INDEX, indexes: noIndexes }, false);
   if (!('error' in answer)) return null;
   unusedDraft = draft;
   const { code } = answer.error;

@@ -68,16 +68,20 @@ export function readBaseline(input: InputReader, draft: ImageDraft, context: Ope
   const topics = input.readers('topics', Infinity).map((topic) => {
     const config = mergeConfig(defaultTopicConfig(), topic.nested('config'), draft.rules);
     const conflict = conflictIn(config);
-    if (conflict !== undefined) topic.complain(conflict);
+    if (conflict !== undefined) topic.complain(`${conflict}.`, conflict);
     const { partitions, replicationFactor } = readTopicShape(topic);
     const ids = { from: 1, to: MAX_BROKER_ID };
     const replicas = topic.has('replicas') ? topic.integerLists('replicas', ids, partitions) : [];
     const firstLeaderEpoch = readFirstLeaderEpoch(topic, draft);
     return { name: readTopicName(topic, 'name'), partitions, replicationFactor, config, replicas, firstLeaderEpoch };
   });
-  if (new Set(topics.map(({ name }) => collisionKey(name))).size < topics.length) input.complain('topics collide');
+  if (new Set(topics.map(({ name }) => collisionKey(name))).size < topics.length)
+    input.complain('The names of two topics collide.', 'topics collide');
   if (topics.reduce((sum, topic) => sum + topic.partitions * topic.replicationFactor, 0) > MAX_REPLICAS_PER_OPERATION) {
-    input.complain(`more than ${MAX_REPLICAS_PER_OPERATION} replicas in one operation`);
+    input.complain(
+      `An operation can create at most ${MAX_REPLICAS_PER_OPERATION} replicas.`,
+      `more than ${MAX_REPLICAS_PER_OPERATION} replicas in one operation`,
+    );
   }
   const restore = (): void => {
     const brokers = listBrokers(draft).map(({ id }) => id);

@@ -154,7 +154,7 @@ function readAddress(input: InputReader): string {
 function readRack(input: InputReader): string {
   return input.text(
     'rack',
-    `a text of at most ${MAX_RACK_LENGTH} characters`,
+    `a string of at most ${MAX_RACK_LENGTH} characters`,
     (text) => text.length <= MAX_RACK_LENGTH,
   );
 }
@@ -171,7 +171,7 @@ function readLogs(input: InputReader): Pick<BrokerInfo, 'logs'> {
 }
 
 function readName(input: InputReader, member: string): string {
-  const wanted = `a text of 1 to ${MAX_INCARNATION_ID_LENGTH} characters`;
+  const wanted = `a string of 1 to ${MAX_INCARNATION_ID_LENGTH} characters`;
   return input.text(member, wanted, ({ length }) => length >= 1 && length <= MAX_INCARNATION_ID_LENGTH);
 }
 
@@ -234,7 +234,8 @@ export function recordHeartbeats(
     resources: readResources(beat),
   }));
   if (input.problem !== undefined) return malformed(input.problem);
-  if (new Set(beats.map(({ brokerId }) => brokerId)).size < beats.length) return malformed('a broker is named twice');
+  if (new Set(beats.map(({ brokerId }) => brokerId)).size < beats.length)
+    return malformed(input.worded('A broker is listed twice.', 'a broker is named twice'));
   const updated: BrokerInfo[] = [];
   for (const beat of beats) {
     const found = findRegistration(draft, beat);

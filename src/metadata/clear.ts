@@ -44,7 +44,7 @@ export function clearMetadata(draft: ImageDraft, input: InputReader, context: Op
 
 function readNames(input: InputReader, member: string): ReadonlySet<unknown> {
   const names = input.list(member, Infinity);
-  for (const name of names) if (typeof name !== 'string') input.report(member, 'a list of texts', name);
+  for (const name of names) if (typeof name !== 'string') input.report(member, 'an array of strings', name);
   return new Set(names);
 }
 

@@ -5,8 +5,7 @@
  */
 import { isObject } from '../input/objects.js';
 import { NEWEST_RULES } from '../versions/rules.js';
-
-const SHOWN_LENGTH = 40;
+import { SHOWN_LENGTH, storedProblem } from './stored-wording.js';
 
 export interface IntegerRange {
   readonly from: number;
@@ -17,6 +16,8 @@ export interface IntegerRange {
 interface Findings {
   problem: string | undefined;
   readonly rules?: number;
+  /** The problem becomes the stored result of a log entry, so it must keep the wording of `stored-wording.ts`. */
+  readonly isStored?: boolean;
 }
 
 export class InputReader {
@@ -62,7 +63,7 @@ export class InputReader {
   integer(name: string, from: number, to: number): number {
     const value = this.value(name);
     if (isIntegerWithin(value, from, to)) return withoutMinusZero(value);
-    this.#refuse(name, `a whole number from ${from} to ${to}`, value);
+    this.#refuse(name, `an integer from ${from} to ${to}`, value);
     return from;
   }
 
@@ -100,7 +101,7 @@ export class InputReader {
   list(name: string, maxLength: number): readonly unknown[] {
     const value = this.value(name);
     if (Array.isArray(value) && value.length <= maxLength) return value;
-    this.#refuse(name, `a list of at most ${maxLength} items`, value);
+    this.#refuse(name, `an array of at most ${maxLength} items`, value);
     return [];
   }
 
@@ -113,7 +114,7 @@ export class InputReader {
   integerLists(name: string, range: IntegerRange, maxLength: number): number[][] {
     return this.list(name, maxLength).map((inner) => {
       if (Array.isArray(inner)) return inner.map((value) => this.#element(name, range, value));
-      this.#refuse(name, 'a list of lists', inner);
+      this.#refuse(name, 'an array of arrays', inner);
       return [];
     });
   }
@@ -131,17 +132,22 @@ export class InputReader {
 
   /** For additional rules of the caller. `subject`: the full path of the value. */
   report(subject: string, wanted: string, found: unknown): void {
-    this.complain(`${subject} must be ${wanted}, not ${describe(found)}`);
+    this.complain(`${subject} must be ${wanted}, but got ${describe(found)}.`, storedProblem(subject, wanted, found));
   }
 
-  /** The same with the caller's own wording. */
-  complain(problem: string): void {
-    this.#findings.problem ??= problem;
+  /** Records a problem in the caller's own wording. `stored` is its wording in the result of a log entry. */
+  complain(problem: string, stored: string): void {
+    this.#findings.problem ??= this.worded(problem, stored);
+  }
+
+  /** Chooses `stored` if the message becomes the result of a log entry, and `problem` otherwise. */
+  worded(problem: string, stored: string): string {
+    return this.#findings.isStored === true ? stored : problem;
   }
 
   #element(name: string, range: IntegerRange, value: unknown): number {
     if (isIntegerWithin(value, range.from, range.to)) return withoutMinusZero(value);
-    this.#refuse(name, `whole numbers from ${range.from} to ${range.to}`, value);
+    this.#refuse(name, `integers from ${range.from} to ${range.to}`, value);
     return range.from;
   }
 
@@ -164,11 +170,11 @@ function withoutMinusZero(value: number): number {
 }
 
 function describe(value: unknown): string {
-  if (value === undefined) return 'absent';
+  if (value === undefined) return 'undefined';
   if (value === null) return 'null';
   if (typeof value === 'string') {
-    return value.length <= SHOWN_LENGTH ? JSON.stringify(value) : `a text of ${value.length} characters`;
+    return value.length <= SHOWN_LENGTH ? JSON.stringify(value) : `a string of ${value.length} characters`;
   }
   if (typeof value === 'number' || typeof value === 'boolean') return String(value);
-  return Array.isArray(value) ? `a list of ${value.length}` : 'an object';
+  return Array.isArray(value) ? `an array of length ${value.length}` : 'an object';
 }

@@ -192,7 +192,7 @@ export function createMetadataStateMachine({ rules = 0 }: { rules?: number } = {
     },
     query(request) {
       const answer = machine.query(request);
-      return answer instanceof NotYet ? rejected('RebalanceInProgress', 'the group is still rebalancing') : answer;
+      return answer instanceof NotYet ? rejected('RebalanceInProgress', 'The group is still rebalancing.') : answer;
     },
     snapshot: () => joinBytes(machine.capture().serialize()),
     restore(snapshot) {

@@ -171,7 +171,7 @@ export function readSnapshot(bytes: Uint8Array): Image {
   draft.resetEpoch = Number(resetEpoch);
   draft.version = Number(version);
   draft.lastModified = Number(lastModified);
-  assert([draft.version, draft.lastModified].every(Number.isSafeInteger), 'a version and a time are whole numbers');
+  assert([draft.version, draft.lastModified].every(Number.isSafeInteger), 'a version and a time are integers');
   for (const info of brokers.records.map(readBroker)) {
     assert(findBroker(draft, info.id) === undefined, `broker ${info.id} has one record`);
     putBroker(draft, info);
@@ -306,6 +306,6 @@ function readTimes(input: InputReader): { createdAt: number; modifiedAt: number 
 }
 
 function sound<T>(input: InputReader, record: T): T {
-  assert(input.problem === undefined, `a record of the snapshot is none: ${input.problem ?? ''}`);
+  assert(input.problem === undefined, `a record in the snapshot is invalid: ${input.problem ?? ''}`);
   return record;
 }

@@ -47,7 +47,11 @@ export function createTopic(draft: ImageDraft, input: InputReader, context: Oper
   const initial = initialConfig(draft.rules);
   const config = input.has('config') ? mergeConfig(initial, input.nested('config'), draft.rules) : initial;
   const isReserved = has(draft.rules, 'reservedTopicName') && name === CLUSTER_METADATA_TOPIC;
-  if (isReserved) input.complain(`topic ${name} belongs to Kafka and cannot be created`);
+  if (isReserved)
+    input.complain(
+      `Topic "${name}" is reserved by Kafka and cannot be created.`,
+      `topic ${name} belongs to Kafka and cannot be created`,
+    );
   const problem = input.problem ?? conflictIn(config);
   if (problem !== undefined) return malformed(problem);
 
@@ -92,7 +96,7 @@ function readAssignment(input: InputReader, rules: number): WantedAssignment {
   if (assignment === undefined || assignment === 'auto') return 'auto';
   if (assignment === 'none') return 'none';
   if (!Array.isArray(assignment)) {
-    input.report('assignment', "'auto', 'none' or a list with an element for each partition", assignment);
+    input.report('assignment', "'auto', 'none' or an array with an element for each partition", assignment);
     return 'none';
   }
   if (has(rules, 'givenPartitions') && isObject(assignment[0])) {
@@ -156,18 +160,19 @@ export function createTopics(draft: ImageDraft, input: InputReader, context: Ope
   const given = input.list('topics', MAX_TOPICS_PER_OPERATION);
   const names = input
     .readers('topics', MAX_TOPICS_PER_OPERATION)
-    .map((topic) => topic.text('name', 'a text', () => true));
+    .map((topic) => topic.text('name', 'a string', () => true));
   if (input.problem !== undefined) return malformed(input.problem);
   const replicas = given.reduce((sum: number, topic) => sum + replicasOf(topic), 0);
   if (replicas > MAX_REPLICAS_PER_OPERATION) {
-    return malformed(`${replicas} replicas exceed the limit of ${MAX_REPLICAS_PER_OPERATION} for one operation`);
+    const problem = `${replicas} replicas exceed the limit of ${MAX_REPLICAS_PER_OPERATION} for one operation`;
+    return malformed(input.worded(`${problem}.`, problem));
   }
   const repeated = repeatedIn(names);
   const results = given.map((topic, position): Result => {
     const name = names[position] ?? '';
     if (repeated.has(name)) return { name, ...malformed(`topic ${name} is listed more than once`) };
     // Each topic has its own reader, so that malformed input affects only that topic.
-    const answer = createTopic(draft, new InputReader(topic), context);
+    const answer = createTopic(draft, new InputReader(topic, '', { problem: undefined, isStored: true }), context);
     return 'error' in answer ? { name, error: answer.error } : { name, topic: answer.value };
   });
   return { value: results };

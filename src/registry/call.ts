@@ -75,7 +75,7 @@ export function pageOf<Item>({ query }: Call, items: readonly Item[]): Item[] {
   const offset = Number(query.get('offset') ?? 0);
   const limit = Number(query.get('limit') ?? -1);
   if (!isNumber(offset) || !Number.isInteger(limit)) {
-    throw new RegistryError('BAD_REQUEST', 'offset and limit must be whole numbers.');
+    throw new RegistryError('BAD_REQUEST', 'offset and limit must be integers.');
   }
   return items.slice(offset, limit > 0 ? offset + limit : undefined);
 }

@@ -8,7 +8,7 @@ import type { RegistryRequest } from './routes.js';
 const MAX_BODY_BYTES = 4 * 1024 * 1024;
 const MEDIA_TYPE = 'application/vnd.schemaregistry.v1+json';
 const ACCEPTED = [MEDIA_TYPE, 'application/vnd.schemaregistry+json', 'application/json', 'application/octet-stream'];
-const INJECTED = 'A fault of the test has refused this request.';
+const INJECTED = 'This request was refused by an injected fault.';
 
 export interface Listening {
   readonly host: string;
@@ -85,7 +85,8 @@ async function readBody(request: IncomingMessage): Promise<Members> {
     chunks.push(chunk);
   }
   request.resume();
-  if (bytes > MAX_BODY_BYTES) throw new RegistryError('BODY_TOO_LARGE', `A body has at most ${MAX_BODY_BYTES} bytes.`);
+  if (bytes > MAX_BODY_BYTES)
+    throw new RegistryError('BODY_TOO_LARGE', `The request body must not exceed ${MAX_BODY_BYTES} bytes.`);
   const body = readObject(Buffer.concat(chunks));
   if (body === null) throw new RegistryError('BAD_REQUEST', 'The body must be a JSON object.');
   return body;

@@ -28,7 +28,7 @@ export function readPosted(call: Call, { inherits = false } = {}): Posted {
   if (Buffer.byteLength(schema) > MAX_SCHEMA_BYTES)
     throw new RegistryError(
       'SCHEMA_TOO_LARGE',
-      `A schema has at most ${MAX_SCHEMA_BYTES} bytes. Split it with references.`,
+      `A schema must not exceed ${MAX_SCHEMA_BYTES} bytes. Split it with references.`,
     );
   const references = named.map((reference) => pin(call, reference));
   const parsed = call.state.parse({ schemaType, schema, references }, call.subject);

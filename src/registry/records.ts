@@ -118,7 +118,7 @@ export function readContent(given: Members): SchemaContent | string {
   if (typeof schema !== 'string' || typeof schemaType !== 'string') return 'schema and schemaType must be strings';
   const read = Array.isArray(references) ? references.map(readReference) : [null];
   if (!read.every((each) => each !== null))
-    return 'references must be a list of objects with name, subject and version';
+    return 'references must be an array of objects with name, subject and version';
   return {
     schemaType: schemaType as SchemaText['schemaType'],
     schema,

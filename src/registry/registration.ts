@@ -84,7 +84,7 @@ function readWishes({ body }: Call): Wishes {
   const [id, version] = ['id', 'version'].map((name) => {
     const given = numberIn(body[name] ?? 0);
     if (given === NEXT || isNumber(given)) return given;
-    throw new RegistryError('BAD_REQUEST', `${name} must be a whole number from 1 to 2^31-1.`);
+    throw new RegistryError('BAD_REQUEST', `${name} must be an integer from 1 to 2^31-1.`);
   }) as [number, number];
   return { id: id > 0 ? id : null, version: version === 0 ? null : version };
 }
@@ -131,7 +131,8 @@ function identify(
 /** An import may fill a gap, or replace a version. */
 function chooseVersion(call: Call, wished: number | null, next: number): number {
   const version = wished === null || wished === NEXT ? next : wished;
-  if (!isNumber(version)) throw new RegistryError('NOT_PERMITTED', `Subject ${call.subject} has its last version.`);
+  if (!isNumber(version))
+    throw new RegistryError('NOT_PERMITTED', `Subject ${call.subject} has reached the highest version number.`);
   if (version === next || isImporting(call)) return version;
   throw new InvalidSchema(`its version must be ${next}, which is one more than the previous version`);
 }

@@ -125,6 +125,6 @@ function decodePart(part: string): string {
   try {
     return decodeURIComponent(part);
   } catch {
-    throw new RegistryError('BAD_REQUEST', 'The path has a % that begins no character of UTF-8.');
+    throw new RegistryError('BAD_REQUEST', 'The path contains invalid percent-encoding.');
   }
 }

@@ -149,10 +149,10 @@ function readSetting(call: Call, name: string, given: unknown): unknown {
   const reader = READERS.get(name);
   if (given === null || (given === '' && name !== 'compatibility') || (reader === undefined && !given))
     return undefined;
-  if (reader === undefined) throw new RegistryError('NOT_PERMITTED', `This registry has no setting ${name}.`);
+  if (reader === undefined) throw new RegistryError('NOT_PERMITTED', `Unknown setting "${name}".`);
   const value = reader(given, call);
   if (value !== undefined) return value;
-  throw new RegistryError('NOT_PERMITTED', `This registry does not take ${JSON.stringify(given)} for ${name}.`);
+  throw new RegistryError('NOT_PERMITTED', `Invalid value ${JSON.stringify(given)} for ${name}.`);
 }
 
 export function updateMode(call: Call): Outcome {

@@ -115,7 +115,7 @@ export function demandKnownRules(version: number, where: string): void {
   const known = `this program knows versions up to ${NEWEST_RULES}`;
   throw new ClusterError(
     'UnsupportedVersion',
-    `${where} needs version ${version} of the metadata rules, and ${known}; use a newer version of Conclave`,
+    `Cannot read ${where}: it needs version ${version} of the metadata rules, and ${known}. Use a newer version of Conclave.`,
     { version, newestKnown: NEWEST_RULES },
   );
 }

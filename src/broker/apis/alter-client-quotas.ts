@@ -40,7 +40,7 @@ export const alterClientQuotasHandler = defineHandler({
       refusesLikeKafka(
         exchange,
         'invalid-quota',
-        () => `changed quotas although ${problem}; Apache Kafka refuses that`,
+        () => `changed quotas in a request that Apache Kafka refuses: ${problem}`,
       );
     const entries = request.entries.map((each) => ({
       ...each,
@@ -52,7 +52,7 @@ export const alterClientQuotasHandler = defineHandler({
         .sort()
         .join();
     const distinct = [...groupBy(entries, keyOf).values()];
-    const twice = 'the request names an entity twice';
+    const twice = 'The request names an entity twice.';
     const chosen =
       distinct.length === entries.length || refuses(twice) ? distinct : entries.map((each) => [each] as const);
     const alter = ([entry, ...repeated]: readonly [Entry, ...Entry[]], done: (altered: Altered) => void): void => {
@@ -77,18 +77,21 @@ export const alterClientQuotasHandler = defineHandler({
 function problemOfEntity(entity: QuotaEntity): string | null {
   const types = Object.keys(entity);
   if (types.length === 0 || !types.every((type) => ENTITY_TYPES.some((known) => known === type))) {
-    return `the types of an entity are ${ENTITY_TYPES.join(', ')}`;
+    return `Unknown entity type. Expected one of: ${ENTITY_TYPES.join(', ')}.`;
   }
-  return types.includes('ip') && types.length > 1 ? 'an address cannot be combined with a user or a client id' : null;
+  return types.includes('ip') && types.length > 1
+    ? 'An IP address cannot be combined with a user or a client id.'
+    : null;
 }
 
 function problemOfValues({ ops }: Entry, quotas: Quotas): string | null {
   for (const { key, value } of ops.filter(({ remove }) => !remove)) {
     const most = quotas.get(key);
-    if (most === undefined) return `there is no quota ${key}; this entity can have ${[...quotas.keys()].join(', ')}`;
-    if (!Number.isFinite(value) || value < 0) return `${key} must be above 0, not ${value}`;
+    if (most === undefined)
+      return `Unknown quota ${key} for this entity. Expected one of: ${[...quotas.keys()].join(', ')}.`;
+    if (!Number.isFinite(value) || value < 0) return `${key} must be greater than 0, but got ${value}.`;
     if (most !== null && (!Number.isInteger(value) || value > most)) {
-      return `${key} must be a whole number up to ${most}, not ${value}`;
+      return `${key} must be an integer of at most ${most}, but got ${value}.`;
     }
   }
   return null;
@@ -96,9 +99,9 @@ function problemOfValues({ ops }: Entry, quotas: Quotas): string | null {
 
 /** What only strict brokers refuse. */
 function doubtAbout({ entity, ops }: Entry): string | null {
-  if (entity.some(({ entityName }) => entityName === '')) return 'the name of an entity is empty';
+  if (entity.some(({ entityName }) => entityName === '')) return 'The entity name is empty.';
   const host = entity.find(({ entityType }) => entityType === 'ip')?.entityName ?? null;
-  if (host !== null && !mayNameHost(host)) return `${keptText(host)} is not a valid IP address or host name`;
-  if (ops.some(({ value, remove }) => value === 0 && !remove)) return 'a quota is 0';
-  return new Set(ops.map(({ key }) => key)).size < ops.length ? 'an entry names a quota twice' : null;
+  if (host !== null && !mayNameHost(host)) return `${keptText(host)} is not a valid IP address or host name.`;
+  if (ops.some(({ value, remove }) => value === 0 && !remove)) return 'A quota is 0.';
+  return new Set(ops.map(({ key }) => key)).size < ops.length ? 'An entry names a quota twice.' : null;
 }

@@ -90,8 +90,8 @@ function refusal(broker: Broker, reassignment: Reassignment, mayResize: boolean)
   if (wrong !== null) return refuse(ErrorCode.INVALID_REPLICA_ASSIGNMENT, wrong);
   const size = known.replicas.length - (known.removingReplicas?.length ?? 0);
   if (mayResize || replicas.length === size) return null;
-  const change = `the replication factor would change from ${size} to ${replicas.length}`;
-  return refuse(ErrorCode.INVALID_REPLICATION_FACTOR, `${change}, and the request does not allow that`);
+  const change = `The replication factor would change from ${size} to ${replicas.length}`;
+  return refuse(ErrorCode.INVALID_REPLICATION_FACTOR, `${change}, which the request does not allow.`);
 }
 
 function refuseMissing({ image, settings }: Broker, { topic, partition, replicas }: Reassignment): Reassigned {

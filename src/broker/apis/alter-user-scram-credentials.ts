@@ -23,7 +23,7 @@ type Upsertion = RequestOf<typeof alterUserScramCredentials>['upsertions'][numbe
 type Altered = ResponseOf<typeof alterUserScramCredentials>['results'][number];
 type Problem = readonly [error: ErrorNumber, message: string];
 
-const TWICE: Problem = [ErrorCode.DUPLICATE_RESOURCE, 'one request can change only one password of a user'];
+const TWICE: Problem = [ErrorCode.DUPLICATE_RESOURCE, 'A request can change only one password per user.'];
 
 export const alterUserScramCredentialsHandler = defineHandler({
   api: alterUserScramCredentials,
@@ -70,13 +70,21 @@ function settingsOf({ user, mechanism, given }: Change): AlterSettings {
 }
 
 function problemOf(image: ViewImage, { user, mechanism, given }: Change): Problem | null {
-  if (user === '') return [ErrorCode.UNACCEPTABLE_CREDENTIAL, 'the name of a user must not be empty'];
+  if (user === '') return [ErrorCode.UNACCEPTABLE_CREDENTIAL, 'The user name must not be empty.'];
   if (mechanism === undefined) return [ErrorCode.UNSUPPORTED_SASL_MECHANISM, 'unknown SCRAM mechanism'];
   if (given === null) {
     const isKnown = findScramKeys(image, user, mechanism) !== null;
-    return isKnown ? null : [ErrorCode.RESOURCE_NOT_FOUND, `no tool has set a password of ${user} for ${mechanism}`];
+    return isKnown
+      ? null
+      : [
+          ErrorCode.RESOURCE_NOT_FOUND,
+          `User "${user}" has no ${mechanism} credential that was set through the Admin API.`,
+        ];
   }
   if (given.iterations >= MIN_ITERATIONS && given.iterations <= MAX_ITERATIONS) return null;
   const range = `${MIN_ITERATIONS} to ${MAX_ITERATIONS}`;
-  return [ErrorCode.UNACCEPTABLE_CREDENTIAL, `the number of iterations must be from ${range}, not ${given.iterations}`];
+  return [
+    ErrorCode.UNACCEPTABLE_CREDENTIAL,
+    `The number of iterations must be from ${range}, but got ${given.iterations}.`,
+  ];
 }

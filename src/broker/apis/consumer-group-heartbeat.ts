@@ -149,7 +149,7 @@ function problemOfChoice({
 
 function problemOfCoordinator(exchange: Exchange<typeof consumerGroupHeartbeat>): Problem | undefined {
   const isWrong = isWrongCoordinator(exchange, 'group', exchange.request.groupId);
-  return isWrong ? [ErrorCode.NOT_COORDINATOR, 'another broker coordinates this group'] : undefined;
+  return isWrong ? [ErrorCode.NOT_COORDINATOR, 'Another broker is the coordinator of this group.'] : undefined;
 }
 
 function problemOfPattern(exchange: Exchange<typeof consumerGroupHeartbeat>): Problem | undefined {

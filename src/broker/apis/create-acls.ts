@@ -61,9 +61,10 @@ function problemOf(creation: Creation): Outcome | null {
   }
   if (resourceName === '') return invalidRequest('Invalid empty resource name');
   if (!isAmong(ResourceType, resourceType))
-    return invalidRequest(`rules for resources of type ${resourceType} are impossible`);
-  if (!isAmong(PatternType, resourcePatternType)) return invalidRequest('the pattern must be literal or prefixed');
-  if (!isAmong(Operation, operation)) return invalidRequest(`there is no operation ${operation}`);
-  if (!isAmong(Permission, permissionType)) return invalidRequest('a rule must allow or deny');
-  return principal.includes(':') ? null : invalidRequest('the principal must have the form User:name');
+    return invalidRequest(`ACLs are not supported for resource type ${resourceType}.`);
+  if (!isAmong(PatternType, resourcePatternType))
+    return invalidRequest('The pattern type must be LITERAL or PREFIXED.');
+  if (!isAmong(Operation, operation)) return invalidRequest(`Unknown operation ${operation}.`);
+  if (!isAmong(Permission, permissionType)) return invalidRequest('The permission type must be ALLOW or DENY.');
+  return principal.includes(':') ? null : invalidRequest('The principal must have the form User:name.');
 }

@@ -36,7 +36,7 @@ export const deleteAclsHandler = defineHandler({
       return { problem, matching };
     });
     if (reported > rules.length + MAX_REPEATED) {
-      const problem = invalidRequest(`the filters match the same rules more than ${MAX_REPEATED} times`);
+      const problem = invalidRequest(`The filters match the same ACLs more than ${MAX_REPEATED} times.`);
       respond({ filterResults: found.map(() => ({ ...problem, matchingAcls: [] })) });
       return;
     }
@@ -61,5 +61,5 @@ function problemOfFilter(filter: AccessFilter): Outcome | null {
     isKnown(PatternType, filter.patternTypeFilter) &&
     isKnown(Operation, filter.operation) &&
     isKnown(Permission, filter.permissionType);
-  return isValid ? null : invalidRequest('a part of the filter is unknown');
+  return isValid ? null : invalidRequest('The filter contains an unknown element.');
 }

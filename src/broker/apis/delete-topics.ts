@@ -46,7 +46,11 @@ export const deleteTopicsHandler = defineHandler({
     if (broker.options.keepsTopics === true) {
       const errorCode = header.version < 3 ? ErrorCode.INVALID_REQUEST : ErrorCode.TOPIC_DELETION_DISABLED;
       respond({
-        responses: listed.map((topic) => ({ ...topic, errorCode, errorMessage: 'delete.topic.enable is false' })),
+        responses: listed.map((topic) => ({
+          ...topic,
+          errorCode,
+          errorMessage: 'Topic deletion is disabled: delete.topic.enable is false.',
+        })),
       });
       return;
     }
@@ -70,7 +74,7 @@ export const deleteTopicsHandler = defineHandler({
       .map((info) => ({ name: info.name, topicId: topicIdOf(info) }));
     const { once, repeated } = splitRepeated(exchange, known, ({ name }) => name);
     const refusals = [
-      ...unclear.map((topic) => ({ ...topic, ...invalidRequest('name a topic either by name or by id') })),
+      ...unclear.map((topic) => ({ ...topic, ...invalidRequest('Specify a topic either by name or by id.') })),
       ...[...byText.repeated, ...repeated].map(([topic]) => ({ ...topic, ...LISTED_TWICE })),
       ...forbidden.map((topic) => ({
         ...topic,

@@ -49,14 +49,20 @@ function matches({ entityType, matchType, match }: Component, entity: QuotaEntit
 function problemOf(components: readonly Component[]): Outcome | null {
   const types = new Set<string>();
   for (const { entityType, matchType, match } of components) {
-    if (entityType === '' || types.has(entityType)) return invalidRequest('each part needs a type of its own');
+    if (entityType === '' || types.has(entityType))
+      return invalidRequest('Each filter component must have a different entity type.');
     if (!ENTITY_TYPES.some((known) => known === entityType)) {
-      return { errorCode: ErrorCode.UNSUPPORTED_VERSION, errorMessage: `the types are ${ENTITY_TYPES.join(', ')}` };
+      return {
+        errorCode: ErrorCode.UNSUPPORTED_VERSION,
+        errorMessage: `Unknown entity type. Expected one of: ${ENTITY_TYPES.join(', ')}.`,
+      };
     }
     if (matchType < NAMED || matchType > ANY || (matchType === NAMED) === (match === null)) {
-      return invalidRequest('a part has a name if it matches exactly, and none otherwise');
+      return invalidRequest('A filter component must have a name for an exact match, and no name otherwise.');
     }
     types.add(entityType);
   }
-  return types.has('ip') && types.size > 1 ? invalidRequest('an address cannot be combined with other parts') : null;
+  return types.has('ip') && types.size > 1
+    ? invalidRequest('An IP address cannot be combined with other filter components.')
+    : null;
 }

@@ -19,7 +19,7 @@ export const describeUserScramCredentialsHandler = defineHandler({
     const known = [...image.settings.values()].filter(({ kind }) => kind === 'user').map(({ name }) => name);
     const describe = (user: string): Described => {
       if ((named.get(user)?.length ?? 0) > 1) {
-        const errorMessage = `user ${user} is listed twice`;
+        const errorMessage = `User "${user}" is listed twice.`;
         return { user, errorCode: ErrorCode.DUPLICATE_RESOURCE, errorMessage, credentialInfos: [] };
       }
       const credentialInfos = SCRAM_MECHANISMS.flatMap((mechanism, index) => {
@@ -27,7 +27,7 @@ export const describeUserScramCredentialsHandler = defineHandler({
         return keys === null ? [] : [{ mechanism: index + 1, iterations: keys.iterations }];
       });
       if (credentialInfos.length > 0) return { user, errorCode: ErrorCode.NONE, errorMessage: '', credentialInfos };
-      const errorMessage = `there is no user ${user} with a password that was set by a tool`;
+      const errorMessage = `User "${user}" has no credential that was set through the Admin API.`;
       return { user, errorCode: ErrorCode.RESOURCE_NOT_FOUND, errorMessage, credentialInfos };
     };
     const results = (named.size === 0 ? known : [...named.keys()]).map(describe);

@@ -43,7 +43,9 @@ export const findCoordinatorHandler = defineHandler({
           ...NO_NODE,
           errorCode,
           errorMessage:
-            request.keyType === SHARE_KEY ? 'the leaders of partitions keep the state of share groups' : null,
+            request.keyType === SHARE_KEY
+              ? 'This cluster has no share coordinator: partition leaders keep the state of share groups.'
+              : null,
         };
       }
       return {

@@ -24,7 +24,7 @@ export const incrementalAlterConfigsHandler = defineHandler({
     if (
       request.resources.some(({ configs }) => configs.some(({ configOperation }) => !(configOperation in OPERATIONS)))
     ) {
-      const outcome = { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: 'unknown operation on a setting' };
+      const outcome = { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: 'Unknown config operation.' };
       exchange.respond({ responses: request.resources.map((resource) => ({ ...resource, ...outcome })) });
       return;
     }

@@ -182,7 +182,8 @@ export const updateFeaturesHandler = defineHandler({
       const results = updates.map(({ feature }) => ({ feature, errorCode: ErrorCode.NONE, errorMessage: 'NONE' }));
       respond({ errorCode: ErrorCode.NONE, results });
     } else {
-      const errorMessage = 'the levels of features cannot change here; they follow from the option kafkaVersion';
+      const errorMessage =
+        'Feature levels cannot be changed in this cluster. They follow from the kafkaVersion option.';
       respond({ errorCode: ErrorCode.INVALID_UPDATE_VERSION, errorMessage, results: [] });
     }
   },
@@ -202,13 +203,16 @@ function refusing<Of>(api: Of, refusalOf: (exchange: Exchange<Of>) => Refusal): 
 
 export const unregisterBrokerHandler = refusing(schemas.unregisterBroker, ({ broker, request: { brokerId } }) =>
   broker.image.brokers.has(brokerId)
-    ? [ErrorCode.UNSUPPORTED_VERSION, 'clients cannot remove a broker here; use the library or the command']
-    : [ErrorCode.BROKER_ID_NOT_REGISTERED, 'there is no such broker'],
+    ? [
+        ErrorCode.UNSUPPORTED_VERSION,
+        'Clients cannot unregister a broker in this cluster. Use the library or the command line.',
+      ]
+    : [ErrorCode.BROKER_ID_NOT_REGISTERED, 'The broker does not exist.'],
 );
 
 export const unregisterControllerHandler = refusing(schemas.unregisterController, () => [
   ErrorCode.CONTROLLER_ID_NOT_REGISTERED,
-  'no controller is registered, since the Raft nodes run inside the process',
+  'No controller is registered, because the Raft nodes run inside the process.',
 ]);
 
 function voterRefusal(
@@ -217,10 +221,13 @@ function voterRefusal(
   hasAddress = true,
 ): Refusal {
   if ((voter.clusterId ?? broker.options.clusterId) !== broker.options.clusterId)
-    return [ErrorCode.INCONSISTENT_CLUSTER_ID, `this is cluster ${broker.options.clusterId}`];
+    return [
+      ErrorCode.INCONSISTENT_CLUSTER_ID,
+      `The cluster id does not match: this is cluster ${broker.options.clusterId}.`,
+    ];
   if (voter.voterId < 0 || voter.voterDirectoryId === NO_UUID || !hasAddress)
-    return [ErrorCode.INVALID_REQUEST, 'the voter lacks its id, the id of its folder, or a listener'];
-  return [ErrorCode.UNSUPPORTED_VERSION, 'clients cannot change the voters, since kraft.version is 0'];
+    return [ErrorCode.INVALID_REQUEST, 'The voter needs an id, a directory id and a listener.'];
+  return [ErrorCode.UNSUPPORTED_VERSION, 'Clients cannot change the voters, because kraft.version is 0.'];
 }
 
 export const addRaftVoterHandler = refusing(schemas.addRaftVoter, (exchange) =>
@@ -234,7 +241,7 @@ export const removeRaftVoterHandler = refusing(schemas.removeRaftVoter, (exchang
 // ------------------------------------------------------------ the coordinator of share partitions
 
 function withoutShareCoordinator(api: typeof schemas.deleteShareGroupState): Handler {
-  const errorMessage = 'only brokers send this request, and here they keep that state in the metadata';
+  const errorMessage = 'This inter-broker request is not supported: the brokers keep that state in the metadata.';
   const errorResponse = ({ topics }: RequestOf<typeof api>, errorCode: number) => ({
     results: topics.map(({ topicId, partitions }) => ({
       topicId,

@@ -8,7 +8,7 @@ export const saslAuthenticateHandler = defineHandler({
   authorize: allowEveryone,
   errorResponse: topLevelError,
   handle({ respond }) {
-    const errorMessage = 'the client is already authenticated, or needs no password here';
+    const errorMessage = 'The client is already authenticated, or this listener does not use SASL.';
     respond({ errorCode: ErrorCode.ILLEGAL_SASL_STATE, errorMessage, authBytes: new Uint8Array(0) });
   },
 });

@@ -45,6 +45,11 @@ function describe({ broker, access }: RequestContext, group: GroupDescription): 
   const topics = members.flatMap(({ assignment }) => assignment.topicPartitions.map(({ topicName }) => topicName));
   const errorCode = access.allTopics(Operation.Describe, topics);
   if (errorCode !== ErrorCode.NONE)
-    return { groupId, errorCode, errorMessage: 'the group has topics that this client may not describe', members: [] };
+    return {
+      groupId,
+      errorCode,
+      errorMessage: 'The group has topics that this client is not authorized to describe.',
+      members: [],
+    };
   return { errorCode, groupId, groupState, groupEpoch, assignmentEpoch, assignorName: protocol, members };
 }

@@ -43,7 +43,12 @@ function describe(
   const { groupId, generation, assignmentEpoch = generation, protocol, members } = group;
   const errorCode = access.allTopics(Operation.Describe, topicsOf(streams.topology.subtopologies));
   if (errorCode !== ErrorCode.NONE)
-    return { groupId, errorCode, errorMessage: 'the group has topics that this client may not describe', members: [] };
+    return {
+      groupId,
+      errorCode,
+      errorMessage: 'The group has topics that this client is not authorized to describe.',
+      members: [],
+    };
   return {
     errorCode,
     groupId,

@@ -173,7 +173,7 @@ export class ControlledBroker implements BrokerQuestions {
     // The image with the host's last write may still wait in another port.
     await nextTurn();
     return new Promise((resolve, reject) => {
-      const fail = (): void => reject(new Error('the broker could not handle the request'));
+      const fail = (): void => reject(new Error('The broker failed to handle the request.'));
       guard.run(fail, () => {
         const request = readRequest(frame, APIS);
         const respond = (message: object): void => {

@@ -29,12 +29,14 @@ export function checkSelectable(api: string, fault: Omit<Disturbance, 'id'>): vo
   const handler = BY_NAME.get(api);
   if (handler === undefined) return;
   if (fault.offset !== null && !WITH_OFFSETS.includes(api)) {
-    throw invalid(`requests of ${api} cannot be selected by offset; those of ${WITH_OFFSETS.join(', ')} can`);
+    throw invalid(`${api} requests cannot be selected by offset. Only these can: ${WITH_OFFSETS.join(', ')}.`);
   }
-  if (selectsPartitions(fault) && !handler.partitions) throw invalid(`requests of ${api} name no partitions`);
+  if (selectsPartitions(fault) && !handler.partitions)
+    throw invalid(`${api} requests cannot be selected by topic or partition, because they name no partitions.`);
   for (const kind of COORDINATOR_KINDS) {
     const isNamed = api === 'FindCoordinator' || KEY_FIELDS[kind].some((field) => field in handler.api.requestFields);
-    if (fault[kind] !== null && !isNamed) throw invalid(`requests of ${api} name no ${kind}; select them by clientId`);
+    if (fault[kind] !== null && !isNamed)
+      throw invalid(`${api} requests name no ${kind}. Select them by clientId instead.`);
   }
 }
 
@@ -43,5 +45,5 @@ export function findError(error: unknown): number {
   const code = Object.entries(ErrorCode).find(([name]) => name === error)?.[1];
   if (code !== undefined) return code;
   const nearest = unknownName(String(error), Object.keys(ErrorCode), 'error');
-  throw invalid(`${nearest}; you can also use the number of any error in Kafka's protocol`);
+  throw invalid(`${nearest} You can also use any numeric error code of the Kafka protocol.`);
 }

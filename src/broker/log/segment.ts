@@ -111,7 +111,9 @@ export class Segment {
   }
 
   #damageAt(position: number): ClusterError {
-    return new ClusterError('CorruptLog', `${this.path} is damaged at byte ${position}`, { file: this.path });
+    return new ClusterError('CorruptLog', `The segment ${this.path} is damaged at byte ${position}.`, {
+      file: this.path,
+    });
   }
 
   /** The leader epoch of its last batch. -1: the segment is empty. */

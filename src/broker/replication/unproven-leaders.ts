@@ -71,7 +71,7 @@ export class UnprovenLeaders {
     const leads = best.id === options.id && !unproven.needsNewEpoch;
     if (lost > 0 || (leads && replica.isDamaged)) {
       const loss = lost > 0 ? `has lost the messages of ${lost} committed offsets` : 'may have lost its last messages';
-      logs.reportLoss(replica.state, `${loss}: no replica is whole, and broker ${best.id} has the best log`);
+      logs.reportLoss(replica.state, `${loss}: no replica is intact, and broker ${best.id} has the best log`);
     }
     if (leads) this.#lead(replica, now);
     else this.#handOver(unproven, best, isr);

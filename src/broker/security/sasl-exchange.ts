@@ -162,7 +162,7 @@ function checkActing(user: string, actingFor: string): void {
 }
 
 function unknownUser(user: string): WrongCredentials {
-  return new WrongCredentials(`there is no user ${shown(user)}`);
+  return new WrongCredentials(`user ${shown(user)} does not exist`);
 }
 
 function wrongPassword(user: string): WrongCredentials {

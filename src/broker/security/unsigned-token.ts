@@ -25,7 +25,7 @@ type Members = Readonly<Record<string, unknown>>;
 
 function ownerOf({ sub, exp, iat = 0, scope }: Members, unixMs: number): TokenOwner | string {
   if (typeof sub !== 'string' || sub.trim() === '') return 'its claim "sub" does not name a user';
-  if (typeof scope === 'number') return 'its claim "scope" is neither a text nor a list';
+  if (typeof scope === 'number') return 'its claim "scope" is neither a string nor an array';
   if (typeof exp !== 'number' || typeof iat !== 'number') return 'its claims "exp" and "iat" must be times in seconds';
   if (iat * 1_000 > unixMs) return 'it was issued in the future';
   return exp * 1_000 > unixMs ? { user: sub, expiresAt: Math.round(exp * 1_000) } : 'it has expired';

@@ -29,12 +29,12 @@ export async function authenticate(connection: Connection, credentials: Credenti
   const { errorCode, mechanisms } = await connection.ask(saslHandshake, { mechanism }, 1);
   if (errorCode !== ErrorCode.NONE) {
     const known = mechanisms.length === 0 ? 'none' : mechanisms.join(', ');
-    throw refusal(`the broker does not accept ${mechanism}, only: ${known}`);
+    throw refusal(`The broker does not accept the SASL mechanism ${mechanism}. Enabled mechanisms: ${known}.`);
   }
   const send = async (token: string): Promise<string> => {
     const answer = await connection.ask(saslAuthenticate, { authBytes: Buffer.from(token) }, 1);
     if (answer.errorCode === ErrorCode.NONE) return Buffer.from(answer.authBytes).toString();
-    throw refusal(answer.errorMessage ?? 'wrong user name or password');
+    throw refusal(answer.errorMessage ?? 'Wrong user name or password.');
   };
   if (mechanism === 'PLAIN') await send(`\0${credentials.username}\0${credentials.password}`);
   else await proveWithScram(send, credentials, mechanism);
@@ -52,14 +52,15 @@ async function proveWithScram(
   const [, nonce = '', salt = '', count = ''] = /^r=([^,]+),s=([^,]+),i=(\d+)/.exec(answer) ?? [];
   const parameters = { salt: Buffer.from(salt, 'base64'), iterations: Number(count) };
   if (!nonce.startsWith(ownNonce) || parameters.iterations < 1 || parameters.iterations > MAX_ITERATIONS) {
-    throw refusal(`the broker does not answer as ${mechanism} requires`);
+    throw refusal(`The broker's response is not valid for ${mechanism}.`);
   }
   const salted = saltPassword(password, mechanism, parameters);
   const keys = keysOfSalted(salted, mechanism, parameters);
   const last = `c=${NO_BINDING},r=${nonce}`;
   const signed = `${first},${answer},${last}`;
   const verdict = await send(`${last},p=${makeProof(salted, signed, keys).toString('base64')}`);
-  if (verdict !== `v=${serverSignature(signed, keys)}`) throw refusal('the broker does not know the password itself');
+  if (verdict !== `v=${serverSignature(signed, keys)}`)
+    throw refusal("The broker's SCRAM signature is wrong, so it does not know the password.");
 }
 
 function refusal(reason: string): KafkaError {

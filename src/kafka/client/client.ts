@@ -56,7 +56,7 @@ export class KafkaError extends Error {
 /** The topic was deleted while it was written or read. */
 export class MissingTopic extends KafkaError {
   constructor(topic: string) {
-    super('UNKNOWN_TOPIC_OR_PARTITION', `there is no topic ${topic}`);
+    super('UNKNOWN_TOPIC_OR_PARTITION', `Topic "${topic}" does not exist.`);
   }
 }
 
@@ -252,7 +252,7 @@ export class KafkaClient {
     for (;;) {
       const answer = await ask().catch(() => null);
       if (answer?.errorCode === ErrorCode.NONE) return answer;
-      const reason = `${what}: ${answer === null ? 'no broker answers' : errorName(answer.errorCode)}`;
+      const reason = `${what}: ${answer === null ? 'no broker responds' : errorName(answer.errorCode)}`;
       if (answer !== null && !PASSING.has(answer.errorCode)) throw new KafkaError(errorName(answer.errorCode), reason);
       await this.#transport.pause(reason);
     }
@@ -267,7 +267,7 @@ export class KafkaClient {
     const topics = [{ topicId: NO_UUID, name: topic }];
     const request = { topics, allowAutoTopicCreation: creates };
     const answer = await this.ask(broker, metadata, request).catch(() => null);
-    if (answer === null) return 'no broker answers';
+    if (answer === null) return 'no broker responds';
     this.#transport.learn?.(answer.brokers);
     const found = answer.topics[0];
     const code = found?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;

@@ -61,7 +61,7 @@ export async function collectMessages(
     const found = await client.findTopic(topic, creates);
     if (found === null && atLeast === 0) return null;
     // The code under test may be about to create the topic.
-    let missing = `there is no topic ${topic}`;
+    let missing = `topic "${topic}" does not exist`;
     if (found !== null) {
       const current: TopicReader =
         reader?.topicId === found.id ? reader : new TopicReader(client, topic, found.id, selection);
@@ -69,7 +69,7 @@ export async function collectMessages(
       const collected = await unlessGone(client, topic, found.id, () => current.readOn(found));
       if (collected !== null && collected.messages.length >= atLeast) return collected;
       if (collected === null) reader = null;
-      else missing = `${collected.messages.length} of ${atLeast} messages are there`;
+      else missing = `found ${collected.messages.length}`;
     }
     await client.pause(missing);
   }
@@ -124,7 +124,7 @@ class TopicReader {
     if (partition !== null && partition >= count) {
       throw new KafkaError(
         'UNKNOWN_TOPIC_OR_PARTITION',
-        `topic ${this.#topic} has no partition ${partition}, only ${count}`,
+        `Partition ${partition} of topic "${this.#topic}" does not exist. The partition count is ${count}.`,
       );
     }
     const numbers = partition === null ? Array.from({ length: count }, (_, number) => number) : [partition];
@@ -246,8 +246,8 @@ class Reader {
     const matching = selected.filter((_, index) => verdicts?.[index] ?? true).slice(0, limit);
     this.#room.bytes -= bytesOf(matching);
     if (this.#room.bytes >= 0) return matching;
-    const advice = 'select fewer with partition, offset, time, key, limit or last';
-    throw new KafkaError('MESSAGE_TOO_LARGE', `the messages have more than ${MAX_BYTES} bytes; ${advice}`);
+    const advice = 'Select fewer with partition, offset, time, key, limit or last.';
+    throw new KafkaError('MESSAGE_TOO_LARGE', `The selected messages exceed ${MAX_BYTES} bytes. ${advice}`);
   }
 }
 

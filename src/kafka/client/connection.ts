@@ -82,7 +82,7 @@ export class Connection {
       };
       socket.on('error', (error: Error) => end('unreachable', `cannot be reached: ${causeOf(error)}`, error));
       socket.on('close', () => end('closed', 'closed the connection'));
-      socket.setTimeout(limitMs, () => end('silent', `did not answer within ${limitMs / 1_000} s`));
+      socket.setTimeout(limitMs, () => end('silent', `did not respond within ${limitMs / 1_000} s`));
     });
   }
 
@@ -132,7 +132,7 @@ export class Connection {
       this.#waiting = null;
     } catch (error) {
       if (!(error instanceof MalformedMessage)) throw error;
-      this.#end(new ConnectionLost('foreign', `${this.address} does not answer as a Kafka broker`));
+      this.#end(new ConnectionLost('foreign', `${this.address} does not respond like a Kafka broker`));
     }
   }
 

@@ -79,7 +79,10 @@ export class Network implements Transport {
       const { brokers } = await connection.ask(metadata, { topics: [] }, BROKERS_VERSION).catch((error: unknown) => {
         const isOpen = this.#options.credentials !== null;
         if (!(error instanceof ConnectionLost) || error.failure !== 'closed' || isOpen) throw error;
-        throw new KafkaError('SASL_AUTHENTICATION_FAILED', `${connection.address} requires a user name and a password`);
+        throw new KafkaError(
+          'SASL_AUTHENTICATION_FAILED',
+          `${connection.address} requires a user name and a password.`,
+        );
       });
       this.learn(brokers);
     } finally {
@@ -88,7 +91,7 @@ export class Network implements Transport {
     for (const [id, address] of this.#addresses) {
       const named = await this.#open(address).catch((error: unknown) => {
         if (!(error instanceof ConnectionLost)) throw error;
-        const advice = 'clients must reach what its advertised.listeners say';
+        const advice = 'clients must be able to reach its advertised.listeners';
         throw new ConnectionLost(
           error.failure,
           `broker ${id} of the cluster: ${error.message}; ${advice}`,
@@ -143,7 +146,7 @@ export class Network implements Transport {
     this.#waits.set(reason, wait);
     if (nowMs - wait.beganMs > LONGEST_WAIT_MS) {
       const trouble = this.#trouble === '' ? '' : ` (${this.#trouble})`;
-      throw new KafkaError('REQUEST_TIMED_OUT', `${reason}, for ${LONGEST_WAIT_MS / 1_000} s${trouble}`);
+      throw new KafkaError('REQUEST_TIMED_OUT', `Timed out after ${LONGEST_WAIT_MS} ms: ${reason}${trouble}.`);
     }
     await sleep(BETWEEN_ATTEMPTS_MS, undefined, { signal: this.#options.signal });
   }
@@ -194,6 +197,6 @@ export class Network implements Transport {
 async function checkVersions(connection: Connection): Promise<number[]> {
   const { apiKeys } = await connection.ask(apiVersions, {}, OLDEST_VERSION);
   const unknown = findUnknown(apiKeys);
-  if (unknown !== null) throw new ConnectionLost('outdated', `${connection.address} does not know ${unknown}`);
+  if (unknown !== null) throw new ConnectionLost('outdated', `${connection.address} does not support ${unknown}`);
   return apiKeys.map(({ apiKey }) => apiKey);
 }

@@ -23,7 +23,10 @@ export function choosePartitions(topic: string, count: number, { messages, parti
   return messages.map((message, at) => {
     const partition = message.partition ?? partitionOfKey(message.key, count, partitioner) ?? at % count;
     if (partition < count) return { ...message, partition };
-    throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `topic ${topic} has no partition ${partition}, only ${count}`);
+    throw new KafkaError(
+      'UNKNOWN_TOPIC_OR_PARTITION',
+      `Partition ${partition} of topic "${topic}" does not exist. The partition count is ${count}.`,
+    );
   });
 }
 
@@ -67,7 +70,10 @@ export async function sendMessages(
   const reason: unknown = failed.reason;
   const written = Object.keys(places).length;
   if (!(reason instanceof KafkaError) || written === 0) throw reason;
-  throw new KafkaError(reason.code, `${reason.message}; ${written} of the ${messages.length} messages were written`);
+  throw new KafkaError(
+    reason.code,
+    `Only ${written} of the ${messages.length} messages were written: ${reason.message}`,
+  );
 }
 
 function isTooLarge(error: unknown): boolean {

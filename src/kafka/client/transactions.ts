@@ -23,6 +23,6 @@ export async function abortTransaction(client: KafkaClient, open: OpenTransactio
     const request = { transactionalId, producerId, producerEpoch, transactionTimeoutMs };
     return errorName((await client.ask(nodeId, initProducerId, request)).errorCode);
   } catch {
-    return 'its coordinator does not answer';
+    return 'its coordinator does not respond';
   }
 }

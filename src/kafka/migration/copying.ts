@@ -85,7 +85,7 @@ class Copier {
       if (!this.#canSend(header)) {
         const { topic, partition } = this.#topicPartition;
         const where = `offset ${header.baseOffset} of partition ${partition} of topic ${topic}`;
-        throw new KafkaError('CORRUPT_MESSAGE', `the batch at ${where} cannot be read`);
+        throw new KafkaError('CORRUPT_MESSAGE', `Cannot read the batch at ${where}.`);
       }
       await this.#send(header.count, header.bytes, header.lastOffset, (sender) => resentBatch(batch, sender));
       return;
@@ -142,7 +142,7 @@ class Copier {
     const offset = await this.#writeLifting(count, make);
     const { topic, partition } = this.#topicPartition;
     if (offset !== this.#position.target) {
-      const reason = `another program writes to partition ${partition} of topic ${topic} in the target`;
+      const reason = `Another program is writing to partition ${partition} of topic "${topic}" in the target cluster.`;
       throw new KafkaError('INVALID_RECORD', reason);
     }
     this.#position.target += count;

@@ -105,7 +105,7 @@ async function createMissing(
     if (targetId !== null) continue;
     const { early } = splitSettings(settings);
     const refusal = await createTopic(target, controllerId, { topic, settings: early, validateOnly: false });
-    if (refusal !== null) throw new KafkaError(refusal.code, `topic ${topic.name}: ${refusal.reason}`);
+    if (refusal !== null) throw new KafkaError(refusal.code, `Cannot create topic "${topic.name}": ${refusal.reason}`);
   }
   for (;;) {
     const ids = new Map(topicsOf(await target.describe()).map(({ name, id }) => [name, id]));

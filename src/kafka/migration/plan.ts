@@ -69,7 +69,8 @@ export async function planMigration(clusters: Clusters, names: readonly string[]
   const [here, there] = await Promise.all([clusters.source.describe(), clusters.target.describe()]);
   const all = topicsOf(here).sort((one, other) => (one.name < other.name ? -1 : 1));
   const unknown = names?.find((name) => !all.some((topic) => topic.name === name));
-  if (unknown !== undefined) throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `the source has no topic ${unknown}`);
+  if (unknown !== undefined)
+    throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `Topic "${unknown}" does not exist in the source cluster.`);
   const chosen = all.filter(({ name }) => names?.includes(name) ?? true);
   const comparison: Comparison = {
     ...clusters,

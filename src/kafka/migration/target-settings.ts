@@ -101,7 +101,10 @@ export class TargetSettings {
     const changes = new Map([...all].filter(([name, value]) => (this.#present.get(name) ?? null) !== value));
     const refusal = await alterSettings(this.#target, this.#topic.name, changes);
     if (refusal !== null)
-      return new KafkaError(refusal.code, `the settings of topic ${this.#topic.name}: ${refusal.reason}`);
+      return new KafkaError(
+        refusal.code,
+        `Cannot change the settings of topic "${this.#topic.name}": ${refusal.reason}`,
+      );
     for (const [name, value] of changes) {
       if (value === null) this.#present.delete(name);
       else this.#present.set(name, value);

@@ -77,7 +77,7 @@ export class ByteReader {
       value += (byte & 0x7f) * 2 ** shift;
       if (byte < 0x80) return value;
     }
-    throw new MalformedMessage('a number of variable length does not end');
+    throw new MalformedMessage('a varint is too long');
   }
 
   /** At most 64 bits, of which numbers above 2^53 lose the lowest. n is stored as 2n, and -n as 2n - 1. */
@@ -86,7 +86,7 @@ export class ByteReader {
     const isNegative = (byte & 1) === 1;
     let value = (byte & 0x7f) >> 1;
     for (let weight = 0x40; byte >= 0x80; weight *= 0x80) {
-      if (weight > TWO_TO_63) throw new MalformedMessage('a number of variable length does not end');
+      if (weight > TWO_TO_63) throw new MalformedMessage('a varint is too long');
       byte = this.uint8();
       value += (byte & 0x7f) * weight;
     }
@@ -131,7 +131,9 @@ export class ByteReader {
   #take(length: number): number {
     const at = this.#at;
     if (length < 0 || length > this.#bytes.length - at) {
-      throw new MalformedMessage(`${length} bytes are wanted at ${at}, and ${this.#bytes.length - at} are there`);
+      throw new MalformedMessage(
+        `expected ${length} bytes at position ${at}, but only ${this.#bytes.length - at} remain`,
+      );
     }
     this.#at = at + length;
     return at;

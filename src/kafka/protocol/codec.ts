@@ -161,7 +161,8 @@ function list(item: Codec, nullable: boolean, flexible: boolean): Codec<readonly
       const count = length.read(from);
       if (count < 0) return nullOr(nullable, []);
       // Each item takes at least one byte, so a larger count would reserve memory for nothing.
-      if (count > from.left) throw new MalformedMessage(`${count} items are said to be in ${from.left} bytes`);
+      if (count > from.left)
+        throw new MalformedMessage(`an array claims ${count} items, but only ${from.left} bytes remain`);
       from.budget?.spendItems(count);
       const items: unknown[] = [];
       for (let number = 0; number < count; number += 1) items.push(item.read(from));
@@ -220,7 +221,7 @@ function textCodec(length: Length, nullable: boolean): Codec<string | null> {
       if (size > MAX_TEXT_BYTES) throw new MalformedMessage(`a string may have at most ${MAX_TEXT_BYTES} bytes`);
       if (size > 0) from.budget?.spendBytes(size);
       if (size >= 0) return from.text(size);
-      if (!nullable) throw new MalformedMessage('a text is null where one is wanted');
+      if (!nullable) throw new MalformedMessage('a non-nullable string is null');
       return null;
     },
     write: (to, value) => {

@@ -51,7 +51,7 @@ export class FrameAssembler {
     const length = new DataView(first.buffer, first.byteOffset).getInt32(0);
     if (length < 0 || length > mostBytes) {
       const isTls = length >>> 8 === TLS_HANDSHAKE;
-      const reason = `a request of ${length} bytes; at most ${mostBytes} are taken`;
+      const reason = `a request of ${length} bytes exceeds the limit of ${mostBytes} bytes`;
       throw new MalformedMessage(isTls ? 'the client uses TLS, and this broker does not' : reason);
     }
     const end = LENGTH_BYTES + length;

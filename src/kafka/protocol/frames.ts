@@ -40,9 +40,9 @@ export function readRequest(
   const version = from.int16();
   const correlationId = from.int32();
   const api = apis.get(apiKey);
-  if (api === undefined) throw new UnknownApi(`API ${apiKey} is not known here`);
+  if (api === undefined) throw new UnknownApi(`unknown API key ${apiKey}`);
   const isKnown = version >= api.oldest && version <= newestOf(api);
-  if (!isKnown && api !== apiVersions) throw new UnknownApi(`${api.name} has no version ${version} here`);
+  if (!isKnown && api !== apiVersions) throw new UnknownApi(`${api.name} version ${version} is not supported`);
   const length = from.int16();
   const header = { apiKey, version, correlationId, clientId: length < 0 ? null : from.text(length) };
   if (!isKnown) return { header, api, message: null };

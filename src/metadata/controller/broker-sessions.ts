@@ -72,9 +72,9 @@ export class BrokerSessions implements ControllerPart {
   answer(image: Image, beat: BrokerHeartbeat, moment: Moment): OperationAnswer<HeartbeatAnswer> | NotYet {
     const { brokerId, brokerEpoch, shuttingDown = false } = beat;
     const info = findBroker(image, brokerId);
-    if (info === undefined) return rejected('BrokerNotFound', `broker ${brokerId} is not registered`);
+    if (info === undefined) return rejected('BrokerNotFound', `Broker ${brokerId} is not registered.`);
     if (info.brokerEpoch !== brokerEpoch) {
-      return rejected('StaleEpoch', `broker ${brokerId} has epoch ${info.brokerEpoch}, not ${brokerEpoch}`);
+      return rejected('StaleEpoch', `Broker ${brokerId} has epoch ${info.brokerEpoch}, not ${brokerEpoch}.`);
     }
     this.#observe(image, moment);
     // The broker may have been registered after its heartbeat arrived.

@@ -93,7 +93,7 @@ class Controller implements HostedController {
   answer(request: unknown, moment: Moment): OperationAnswer | NotYet | undefined {
     const read = readControllerRequest(request);
     if (read === undefined || 'error' in read) return read;
-    if (!this.#leads) return rejected('NotLeader', 'this node does not lead');
+    if (!this.#leads) return rejected('NotLeader', 'This node is not the leader.');
     return this.#answer(read.value, moment);
   }
 

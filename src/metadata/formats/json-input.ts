@@ -18,15 +18,15 @@ function parseJson(text: string): unknown {
     const message = messageOf(error);
     const position = /at position (\d+)/.exec(message)?.[1];
     const details = position === undefined ? {} : { line: text.slice(0, Number(position)).split('\n').length };
-    throw invalid(`not valid JSON: ${message}`, details);
+    throw invalid(`Invalid JSON: ${message}`, details);
   }
 }
 
-/** Reports the first name that occurs twice. */
+/** Throws for the first name that occurs twice. An earlier problem in `input` takes precedence. */
 export function reportRepeated(input: InputReader, kind: string, names: readonly (string | number)[]): void {
   const seen = new Set<string | number>();
   for (const name of names) {
-    if (seen.has(name)) input.report(`${kind} ${name}`, 'listed once', 2);
+    if (seen.has(name)) throw invalid(input.problem ?? `The ${kind} ${JSON.stringify(name)} is listed more than once.`);
     seen.add(name);
   }
 }

@@ -44,10 +44,10 @@ const MAX_MISSPELT = 2;
 
 /** The output of other tools for people, and the command to run instead. */
 const PRINTED: readonly (readonly [RegExp, string])[] = [
-  [/^Metadata for .+ \(from broker /m, 'kcat -L prints this for people; run kcat -L -J'],
+  [/^Metadata for .+ \(from broker /m, 'This is the human-readable output of kcat -L. Use the output of: kcat -L -J'],
   [
     /^\s*Topic: ?\S+\s.*(?:PartitionCount|Partition): ?\d/m,
-    'kafka-topics --describe prints this; run kcat -L -J instead',
+    'This is the output of kafka-topics --describe. Use the output of: kcat -L -J',
   ],
 ];
 
@@ -71,12 +71,12 @@ export function parseKafkaTopics(text: string): RequestedTopic[] {
   const topics = new Map<string, RequestedTopic>();
   for (const document of documents) {
     const problem = document.errors[0];
-    if (problem) throw invalidAt(`not valid YAML: ${problem.message}`, lineOf(problem.pos[0]));
+    if (problem) throw invalidAt(`Invalid YAML: ${problem.message}`, lineOf(problem.pos[0]));
     for (const resource of located(undefined, () => resourcesIn(document), lineOf)) {
       const line = lineOf(resource.offset);
       const topic = located(line, () => topicOf(resource, line));
       const earlier = topics.get(topic.name);
-      if (earlier) throw invalidAt(`topic "${topic.name}" is already on line ${earlier.line}`, line);
+      if (earlier) throw invalidAt(`Topic "${topic.name}" is already defined on line ${earlier.line}.`, line);
       topics.set(topic.name, topic);
     }
   }
@@ -88,14 +88,14 @@ function whyNoTopics(documents: readonly Document[]): string {
   const nodes = documents
     .map(({ contents }) => contents)
     .filter((node) => node !== null && !(isScalar(node) && node.value === null));
-  if (nodes.length === 0) return 'the file is empty';
+  if (nodes.length === 0) return 'The file is empty.';
   const kinds = new Set(nodes.map((node) => (isMap(node) ? node.get('kind') : undefined)).filter(isSingleValue));
   if (kinds.size > 0)
-    return `it has no KafkaTopic, only ${[...kinds]
+    return `The file contains no KafkaTopic, only ${[...kinds]
       .slice(0, 5)
       .map((kind) => String(kind).slice(0, 40))
-      .join(', ')}`;
-  return 'it is in no known format: KafkaTopic resources of Strimzi, the output of kcat -L -J, or a reassignment';
+      .join(', ')}.`;
+  return 'Unknown file format. Expected Strimzi KafkaTopic resources, the output of kcat -L -J, or a reassignment.';
 }
 
 /** Turns any error into an `InvalidArgument` for that line. */
@@ -125,9 +125,9 @@ class Misread extends Error {
 /** Throws if the kind is misspelt, or missing in a resource with a spec. */
 function checkKind(kind: unknown, hasSpec: boolean, offset: number): void {
   if (typeof kind === 'string' && editDistance(kind.toLowerCase(), KIND.toLowerCase()) <= MAX_MISSPELT) {
-    throw new Misread(`the kind "${kind}" is unknown; the nearest is ${KIND}`, offset);
+    throw new Misread(`Unknown kind "${kind}". Did you mean "${KIND}"?`, offset);
   }
-  if (kind === undefined && hasSpec) throw new Misread('a resource has no kind', offset);
+  if (kind === undefined && hasSpec) throw new Misread('A resource has no kind.', offset);
 }
 
 /** Every KafkaTopic of a document, in file order. */
@@ -172,22 +172,22 @@ function topicOf({ value: resource, parameters }: Resource, line: number): Reque
   const text = (group: string, key: string): string | undefined => {
     const value = memberOf(memberOf(resource, group), key) ?? undefined;
     if (value === undefined) return undefined;
-    if (!isSingleValue(value)) throw new Error(`${group}.${key} must be a single value`);
+    if (!isSingleValue(value)) throw new Error(`${group}.${key} must be a single value.`);
     return substitute(String(value), parameters);
   };
   const name = text('spec', 'topicName') ?? text('metadata', 'name');
-  if (name === undefined || name === '') throw new Error('a KafkaTopic has neither metadata.name nor spec.topicName');
-  const subject = `topic "${name}"`;
+  if (name === undefined || name === '') throw new Error('A KafkaTopic has neither metadata.name nor spec.topicName.');
+  const subject = `Topic "${name}"`;
   const version = memberOf(resource, 'apiVersion');
   if (typeof version === 'string' && version.split('/')[0] !== API_GROUP) {
-    throw new Error(`${subject} is a ${KIND} of ${version}; only those of ${API_GROUP} are read`);
+    throw new Error(`${subject} is a ${KIND} of ${version}, but only ${API_GROUP} is supported.`);
   }
   const spec = memberOf(resource, 'spec');
   const unknown =
     spec instanceof Map ? [...spec.keys()].map(String).find((key) => !SPEC_MEMBERS.includes(key)) : undefined;
-  if (unknown !== undefined) throw new Error(`${subject}: ${unknownName(unknown, SPEC_MEMBERS, 'member of spec')}`);
+  if (unknown !== undefined) throw new Error(`${subject}: ${unknownName(unknown, SPEC_MEMBERS, 'spec field')}`);
   const config = memberOf(spec, 'config') ?? new Map<unknown, unknown>();
-  if (!(config instanceof Map)) throw new Error(`${subject}: spec.config must be a mapping`);
+  if (!(config instanceof Map)) throw new Error(`${subject}: spec.config must be a mapping.`);
   const settings = [...config].map(([key, value]: [unknown, unknown]): [string, string] => {
     const setting = String(key);
     return [setting, substitute(settingText(value, `${subject}: ${setting}`), parameters)];
@@ -216,7 +216,7 @@ function memberOf(value: unknown, key: string): unknown {
 function count(text: string | undefined, subject: string): number | undefined {
   if (text === undefined) return undefined;
   if (!/^\d{1,9}$/.test(text) || Number(text) === 0) {
-    throw new Error(`${subject} must be a whole number of at least 1, not ${JSON.stringify(text)}`);
+    throw new Error(`${subject} must be an integer of at least 1, but got ${JSON.stringify(text)}.`);
   }
   return Number(text);
 }
@@ -225,7 +225,7 @@ function count(text: string | undefined, subject: string): number | undefined {
 function settingText(value: unknown, subject: string): string {
   if (isSingleValue(value)) return String(value);
   if (Array.isArray(value) && value.every(isSingleValue)) return value.map(String).join(',');
-  throw new Error(`${subject} must be a text, a number, a boolean or a list of them`);
+  throw new Error(`${subject} must be a string, a number, a boolean or a list of them.`);
 }
 
 function isSingleValue(value: unknown): value is string | number | bigint | boolean {
@@ -238,7 +238,7 @@ function substitute(text: string, parameters: Parameters): string {
   return text.replace(/\$\{\{(\w+)\}\}|\$\{(\w+)\}/g, (_, bare: string | undefined, quoted: string | undefined) => {
     const parameter = bare ?? quoted ?? '';
     const value = parameters.get(parameter);
-    if (value === undefined) throw new Error(`parameter ${parameter} in "${text}" has no value`);
+    if (value === undefined) throw new Error(`Parameter ${parameter} in "${text}" has no value.`);
     return value;
   });
 }

@@ -39,7 +39,7 @@ export function readReassignment(text: string): Reassignment[] {
       if (partition.has('log_dirs')) {
         const logDirs = partition.list('log_dirs', MAX_REPLICATION_FACTOR);
         const fit = logDirs.length === replicas.length && logDirs.every((logDir) => typeof logDir === 'string');
-        if (!fit) partition.report(`the log_dirs of ${id}`, 'one text for each replica', logDirs);
+        if (!fit) partition.report(`the log_dirs of ${id}`, 'one string for each replica', logDirs);
       }
       return { topic, partition: number, replicas };
     });

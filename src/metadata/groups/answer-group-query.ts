@@ -84,7 +84,7 @@ function groupsAsked(image: Image, input: InputReader): readonly GroupRecord[] {
 
 function onlyReaders(records: readonly GroupRecord[], input: InputReader): readonly GroupRecord[] {
   if (!input.has('topic')) return records;
-  const name = input.text('topic', 'a text', () => true);
+  const name = input.text('topic', 'a string', () => true);
   return records.filter(
     ({ group, offsets }) =>
       listOffsets(offsets).some(({ topic }) => topic === name) || subscriptionOf(describeGroup(group)).has(name),

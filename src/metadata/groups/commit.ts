@@ -162,7 +162,7 @@ export function readOffset(
   rules = NEWEST_RULES,
   most = LONGEST_OFFSET_METADATA,
 ): Omit<CommittedOffset, 'committedAt' | 'leaderEpoch'> {
-  const wanted = (): string => `a text of at most ${most} characters`;
+  const wanted = (): string => `a string of at most ${most} characters`;
   const { topic, partition } = readTopicPartition(input);
   return {
     topic,

@@ -33,7 +33,7 @@ export function readName(input: InputReader, member: string, least = 0): string 
   const most = limitOf(input.rules, 'name');
   return input.text(
     member,
-    () => `a text of ${least} to ${most} characters`,
+    () => `a string of ${least} to ${most} characters`,
     ({ length }) => length >= least && length <= most,
   );
 }
@@ -45,7 +45,7 @@ export function readGroupId(input: InputReader, { isJoined = false } = {}): stri
   if (!has(input.rules, 'kafkaGroupLimits'))
     return input.text('groupId', 'a short name', (text) => EARLIER_GROUP_ID.test(text));
   const groupId = readName(input, 'groupId', isJoined ? 1 : 0);
-  if (groupId.includes('\u0000')) input.report('groupId', 'a text without the character U+0000', groupId);
+  if (groupId.includes('\u0000')) input.report('groupId', 'a string without the character U+0000', groupId);
   return groupId;
 }
 
@@ -59,7 +59,7 @@ const GENERATED_ID = /^([^]+?)-\d{1,16}-\d{1,16}(?:-\d{1,5})?$/;
 export function readMemberId(input: InputReader, member = 'memberId'): string {
   const most = limitOf(input.rules, 'name');
   const fits = (text: string): boolean => text.length <= most || (GENERATED_ID.exec(text)?.[1] ?? text).length <= most;
-  return input.text(member, () => `a text of at most ${most} characters`, fits);
+  return input.text(member, () => `a string of at most ${most} characters`, fits);
 }
 
 /** Most members have none. */

@@ -88,7 +88,7 @@ export function completeRebalance(draft: ImageDraft, input: InputReader, context
 
 function readMemberIds(input: InputReader): ReadonlySet<unknown> {
   const ids = input.list('memberIds', MAX_GROUP_MEMBERS);
-  for (const id of ids) if (typeof id !== 'string') input.report('memberIds', 'a list of texts', id);
+  for (const id of ids) if (typeof id !== 'string') input.report('memberIds', 'an array of strings', id);
   return new Set(ids);
 }
 

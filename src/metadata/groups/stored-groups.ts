@@ -120,7 +120,7 @@ export function putStoredGroups(draft: ImageDraft, groups: readonly unknown[], s
   }
   for (const record of listGroups(draft)) {
     const problem = findRecordProblem(draft, record);
-    assert(problem === undefined, `group ${record.group.groupId} of the snapshot is none: ${problem ?? ''}`);
+    assert(problem === undefined, `group ${record.group.groupId} in the snapshot is invalid: ${problem ?? ''}`);
   }
 }
 
@@ -133,7 +133,7 @@ function readGroupRecord(draft: ImageDraft, record: unknown): Group {
     return readGroup(input);
   }
   const more = input.readers('members', MAX_GROUP_MEMBERS).map(readMember);
-  assert(input.problem === undefined, `members of the snapshot are none: ${input.problem ?? ''}`);
+  assert(input.problem === undefined, `group members in the snapshot are invalid: ${input.problem ?? ''}`);
   const group = must(known, 'every member is of a group');
   return Object.freeze({ ...group, members: MemberList.of([...group.members, ...more]) });
 }
@@ -157,7 +157,7 @@ function readGroup(input: InputReader): Group {
     ...(input.has('generationTopics') ? { generationTopics: readTopics(input) } : {}),
     ...(input.has('reserved') ? { reserved: readReserved(input) } : {}),
   };
-  assert(input.problem === undefined, `a group of the snapshot is none: ${input.problem ?? ''}`);
+  assert(input.problem === undefined, `a group in the snapshot is invalid: ${input.problem ?? ''}`);
   return Object.freeze(group);
 }
 
@@ -172,7 +172,7 @@ function readMember(input: InputReader): GroupMember {
     sessionTimeoutMs: input.integer('sessionTimeoutMs', MIN_SESSION_TIMEOUT_MS, LONGEST_SESSION_MS),
     rebalanceTimeoutMs: input.integer('rebalanceTimeoutMs', 1, MAX_REBALANCE_TIMEOUT_MS),
     protocols: readProtocols(input),
-    assignment: input.text('assignment', 'a text', () => true),
+    assignment: input.text('assignment', 'a string', () => true),
     ready: ready === true,
     ...(input.has('consumer') ? { consumer: readConsumer(input.nested('consumer'), isKey) } : {}),
     ...(input.has('streams') ? { streams: readStreamsMember(input.nested('streams')) } : {}),
@@ -181,7 +181,7 @@ function readMember(input: InputReader): GroupMember {
 
 function readTopics(input: InputReader): readonly string[] {
   const names = input.list('generationTopics', Number.MAX_SAFE_INTEGER);
-  for (const name of names) if (typeof name !== 'string') input.report('generationTopics', 'a list of texts', name);
+  for (const name of names) if (typeof name !== 'string') input.report('generationTopics', 'an array of strings', name);
   return Object.freeze(names.map(String));
 }
 
@@ -235,7 +235,7 @@ function readShard(record: unknown): { groupId: string; offsets: CommittedOffset
     groupId: readGroupId(input),
     offsets: input.list('offsets', Number.MAX_SAFE_INTEGER).map(readListed),
   };
-  assert(input.problem === undefined, `offsets of the snapshot are none: ${input.problem ?? ''}`);
+  assert(input.problem === undefined, `offsets in the snapshot are invalid: ${input.problem ?? ''}`);
   return shard;
 }
 
@@ -248,6 +248,6 @@ function readListed(given: unknown): CommittedOffset {
     ...readLeaderEpoch(input),
     committedAt: input.integer('committedAt', 0, Number.MAX_SAFE_INTEGER),
   };
-  assert(input.problem === undefined, `an offset of the snapshot is none: ${input.problem ?? ''}`);
+  assert(input.problem === undefined, `an offset in the snapshot is invalid: ${input.problem ?? ''}`);
   return committed;
 }

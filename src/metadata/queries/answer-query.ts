@@ -73,7 +73,7 @@ interface State {
 /** `query` is untrusted. */
 export function answerQuery(state: State, query: unknown): OperationAnswer | NotYet {
   const input = new InputReader(query, 'query.');
-  const wanted = input.text('type', 'a text', () => true);
+  const wanted = input.text('type', 'a string', () => true);
   const answer = answerWanted(state, wanted, input);
   return input.problem === undefined ? answer : malformed(input.problem);
 }
@@ -89,7 +89,7 @@ function answerWanted(state: State, wanted: string, input: InputReader): Operati
 }
 
 function unknownQuery(type: string): OperationAnswer {
-  return rejected('UnknownOperation', `unknown query ${type.slice(0, MAX_SHOWN_TYPE)}`);
+  return rejected('UnknownOperation', `Unknown query "${type.slice(0, MAX_SHOWN_TYPE)}".`);
 }
 
 function answerKnown({ image, indexes, ring }: State, type: RecordQueryType, input: InputReader): OperationAnswer {
@@ -102,7 +102,7 @@ function answerKnown({ image, indexes, ring }: State, type: RecordQueryType, inp
       return {
         value: findTopic(
           image,
-          input.text('name', 'a text', () => true),
+          input.text('name', 'a string', () => true),
         )?.info,
       };
     case 'list_topics':
@@ -112,7 +112,7 @@ function answerKnown({ image, indexes, ring }: State, type: RecordQueryType, inp
     case 'list_partitions': {
       const record = findTopic(
         image,
-        input.text('topic', 'a text', () => true),
+        input.text('topic', 'a string', () => true),
       );
       return { value: record === undefined ? [] : listPartitionsOf(record) };
     }
@@ -159,7 +159,7 @@ export function toClusterMetadata(image: Image): ClusterMetadata {
 function getPartition(image: Image, input: InputReader): PartitionInfo | undefined {
   const record = findTopic(
     image,
-    input.text('topic', 'a text', () => true),
+    input.text('topic', 'a string', () => true),
   );
   const number = input.integer('partition', 0, Number.MAX_SAFE_INTEGER);
   return record === undefined ? undefined : findPartition(record, number);

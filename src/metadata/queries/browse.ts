@@ -89,7 +89,7 @@ function hasProblems({ problems }: PartitionCounts): boolean {
 }
 
 function readWanted(input: InputReader): Wanted {
-  const text = (name: string): string => (input.has(name) ? input.text(name, 'a text', () => true) : '');
+  const text = (name: string): string => (input.has(name) ? input.text(name, 'a string', () => true) : '');
   return {
     find: text('find'),
     defaultMinIsr: readDefaultMinIsr(input),

@@ -47,9 +47,15 @@ export function alterSettings(draft: ImageDraft, input: InputReader): OperationA
     value: change.value('value') === null ? null : readValue(change, 'value'),
   }));
   if (!has(draft.rules, 'coordinatorMoves') && resource.kind === 'coordinator')
-    input.complain('coordinators cannot be moved yet');
+    input.complain(
+      'Coordinators cannot be moved under the current metadata rules.',
+      'coordinators cannot be moved yet',
+    );
   if (!has(draft.rules, 'userQuotas') && resource.kind === 'quota')
-    input.complain('only client ids can have quotas yet');
+    input.complain(
+      'Only client ids can have quotas under the current metadata rules.',
+      'only client ids can have quotas yet',
+    );
   if (input.problem !== undefined) return malformed(input.problem);
   const before = findSettings(draft, settingsKey(resource));
   const values = new Map(Object.entries(before?.values ?? {}));
@@ -57,7 +63,10 @@ export function alterSettings(draft: ImageDraft, input: InputReader): OperationA
     if (value === null) values.delete(setting);
     else values.set(setting, value);
   }
-  if (values.size > MAX_SETTINGS_PER_RESOURCE) return malformed(`more than ${MAX_SETTINGS_PER_RESOURCE} settings`);
+  if (values.size > MAX_SETTINGS_PER_RESOURCE) {
+    const most = MAX_SETTINGS_PER_RESOURCE;
+    return malformed(input.worded(`A resource can have at most ${most} settings.`, `more than ${most} settings`));
+  }
   const after = { ...resource, values: Object.fromEntries(values) };
   replaceSettings(draft, before, values.size === 0 ? undefined : after);
   return { value: after };
@@ -107,7 +116,7 @@ export function putStoredSettings(draft: ImageDraft, records: readonly unknown[]
   for (const record of records) {
     const input = new InputReader(record);
     const resource = readSettings(input, STORED_KINDS);
-    assert(input.problem === undefined, `settings of the snapshot are none: ${input.problem ?? ''}`);
+    assert(input.problem === undefined, `settings in the snapshot are invalid: ${input.problem ?? ''}`);
     assert(findSettings(draft, settingsKey(resource)) === undefined, 'a resource has one record of settings');
     putSettings(draft, resource);
   }
@@ -134,6 +143,6 @@ function readSetting(input: InputReader): string {
 }
 
 function readValue(input: InputReader, member: string): string {
-  const wanted = `a text of at most ${MAX_SETTING_LENGTH} characters`;
+  const wanted = `a string of at most ${MAX_SETTING_LENGTH} characters`;
   return input.text(member, wanted, ({ length }) => length <= MAX_SETTING_LENGTH);
 }

@@ -57,9 +57,9 @@ export function canonicalText(rule: ValueRule, text: string, keepsRepeats = fals
 export function allowedValues(rule: ValueRule): string {
   switch (rule.type) {
     case 'int':
-      return `a whole number from ${rule.from} to ${rule.to}${rule.also === undefined ? '' : ` or ${rule.also}`}`;
+      return `an integer from ${rule.from} to ${rule.to}${rule.also === undefined ? '' : ` or ${rule.also}`}`;
     case 'long':
-      return rule.from === MIN_LONG ? 'a whole number' : `a whole number of at least ${rule.from}`;
+      return rule.from === MIN_LONG ? 'an integer' : `an integer of at least ${rule.from}`;
     case 'double':
       return `a number from ${rule.from} to ${rule.to}`;
     case 'boolean':

@@ -110,7 +110,11 @@ function keepExact(config: TopicConfig, name: string, text?: string): void {
 
 function putExtra(config: TopicConfig, extra: InputReader, rules: number): void {
   for (const name of extra.names()) {
-    if (TYPED_NAMES.has(name)) extra.complain(`${name} belongs in the config itself, not in extra`);
+    if (TYPED_NAMES.has(name))
+      extra.complain(
+        `${name} must be set in the config itself, not in extra.`,
+        `${name} belongs in the config itself, not in extra`,
+      );
     putGiven(config, name, extra, rules);
     if (extra.problem !== undefined) break;
   }
@@ -120,7 +124,10 @@ function readSetToDefault(input: InputReader): TypedField[] {
   if (!input.has('setToDefault')) return [];
   const names = input.list('setToDefault', FIELDS.length);
   if (!names.every((name) => FIELDS.some((field) => field === name))) {
-    input.complain(`setToDefault must be a list of ${FIELDS.join(', ')}`);
+    input.complain(
+      `setToDefault must be an array of ${FIELDS.join(', ')}.`,
+      `setToDefault must be a list of ${FIELDS.join(', ')}`,
+    );
   }
   return FIELDS.filter((field) => names.includes(field));
 }
@@ -152,8 +159,8 @@ export function alterConfig(base: Readonly<TopicConfig>, input: InputReader, rul
   const changed = new Map<string, boolean>();
   const maxChanges = TOPIC_SETTINGS.size - (has(rules, 'internalSegmentBytes') ? 0 : 1);
   for (const change of input.readers('changes', maxChanges)) {
-    const key = change.text('key', 'a text', () => true);
-    if (changed.has(key)) change.complain(`${key} is changed more than once`);
+    const key = change.text('key', 'a string', () => true);
+    if (changed.has(key)) change.complain(`${key} is changed more than once.`, `${key} is changed more than once`);
     changed.set(key, change.value('op') !== 'delete');
     alterSetting(config, key, change, rules);
     if (input.problem !== undefined) break;
@@ -189,11 +196,11 @@ function copyOf(config: Readonly<TopicConfig>): TopicConfig {
 function putGiven(config: TopicConfig, name: string, input: InputReader, rules: number): void {
   const setting = findSetting(name, rules);
   if (setting === undefined) {
-    input.complain(unknownSetting(name));
+    input.complain(...unknownSetting(name));
     return;
   }
   const { rule } = setting;
-  const wanted = typeof input.value(name) === 'string' ? allowedValues(rule) : 'a text';
+  const wanted = typeof input.value(name) === 'string' ? allowedValues(rule) : 'a string';
   const text = input.text(name, wanted, (given) => canonicalText(rule, given) !== undefined);
   put(config, name, canonicalText(rule, text, keepsRepeats(rule, rules)) ?? setting.default, rules);
 }
@@ -201,7 +208,7 @@ function putGiven(config: TopicConfig, name: string, input: InputReader, rules: 
 function alterSetting(config: TopicConfig, key: string, change: InputReader, rules: number): void {
   const setting = findSetting(key, rules);
   if (setting === undefined) {
-    change.complain(unknownSetting(key));
+    change.complain(...unknownSetting(key));
     return;
   }
   const op = change.choice('op', CHANGE_KINDS);
@@ -209,8 +216,12 @@ function alterSetting(config: TopicConfig, key: string, change: InputReader, rul
     reset(config, key, rules);
     return;
   }
-  if (op !== 'set' && !isList(setting.rule)) change.complain(`${key} is not a list: it can only be set or deleted`);
-  const value = change.text('value', `a text, since ${key} is to change`, () => true);
+  if (op !== 'set' && !isList(setting.rule))
+    change.complain(
+      `${key} is not a list, so it can only be set or deleted.`,
+      `${key} is not a list: it can only be set or deleted`,
+    );
+  const value = change.text('value', `a string, since ${key} is to change`, () => true);
   const mayRepeat = keepsRepeats(setting.rule, rules);
   const asWritten = rules >= RULES_WITH_EXACT_VALUES && isList(setting.rule) && change.value('asWritten') === true;
   const [current, elements] = asWritten

@@ -139,7 +139,11 @@ const MAX_SHOWN_NAME = 40;
 const NAMES = [...TOPIC_SETTINGS.keys()];
 
 /** The error text for an unknown name. */
-export function unknownSetting(name: string): string {
+export function unknownSetting(name: string): [problem: string, stored: string] {
   const shown = JSON.stringify(name.slice(0, MAX_SHOWN_NAME));
-  return `unknown topic setting ${shown}; the nearest is ${nearestName(name, NAMES)}`;
+  const nearest = nearestName(name, NAMES);
+  return [
+    `Unknown topic setting ${shown}. Did you mean "${nearest}"?`,
+    `unknown topic setting ${shown}; the nearest is ${nearest}`,
+  ];
 }

@@ -23,7 +23,7 @@ export function putStoredTransactions(draft: ImageDraft, records: readonly unkno
     const input = new InputReader(record);
     const transaction = readTransaction(input);
     const { transactionalId } = transaction;
-    assert(input.problem === undefined, `a transaction of the snapshot is none: ${input.problem ?? ''}`);
+    assert(input.problem === undefined, `a transaction in the snapshot is invalid: ${input.problem ?? ''}`);
     assert(findTransaction(draft, transactionalId) === undefined, `transaction ${transactionalId} has one record`);
     putTransaction(draft, transaction);
   }

@@ -44,10 +44,10 @@ export class ChangeSubscriber implements Subscriber {
       return null;
     }
     if (this.#begun) {
-      const message = `more than ${watchLimits.maxKeptChanges} changes were not read in time`;
+      const message = `The watcher fell more than ${watchLimits.maxKeptChanges} changes behind.`;
       return { code: 'SlowConsumer', message, details: { resumeFrom: this.#throughIndex } };
     }
-    const message = `the changes after ${this.#throughIndex} are no longer kept; continue from ${horizon} or later`;
+    const message = `The changes after index ${this.#throughIndex} are no longer retained. Continue from ${horizon} or later.`;
     return { code: 'Compacted', message, details: { oldestIndex: horizon } };
   }
 

@@ -6,7 +6,7 @@ import { causeOf } from '../../errors/system-errors.js';
 import { decodeText, withLineFeeds } from '../../input/text-input.js';
 import type { SendToRegistry } from '../host-messages.js';
 import { planFiles, type PlannedFile, type TextFile } from './plan.js';
-import { register, type Registered } from './requests.js';
+import { IncompatibleSchema, register, type Registered } from './requests.js';
 
 const MAX_ENTRIES = 50_000;
 const MAX_FILES = 2_000;
@@ -80,7 +80,7 @@ export async function loadFolder(folder: string, send: SendToRegistry, observer:
     } catch (error) {
       if (!(error instanceof ClusterError) || error.code !== 'InvalidArgument') throw error;
       const earlier = [...loaded].findLast(([, each]) => each.subject === subject)?.[0];
-      (file.isGuess ? leftOut : problems).push(`${path}: ${explain(error.message, file, files, earlier)}`);
+      (file.isGuess ? leftOut : problems).push(`${path}: ${explain(error, file, files, earlier)}`);
     }
   }
   if (problems.length > 0 || loaded.size === 0)
@@ -100,10 +100,11 @@ function warningsOf(files: readonly PlannedFile[], others: readonly string[], le
 }
 
 /** `earlier`: another file with the same subject. */
-function explain(message: string, file: PlannedFile, files: readonly PlannedFile[], earlier?: string): string {
+function explain(error: ClusterError, file: PlannedFile, files: readonly PlannedFile[], earlier?: string): string {
+  const { message } = error;
   // A folder has no references to add.
   const problem = message.replace(/\.$/, '').replace(/; add a reference with the name .*/, '');
-  if (problem.startsWith('the schema is incompatible')) {
+  if (error instanceof IncompatibleSchema) {
     if (earlier !== undefined) return `${problem} (it counts as the next version after ${earlier})`;
     return `${problem} (the data folder has that version: start without the schemas, and delete the subject)`;
   }
@@ -130,7 +131,7 @@ function listOf(texts: readonly string[], most: number, separator: string): stri
 }
 
 function refusal(folder: string, reason: string): ClusterError {
-  return new ClusterError('InvalidArgument', `cannot load the schemas of ${folder}: ${reason}`, { setting: 'schemas' });
+  return new ClusterError('InvalidArgument', `Cannot load the schemas in ${folder}: ${reason}`, { setting: 'schemas' });
 }
 
 /** Follows links, but enters no folder twice. */

@@ -1,5 +1,5 @@
 /** Registers and checks a schema over the REST API, and puts the registry's reasons into words for people. */
-import { ClusterError, invalid } from '../../errors/errors.js';
+import { ClusterError } from '../../errors/errors.js';
 import type { Reference, SchemaText } from '../formats/parse-schema.js';
 import type { SendToRegistry } from '../host-messages.js';
 import { outlineOf } from './outline.js';
@@ -8,6 +8,13 @@ export interface Registered {
   readonly subject: string;
   readonly version: number;
   readonly id: number;
+}
+
+/** The registry has refused a schema because of the subject's compatibility level. */
+export class IncompatibleSchema extends ClusterError {
+  constructor(subject: string, reasons: readonly string[]) {
+    super('InvalidArgument', `The schema is incompatible with subject "${subject}": ${reasons.join(' ')}`);
+  }
 }
 
 /** No schema may have more references. */
@@ -24,7 +31,7 @@ export async function register(
 ): Promise<Registered> {
   const response = await send('POST', `${subjectPath(subject)}/versions${force ? '?force=true' : ''}`, { ...text });
   const reasons = response.status === 409 ? await findConflicts(send, subject, text) : [];
-  if (reasons.length > 0) throw invalid(`the schema is incompatible with subject ${subject}: ${reasons.join(' ')}`);
+  if (reasons.length > 0) throw new IncompatibleSchema(subject, reasons);
   const { version, id } = bodyOf(response) as Registered;
   return { subject, version, id };
 }

@@ -39,7 +39,9 @@ export function changeBrokerSettings(context: RequestContext, wanted: Wanted, do
   const { name } = wanted;
   const stored = storedSettings(broker.image, name);
   const changes = wanted.changes.map((change) => ({ setting: change.key, value: valueAfter(change, stored) }));
-  const problem = /^\d*$/.test(name) ? problemOf(context, name, changes) : 'the name of a broker must be its id';
+  const problem = /^\d*$/.test(name)
+    ? problemOf(context, name, changes)
+    : 'The resource name of a broker must be its id.';
   const refusal =
     problem === null
       ? (refuseRepeatedPolicy(context, wanted.changes, stored) ?? refuseMinIsr(context, name, changes))

@@ -29,7 +29,7 @@ export const RESOURCE_KINDS: Readonly<Partial<Record<number, 'broker' | 'group'>
 };
 /** Kafka also has the loggers of brokers, and subscriptions to the metrics of clients. */
 const TYPES_OF_KAFKA = new Set([TOPIC_RESOURCE, BROKER_RESOURCE, GROUP_RESOURCE, 8, 16]);
-export const NO_SETTINGS = 'only topics, brokers and groups have settings';
+export const NO_SETTINGS = 'Only topics, brokers and groups have configs.';
 
 const ABOUT_A_VALUE = /^(Invalid value|Cannot update these)/;
 
@@ -122,7 +122,7 @@ export function refuseOtherBroker(
   const describe = (): string =>
     `asked broker ${id} about the settings of another broker; Apache Kafka responds with INVALID_REQUEST`;
   return refusesLikeKafka(context, 'settings-of-other-broker', describe)
-    ? invalidRequest(`this is broker ${id - idShift}; ask the broker itself`)
+    ? invalidRequest(`This is broker ${id - idShift}. Send the request to the broker that it names.`)
     : null;
 }
 
@@ -141,7 +141,10 @@ function alterTopic(
     return;
   }
   if (broker.offsetsTopic.isNamed(resourceName)) {
-    done({ errorCode: ErrorCode.INVALID_CONFIG, errorMessage: `the settings of ${resourceName} are fixed here` });
+    done({
+      errorCode: ErrorCode.INVALID_CONFIG,
+      errorMessage: `The configs of "${resourceName}" cannot be changed in this cluster.`,
+    });
     return;
   }
   // As in Kafka, deleting an unknown setting changes nothing.

@@ -25,13 +25,13 @@ export function refuseGroupChanges(context: RequestContext, data: AlterSettings)
 
 function refuseValue(context: RequestContext, setting: string, given: string): string | null {
   const row = GROUP_SETTINGS.get(setting);
-  if (row === undefined) return `groups have no setting ${setting}`;
+  if (row === undefined) return `Unknown group config ${setting}.`;
   const text = canonicalGroupText(row, given);
   if (row.least === undefined)
-    return text === undefined ? `${setting} must be ${row.valid?.[1] ?? 'true or false'}, not ${given}` : null;
+    return text === undefined ? `${setting} must be ${row.valid?.[1] ?? 'true or false'}, but got ${given}.` : null;
   const [from, to] = boundsOf(context.broker, setting);
   const range = to === Infinity ? `of at least ${from}` : `from ${from} to ${to}`;
-  const problem = `${setting} must be a whole number ${range}, not ${given}`;
+  const problem = `${setting} must be an integer ${range}, but got ${given}.`;
   if (text === undefined || Number(text) > to) return problem;
   if (Number(text) >= from) return null;
   const describe = (): string => `changed a setting of a group; Apache Kafka responds with INVALID_CONFIG: ${problem}`;

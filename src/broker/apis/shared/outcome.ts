@@ -30,7 +30,7 @@ export function outcomeOf(reply: StoreAnswer): Outcome {
 
 export const ACLS_DISABLED = {
   errorCode: ErrorCode.SECURITY_DISABLED,
-  errorMessage: 'there are no access control lists: start the cluster with brokers: { authorization: true }',
+  errorMessage: 'ACLs are disabled. Start the cluster with brokers: { authorization: true }',
 } as const;
 
 export const SUCCESS: Outcome = { errorCode: ErrorCode.NONE, errorMessage: null };

@@ -8,7 +8,7 @@ import type { Outcome } from './outcome.js';
 
 export const MAX_REQUEST_PARTITIONS = 10_000;
 export const MAX_CLUSTER_PARTITIONS = 30_000;
-export const TOO_MANY_IN_REQUEST = `one request can create at most ${MAX_REQUEST_PARTITIONS} partitions; add more with further requests`;
+export const TOO_MANY_IN_REQUEST = `A request can create at most ${MAX_REQUEST_PARTITIONS} partitions. Add more with further requests.`;
 /** Partitions whose creation timed out may still appear, so they stay reserved this long. */
 const UNKNOWN_OUTCOME_MS = 5_000;
 
@@ -55,7 +55,7 @@ export class PartitionReservation {
     if (this.#existing + pending > MAX_CLUSTER_PARTITIONS) {
       return {
         errorCode,
-        errorMessage: `the cluster can have at most ${MAX_CLUSTER_PARTITIONS} partitions; delete topics first`,
+        errorMessage: `The cluster can have at most ${MAX_CLUSTER_PARTITIONS} partitions. Delete topics first.`,
       };
     }
     reserved.set(this.#broker, pending);

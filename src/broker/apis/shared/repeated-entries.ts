@@ -4,7 +4,7 @@ import { refusesLikeKafka } from '../../findings/findings.js';
 import type { RequestContext } from './handler.js';
 import { invalidRequest } from './outcome.js';
 
-export const LISTED_TWICE = invalidRequest('it is listed more than once');
+export const LISTED_TWICE = invalidRequest('The entry is listed more than once in the request.');
 
 /** For requests in which Kafka refuses such entries. Only strict brokers take them out, grouped as `repeated`. */
 export function splitRepeated<Entry>(

@@ -182,7 +182,7 @@ export function readProtocols(input: InputReader): GroupProtocol[] {
   const most = limitOf(input.rules, 'metadata');
   return input.readers('protocols', limitOf(input.rules, 'protocols')).map((each) => ({
     name: readName(each, 'name', has(input.rules, 'kafkaGroupLimits') ? 0 : 1),
-    metadata: each.text('metadata', 'a text', ({ length }) => length <= most),
+    metadata: each.text('metadata', 'a string', ({ length }) => length <= most),
   }));
 }
 

@@ -78,5 +78,5 @@ function refuseSync(group: Group, member: GroupMember, generation: number, claim
 
 function readAssignments(input: InputReader): ReadonlyMap<string, string> {
   const assignments = input.readers('assignments', MAX_GROUP_MEMBERS);
-  return new Map(assignments.map((each) => [readMemberId(each), each.text('assignment', 'a text', () => true)]));
+  return new Map(assignments.map((each) => [readMemberId(each), each.text('assignment', 'a string', () => true)]));
 }

@@ -49,7 +49,7 @@ export function readConsumerHeartbeat(input: InputReader, maxSessionMs = LONGEST
   };
   const memberEpoch = input.has('memberEpoch') ? input.integer('memberEpoch', LEAVES_FOR_A_MOMENT, MAX_GENERATION) : 0;
   if (memberEpoch === LEAVES_FOR_A_MOMENT && !input.has('instanceId')) {
-    input.complain('only a static member can leave for a moment');
+    input.complain('Only a static member can leave temporarily.', 'only a static member can leave for a moment');
   }
   const times = {
     ...readWhere(input, 'sessionTimeoutMs', () => readSessionTimeout(input, maxSessionMs)),
@@ -66,7 +66,8 @@ function readGroupType(input: InputReader): Pick<HeartbeatRead, 'groupType' | 'i
   if (!isGiven || input.choice('groupType', ['consumer', 'share']) !== 'share')
     return { groupType: 'consumer', isDelayed: false };
   for (const name of ['instanceId', 'pattern', 'permitted', 'assignor'])
-    if (input.has(name)) input.complain(`a member of a share group has no ${name}`);
+    if (input.has(name))
+      input.complain(`A share group member cannot have ${name}.`, `a member of a share group has no ${name}`);
   return { groupType: 'share', isDelayed: input.flag('isDelayed') };
 }
 
@@ -102,7 +103,7 @@ function readTopics(input: InputReader, member: string): readonly string[] {
   const names = input.list(member, limitOf(input.rules, 'topics'));
   for (const name of names) {
     const isName = typeof name === 'string' && name.length <= limitOf(input.rules, 'topic');
-    if (!isName) input.report(member, 'a list of names', name);
+    if (!isName) input.report(member, 'an array of names', name);
   }
   return [...new Set(names as readonly string[])].sort();
 }

@@ -32,7 +32,7 @@ function readWrite(input: InputReader): ShareWrite {
   return {
     groupId: readGroupId(input),
     ...readTopicPartition(input),
-    topicId: input.text('topicId', 'a text', () => true),
+    topicId: input.text('topicId', 'a string', () => true),
     leaderEpoch: input.integer('leaderEpoch', 0, MAX_LEADER_EPOCH),
     offset: input.integer('offset', 0, Number.MAX_SAFE_INTEGER),
     sequence: input.integer('sequence', 1, Number.MAX_SAFE_INTEGER),

@@ -81,7 +81,7 @@ function readMemberChanges(input: InputReader): Partial<StreamsMember> {
 function readTopology(input: InputReader): Topology {
   const subtopologies = input.readers('subtopologies', MAX_SUBTOPOLOGIES).map(readSubtopology);
   if (new Set(subtopologies.map(({ subtopologyId }) => subtopologyId)).size < subtopologies.length)
-    input.complain('two subtopologies have the same id');
+    input.complain('Two subtopologies have the same id.', 'two subtopologies have the same id');
   subtopologies.sort((a, b) => compareCodeUnits(a.subtopologyId, b.subtopologyId));
   return Object.freeze({ epoch: readInt32(input, 'epoch'), subtopologies: Object.freeze(subtopologies) });
 }
@@ -140,7 +140,7 @@ function readInt32(input: InputReader, name: string): number {
 
 function readNames(input: InputReader, member: string): readonly string[] {
   const names = input.list(member, ANY_LENGTH);
-  for (const name of names) if (typeof name !== 'string') input.report(member, 'a list of names', name);
+  for (const name of names) if (typeof name !== 'string') input.report(member, 'an array of names', name);
   return Object.freeze([...names] as string[]);
 }
 

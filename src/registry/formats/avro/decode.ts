@@ -103,6 +103,6 @@ class DataReader {
 
 function choose<Each>(all: readonly Each[], place: number | bigint, what: string): Each {
   const chosen = all[Number(place)];
-  if (chosen === undefined) throw new UnfitData(`there is no ${what} with the number ${place}`);
+  if (chosen === undefined) throw new UnfitData(`the ${what} with index ${place} does not exist`);
   return chosen;
 }

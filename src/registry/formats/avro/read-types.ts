@@ -51,8 +51,8 @@ export class TypeReader {
   #type(json: Json | undefined, space: string): AvroType {
     if (typeof json === 'string') return this.#find(json, space);
     if (Array.isArray(json)) return this.#union(json, space);
-    if (!isMembers(json)) return fail('a type must be a name, a list or an object');
-    const typeName = textOf(json, 'type') ?? fail('an object that defines a type must have a text as its "type"');
+    if (!isMembers(json)) return fail('a type must be a name, an array or an object');
+    const typeName = textOf(json, 'type') ?? fail('an object that defines a type must have a string as its "type"');
     const properties = without(json, KEYWORDS);
     if (isPrimitive(typeName)) return { typeName, properties };
     if (typeName === 'array') return { typeName, itemsType: this.#type(json.get('items'), space), properties };
@@ -115,7 +115,7 @@ export class TypeReader {
     if (kind === 'fixed') return { ...named, typeName: kind, size: this.#size(json.get('size'), name) };
     const keyword = kind === 'enum' ? 'symbols' : 'fields';
     const list = json.get(keyword);
-    if (!Array.isArray(list)) return fail(`the type ${name} must have a list of ${keyword}`);
+    if (!Array.isArray(list)) return fail(`the type ${name} must have an array of ${keyword}`);
     if (kind !== 'enum') {
       const fields = list.map((field) => this.#field(field, splitName(name)[0]));
       this.#checkUnique(
@@ -124,7 +124,7 @@ export class TypeReader {
       );
       return { ...named, typeName: 'record', isError: kind === 'error', fields };
     }
-    const symbols = list.map((symbol) => (typeof symbol === 'string' ? symbol : fail('a symbol must be a text')));
+    const symbols = list.map((symbol) => (typeof symbol === 'string' ? symbol : fail('a symbol must be a string')));
     for (const symbol of symbols) this.#checkName(symbol);
     this.#checkUnique(symbols, `the enum ${name}`);
     const fallback = textOf(json, 'default');
@@ -162,7 +162,7 @@ export class TypeReader {
   #aliases(json: Members): string[] {
     const aliases = json.has('aliases') ? json.get('aliases') : [];
     if (Array.isArray(aliases) && aliases.every((alias) => typeof alias === 'string')) return [...new Set(aliases)];
-    this.#note(aliases === null ? 'strict' : 'always', 'aliases must be a list of names');
+    this.#note(aliases === null ? 'strict' : 'always', 'aliases must be an array of names');
     return [];
   }
 

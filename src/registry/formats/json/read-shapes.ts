@@ -240,7 +240,7 @@ class ShapeReader {
     if (dialect === 4 && keyword.startsWith('exclusive'))
       this.#expect(typeof value === 'boolean', entry, 'true or false');
     else if (dialect !== 'modern' && COUNTS.includes(keyword))
-      this.#expect(isInt(value), entry, 'a whole number below 2^31, without a point');
+      this.#expect(isInt(value), entry, 'an integer below 2^31, without a decimal point');
     else if (this.#expect(value instanceof Numeral, entry, 'a number') && keyword === 'multipleOf')
       this.#expect(dialect === 'modern' || (value as Numeral).value !== 0, entry, 'other than 0');
     return value instanceof Numeral ? { [keyword]: value.value } : {};
@@ -258,7 +258,7 @@ class ShapeReader {
           ),
         };
       case 'pattern':
-        this.#expect(typeof value === 'string' && isJavaPattern(value), entry, 'a regular expression of Java');
+        this.#expect(typeof value === 'string' && isJavaPattern(value), entry, 'a Java regular expression');
         return { pattern: printJson(value) };
       case 'format':
         this.#expect(typeof value === 'string', entry, 'a string');
@@ -288,7 +288,7 @@ class ShapeReader {
     this.#expect(
       keyword === 'properties' || [...named.keys()].every(isJavaPattern),
       entry,
-      'an object whose keys are regular expressions of Java',
+      'an object whose keys are Java regular expressions',
     );
     return { [keyword]: named };
   }
@@ -329,7 +329,7 @@ class ShapeReader {
 
   #readItems(entry: Entry, inner: Shape): Partial<Shape> {
     const { value, dialect, schema } = entry;
-    this.#expect(dialect !== 4 || typeof value !== 'boolean', entry, 'an object or a list');
+    this.#expect(dialect !== 4 || typeof value !== 'boolean', entry, 'an object or an array');
     if (dialect !== 'modern') return { items: inner };
     const tuple = schema.get('prefixItems');
     if (value === true) return {};
@@ -351,13 +351,13 @@ class ShapeReader {
   }
 
   #list(entry: Entry): Json[] {
-    return this.#expect(Array.isArray(entry.value), entry, 'a list') ? (entry.value as Json[]) : [];
+    return this.#expect(Array.isArray(entry.value), entry, 'an array') ? (entry.value as Json[]) : [];
   }
 
   #names(entry: Entry): string[] {
     const { value } = entry;
     const isNames = Array.isArray(value) && value.every((name) => typeof name === 'string');
-    return this.#expect(isNames, entry, 'a list of strings') ? (value as string[]) : [];
+    return this.#expect(isNames, entry, 'an array of strings') ? (value as string[]) : [];
   }
 }
 

@@ -76,7 +76,7 @@ function writeMap(field: LinkedField, map: Record<'key' | 'value', LinkedField>,
 }
 
 function writeList(field: LinkedField, value: unknown, context: Scope): void {
-  if (!Array.isArray(value)) throw unfit(context, 'must be a list');
+  if (!Array.isArray(value)) throw unfit(context, 'must be an array');
   const isPacked = field.isPacked && value.length > 0;
   if (isPacked) writeTag(field, WITH_LENGTH, context).fork();
   for (const [index, item] of value.entries()) {
@@ -128,7 +128,7 @@ function describe(type: Scalar): string {
   if (type === 'bool') return 'true or false';
   if (type === 'string') return 'a string';
   if (type === 'float' || type === 'double') return `a number that fits into a ${type}`;
-  return `a whole number that fits into ${type}${type.endsWith('64') ? '; past 2^53, pass a bigint or digits' : ''}`;
+  return `an integer that fits into ${type}${type.endsWith('64') ? '; past 2^53, pass a bigint or digits' : ''}`;
 }
 
 /** Returns undefined if the value does not fit. */

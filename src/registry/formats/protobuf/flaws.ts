@@ -89,7 +89,7 @@ function checkField(field: Field, user: string, refused: Flaw['refused'], contex
 function checkType({ type, inline }: Field, user: string, refused: Flaw['refused'], context: Context): void {
   const found = inline === undefined ? checkUse(type, user, refused, context) : undefined;
   if (!isValidMap(inline?.fields ?? findEntryFields(found))) {
-    const reason = `the map ${user} needs a value, and a whole number, a bool or a string as its key`;
+    const reason = `the map ${user} needs a value, and an integer, a bool or a string as its key`;
     context.report(inline === undefined ? 'strict' : 'always', reason);
   }
 }

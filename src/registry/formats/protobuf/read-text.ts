@@ -231,7 +231,7 @@ function readTypeName(tokens: Tokens): string {
 function readNumber(tokens: Tokens): number {
   if (/^-0x/i.test(tokens.ahead)) tokens.flagStrict('a negative hexadecimal number');
   const number = Number(readInteger(tokens.ahead) ?? /^\d+$/.exec(tokens.ahead)?.[0]);
-  if (number !== (number | 0)) tokens.fail('a whole number that fits into 32 bits is expected');
+  if (number !== (number | 0)) tokens.fail('a 32-bit integer is expected');
   tokens.take();
   return number;
 }
