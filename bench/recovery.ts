@@ -65,7 +65,7 @@ function recoverNode(dataDir: string): Timings {
   const t0 = performance.now();
   const { shelf, newest } = openFileSnapshots(disk, folder, identity);
   const { content, description } = must(newest, 'a snapshot');
-  if (!state.restore(content, description)) throw new Error('the snapshot was refused');
+  if (!state.restore(content, description)) throw new Error('The snapshot was refused.');
   const t1 = performance.now();
   const { stored, storage } = openLogFiles({ disk, folder, identity, durability: 'fsync' }, description);
   const t2 = performance.now();

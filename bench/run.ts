@@ -129,7 +129,7 @@ function writeFiles(run: Run, { json, charts }: Settings): void {
 function readRun(path: string): Run {
   const run: unknown = JSON.parse(readFileSync(path, 'utf8'));
   if (typeof run === 'object' && run !== null && 'figures' in run && Array.isArray(run.figures)) return run as Run;
-  throw new TypeError(`${path} is not what --json writes`);
+  throw new TypeError(`${path} is not a file written by --json.`);
 }
 
 function printChanges(before: Run, now: Run, thresholdPercent: number, colours: Colours): boolean {

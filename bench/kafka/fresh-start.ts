@@ -104,7 +104,7 @@ function ownSides(folder: string): Side[] {
 
 function otherSide(checkout: string, folder: string): Side {
   if (!existsSync(join(checkout, LIBRARY))) {
-    throw new Error(`--checkout: ${checkout} has no ${LIBRARY}; run npm ci and npm run build there`);
+    throw new Error(`--checkout: ${checkout} has no ${LIBRARY}. Run npm ci and npm run build there.`);
   }
   const { status, stdout } = spawnSync('git', ['rev-parse', 'HEAD'], { cwd: checkout, encoding: 'utf8' });
   const commit = status === 0 ? stdout.slice(0, COMMIT_DIGITS) : null;

@@ -55,7 +55,7 @@ export function startJava(jars: string, file: 'Loads.java' | 'Cycle.java' | 'Sui
   process.on('exit', end);
   const read = async (): Promise<string> => {
     const line = await lines.next();
-    if (line.done) throw new Error(`Kafka's Java client has ended; it said: ${stderr.trim() || 'nothing'}`);
+    if (line.done) throw new Error(`Kafka's Java client has ended. Its output: ${stderr.trim() || 'none'}`);
     return line.value;
   };
   return { write: (line) => void child.stdin.write(`${line}\n`), read, [Symbol.dispose]: end };

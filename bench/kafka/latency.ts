@@ -44,7 +44,7 @@ export async function measureLatency(contenders: readonly Brokers[], turns: Turn
       const message = { acks: ALL_IN_SYNC, timeoutMs: 10_000, topicData };
       const { responses } = await connection.mustAnswer<Written>(produce, 9, message);
       const errorCode = responses[0]?.partitionResponses[0]?.errorCode;
-      if (errorCode !== 0) throw new Error(`${brokers.name}: a message was refused with ${String(errorCode)}`);
+      if (errorCode !== 0) throw new Error(`${brokers.name}: A message was refused with error ${String(errorCode)}.`);
     });
   }
   const results = await inTurns(

@@ -78,5 +78,5 @@ async function connectToLeader(
     if (header.member_id === leader) return { client, endpoint: url, version };
     client.close();
   }
-  throw new Error('no etcd process says that it leads');
+  throw new Error('No etcd process reports that it is the leader.');
 }

@@ -24,7 +24,7 @@ async function reserveBlock(): Promise<number[]> {
     const first = FIRST_PORT + ((process.pid + block) % BLOCKS) * BLOCK_PORTS;
     if (await tryPort(first, 'keep')) return Array.from({ length: BLOCK_PORTS - 1 }, (_, place) => first + 1 + place);
   }
-  throw new Error('there are no free ports');
+  throw new Error('No free ports were found.');
 }
 
 export async function findFreePorts(count: number): Promise<number[]> {

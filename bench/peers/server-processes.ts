@@ -103,7 +103,7 @@ export class ServerProcesses implements AsyncDisposable {
   }
 
   #problem(what: string): Error {
-    return new Error(`${this.#name} ${what}; it said: ${this.#output.trim() || 'nothing'}`);
+    return new Error(`${this.#name} ${what}. Its output: ${this.#output.trim() || 'none'}`);
   }
 
   #killAll(): void {

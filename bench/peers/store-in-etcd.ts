@@ -80,7 +80,7 @@ function transactions({ client }: EtcdCluster): () => Promise<unknown> {
     const { succeeded } = await isHead
       .then(client.put('head').value(head), client.put(`entry-${next}`).value(value))
       .commit();
-    if (!succeeded) throw new Error('nobody else writes there');
+    if (!succeeded) throw new Error('Unexpected write by another process.');
     last = head;
   };
 }

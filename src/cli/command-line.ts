@@ -29,6 +29,7 @@ import type { UpEtcdRequest, UpRequest } from './up/up-command.js';
 import { upgradeCommand } from './data/upgrade-command.js';
 import { remoteRequest, type AskRemote, type RemoteRequest } from './remote/verbs.js';
 import { packageVersion } from './version.js';
+import { asSentence, capitalized } from '../text/words.js';
 
 export type Request =
   | UpRequest
@@ -66,7 +67,7 @@ Examples:
 
 /** Undefined: help or version was requested, and is printed. Throws a usage `CommandError`. */
 export function parseCommandLine(words: readonly string[], output: Output): Request | undefined {
-  if (words.length === 0) throw usageError('a command is missing; try: conclave up');
+  if (words.length === 0) throw usageError('A command is missing. Try: conclave up');
   let request: Request | undefined;
   const program = new Command('conclave')
     .description('A Kafka cluster for development and tests, in one process and without Docker or a JVM.')
@@ -98,19 +99,22 @@ export function parseCommandLine(words: readonly string[], output: Output): Requ
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return undefined; // help or version was requested
-    if (error.code === 'commander.help') throw usageError(`${words.join(' ')}: a command is missing; try --help`);
+    if (error.code === 'commander.help')
+      throw usageError(`"${words.join(' ')}" needs a subcommand. Use --help to list them.`);
     throw usageError(explain(error, program, words));
   }
   return request;
 }
 
 function explain({ message }: CommanderError, program: Command, words: readonly string[]): string {
-  const problem = message.replace(/^error: /, '');
+  const problem = capitalized(message.replace(/^error: /, ''));
   const advice = adviseOnHabits(program, words);
   // The second line suggests a similar name, which is a worse guess than a known habit.
-  if (advice.length > 0) return oneLine([problem.replace(/\.?(\n.*)?$/s, ''), ...advice].join('; '));
-  const order = isTooSoon(program, words[0]) ? `; it must follow the command: conclave COMMAND ${words[0]} …` : '';
-  return oneLine(problem) + order;
+  if (advice.length > 0) return oneLine([problem.replace(/\.?(\n.*)?$/s, ''), ...advice].join('. '));
+  // Commander ends a suggestion with "?)", which needs no period.
+  const sentence = oneLine(problem.endsWith('?)') ? problem : asSentence(problem));
+  if (!isTooSoon(program, words[0])) return sentence;
+  return `${sentence} It must follow the command: conclave COMMAND ${words[0]} …`;
 }
 
 function configure(command: Command, output: Output): void {

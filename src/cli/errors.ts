@@ -47,8 +47,8 @@ export function describeError(error: unknown): string {
   if (error instanceof CommandError) return oneLine(error.message);
   if (error instanceof ClusterError) return oneLine(`${error.code}: ${error.message}`);
   const { syscall, path } = Object(error) as NodeJS.ErrnoException;
-  if (syscall !== undefined) return oneLine(`cannot use ${path ?? 'a file or connection'}: ${causeOf(error)}`);
-  return oneLine(`this is a bug in Conclave: ${messageOf(error)}`);
+  if (syscall !== undefined) return oneLine(`Cannot use ${path ?? 'a file or connection'}: ${causeOf(error)}.`);
+  return oneLine(`This is a bug in Conclave: ${messageOf(error)}`);
 }
 
 /** Prints a remark that is not part of the command's data, in a line of its own. */

@@ -10,6 +10,7 @@ import { ClusterError } from '../errors/errors.js';
 import { CommandError, ExitCode, usageError } from './errors.js';
 import { readBytes, readTextFile } from './input/text-file.js';
 import { withScheme } from './options.js';
+import { asSentence } from '../text/words.js';
 
 /** As commander returns them. Undefined: not given. */
 export interface ParsedEtcdOptions {
@@ -55,9 +56,9 @@ export function addEtcdOptions(command: Command, whose: string): Command {
 /** Adds to the error which endpoints did not answer, and what to check. */
 export function withAdvice(error: unknown, { endpoints }: EtcdPlace): unknown {
   if (!(error instanceof ClusterError) || error.code !== 'NoLeader') return error;
-  const advice = /certificate/.test(error.message) ? '; see --cacert, --cert and --key' : '';
+  const advice = /certificate/.test(error.message) ? ' See --cacert, --cert and --key.' : '';
   return new CommandError(
-    `${error.code}: ${error.message}; asked at ${endpoints.join(', ')}${advice}`,
+    `${error.code}: ${asSentence(error.message)} Tried ${endpoints.join(', ')}.${advice}`,
     ExitCode.failure,
   );
 }
@@ -96,11 +97,11 @@ export function etcdTarget(options: ParsedEtcdOptions): EtcdTarget {
 function checkTogether(options: ParsedEtcdOptions, endpoints: readonly string[]): void {
   const { user, passwordFile, cacert, cert, key } = options;
   const isOne = (one: unknown, other: unknown): boolean => (one === undefined) !== (other === undefined);
-  if (isOne(user, passwordFile)) throw usageError('--user and --password-file must be used together');
-  if (isOne(cert, key)) throw usageError('--cert and --key must be used together');
-  if (cert !== undefined && cacert === undefined) throw usageError('--cert and --key require --cacert');
+  if (isOne(user, passwordFile)) throw usageError('--user and --password-file must be used together.');
+  if (isOne(cert, key)) throw usageError('--cert and --key must be used together.');
+  if (cert !== undefined && cacert === undefined) throw usageError('--cert and --key require --cacert.');
   if (cacert !== undefined && endpoints.some((url) => url.startsWith('http:'))) {
-    throw usageError('--cacert requires https:// in --endpoints');
+    throw usageError('--cacert requires https:// in --endpoints.');
   }
 }
 
@@ -113,7 +114,7 @@ export async function readLocation({ location, passwordFile }: EtcdTarget): Prom
   await Promise.allSettled([caFile, certFile, keyFile].flatMap((path) => (path === undefined ? [] : readBytes(path))));
   if (passwordFile === null) return location;
   const password = secretIn(await readTextFile(passwordFile));
-  if (password === '') throw usageError(`${passwordFile}: the first line must contain the password, but it is empty`);
+  if (password === '') throw usageError(`${passwordFile}: The first line must contain the password, but it is empty.`);
   return { ...location, password };
 }
 
@@ -124,7 +125,7 @@ function parseEndpoints(text: string): string[] {
     const parsed = url === '' ? null : new URL(url);
     const isPlain = parsed !== null && parsed.pathname === '/' && parsed.search === '' && parsed.username === '';
     if (isPlain && /^https?:$/.test(parsed.protocol) && parsed.hash === '') return originOf(url);
-    throw new InvalidArgumentError('It must be like http://127.0.0.1:2379, with commas between several.');
+    throw new InvalidArgumentError('It must be a comma-separated list of URLs such as http://127.0.0.1:2379.');
   });
   if (new Set(urls.map((url) => url.split(':', 1)[0])).size === 1) return urls;
   throw new InvalidArgumentError('They must all be http:// or all https://.');

@@ -150,9 +150,9 @@ export function adviseOnHabits(program: Command, words: readonly string[]): stri
   );
   const advice = [...new Set(names)].flatMap((name) => {
     const habit = optionOf(name) ? undefined : habits.find(([list]) => list.split(' ').includes(name));
-    return habit === undefined ? [] : `for ${name}, ${habit[1]}`;
+    return habit === undefined ? [] : `For ${name}, ${habit[1]}`;
   });
   // kcat and rpk write -o for the offset.
   const isOffset = path.join(' ') === 'topic consume' && /(^| )-o ?(?!table|wide|json)\S/.test(own.join(' '));
-  return isOffset ? [...advice, 'for a position, write --offset instead of -o'] : advice;
+  return isOffset ? [...advice, 'For a position, write --offset instead of -o'] : advice;
 }

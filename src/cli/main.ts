@@ -14,6 +14,6 @@ if (Reflect.has(process, 'getBuiltinModule')) {
     .then((exitCode) => (process.exitCode = exitCode));
 } else {
   const found = `${process.execPath} is Node ${process.versions.node}`;
-  process.stderr.write(`conclave: it needs Node 20.19, or 22.12 and later, but ${found}\n`);
+  process.stderr.write(`conclave: Conclave requires Node 20.19, or 22.12 and later, but ${found}.\n`);
   process.exitCode = 1;
 }

@@ -49,13 +49,13 @@ export function countUpTo(largest: number): (text: string) => number {
   return (text) => {
     const count = /^\d+$/.test(text) ? Number(text) : NaN;
     if (count >= 1 && count <= largest) return count;
-    throw new InvalidArgumentError(`It must be a whole number from 1 to ${largest}.`);
+    throw new InvalidArgumentError(`It must be an integer from 1 to ${largest}.`);
   };
 }
 
 function parseOffset(text: string): number {
   if (/^-?\d{1,9}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('It must be a whole number.');
+  throw new InvalidArgumentError('It must be an integer.');
 }
 
 /** A number in the place of a host is a misplaced port. The system would read 7400 as the address 0.0.28.232. */

@@ -19,7 +19,7 @@ export const programs = {
 /** Returns the exit code, whether the program ended by itself or was interrupted. */
 export async function runProgram(program: string, flags: readonly string[], interrupt: AbortSignal): Promise<number> {
   if (!existsSync(program)) {
-    throw new CommandError(`this installation is incomplete: ${program} is missing`, ExitCode.failure);
+    throw new CommandError(`This installation is incomplete: ${program} is missing.`, ExitCode.failure);
   }
   const child = spawn(process.execPath, [program, ...flags], { stdio: 'inherit' });
   const stop = (): void => void child.kill();

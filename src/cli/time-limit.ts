@@ -3,6 +3,7 @@ import { Allowance } from '../time/allowance.js';
 import { CommandError, ExitCode, isTimeout } from './errors.js';
 import { MAX_TIMEOUT_MS } from './options.js';
 import { formatDuration } from './output/tables.js';
+import { asSentence } from '../text/words.js';
 
 export class TimeLimit {
   /** For each call of the command. Its signal ends the call, so the call needs no limit of its own. */
@@ -22,7 +23,7 @@ export class TimeLimit {
 
   /** `step`: what the command was doing. */
   error(step: string): CommandError {
-    const message = `timed out after ${formatDuration(this.#limitMs)}: ${step}; a longer --timeout allows more`;
+    const message = `Timed out after ${formatDuration(this.#limitMs)}: ${asSentence(step)} Raise --timeout to allow more time.`;
     return new CommandError(message, ExitCode.timeout);
   }
 

@@ -15,8 +15,9 @@ import type { DrilledTest, DrillOptions, DrillReport } from './report.js';
 import { runDrill } from './run-drill.js';
 
 export async function drillFunction(test: DrilledTest, given: unknown = {}): Promise<DrillReport & { text: string }> {
-  if (typeof test !== 'function') throw invalid('drill takes a test first, such as async (cluster) => { … }');
-  if (typeof given !== 'object' || given === null) throw invalid('options must be an object');
+  if (typeof test !== 'function')
+    throw invalid('The first argument of drill() must be a test function, such as async (cluster) => { … }.');
+  if (typeof given !== 'object' || given === null) throw invalid('options must be an object.');
   refuseUnknown(given, [...OPTION_NAMES, 'cluster'], 'option');
   const { cluster: own = {}, ...callOptions } = given as DrillOptions;
   const { options, isDefault } = clusterOptionsOf(own);
@@ -49,9 +50,9 @@ export async function drillFunction(test: DrilledTest, given: unknown = {}): Pro
 /** `isDefault`: the number of partitions is the drill's choice. */
 function clusterOptionsOf(given: unknown): { options: ClusterOptions; isDefault: boolean } {
   if (typeof given !== 'object' || given === null)
-    throw invalid('cluster must be an object with options of startCluster');
+    throw invalid('cluster must be an object with startCluster() options.');
   const { brokers = {}, ...rest } = given as ClusterOptions;
-  if (rest.dataDir !== undefined) throw invalid('a drill empties its cluster for each run: remove dataDir');
+  if (rest.dataDir !== undefined) throw invalid('A drill empties its cluster for each run. Remove dataDir.');
   const own = typeof brokers === 'object' ? { ...brokers } : { count: brokers };
   const isDefault =
     own.defaultPartitions === undefined && ![own.config].flat().some((each) => each?.['num.partitions']);

@@ -51,8 +51,8 @@ export interface GivenOptions extends CommonDrillOptions {
 /** Throws `InvalidArgument`. */
 export function readOptions(given: GivenOptions, owns?: Selection['owns']): Options {
   const { onProgress = () => undefined, failOn = 'any' } = given;
-  if (typeof onProgress !== 'function') throw invalid('onProgress must be a function');
-  if (!['any', 'harm'].includes(failOn)) throw invalid("failOn must be 'any' or 'harm'");
+  if (typeof onProgress !== 'function') throw invalid('onProgress must be a function.');
+  if (!['any', 'harm'].includes(failOn)) throw invalid("failOn must be 'any' or 'harm'.");
   const names = FAULTS.map(({ name }) => name);
   const choices = (option: 'only' | 'skip'): Selection['only'] =>
     textsIn(given[option], option).flatMap((text) => text.split(',').map((each) => readChoice(each, names)));
@@ -65,7 +65,7 @@ export function readOptions(given: GivenOptions, owns?: Selection['owns']): Opti
   );
   if (ofService !== undefined && owns === undefined)
     throw invalid(
-      `${ofService.text} needs the command that starts the service, as in conclave drill --service COMMAND`,
+      `${ofService.text} needs the command that starts the service, for example: conclave drill --service COMMAND`,
     );
   return {
     selection: {
@@ -92,12 +92,12 @@ export function readOptions(given: GivenOptions, owns?: Selection['owns']): Opti
 function textsIn(given: unknown = [], option: string): string[] {
   const list: unknown[] = Array.isArray(given) ? given : [given];
   if (list.every((each) => typeof each === 'string')) return list;
-  throw invalid(`${option} must be a text or a list of texts`);
+  throw invalid(`${option} must be a string or an array of strings.`);
 }
 
 function readShard(text: unknown = '1/1'): Options['shard'] {
   const [index = 0, count = 0] =
     typeof text === 'string' && /^\d{1,4}\/\d{1,4}$/.test(text) ? text.split('/').map(Number) : [];
-  if (index < 1 || index > count) throw invalid('shard must be like 2/4, for the second of four');
+  if (index < 1 || index > count) throw invalid('shard must be like 2/4, for the second of four shards.');
   return { index, count };
 }

@@ -80,7 +80,7 @@ export async function runDrill(runner: TestRunner, given: GivenOptions): Promise
     return course.report(true);
   } catch (error) {
     unlessSpent(error);
-    throw new ClusterError('InvalidArgument', 'the budget was spent before the two runs without a fault had ended');
+    throw new ClusterError('InvalidArgument', 'The budget was spent before the two runs without a fault had ended.');
   } finally {
     end();
     clock.stop();

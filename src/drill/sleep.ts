@@ -8,7 +8,7 @@ export function sleep(ms: number, signal: AbortSignal): Promise<void> {
     const end = (): void => {
       clearTimeout(timer);
       signal.removeEventListener('abort', end);
-      if (signal.aborted) reject(new ClusterError('Aborted', 'the drill was aborted'));
+      if (signal.aborted) reject(new ClusterError('Aborted', 'The drill was aborted.'));
       else resolve();
     };
     const timer = setTimeout(end, ms);

@@ -82,10 +82,10 @@ const NAMES = [
 
 /** Throws `InvalidArgument`. */
 export function resolveConnectOptions(given: unknown): ResolvedConnectOptions {
-  if (typeof given !== 'object' || given === null) throw invalid('options must be an object');
+  if (typeof given !== 'object' || given === null) throw invalid('options must be an object.');
   const options: Record<string, unknown> = { ...given };
   refuseUnknown(options, NAMES, 'option');
-  if (options['engine'] !== 'etcd') throw invalid("engine must be 'etcd'; startCluster has the embedded one");
+  if (options['engine'] !== 'etcd') throw invalid("engine must be 'etcd'. Use startCluster() for the embedded engine.");
   const milliseconds = (name: string, fallback: number, least = 1): number =>
     integer(options[name], name, fallback, [least, MAX_DELAY_MS]);
   return {
@@ -118,26 +118,28 @@ function accessOf(options: Readonly<Record<string, unknown>>): EtcdAccess {
     certFile: text(options['certFile'], 'certFile'),
     keyFile: text(options['keyFile'], 'keyFile'),
   };
-  if ((access.username === null) !== (access.password === null)) throw invalid('username and password go together');
-  if ((access.certFile === null) !== (access.keyFile === null)) throw invalid('certFile and keyFile go together');
-  if (access.certFile !== null && access.caFile === null) throw invalid('certFile and keyFile need a caFile');
+  if ((access.username === null) !== (access.password === null))
+    throw invalid('username and password must be used together.');
+  if ((access.certFile === null) !== (access.keyFile === null))
+    throw invalid('certFile and keyFile must be used together.');
+  if (access.certFile !== null && access.caFile === null) throw invalid('certFile and keyFile require caFile.');
   const isPlain = access.endpoints.some((endpoint) => endpoint.startsWith('http:'));
-  if (access.caFile !== null && isPlain) throw invalid('a caFile goes with https:// endpoints alone');
+  if (access.caFile !== null && isPlain) throw invalid('caFile requires https:// endpoints.');
   return access;
 }
 
 function endpointList(value: unknown): string[] {
-  if (!Array.isArray(value) || value.length === 0) throw invalid('endpoints must be a list of at least one URL');
+  if (!Array.isArray(value) || value.length === 0) throw invalid('endpoints must be an array with at least one URL.');
   const endpoints = value.map((endpoint: unknown) => {
     const url = typeof endpoint === 'string' && URL.canParse(endpoint) ? new URL(endpoint) : null;
     const isUsable = url !== null && /^https?:$/.test(url.protocol) && url.hostname !== '' && url.pathname === '/';
     if (!isUsable || url.username !== '' || url.search !== '') {
-      throw invalid(`endpoints: ${JSON.stringify(endpoint)} is not like http://127.0.0.1:2379`);
+      throw invalid(`endpoints must be URLs such as http://127.0.0.1:2379, but got ${JSON.stringify(endpoint)}.`);
     }
     return originOf(String(endpoint));
   });
   if (new Set(endpoints.map((endpoint) => endpoint.split(':')[0])).size > 1) {
-    throw invalid('endpoints must all be http:// or all https://');
+    throw invalid('endpoints must all be http:// or all https://.');
   }
   return endpoints;
 }
@@ -145,13 +147,13 @@ function endpointList(value: unknown): string[] {
 /** Adds a slash at the end, so that no prefix is the beginning of another one. */
 function prefixOption(value: unknown): string {
   if (typeof value !== 'string' || value === '' || value.length > 256 || !/^[\x21-\x7e]+$/.test(value)) {
-    throw invalid('prefix must be 1 to 256 printable ASCII characters without spaces, like /conclave');
+    throw invalid('prefix must be 1 to 256 printable ASCII characters without spaces, such as /conclave.');
   }
   return value.endsWith('/') ? value : `${value}/`;
 }
 
 function text(value: unknown, name: string): string | null {
   if (value === undefined) return null;
-  if (typeof value !== 'string' || value === '' || value.includes('\0')) throw invalid(`${name} must be a text`);
+  if (typeof value !== 'string' || value === '' || value.includes('\0')) throw invalid(`${name} must be a string.`);
   return value;
 }

@@ -36,6 +36,6 @@ async function readPem(path: string | null): Promise<string | undefined> {
   try {
     return decodeText(keptFiles.get(path) ?? (await readFile(path)));
   } catch (error) {
-    throw invalid(`${path} cannot be read: ${causeOf(error)}`);
+    throw invalid(`Cannot read ${path}: ${causeOf(error)}.`);
   }
 }

@@ -79,13 +79,13 @@ export class GrpcConnection {
       };
       const ended = (error: GrpcError | null): void => {
         clearTimeout(timer);
-        if (answer === null || error !== null) reject(error ?? unavailable('an empty answer'));
+        if (answer === null || error !== null) reject(error ?? unavailable('the response was empty'));
         else resolve(answer);
       };
       const stream = this.#open(path, metadata, { message, ended });
       stream?.end(framed(request));
       const timer = setTimeout(() => {
-        reject(unavailable(this.#session.connecting ? 'no connection' : 'no answer'));
+        reject(unavailable(this.#session.connecting ? 'the connection attempt timed out' : 'the request timed out'));
         stream?.close(http2.constants.NGHTTP2_CANCEL);
       }, timeoutMs);
     });
@@ -153,7 +153,7 @@ export class GrpcConnection {
     const session = this.#session;
     function ping(): void {
       if (session.destroyed) return;
-      timer = setTimeout(() => session.destroy(new Error('no sign of life')), PING_TIMEOUT_MS);
+      timer = setTimeout(() => session.destroy(new Error('a ping timed out')), PING_TIMEOUT_MS);
       session.ping(() => {
         clearTimeout(timer);
         timer = setTimeout(ping, PING_INTERVAL_MS);

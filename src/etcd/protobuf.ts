@@ -50,7 +50,7 @@ export class Message {
     };
     const take = (length: number): Buffer => {
       position += length;
-      if (position > bytes.length) throw new RangeError('a message ends within a field');
+      if (position > bytes.length) throw new RangeError('a Protobuf message ends within a field');
       return bytes.subarray(position - length, position);
     };
     while (position < bytes.length) {
@@ -70,7 +70,7 @@ export class Message {
           take(4);
           break;
         default:
-          throw new RangeError(`a field of the unknown kind ${tag % 8}`);
+          throw new RangeError(`a Protobuf field has the unknown wire type ${tag % 8}`);
       }
     }
   }

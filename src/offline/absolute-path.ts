@@ -5,5 +5,5 @@ import { invalid } from '../errors/errors.js';
 /** Throws `InvalidArgument`. `name`: the argument's name, for the message. */
 export function absolutePath(path: unknown, name: string): string {
   if (typeof path === 'string' && path !== '' && !path.includes('\0')) return resolve(path);
-  throw invalid(`${name} must be a path`);
+  throw invalid(`${name} must be a path.`);
 }

@@ -43,7 +43,7 @@ export function* dumpLog(folder: string, options: DumpOptions = {}): Generator<L
   const path = absolutePath(folder, 'folder');
   const folders = logFolders(path).filter(({ id }) => node === undefined || id === node);
   if (folders.length === 0) {
-    throw invalid(`${path} holds no log${node === undefined ? '' : ` of node ${node}`}`);
+    throw invalid(`${path} contains no log${node === undefined ? '' : ` of node ${node}`}.`);
   }
   for (const { id, folder: nodeFolder } of folders) yield* linesOf(id, readSurvivingLog(createNodeDisk(), nodeFolder));
 }

@@ -70,7 +70,7 @@ function recordsOf(path: string, content: Uint8Array): SnapshotRecords {
   try {
     return decodeSnapshot(content);
   } catch (error) {
-    throw corruptLog(path, 0, `its content is not that of a snapshot: ${String(error)}`);
+    throw corruptLog(path, 0, `its content is not a valid snapshot: ${String(error)}`);
   }
 }
 

@@ -33,7 +33,7 @@ export interface FirstState {
 /** Throws `InvalidArgument`. */
 export function checkNodes(nodes: number): void {
   if (Number.isInteger(nodes) && nodes >= 1 && nodes <= MAX_NODES) return;
-  throw invalid(`nodes must be a whole number from 1 to ${MAX_NODES}`);
+  throw invalid(`nodes must be an integer from 1 to ${MAX_NODES}.`);
 }
 
 /**
@@ -49,7 +49,7 @@ export async function makeCluster(
   const lock = await lockFolder(folder);
   const disk = createNodeDisk({ lock });
   try {
-    if (readClusterFile(disk, folder) !== null) throw invalid(`${folder} already contains a cluster`);
+    if (readClusterFile(disk, folder) !== null) throw invalid(`${folder} already contains a cluster.`);
     refuseOrphans(disk, folder);
     const clusterFile = newClusterFile(nodes, stateMachine);
     makeNodes(disk, folder, clusterFile, state);
@@ -64,7 +64,7 @@ export async function makeCluster(
 export function emptyFolder(dataDir: string): string {
   const folder = absolutePath(dataDir, 'dataDir');
   if (existsSync(`${folder}/cluster.json`))
-    throw invalid(`${folder} already contains a cluster; choose another folder`);
+    throw invalid(`${folder} already contains a cluster. Choose another folder.`);
   return folder;
 }
 

@@ -45,12 +45,12 @@ export interface RecoverReport {
  */
 export async function recover(dataDir: string, options: RecoverOptions): Promise<RecoverReport> {
   const { fromNode, acceptDataLoss } = readOptions(options);
-  if (acceptDataLoss !== true) throw invalid('acceptDataLoss must be true');
+  if (acceptDataLoss !== true) throw invalid('acceptDataLoss must be true.');
   return changeStoredCluster(dataDir, (cluster) => recoverFrom(cluster, fromNode));
 }
 
 function readOptions(options: unknown): { fromNode: unknown; acceptDataLoss: unknown } {
-  if (typeof options !== 'object' || options === null) throw invalid('options are missing');
+  if (typeof options !== 'object' || options === null) throw invalid('options are required.');
   refuseUnknown(options, ['fromNode', 'acceptDataLoss'], 'option');
   const { fromNode, acceptDataLoss } = options as Partial<RecoverOptions>;
   return { fromNode, acceptDataLoss };
@@ -60,11 +60,11 @@ function recoverFrom(cluster: StoredCluster, fromNode: unknown): RecoverReport {
   const { disk, dataDir, file } = cluster;
   const id = file.nodes.find((each) => each === fromNode);
   if (id === undefined) {
-    throw invalid(`fromNode: the nodes here are ${file.nodes.join(', ')}`);
+    throw invalid(`fromNode must be one of this cluster's nodes: ${file.nodes.join(', ')}.`);
   }
   // Data loss was accepted, so an older copy may be used. Another folder id disables the mark that would refuse it.
   const node = readStoredNode({ ...cluster, disk: { ...disk, folderId: () => 'copy' } }, id);
-  if (node === null) throw invalid(`fromNode: node ${id} has no files`);
+  if (node === null) throw invalid(`fromNode names node ${id}, which has no files.`);
 
   const clusterId = newClusterId();
   const members = file.nodes.map((each): Member => ({ id: each, incarnation: randomUUID() }));

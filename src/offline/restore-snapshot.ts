@@ -50,9 +50,9 @@ export async function restoreSnapshot(
 
 function checkMachine({ file, state }: SnapshotInspection, stateMachine: string | undefined): void {
   if (stateMachine === undefined && state === null) {
-    throw invalid(`${file} belongs to a state machine of your own; give the name that it exports`);
+    throw invalid(`${file} belongs to a custom state machine. Specify the name that it exports.`);
   }
   if (stateMachine !== undefined && state !== null) {
-    throw invalid(`${file} belongs to the metadata state machine, not to ${stateMachine}`);
+    throw invalid(`${file} belongs to the metadata state machine, not to "${stateMachine}".`);
   }
 }

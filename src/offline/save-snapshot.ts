@@ -32,7 +32,7 @@ export async function saveSnapshot(dataDir: string, file: string): Promise<SaveR
 function demandPlainFile(target: string): void {
   const found = fs.statSync(target, { throwIfNoEntry: false });
   if (found === undefined || found.isFile()) return;
-  throw invalid(`${target} exists and is not a file, so it cannot be replaced`);
+  throw invalid(`${target} exists and is not a file, so it cannot be replaced.`);
 }
 
 function save(cluster: StoredCluster, target: string): SaveReport {
@@ -47,7 +47,7 @@ function save(cluster: StoredCluster, target: string): SaveReport {
   } catch (error) {
     removeFile(temporary);
     const cause = codeOf(error) ?? String(error);
-    throw new ClusterError('StorageFailed', `could not write ${target}: ${causeOf(error)}`, { file: target, cause });
+    throw new ClusterError('StorageFailed', `Could not write ${target}: ${causeOf(error)}.`, { file: target, cause });
   }
   return { node, index: found.description.index };
 }
@@ -76,5 +76,5 @@ function newestOf({ disk, dataDir, file }: StoredCluster): { node: number; found
     }
   }
   if (newest !== null) return newest;
-  throw damaged ?? invalid(`${dataDir}: no node has taken a snapshot yet`);
+  throw damaged ?? invalid(`No node in ${dataDir} has taken a snapshot yet.`);
 }

@@ -55,12 +55,12 @@ export async function readStoredCluster<T>(folder: string, read: (cluster: Store
 function folderOfCluster(folder: string): string {
   const dataDir = absolutePath(folder, 'dataDir');
   if (existsSync(`${dataDir}/cluster.json`)) return dataDir;
-  throw invalid(`${dataDir} contains no cluster`);
+  throw invalid(`${dataDir} contains no cluster.`);
 }
 
 function openCluster(disk: Disk, dataDir: string): StoredCluster {
   const file = readClusterFile(disk, dataDir);
-  if (file === null) throw invalid(`${dataDir} contains no cluster`);
+  if (file === null) throw invalid(`${dataDir} contains no cluster.`);
   return { disk, dataDir, file };
 }
 

@@ -37,7 +37,7 @@ interface ReadNode extends StoredContent {
 export function readStoredState(cluster: StoredCluster): StoredState {
   const { dataDir, file } = cluster;
   if (file.stateMachine !== null) {
-    throw invalid(`${dataDir} is of the state machine ${file.stateMachine}`);
+    throw invalid(`${dataDir} belongs to the state machine "${file.stateMachine}".`);
   }
   const { id, stored, entries, last } = furthestOf(cluster);
   const state = startingState(cluster, stored.snapshot);
@@ -76,7 +76,7 @@ function furthestOf(cluster: StoredCluster): ReadNode {
   if (first === undefined || readable.length * 2 <= file.nodes.length) {
     if (damaged !== null) throw damaged;
     const count = `${readable.length} of the ${file.nodes.length} nodes`;
-    throw invalid(`${dataDir}: only ${count} have files; see conclave recover`);
+    throw invalid(`Only ${count} in ${dataDir} have files. See conclave recover.`);
   }
   // The election restriction: the log with the later last term wins, and then the longer one (paper 5.4.1).
   return others.reduce(

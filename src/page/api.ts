@@ -15,7 +15,7 @@ export class ApiFailure extends Error {
 
 export function asFailure(error: unknown): ApiFailure {
   if (error instanceof ApiFailure) return error;
-  return new ApiFailure('Unreachable', 'the service does not answer');
+  return new ApiFailure('Unreachable', 'The service does not respond.');
 }
 
 /** Where the service has one topic, group or subject. */

@@ -112,11 +112,15 @@ function explain(options: SimulationOptions, { check, message }: { check: string
 
 function parseOnly(text: string): ReadonlySet<number> {
   const numbers = parseNumbers(text);
-  if (numbers === undefined) throw new ClusterError('InvalidArgument', `only takes numbers as in 3,7-9, not ${text}`);
+  if (numbers === undefined)
+    throw new ClusterError('InvalidArgument', `only must be numbers such as 3,7-9, but got "${text}".`);
   return numbers;
 }
 
 function checkNumber(name: string, value: number, minimum: number, maximum = 0xffff_ffff): void {
   if (Number.isInteger(value) && value >= minimum && value <= maximum) return;
-  throw new ClusterError('InvalidArgument', `${name} takes a whole number from ${minimum} to ${maximum}, not ${value}`);
+  throw new ClusterError(
+    'InvalidArgument',
+    `${name} must be an integer from ${minimum} to ${maximum}, but got ${value}.`,
+  );
 }

@@ -58,7 +58,7 @@ export function setupResponse({ api, message }: Request, setup: Setup): object {
       for (const name of (message as RequestOf<typeof deleteTopics>).topicNames) setup.resize(name, 0);
       return { responses: [] };
     default:
-      throw new Error(`the limit does not serve ${api.name}`);
+      throw new Error(`The minimal broker does not serve ${api.name}.`);
   }
 }
 

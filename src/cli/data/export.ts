@@ -24,7 +24,7 @@ function shifted(state: ClusterMetadata, offset: number): ClusterMetadata {
   if (offset === 0) return state;
   const shift = (id: number): number => {
     if (id + offset >= 0 && id + offset <= MAX_BROKER_ID) return id + offset;
-    throw usageError(`--broker-offset: broker ${id} would be ${id + offset}`);
+    throw usageError(`--broker-offset would give broker ${id} the invalid id ${id + offset}.`);
   };
   const brokers = Object.values(state.brokers).map((broker) => ({ ...broker, id: shift(broker.id) }));
   const partitions = Object.entries(state.partitions).map(([key, partition]) => {

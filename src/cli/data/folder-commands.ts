@@ -110,7 +110,7 @@ export function folderCommands(ask: (request: OfflineRequest) => void): Command[
     .action(({ data, fromNode, acceptDataLoss }: { data: string; fromNode: number; acceptDataLoss?: true }) => {
       if (acceptDataLoss !== true) {
         throw usageError(
-          `recover loses all entries that node ${fromNode} lacks; to accept that, add --accept-data-loss`,
+          `Recovery loses all entries that node ${fromNode} lacks. To accept that, add --accept-data-loss.`,
         );
       }
       ask({ command: 'recover', data, fromNode });
@@ -144,7 +144,7 @@ export function fileCommands(ask: (request: OfflineRequest) => void): Command[] 
     .action((words: readonly string[], options: ParsedImportOptions, command: Command) => {
       const { dryRun = false, timeout: timeoutMs, brokerOffset, output } = options;
       if (words.length > 2)
-        throw usageError('too many arguments: import takes a file, and optionally a folder before it');
+        throw usageError('Too many arguments: import takes a file, and optionally a folder before it.');
       const location = locationFor(words.length === 2 ? words[0] : undefined, options, command);
       const file = must(words.at(-1), 'a file');
       ask({ command: 'import', location, file, dryRun, timeoutMs, brokerOffset, output });

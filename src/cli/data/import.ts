@@ -12,7 +12,7 @@ import {
   type Wait,
 } from '../../index.js';
 import { printableJson } from '../../text/printable.js';
-import { counted } from '../../text/words.js';
+import { asSentence, counted } from '../../text/words.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import type { ImportRequest } from './folder-commands.js';
 import { readImportFile, type FillingFile, type ImportFile } from '../input/import-file.js';
@@ -87,7 +87,7 @@ function refuse(refusals: readonly Refusal[], { stderr }: Terminal): void {
   const lines = refusals.map(refusalText);
   const last = lines.pop();
   for (const line of lines) remark(stderr, line);
-  if (last !== undefined) throw new CommandError(`${last}; nothing was changed`, ExitCode.failure);
+  if (last !== undefined) throw new CommandError(`${asSentence(last)} Nothing was changed.`, ExitCode.failure);
 }
 
 async function planOf(file: ImportFile, found: ClusterMetadata, dryRun: boolean, wait: Wait): Promise<Plan> {
@@ -145,16 +145,16 @@ function targetOf(partition: PartitionInfo | undefined): readonly number[] {
 }
 
 function refusalOf({ topic, partition, replicas }: Reassignment, found: ClusterMetadata): ClusterError | null {
-  if (found.topics[topic] === undefined) return new ClusterError('TopicNotFound', `topic ${topic} does not exist`);
+  if (found.topics[topic] === undefined) return new ClusterError('TopicNotFound', `Topic "${topic}" does not exist.`);
   if (found.partitions[partitionId(topic, partition)] === undefined) {
-    return new ClusterError('PartitionNotFound', `topic ${topic} has no partition ${partition}`);
+    return new ClusterError('PartitionNotFound', `Topic "${topic}" has no partition ${partition}.`);
   }
   if (new Set(replicas).size < replicas.length) {
-    return new ClusterError('InvalidAssignment', `replicas ${replicas.join(', ')} are not distinct`);
+    return new ClusterError('InvalidAssignment', `Replicas ${replicas.join(', ')} are not distinct.`);
   }
   const stranger = replicas.find((id) => found.brokers[id] === undefined);
   if (stranger === undefined) return null;
-  return new ClusterError('InvalidAssignment', `broker ${stranger} is not registered`);
+  return new ClusterError('InvalidAssignment', `Broker ${stranger} is not registered.`);
 }
 
 function reportText(report: Report): string {

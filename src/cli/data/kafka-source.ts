@@ -25,7 +25,7 @@ export async function openSource(location: LocationRequest, terminal: Terminal):
   if (source.servers.length > 0) return source;
   await source.stop();
   const name = 'data' in location ? location.data : location.url;
-  throw new CommandError(`${name} has no brokers that store messages, so there is nothing to copy`, ExitCode.failure);
+  throw new CommandError(`${name} has no brokers that store messages, so there is nothing to copy.`, ExitCode.failure);
 }
 
 async function findRunning(
@@ -42,7 +42,7 @@ async function findRunning(
 async function startFrom(dataDir: string, { stderr, interrupt }: Terminal): Promise<KafkaSource> {
   // Otherwise the start would create a cluster.
   if (!existsSync(join(dataDir, 'cluster.json'))) {
-    throw new CommandError(`${dataDir} contains no cluster`, ExitCode.failure);
+    throw new CommandError(`${dataDir} contains no cluster.`, ExitCode.failure);
   }
   const patience = { startTimeoutMs: START_MS, proposalTimeoutMs: START_MS };
   const cluster = await startCluster({ ...WITHOUT_HEARTBEATS, ...patience, dataDir, signal: interrupt });

@@ -18,5 +18,5 @@ export function locationFor(
 ): LocationRequest {
   if (data === undefined) return { url, token: givenToken(token) };
   if (command.getOptionValueSource('url') !== 'cli') return { data };
-  throw usageError(`use either a folder or --url: the cluster in ${data} must be stopped to read its files`);
+  throw usageError(`Use either a folder or --url. The cluster in ${data} must be stopped to read its files.`);
 }

@@ -50,24 +50,24 @@ export function migrateCommand(ask: (request: MigrateRequest | MigrateToKafkaReq
     .action((options: ParsedMigrateOptions) => {
       const { to, from, nodes } = options;
       if ((to === undefined) === (from === undefined)) {
-        throw usageError('name the direction: --to kafka, --to etcd or --from etcd');
+        throw usageError('Specify the direction: --to kafka, --to etcd or --from etcd.');
       }
-      if (to !== undefined && nodes !== undefined) throw usageError('--nodes requires --from');
+      if (to !== undefined && nodes !== undefined) throw usageError('--nodes requires --from.');
       ask(to === 'kafka' ? toKafka(options, command) : withEtcd(options, command));
     });
 }
 
 function toKafka(options: ParsedMigrateOptions, command: Command): MigrateToKafkaRequest {
   const foreign = givenEtcdFlag(options);
-  if (foreign !== undefined) throw usageError(`${foreign} is for etcd, not for --to kafka`);
+  if (foreign !== undefined) throw usageError(`${foreign} applies to etcd, not to --to kafka.`);
   return kafkaRequest(options, options, command);
 }
 
 function withEtcd(options: ParsedMigrateOptions, command: Command): MigrateRequest {
   const { to, data, nodes = null, output } = options;
   const foreign = givenKafkaFlag(options, command);
-  if (foreign !== undefined) throw usageError(`${foreign} requires --to kafka`);
-  if (data === undefined) throw usageError("required option '--data <folder>' not specified");
+  if (foreign !== undefined) throw usageError(`${foreign} requires --to kafka.`);
+  if (data === undefined) throw usageError("Required option '--data <folder>' not specified.");
   const direction = to === undefined ? 'from etcd' : 'to etcd';
   return { command: 'migrate', direction, etcd: etcdTarget(options), data, nodes, output };
 }

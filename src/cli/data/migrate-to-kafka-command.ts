@@ -66,8 +66,9 @@ export function kafkaRequest(
   command: Command,
 ): MigrateToKafkaRequest {
   const { bootstrap, commandConfig = null, sourceConfig = null, topic: topics = null, dryRun = false } = options;
-  if (bootstrap === undefined) throw usageError('--to kafka requires --bootstrap HOST:PORT, a broker of that cluster');
-  if (data !== undefined && sourceConfig !== null) throw usageError('--source-config is for a running cluster');
+  if (bootstrap === undefined) throw usageError('--to kafka requires --bootstrap HOST:PORT, a broker of that cluster.');
+  if (data !== undefined && sourceConfig !== null)
+    throw usageError('--source-config applies only to a running cluster.');
   const source = locationFor(data, options, command);
   return { command: 'migrate to kafka', source, bootstrap, commandConfig, sourceConfig, topics, dryRun, output };
 }

@@ -6,7 +6,7 @@ import { migrate, type Counts } from '../../kafka/migration/migration.js';
 import { planMigration, type Plan, type PlannedTopic } from '../../kafka/migration/plan.js';
 import type { GroupsReport } from '../../kafka/migration/groups.js';
 import { printableJson } from '../../text/printable.js';
-import { counted } from '../../text/words.js';
+import { asSentence, counted } from '../../text/words.js';
 import { readClientSecurity } from '../input/client-properties.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import { openSource } from './kafka-source.js';
@@ -77,15 +77,15 @@ export async function migrateToKafka(request: MigrateToKafkaRequest, terminal: T
 
 /** What to do when a cluster refuses a request, by Kafka's name of the error. */
 const NEXT_STEPS: Readonly<Record<string, string>> = {
-  MESSAGE_TOO_LARGE: 'raise max.message.bytes of this topic in the target, and repeat the command',
-  RECORD_LIST_TOO_LARGE: 'raise segment.bytes of this topic in the target, and repeat the command',
-  OFFSET_OUT_OF_RANGE: 'messages have expired meanwhile; repeat the command',
+  MESSAGE_TOO_LARGE: 'Raise max.message.bytes for this topic in the target, and repeat the command.',
+  RECORD_LIST_TOO_LARGE: 'Raise segment.bytes for this topic in the target, and repeat the command.',
+  OFFSET_OUT_OF_RANGE: 'Messages expired during the copy. Repeat the command.',
 };
 
 function explain({ code, message }: KafkaError): string {
   const reason = message.includes(code) ? message : `${code}: ${message}`;
   const next = NEXT_STEPS[code];
-  return next === undefined ? reason : `${reason}; ${next}`;
+  return next === undefined ? reason : `${asSentence(reason)} ${next}`;
 }
 
 function connectTo(servers: readonly string[], security: Security, signal: AbortSignal): Network {
@@ -143,7 +143,7 @@ async function copy(
 function refuse({ refusals }: Plan, { stderr }: Terminal): void {
   for (const line of refusals.slice(0, -1)) remark(stderr, line);
   const last = refusals.at(-1);
-  if (last !== undefined) throw new CommandError(`${last}; nothing was written`, ExitCode.failure);
+  if (last !== undefined) throw new CommandError(`${asSentence(last)} Nothing was written.`, ExitCode.failure);
 }
 
 function topicReport({ topic, targetId, partitions }: PlannedTopic): TopicReport {
@@ -190,16 +190,17 @@ function print(report: Report, { output }: MigrateToKafkaRequest, { stdout, envi
 }
 
 const ADVICE: Readonly<Record<ConnectionFailure, (address: string, config: string) => string>> = {
-  unreachable: (address, config) => `check ${address}, and TLS in ${config}`,
-  silent: (address) => `check ${address}`,
-  foreign: (address) => `check the port in ${address}`,
-  outdated: () => 'the cluster must speak the protocol of Kafka 2.8 or later',
-  closed: (_, config) => `it may require TLS or a password: see ${config}`,
+  unreachable: (address, config) => `Check ${address}, and the TLS settings in ${config}.`,
+  silent: (address) => `Check ${address}.`,
+  foreign: (address) => `Check the port in ${address}.`,
+  outdated: () => 'The cluster must support the protocol of Kafka 2.8 or later.',
+  closed: (_, config) => `It may require TLS or a password: see ${config}.`,
 };
 
 /** `address` and `config`: the options that may be wrong. */
 function withAdvice(error: unknown, address: string, config: string): unknown {
-  if (error instanceof KafkaError) return new CommandError(`${error.message}; see ${config}`, ExitCode.failure);
+  if (error instanceof KafkaError)
+    return new CommandError(`${asSentence(error.message)} See ${config}.`, ExitCode.failure);
   if (!(error instanceof ConnectionLost)) return error;
-  return new CommandError(`${error.message}; ${ADVICE[error.failure](address, config)}`, ExitCode.failure);
+  return new CommandError(`${asSentence(error.message)} ${ADVICE[error.failure](address, config)}`, ExitCode.failure);
 }

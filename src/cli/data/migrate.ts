@@ -35,7 +35,7 @@ export async function migrate(request: MigrateRequest, { stdout, stderr, environ
   if (output === 'json') stdout.write(`${printableJson(report)}\n`);
   else stdout.write(`${sidesText(report, source, target, coloursFor(stdout, environment))}\n`);
   if (report.equal) return ExitCode.ok;
-  throw new CommandError(`the state in ${target} differs from that in ${source}`, ExitCode.failure);
+  throw new CommandError(`The state in ${target} differs from the state in ${source}.`, ExitCode.failure);
 }
 
 function move({ direction, data, nodes }: MigrateRequest, location: EtcdPlace): Promise<MigrateReport> {

@@ -90,7 +90,7 @@ function dump(folder: string, node: number | null, { stdout }: Terminal): void {
 async function takeSnapshot(dataDir: string, terminal: Terminal): Promise<void> {
   // Otherwise the start would create a cluster.
   if (!existsSync(join(dataDir, 'cluster.json'))) {
-    throw new CommandError(`${dataDir} contains no cluster`, ExitCode.failure);
+    throw new CommandError(`${dataDir} contains no cluster.`, ExitCode.failure);
   }
   const progress = createProgress(terminal.stderr, coloursFor(terminal.stderr, terminal.environment));
   progress.begin(`Taking a snapshot of ${dataDir}`);
@@ -133,8 +133,8 @@ function repairText({ nodes, lastIndex, lost }: RepairReport, data: string, prin
     for (const { file, offset, reason } of damages) print(`  ${file} at offset ${offset}: ${reason}`);
   }
   if (lost.length > 0) {
-    const advice = `nothing was changed; to keep the log of one node, use conclave recover --data ${data}`;
-    throw new CommandError(`lost: ${lost.map(lostText).join(', ')}; ${advice}`, ExitCode.failure);
+    const advice = `Nothing was changed. To keep the log of one node, run: conclave recover --data ${data}`;
+    throw new CommandError(`Lost: ${lost.map(lostText).join(', ')}. ${advice}`, ExitCode.failure);
   }
   const repaired = nodes.filter(({ state }) => state === 'repaired').length;
   const complete = `the log is complete up to entry ${lastIndex}`;

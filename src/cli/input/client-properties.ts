@@ -14,6 +14,7 @@ import { describeError, usageError } from '../errors.js';
 import { expandHome } from '../options.js';
 import { readProperties, type Properties } from './properties-file.js';
 import { readBytes } from './text-file.js';
+import { asSentence } from '../../text/words.js';
 
 const PROTOCOLS: Readonly<Record<string, { readonly tls: boolean; readonly sasl: boolean }>> = {
   PLAINTEXT: { tls: false, sasl: false },
@@ -37,12 +38,14 @@ export async function readClientSecurity(path: string | null): Promise<Security>
   // Otherwise the messages would travel without the protection that the file asks for.
   const misspelt = [...properties.keys()].find((name) => /^security[._-]?protocol$/i.test(name));
   if (misspelt !== undefined && !properties.has('security.protocol')) {
-    throw usageError(`${path}: ${misspelt} must be written security.protocol`);
+    throw usageError(`${path}: ${misspelt} must be spelled security.protocol.`);
   }
   const given = properties.get('security.protocol') ?? 'PLAINTEXT';
   const protocol = PROTOCOLS[given.toUpperCase()];
   if (protocol === undefined) {
-    throw usageError(`${path}: security.protocol must be one of ${Object.keys(PROTOCOLS).join(', ')}, not ${given}`);
+    throw usageError(
+      `${path}: security.protocol must be one of ${Object.keys(PROTOCOLS).join(', ')}, but got "${given}".`,
+    );
   }
   return {
     tls: protocol.tls ? await tlsIn(properties) : null,
@@ -81,7 +84,7 @@ async function readStore<Content>(
   } catch (error) {
     if (!(error instanceof UnreadableStore)) throw error;
     const shown = names.map((name) => (name.endsWith('.location') ? `${name}: ${properties.get(name) ?? ''}` : name));
-    throw usageError(`${shown.join(' with ')} ${error.message}`);
+    throw usageError(asSentence(`${shown.join(' with ')} ${error.message}`));
   }
 }
 
@@ -92,19 +95,19 @@ async function contentOf(name: string, value: string): Promise<Buffer> {
     });
   }
   if (strictPem(value) !== null) return Buffer.from(value);
-  throw usageError(`${name} must be in the format PEM, with a backslash after each line but the last`);
+  throw usageError(`${name} must be in PEM format, with a backslash after each line but the last.`);
 }
 
 function credentialsIn(properties: Properties, path: string): Credentials {
   const given = properties.get('sasl.mechanism') ?? properties.get('sasl.mechanisms') ?? '';
   const mechanism = MECHANISMS.find((each) => each === given.toUpperCase());
   if (mechanism === undefined) {
-    const found = given === '' ? 'but it is not set' : `not ${given}`;
-    throw usageError(`${path}: sasl.mechanism must be one of ${MECHANISMS.join(', ')}, ${found}`);
+    const found = given === '' ? 'but it is not set' : `but got "${given}"`;
+    throw usageError(`${path}: sasl.mechanism must be one of ${MECHANISMS.join(', ')}, ${found}.`);
   }
   const jaas = jaasOptions(properties.get('sasl.jaas.config') ?? '');
   const [username, password] = ['username', 'password'].map((name) => jaas.get(name) ?? properties.get(`sasl.${name}`));
   if (username !== undefined && password !== undefined) return { mechanism, username, password };
-  const advice = 'with a backslash after each line but the last; or set sasl.username and sasl.password';
+  const advice = 'with a backslash after each line but the last. Alternatively, set sasl.username and sasl.password.';
   throw usageError(`${path}: sasl.jaas.config must contain username="…" and password="…", ${advice}`);
 }

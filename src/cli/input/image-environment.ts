@@ -201,7 +201,7 @@ export function topicsIn(environment: NodeJS.ProcessEnv): NamedTopic[] {
     const topic = namedTopic(text);
     if (topic !== null) return topic;
     throw usageError(
-      `KAFKA_CREATE_TOPICS must be a list of ${TOPIC_FORM}, and has ${JSON.stringify(text.slice(0, 100))}`,
+      `KAFKA_CREATE_TOPICS must be a list of ${TOPIC_FORM}, but contains ${JSON.stringify(text.slice(0, 100))}.`,
     );
   });
 }

@@ -36,7 +36,7 @@ export function loginsOfBitnami(
   const passwords = listOf('BROKER_PASSWORD', 'CLIENT_PASSWORDS');
   const users = named.length === 0 && passwords.length > 0 ? ['user'] : named;
   if (users.length !== passwords.length) {
-    throw usageError('KAFKA_CLIENT_PASSWORDS must have a password for each of KAFKA_CLIENT_USERS');
+    throw usageError('KAFKA_CLIENT_PASSWORDS must have a password for each user in KAFKA_CLIENT_USERS.');
   }
   const loginOf = (role: string, defaultUser: string): string => {
     const user = textOf(`${role}_USER`);

@@ -75,7 +75,7 @@ async function readText(path: string): Promise<string> {
   try {
     return decodeText(bytes).replace(/\r(?!\n)/g, '\n');
   } catch {
-    throw usageError(`cannot read ${path}: not text in UTF-8 or UTF-16`);
+    throw usageError(`Cannot read ${path}: it is not UTF-8 or UTF-16 text.`);
   }
 }
 
@@ -83,8 +83,8 @@ async function readText(path: string): Promise<string> {
 function shiftBy(offset: number): (id: number) => number {
   return (id) => {
     if (id + offset >= 1) return id + offset;
-    const advice = `ids begin at 1 here; --broker-offset ${1 - id} makes it broker 1`;
-    throw new ClusterError('InvalidArgument', `broker ${id}: ${advice}`);
+    const advice = `Broker ids start at 1 in Conclave. Use --broker-offset ${1 - id} to make it broker 1.`;
+    throw new ClusterError('InvalidArgument', `Broker id ${id} is invalid. ${advice}`);
   };
 }
 

@@ -20,7 +20,7 @@ export async function readBytes(path: string): Promise<Buffer> {
     keptFiles.set(path, bytes);
     return bytes;
   } catch (error) {
-    throw usageError(`cannot read ${path}: ${causeOf(error)}`);
+    throw usageError(`Cannot read ${path}: ${causeOf(error)}.`);
   }
 }
 
@@ -46,7 +46,7 @@ async function readToEnd(stream: AsyncIterable<Buffer>): Promise<Buffer> {
   for await (const chunk of stream) {
     chunks.push(chunk);
     bytes += chunk.length;
-    if (bytes > MAX_MIB * 2 ** 20) throw new Error(`it has more than ${MAX_MIB} MiB`);
+    if (bytes > MAX_MIB * 2 ** 20) throw new Error(`it is larger than ${MAX_MIB} MiB`);
   }
   return Buffer.concat(chunks);
 }
@@ -59,6 +59,6 @@ export async function readTextFile(path: string): Promise<string> {
   } catch {
     const text = bytes.toString('latin1');
     if (/\w/.test(text) && !/[^\s\P{Cc}]/u.test(text.replace(/[\x80-\x9f]/g, ''))) return text;
-    throw usageError(`cannot read ${path}: it is not a text`);
+    throw usageError(`Cannot read ${path}: it is not a text file.`);
   }
 }

@@ -29,20 +29,21 @@ export async function readUsers(path: string, warn: (line: string) => void): Pro
   };
   if (/LoginModule\s+(?:required|requisite|sufficient|optional)\b/i.test(text)) return usersInJaas(text, path);
   const entries = /^\s*[{[]\s*[{"]/.test(text) ? entriesInJson(text, report) : entriesInLines(lines, report);
-  if (entries.length === 0) throw usageError(`${path}: it must name a user, with a line NAME:PASSWORD`);
+  if (entries.length === 0)
+    throw usageError(`${path}: The file must name at least one user, with a line NAME:PASSWORD.`);
   return checked(entries, report);
 }
 
 function checked(entries: readonly Entry[], { refuse, warn }: Report): Record<string, string> {
   const users = new Map<string, string>();
   for (const [name, password, line] of entries) {
-    if (name === '' || password === '') refuse(line, 'must be NAME:PASSWORD');
-    if (users.has(name)) refuse(line, `the user ${name} has two lines`);
+    if (name === '' || password === '') refuse(line, 'The line must be NAME:PASSWORD.');
+    if (users.has(name)) refuse(line, `User "${name}" appears twice.`);
     if (/^(?:sasl\.|kafka_\w+_)?passwords?$/i.test(name)) {
-      refuse(line, `must be NAME:PASSWORD in one line; ${name} would be the name of a user`);
+      refuse(line, `NAME:PASSWORD must be on one line. As written, "${name}" would be a user name.`);
     }
     if (/^(?:\$(?:apr1|2[aby]|[156])\$.{20}|\{SHA\}.{28})/.test(password)) {
-      refuse(line, 'must have the password itself, not its hash');
+      refuse(line, 'The line must contain the password itself, not its hash.');
     }
     if (/\p{Cf}/u.test(name + password)) warn(line, 'the name or the password contains an invisible character');
     users.set(name, password);
@@ -53,7 +54,7 @@ function checked(entries: readonly Entry[], { refuse, warn }: Report): Record<st
 /** Throws a usage `CommandError` if a user in a JAAS file would be overlooked. */
 export function checkJaas(text: string, path: string): void {
   const line = unreadUserLine(text);
-  if (line !== null) throw usageError(`${path}:${line}: must be user_NAME="PASSWORD", with plain quotes`);
+  if (line !== null) throw usageError(`${path}:${line}: The entry must be user_NAME="PASSWORD", with straight quotes.`);
 }
 
 function usersInJaas(text: string, path: string): Record<string, string> {
@@ -64,7 +65,7 @@ function usersInJaas(text: string, path: string): Record<string, string> {
   const users = options.flatMap(([name, password]) =>
     name.startsWith('user_') ? [[name.slice(5), password] as const] : [],
   );
-  if (users.length === 0) throw usageError(`${path}: a JAAS file must name each user as user_NAME="PASSWORD"`);
+  if (users.length === 0) throw usageError(`${path}: A JAAS file must name each user as user_NAME="PASSWORD".`);
   return Object.fromEntries(users);
 }
 
@@ -81,7 +82,7 @@ function entriesInJson(text: string, { refuse }: Report): Entry[] {
   }
   if (text.slice(end).trim() === '}') return entries;
   const skipped = /^\s*[{,]?\s*/.exec(text.slice(end).trimEnd())?.[0] ?? '';
-  return refuse(line + skipped.split('\n').length - 1, 'JSON must have the form { "NAME": "PASSWORD" }');
+  return refuse(line + skipped.split('\n').length - 1, 'JSON must have the form { "NAME": "PASSWORD" }.');
 }
 
 function entriesInLines(lines: readonly string[], report: Report): Entry[] {
@@ -93,7 +94,7 @@ function entriesInLines(lines: readonly string[], report: Report): Entry[] {
     const name = text.slice(0, Math.max(0, end));
     const rest = text.slice(end + 1);
     if (/^(?:[-!]\s|export\s|\/\/|[;{[])/.test(name)) {
-      report.refuse(line, 'must be NAME:PASSWORD with nothing before it, or a comment that begins with #');
+      report.refuse(line, 'The line must be NAME:PASSWORD with nothing before it, or a comment that begins with #.');
     }
     const user = name.trim().replace(/^(["'])(.*)\1$/, '$2');
     if (/[\s=]/.test(user)) report.warn(line, 'the name of this user contains a space or =');
@@ -110,20 +111,21 @@ function formOf(lines: readonly string[], { refuse }: Report): Form {
   const all = (pattern: RegExp): boolean => lines.every((line) => line === '' || pattern.test(line));
   const first = lines.findIndex((line) => line !== '');
   if (all(/^[^:=]*(?:\s=|=\s*["'])/) || !all(/:/)) return 'properties';
-  if (all(/^[^:]*=/)) refuse(first + 1, `may be NAME=PASSWORD or NAME:PASSWORD, so it must have quotes; ${AS_JSON}`);
+  if (all(/^[^:]*=/))
+    refuse(first + 1, `The line could mean NAME=PASSWORD or NAME:PASSWORD, so it needs quotes. ${AS_JSON}`);
   return all(/^[^:]*:(?:\s|$)/) ? 'yaml' : 'plain';
 }
 
 /** Removes quotes, and the comment that may follow them or a word of YAML. */
 function valueOf(text: string, form: Form, refuse: (problem: string) => never): string {
-  const unclear = (): never => refuse(`the password must be a word, or a text in plain quotes; ${AS_JSON}`);
+  const unclear = (): never => refuse(`The password must be a single word, or a string in straight quotes. ${AS_JSON}`);
   if (/^[“”„‘’]/.test(text)) unclear();
   if (form === 'yaml') return yamlValueOf(text) ?? unclear();
   const [, quote, value = text] = /^(["'])(.*?)\1(?:\s+#.*)?$/.exec(text) ?? [];
   if (quote === undefined && /^["']/.test(text)) unclear();
   // Java would read an escape here, and other tools would not.
   if (quote !== "'" && /\\(?:[\\:=#!" ]|u[\da-f]{4}|$)/i.test(value)) {
-    refuse(`the password must have no escapes with a backslash; ${AS_JSON}`);
+    refuse(`The password must not contain backslash escapes. ${AS_JSON}`);
   }
   return value;
 }

@@ -9,6 +9,7 @@ import type { Terminal } from '../output/terminal.js';
 import { explainRefusal } from './older-command.js';
 import { GIVEN_VARIABLE, LAUNCH_DEFAULTS, type LaunchRequest } from './launch-command.js';
 import type { Launched } from './cluster-pool.js';
+import { asSentence } from '../../text/words.js';
 
 export interface Acquired {
   readonly launched: Launched;
@@ -65,7 +66,7 @@ async function startOwn({ cluster: options, wanted }: LaunchRequest, terminal: T
 async function borrow(url: string, request: LaunchRequest, terminal: Terminal, borrower: string): Promise<Acquired> {
   if (request.ownFlags.length > 0) {
     throw usageError(
-      `conclave run or drill has started the cluster: give ${request.ownFlags.join(', ')} to that command instead`,
+      `The cluster was started by conclave run or drill. Pass ${request.ownFlags.join(', ')} to that command instead.`,
     );
   }
   const { Requester } = await import('./requester.js');
@@ -74,8 +75,11 @@ async function borrow(url: string, request: LaunchRequest, terminal: Terminal, b
     const headers = headersWith(request.cluster.token, { 'conclave-borrower': borrower });
     const loan = { method: 'POST', path: '/v1/loans', headers, body: JSON.stringify(request.wanted) };
     const answer = await requester.send(url, loan, terminal.interrupt).catch((error: unknown) => {
-      const problem = `the cluster in ${GIVEN_VARIABLE} cannot be reached: ${messageOf(error)}`;
-      throw new CommandError(`${problem}; only conclave run and drill should set that variable`, ExitCode.failure);
+      const problem = `The cluster in ${GIVEN_VARIABLE} cannot be reached: ${messageOf(error)}`;
+      throw new CommandError(
+        `${asSentence(problem)} Only conclave run and drill should set that variable.`,
+        ExitCode.failure,
+      );
     });
     if (answer.status !== 200) throw usageError(refusalOf(answer));
     const launched = JSON.parse(answer.text) as Launched;
@@ -99,6 +103,6 @@ function headersWith(token: string | null, others: Readonly<Record<string, strin
 }
 
 function refusalOf({ status, text, isJson }: ServiceAnswer): string {
-  if (!isJson) return `${GIVEN_VARIABLE} names a server that is not Conclave: it responds with the status ${status}`;
+  if (!isJson) return `${GIVEN_VARIABLE} names a server that is not Conclave: it responds with status ${status}.`;
   return explainRefusal('POST /v1/loans', (JSON.parse(text) as ErrorBody).error.message);
 }

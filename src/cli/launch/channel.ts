@@ -31,7 +31,8 @@ export async function readOrder(stdin: Readable, signal: AbortSignal): Promise<O
   // Only a stream that flows notices its end.
   stdin.resume();
   const order = parse(line);
-  if (!isOrder(order)) throw usageError('--from-stdin needs a line of JSON with options, port and secret');
+  if (!isOrder(order))
+    throw usageError('--from-stdin requires one line of JSON with the fields options, port and secret.');
   return order;
 }
 
@@ -56,6 +57,6 @@ export async function answer({ port, secret }: Order, launched: Launched, signal
     await once(socket.end(secret + JSON.stringify(launched)).unref(), 'finish', { signal });
   } catch (error) {
     socket.destroy();
-    throw new CommandError(`cannot reach the launcher at 127.0.0.1:${port}: ${causeOf(error)}`, ExitCode.failure);
+    throw new CommandError(`Cannot reach the launcher at 127.0.0.1:${port}: ${causeOf(error)}.`, ExitCode.failure);
   }
 }

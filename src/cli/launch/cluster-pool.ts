@@ -22,6 +22,7 @@ import type { ClusterRequest } from '../up/up-command.js';
 import { wantedTopic } from '../up/up-filling.js';
 import { startServed, type ServedCluster } from '../up/up.js';
 import { GIVEN_VARIABLE, type Wanted } from './launch-command.js';
+import { asSentence } from '../../text/words.js';
 
 /** What a launcher learns about its cluster. */
 export interface Launched {
@@ -81,7 +82,7 @@ const RETURN_MS = 2_000;
 /** A launcher's own cluster ignores these settings too. */
 const FOLDERS = ['log.dir', 'log.dirs'];
 const ONE_AT_A_TIME =
-  'run one test process at a time (pytest without -n, go test -p 1 without t.Parallel, Maven with forkCount=1, node --test-concurrency=1, jest -i, vitest --no-file-parallelism)';
+  'Run one test process at a time (pytest without -n, go test -p 1 without t.Parallel, Maven with forkCount=1, node --test-concurrency=1, jest -i, vitest --no-file-parallelism)';
 
 export function launchedOf(served: ServedCluster, naming: Naming, isGiven: boolean): Launched {
   const { bootstrapServers, schemaRegistryUrl = null, caCertificate = null, topicDefaults } = served.cluster;
@@ -164,7 +165,7 @@ class ClusterPool {
     const before =
       options.data === null
         ? await stateOf(served.cluster).catch(messageOf)
-        : 'a launcher empties its cluster for each test, so it does not use one with --data';
+        : 'A launcher empties its cluster for each test, so it cannot use a cluster with --data.';
     const pooled = { served, before, tests, loans, returning: Promise.resolve() };
     this.clusters.push(pooled);
     await this.#naming.onStart?.(served.cluster, tests);
@@ -260,7 +261,7 @@ class ClusterPool {
       const pooled = take(isFree) ?? take((each) => isQuiet && isLeftBy(each, loan.borrower));
       if (pooled !== undefined) return pooled;
       throw invalid(
-        `another test is using the cluster, and ${messageOf(error)}; ${ONE_AT_A_TIME}, with one cluster for each test`,
+        `Another test is using the cluster, and ${asSentence(messageOf(error))} ${ONE_AT_A_TIME}, with one cluster for each test.`,
       );
     }
   }
@@ -269,7 +270,7 @@ class ClusterPool {
   async #another(loan: Loan): Promise<PooledCluster> {
     if (this.#whyAlone !== null) throw new Error(this.#whyAlone);
     return this.start({ ...this.#terminal, stderr: { write: () => true } }, [loan]).catch((error: unknown) => {
-      throw new Error(`a second one did not start: ${messageOf(error)}`);
+      throw new Error(`a second cluster did not start: ${messageOf(error)}`);
     });
   }
 }
@@ -292,14 +293,14 @@ async function stateOf(cluster: Cluster): Promise<Baseline> {
 function topicsOf({ topics = [] }: Wanted): NamedTopic[] {
   return [topics].flat().map((text) => {
     const topic = typeof text === 'string' ? namedTopic(text) : null;
-    if (topic === null) throw invalid(`each topic must be ${TOPIC_FORM}`);
+    if (topic === null) throw invalid(`Each topic must be ${TOPIC_FORM}.`);
     return topic;
   });
 }
 
 async function checkOptions(cluster: Cluster, wanted: Wanted, started: ClusterRequest): Promise<void> {
   const { brokers = cluster.brokerIds.length, strict = started.strict, settings = {} } = wanted;
-  if (!isObject(settings)) throw invalid('settings must be an object');
+  if (!isObject(settings)) throw invalid('settings must be an object.');
   const [first = 0] = cluster.brokerIds;
   const shown = Object.keys(settings).length === 0 ? [] : await cluster.broker(first).settings();
   const holds = ([name, value]: readonly [string, unknown]): boolean =>
@@ -358,7 +359,7 @@ async function provide(cluster: Cluster, topics: readonly NamedTopic[]): Promise
       } = wantedTopic(topic, settings, cluster.brokerIds.length);
       const found = await store.getTopic(name);
       if (found === undefined) await store.createTopic(name, { partitions, replicationFactor, config });
-      else if (!fits(found, topic)) throw unmet(`without its own topic ${name}, which differs`);
+      else if (!fits(found, topic)) throw unmet(`without its own topic "${name}", which differs`);
     }
   } finally {
     await store.close();
@@ -372,5 +373,5 @@ function fits({ numPartitions, replicationFactor, config }: TopicInfo, topic: Na
 }
 
 function unmet(advice: string): Error {
-  return invalid(`the cluster of conclave run or drill does not meet the options of the test: start it ${advice}`);
+  return invalid(`The cluster of conclave run or drill does not match the test's options. Start it ${advice}.`);
 }

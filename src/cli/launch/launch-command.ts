@@ -19,6 +19,7 @@ import {
   type ParsedClusterOptions,
 } from '../up/up-command.js';
 import { defaultsOfImage } from './image-defaults.js';
+import { capitalized } from '../../text/words.js';
 
 export interface LaunchRequest {
   command: 'launch';
@@ -131,14 +132,14 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
   }
   return command.action((options: ParsedLaunchOptions) => {
     if (options.options !== undefined) {
-      if (typed.splice(0).length > 1) throw usageError('--options takes the place of all other flags');
+      if (typed.splice(0).length > 1) throw usageError('--options cannot be combined with other flags.');
       command.parse(flagsOf(options.options), { from: 'user' });
       return;
     }
     const isFromStdin = options.fromStdin === true;
-    if (isFromStdin && typed.length > 1) throw usageError('--from-stdin takes the place of all other flags');
+    if (isFromStdin && typed.length > 1) throw usageError('--from-stdin cannot be combined with other flags.');
     const refused = typed.find((name) => REFUSED.includes(name));
-    if (refused !== undefined) throw usageError(`a launcher empties its cluster for each test: remove --${refused}`);
+    if (refused !== undefined) throw usageError(`A launcher empties its cluster for each test. Remove --${refused}.`);
     const { brokers, strict, schemaRegistry, schemas } = options;
     const { kafka, ...wantedSettings } = settingsIn(options);
     const testOptions = testOptionsIn(options);
@@ -184,7 +185,7 @@ export function requestFor(options: LaunchOptions): LaunchRequest {
   try {
     command.parse(['--options', JSON.stringify(options)], { from: 'user' });
   } catch (error) {
-    throw error instanceof CommanderError ? usageError(error.message.replace(/^error: /, '')) : error;
+    throw error instanceof CommanderError ? usageError(capitalized(error.message.replace(/^error: /, ''))) : error;
   }
   return must(request, 'the options were read');
 }
@@ -221,13 +222,13 @@ const FORMS: Readonly<Record<keyof LaunchOptions, readonly [string, (value: unkn
   strict: ['true or false', isFlag],
   schemaRegistry: ['true or false', isFlag],
   schemas: ['the path of a folder', (value) => typeof value === 'string'],
-  topics: ['a list of texts', isTexts],
+  topics: ['a list of strings', isTexts],
   settings: ['a map from names to values', isObject],
-  arguments: ['a list of texts', isTexts],
+  arguments: ['a list of strings', isTexts],
   betweenTests: ['reset or clear', (value) => value === 'reset' || value === 'clear'],
   traces: ['the path of a folder', (value) => typeof value === 'string'],
-  quietMs: ['a whole number of milliseconds, 0 or more', (value) => Number.isInteger(value) && Number(value) >= 0],
-  keptTopics: ['a list of texts', isTexts],
+  quietMs: ['a non-negative integer number of milliseconds', (value) => Number.isInteger(value) && Number(value) >= 0],
+  keptTopics: ['a list of strings', isTexts],
 };
 
 function readLaunchOptions(json: string): LaunchOptions {
@@ -237,11 +238,11 @@ function readLaunchOptions(json: string): LaunchOptions {
   } catch {
     given = null;
   }
-  if (!isObject(given)) throw usageError('--options must be a JSON object');
+  if (!isObject(given)) throw usageError('--options must be a JSON object.');
   for (const [name, value] of Object.entries(given)) {
     if (!Object.hasOwn(FORMS, name)) throw usageError(unknownName(name, Object.keys(FORMS), 'option'));
     const [form, fits] = FORMS[name as keyof LaunchOptions];
-    if (!fits(value)) throw usageError(`the option ${name} must be ${form}`);
+    if (!fits(value)) throw usageError(`Option "${name}" must be ${form}.`);
   }
   return given;
 }

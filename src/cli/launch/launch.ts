@@ -41,7 +41,7 @@ export async function launch(request: LaunchRequest, terminal: Terminal): Promis
 function requestOf({ options }: Order): LaunchRequest {
   const words = ['launch', '--options', JSON.stringify(options)];
   const request = parseCommandLine(words, { stdout: () => undefined, columns: 80 });
-  if (request?.command !== 'launch') throw usageError("a launcher's arguments must be flags of a cluster");
+  if (request?.command !== 'launch') throw usageError("A launcher's arguments must be cluster flags.");
   return request;
 }
 

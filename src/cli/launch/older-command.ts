@@ -1,13 +1,15 @@
 /** A launcher may borrow the cluster of an older command, which lacks routes and members that it uses. */
 
-const LACKS = /^this path (does not exist|allows only)/;
+// Released commands give these refusals no code of their own, so the patterns match every released wording.
+const LACKS = /^this path (does not exist|allows only)/i;
+const UNKNOWN_FIELD = /member of the body|^Unknown body field/;
 /** A launcher writes these requests itself, so an unknown member is not a mistake of the test. */
 const OWN_ROUTES = /^POST \/v1\/(loans|tests|set-ups)/;
 
 /** Returns the message of a refusal, with the cause and the cure if the command is too old for this route. */
 export function explainRefusal(route: string, message: string): string {
-  const isUnknown = LACKS.test(message) || (OWN_ROUTES.test(route) && message.includes('member of the body'));
+  const isUnknown = LACKS.test(message) || (OWN_ROUTES.test(route) && UNKNOWN_FIELD.test(message));
   if (!isUnknown) return message;
-  const problem = `the conclave run or drill around these tests is older than their launcher, and refuses ${route} (${message})`;
-  return `${problem}; use the command that came with the launcher, such as npx conclave in a Node project, or update the command`;
+  const problem = `The conclave run or drill around these tests is older than their launcher, and refuses ${route} (${message})`;
+  return `${problem}. Use the command that came with the launcher, such as npx conclave in a Node project, or update the command.`;
 }

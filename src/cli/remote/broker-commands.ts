@@ -154,7 +154,7 @@ function coordinateVerb(ask: AskRemote): Command {
       (broker: number | undefined, options: ParsedRemoteOptions & { group?: string; transactionalId?: string }) => {
         const { group, transactionalId } = options;
         const name = group ?? transactionalId;
-        if (name === undefined) throw usageError('give --group or --transactional-id');
+        if (name === undefined) throw usageError('Specify --group or --transactional-id.');
         ask(options, async (remote) => {
           const moved = (await remote.send('POST', '/coordinators', { group, transactionalId, broker })) as {
             broker: number;
@@ -250,7 +250,7 @@ function brokerLinkVerbs(ask: AskRemote): Command[] {
     linkVerb('heal', 'restore a link between brokers, or all of them', ['[a]', '[b]']).action(
       (a: number | undefined, b: number | undefined, options: ParsedRemoteOptions) => {
         if (a !== undefined && b !== undefined) change(options, `${a}/${b}/heal`, 'healed');
-        else if (a !== undefined) throw usageError('name both ends of the link, such as: broker heal 1 2');
+        else if (a !== undefined) throw usageError('Specify both ends of the link, for example: broker heal 1 2');
         else
           ask(options, async (remote) =>
             done(await remote.send('POST', '/broker-links/heal'), 'all links of brokers healed'),

@@ -187,7 +187,7 @@ async function follow(
     if (refused !== undefined) throw refused;
     for (const line of linesOf(event, data)) print(line);
   }
-  throw new CommandError(`the cluster at ${remote.url} closed the stream`, ExitCode.failure);
+  throw new CommandError(`The cluster at ${remote.url} closed the event stream.`, ExitCode.failure);
 }
 
 function jsonLines({ event, id }: ServerEvent, data: unknown): string[] {

@@ -5,8 +5,9 @@ import type { ServedMessage } from '../../service/served-messages.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import { formatMessage, type OutputFormat } from './message-formats.js';
 import type { Position } from './positions.js';
-import { segment, type Remote } from './remote.js';
+import { segment, ServiceError, type Remote } from './remote.js';
 import type { Terminal } from '../output/terminal.js';
+import { asSentence } from '../../text/words.js';
 
 export interface Consumption {
   readonly topic: string;
@@ -43,10 +44,11 @@ export async function consume(remote: Remote, consumption: Consumption, terminal
       said = '';
     } catch (error) {
       // The service under test may create the topic later, and a partition may be between two leaders.
-      const [code] = error instanceof CommandError ? (/^(TopicNotFound|Timeout)(?=:)/.exec(error.message) ?? []) : [];
-      if (!consumption.follows || code === undefined) throw error;
+      if (!consumption.follows || !(error instanceof ServiceError)) throw error;
+      const { code, message } = error;
+      if (code !== 'TopicNotFound' && code !== 'Timeout') throw error;
       if (code === 'TopicNotFound') reader.beginAgain();
-      if (code !== said) remark(terminal.stderr, `${(error as CommandError).message}; waiting`);
+      if (code !== said) remark(terminal.stderr, `${asSentence(message)} Waiting.`);
       said = code;
     }
     await remote.pause(POLL_INTERVAL_MS);
@@ -137,13 +139,15 @@ class Reader {
       const [page, topicId] = await this.#get<ServedMessage[]>(`/messages?${query.toString()}`);
       if (topicId === this.#topicId) return page;
     } catch (error) {
-      if (!(error instanceof CommandError)) throw error;
-      if (error.message.includes('select fewer')) return null;
+      if (!(error instanceof ServiceError) || error.code !== 'InvalidArgument') throw error;
+      const { kafka } = error.details;
+      // Decoded messages have a limit too, whose error has no Kafka code. Other errors recur with a single message.
+      if (kafka === 'MESSAGE_TOO_LARGE' || (kafka === undefined && query.get('limit') !== '1')) return null;
       // A new topic may have fewer partitions.
-      if (!error.message.includes('has no partition')) throw error;
+      if (kafka !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
     }
     const { topic } = this.#consumption;
-    throw new CommandError(`TopicNotFound: topic ${topic} was deleted while it was read`, ExitCode.failure);
+    throw new ServiceError('TopicNotFound', `Topic "${topic}" was deleted while it was being read.`);
   }
 
   #choose(all: readonly PartitionOffsets[]): readonly PartitionOffsets[] {
@@ -151,7 +155,10 @@ class Reader {
     const unknown = partitions.find((number) => number >= all.length);
     if (unknown === undefined)
       return all.filter(({ partition }) => partitions.length === 0 || partitions.includes(partition));
-    throw new CommandError(`topic ${topic} has no partition ${unknown}, only ${all.length}`, ExitCode.failure);
+    throw new CommandError(
+      `Topic "${topic}" has no partition ${unknown}; its partition count is ${all.length}.`,
+      ExitCode.failure,
+    );
   }
 
   #firstOffset(offsets: PartitionOffsets): number {
@@ -178,7 +185,7 @@ class Reader {
       });
       const page = await this.#getMessages(query);
       if (page === null && limit === 1)
-        throw new CommandError(`the message at offset ${offset} is too large`, ExitCode.failure);
+        throw new CommandError(`The message at offset ${offset} is too large.`, ExitCode.failure);
       if (page !== null && !page.some(({ cut }) => cut)) {
         const bytes = page.reduce((sum, { valueBytes }) => sum + valueBytes, 0);
         if (bytes < PAGE_BYTES / 2) this.#pageMessages = Math.min(MAX_PAGE_MESSAGES, 2 * this.#pageMessages);

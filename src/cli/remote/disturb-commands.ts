@@ -94,7 +94,8 @@ export function registryDisturbanceVerbs(ask: AskRemote): Command[] {
     .option('--path <path>', "only requests for this path, such as '/schemas/ids/*'")
     .action((options: DisturbOptions & Pick<RegistryFault, 'status' | 'method' | 'path'>) => {
       const { status, delay: delayMs, disconnect, count, duration: durationMs, method, path } = options;
-      if ((status ?? delayMs ?? disconnect) === undefined) throw usageError('give --status, --delay or --disconnect');
+      if ((status ?? delayMs ?? disconnect) === undefined)
+        throw usageError('Specify --status, --delay or --disconnect.');
       begin(ask, options, '/registry-disturbances', { status, delayMs, disconnect, count, durationMs, method, path });
     });
   return [disturb, healVerb(ask, '/registry-disturbances')];
@@ -151,7 +152,7 @@ function disturbVerb(ask: AskRemote): Command {
 function faultOf(options: DisturbOptions): object {
   const { api, error, delay: delayMs, duration: durationMs, disconnect, endFetchAt } = options;
   if ([error, delayMs, disconnect, endFetchAt].every((action) => action === undefined)) {
-    throw usageError('give --error or --delay, or --disconnect or --end-fetch-at');
+    throw usageError('Specify --error, --delay, --disconnect or --end-fetch-at.');
   }
   return {
     api: api?.includes(',') === true ? api.split(',') : api,

@@ -76,7 +76,8 @@ function resetVerb(ask: AskRemote): Command {
     .option('--dry-run', 'only show the new offsets')
     .action((id: string, options: ResetOptions) => {
       const { to, shiftBy, topic: topics, partition, dryRun: validateOnly } = options;
-      if (to === undefined && shiftBy === undefined) throw usageError('give --to or --shift-by, such as: --to start');
+      if (to === undefined && shiftBy === undefined)
+        throw usageError('Specify --to or --shift-by, for example: --to start');
       const path = `/groups/${segment(id)}/reset-offsets`;
       const body = { ...to, shiftBy, topics, partition, validateOnly };
       ask(options, async (remote) => rowsOf((await remote.send('POST', path, body)) as MovedOffset[], MOVED_COLUMNS));

@@ -86,7 +86,7 @@ function partitionVerb(ask: AskRemote): Command {
   return verb('partition', 'cut every link between these groups of nodes')
     .addArgument(new Argument('<groups...>', 'such as 1 2,3').argParser(repeatable(parseIds)))
     .action((groups: number[][], options: ParsedRemoteOptions) => {
-      if (groups.length < 2) throw usageError('name at least two groups, such as: link partition 1 2,3');
+      if (groups.length < 2) throw usageError('Specify at least two groups, for example: link partition 1 2,3');
       ask(options, async (remote) => {
         const links = (await remote.send('POST', '/partition', { groups })) as LinkStatus[];
         return rowsOf(links, COLUMNS);
@@ -103,7 +103,7 @@ function healVerb(ask: AskRemote): Command {
         ask(options, async (remote) => done(await remote.send('POST', '/heal'), 'all links healed'));
         return;
       }
-      if (b === undefined) throw usageError('name both ends of the link, such as: link heal 1 2');
+      if (b === undefined) throw usageError('Specify both ends of the link, for example: link heal 1 2');
       change(ask, options, { path: `/links/${a}/${b}/heal`, body: undefined, outcome: 'healed' });
     });
 }
@@ -146,7 +146,7 @@ function change(
 function direction(from: number | undefined, a: number, b: number): { from?: number } {
   if (from === undefined) return {};
   if (from === a || from === b) return { from };
-  throw usageError(`--from ${from}: the ends of this link are ${a} and ${b}`);
+  throw usageError(`--from must be an end of this link (${a} or ${b}), but got ${from}.`);
 }
 
 function nameOf({ ends }: LinkStatus): string {
@@ -158,7 +158,7 @@ function parseRate(text: string): number {
   const [, digits, percent] = /^(\d{1,3}(?:\.\d{1,9})?)(%?)$/.exec(text) ?? [];
   const rate = Number(digits ?? NaN) / (percent === '%' ? 100 : 1);
   if (rate >= 0 && rate <= 1) return rate;
-  throw new InvalidArgumentError('It must be a share such as 0.1 or 10%.');
+  throw new InvalidArgumentError('It must be a fraction such as 0.1 or 10%.');
 }
 
 /** Accepts "20ms", or a range such as "5ms..20ms". */

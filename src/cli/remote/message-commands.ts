@@ -75,7 +75,8 @@ function produceVerb(ask: AskRemote): Command {
     .action((topic: string, options: ProduceOptions) => {
       segment(topic);
       const { format, output } = options;
-      if (format === 'json' && options.tombstone) throw usageError('-Z does not apply to JSON; write "value":null');
+      if (format === 'json' && options.tombstone)
+        throw usageError('-Z does not apply to JSON. Write "value":null instead.');
       const delimiters = format === 'json' ? {} : format;
       const production = {
         ...options,
@@ -139,7 +140,7 @@ function formatOf(options: ConsumeOptions): OutputFormat | 'json' {
   const { format, json, output, keyDelimiter, delimiter } = options;
   if (json !== true && output !== 'json') return format ?? delimitedFormat(options);
   if ((keyDelimiter ?? delimiter ?? format ?? 'json') === 'json') return 'json';
-  throw usageError('JSON has every part of a message: remove --format, -K and -D');
+  throw usageError('JSON output includes every part of a message. Remove --format, -K and -D.');
 }
 
 function delimiterOption(flags: string, description: string): Option {

@@ -19,7 +19,7 @@ function unescaped(text: string): Buffer {
 }
 
 export function parseDelimiter(text: string): Buffer {
-  if (text === '') throw new InvalidArgumentError("It must have a character, such as : or '\\t'.");
+  if (text === '') throw new InvalidArgumentError("It must contain at least one character, such as : or '\\t'.");
   return unescaped(text);
 }
 
@@ -84,7 +84,7 @@ function headersOf({ headers, headersBase64 = {} }: PrintedMessage, show: Show):
 
 export function parseOutputFormat(text: string): OutputFormat | 'json' {
   if (text === 'json') return text;
-  const known = 'It must be json, or a text with %k, %v, %h, %t, %p, %o, %d and %%, without modifiers.';
+  const known = 'It must be json, or a string with %k, %v, %h, %t, %p, %o, %d and %%, without modifiers.';
   if (!text.includes('%')) throw new InvalidArgumentError(`${known} To wait for more messages, use --follow.`);
   return text.split(/(%.?(?:\{[^%"}]*\})?)/s).map((part, at) => {
     if (at % 2 === 0) return unescaped(part);

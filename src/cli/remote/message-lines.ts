@@ -65,7 +65,7 @@ async function* linesOf(input: AsyncIterable<Buffer>, delimiter: Buffer): AsyncG
       rest = rest.subarray(end + delimiter.length);
     }
     yield lines;
-    if (rest.length > MAX_LINE_BYTES) throw usageError(`a line has more than ${MAX_LINE_BYTES} bytes`);
+    if (rest.length > MAX_LINE_BYTES) throw usageError(`A line is longer than ${MAX_LINE_BYTES} bytes.`);
   }
   if (rest.length > 0) yield [rest];
 }
@@ -159,5 +159,5 @@ function readJson(line: Buffer, number: number): Posted | null {
   } catch {
     // The message below says what is expected.
   }
-  throw usageError(`line ${number} must be a message in JSON, such as {"key":"a","value":"first"}`);
+  throw usageError(`Line ${number} must be a message in JSON, such as {"key":"a","value":"first"}.`);
 }

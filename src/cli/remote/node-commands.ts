@@ -119,5 +119,5 @@ async function idOf(remote: Remote, name: NodeName): Promise<number> {
   if (name !== 'leader') return name;
   const { status } = (await remote.get('/status')) as { status: ClusterStatus };
   if (status.leader !== null) return status.leader;
-  throw new CommandError('no node leads now', ExitCode.failure);
+  throw new CommandError('No node is the leader at the moment.', ExitCode.failure);
 }

@@ -90,7 +90,8 @@ export function partitionCommands(ask: AskRemote): Command {
       )
       .action((partitions: PartitionName[] | undefined, options: ParsedRemoteOptions & { unclean?: true }) => {
         const named = partitions !== undefined && partitions.length > 0;
-        if (options.unclean === true && !named) throw usageError('--unclean can lose messages, so name the partitions');
+        if (options.unclean === true && !named)
+          throw usageError('--unclean can lose messages, so the partitions must be named.');
         const body = { kind: options.unclean === true ? 'unclean' : 'preferred', ...(named ? { partitions } : {}) };
         ask(options, async (remote) =>
           changed((await remote.send('POST', '/elections', body)) as PartitionInfo[], 'led by another replica now'),
@@ -126,18 +127,18 @@ function wanted(topic: string | undefined, options: ListOptions): (partition: Pa
 
 function movesOf(name: PartitionName | undefined, replicas: number[] | undefined, options: ReassignOptions): Move[] {
   if (options.file !== undefined) {
-    if (replicas !== undefined || name !== undefined) throw usageError('name either --file or a partition');
+    if (replicas !== undefined || name !== undefined) throw usageError('Specify either --file or a partition.');
     const moves = readMoves(options.file);
     return options.cancel === true ? moves.map((move) => ({ ...move, replicas: null })) : moves;
   }
-  if (name === undefined) throw usageError('name a partition, such as: partition reassign orders:0 4,1,2');
+  if (name === undefined) throw usageError('Specify a partition, for example: partition reassign orders:0 4,1,2');
   if (options.cancel === true) {
-    if (replicas !== undefined) throw usageError('--cancel must be used without brokers');
+    if (replicas !== undefined) throw usageError('--cancel must be used without brokers.');
     return [{ ...name, replicas: null }];
   }
   if (replicas !== undefined) return [{ ...name, replicas }];
   throw usageError(
-    `name the new brokers, such as: partition reassign ${partitionId(name.topic, name.partition)} 4,1,2`,
+    `Specify the new brokers, for example: partition reassign ${partitionId(name.topic, name.partition)} 4,1,2`,
   );
 }
 
@@ -146,7 +147,7 @@ function readMoves(file: string): Move[] {
     return readReassignment(decodeText(readFileSync(file === '/dev/stdin' || standsForStdin(file) ? 0 : file)));
   } catch (error) {
     if (error instanceof ClusterError) throw usageError(`${file}: ${error.message}`);
-    throw usageError(`${file}: cannot be read: ${causeOf(error)}`);
+    throw usageError(`Cannot read ${file}: ${causeOf(error)}.`);
   }
 }
 

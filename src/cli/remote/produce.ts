@@ -1,6 +1,6 @@
 /** `conclave topic produce`: writes the lines of stdin to a topic, as soon as they arrive. */
 import { addAbortSignal } from 'node:stream';
-import { counted } from '../../text/words.js';
+import { asSentence, counted } from '../../text/words.js';
 import { done, type Answer } from './answer.js';
 import { CommandError, remark } from '../errors.js';
 import { messagesIn, type LineForm, type Posted } from './message-lines.js';
@@ -37,7 +37,10 @@ export async function produce(remote: Remote, production: Production, terminal: 
     }
   } catch (error) {
     if (!(error instanceof CommandError) || written === 0) throw error;
-    throw new CommandError(`${error.message}; before that, ${counted(written, 'message')} written`, error.exitCode);
+    throw new CommandError(
+      `${asSentence(error.message)} Before that, ${counted(written, 'message', 'was')} written.`,
+      error.exitCode,
+    );
   }
   return printsJson ? null : done(null, `${counted(written, 'message')} written to topic ${topic}`);
 }

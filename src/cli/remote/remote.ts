@@ -11,6 +11,7 @@ import { sendRequest } from '../../platform/http-client.js';
 import { causeOf, codeOf } from '../../errors/system-errors.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
 import { formatDuration } from '../output/tables.js';
+import { asSentence } from '../../text/words.js';
 
 export interface Remote {
   readonly url: string;
@@ -35,8 +36,6 @@ export interface RemoteTarget {
   interrupt: AbortSignal;
 }
 
-/** The message for a server that is something else. */
-export const NOT_OURS = 'answers, but it is not a Conclave cluster';
 const CALL_TIMEOUT_MS = 60_000;
 /** A stream that has been silent for so long has lost its server. */
 const SILENCE_MS = 300_000;
@@ -52,6 +51,26 @@ export class Unreachable extends CommandError {
   }
 }
 
+/** The server at `url` responds in a way that no Conclave cluster does. */
+export class NotConclave extends CommandError {
+  constructor(url: string, explanation?: string) {
+    const problem = `${url} responds, but it is not a Conclave cluster.`;
+    super(explanation === undefined ? problem : `${problem} ${explanation}`, ExitCode.failure);
+  }
+}
+
+/** An error response from the cluster. */
+export class ServiceError extends CommandError {
+  readonly code: string;
+  readonly details: Readonly<Record<string, unknown>>;
+
+  constructor(code: string, message: string, details: Readonly<Record<string, unknown>> = {}) {
+    super(`${code}: ${message}`, code === 'Timeout' || code === 'OutcomeUnknown' ? ExitCode.timeout : ExitCode.failure);
+    this.code = code;
+    this.details = details;
+  }
+}
+
 export function connect(target: RemoteTarget): Remote {
   return new Client(target);
 }
@@ -59,7 +78,7 @@ export function connect(target: RemoteTarget): Remote {
 /** Encodes one part of a path, whatever characters it contains. */
 export function segment(name: string): string {
   if (name !== '' && name !== '.' && name !== '..') return encodeURIComponent(name);
-  throw usageError(`"${name}" is not a valid name`);
+  throw usageError(`"${name}" is not a valid name.`);
 }
 
 class Client implements Remote {
@@ -91,7 +110,7 @@ class Client implements Remote {
     const { response, explained } = await this.#ask({ method: 'GET', path, endless: true });
     if (!isOk(response) || response.headers['content-type']?.startsWith('text/event-stream') !== true) {
       await this.#valueOf({ response, explained });
-      throw new CommandError(`${this.url} ${NOT_OURS}: it sent no event stream`, ExitCode.failure);
+      throw new NotConclave(this.url, 'It sent no event stream.');
     }
     const pieces: AsyncIterator<Uint8Array> = response[Symbol.asyncIterator]();
     response.setTimeout(SILENCE_MS, () => response.destroy());
@@ -115,7 +134,7 @@ class Client implements Remote {
         return await promise;
       } catch (error) {
         if (limit?.aborted !== true) throw unreachable(url, method, error, this.#hasAnswered);
-        throw timedOut(timeoutMs, `${method} ${path}`);
+        throw timedOut(timeoutMs, `waiting for a response to ${method} ${path}.`);
       }
     };
     const text = body === undefined ? undefined : JSON.stringify(body);
@@ -157,21 +176,21 @@ class Client implements Remote {
     if (value !== undefined && isOk(response)) return value;
     const refused = refusalIn(value);
     if (refused !== undefined) throw refused;
-    throw new CommandError(`${this.#target.url} ${NOT_OURS}: status ${response.statusCode ?? 0}`, ExitCode.failure);
+    throw new NotConclave(this.url, `It returned status ${response.statusCode ?? 0}.`);
   }
 
-  async pause(durationMs: number, reason = 'waiting'): Promise<void> {
+  async pause(durationMs: number, reason?: string): Promise<void> {
     const { interrupt, timeoutMs } = this.#target;
     const signal = this.#limit === null ? interrupt : AbortSignal.any([interrupt, this.#limit]);
     await delay(durationMs, undefined, { signal }).catch(() => undefined);
     interrupt.throwIfAborted();
-    if (signal.aborted) throw timedOut(timeoutMs, reason);
+    if (signal.aborted) throw timedOut(timeoutMs, reason === undefined ? 'while waiting.' : `while waiting. ${reason}`);
   }
 
   demandVersion(theirs: string): void {
     const { version } = this.#target;
     if (seriesOf(theirs) === seriesOf(version)) return;
-    const advice = `this command is ${version}; use the command of that version`;
+    const advice = `but this command is ${version}. Use a command of the cluster's version.`;
     throw new CommandError(`${this.url} is conclave ${theirs}, ${advice}`, ExitCode.failure);
   }
 }
@@ -195,7 +214,7 @@ function isOk({ statusCode = 0 }: IncomingMessage): boolean {
 }
 
 function timedOut(timeoutMs: number | null, what: string): CommandError {
-  return new CommandError(`timed out after ${formatDuration(timeoutMs ?? CALL_TIMEOUT_MS)}: ${what}`, ExitCode.timeout);
+  return new CommandError(`Timed out after ${formatDuration(timeoutMs ?? CALL_TIMEOUT_MS)} ${what}`, ExitCode.timeout);
 }
 
 /** Until 1.0, a minor version may change the answers. One rule for all versions is easier to remember. */
@@ -212,22 +231,21 @@ function parsed(text: string): unknown {
 }
 
 /** The first pattern that matches the code and the message counts. */
-const ADVICE: readonly (readonly [RegExp, string])[] = [
-  [/^Unauthorized:/, '; give its token with --token or CONCLAVE_TOKEN'],
-  [/^NotFound: no schema registry/, ''],
-  [/^NotFound: Subject .* not found/, ' To see the subjects, run: conclave schema list'],
-  [/^NotFound: Version /, ' To see the versions, run: conclave schema show SUBJECT'],
-  [/^NotFound: Subject .* soft deleted/, ' Here, that is --permanent.'],
-  [/^NotFound:/, '; it may be another version of Conclave'],
+const ADVICE: readonly (readonly [RegExp, string | null])[] = [
+  [/^Unauthorized:/, 'Pass the token with --token or CONCLAVE_TOKEN.'],
+  [/^NotFound: .*no schema registry/, null],
+  [/^NotFound: Subject .* not found/, 'To see the subjects, run: conclave schema list'],
+  [/^NotFound: Version /, 'To see the versions, run: conclave schema show SUBJECT'],
+  [/^NotFound: Subject .* soft deleted/, 'Here, that is --permanent.'],
+  [/^NotFound:/, 'The cluster may run another version of Conclave.'],
 ];
 
 /** Returns the error that an answer contains. */
 export function refusalIn(value: unknown): CommandError | undefined {
-  const { code, message } = fieldsOf(fieldsOf(value)['error']);
+  const { code, message, details } = fieldsOf(fieldsOf(value)['error']);
   if (typeof code !== 'string' || typeof message !== 'string') return undefined;
-  const exitCode = code === 'Timeout' || code === 'OutcomeUnknown' ? ExitCode.timeout : ExitCode.failure;
-  const line = `${code}: ${message}`;
-  return new CommandError(line + (ADVICE.find(([pattern]) => pattern.test(line))?.[1] ?? ''), exitCode);
+  const advice = ADVICE.find(([pattern]) => pattern.test(`${code}: ${message}`))?.[1] ?? null;
+  return new ServiceError(code, advice === null ? message : `${asSentence(message)} ${advice}`, fieldsOf(details));
 }
 
 function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
@@ -247,14 +265,14 @@ const NOBODY_THERE = new Set([
 /** `isKnown`: a cluster has answered at this address before. */
 function unreachable(url: string, method: string, cause: unknown, isKnown: boolean): CommandError {
   const code = codeOf(cause);
-  const advice = '--url takes the HTTP address that conclave up prints, not that of a Kafka broker';
+  const advice = '--url takes the HTTP address that conclave up prints, not the address of a Kafka broker.';
   if (code?.startsWith('HPE_') === true) {
-    return new CommandError(`${url} ${NOT_OURS}: it does not speak HTTP; ${advice}`, ExitCode.failure);
+    return new NotConclave(url, `It does not speak HTTP. ${advice}`);
   }
   if (code === undefined || NOBODY_THERE.has(code)) {
-    return new Unreachable(`no cluster at ${url}; start one with: conclave up`);
+    return new Unreachable(`No cluster is running at ${url}. Start one with: conclave up`);
   }
-  const fate = method === 'GET' ? '' : '; the change may have taken effect';
+  const fate = method === 'GET' ? '' : ' The change may have taken effect.';
   // A broker closes a connection that speaks HTTP, and so does a cluster that ends.
-  return new Unreachable(`${url} did not answer: ${causeOf(cause)}${fate}${isKnown ? '' : `; ${advice}`}`);
+  return new Unreachable(`${url} did not respond: ${causeOf(cause)}.${fate}${isKnown ? '' : ` ${advice}`}`);
 }

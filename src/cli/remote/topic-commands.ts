@@ -4,7 +4,7 @@ import { Option, type Command } from 'commander';
 import { ClusterError } from '../../errors/errors.js';
 import type { ConfigChange, NewTopic, PartitionInfo, Strategy, TopicInfo } from '../../index.js';
 import { topicConfigOf } from '../../metadata/settings/kafka-settings.js';
-import { counted } from '../../text/words.js';
+import { asSentence, counted } from '../../text/words.js';
 import { done, rowsOf, sections, type Answer } from './answer.js';
 import { CommandError, usageError } from '../errors.js';
 import { messageVerbs } from './message-commands.js';
@@ -151,30 +151,33 @@ function alterVerb(ask: AskRemote): Command {
       const { partitions: total, config, deleteConfig, dryRun: validateOnly } = options;
       const changes = [...config, ...deleteConfig.map((key): ConfigChange => ({ key, op: 'delete' }))];
       if (changes.length === 0 && total === undefined) {
-        throw usageError('nothing to alter: give --partitions, --config or --delete-config');
+        throw usageError('Nothing to alter. Specify --partitions, --config or --delete-config.');
       }
       if (validateOnly === true && total !== undefined)
-        throw usageError('--dry-run works only for settings: remove --partitions');
+        throw usageError('--dry-run works only for settings. Remove --partitions.');
       const path = `/topics/${segment(name)}`;
       ask(options, async (remote) => {
         if (changes.length === 0) return raise(remote, path, total ?? 0);
         const body = { changes, ...(validateOnly === undefined ? {} : { validateOnly }) };
         const topic = (await remote.send('PATCH', `${path}/configs`, body)) as ShownTopic;
-        if (total !== undefined) return raise(remote, path, total, '; its settings are changed');
+        if (total !== undefined) return raise(remote, path, total, true);
         const settings = settingFacts(topic).map(([source, text], at) => (at === 0 ? text : `${source}: ${text}`));
         return done(topic, `topic ${name}${validateOnly === true ? ' would have' : ':'} ${settings.join('; ')}`);
       });
     });
 }
 
-/** `before`: describes what was already done, for both outcomes. */
-async function raise(remote: Remote, path: string, total: number, before = ''): Promise<Answer> {
+/** `hasNewSettings`: the command has already changed the settings, which both outcomes mention. */
+async function raise(remote: Remote, path: string, total: number, hasNewSettings = false): Promise<Answer> {
   try {
     const added = (await remote.send('POST', `${path}/partitions`, { total })) as PartitionInfo[];
-    return done(added, `${counted(added.length, 'partition')} added, ${total} in all${before}`);
+    return done(
+      added,
+      `${counted(added.length, 'partition')} added, ${total} in all${hasNewSettings ? '; its settings are changed' : ''}`,
+    );
   } catch (error) {
-    if (error instanceof CommandError) throw new CommandError(`${error.message}${before}`, error.exitCode);
-    throw error;
+    if (!hasNewSettings || !(error instanceof CommandError)) throw error;
+    throw new CommandError(`${asSentence(error.message)} The topic's settings were changed.`, error.exitCode);
   }
 }
 
@@ -188,7 +191,7 @@ const OPERATIONS: Readonly<Record<string, ConfigChange['op']>> = { '': 'set', '+
 
 function parseSetting(text: string): ConfigChange {
   const [, key, sign = '', value] = /^([\w.]+)([+-]?)=(.*)$/s.exec(text) ?? [];
-  if (key === undefined || value === undefined) throw usageError(`--config '${text}' must be KEY=VALUE`);
+  if (key === undefined || value === undefined) throw usageError(`--config must be KEY=VALUE, but got "${text}".`);
   return { key, op: OPERATIONS[sign] ?? 'set', value };
 }
 
@@ -196,7 +199,8 @@ function parseSetting(text: string): ConfigChange {
 function configOf(changes: readonly ConfigChange[]): Pick<NewTopic, 'config'> {
   if (changes.length === 0) return {};
   const other = changes.find(({ op }) => op !== 'set');
-  if (other !== undefined) throw usageError(`--config ${other.key}: a new topic has no list yet; give KEY=VALUE`);
+  if (other !== undefined)
+    throw usageError(`--config ${other.key}: A new topic has no list to change yet. Use KEY=VALUE.`);
   try {
     return { config: topicConfigOf(changes.map(({ key, value = '' }) => [key, value] as const)) };
   } catch (error) {

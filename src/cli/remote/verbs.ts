@@ -123,7 +123,7 @@ function parseUrl(text: string): string {
 export function parseToken(given: string): string {
   const text = secretIn(given);
   if (/^[\x21-\x7e]*$/.test(text)) return text;
-  throw usageError('--token: use only visible ASCII characters');
+  throw usageError('--token must contain only visible ASCII characters.');
 }
 
 /** Collects the values of an option that may be repeated. */
@@ -146,7 +146,7 @@ export function parseBrokerIds(text: string): number[] {
 
 export function parseWholeNumber(text: string): number {
   if (/^\d{1,15}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('It must be a whole number.');
+  throw new InvalidArgumentError('It must be an integer.');
 }
 
 /** A verb that makes a single call without a body. */

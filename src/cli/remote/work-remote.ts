@@ -7,7 +7,7 @@ import { answerText } from './answer.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { blockPainter } from '../output/painters.js';
 import { createProgress } from '../output/progress.js';
-import { connect, NOT_OURS, type Remote } from './remote.js';
+import { connect, NotConclave, ServiceError, type Remote } from './remote.js';
 import { coloursFor } from '../output/screen.js';
 import type { Terminal } from '../output/terminal.js';
 import type { RemoteOptions, RemoteRequest } from './verbs.js';
@@ -67,12 +67,12 @@ async function poll({ options, work }: RemoteRequest, remote: Remote, terminal: 
 
 /** An unexpected answer may come from a service of another version. In that case, this is the error to report. */
 async function explained(error: unknown, remote: Remote): Promise<unknown> {
-  const isOurs = error instanceof CommandError && !/^NotFound:/.test(error.message);
-  if (isOurs && !error.message.includes(NOT_OURS)) return error;
+  const isUnexpected = error instanceof NotConclave || (error instanceof ServiceError && error.code === 'NotFound');
+  if (error instanceof CommandError && !isUnexpected) return error;
   const answer = await remote.get('/status').catch(() => null);
   if (typeof answer === 'object' && answer !== null && 'version' in answer)
     remote.demandVersion(String(answer.version));
-  return error instanceof CommandError ? error : new CommandError(`${remote.url} ${NOT_OURS}`, ExitCode.failure);
+  return error instanceof CommandError ? error : new NotConclave(remote.url);
 }
 
 /** Prints a text unless it equals the previous one. On a terminal it replaces that one, elsewhere it follows it. */

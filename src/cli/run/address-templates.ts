@@ -24,7 +24,8 @@ export function parseVariables(text: string, before: string[] = []): string[] {
       "It must be NAME or NAME=TEMPLATE, such as KAFKA_BROKERS or 'URL=kafka://{address}'.",
     );
   }
-  if (names.includes('CONCLAVE_URL')) throw new InvalidArgumentError('That variable has the URL of the HTTP service.');
+  if (names.includes('CONCLAVE_URL'))
+    throw new InvalidArgumentError('That variable is reserved for the URL of the HTTP service.');
   const known = [...valuesOf({ bootstrapServers: [], schemaRegistryUrl: undefined }).keys()];
   const unknown = template.match(PLACEHOLDER)?.find((placeholder) => !known.includes(placeholder));
   if (unknown !== undefined) throw new InvalidArgumentError(`${unknown} is not one of ${known.join(', ')}.`);

@@ -109,8 +109,8 @@ export async function followOutput({ process, ended }: Child, createSink: () => 
 function cannotRun(program: string, { code }: NodeJS.ErrnoException): CommandError {
   if (code !== 'ENOENT' && code !== 'ENOTDIR') {
     const reason = code === 'EACCES' ? 'it is not executable' : causeOf(code);
-    return new CommandError(`cannot run ${program}: ${reason}`, ExitCode.notExecutable);
+    return new CommandError(`Cannot run ${program}: ${reason}.`, ExitCode.notExecutable);
   }
-  const advice = /[\s=]/.test(program) ? `; for the syntax of a shell, write: -- ${SHELL_EXAMPLE}` : '';
-  return new CommandError(`command not found: ${program}${advice}`, ExitCode.notFound);
+  const advice = /[\s=]/.test(program) ? `. For shell syntax, write: -- ${SHELL_EXAMPLE}` : '';
+  return new CommandError(`Command not found: ${program}${advice}`, ExitCode.notFound);
 }

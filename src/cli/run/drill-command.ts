@@ -153,7 +153,7 @@ export function drillCommand(ask: (request: DrillRequest) => void): Command {
   return command.addHelpText('after', DRILL_HELP).action((words: string[], options: ParsedDrillOptions) => {
     const isTyped = (name: string): boolean => command.getOptionValueSource(name) === 'cli';
     const ofFolder = OF_FOLDERS.find(isTyped);
-    if (ofFolder !== undefined) throw usageError(`a drill empties its cluster for each run: remove --${ofFolder}`);
+    if (ofFolder !== undefined) throw usageError(`A drill empties its cluster for each run. Remove --${ofFolder}.`);
     const { timeout, output, report = null } = options;
     const test = testCommandOf('drill', words, {
       nodes: 1,
@@ -174,13 +174,13 @@ function drillOptionsOf(options: ParsedDrillOptions): DrillRequest['options'] {
     options.schemaRegistry === true ? 0 : options.schemaRegistry?.port,
   ];
   if ((jobs ?? 1) > 1 && ports.some(Boolean))
-    throw usageError('the clusters of --jobs cannot share a port: remove one of the two');
+    throw usageError('The clusters of --jobs cannot share a port. Remove either --jobs or the fixed port.');
   const given = Object.entries({ client, only, skip, all, eachTest, plan, jobs, shard, failOn, outageMs, budgetMs });
   return Object.fromEntries(given.filter(([, value]) => value !== undefined));
 }
 
 function knownOf({ known, updateKnown = false, plan = false }: ParsedDrillOptions): DrillRequest['known'] {
   if (updateKnown && (known === undefined || plan))
-    throw usageError('--update-known needs --known FILE, and no --plan');
+    throw usageError('--update-known requires --known FILE, and cannot be combined with --plan.');
   return known === undefined ? null : { path: known, isUpdated: updateKnown };
 }

@@ -21,7 +21,7 @@ export interface KnownFile {
 export async function readKnownFailures(file: DrillRequest['known']): Promise<KnownFile> {
   if (file === null) return { ids: [], update: () => '' };
   const { path, isUpdated } = file;
-  if (!isUpdated && !existsSync(path)) throw usageError(`there is no file ${path}; --update-known writes it`);
+  if (!isUpdated && !existsSync(path)) throw usageError(`${path} does not exist. Use --update-known to write it.`);
   const text = existsSync(path) ? await readTextFile(path) : HEADING;
   const lines = text.trimEnd().split(/\r\n?|\n/);
   const ids = lines.flatMap((line, at) => {

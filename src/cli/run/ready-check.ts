@@ -42,7 +42,7 @@ export function readyCheckOf(typed: string, job: string): ReadyCheck {
         given.throwIfAborted();
         const errors: unknown[] = (error as AggregateError).errors;
         const status = errors.find((each) => each instanceof WrongStatus);
-        return status?.message ?? (timeout.aborted ? 'it did not answer' : causeOf(errors[0]));
+        return status?.message ?? (timeout.aborted ? 'it did not respond' : causeOf(errors[0]));
       }
     },
   };
@@ -78,5 +78,5 @@ async function get(host: string, url: URL, signal: AbortSignal): Promise<void> {
   const response = await sendRequest(target.href, { signal, headers: { host: url.host, connection: 'close' } });
   response.on('error', () => undefined).resume();
   const { statusCode = 0 } = response;
-  if (statusCode >= 400) throw new WrongStatus(`it answered with ${statusCode}`);
+  if (statusCode >= 400) throw new WrongStatus(`it responded with ${statusCode}`);
 }

@@ -45,7 +45,7 @@ export class ReportFolder {
       writeFileSync(join(this.path, '.conclave'), '');
       rmSync(join(this.path, '.conclave'));
     } catch (error) {
-      throw usageError(`cannot write to ${named ?? tmpdir()}: ${causeOf(error)}`);
+      throw usageError(`Cannot write to ${named ?? tmpdir()}: ${causeOf(error)}.`);
     }
   }
 

@@ -100,15 +100,15 @@ export function commandWithCluster(name: string, own: readonly Option[]): Comman
 
 /** Throws a usage `CommandError`. */
 export function testCommandOf(name: string, [program = '', ...rest]: string[], options: ParsedRunOptions): TestCommand {
-  if (program === '') throw usageError(`${name} needs a command, as in: conclave ${name} -- pytest`);
+  if (program === '') throw usageError(`${name} needs a command, for example: conclave ${name} -- pytest`);
   const cluster = clusterRequest(options);
   const variables = options.env ?? [];
   if (!cluster.schemaRegistry && variables.some((entry) => entry.includes('{registry}'))) {
-    throw usageError('{registry} in --env needs --schema-registry');
+    throw usageError('{registry} in --env requires --schema-registry.');
   }
   const { service = null, ready = null } = options;
   checkReady(options);
-  if (service?.trim() === '') throw usageError("--service needs a command, as in: --service 'python billing.py'");
+  if (service?.trim() === '') throw usageError("--service needs a command, for example: --service 'python billing.py'");
   return {
     cluster: { ...cluster, ...(service !== null && { hasService: true }) },
     words: [program, ...rest],
@@ -120,10 +120,11 @@ export function testCommandOf(name: string, [program = '', ...rest]: string[], o
 
 function checkReady({ ready, service, jobs = 1 }: ParsedRunOptions): void {
   if (ready === undefined) return;
-  if (service === undefined) throw usageError("--ready needs the command to wait for, as in: --service 'npm start'");
+  if (service === undefined)
+    throw usageError("--ready needs a service to wait for, for example: --service 'npm start'");
   if (jobs > 1 && !ready.includes(JOB_PLACEHOLDER)) {
     throw usageError(
-      `the services of --jobs cannot share a port: let each listen at 808$CONCLAVE_JOB, and write --ready '808${JOB_PLACEHOLDER}'`,
+      `The services of --jobs cannot share a port. Let each listen on 808$CONCLAVE_JOB, and write --ready '808${JOB_PLACEHOLDER}'`,
     );
   }
 }

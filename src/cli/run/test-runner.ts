@@ -137,7 +137,7 @@ async function withoutOtherClients<End>({ cluster }: GivenCluster, test: () => P
   const listed = (ids: Iterable<string | null>): string =>
     Array.from(new Set(ids), (id) => JSON.stringify(id)).join(', ');
   throw invalid(
-    `at a fixed address, only --client can tell the clients of the service from those of the test; before the test there was ${listed(known)}, and then came ${listed(others.map(({ clientId }) => clientId))}`,
+    `At a fixed address, only --client can tell the service's clients from the test's. Clients before the test: ${listed(known)}. New clients: ${listed(others.map(({ clientId }) => clientId))}.`,
   );
 }
 

@@ -53,14 +53,15 @@ export function addSecurityOptions(command: Command): Command {
 function readMechanisms(text: string): Mechanisms {
   return text.split(',').map((name) => {
     const known = MECHANISMS.find((each) => each === name.trim().toUpperCase());
-    if (known === undefined) throw usageError(`--sasl-mechanisms takes some of ${MECHANISMS.join(', ')}, not ${name}`);
+    if (known === undefined)
+      throw usageError(`Unknown mechanism "${name}" in --sasl-mechanisms. Expected one of: ${MECHANISMS.join(', ')}.`);
     return known;
   });
 }
 
 function readNames(text: string): string[] {
   const names = text.split(',').map((name) => name.trim());
-  if (names.includes('')) throw usageError('--super-users takes names, separated by commas');
+  if (names.includes('')) throw usageError('--super-users must be a comma-separated list of names.');
   return names;
 }
 
@@ -68,12 +69,12 @@ function readNames(text: string): string[] {
 export function securityFiles(options: ParsedSecurityOptions & { check?: boolean }): SecurityFiles | null {
   const { tlsCert, tlsKey, check } = options;
   if ((tlsCert === undefined) !== (tlsKey === undefined)) {
-    throw usageError('--tls-cert and --tls-key must be used together');
+    throw usageError('--tls-cert and --tls-key must be used together.');
   }
   const logins = loginsOf(options);
   const tls = tlsCert === undefined || tlsKey === undefined ? null : { cert: tlsCert, key: tlsKey };
   if (tls === null && logins.saslUsers === null && logins.mechanisms === undefined) return null;
-  if (check === true) throw usageError('--check writes without TLS and passwords: remove the options for TLS and SASL');
+  if (check === true) throw usageError('--check writes without TLS and passwords. Remove the TLS and SASL options.');
   return { tls, ...logins };
 }
 
@@ -81,9 +82,9 @@ function loginsOf(options: ParsedSecurityOptions): Omit<SecurityFiles, 'tls'> {
   const { saslUsers = null, saslMechanisms: mechanisms, superUsers = null } = options;
   if (saslUsers === null && mechanisms?.some((each) => /^(OAUTHBEARER|AWS_MSK_IAM)$/.test(each)) !== true) {
     if (mechanisms !== undefined)
-      throw usageError('--sasl-mechanisms requires --sasl-users, except for OAUTHBEARER and AWS_MSK_IAM');
+      throw usageError('--sasl-mechanisms requires --sasl-users, except for OAUTHBEARER and AWS_MSK_IAM.');
     if (superUsers !== null) {
-      throw usageError('--super-users requires --sasl-users or OAUTHBEARER, since only a login shows who a client is');
+      throw usageError('--super-users requires --sasl-users or OAUTHBEARER, since only a login identifies a client.');
     }
   }
   return { saslUsers, superUsers, ...(mechanisms === undefined ? {} : { mechanisms }) };

@@ -97,7 +97,7 @@ async function startInBackground(up: DetachRequest['up'], terminal: Terminal): P
     if (!terminal.interrupt.aborted) stderr.write(readFileSync(files.log, 'utf8'));
     removeFiles(files);
     if (exitCode !== null) return exitCode;
-    throw new CommandError(`${String(signal)} ended the cluster while it started`, ExitCode.failure);
+    throw new CommandError(`The cluster was ended by ${String(signal)} while it was starting.`, ExitCode.failure);
   }
   child.unref();
   const { url, bootstrapServers = [], schemaRegistryUrl } = JSON.parse(line) as { url: string } & Partial<Cluster>;

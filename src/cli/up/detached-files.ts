@@ -32,7 +32,7 @@ export interface Detached extends Description {
 function ownFolder(): string {
   const { folder, isPrivate } = userFolder();
   if (isPrivate) return folder;
-  throw new CommandError(`other users can write to ${folder}; remove it, or set TMPDIR`, ExitCode.failure);
+  throw new CommandError(`Other users can write to ${folder}. Remove it, or set TMPDIR.`, ExitCode.failure);
 }
 
 function filesAt(path: string): DetachedFiles {

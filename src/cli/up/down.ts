@@ -20,7 +20,7 @@ export async function down(request: DownRequest, terminal: Terminal): Promise<nu
   const meant = meantBy(request, known);
   const running = await onlyRunning(meant);
   if (running.length > 1 && !request.all) {
-    throw usageError(`several clusters run: ${listed(running)}; name one with --url, or use --all`);
+    throw usageError(`Several clusters are running: ${listed(running)}. Choose one with --url, or use --all.`);
   }
   for (const ended of meant.filter((cluster) => !running.includes(cluster))) await forget(ended, terminal);
   await Promise.all(running.map((cluster) => stop(cluster, request.timeoutMs, terminal)));
@@ -66,8 +66,8 @@ async function stop(cluster: Detached, timeoutMs: number, { stdout, interrupt }:
     });
     socket.destroy();
     if (!hasEnded) {
-      const what = `the cluster at ${cluster.url} has not stopped; ${killCommand(cluster.pid)} ends it`;
-      throw new CommandError(`timed out after ${formatDuration(timeoutMs)}: ${what}`, ExitCode.timeout);
+      const what = `the cluster at ${cluster.url} to stop. To end it, run: ${killCommand(cluster.pid)}`;
+      throw new CommandError(`Timed out after ${formatDuration(timeoutMs)} waiting for ${what}`, ExitCode.timeout);
     }
   }
   removeFiles(cluster.files);
@@ -89,6 +89,6 @@ async function refuseForeground({ url, token }: DownRequest, { interrupt }: Term
     (error: unknown) => String(error).includes('Unauthorized:'),
   );
   if (!isThere) return;
-  const advice = 'stop it where it runs, with Ctrl-C or SIGTERM';
-  throw new CommandError(`you did not start the cluster at ${url} with up --detach; ${advice}`, ExitCode.failure);
+  const advice = 'Stop it where it runs, with Ctrl-C or SIGTERM.';
+  throw new CommandError(`You did not start the cluster at ${url} with up --detach. ${advice}`, ExitCode.failure);
 }

@@ -56,7 +56,7 @@ export async function runBrokers(
   const first = typeof ports === 'number' ? ports : ports === 'free' ? 0 : FIRST_PORT;
   const wanted = brokers.map(({ id }, index) => first && first + (isById ? id - 1 : index));
   let next = Math.max(...wanted) + 1;
-  if (next - 1 > MAX_PORT) throw usageError(`--port ${first} leaves no ports for ${brokers.length} brokers`);
+  if (next - 1 > MAX_PORT) throw usageError(`--port ${first} leaves too few ports for ${brokers.length} brokers.`);
   const run = async ({ id, rack = '' }: OwnBroker, index: number): Promise<void> => {
     for (let port = wanted[index] ?? 0; ; port = next++) {
       try {

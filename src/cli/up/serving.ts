@@ -30,11 +30,11 @@ export function checkServing(options: {
 }): void {
   const { check = false, listen = DEFAULT_ADDRESS, token, readOnly } = options;
   if (check && (options.listen !== undefined || readOnly === true)) {
-    throw usageError('--check serves no HTTP: remove --listen and --read-only');
+    throw usageError('--check does not serve HTTP. Remove --listen and --read-only.');
   }
-  if (token === '') throw usageError('the token is empty');
+  if (token === '') throw usageError('The token is empty.');
   if (token === undefined && !isLoopback(listen.host)) {
-    throw usageError(`--listen ${listen.host}: other machines can reach this address, so add --token`);
+    throw usageError(`Other machines can reach --listen ${listen.host}, so --token is required.`);
   }
 }
 
@@ -72,6 +72,6 @@ export async function serve(served: Cluster | ConnectedStore, serving: Serving, 
 
 function cannotServe({ host, port }: ListenAddress, error: unknown): unknown {
   if (error instanceof ClusterError || codeOf(error) === undefined) return error;
-  const reason = `${causeOf(error)}${isPortTaken(codeOf(error)) ? '; --listen 127.0.0.1:0 selects a free one' : ''}`;
-  return new CommandError(`cannot listen on ${host}:${port}: ${reason}`, ExitCode.failure);
+  const reason = `${causeOf(error)}${isPortTaken(codeOf(error)) ? '. Use --listen 127.0.0.1:0 to select a free port' : ''}`;
+  return new CommandError(`Cannot listen on ${host}:${port}: ${reason}.`, ExitCode.failure);
 }

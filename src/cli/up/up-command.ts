@@ -221,26 +221,26 @@ function addEmbeddedOptions(command: Command): Command {
 function embeddedRequest(options: ParsedUpOptions): UpRequest {
   const { nodes = null, output, check = false } = options;
   const foreign = givenEtcdFlag(options);
-  if (foreign !== undefined) throw usageError(`${foreign} requires --engine etcd`);
+  if (foreign !== undefined) throw usageError(`${foreign} requires --engine etcd.`);
   const ofBrokers = check ? givenFlag(options, BROKER_FLAGS) : undefined;
   if (ofBrokers !== undefined)
-    throw usageError(`--check runs brokers with settings and ports of its own: remove ${ofBrokers}`);
+    throw usageError(`--check runs brokers with its own settings and ports. Remove ${ofBrokers}.`);
   if (check && options.schemaRegistry !== undefined)
-    throw usageError(`--check does not use ${registryFlag(options)}: remove one`);
+    throw usageError(`--check cannot be combined with ${registryFlag(options)}.`);
   if (check && nodes !== null) checkSurvivors(nodes);
   return { command: 'up', ...clusterRequest(options), output, check };
 }
 
 function refuseWithoutData({ durability, wipe }: ParsedClusterOptions): void {
-  if (durability !== undefined) throw usageError('--durability requires --data');
-  if (wipe.length > 0) throw usageError('--wipe requires --data');
+  if (durability !== undefined) throw usageError('--durability requires --data.');
+  if (wipe.length > 0) throw usageError('--wipe requires --data.');
 }
 
 /** Throws a usage `CommandError`. */
 export function clusterRequest(options: ParsedClusterOptions): ClusterRequest {
   const { nodes = null, data = null, durability = 'fsync', wipe, schemaRegistry = false, schemas } = options;
   const work = workOf(options);
-  if (schemas === '') throw usageError('--schemas needs the path of a folder');
+  if (schemas === '') throw usageError('--schemas needs the path of a folder.');
   if (data === null) refuseWithoutData(options);
   const strict = options.strict === true;
   const advice = options.advice === true;
@@ -272,16 +272,16 @@ function etcdRequest(options: ParsedUpOptions): UpEtcdRequest {
     return given !== undefined && !(Array.isArray(given) && given.length === 0);
   });
   if (foreign !== undefined) {
-    throw usageError(`--${foreign} is for Raft nodes in this process: remove it, or --engine etcd`);
+    throw usageError(`--${foreign} applies to Raft nodes in this process. Remove either it or --engine etcd.`);
   }
   if (securityFiles(options) !== null) {
-    throw usageError('--tls-cert, --tls-key and --sasl-users are for brokers, and none runs with --engine etcd');
+    throw usageError('--tls-cert, --tls-key and --sasl-users apply to brokers, and none runs with --engine etcd.');
   }
   if (options.schemaRegistry !== undefined)
-    throw usageError(`${registryFlag(options)} needs brokers, and none runs with --engine etcd`);
+    throw usageError(`${registryFlag(options)} needs brokers, and none runs with --engine etcd.`);
   const check = (['strict', 'eager', 'advice'] as const).find((flag) => options[flag] === true);
   const ofBrokers = check === undefined ? givenFlag(options, BROKER_FLAGS) : `--${check}`;
-  if (ofBrokers !== undefined) throw usageError(`${ofBrokers} is for brokers, and none runs with --engine etcd`);
+  if (ofBrokers !== undefined) throw usageError(`${ofBrokers} applies to brokers, and none runs with --engine etcd.`);
   return { command: 'up etcd', ...workOf(options), output: options.output, etcd: etcdTarget(options) };
 }
 
@@ -335,5 +335,5 @@ export interface ParsedClusterOptions
 /** Throws a usage `CommandError` if killing the leader would leave no majority. */
 export function checkSurvivors(nodes: number): void {
   if (nodes >= 3) return;
-  throw usageError(`--check needs at least 3 nodes, not ${nodes}, because it writes while the leader is down`);
+  throw usageError(`--check needs at least 3 nodes, not ${nodes}, because it writes while the leader is down.`);
 }

@@ -82,7 +82,7 @@ async function readSettingsFile(path: string, warn: (line: string) => void): Pro
   const settings = await readProperties(path);
   if (settings.size === 0) warn(`${path} has no settings, so it changes nothing`);
   if (settings.size === 0 || [...settings.keys()].some(isBrokerSetting)) return settings;
-  throw usageError(`${path} has no setting of Kafka's brokers; --config takes a file like server.properties`);
+  throw usageError(`${path} contains no Kafka broker setting. --config takes a file like server.properties.`);
 }
 
 /** Returns the names that were removed. */

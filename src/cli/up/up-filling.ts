@@ -48,7 +48,7 @@ export async function fillingOf(
     ...config.topics.map((topic) => wantedTopic(topic, config.settings[0], alive)),
   ];
   const twice = config.topics.find(({ name }) => topics.filter((topic) => topic.name === name).length > 1);
-  if (twice !== undefined) throw usageError(`the topic ${twice.name} is named twice`);
+  if (twice !== undefined) throw usageError(`Topic "${twice.name}" is named twice.`);
   return { brokers, fenced: file.fenced, topics, isSample, hasGivenIds: listed.length + config.ids.length > 0 };
 }
 
@@ -56,7 +56,7 @@ async function readFilling(path: string | null, brokerOffset: number): Promise<F
   if (path === null) return { brokers: [], fenced: [], topics: [] };
   const file = await readImportFile(path, brokerOffset);
   if (file.format !== 'reassignment') return file.filling;
-  throw usageError(`${path}: a reassignment file contains no topics; use it with conclave import`);
+  throw usageError(`${path}: A reassignment file contains no topics. Use it with conclave import.`);
 }
 
 /** Brokers that the settings describe have only the rack that these name. */
@@ -101,7 +101,7 @@ export function wantedTopic(
       source: 'the command',
     };
   } catch (error) {
-    throw error instanceof ClusterError ? usageError(`topic "${name}": ${error.message}`) : error;
+    throw error instanceof ClusterError ? usageError(`Topic "${name}": ${error.message}`) : error;
   }
 }
 

@@ -19,7 +19,7 @@ import { printableJson } from '../../text/printable.js';
 import type { Lending } from '../../service/parts.js';
 import type { Service } from '../../service/service.js';
 import { withSettings } from '../../service/served-topics.js';
-import { counted } from '../../text/words.js';
+import { asSentence, capitalized, counted } from '../../text/words.js';
 import { checkFailover, countsOf, elapsedMs, pause, type CheckReport } from './check.js';
 import { CommandError, ExitCode, remark, usageError } from '../errors.js';
 import { Heartbeats } from './heartbeats.js';
@@ -218,12 +218,14 @@ async function start<Result>(
 function inWordsOfCommand(error: unknown, isFolderFromSettings: boolean): unknown {
   if (!(error instanceof ClusterError)) return error;
   if (isFolderFromSettings && ['StorageFailed', 'DataDirInUse'].includes(error.code)) {
-    const advice = 'log.dirs names this folder; --data names another, and --set log.dirs= keeps the cluster in memory';
-    return new CommandError(`${error.message}; ${advice}`, ExitCode.failure);
+    const advice =
+      'This folder comes from log.dirs. Use --data to choose another, or --set log.dirs= to keep the cluster in memory.';
+    return new CommandError(`${asSentence(error.message)} ${advice}`, ExitCode.failure);
   }
   if (error.code !== 'InvalidArgument') return error;
-  if ('setting' in error.details) return usageError(error.message.replace(/^brokers: /, ''));
-  return error.message.includes(' cannot listen on ') ? new CommandError(error.message, ExitCode.failure) : error;
+  if ('setting' in error.details) return usageError(error.message);
+  // Only a failure to listen on a port has a `reason`.
+  return 'reason' in error.details ? new CommandError(error.message, ExitCode.failure) : error;
 }
 
 function portsOf({ options, config, defaults }: Run, { hasGivenIds }: UpFilling): Ports {
@@ -292,7 +294,9 @@ async function mend({ options, isCheck, terminal, progress, wait }: Run, cluster
   for (const { id, role, stopReason } of nodes) {
     if (role !== 'stopped') continue;
     const problem = problems.find((line) => line.startsWith(`node ${id} `)) ?? `node ${id} is stopped`;
-    const advice = stopReason === 'CorruptLog' ? `${problem}; --wipe ${id} restores it from the other nodes` : problem;
+    const sentence = asSentence(capitalized(problem));
+    const advice =
+      stopReason === 'CorruptLog' ? `${sentence} Use --wipe ${id} to restore it from the other nodes.` : sentence;
     if (isCheck) throw new CommandError(advice, ExitCode.failure);
     remark(terminal.stderr, advice);
   }
@@ -430,7 +434,7 @@ async function check(run: Run, started: Started, output: OutputFormat): Promise<
   if (output === 'json') terminal.stdout.write(`${printableJson(summary)}\n`);
   else terminal.stdout.write(`\n${summaryText(nodes, report, messages)}\n`);
   if (report.differences.length === 0) return ExitCode.ok;
-  throw new CommandError(`check failed: ${report.differences.join('; ')}`, ExitCode.failure);
+  throw new CommandError(`The check failed: ${report.differences.join('; ')}.`, ExitCode.failure);
 }
 
 export function summaryText(nodes: number, report: CheckReport, messages: MessageReport | null = null): string {

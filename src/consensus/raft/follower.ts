@@ -94,8 +94,8 @@ export function receiveHeartbeat(state: RaftState, heartbeat: Heartbeat): void {
 function checkKept({ log }: RaftState, acknowledged: number): void {
   const last = lastLogIndex(log);
   if (acknowledged <= last) return;
-  const found = `the log ends at entry ${last}, and this node acknowledged entry ${acknowledged}`;
-  throw new ClusterError('CorruptLog', `${found}: its storage is an older copy`, { last, acknowledged });
+  const found = `The log ends at entry ${last}, but this node acknowledged entry ${acknowledged}`;
+  throw new ClusterError('CorruptLog', `${found}: its storage is an older copy.`, { last, acknowledged });
 }
 
 /** The answer also shows a leader of an older term that a newer term exists. */

@@ -226,7 +226,7 @@ class ExactlyOnceState implements ReplicatedState {
       return this.#machine.apply(command, context);
     } catch (cause) {
       const reason = messageOf(cause);
-      throw new Error(`the state machine failed on entry ${context.index}: ${reason}`, { cause });
+      throw new Error(`The state machine failed on entry ${context.index}: ${reason}`, { cause });
     }
   }
 }

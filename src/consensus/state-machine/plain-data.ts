@@ -59,7 +59,7 @@ function objectToJson(value: unknown, depth: number): unknown {
   if (value instanceof Uint8Array) {
     return tagged('bytes', Array.from(value, (byte) => byte.toString(16).padStart(2, '0')).join(''));
   }
-  assert(isPlainObject(value), `an answer must be plain data, which ${kindOf(value)} is not`);
+  assert(isPlainObject(value), `a result must be plain data, which ${kindOf(value)} is not`);
   const members = mapMembers(value, inner);
   return Object.hasOwn(value, TAG) ? tagged('object', members) : members;
 }
@@ -70,7 +70,7 @@ function kindOf(value: unknown): string {
 }
 
 function assertShallow(depth: number): void {
-  assert(depth <= MAX_DEPTH, `an answer may be nested at most ${MAX_DEPTH} levels deep`);
+  assert(depth <= MAX_DEPTH, `a result may be nested at most ${MAX_DEPTH} levels deep`);
 }
 
 function isPlainObject(value: unknown): value is Record<string, unknown> {

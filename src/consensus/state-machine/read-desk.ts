@@ -179,7 +179,7 @@ export class ReadDesk {
       return value instanceof NotYet ? value : { value };
     } catch (error) {
       // A user's own machine may throw here. Only this read fails.
-      return { error: { code: 'InvalidArgument', message: `the query failed: ${String(error)}` } };
+      return { error: { code: 'InvalidArgument', message: `The query failed: ${String(error)}` } };
     }
   }
 }

@@ -70,7 +70,7 @@ export function decodeSnapshot(bytes: Uint8Array): SnapshotRecords {
   const last = parseLine(bytes.subarray(lastStart)) as LastLine;
   const { machineBytes, sessionsBytes, requestIdsBytes, sessionHorizon, firstRequestId } = last;
   const counts = [machineBytes, sessionsBytes, requestIdsBytes, sessionHorizon, firstRequestId];
-  assert(counts.every(isIndexOrTerm), 'lengths and counts are whole numbers');
+  assert(counts.every(isIndexOrTerm), 'lengths and counts are integers');
   const sessionsStart = machineStart + machineBytes;
   const requestIdsStart = sessionsStart + sessionsBytes;
   const requestIdsEnd = requestIdsStart + requestIdsBytes;

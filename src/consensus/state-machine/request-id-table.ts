@@ -84,7 +84,7 @@ export function* requestIdLines(captured: CapturedRequestIds): Generator<string>
 /** Throws on anything that is not such a line. */
 export function entryFromLine(line: string): RequestIdEntry {
   const { requestId, outcome } = JSON.parse(line) as RequestIdEntry;
-  assert(typeof requestId === 'string', 'a request id is a text');
+  assert(typeof requestId === 'string', 'a request id is a string');
   return { requestId, outcome: outcomeFromJson(outcome) };
 }
 

@@ -14,8 +14,8 @@ export function hostUserMachine(machine: StateMachine): HostedStateMachine {
     end: () => undefined,
     apply: (command, context) => copyPlain(machine.apply(command, context)),
     query(request) {
-      if (machine.query === undefined) throw invalid('this state machine answers no queries');
-      if (!(request instanceof Uint8Array)) throw invalid('a request must be bytes');
+      if (machine.query === undefined) throw invalid('This state machine has no query method.');
+      if (!(request instanceof Uint8Array)) throw invalid('A query must be a Uint8Array.');
       try {
         return machine.query(request);
       } catch (error) {

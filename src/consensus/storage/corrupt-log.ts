@@ -3,5 +3,5 @@ import { ClusterError } from '../../errors/errors.js';
 
 /** `details`: file, offset (bytes from the file's start), reason. */
 export function corruptLog(file: string, offset: number, reason: string): ClusterError {
-  return new ClusterError('CorruptLog', `${file} is damaged at offset ${offset}: ${reason}`, { file, offset, reason });
+  return new ClusterError('CorruptLog', `${file} is damaged at offset ${offset}: ${reason}.`, { file, offset, reason });
 }

@@ -51,7 +51,7 @@ export function closingOnFailure<T>(opened: { close(): void }, use: () => T): T 
 }
 
 export function diskFailure(operation: string, path: string, cause: string): ClusterError {
-  return new ClusterError('StorageFailed', `could not ${operation} ${path}: ${causeOf(cause)}`, {
+  return new ClusterError('StorageFailed', `Could not ${operation} ${path}: ${causeOf(cause)}.`, {
     file: path,
     operation,
     cause,

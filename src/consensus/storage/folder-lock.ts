@@ -177,7 +177,7 @@ function turnPath(path: string): string {
 // ------------------------------------------------------------ errors
 
 function inUse(folder: string, by: string): ClusterError {
-  return new ClusterError('DataDirInUse', `${folder} is in use by ${by}`, { file: lockPath(folder) });
+  return new ClusterError('DataDirInUse', `${folder} is in use by ${by}.`, { file: lockPath(folder) });
 }
 
 async function orFailed<T>(folder: string, action: 'lock' | 'read', work: () => T | Promise<T>): Promise<T> {
@@ -186,7 +186,7 @@ async function orFailed<T>(folder: string, action: 'lock' | 'read', work: () => 
   } catch (error) {
     if (error instanceof ClusterError) throw error;
     const cause = codeOf(error) ?? String(error);
-    throw new ClusterError('StorageFailed', `could not ${action} ${folder}: ${causeOf(error)}`, {
+    throw new ClusterError('StorageFailed', `Could not ${action} ${folder}: ${causeOf(error)}.`, {
       file: folder,
       cause,
     });

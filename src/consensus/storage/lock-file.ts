@@ -99,7 +99,7 @@ export function keepLock({ path, token }: HeldLock): string {
     if (error instanceof ClusterError) throw error;
     const cause = codeOf(error) ?? String(error);
     if (cause === 'ENOENT') throw lost(path, 'its lock file is gone, so another process may have used it');
-    throw new ClusterError('StorageFailed', `could not renew ${path}: ${causeOf(error)}`, { file: path, cause });
+    throw new ClusterError('StorageFailed', `Could not renew ${path}: ${causeOf(error)}.`, { file: path, cause });
   }
 }
 
@@ -130,7 +130,7 @@ function lacksDescriptors(error: unknown): boolean {
 }
 
 function lost(path: string, reason: string): ClusterError {
-  const message = `this process no longer owns ${dirname(path)}, and has stopped writing there: ${reason}`;
+  const message = `This process no longer owns ${dirname(path)}, and has stopped writing there: ${reason}.`;
   return new ClusterError('DataDirInUse', message, { file: path, permanent: true });
 }
 

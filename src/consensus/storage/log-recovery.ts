@@ -47,7 +47,7 @@ export function recoverLog(disk: Disk, folder: string, identity: StorageIdentity
   }
   const log = replay.result();
   if (log.base.index > snapshotIndex) {
-    const reason = `it begins behind entry ${log.base.index}, and the snapshot ends at ${snapshotIndex}`;
+    const reason = `it begins after entry ${log.base.index}, but the snapshot ends at ${snapshotIndex}`;
     throw corruptLog(segmentPath(folder, must(log.segments[0], 'segment').number), 0, reason);
   }
   return log;

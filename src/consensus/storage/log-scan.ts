@@ -90,7 +90,7 @@ function startOf(decoded: Decoded | null): number | null {
 }
 
 function missing(file: string): ScannedDamage {
-  return { kind: 'damage', file, offset: 0, bytes: 0, reason: 'there is no such file', synced: true };
+  return { kind: 'damage', file, offset: 0, bytes: 0, reason: 'the file does not exist', synced: true };
 }
 
 function* scanFile(
@@ -161,7 +161,7 @@ class SegmentScan {
     this.endPosition = header.startPosition;
     this.#previousChecksum = checksum;
     for (let next = this.#nextHead(); next !== null; next = this.#nextHead()) this.#take(next.offset, next.head);
-    this.#damageUntil(this.#content.length, 'bytes that are no record');
+    this.#damageUntil(this.#content.length, 'these bytes are not a record');
   }
 
   #positionAt(offset: number): number {

@@ -43,7 +43,7 @@ export function createNodeDisk({ lock, synced }: NodeDiskOptions = {}): Disk {
     syncFolder(path) {
       attempt('sync', path, () => syncFolder(path));
     },
-    folderId: (path) => attempt('look at', path, () => String(fs.statSync(path, { bigint: true }).ino)),
+    folderId: (path) => attempt('inspect', path, () => String(fs.statSync(path, { bigint: true }).ino)),
     bootId: BOOT_ID,
   };
 }

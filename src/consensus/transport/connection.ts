@@ -90,12 +90,13 @@ function reasonToRefuse(hello: Hello, expected: Hello): string | null {
   if (hello.protocolVersion !== expected.protocolVersion) {
     return `node ${node} speaks protocol version ${hello.protocolVersion}, expected ${expected.protocolVersion}`;
   }
-  if (hello.member.id !== node) return `node ${hello.member.id} answered where node ${node} was expected`;
+  if (hello.member.id !== node) return `node ${hello.member.id} responded where node ${node} was expected`;
   const { incarnation } = expected.member;
   if (hello.member.incarnation !== incarnation) {
     return `node ${node} has the storage of incarnation ${hello.member.incarnation}, expected ${incarnation}`;
   }
-  if (hello.life !== expected.life) return `node ${node} answered in its life ${hello.life}, expected ${expected.life}`;
+  if (hello.life !== expected.life)
+    return `node ${node} responded from its start number ${hello.life}, expected ${expected.life}`;
   return null;
 }
 

@@ -44,7 +44,7 @@ export function readChoice(text: string, known: readonly string[]): Choice {
   const [, named, client = '*', subject = '*', test, partition, offset, later] = FORM.exec(text) ?? [];
   const wrongForm = (): Error =>
     invalid(
-      `${JSON.stringify(text)} must be FAULT[:CLIENT[:TOPIC[:TEST][/PARTITION[@OFFSET]]]], as in ack-lost:billing:bills`,
+      `${JSON.stringify(text)} must be FAULT[:CLIENT[:TOPIC[:TEST][/PARTITION[@OFFSET]]]], such as ack-lost:billing:bills.`,
     );
   if (named === undefined) throw wrongForm();
   // The fault has several moments, each with a name of its own.

@@ -64,14 +64,16 @@ export function planDrill(all: readonly Fault[], quiet: QuietRuns, selection: Se
   const namings = namingsOf(quiet);
   const isDrilled = clientFilter(quiet, namings.client, selection.clients);
   if (selection.isEachTest === true && quiet.every(({ tests = [] }) => tests.length === 0))
-    throw invalid("--each-test needs tests that get their cluster from one of Conclave's launchers, which marks them");
+    throw invalid(
+      "--each-test needs tests that get their cluster from one of Conclave's launchers, which mark where each test begins.",
+    );
   const found = new Map<RequestKind, Found[]>();
   for (const { requestKind } of faults) {
     if (!found.has(requestKind)) found.set(requestKind, findPlaces(requestKind, quiet, namings, owns));
   }
   if ([...found.values()].every((places) => !places.some(isDrilled))) {
-    const who = selection.clients.length > 0 ? 'the chosen clients' : `the ${owns ? 'service' : 'test'}'s clients`;
-    throw invalid(`${who} connect, but neither write nor read a message, so there is nothing to drill`);
+    const who = selection.clients.length > 0 ? 'The chosen clients' : `The ${owns ? 'service' : 'test'}'s clients`;
+    throw invalid(`${who} connect, but neither write nor read a message, so there is nothing to drill.`);
   }
   const everywhere = faults.flatMap(
     (fault) => placeFault(fault, found.get(fault.requestKind) ?? [], brokers, selection).steps,
@@ -88,7 +90,7 @@ export function planDrill(all: readonly Fault[], quiet: QuietRuns, selection: Se
   const gaps = parts.flatMap(({ fault, reason }) =>
     reason !== null && isWanted(fault, selection) ? [{ fault: fault.name, reason }] : [],
   );
-  if (steps.length + gaps.length === 0) throw invalid('every fault is skipped, so there is nothing to drill');
+  if (steps.length + gaps.length === 0) throw invalid('Every fault is skipped, so there is nothing to drill.');
   const openId = ({ fault, place }: Step): string =>
     idOf(fault.name, { ...place, partition: null, offset: null, moment: 'first' });
   const tried = new Set(steps.map(openId));
@@ -123,7 +125,7 @@ function clientFilter(quiet: QuietRuns, naming: Naming, wanted: readonly string[
     const meant = ids.filter((id) => fits(pattern, id) || pattern === labelOf(naming, id));
     if (meant.length > 0) return meant.map((id) => labelOf(naming, id));
     const known = listed(ids.map((id) => JSON.stringify(labelOf(naming, id))));
-    throw invalid(`no client has the id ${JSON.stringify(pattern)}; the test has ${known}`);
+    throw invalid(`No client has the id ${JSON.stringify(pattern)}. The test has ${known}.`);
   });
   return ({ place }) => labels.includes(place.client);
 }
@@ -285,7 +287,7 @@ function movedTo({ partition, offset, text }: Choice, step: Step): Step {
   if (isOpen && !step.isReplay) return step;
   if (isOpen || step.fault.requestKind.api.includes('Produce'))
     return { ...step, place: { ...step.place, partition, offset } };
-  throw invalid(`${text}: only the faults of writes take a partition or an offset`);
+  throw invalid(`${text}: Only write faults take a partition or an offset.`);
 }
 
 function isGeneral({ client, subject, test }: Choice): boolean {
@@ -301,7 +303,7 @@ function isWanted({ name, isOptional, requestKind }: Fault, { only, skip, isAll 
 function noSuchPlace(choice: Choice, all: readonly Step[]): Error {
   const ids = all.filter(({ fault }) => fits(choice.fault, fault.name)).map((s) => idOf(s.fault.name, s.place));
   return invalid(
-    `the test has no place ${choice.text}; it has ${ids.length === 0 ? 'none for this fault' : listed(ids)}`,
+    `The test has no place ${choice.text}. It has ${ids.length === 0 ? 'none for this fault' : listed(ids)}.`,
   );
 }
 

@@ -171,7 +171,7 @@ export class Rehearsals {
   }
 
   #checkGoesOn(): void {
-    if (this.#signal.aborted) throw new ClusterError('Aborted', 'the drill was aborted');
+    if (this.#signal.aborted) throw new ClusterError('Aborted', 'The drill was aborted.');
   }
 
   async #prepare(): Promise<Rig> {

@@ -74,8 +74,8 @@ export class Service {
   onExit: (instance: Instance, how: string, isNeeded: boolean) => void = (_, how) =>
     this.#fail(
       this.connectMs === null
-        ? `the service ${how} before it ${this.#setting.readyCheck === null ? 'had connected' : 'was ready'}; it must stay in the foreground, and run until it is stopped`
-        : `the service ${how} while the test ran; it must run until it is stopped`,
+        ? `The service ${how} before it ${this.#setting.readyCheck === null ? 'had connected' : 'was ready'}. It must stay in the foreground, and run until it is stopped.`
+        : `The service ${how} while the test ran. It must run until it is stopped.`,
     );
   /** How long it took to be ready. Null: it is not yet. */
   connectMs: number | null = null;
@@ -193,9 +193,9 @@ export class Service {
     const { readyCheck, addressAdvice } = this.#setting;
     const within = `within ${seconds(tookMs)}`;
     if (readyCheck === null)
-      return `the service did not connect to the brokers ${within}; ${addressAdvice}; if it connects only on demand, name its own port with --ready`;
-    if (refusal === null) return `the service answered at ${readyCheck.name}, but had not settled ${within}`;
-    return `the service was not ready at ${readyCheck.name} ${within}: ${refusal}; check --ready, or raise --timeout`;
+      return `The service did not connect to the brokers ${within}; ${addressAdvice}. If it connects only on demand, name its own port with --ready.`;
+    if (refusal === null) return `The service responded at ${readyCheck.name}, but had not settled ${within}.`;
+    return `The service was not ready at ${readyCheck.name} ${within}: ${refusal}. Check --ready, or raise --timeout.`;
   }
 
   /** The test would otherwise talk to another program, such as an instance that the user has left running. */
@@ -204,7 +204,7 @@ export class Service {
     while (this.instances.every(({ state }) => state === 'dismissed') && (await this.answers(signal))) {
       if (Date.now() >= deadline) {
         this.#fail(
-          `something answers at ${this.#setting.readyCheck?.name} before the service has started; stop it, or give the service and --ready another port`,
+          `Something responds at ${this.#setting.readyCheck?.name} before the service has started. Stop it, or give the service and --ready another port.`,
         );
         return;
       }
@@ -216,7 +216,7 @@ export class Service {
   async #untilAnswering(deadline: number, signal: AbortSignal): Promise<string | null> {
     const { readyCheck } = this.#setting;
     if (readyCheck === null) return null;
-    let refusal = 'it did not answer';
+    let refusal = 'it did not respond';
     while (!signal.aborted && Date.now() < deadline) {
       const answer = await readyCheck.ask(signal).catch(() => refusal);
       if (answer === null) return null;

@@ -30,7 +30,7 @@ export class Supervisor {
     this.#record = record;
     this.owns = service.owns;
     const { failure } = service;
-    failure.addEventListener('abort', () => this.remarks.push(`The test could not go on: ${String(failure.reason)}.`));
+    failure.addEventListener('abort', () => this.remarks.push(`The test could not go on. ${String(failure.reason)}`));
     service.onExit = (instance, how, isNeeded) => {
       const isRestarted = isNeeded && (this.#crashes += 1) <= MAX_RESTARTS;
       const then = isRestarted ? 'was restarted' : `stayed down, after ${MAX_RESTARTS} restarts`;

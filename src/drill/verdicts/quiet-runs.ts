@@ -13,7 +13,7 @@ export interface Advice {
 
 const DRILL_PARTITIONS = 3;
 const OWN_CLUSTER =
-  'the test started a cluster of its own with startCluster(), and no client connected to the brokers of the drill; take the cluster from testCluster() of conclave/vitest, conclave/jest or conclave/node-test, which borrows that of the drill, or give the test to drill() of the library';
+  'The test started its own cluster with startCluster(), and no client connected to the brokers of the drill. Take the cluster from testCluster() of conclave/vitest, conclave/jest or conclave/node-test, which borrows the cluster of the drill, or pass the test to drill().';
 
 /** Null: it can be drilled. `step`: 1 or 2. */
 export function problemOf(
@@ -23,19 +23,19 @@ export function problemOf(
 ): string | null {
   const { requests, startedAt, endedAt } = recording;
   if (hasOwnCluster && requests.length === 0) return OWN_CLUSTER;
-  const unconnected = `no Kafka client connected to the brokers of the drill; if the test has one, ${addressAdvice}`;
+  const unconnected = `No Kafka client connected to the brokers of the drill. If the test has one, ${addressAdvice}.`;
   if (end === 'passed') {
     return requests.length > 0
       ? null
-      : `${unconnected}; its result must not come from a cache, as with go test without -count=1`;
+      : `${unconnected} Its result must not come from a cache, as with go test without -count=1.`;
   }
-  const broke = `the test ${end === 'failed' ? 'failed' : `did not end within ${seconds(endedAt - startedAt)}`} without any fault`;
-  if (requests.length === 0) return `${broke}, and ${unconnected}`;
+  const broke = `The test ${end === 'failed' ? 'failed' : `did not end within ${seconds(endedAt - startedAt)}`} without any fault.`;
+  if (requests.length === 0) return `${broke} ${unconnected}`;
   if (step > 1)
-    return `${broke}; it passed the first time, so it is flaky or must clean up, since only Kafka is reset between runs`;
+    return `${broke} It passed the first time, so it is flaky or must clean up, since only Kafka is reset between runs.`;
   const topic = topicWithDefault(recording);
   if (onePartition === null || topic === undefined) return broke;
-  return `${broke}; a drill gives topics such as ${topic} three partitions, since one hides bugs; if the test needs one, use ${onePartition}`;
+  return `${broke} A drill gives topics such as "${topic}" three partitions, since a single partition hides bugs. If the test needs one, use ${onePartition}.`;
 }
 
 /** A topic that a client has used, and whose number of partitions no client has chosen. */

@@ -1,5 +1,5 @@
 /** Turns what happened in one run with a fault into its result. */
-import { counted } from '../../text/words.js';
+import { asSentence, counted } from '../../text/words.js';
 import { Account } from '../evidence/account.js';
 import type { Comparison, Evidence } from '../evidence/comparison.js';
 import { evidenceIn } from '../evidence/evidence.js';
@@ -106,7 +106,7 @@ function remedyIn(evidence: readonly Evidence[]): string | null {
 }
 
 function whyNotReached({ end, trouble }: Trial): string {
-  if (trouble !== null) return `The fault could not be injected: ${trouble}.`;
+  if (trouble !== null) return `The fault could not be injected: ${asSentence(trouble)}`;
   if (end === 'passed') return 'The request that it waited for did not come in this run.';
   return `The test ${end === 'failed' ? 'failed' : 'timed out'} before the fault: it is flaky, or an earlier run has left something behind.`;
 }

@@ -210,7 +210,7 @@ export class Appender {
       this.#takeBack(sent);
       this.#backOff();
       if (missed.length === 0)
-        failed({ kind: 'compacted', message: 'what was appended meanwhile is in the log no more' });
+        failed({ kind: 'compacted', message: 'the entries appended in the meantime are no longer in the log' });
     }
   }
 

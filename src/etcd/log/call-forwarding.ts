@@ -71,7 +71,7 @@ export class CallForwarding {
   refuseAll(): void {
     const { outbox } = this.#options;
     if (this.#asked.size > 0) outbox.toHost({ kind: 'readsRefused', batches: [...this.#asked] });
-    const value = rejected('NotLeader', 'another process is the controller now');
+    const value = rejected('NotLeader', 'Another process is the controller now.');
     const answers = [...this.#parked.values()].map((read) => ({ ...read, value }));
     if (answers.length > 0) outbox.toHost({ kind: 'parkedAnswers', index: 0, answers });
     this.#asked.clear();

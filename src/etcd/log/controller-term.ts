@@ -103,7 +103,7 @@ export class ControllerTerm {
       {
         answered: ({ succeeded }) => {
           this.#beating = false;
-          if (!succeeded) failed({ kind: 'compacted', message: 'the last sign of life of this controller is gone' });
+          if (!succeeded) failed({ kind: 'compacted', message: "this controller's last heartbeat is gone" });
           else if (this.#record === last) this.#record = beat;
         },
         failed: (failure) => {

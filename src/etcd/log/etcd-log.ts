@@ -94,7 +94,7 @@ export class EtcdLog {
       this.#settle();
     } catch (error) {
       if (!(error instanceof UnreadableLog)) throw error;
-      const reported = new ClusterError('CorruptLog', `the log in etcd: ${error.message}`);
+      const reported = new ClusterError('CorruptLog', `The log in etcd is unreadable: ${error.message}.`);
       this.#outbox.add({ kind: 'end', error: toErrorValue(reported) });
     }
     return this.#outbox.take();
@@ -271,8 +271,7 @@ export class EtcdLog {
 
   /** Abandons everything in progress. The log shows what came of it. */
   #rejoin(reason: string): void {
-    if (this.#joined)
-      this.#outbox.add({ kind: 'log', level: 'warn', text: 'joining the log anew', fields: { reason } });
+    if (this.#joined) this.#outbox.add({ kind: 'log', level: 'warn', text: 'rejoining the log', fields: { reason } });
     this.#joined = false;
     this.#leadership.close();
     this.#outbox.forgetAll();

@@ -31,7 +31,7 @@ export class Following {
       const stored = { key, value };
       if (key.startsWith(keys.log)) {
         if (!this.#takeBatch(stored)) {
-          failed({ kind: 'compacted', message: `the watch has told of ${key} without what comes before it` });
+          failed({ kind: 'compacted', message: `the watch reported ${key} without the entries before it` });
           return;
         }
       } else if (key === keys.controller) controller.onRecord(stored);

@@ -96,7 +96,9 @@ export class Joining {
     const head = decodeHead(heads);
     const snapshot = decodeSnapshotRecord(snapshots);
     if (head.index < tail.head.index) {
-      throw new UnreadableLog(`the log ends at ${head.index}, and ended at ${tail.head.index} before: it was replaced`);
+      throw new UnreadableLog(
+        `the log ends at ${head.index} but previously ended at ${tail.head.index}, so it was replaced`,
+      );
     }
     const before = tail.head.index;
     for (const stored of log) tail.accept(decodeBatch(stored));

@@ -79,7 +79,7 @@ export class LogTail {
   #demandEnd(expected: string): void {
     const { index, batch } = this.#head;
     if (batch === expected || batch === OF_SNAPSHOT) return;
-    throw new UnreadableLog(`another batch than before ends at ${index}: it was replaced`);
+    throw new UnreadableLog(`a different batch now ends at ${index}, so the log was replaced`);
   }
 }
 

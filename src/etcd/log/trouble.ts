@@ -93,14 +93,14 @@ export function errorOf({ kind, message }: KvFailure): ClusterError {
   switch (kind) {
     case 'unavailable':
     case 'compacted':
-      return new ClusterError('NoLeader', `etcd does not answer: ${message}`);
+      return new ClusterError('NoLeader', `etcd does not respond: ${message}`);
     case 'noSpace':
       return new ClusterError(
         'StorageFailed',
         'etcd is full (alarm NOSPACE) and refuses writes until an operator has run ' +
-          'etcdctl compact REVISION, etcdctl defrag and etcdctl alarm disarm',
+          'etcdctl compact REVISION, etcdctl defrag and etcdctl alarm disarm.',
       );
     case 'refused':
-      return invalid(`etcd refuses: ${message}`);
+      return invalid(`etcd refused the request: ${message}`);
   }
 }

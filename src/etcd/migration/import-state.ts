@@ -55,7 +55,7 @@ async function demandEmpty(etcd: EtcdKeys): Promise<void> {
   const { found } = await etcd.txn(unconditional(...ranges));
   const [first] = found.flat();
   if (first === undefined) return;
-  throw invalid(`the prefix ${etcd.prefix} is not empty: it holds ${first.key}`);
+  throw invalid(`The prefix ${etcd.prefix} is not empty: it holds ${first.key}.`);
 }
 
 /** `name`: unique for each import, so that the end of the log shows which one succeeded. */
@@ -89,5 +89,5 @@ interface Own {
 }
 
 function taken({ prefix }: EtcdKeys): ClusterError {
-  return invalid(`another process has begun to use the prefix ${prefix}`);
+  return invalid(`Another process has begun to use the prefix ${prefix}.`);
 }

@@ -54,7 +54,7 @@ export interface MigrateReport {
 export async function migrateToEtcd(dataDir: string, to: EtcdPlace): Promise<MigrateReport> {
   const access = resolveAccess(to);
   const source = await readStoredCluster(dataDir, (cluster) => held(readStoredState(cluster).state));
-  if (source.summary.index === 0) throw invalid(`${dataDir}: it contains no entries yet`);
+  if (source.summary.index === 0) throw invalid(`${dataDir} contains no entries yet.`);
   return withEtcdKeys(access, async (etcd) => {
     await importState(etcd, { ...source.position, content: source.content });
     const { state } = await readStateInEtcd(etcd);
@@ -78,7 +78,7 @@ export async function migrateFromEtcd(
   emptyFolder(dataDir);
   return withEtcdKeys(access, async (etcd) => {
     const { head, controller, state } = await readStateInEtcd(etcd);
-    if (head.index === 0) throw invalid(`there is no log below the prefix ${etcd.prefix}`);
+    if (head.index === 0) throw invalid(`No log exists under the prefix ${etcd.prefix}.`);
     const { position, content, summary } = held(state);
     await makeCluster(
       dataDir,

@@ -52,7 +52,7 @@ export async function readStateInEtcd(etcd: EtcdKeys): Promise<StateInEtcd> {
 }
 
 function corrupt(message: string): ClusterError {
-  return new ClusterError('CorruptLog', `the log in etcd: ${message}`);
+  return new ClusterError('CorruptLog', `The log in etcd is unreadable: ${message}.`);
 }
 
 /** Null: a newer snapshot has replaced the one being read. */

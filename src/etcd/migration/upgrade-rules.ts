@@ -46,8 +46,8 @@ async function append(etcd: EtcdKeys, end: Head): Promise<void> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
     const { index, term, batch: previous } = head;
     if (index === 0) {
-      const advice = 'a store that is connected there begins one with the newest rules';
-      throw invalid(`there is no log below the prefix ${etcd.prefix}: ${advice}`);
+      const advice = 'A store that connects there creates one with the newest rules.';
+      throw invalid(`No log exists under the prefix ${etcd.prefix}. ${advice}`);
     }
     const location = { firstIndex: index + 1, term, previous, writer, batch: `${writer}/${attempt}` };
     const batch = { ...entry, ...location, changesRules: true };
@@ -61,5 +61,5 @@ async function append(etcd: EtcdKeys, end: Head): Promise<void> {
     // The transaction may have been performed, and its answer lost.
     if (succeeded || head.batch === batch.batch) return;
   }
-  throw new ClusterError('Timeout', 'other processes kept writing to the log in etcd; try again');
+  throw new ClusterError('Timeout', 'Other processes kept writing to the log in etcd. Try again.');
 }

@@ -60,7 +60,7 @@ function interpret(words: readonly string[]): Arguments {
     },
   });
   if (values.output !== 'text' && values.output !== 'json') {
-    throw new RangeError(`--output takes text or json, not ${values.output}`);
+    throw new RangeError(`--output must be text or json, but got "${values.output}".`);
   }
   const seeds = values.seeds ?? (values.minutes === undefined ? '1000' : String(LARGEST_SEED));
   return {
@@ -80,24 +80,26 @@ function interpret(words: readonly string[]): Arguments {
 function wholeNumber(name: string, text: string, minimum: number, maximum: number): number {
   const value = Number(text);
   if (/^\d+$/.test(text) && value >= minimum && value <= maximum) return value;
-  throw new RangeError(`--${name} takes a whole number from ${minimum} to ${maximum}, not ${text}`);
+  throw new RangeError(`--${name} must be an integer from ${minimum} to ${maximum}, but got "${text}".`);
 }
 
 function minutesOf(text: string): number {
   const value = Number(text);
   if (text.trim() !== '' && value > 0 && value < Number.POSITIVE_INFINITY) return value;
-  throw new RangeError(`--minutes takes a number above 0, not ${text}`);
+  throw new RangeError(`--minutes must be a number above 0, but got "${text}".`);
 }
 
 function rangeOf(text: string): NodeRange {
   const [, first, last = first] = /^([1-9])(?:\.\.([1-9]))?$/.exec(text) ?? [];
   const range = { from: Number(first), to: Number(last) };
   if (range.from <= range.to && range.to <= MAXIMUM_NODES) return range;
-  throw new RangeError(`--nodes takes a number from 1 to ${MAXIMUM_NODES}, or two as in 3..5, not ${text}`);
+  throw new RangeError(
+    `--nodes must be a number from 1 to ${MAXIMUM_NODES}, or a range such as 3..5, but got "${text}".`,
+  );
 }
 
 function numbersOf(text: string): ReadonlySet<number> {
   const numbers = parseNumbers(text);
   if (numbers !== undefined) return numbers;
-  throw new RangeError(`--only takes numbers as in 3,7-9, or none, not ${text}`);
+  throw new RangeError(`--only must be numbers such as 3,7-9, or none, but got "${text}".`);
 }
