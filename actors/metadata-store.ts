@@ -16,9 +16,12 @@ import { unreachable } from '../src/errors/assert.js';
 import { ClusterError } from '../src/errors/errors.js';
 import { buffersToMove } from '../src/ports/messages.js';
 import { packedIfMany } from '../src/store/packed-answers.js';
+import { createMetadataMachine } from '../src/metadata/metadata-state-machine.js';
+import { createController } from '../src/metadata/controller/controller.js';
+import { Publisher } from '../src/metadata/watching/publisher.js';
+import { loadUserMachine } from '../src/consensus/state-machine/load-user-machine.js';
 import { NEWEST_RULES } from '../src/versions/rules.js';
 import { MetadataStoreMeters, type MetadataStoreMetrics } from '../src/metrics/metadata-store-meters.js';
-import type { Publisher } from '../src/metadata/watching/publisher.js';
 import { payloadBytes } from '../src/consensus/raft/entries.js';
 import type { SnapshotWrite } from '../src/consensus/raft/messages.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
@@ -360,12 +363,9 @@ interface Hosted {
   readonly publish: (appliedIndex: number, post: (message: StoreToHost) => void) => Publisher | null;
 }
 
-/** Loads the metadata machine, or the default export of the user's module. Only stores that need immer load it. */
+/** Loads the metadata machine, or the default export of the user's module. */
 async function loadHosted({ stateMachine, brokerSessionTimeoutMs, keepsRules }: StateStoreConfig): Promise<Hosted> {
   if (stateMachine === null) {
-    const { createMetadataMachine } = await import('../src/metadata/metadata-state-machine.js');
-    const { createController } = await import('../src/metadata/controller/controller.js');
-    const { Publisher } = await import('../src/metadata/watching/publisher.js');
     const machine = createMetadataMachine();
     return {
       machine,
@@ -374,7 +374,6 @@ async function loadHosted({ stateMachine, brokerSessionTimeoutMs, keepsRules }: 
       publish: (appliedIndex, post) => new Publisher(machine, appliedIndex, post),
     };
   }
-  const { loadUserMachine } = await import('../src/consensus/state-machine/load-user-machine.js');
   return {
     machine: await loadUserMachine(stateMachine),
     controller: null,

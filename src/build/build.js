@@ -1,14 +1,17 @@
 /**
- * Builds what has changed since the last build: the program, and with `--tests` the tests as well. Each part leaves a
- * record of the files that it was made from and of the files that it wrote, and is made again when either differs. The
- * record is removed first and written last, so that an interrupted build counts for nothing.
+ * Builds what has changed since the last build. `--tests` adds the tests. `--types` adds the type check and the
+ * declaration files, which take far longer than everything else.
+ *
+ * Each part leaves a record of the files that it was made from and of the files that it wrote, and is made again when
+ * either differs. The record is removed first and written last, so that an interrupted build is never trusted.
  * Everything is printed to stderr, because `npm start` may print JSON to stdout afterwards.
  */
 import { spawn } from 'node:child_process';
-import { createHash } from 'node:crypto';
+import crypto from 'node:crypto';
 import fs from 'node:fs';
 import { constants } from 'node:os';
 import { dirname, join, relative } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { bundleLibrary, bundleThreads, withSlashes } from './bundles.js';
 
 /** A change of these changes every part. */
@@ -29,71 +32,109 @@ function filesBelow(...folders) {
     .map(({ parentPath, name }) => withSlashes(join(parentPath, name)));
 }
 
-/** `make` resolves to the sources where only the tool knows them, and otherwise to nothing. */
+const isSource = (path) => path.endsWith('.ts') && !path.startsWith('test/recipes/nestjs/');
+const isDeclaration = (path) => path.endsWith('.d.ts');
+const programSources = () => filesBelow('src', 'actors', 'bench').filter((path) => isSource(path) && !isPage(path));
+const programOutput = () => filesBelow('dist/src', 'dist/actors', 'dist/bench').filter((path) => !isPage(path));
+const testSources = () => filesBelow('test', 'src/page/state').filter(isSource);
+
+const launcher = (name) => `dist/src/launchers/node/${name}.js`;
+/** The entry points of the package that both `import` and `require` can load. */
+const ENTRIES = [
+  'dist/src/index.js',
+  'dist/src/simulation/testing.js',
+  ...['jest', 'node-test', 'testcontainers'].map(launcher),
+];
+
+/**
+ * `make` gets the sources that have changed, and whether the earlier output is complete. It resolves to the sources
+ * where only the tool knows them, and otherwise to nothing.
+ */
 const program = {
   name: 'program',
-  sources: () => filesBelow('src', 'actors', 'bench').filter((path) => path.endsWith('.ts') && !isPage(path)),
-  written: () => filesBelow('dist/src', 'dist/actors', 'dist/bench').filter((path) => !isPage(path)),
-  async make(isIntact) {
-    await compile(program, isIntact);
+  sources: programSources,
+  written: () => programOutput().filter((path) => !isDeclaration(path)),
+  async make(changed) {
+    await transpile(program, changed);
     fs.chmodSync('dist/src/cli/main.js', 0o755);
   },
 };
+const tests = {
+  name: 'tests',
+  sources: testSources,
+  written: () => filesBelow('dist/test', 'dist/src/page'),
+  make: (changed) => transpile(tests, changed),
+};
 const threads = {
   name: 'threads',
-  sources: () => readRecord(threads).sources ?? [],
+  sources: () => recordedSources(threads),
   written: () => filesBelow('dist/threads'),
   make: bundleThreads,
 };
 const library = {
   name: 'library',
-  sources: () => readRecord(library).sources ?? [],
-  written: () => filesBelow('dist/library', 'dist/commonjs'),
+  sources: () => recordedSources(library),
+  written: () => filesBelow('dist/library', 'dist/commonjs').filter((path) => !isDeclaration(path)),
   async make() {
-    const launcher = (name) => `dist/src/launchers/node/${name}.js`;
-    const launchers = ['jest', 'node-test', 'testcontainers'].map(launcher);
-    const entries = ['dist/src/index.js', 'dist/src/simulation/testing.js', ...launchers];
+    for (const path of library.written()) fs.rmSync(path);
     const bundled = await bundleLibrary(
-      [...entries, launcher('fixture'), launcher('vitest-fixtures')],
+      [...ENTRIES, launcher('fixture'), launcher('vitest-fixtures')],
       'dist/src/cli/command.js',
     );
     // Only an ES module can import Vitest. In its new place, this one finds the bundles that it imports.
     const vitest = fs.readFileSync(launcher('vitest'), 'utf8').replace(/^\/\/# sourceMappingURL=.*/m, '');
     fs.writeFileSync('dist/library/vitest.js', vitest);
-    return [...bundled, launcher('vitest'), ...copyTypes(entries, 'dist/commonjs')];
+    return [...bundled, launcher('vitest')];
   },
 };
 const page = {
   name: 'page',
-  // It may import the small files at the top of `src`.
-  sources: () => filesBelow('src').filter((path) => isPage(path) || dirname(path) === 'src'),
+  sources: () => [...filesBelow('src/page'), ...recordedSources(page)],
   written: () => filesBelow('dist/page'),
   async make() {
     const { build } = await import('vite');
-    for (const mode of ['production', 'trace'])
-      await build({ configFile: 'src/page/vite.config.ts', mode, logLevel: 'warn' });
+    const modules = [];
+    for (const mode of ['production', 'trace']) {
+      const { output } = await build({ configFile: 'src/page/vite.config.ts', mode, logLevel: 'warn' });
+      modules.push(...output.flatMap(({ moduleIds = [] }) => moduleIds));
+    }
+    // The page also imports a few files from other folders.
+    return [...filesBelow('src/page'), ...modules.filter((path) => path.endsWith('.ts'))];
   },
 };
-const tests = {
-  name: 'tests',
-  // A change of the program's types may break a test.
-  sources: () => [...filesBelow('test', 'src/page/state'), ...program.sources()].filter((path) => path.endsWith('.ts')),
-  written: () => filesBelow('dist/test', 'dist/src/page'),
-  make: (isIntact) => compile(tests, isIntact),
+const types = {
+  name: 'types',
+  sources: programSources,
+  written: () => [...programOutput(), ...filesBelow('dist/commonjs')].filter(isDeclaration),
+  async make(_changed, isIntact) {
+    // The compiler writes only what differs from its own record, which is of use only while its output is complete.
+    if (!isIntact) fs.rmSync('dist/types.tsbuildinfo', { force: true });
+    await runCompiler('src/build/tsconfig.types.json');
+    removeOrphans(types);
+    copyTypes(ENTRIES, 'dist/commonjs');
+  },
 };
 
-/** The compiler writes only what has changed since its own notes, which are of use while its output is complete. */
-async function compile({ name, written }, isIntact) {
-  if (!isIntact) fs.rmSync(`dist/${name}.tsbuildinfo`, { force: true });
-  await run('node_modules/typescript-native/bin/tsc', '-p', `src/build/tsconfig.${name}.json`);
-  for (const path of written()) {
+/** Strips the types of the changed files. Under `isolatedModules`, no file's output depends on another file. */
+async function transpile(part, changed) {
+  const project = `dist/${part.name}.tsconfig.json`;
+  const compilerOptions = { noCheck: true, noResolve: true, declaration: false, types: [] };
+  const files = changed.map((path) => `../${path}`);
+  fs.writeFileSync(project, JSON.stringify({ extends: '../tsconfig.json', compilerOptions, files, include: [] }));
+  if (files.length > 0) await runCompiler(project);
+  removeOrphans(part);
+}
+
+/** Deletes the output that has no source of the same path. */
+function removeOrphans(part) {
+  for (const path of part.written()) {
     const source = path.replace(/^dist\//, '').replace(/(\.d\.ts|\.js|\.js\.map)$/, '.ts');
     if (!fs.existsSync(source)) fs.rmSync(path);
   }
 }
 
-/** Rejects unless the program ends with 0. */
-function run(...words) {
+function runCompiler(project) {
+  const words = ['node_modules/typescript-native/bin/tsc', '-p', project];
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, words, { stdio: ['ignore', process.stderr, process.stderr] });
     child.on('error', reject);
@@ -107,7 +148,7 @@ function run(...words) {
 
 /**
  * TypeScript takes the kind of a module from the nearest package.json, so CommonJS needs its own copy of the types
- * that the entries reach. Returns the originals.
+ * that the entries reach.
  */
 function copyTypes(entries, folder) {
   const typesOf = (path) => path.replace(/\.js$/, '.d.ts');
@@ -119,7 +160,6 @@ function copyTypes(entries, folder) {
     }
     fs.cpSync(path, join(folder, relative('dist', path)));
   }
-  return [...reached];
 }
 
 const recordOf = ({ name }) => `dist/${name}.built`;
@@ -133,44 +173,49 @@ function readRecord(part) {
   }
 }
 
-function digestOf(sources) {
-  const hash = createHash('sha256');
-  for (const path of [...commonSources(), ...sources].sort()) {
-    hash.update(`\n${path}\n`).update(fs.existsSync(path) ? fs.readFileSync(path) : '');
-  }
-  return hash.digest('hex');
-}
-
+const recordedSources = (part) => Object.keys(readRecord(part).digests ?? {});
+const digestOf = (path) => crypto.hash('sha1', fs.existsSync(path) ? fs.readFileSync(path) : '');
+const digestsOf = (paths) => Object.fromEntries(paths.map((path) => [path, digestOf(path)]));
 const listWritten = (part) => part.written().sort().join('\n');
 
-function isBuilt(part) {
-  const { digest, written } = readRecord(part);
-  return digest === digestOf(part.sources()) && written === listWritten(part);
+/** Compares a part with its record. All its sources count as changed if its output or the build itself has changed. */
+function inspect(part) {
+  const record = readRecord(part);
+  const common = Object.values(digestsOf(commonSources())).join();
+  const digests = digestsOf(part.sources());
+  const isIntact = record.common === common && record.written === listWritten(part);
+  const changed = Object.keys(digests).filter((path) => !isIntact || digests[path] !== record.digests[path]);
+  const isBuilt = isIntact && !record.hasFailed && isDeepStrictEqual(digests, record.digests);
+  return { common, digests, isIntact, changed, isBuilt };
 }
 
 async function build(part) {
-  if (isBuilt(part)) return;
-  const isIntact = readRecord(part).written === listWritten(part);
-  let digest = digestOf(part.sources());
-  let sources;
+  const { common, digests, isIntact, changed, isBuilt } = inspect(part);
+  if (isBuilt) return;
+  const record = { common, digests };
   fs.mkdirSync('dist', { recursive: true });
   fs.rmSync(recordOf(part), { force: true });
   try {
+    const sources = await part.make(changed, isIntact);
     // An absolute path would still name the original in a copy of the checkout.
-    sources = (await part.make(isIntact))?.map((path) => withSlashes(relative('.', path)));
-    if (sources !== undefined) digest = digestOf(sources);
+    if (sources !== undefined) record.digests = digestsOf(sources.map((path) => withSlashes(relative('.', path))));
   } catch (error) {
-    digest = 'failed';
+    record.hasFailed = true;
+    for (const path of changed) digests[path] = 'failed';
     throw new Error(`The build of the ${part.name} failed: ${error.message}`, { cause: error });
   } finally {
-    fs.writeFileSync(recordOf(part), JSON.stringify({ digest, written: listWritten(part), sources }));
+    fs.writeFileSync(recordOf(part), JSON.stringify({ ...record, written: listWritten(part) }));
   }
 }
 
+/** Resolves to the messages of the parts that failed. */
 async function buildAll(parts) {
-  const built = build(program);
-  const others = parts.filter((part) => part !== program && part !== page).map((part) => built.then(() => build(part)));
-  const results = await Promise.allSettled([built, build(page), ...others]);
+  const compiled = build(program);
+  const builds = parts.map((part) => {
+    if (part === program) return compiled;
+    return part === threads || part === library ? compiled.then(() => build(part)) : build(part);
+  });
+  const results = await Promise.allSettled(builds);
   return [...new Set(results.filter(({ reason }) => reason).map(({ reason }) => reason.message))];
 }
 
@@ -179,16 +224,15 @@ if (import.meta.dirname === undefined) {
   process.exit(1);
 }
 process.chdir(join(import.meta.dirname, '../..'));
-const parts = [program, threads, library, page, ...(process.argv.includes('--tests') ? [tests] : [])];
-const changed = parts.filter((part) => !isBuilt(part)).map(({ name }) => name);
+const optional = [tests, types].filter(({ name }) => process.argv.includes(`--${name}`));
+const parts = [program, threads, library, page, ...optional];
+const changed = parts.filter((part) => !inspect(part).isBuilt).map(({ name }) => name);
 if (changed.length > 0) {
   if (!fs.existsSync('node_modules/typescript-native')) {
     process.stderr.write('The build needs the development packages: run npm ci first.\n');
     process.exit(1);
   }
-  const isFirst = !fs.existsSync('dist');
-  process.stderr.write(`Building what has changed (${changed.join(', ')}): this can take a minute.\n`);
-  if (isFirst) process.stderr.write('To read meanwhile: README.md on what a cluster can do, src/README.md on how.\n');
+  process.stderr.write(`Building what has changed (${changed.join(', ')}).\n`);
   for (const problem of await buildAll(parts)) {
     process.stderr.write(`${problem}\n`);
     process.exitCode = 1;

@@ -11,7 +11,7 @@ const THREADS = [
   'dist/src/cli/launch/request-thread.js',
 ];
 const ACTORS = ['raft-node', 'metadata-store', 'transport-link', 'etcd-log', 'broker', 'schema-registry'];
-/** The packages that become part of the bundles, each with its file. Those that end in `.js` are CommonJS. */
+/** The packages that become part of the bundles, each with its entry file. */
 const INCLUDED = {
   comlink: 'comlink/dist/esm/comlink.mjs',
   'crc-32/crc32c.js': 'crc-32/crc32c.js',
@@ -20,7 +20,8 @@ const INCLUDED = {
   piscina: 'piscina/dist/index.js',
 };
 /** Each takes a millisecond or more to load, and most threads never call it. */
-const LOADED_ON_USE = /^(var \w+ = )(require\(['"]node:(?:crypto|fs\/promises|http2|module|net|os|tls|v8)['"]\));/gm;
+const LOADED_ON_USE =
+  /^((?:let|const) \w+ = )(require\(['"]node:(?:crypto|fs\/promises|http2|module|net|os|tls|v8)['"]\));/gm;
 /**
  * A start needs neither most exports of the library nor the code that applies operations, which are a third of its
  * bytes. Each is a bundle of its own, and these modules stand in for them: their functions load it at the first call.
@@ -33,15 +34,23 @@ const STAND_INS = {
   'dist/src/metadata/apply.js': { bundle: 'apply', importer: 'cluster-host.js' },
 };
 const STAND_IN = '?stand-in';
-/** Without comments. Names and lines stay, so that a stack trace can be read. */
-const ONLY_CODE = { compress: false, mangle: false, codegen: { removeWhitespace: false }, sourcemap: true };
-const COMMONJS = {
-  dynamicImportInCjs: false,
-  hoistTransitiveImports: false,
+const OUTPUT = {
   format: 'cjs',
+  dynamicImportInCjs: false,
   exports: 'named',
+  esModule: true,
+  strict: true,
   entryFileNames: '[name].cjs',
   chunkFileNames: '[name].cjs',
+  // Only comments are removed. Names and lines stay, so that a stack trace can be read.
+  comments: false,
+  sourcemap: true,
+  sourcemapExcludeSources: true,
+  // `forCommonJs` writes calls of these two. See `code-cache.ts` for `module.import`.
+  intro: [
+    'const importOutsideBundle = module.import ?? ((name) => import(name));',
+    "const urlFromBundle = (path) => new URL(path, require('node:url').pathToFileURL(__filename)).href;",
+  ].join('\n'),
 };
 
 /** The build compares and records paths in this form, also on Windows. */
@@ -51,12 +60,9 @@ export const withSlashes = (path) => path.replaceAll(sep, '/');
 export async function bundleThreads() {
   const folder = 'dist/threads';
   fs.rmSync(folder, { recursive: true, force: true });
-  const modules = new Map();
-  for (const entry of [...THREADS, ...ACTORS.map((actor) => `dist/actors/${actor}.js`)]) {
-    const bundled = await bundle(entry, { dir: folder, inlineDynamicImports: true }, [...modules.values()]);
-    for (const module of bundled.modules) modules.set(module.id, module);
-  }
-  return [...modules.keys()];
+  const entries = [...THREADS, ...ACTORS.map((actor) => `dist/actors/${actor}.js`)];
+  const bundles = await Promise.all(entries.map((entry) => bundle(entry, { dir: folder, codeSplitting: false })));
+  return [...new Set(bundles.flatMap(({ modules }) => modules))];
 }
 
 /**
@@ -64,7 +70,6 @@ export async function bundleThreads() {
  * ES module that passes on its exports. The command shares its files. Resolves to the bundled files.
  */
 export async function bundleLibrary(entries, command) {
-  for (const folder of ['dist/commonjs', 'dist/library']) fs.rmSync(folder, { recursive: true, force: true });
   const inputs = [
     ...[...entries, command].map((path) => [basename(path, '.js'), path in STAND_INS ? path + STAND_IN : path]),
     ...Object.entries(STAND_INS).map(([path, { bundle }]) => [bundle, path]),
@@ -83,43 +88,67 @@ export async function bundleLibrary(entries, command) {
     ];
     fs.writeFileSync(`dist/library/${name}.js`, `${lines.join('\n')}\n`);
   }
-  return [...library.modules, ...loader.modules].map(({ id }) => id).filter((id) => !id.endsWith(STAND_IN));
+  return [...library.modules, ...loader.modules];
 }
 
-/** `parsed`: the modules of earlier bundles, which need not be parsed again. */
-async function bundle(input, output, parsed = []) {
-  const [{ rollup }, { minifySync }] = await Promise.all([import('@rollup/wasm-node'), import('vite')]);
+async function bundle(input, output) {
+  const { build } = await import('rolldown');
+  const modules = [];
   const plugin = {
     name: 'conclave',
-    resolveId(name, importer) {
-      if (Object.hasOwn(INCLUDED, name)) return include(INCLUDED[name], output.dir);
-      // The path must keep the name `node_modules`, even if that is a link.
-      if (name.startsWith('.')) return orStandIn(resolve(importer, '..', name), importer);
-      return importer === undefined ? resolve(name) : false;
+    resolveId: {
+      filter: { id: [/^[^.]/, /\/(index|apply)\.js$/] },
+      handler(name, importer) {
+        if (Object.hasOwn(INCLUDED, name)) return include(INCLUDED[name], output.dir);
+        if (name.startsWith('.')) return orStandIn(resolve(importer, '..', name), importer);
+        return importer === undefined ? resolve(name) : { id: name, external: true };
+      },
     },
     async load(id) {
-      if (!id.endsWith(STAND_IN)) return load(id);
-      const path = id.slice(0, -STAND_IN.length);
-      return writeStandIn(standInOf(path), (await this.load({ id: path })).exports);
+      if (id.endsWith(STAND_IN)) {
+        const path = id.slice(0, -STAND_IN.length);
+        return writeStandIn(standInOf(path), (await this.load({ id: path })).exports.toSorted());
+      }
+      modules.push(id);
+      // The compiler's source maps lead on to the TypeScript, which coverage and stack traces name.
+      if (!id.startsWith(resolve('dist'))) return null;
+      return { code: fs.readFileSync(id, 'utf8'), map: fs.readFileSync(`${id}.map`, 'utf8') };
     },
-    // Modules find other files relative to their own place, which is not that of the bundle.
-    resolveImportMeta(property, { moduleId }) {
-      const path = JSON.stringify(withSlashes(relative(output.dir, moduleId)));
-      return property === 'url' ? `new URL(${path}, require('node:url').pathToFileURL(__filename)).href` : null;
+    transform: {
+      filter: { id: { exclude: /node_modules/ }, code: /\bimport[.(]/ },
+      handler: (code, id) => ({ code: forCommonJs(code, id, output.dir), map: null }),
     },
-    // A user's state machine is named by a URL, which `require` does not take. See `code-cache.ts` for `module.import`.
-    renderDynamicImport: ({ targetModuleId }) =>
-      targetModuleId === null ? { left: 'importOutsideBundle(', right: ')' } : null,
-    intro: 'const importOutsideBundle = module.import ?? ((name) => import(name));',
-    renderChunk(text, { fileName }) {
-      const { code, map } = minifySync(fileName, text, ONLY_CODE);
-      return { code: inAscii(loadingOnUse(code)), map };
-    },
+    renderChunk: (code) => ({ code: inAscii(loadingOnUse(code)), map: null }),
   };
-  const treeshake = { moduleSideEffects: 'no-external' };
-  const bundled = await rollup({ input, plugins: [plugin], treeshake, cache: { modules: parsed }, logLevel: 'silent' });
-  const written = await bundled.write({ ...COMMONJS, ...output, sourcemap: true, sourcemapExcludeSources: true });
-  return { modules: bundled.cache.modules, files: written.output };
+  const { output: files } = await build({
+    input,
+    platform: 'node',
+    plugins: [plugin],
+    // A stand-in requires another bundle.
+    external: /\.cjs$/,
+    makeAbsoluteExternalsRelative: false,
+    // A path must keep the name `node_modules`, even if that is a link.
+    resolve: { symlinks: false },
+    // immer would read the environment at each write to an array.
+    transform: { define: { 'process.env.NODE_ENV': "'development'" } },
+    treeshake: { moduleSideEffects: 'no-external' },
+    experimental: { attachDebugInfo: 'none' },
+    logLevel: 'silent',
+    output: { ...OUTPUT, ...output },
+  });
+  return { modules, files };
+}
+
+/** Rewrites the two features of an ES module that a bundle lacks. All lines keep their numbers. */
+function forCommonJs(code, path, folder) {
+  const location = JSON.stringify(withSlashes(relative(folder, path)));
+  return (
+    code
+      // A user's state machine is named by a variable that holds a URL, which `require` does not accept.
+      .replace(/\bimport(?=\(\w+\))/g, 'importOutsideBundle')
+      // A module finds other files relative to its own location, which is not that of the bundle.
+      .replaceAll('import.meta.url', `urlFromBundle(${location})`)
+  );
 }
 
 const standInOf = (path) => STAND_INS[withSlashes(relative('.', path))];
@@ -141,32 +170,6 @@ function include(file, folder) {
   const [name] = file.split('/');
   fs.cpSync(`node_modules/${name}/LICENSE`, `${folder}/${name}.LICENSE`);
   return resolve('node_modules', file);
-}
-
-function load(path) {
-  const code = fs.readFileSync(path, 'utf8');
-  if (path.startsWith(resolve('node_modules'))) return loadIncluded(path, code);
-  // The maps of the compiler lead on to the TypeScript, which coverage and stack traces name.
-  return fs.existsSync(`${path}.map`) ? { code, map: JSON.parse(fs.readFileSync(`${path}.map`, 'utf8')) } : code;
-}
-
-/** Returns an ES module, the only kind that rollup reads. */
-function loadIncluded(path, code) {
-  // immer would read the environment at each write to an array.
-  if (path.endsWith('.mjs')) return code.replaceAll('process.env.NODE_ENV', "'development'");
-  if (path.endsWith('package.json')) return `export default { version: '${JSON.parse(code).version}' };`;
-  const required = [];
-  const body = code.replace(/require\("(\.[^"]*)"\)/g, (_, name) => `required${required.push(name) - 1}`);
-  const fileOf = (name) => [name, `${name}.js`, `${name}/index.js`].find((file) => isFile(resolve(path, '..', file)));
-  const lines = [
-    ...required.map((name, place) => `import required${place} from '${fileOf(name)}';`),
-    `const exported = {};\n(function (exports) {${body}\n})(exported);\nexport default exported;`,
-  ];
-  return { code: lines.join('\n'), syntheticNamedExports: true };
-}
-
-function isFile(path) {
-  return fs.statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 }
 
 function loadingOnUse(code) {

@@ -36,6 +36,7 @@ if (process.argv.includes('--always') || resolved || !['ci', 'install'].includes
   // The settings of the outer npm, such as --global, reach this one through the environment.
   const here = '--prefix=. --global=false --location=project';
   if (!fs.existsSync('node_modules/typescript-native')) run(`npm ci --include=dev --ignore-scripts ${here}`);
+  process.argv.push('--types');
   await import('./build.js');
   replaceLinkToClone();
 }

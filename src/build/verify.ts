@@ -14,6 +14,7 @@ interface Step {
 const STEPS: readonly Step[] = [
   { line: 'oxlint --config oxlint.config.js' },
   { line: 'node dist/test/launchers/lint.js' },
+  { line: 'node node_modules/typescript-native/bin/tsc --noEmit' },
   { line: 'oxfmt --check' },
   { line: 'node node_modules/typescript-native/bin/tsc -p src/page' },
   { line: 'depcruise src actors test bench' },

@@ -25,8 +25,8 @@ function write(path: string, text: string): void {
 }
 
 /** Returns the build's stderr. Rejects with it where the build fails. Nothing may be on stdout. */
-async function build(checkout = folder): Promise<string> {
-  const { stdout, stderr } = await runProgram(checkout, process.execPath, ['src/build/build.js', '--tests']);
+async function build(checkout = folder, ...flags: string[]): Promise<string> {
+  const { stdout, stderr } = await runProgram(checkout, process.execPath, ['src/build/build.js', '--tests', ...flags]);
   assert.is(stdout, '');
   return stderr;
 }
@@ -73,7 +73,7 @@ test('an interrupted build is ignored, and the next one builds everything', asyn
   // Like Ctrl-C, which reaches the compiler as well.
   process.kill(-Number(child.pid), 'SIGINT');
   assert.equal(await ended, [null, 'SIGINT']);
-  assert.match(await build(), /^Building what has changed \(program, threads, library, page, tests\): /);
+  assert.match(await build(), /^Building what has changed \(program, threads, library, page, tests\)/);
   for (const path of ['src/cli/main.js', 'threads/raft-node.cjs', 'page/index.html', 'test/first.test.js']) {
     assert.ok(isThere(`dist/${path}`), path);
   }
@@ -84,6 +84,8 @@ test('without a change it builds and prints nothing', async () => {
 });
 
 test('a change reaches the threads, and the output of a deleted source is deleted', async () => {
+  await build(folder, '--types');
+  assert.ok(isThere('dist/src/runtime/two.d.ts'));
   write('src/runtime/three.ts', 'export const two = 3;\n');
   write('src/runtime/thread.ts', "export { two } from './three.js';\n");
   write('src/cli/main.ts', "import { two } from '../runtime/three.js';\nconsole.log(two);\n");
@@ -92,6 +94,7 @@ test('a change reaches the threads, and the output of a deleted source is delete
   assert.match(await build(), /\(program, tests\)/);
   assert.match(read('dist/threads/thread.cjs'), 'two = 3');
   assert.not(isThere('dist/src/runtime/two.js'));
+  await build(folder, '--types');
   assert.not(isThere('dist/src/runtime/two.d.ts'));
 });
 
@@ -111,22 +114,49 @@ test('a change reaches the bundles of a copied checkout', async () => {
 });
 
 test("a change of the compiler's options is a change of the program", async () => {
-  const path = 'src/build/tsconfig.program.json';
-  write(path, read(path).replace('"composite": true', '"composite": true, "removeComments": true'));
+  write('tsconfig.json', read('tsconfig.json').replace('"strict": true', '"strict": true, "removeComments": true'));
   assert.match(await build(), /\(program, /);
 });
 
-test('a failed build names the file and the part until the error is fixed', async () => {
-  write('src/cli/main.ts', "export const two: number = 'two';\n");
-  for (const _attempt of ['first', 'second']) {
-    const error = await build().catch((failure: unknown) => failure);
-    assert.instance(error, Error);
-    assert.match((error as Error).message, /src\/cli\/main\.ts\(1,14\): error TS2322/);
-    assert.match((error as Error).message, /^The build of the program failed/m);
-  }
-  write('src/cli/main.ts', 'export const two = 2;\n');
+test('a change reaches the page from a file outside its folder', async () => {
+  write('src/text/title.ts', "export const title = 'before';\n");
+  write('src/page/trace/main.tsx', "import { title } from '../../text/title.js';\ndocument.title = title;\n");
+  write('src/page/tsconfig.json', '{}');
   await build();
-  assert.is(await build(), '');
+  write('src/text/title.ts', "export const title = 'after';\n");
+  await build();
+  assert.match(read('dist/page/trace.js'), 'after');
+  write('src/page/trace/main.tsx', "document.title = 'small';\n");
+});
+
+test('a missing output file is written again', async () => {
+  rmSync(inFolder('dist/src/runtime/three.js'));
+  await build();
+  assert.ok(isThere('dist/src/runtime/three.js'));
+});
+
+for (const [part, flags, source, problem] of [
+  ['program', [], 'export const two = ;', /main\.ts\(1,20\): error TS1109/],
+  ['types', ['--types'], "export const two: number = 'two';", /main\.ts\(1,14\): error TS2322/],
+] as const) {
+  test(`a failed build of the ${part} names the file and the part until the error is fixed`, async () => {
+    write('src/cli/main.ts', source);
+    for (const _attempt of ['first', 'second']) {
+      const error = await build(folder, ...flags).catch((failure: unknown) => failure);
+      assert.instance(error, Error);
+      assert.match((error as Error).message, problem);
+      assert.match((error as Error).message, `The build of the ${part} failed`);
+    }
+    write('src/cli/main.ts', 'export const two = 2;\n');
+    await build(folder, ...flags);
+    assert.is(await build(folder, ...flags), '');
+  });
+}
+
+test('a type error does not keep a test from running', async () => {
+  write('test/first.test.ts', "export const four: number = 'four';\n");
+  assert.match(await build(), '(tests)');
+  assert.match(read('dist/test/first.test.js'), "four = 'four'");
 });
 
 test.run();

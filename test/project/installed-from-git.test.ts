@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { listFiles, runProgram } from '../support/installed-package.js';
+import { buildTypes, listFiles, runProgram } from '../support/installed-package.js';
 import { listTrackedFiles, repositoryRoot } from '../support/repository.js';
 
 /** npm installs the tools of the build in a clone of its own, and builds there. */
@@ -32,6 +32,7 @@ const url = `git+${pathToFileURL(repository).href}`;
 const npmInstall = ['install', '--prefer-offline', '--no-audit', '--no-fund'];
 
 async function assertIsWhole(installed: string, command: string): Promise<void> {
+  await buildTypes();
   const packing = ['pack', '--ignore-scripts', '--dry-run', '--json'];
   const packed = await runProgram(fileURLToPath(repositoryRoot), 'npm', packing);
   const [{ files }] = JSON.parse(packed.stdout) as [{ files: { path: string }[] }];

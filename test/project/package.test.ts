@@ -44,7 +44,7 @@ function surplusIn(files: readonly string[]): string[] {
 /** Relative paths that a module loads, by an import or by URL. In a bundle, a URL may name the place of its module. */
 function loadedBy(text: string): string[] {
   const quoted =
-    /(?:\bfrom|\bimport\(?|\brequire\(|\bURL\()\s*['"](\.{1,2}\/[^'"]+\.c?js)['"](?:, new URL\("([^"]+)")?/g;
+    /(?:\bfrom|\bimport\(?|\brequire\(|\bURL\()\s*['"](\.{1,2}\/[^'"]+\.c?js)['"](?:, urlFromBundle\("([^"]+)")?/g;
   return [...text.matchAll(quoted)].map(([, target = '', module = '']) => posix.join(posix.dirname(module), target));
 }
 

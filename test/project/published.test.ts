@@ -15,7 +15,7 @@ import * as assert from 'uvu/assert';
 import { findProgram } from '../../bench/peers/availability.js';
 import { must } from '../../src/errors/assert.js';
 import { download, installWithPip } from '../support/downloads.js';
-import { listFiles, runProgram } from '../support/installed-package.js';
+import { buildTypes, listFiles, runProgram } from '../support/installed-package.js';
 import { MockRegistries } from '../support/mock-registries.js';
 import { listTrackedFiles, readProjectFile, repositoryRoot } from '../support/repository.js';
 
@@ -78,6 +78,7 @@ async function copyCheckout(): Promise<void> {
 }
 
 test.before(async () => {
+  await buildTypes();
   const twine = await installWithPip('twine==7.0.0');
   Object.assign(variables, await registries.start(), {
     PYTHONPATH: twine,

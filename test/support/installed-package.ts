@@ -1,7 +1,4 @@
-/**
- * The packages as a user gets them: packed once in a run of the tests, and installed by npm into an empty folder.
- * Packing does not build, since the tests themselves run from the files that a build would replace.
- */
+/** The packages as a user gets them: packed once per test run, and installed by npm into an empty folder. */
 import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
@@ -56,11 +53,8 @@ export async function runProgram(
   }
 }
 
-/**
- * Resolves to the path of a package that `npm run package` has written. Whichever test file asks first packs it, and
- * the others of the same run wait for that.
- */
-export async function packed(name: string): Promise<string> {
+/** Runs a script of the project once per test run. The first test file that asks runs it, and the others wait. */
+async function runOnce(name: string, nodeArguments: (folder: string) => string[]): Promise<string> {
   const folder = join((process.env[PACKAGES] ??= makePackagesFolder()), name);
   const written = `${folder}.written`;
   const failed = `${folder}.failed`;
@@ -70,16 +64,27 @@ export async function packed(name: string): Promise<string> {
   );
   if (isFirst) {
     try {
-      await runProgram(fileURLToPath(repositoryRoot), process.execPath, [PACKER, '--out', folder, name]);
+      await runProgram(fileURLToPath(repositoryRoot), process.execPath, nodeArguments(folder));
       writeFileSync(written, '');
     } catch (error) {
       writeFileSync(failed, '');
       throw error;
     }
   }
-  await eventually(() => existsSync(written) || existsSync(failed), `the ${name} is packed`, TIMEOUT_MS);
-  if (existsSync(failed))
-    throw new Error(`The ${name} could not be packed: the test that first asked for it says why.`);
+  await eventually(() => existsSync(written) || existsSync(failed), `the ${name} is written`, TIMEOUT_MS);
+  if (existsSync(failed)) throw new Error(`Could not write the ${name}: the test that first asked for it says why.`);
+  return folder;
+}
+
+/** Packages contain the declaration files, which `npm test` does not build. */
+export async function buildTypes(): Promise<void> {
+  await runOnce('types', () => ['src/build/build.js', '--types']);
+}
+
+/** Resolves to the path of a package that `npm run package` has written. */
+export async function packed(name: string): Promise<string> {
+  await buildTypes();
+  const folder = await runOnce(name, (out) => [PACKER, '--out', out, name]);
   return join(folder, ...readdirSync(folder));
 }
 

@@ -11,7 +11,7 @@ import { runProgram } from '../../support/installed-package.js';
 
 const test = suite('cost of a start');
 const built = fileURLToPath(new URL('../../../', import.meta.url));
-const MAX_LOADED_BYTES = 2_600_000;
+const MAX_LOADED_BYTES = 2_700_000;
 
 test('the bundles that a start loads stay within their size, and have nothing that a start does not use', () =>
   withDataDir(async (folder) => {
