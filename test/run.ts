@@ -1,8 +1,7 @@
 /**
  * The test runner. uvu alone would run all files in one process, without time-outs. Here each long file has a process,
  * and the short files of each folder in `test` share one: loading and optimising the code took half of their time.
- * `node dist/test/run.js [--all] [part of a path]...` runs the files whose path contains a part. Without a part it
- * leaves out the long files, unless `--all` is given. A part that matches none is a failure.
+ * `options.ts` has its command line. A path that matches no file is a failure.
  * A test that lacks a program prints a line that begins with `skipped:`. The run ends with these lines, and each is a
  * failure where the variable `CI` is set.
  * The last line is always `N passed, N failed`. The exit code is 1 when a test failed or none ran.
@@ -12,11 +11,12 @@
  */
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { parseArgs } from 'node:util';
+import { readOptions, toArguments } from './options.js';
 import { runSideBySide } from './support/side-by-side.js';
-import { killTestProcesses, runTestFiles, summarizeFailure } from './support/test-process.js';
+import { killTestProcesses, NAME_FILTER, runTestFiles, summarizeFailure } from './support/test-process.js';
 import type { TestReport } from './support/test-process.js';
 import { findTestFiles, type TestFile } from './test-files.js';
+import { watchAndRun } from './watch.js';
 
 const compiledTests = new URL('./', import.meta.url);
 
@@ -25,10 +25,8 @@ const timeoutMs = 900_000;
 const isCi = !['', '0', 'false'].includes(process.env['CI'] ?? '');
 
 const startedAt = performance.now();
-const { values, positionals: filters } = parseArgs({
-  allowPositionals: true,
-  options: { all: { type: 'boolean', default: false } },
-});
+const options = readOptions();
+const { filters } = options;
 
 const reports = new Map<string, TestReport>();
 
@@ -48,7 +46,7 @@ async function runGroup(path: string, members: readonly string[]): Promise<void>
   reports.set(path, report);
   const summary = `test/${path}  ${report.passed} passed, ${report.elapsedMs} ms, CPU ${report.cpuMs} ms`;
   const problem = report.problem === undefined ? '' : `: ${report.problem}`;
-  if (report.failed === 0) console.log(`ok    ${summary}`);
+  if (report.failed === 0) console.log(`ok    ${summary}${options.verbose ? `\n${report.output.trimEnd()}` : ''}`);
   else console.log(`FAIL  ${summary}, ${report.failed} failed${problem}\n${report.output.trimEnd()}`);
 }
 
@@ -66,10 +64,13 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
   });
 }
 
+if (options.watch) await watchAndRun(toArguments(options));
+if (options.name !== undefined) process.env[NAME_FILTER] = options.name;
+
 const allFiles = findTestFiles();
 const matches = ({ path, isProof }: TestFile, filter: string): boolean =>
   `test/${path}`.includes(filter) && (!isProof || filter.includes(basename(path, '.test.ts')));
-const isUsual = ({ isLong, isProof }: TestFile): boolean => !isProof && (values.all || !isLong);
+const isUsual = ({ isLong, isProof }: TestFile): boolean => !isProof && (options.all || !isLong);
 const files = allFiles.filter((file) =>
   filters.length === 0 ? isUsual(file) : filters.some((filter) => matches(file, filter)),
 );
@@ -85,14 +86,17 @@ for (const [path, report] of reports) {
 const unmatched = filters.filter((filter) => !files.some((file) => matches(file, filter)));
 for (const filter of unmatched) console.log(`FAIL  no test file matches ${filter}`);
 const longFiles = allFiles.filter(({ isLong }) => isLong).length;
-if (filters.length === 0 && !values.all) console.log(`left out: ${longFiles} long files, which npm test -- --all runs`);
+if (filters.length === 0 && !options.all)
+  console.log(`left out: ${longFiles} long files, which npm test -- --all runs`);
 if (filters.length === 0)
   console.log(`left out: ${allFiles.filter(({ isProof }) => isProof).length} files, which npm run proof runs`);
 const skipped = new Set([...reports].flatMap(([path, report]) => listSkipped(path, report)));
 for (const line of skipped) console.log(isCi ? `FAIL  nothing may be left out in CI, but it ${line}` : line);
-const sum = (member: 'passed' | 'failed' | 'skipped' | 'cpuMs'): number =>
-  [...reports.values()].reduce((total, report) => total + report[member], 0);
-const failed = sum('failed') + (isCi ? skipped.size : 0) + unmatched.length;
+const sum = (field: 'passed' | 'failed' | 'skipped' | 'cpuMs'): number =>
+  [...reports.values()].reduce((total, report) => total + report[field], 0);
+const isNameUnmatched = options.name !== undefined && sum('passed') + sum('failed') === 0;
+if (isNameUnmatched) console.log(`FAIL  no test name contains "${options.name}"`);
+const failed = sum('failed') + (isCi ? skipped.size : 0) + unmatched.length + Number(isNameUnmatched);
 const elapsedSeconds = ((performance.now() - startedAt) / 1000).toFixed(1);
 const cpuSeconds = (sum('cpuMs') / 1000).toFixed(1);
 console.log(`\nNode ${process.version}, files: ${files.length}, seconds: ${elapsedSeconds}, of CPU: ${cpuSeconds}`);

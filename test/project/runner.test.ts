@@ -1,12 +1,14 @@
 /**
  * The test runner on files that pass, fail, forget `run()`, crash and hang: no failure may count as passed.
  */
+import { spawn } from 'node:child_process';
 import {
   copyFileSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
+  renameSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -190,18 +192,80 @@ async function failureOf(program: string, ...words: string[]): Promise<string> {
   return (failed as Error).message.trimEnd();
 }
 
-runner('what was left out is named at the end, and fails the run in CI', async () => {
-  const tests = join(folder, 'test');
+/** Copies the runner into `folder`, with `test/once.test.ts` as the only test file. Returns the runner's path. */
+function copyRunner(code: string): string {
   const built = join(folder, 'dist/test');
-  for (const path of [tests, built]) mkdirSync(path, { recursive: true });
+  rmSync(built, { recursive: true, force: true });
+  for (const path of ['dist/test', 'test', 'src/build', 'actors', 'bench'])
+    mkdirSync(join(folder, path), { recursive: true });
   const compiled = new URL('../', import.meta.url);
-  for (const name of ['run.js', 'test-files.js']) copyFileSync(new URL(name, compiled), join(built, name));
+  for (const name of ['run.js', 'options.js', 'test-files.js', 'watch.js'])
+    copyFileSync(new URL(name, compiled), join(built, name));
   symlinkSync(fileURLToPath(new URL('support', compiled)), join(built, 'support'));
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
-  writeFileSync(join(tests, 'once.test.ts'), '');
+  writeFileSync(join(folder, 'test/once.test.ts'), '');
+  writeFileSync(join(built, 'once.test.js'), code);
+  return join(built, 'run.js');
+}
+
+runner('a test file is named by a relative or an absolute path, from any folder', async () => {
+  const program = copyRunner(`${opening}sample('a', () => {}); sample.run();`);
+  for (const [cwd, path] of [
+    ['.', './test/once.test.ts'],
+    ['.', join(folder, 'test/once.test.ts')],
+    ['.', 'dist/test/once.test.js'],
+    ['test', '.'],
+  ] as const) {
+    const { stdout } = await runProgram(join(folder, cwd), process.execPath, [program, path]);
+    assert.match(stdout, /\n1 passed, 0 failed\n$/, path);
+  }
+});
+
+runner('--name runs only the matching tests, and no hook of another suite', async () => {
+  const program = copyRunner(
+    `import { suite, test } from 'uvu';
+     test('Tea', () => console.log('brewed')); test('coffee', () => { throw new Error('no'); }); test.run();
+     const other = suite('other'); other.before(() => { throw new Error('no'); }); other('a', () => {}); other.run();`,
+  );
+  const { stdout } = await runProgram(folder, process.execPath, [program, '--name', 'tea', '--verbose']);
+  assert.match(stdout, /brewed[^]*\n1 passed, 0 failed\n$/);
+  const unmatched = await runProgram(folder, process.execPath, [program, '-t', 'milk']).then(() => '', String);
+  assert.match(unmatched, /no test name contains "milk"\n[^]*\n0 passed, 1 failed\n$/);
+});
+
+runner('--watch builds and runs again after each change', async () => {
+  const program = copyRunner('');
+  writeFileSync(
+    join(folder, 'src/build/build.js'),
+    "(await import('node:fs')).copyFileSync('test/once.test.ts', 'dist/test/once.test.js');",
+  );
+  const child = spawn(process.execPath, [program, '--watch', 'once'], { stdio: ['ignore', 'pipe', 'ignore'] });
+  let output = '';
+  child.stdout.on('data', (chunk) => (output += String(chunk)));
+  try {
+    await eventually(() => output.includes('Waiting for a change'), 'the first run');
+    for (const count of [1, 2]) {
+      // Editors save by replacing the file.
+      writeFileSync(join(folder, 'saved'), `${opening}${"sample('a', () => {});".repeat(count)} sample.run();`);
+      renameSync(join(folder, 'saved'), join(folder, 'test/once.test.ts'));
+      await eventually(() => output.includes(`${count} passed, 0 failed\n\nWaiting`), `run ${count}`);
+    }
+  } finally {
+    child.kill();
+  }
+});
+
+runner('--help and a wrong option print the usage, without a stack trace', async () => {
+  assert.match((await runProgram(folder, process.execPath, [copyRunner(''), '--help'])).stdout, /^Usage: npm test/);
+  const refusal = await failureOf('run.js', '--wach');
+  assert.match(refusal, /Unknown option '--wach'\.\n\nUsage: npm test/);
+  assert.not.match(refusal, /\n +at /);
+});
+
+runner('what was left out is named at the end, and fails the run in CI', async () => {
   const code = `sample('a', () => {}); sample('b', () => console.log('skipped: b: install it')); sample.run();`;
-  writeFileSync(join(built, 'once.test.js'), opening + code);
-  const run = (variable: string) => runProgram(folder, 'env', [variable, process.execPath, join(built, 'run.js')]);
+  const program = copyRunner(opening + code);
+  const run = (variable: string) => runProgram(folder, 'env', [variable, process.execPath, program]);
   assert.match((await run('CI=')).stdout, /\nskipped: b: install it\n\n.*\n2 passed, 0 failed\n$/);
   assert.match(await run('CI=true').then(() => '', String), /\nFAIL .* b: install it\n\n.*\n2 passed, 1 failed\n$/);
 });

@@ -4,7 +4,9 @@
  * instead.
  */
 import { existsSync, readFileSync } from 'node:fs';
+import { register } from 'node:module';
 import { pathToFileURL } from 'node:url';
+import { NAME_FILTER } from './test-process.js';
 
 /** Only Linux also shows the time of the child processes that have ended, in hundredths of a second. */
 function usedCpuMs(): number {
@@ -19,6 +21,12 @@ process.on('exit', () => process.stdout.write(`\n  CPU ms: ${usedCpuMs()}\n`));
 const queue: unknown[][] = [];
 Object.assign(globalThis, { UVU_DEFER: true, UVU_QUEUE: queue });
 const { exec } = await import('uvu');
+if (process.env[NAME_FILTER] !== undefined) {
+  register('./filtered-uvu.js', import.meta.url);
+  await import('./filtered-uvu.js');
+  // The filter must not reach the test runners that a test starts.
+  Reflect.deleteProperty(process.env, NAME_FILTER);
+}
 
 let hasFailed = false;
 for (const file of process.argv.splice(2)) {

@@ -42,6 +42,9 @@ export const CERTIFICATES = 'CONCLAVE_TEST_CERTIFICATES';
 /** The variable that names the folder in which the test files of one run share their packages. */
 export const PACKAGES = 'CONCLAVE_TEST_PACKAGES';
 
+/** The variable that passes the runner's `--name` to the test processes. */
+export const NAME_FILTER = 'CONCLAVE_TEST_NAME';
+
 /** The folder is removed when this process ends. */
 export function makePackagesFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-packages-'));
