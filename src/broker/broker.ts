@@ -1,7 +1,7 @@
 /**
- * One broker, without threads, sockets or a clock: its partitions according to the metadata, its replication from and
- * to other brokers, and the client requests that wait for something. Every input is one call. After it, `flush` sends
- * what is ready.
+ * The broker core, without threads, sockets or a clock. It holds the partitions that the metadata assigns to it, their
+ * replication, and the delayed client requests. Every input is one method call, after which `flush` sends the pending
+ * output.
  */
 import type { Disk } from '../consensus/storage/disk.js';
 import type { ErrorValue } from '../errors/errors.js';
@@ -48,18 +48,23 @@ import { ShareSessions } from './share/share-sessions.js';
 import { Stirs } from './stirs.js';
 import { FirstJoins } from './shortcuts/first-joins.js';
 
-/** How often ISRs are checked, and idle followers learn how far the log is committed. */
+/** How often ISRs are checked and idle followers receive the high watermark. */
 const TICK_MS = 500;
 const PRODUCER_IDS_PER_EPOCH = 2 ** 20;
-/** Then the broker that ends the transaction has asked again. */
+/**
+ * How long to wait for a transaction marker to be committed. By then, the broker that ends the transaction has retried.
+ */
 const MAX_COMMIT_WAIT_MS = 10_000;
 /** How long a starting broker keeps its clients waiting, so that it can lead all its partitions when it responds. */
 const MAX_COMPARING_MS = 2_500;
 
-/** Called when it may be able to continue. Returns true when it is done. */
+/** A delayed request, called whenever it may be able to complete. Returns true once it has. */
 export type Waiting = () => boolean;
 
-/** Why a log is opened: its partition has come to the broker, the broker has started, or the disk has failed. */
+/**
+ * Why a log is opened: its partition was assigned to this broker, the broker has started, or a disk failure forces a
+ * reopen.
+ */
 type Origin = 'new' | 'stored' | 'again';
 
 interface Peer {
@@ -98,16 +103,16 @@ export class Broker {
   readonly runningIds: Set<number>;
   /** The listeners of these brokers. */
   readonly endpoints = new Map<number, readonly Endpoint[]>();
-  /** Another object after each change. */
+  /** The effective settings. The object is replaced on every change. */
   settings: SettingsInForce;
   #topicDefaults: TopicDefaults;
   readonly #retention: RetentionChecks;
   readonly #producerExpiry = new ProducerExpiry();
   readonly cleaner: LogCleaner;
   readonly #unproven = new UnprovenLeaders(this);
-  /** Partitions whose logs the disk has failed to open. */
+  /** Partitions whose logs could not be opened because of a disk error. */
   readonly #unopened = new Map<PartitionKey, PartitionState>();
-  /** Followed partitions whose last messages the disk has refused. They are fetched again at the next check. */
+  /** Followed partitions whose last append failed on disk. They are fetched again at the next tick. */
   readonly #stalled = new Set<Replica>();
   readonly #replicas = new Map<PartitionKey, Replica>();
   readonly #newLeaders = new Set<Replica>();
@@ -115,9 +120,9 @@ export class Broker {
   /** Requests that wait for new messages, by partition. */
   readonly #readers = new Map<PartitionKey, Set<Waiting>>();
   readonly #imageWaits = new Set<Waiting>();
-  /** Partitions whose log has grown, whose commit has advanced, or whose follower has caught up. */
+  /** Partitions whose log has grown, whose high watermark has advanced, or whose follower has caught up. */
   readonly #moved = new Set<PartitionKey>();
-  /** Those that have moved since a survey last found them as a clear had left them. */
+  /** Partitions that may have changed since the last `clear()`. */
   readonly unsurveyed = new Set<PartitionKey>();
   #image = ViewImage.empty;
   /** Topic names by id. Newer clients identify topics only by id. */
@@ -125,7 +130,7 @@ export class Broker {
   #imageIndex = -1;
   #nextTickAt = 0;
   #producerIds = 0;
-  /** For each question, the brokers that have not answered yet. */
+  /** For each request to the peers, the brokers that have not responded yet. */
   readonly #questions = new Map<Question, Set<number>>();
   #lastQuestion = 0;
   #nextBeatAt = 0;
@@ -193,19 +198,19 @@ export class Broker {
     return led;
   }
 
-  /** What is wrong with its storage, and which messages were lost, in sentences for the status. */
+  /** Storage problems and message losses, as sentences for the status. */
   get problems(): readonly string[] {
     return this.logs.problems;
   }
 
-  /** The epoch of its registration. 0: it is not registered yet. */
+  /** The broker's registration epoch, or 0 if it is not registered yet. */
   get brokerEpoch(): number {
     return this.#brokerEpoch;
   }
 
   // ------------------------------------------------------------ inputs
 
-  /** `index`: the image contains everything up to this index. */
+  /** Applies a new metadata image, which is complete up to `index`. */
   learn(image: ViewImage, index: number): void {
     const before = this.#image;
     const isFirst = this.#imageIndex === -1;
@@ -240,12 +245,12 @@ export class Broker {
     }
     const addedMs = agedSince(this.#image, 0) - agedSince(before, 0);
     if (addedMs <= 0) return;
-    // Open transactions and locks have less time left.
+    // Aging has shortened the remaining time of open transactions and share locks.
     this.transactionEnds.resumeAll();
     this.sharePartitions.shortenLocks(addedMs);
   }
 
-  /** A broker has ended, and this one has the lowest id of those that are left. */
+  /** Whether a broker has stopped and this one has the lowest id of the remaining brokers. */
   #takesOver(before: ViewImage): boolean {
     const isAlive = (image: ViewImage, id: number): boolean => image.brokers.get(id)?.status === 'alive';
     const hasEnded = [...before.brokers.keys()].some((id) => isAlive(before, id) && !isAlive(this.#image, id));
@@ -254,8 +259,9 @@ export class Broker {
   }
 
   /**
-   * The broker is registered. `done` is called once its own metadata show that. Until then it has no partitions:
-   * earlier metadata may name it as leader under the epoch of its last life, whose log may have been longer.
+   * Records the broker's registration, and calls `done` once its own image shows it. Until then the broker has no
+   * partitions: an older image may name it as leader in an epoch of its previous incarnation, whose log may have been
+   * longer.
    */
   register(brokerEpoch: number, done: () => void): void {
     const registered = (): void => {
@@ -274,7 +280,7 @@ export class Broker {
     this.awaitImage(isKnown, registered);
   }
 
-  /** Deletes the messages before these ends. Returns false if the disk has failed. */
+  /** Deletes the messages before the given end offsets. Returns false on a disk failure. */
   clear(cleared: ClearedOffsets): boolean {
     if (cleared.producers.size + this.cleared.producers.size > 0)
       for (const { log } of this.#replicas.values()) log.producers.survivors = cleared.producers;
@@ -295,7 +301,7 @@ export class Broker {
     return isDone;
   }
 
-  /** There is a new link to this broker, since one of the two has just started. */
+  /** Handles a new link to broker `id`, which means that one of the two brokers has just started. */
   meet(id: number): void {
     this.runningIds.add(id);
     const peer = this.#peer(id);
@@ -349,7 +355,7 @@ export class Broker {
     else this.shell.sendToBroker(id, message);
   }
 
-  /** `from`: the broker that asks. It asks again about partitions that this one does not lead. */
+  /** `from`: the requesting broker. It retries the partitions that this broker does not lead. */
   #endTransaction(from: number, { question, partitions, commits, number, writer }: PeerEndTransaction): void {
     for (const named of partitions) {
       const record = this.#image.findTopic(named.topic);
@@ -369,7 +375,7 @@ export class Broker {
     }
   }
 
-  /** The condition that they wait for may hold now. */
+  /** Rechecks the conditions of everything that waits for a metadata image. */
   #pollImageWaits(): void {
     for (const waiting of this.#imageWaits) if (waiting()) this.#imageWaits.delete(waiting);
   }
@@ -378,7 +384,7 @@ export class Broker {
     const { following } = this.#peer(id);
     for (const partition of partitions) {
       const replica = this.#replicas.get(partition.key);
-      // Questions under another epoch have been repeated since.
+      // Ignore responses for another leader epoch: those requests have been resent since.
       if (replica?.state.leader !== id || replica.state.leaderEpoch !== partition.leaderEpoch) continue;
       const { isDamaged, log } = replica;
       const { bytes } = log;
@@ -433,7 +439,7 @@ export class Broker {
     }
   }
 
-  /** Asks for the image of this index, and returns the condition that it has arrived. */
+  /** Requests the image at this index, and returns a predicate that tells whether it has arrived. */
   reaching(index: number): () => boolean {
     if (index > this.#imageIndex) this.shell.wantImage?.(index);
     return () => this.#imageIndex >= index;
@@ -480,7 +486,7 @@ export class Broker {
 
   // ------------------------------------------------------------ time and output
 
-  /** Ends a turn. Returns when it must be called again at the latest. */
+  /** Ends a turn by sending pending output. Returns the latest time at which it must be called again. */
   flush(): number {
     const now = this.shell.now();
     this.deadlines.endDue(now);
@@ -497,7 +503,7 @@ export class Broker {
       const answer = session.takeAnswer(now);
       if (answer !== null) this.shell.sendToBroker(id, answer);
     }
-    // A leader counts on what a fetch reports, so the checkpoint comes first.
+    // Write checkpoints before fetching, since a leader relies on the offsets that a fetch reports.
     this.logs.writeCheckpoints();
     for (const [id, { following }] of this.#peers) {
       // A leader admits a follower to the ISR only if the request names the follower's registration.
@@ -507,7 +513,7 @@ export class Broker {
     return Math.min(this.deadlines.earliest, this.#nextTickAt, this.cleaner.work(now));
   }
 
-  /** The next turn does what is otherwise done twice a second. */
+  /** Runs the periodic checks in the next turn instead of waiting for the next tick. */
   checkSoon(): void {
     this.#nextTickAt = 0;
   }
@@ -595,7 +601,7 @@ export class Broker {
     }
   }
 
-  /** The replica has another leader than before, or is new on this broker. */
+  /** Starts leading or following, after the replica's leader has changed or the replica was added to this broker. */
   #begin(replica: Replica, needsNewEpoch = false): void {
     const { state } = replica;
     this.#replicas.set(state.key, replica);

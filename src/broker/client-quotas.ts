@@ -1,6 +1,6 @@
 /**
- * The quotas of users, client ids and addresses. Clients that write or read more than they may learn how long to pause.
- * Each broker counts for itself, as in Kafka.
+ * Quotas for users, client ids and IP addresses. A client that exceeds its byte rate gets a throttle time. As in Kafka,
+ * each broker measures independently.
  */
 import { settingsKey, type ResourceSettings } from '../metadata/model.js';
 import type { ViewImage } from '../metadata/watching/view-image.js';
@@ -10,10 +10,10 @@ export const WRITE_RATE = 'producer_byte_rate';
 export const READ_RATE = 'consumer_byte_rate';
 export const ENTITY_TYPES = ['user', 'client-id', 'ip'] as const;
 
-/** Whom quotas are for, by type. Null: the default for all of that type. */
+/** The entity to which quotas apply: a name for each entity type. Null stands for the default entity of that type. */
 export type QuotaEntity = Readonly<Partial<Record<string, string | null>>>;
 
-/** Where the metadata keep the entity's quotas. */
+/** The settings resource under which the metadata stores the entity's quotas. */
 export function resourceOf(entity: QuotaEntity): Pick<ResourceSettings, 'kind' | 'name'> {
   if (entity['user'] === undefined && entity['ip'] === undefined)
     return { kind: 'client', name: entity['client-id'] ?? '' };
@@ -32,7 +32,7 @@ export function entityOf({ kind, name }: ResourceSettings): QuotaEntity | null {
 
 /** The protocol has 32 bits for a time. */
 const MAX_WAIT_MS = 2 ** 31 - 1;
-/** Clients can make up ids. The oldest count begins again. */
+/** The limit on tracked rates, since clients can invent ids. Beyond it, the oldest rate is dropped. */
 const MAX_PACES = 10_000;
 
 interface Usage {
@@ -52,7 +52,7 @@ interface Limit {
 
 export class ClientQuotas {
   readonly #paces = new Map<string, Pace>();
-  /** The limits that were looked up in these settings, since a search tries eight entities. */
+  /** Caches the limits for the current settings, since a lookup tries eight entities. */
   readonly #limits = new Map<string, Limit | null>();
   #settings: ViewImage['settings'] | null = null;
 
@@ -77,7 +77,10 @@ export class ClientQuotas {
   }
 }
 
-/** As in Kafka, the user counts before the client id, a name before the default, and the default before no mention. */
+/**
+ * Follows Kafka's precedence: user before client id, a name before the default, and the default before an absent
+ * component.
+ */
 function findLimit(settings: ViewImage['settings'], setting: Rate, user: string, clientId: string): Limit | null {
   for (const ofUser of [user, null, undefined]) {
     for (const ofClient of ofUser === undefined ? [clientId, null] : [clientId, null, undefined]) {

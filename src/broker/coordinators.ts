@@ -20,9 +20,9 @@ export function isServing(info: Readonly<BrokerInfo> | undefined): boolean {
 
 export class Coordinators {
   readonly #broker: CoordinatingBroker;
-  /** The brokers that others have stood in for. */
+  /** The brokers whose coordinator role another broker has taken over. */
   readonly #replacedIds = new Set<number>();
-  /** The settings keys of all that `moveCoordinator` has ever moved. */
+  /** The settings keys of every group and transactional id that `moveCoordinator` has ever moved. */
   readonly #movedKeys = new Set<string>();
 
   constructor(broker: CoordinatingBroker) {
@@ -30,8 +30,8 @@ export class Coordinators {
   }
 
   /**
-   * Each key ranks the brokers in an order of its own (rendezvous hashing), so the end of a broker moves only the keys
-   * that it had. As in Kafka, a broker that was added later takes none from the others.
+   * Each key ranks the brokers in its own order (rendezvous hashing), so a broker failure moves only that broker's
+   * keys. As in Kafka, a broker that is added later takes no keys from the others.
    */
   find(kind: CoordinatorKind, key: string): Readonly<BrokerInfo> | undefined {
     const { image, options, runningIds } = this.#broker;

@@ -6,9 +6,9 @@ interface Deadline {
 
 export class Deadlines {
   readonly #open = new Set<Deadline>();
-  /** A lower bound, since that deadline may have been cancelled. */
+  /** A lower bound on the next deadline, which may have been cancelled since. */
   earliest = Number.POSITIVE_INFINITY;
-  /** Wraps each callback when it is added. The thread uses this to charge an exception to the request that waits. */
+  /** Wraps each callback when it is added. The thread uses this to attribute an exception to the waiting request. */
   guard: (callback: () => void) => () => void = (callback) => callback;
 
   /** Returns a function that cancels the deadline, and says whether that was in time. */

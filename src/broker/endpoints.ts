@@ -18,7 +18,10 @@ export interface Endpoint {
   readonly bound: Address;
   /** The host '' stands for the address to which the client has connected, and the port 0 for the bound one. */
   readonly advertised: Address;
-  /** The metadata and `bootstrapServers` have the address of this listener. Each broker has one such. */
+  /**
+   * Whether this listener's address appears in the metadata and in `bootstrapServers`. Each broker has exactly one main
+   * listener.
+   */
   readonly isMain: boolean;
 }
 
@@ -26,26 +29,26 @@ export interface Endpoint {
 export interface BrokerListener {
   readonly name: string;
   readonly protocol: SecurityProtocol;
-  /** The `host:port` to which it sends its clients. */
+  /** The `host:port` that the listener advertises to clients. */
   readonly address: string;
   /** The `host:port` on which it listens. Without a host, it listens on all interfaces. */
   readonly boundAddress: string;
 }
 
-/** How a client has reached a broker. */
+/** The listener and local address through which a client has reached a broker. */
 export interface Entrance {
   readonly listener: string;
   /** The address of this machine to which the client has connected. */
   readonly localHost: string;
 }
 
-/** The endpoint once it listens on this port. */
+/** Returns the endpoint with its actual bound port filled in. */
 export function boundTo<Given extends Endpoint>(endpoint: Given, port: number): Given {
   const { bound, advertised } = endpoint;
   return { ...endpoint, bound: { ...bound, port }, advertised: { ...advertised, port: advertised.port || port } };
 }
 
-/** What a client on this machine gets. */
+/** The `host:port` that is advertised to a client on this machine. */
 export function advertisedText({ bound, advertised }: Endpoint): string {
   return addressText({ ...advertised, host: advertised.host || (bound.host === '::' ? '::1' : '127.0.0.1') });
 }

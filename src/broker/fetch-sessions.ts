@@ -1,7 +1,7 @@
 /**
- * The fetch sessions of a broker (KIP-227). In a session, a consumer names only the partitions whose position has
- * changed, and gets only those with news. A partition without news rests until its log moves, so a fetch costs time in
- * proportion to the changes.
+ * A broker's fetch sessions (KIP-227). In a session, a consumer sends only the partitions whose position has changed,
+ * and receives only those with new data. An unchanged partition is parked until its log changes, so the cost of a fetch
+ * is proportional to the changes.
  */
 import { crc32 } from 'node:zlib';
 import type { RequestOf } from '../kafka/protocol/api.js';
@@ -33,12 +33,12 @@ export interface WantedPartition {
 
 export interface SessionPartition extends WantedPartition {
   readonly session: FetchSession;
-  /** Its position in the order of reading. */
+  /** The partition's position in the read order. */
   turn: number;
-  /** What the consumer has last been told. */
+  /** The value last sent to the consumer. */
   highWatermark: number;
   logStartOffset: number;
-  /** The log on which it rests. Null: it is awake. */
+  /** The log on which the partition is parked. Null if it is in `awake`. */
   restsOn: PartitionKey | null;
 }
 
@@ -46,7 +46,7 @@ export class FetchSession {
   readonly id: number;
   readonly usesIds: boolean;
   readonly partitions = new Map<string, SessionPartition>();
-  /** The partitions that may have news. */
+  /** The partitions that may have changed since the last response. */
   readonly awake = new Set<SessionPartition>();
   /** The epoch of the next request. */
   epoch = 1;
@@ -63,7 +63,7 @@ export class FetchSession {
 
 export class FetchSessions {
   readonly #seed: string;
-  /** Beginning with the one that has been unused for longest. */
+  /** The sessions by id, least recently used first. */
   readonly #sessions = new Map<number, FetchSession>();
   readonly #resting = new Map<PartitionKey, Set<SessionPartition>>();
   #partitionCount = 0;
@@ -93,7 +93,7 @@ export class FetchSessions {
     return session;
   }
 
-  /** Applies an incremental request. Null: it has left no partition, which closes the session. */
+  /** Applies an incremental fetch request. Returns null if no partition remains, which closes the session. */
   resume(request: Request, usesIds: boolean, now: number): FetchSession | ErrorNumber | null {
     const session = this.#sessions.get(request.sessionId);
     if (session === undefined) return ErrorCode.FETCH_SESSION_ID_NOT_FOUND;
@@ -125,14 +125,14 @@ export class FetchSessions {
     this.#sessions.delete(id);
   }
 
-  /** The partition has no news until this log moves. */
+  /** Parks the partition until its log changes. */
   rest(partition: SessionPartition, key: PartitionKey): void {
     if (!partition.session.awake.delete(partition)) return;
     partition.restsOn = key;
     this.#resting.set(key, (this.#resting.get(key) ?? new Set()).add(partition));
   }
 
-  /** Must be called whenever a log's ends, its commit or its leader change. */
+  /** Must be called whenever a log's start, end, high watermark or leader changes. */
   moved(key: PartitionKey): void {
     for (const partition of this.#resting.get(key) ?? []) {
       this.wake(partition);

@@ -1,7 +1,7 @@
 /**
- * Aborts transactions that are open in a log although the metadata have ended them. Their markers were lost to damage
- * or to an unclean election, and readers of committed messages would wait for them for ever. Their outcome is unknown
- * by then, and some of their messages may be lost too.
+ * Aborts transactions that are open in a log although the metadata has ended them. Their markers were lost to
+ * corruption or an unclean election, and read_committed consumers would wait for them forever. By then their outcome is
+ * unknown, and some of their messages may be lost too.
  */
 import type { DescribedTransaction } from '../metadata/transactions/queries.js';
 import type { LogFolder } from './log-folder.js';

@@ -12,7 +12,7 @@ interface Cleaning {
   readonly replica: Replica;
   readonly unixMs: number;
   readonly steps: ReturnType<typeof cleanLog>;
-  /** Only if it was forced. */
+  /** Set only for a forced compaction. */
   readonly done?: () => void;
 }
 
@@ -26,7 +26,7 @@ interface Forced extends Moment {
 
 export class LogCleaner {
   readonly #logs: Pick<LogFolder, 'attempt'>;
-  /** When a compaction began that has failed. */
+  /** The start time of each replica's last failed compaction. */
   readonly #failedAt = new WeakMap<Replica, number>();
   readonly #forced: Forced[] = [];
   #current: Cleaning | null = null;
@@ -46,7 +46,7 @@ export class LogCleaner {
     }
   }
 
-  /** Compacts this log next. If too little of it is new, that still removes the old tombstones of the rest. */
+  /** Compacts this log next. If its dirty ratio is too low, the old tombstones in the clean part are still removed. */
   force(forced: Forced): void {
     this.#forced.push(forced);
   }

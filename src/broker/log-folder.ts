@@ -25,7 +25,7 @@ interface Failure {
 }
 
 export class LogFolder {
-  /** The partitions whose logs must be opened again, since their files are not what the broker took them for. */
+  /** The partitions whose logs must be reopened, since their files no longer match the broker's in-memory state. */
   readonly broken = new Set<PartitionKey>();
   readonly #options: BrokerOptions;
   readonly #shell: BrokerShell;
@@ -33,7 +33,7 @@ export class LogFolder {
   readonly #checkpoints: Checkpoints;
   readonly #damages = new Map<PartitionKey, string>();
   readonly #losses = new Map<PartitionKey, string>();
-  /** The paths that the folder had at the start, by their form in lower case. */
+  /** The paths found in the folder at startup, keyed by their lower-case form. */
   readonly #found = new Map<string, string>();
   #failure: Failure | null = null;
   /** The size of all logs, counted again at each check of retention. */
@@ -67,7 +67,7 @@ export class LogFolder {
     return more > 0 ? [...all.slice(0, MAX_SHOWN_PROBLEMS), `its log names ${more} more partitions`] : all;
   }
 
-  /** Logs damage, and shows it in the status. Null: it is mended. */
+  /** Logs damage and shows it in the status. A null `damage` clears it. */
   report(state: PartitionState, damage: string | null): void {
     if (damage === null) this.#damages.delete(state.key);
     else this.#record(this.#damages, state, damage);
@@ -84,7 +84,7 @@ export class LogFolder {
     known.set(key, message);
   }
 
-  /** Returns undefined if the disk has failed or the log is damaged. */
+  /** Runs a disk operation. Returns undefined if the disk has failed or the log is damaged. */
   attempt<Result>(
     owner: (Pick<Replica, 'state'> & Partial<Pick<Replica, 'log'>>) | null,
     use: () => Result,
@@ -100,7 +100,7 @@ export class LogFolder {
     }
   }
 
-  /** For a read that has failed. After damage, clients must look for the replica that takes over. */
+  /** The error code for a failed read. After corruption, clients must find the replica that takes over. */
   errorOf({ state }: Replica): ErrorNumber {
     return this.broken.has(state.key) ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.KAFKA_STORAGE_ERROR;
   }
@@ -232,7 +232,7 @@ export class LogFolder {
   }
 }
 
-/** The logs are named by an empty file in their folder, which exists completely or not at all. */
+/** The id of the logs is stored as the name of an empty file in their folder, which makes writing it atomic. */
 function nameLogs(disk: Disk, folder: string, names: readonly string[], id: string): string {
   for (const name of names) {
     const [, known] = LOGS_NAME.exec(name) ?? [];

@@ -1,7 +1,7 @@
 /**
- * `__consumer_offsets`. Every broker describes it, and one leads it. That one opens its logs at the first read, and
- * before each read appends what has happened to the groups. The logs are neither replicated nor kept: the next leader
- * writes the groups again, at higher offsets.
+ * Emulates `__consumer_offsets`. Every broker describes the topic, and one leads it. The leader opens its logs at the
+ * first read, and appends the latest group changes before each read. The logs are neither replicated nor persisted: the
+ * next leader writes the groups again, at higher offsets.
  */
 import { ByteWriter } from '../kafka/protocol/bytes.js';
 import { codecOf } from '../kafka/protocol/codec.js';
@@ -31,7 +31,7 @@ import type { Replica } from './replication/replica.js';
 import { ViewImage } from '../metadata/watching/view-image.js';
 import { releaseOf } from '../kafka/protocol/releases.js';
 
-/** How often the leader asks for news while a Fetch waits. */
+/** How often the leader polls for group changes while a Fetch is waiting. */
 const POLL_MS = 50;
 /** Offsets are reserved for this many more records than are at hand. A change of leader skips the unused ones. */
 const SPARE_OFFSETS = 1_000;
@@ -57,7 +57,7 @@ interface Written {
   readonly next: number[];
   /** By `idOfEntry`: a tombstone for each key that has a value. */
   readonly keys: Map<string, GroupEntry>;
-  /** After this broker's last reservation. */
+  /** The topic's state after this broker's last offset reservation. */
   state: OffsetsTopicState;
   index: number;
 }
@@ -108,7 +108,10 @@ export class OffsetsTopic {
     if (this.#written !== null && !this.#leads) this.#close();
   }
 
-  /** Calls back once the logs have every earlier change, or the metadata have not answered. `waitMs`: of the Fetch. */
+  /**
+   * Calls `read` once the logs contain every earlier change, or the metadata store has failed to respond. `waitMs`: the
+   * Fetch's maximum wait.
+   */
   beforeRead(read: () => void, waitMs = 0): void {
     this.#pollsUntil = Math.max(this.#pollsUntil, this.#broker.shell.now() + waitMs);
     if (!this.#leads) read();
@@ -227,7 +230,7 @@ export class OffsetsTopic {
     return this.#written === null ? undefined : this.#broker.replicaOf(this.#written.record.info, partition);
   }
 
-  /** If the disk fails, the next read begins anew. */
+  /** If the disk fails, the next read rebuilds the logs. */
   #change(partition: number, change: (replica: Replica) => void): void {
     const replica = this.#replicaOf(partition);
     const apply = (found: Replica): true => {

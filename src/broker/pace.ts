@@ -1,9 +1,9 @@
-/** Keeps a flow of bytes at a rate. As with Kafka's quotas, the rate is an average, so a short flow may be faster. */
+/** A byte rate limiter. As with Kafka's quotas, the rate is an average, so short bursts may exceed it. */
 
 const AVERAGED_SECONDS = 10;
 
 export class Pace {
-  /** How many bytes may still flow. Below 0: too many have. Null: none have flowed yet. */
+  /** The remaining byte budget, negative when it is exceeded. Null before the first use. */
   #left: number | null = null;
   #countedAt = 0;
 

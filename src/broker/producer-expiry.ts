@@ -1,4 +1,4 @@
-/** Lets logs forget the producers that were silent for `producer.id.expiration.ms`, if someone has set it. */
+/** Expires producers that have been inactive for `producer.id.expiration.ms`, if that is configured. */
 import { checkIntervalMs } from '../metadata/settings/cluster-settings.js';
 import type { Replica } from './replication/replica.js';
 import type { SettingsInForce } from './settings/in-force.js';
@@ -6,7 +6,7 @@ import type { SettingsInForce } from './settings/in-force.js';
 export class ProducerExpiry {
   #checkedAt: number | undefined;
 
-  /** As in Kafka, the silence begins at the timestamp of the last message. */
+  /** As in Kafka, inactivity is measured from the timestamp of the producer's last message. */
   check(replicas: Iterable<Replica>, settings: SettingsInForce, unixMs: number): void {
     if (!settings.isSet('producer.id.expiration.ms')) return;
     const lifetimeMs = settings.number('producer.id.expiration.ms');

@@ -12,22 +12,22 @@ export interface BrokerOptions {
   readonly id: number;
   readonly clusterId: string;
   readonly folder: string;
-  /** Identifies this run. The logs are named after the run that created them. */
+  /** Identifies this incarnation of the broker. Logs take the id of the incarnation that created them. */
   readonly incarnationId: string;
   readonly heartbeatEveryMs: number;
   /** The limit for all logs together. At the limit, clients cannot write. */
   readonly maxLogBytes: number;
-  /** For topics that are created because a client asks for them. */
+  /** Whether a topic is created when a client requests its metadata. */
   readonly autoCreateTopics: boolean;
   readonly defaultPartitions: number;
   readonly defaultReplicationFactor: number;
   /** How long the first members of a consumer group wait for others. */
   readonly initialRebalanceDelayMs: number;
-  /** How long they wait for a topic that does not exist yet. */
+  /** How long a group's first members wait for a topic that does not exist yet. */
   readonly missingTopicWaitMs?: number;
   /** The cluster has started with these brokers. They coordinate groups and transactions. */
   readonly initialIds?: readonly number[];
-  /** Kafka's clients see the ids of brokers lower by this. */
+  /** Kafka clients see broker ids reduced by this amount. */
   readonly idShift?: number;
   readonly config?: GivenLimits;
   readonly topicDefaults?: GivenTopicDefaults;
@@ -37,13 +37,13 @@ export interface BrokerOptions {
   readonly keepsTopics?: boolean;
   /** Refuses what Apache Kafka refuses by default. */
   readonly strict: boolean;
-  /** Spares clients the waits from which a test gains nothing. */
+  /** Shortens client waits that are of no use in a test. */
   readonly eager?: boolean;
   /** The release whose APIs, versions and features clients get, such as `3.6`. Default: the newest. */
   readonly kafkaVersion?: string;
   /** `replica.selector.class` is Kafka's RackAwareReplicaSelector. */
   readonly selectsByRack?: boolean;
-  /** Watches for habits of clients that harm in production. */
+  /** Reports client behaviour that would be harmful in production. */
   readonly advice?: boolean;
   /** Null: clients may do everything. */
   readonly authorization: AuthorizationConfig | null;
@@ -51,20 +51,20 @@ export interface BrokerOptions {
 
 /** What a broker needs from its thread. */
 export interface BrokerShell {
-  /** Must never go back. */
+  /** A monotonic clock. */
   now(): number;
   unixMs(): number;
   sendToBroker(id: number, message: PeerMessage): void;
   log(level: 'warn' | 'error', message: string, fields: Readonly<Record<string, unknown>>): void;
-  /** Of the disk that has the broker's folder. Null: it cannot be read. */
+  /** The size and free space of the disk with the broker's folder. Null if they cannot be read. */
   diskSpace?(): { readonly totalBytes: number; readonly usableBytes: number } | null;
-  /** Asks for an image of this index, where images come only when they have changed. */
+  /** Requests an image for this index. Needed when images are sent only on change. */
   wantImage?(index: number): void;
   /** Passes on why a member of a group joins or leaves. */
   sendReason?(reason: GivenReason): void;
   /** Clients have changed the settings of this broker or of all, or the first image has come. */
   onSettings?(index: number): void;
-  /** Finds the addresses of a host, which may be an address itself. None: it is unknown. */
+  /** Resolves a host name or IP address. An unknown host has no addresses. */
   lookUp?(host: string, done: (addresses: readonly string[]) => void): void;
   /** Calls the metadata store. */
   readonly callStore: CallStore;

@@ -1,12 +1,12 @@
 /**
- * When something has last happened on a broker: a log that it leads has moved, or a client has done more than an idle
- * one does. The waits of the host count their quiet time from it, and wake at it.
+ * Tracks the last activity on a broker: a change of a log that it leads, or a client request that an idle client would
+ * not send. The host's waits measure their quiet period from it, and wake up on it.
  */
 import type { Deadlines } from './deadlines.js';
 import type { Replica } from './replication/replica.js';
 import type { BrokerShell } from './shell.js';
 
-/** The host then asks again, if it still waits. */
+/** After this time the wait resolves anyway, and the host calls again if it is still waiting. */
 const LONGEST_WAIT_MS = 500;
 
 interface Host {
@@ -15,11 +15,11 @@ interface Host {
 }
 
 export class Stirs {
-  /** In Unix ms. */
+  /** The time of the last activity, in Unix ms. */
   lastAt: number;
   readonly #broker: Host;
   readonly #waiting = new Set<() => void>();
-  /** The sum of the end and the high watermark of each led log. */
+  /** For each log that this broker leads, the sum of its end offset and high watermark, to detect changes. */
   readonly #marks = new WeakMap<Replica, number>();
 
   constructor(broker: Host) {
@@ -32,7 +32,7 @@ export class Stirs {
     this.wake();
   }
 
-  /** Call this whenever a replica may have moved. */
+  /** Call this whenever a replica's log may have changed. */
   noteLog(replica: Replica): void {
     const mark = replica.log.endOffset + replica.highWatermark;
     if (replica.leadership === null || mark === (this.#marks.get(replica) ?? 0)) return;
@@ -40,12 +40,12 @@ export class Stirs {
     this.note();
   }
 
-  /** For a change that may end a wait, but is no activity. */
+  /** Wakes the waiters for a change that may end a wait but does not count as activity. */
   wake(): void {
     if (this.#waiting.size > 0) for (const finish of this.#waiting) finish();
   }
 
-  /** Resolves at the first stir from this time on, or after a while without one. */
+  /** Resolves at the first activity at or after `unixMs`, or after 500 ms. */
   since(unixMs: number): Promise<void> {
     const { deadlines, shell } = this.#broker;
     if (this.lastAt >= unixMs) return Promise.resolve();

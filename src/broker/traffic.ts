@@ -4,8 +4,8 @@
  */
 
 /**
- * Counted since the broker started or the cluster was reset. Copies between brokers do not count, nor do the reads of
- * the page, the test helpers and the schema registry.
+ * Message counts since the broker started or the cluster was reset. Replication is not counted, nor are reads by the
+ * dashboard, the test helpers and the schema registry.
  */
 export interface BrokerTraffic {
   readonly messagesIn: number;

@@ -1,7 +1,7 @@
 /**
- * Brings transactions to their end. The metadata decide the outcome. A broker then makes the leaders of all partitions
- * write it into their logs, and reports when they have. Any broker can do this, and several may at once, since a log
- * takes each outcome only once. So others finish the transactions of a broker that has ended.
+ * Completes transactions. The metadata decides the outcome. A broker then has the leaders of all partitions write the
+ * markers, and reports when they have. Any broker can do this, even several at once, since a log accepts each marker
+ * only once. So other brokers finish the transactions of a broker that has stopped.
  */
 import { partitionId } from '../metadata/model.js';
 import type { EndingTransaction } from '../metadata/transactions/ending.js';
@@ -13,9 +13,12 @@ import type { PeerEnded, PeerEndTransaction, Question } from './replication/peer
 import type { CallStore } from '../store/broker-calls.js';
 import { agedSince } from '../metadata/ages.js';
 
-/** Leaders change, and messages are lost. A log that has the outcome already only confirms it. */
+/**
+ * Marker requests are retried, since leaders change and messages get lost. A log that already has the marker only
+ * confirms it.
+ */
 const REPEAT_EVERY_MS = 100;
-/** After it did not answer. */
+/** The retry delay after the metadata store failed to respond. */
 const ASK_STORE_AGAIN_MS = 1_000;
 
 export interface TransactionEndsHost {
@@ -102,14 +105,14 @@ export class TransactionEnds {
     });
   }
 
-  /** The same where the time limit is not known, unless this broker will check it anyway. */
+  /** Like `watch`, when the timeout is unknown. Does nothing if the transaction is already watched. */
   watchOnce(transactionalId: string): void {
     if (!this.#watched.has(transactionalId)) this.take(transactionalId);
   }
 
   /**
-   * Ends this transaction if its outcome is decided, and otherwise when its time is over. `ended`: called once no
-   * decided outcome is left to write, unless the metadata fail.
+   * Completes this transaction if its outcome is decided, and otherwise when it times out. `ended` is called once no
+   * decided outcome is left to write, unless the metadata store fails.
    */
   take(transactionalId: string, ended = (): void => undefined): void {
     this.#read(transactionalId, (found) => {
@@ -118,7 +121,7 @@ export class TransactionEnds {
     });
   }
 
-  /** Takes over what another broker may have left. */
+  /** Takes over the transactions that another broker may have left unfinished. */
   resumeAll(): void {
     this.#host.shell.callStore('query', [{ type: 'list_transactions' }], (answer) => {
       if (!('error' in answer)) {
@@ -146,7 +149,7 @@ export class TransactionEnds {
     }
   }
 
-  /** `done`: called with null if the metadata did not answer. */
+  /** `done` is called with null if the metadata store did not respond. */
   #read(transactionalId: string, done: (found: Found | null) => void): void {
     this.#host.shell.callStore('query', [{ type: 'get_transaction', transactionalId }], (answer) => {
       done('error' in answer ? null : { transaction: answer.value.value as Found['transaction'] });
@@ -176,7 +179,7 @@ export class TransactionEnds {
     });
   }
 
-  /** Another broker may have finished it, and partitions may have been deleted. */
+  /** Rereads the transaction, since another broker may have finished it and partitions may have been deleted. */
   #askAgain(ending: Ending): void {
     this.#read(ending.transactionalId, (found) => {
       if (this.#endings.get(ending.transactionalId) !== ending) return;

@@ -13,7 +13,7 @@ export const addOffsetsToTxnHandler = defineHandler({
   handle(exchange) {
     const { request, respond } = exchange;
     const refusal = coordinatorErrorOf(exchange, request.transactionalId);
-    // Kafka does not look at the id before TxnOffsetCommit.
+    // Kafka does not validate the group id until TxnOffsetCommit.
     const added = { partitions: [], ...(request.groupId === '' ? {} : { groupId: request.groupId }) };
     if (refusal !== ErrorCode.NONE) respond({ errorCode: refusal });
     else addToTransaction(exchange, request, added, (errorCode) => respond({ errorCode }));

@@ -45,7 +45,7 @@ export const addPartitionsToTxnHandler = defineHandler({
   },
 });
 
-/** `known`: the transactions, for an addition that only verifies. */
+/** `known`: the current transactions, for a request that only verifies partitions. */
 function add(
   exchange: Exchange<typeof addPartitionsToTxn>,
   addition: Addition,

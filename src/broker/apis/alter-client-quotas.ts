@@ -18,7 +18,7 @@ import { standardError } from './shared/kafka-messages.js';
 type Entry = RequestOf<typeof alterClientQuotas>['entries'][number];
 type Altered = ResponseOf<typeof alterClientQuotas>['entries'][number];
 
-/** The highest value of each quota. Null: it takes any number, also a fraction. */
+/** The maximum value of each quota. Null: any number is allowed, including fractions. */
 type Quotas = ReadonlyMap<string, number | null>;
 const OF_ADDRESSES: Quotas = new Map([['connection_creation_rate', 2 ** 31 - 1]]);
 const OF_CLIENTS: Quotas = new Map([
@@ -97,7 +97,7 @@ function problemOfValues({ ops }: Entry, quotas: Quotas): string | null {
   return null;
 }
 
-/** What only strict brokers refuse. */
+/** Returns a problem that only strict brokers refuse, or null. */
 function doubtAbout({ entity, ops }: Entry): string | null {
   if (entity.some(({ entityName }) => entityName === '')) return 'The entity name is empty.';
   const host = entity.find(({ entityType }) => entityType === 'ip')?.entityName ?? null;

@@ -1,4 +1,6 @@
-/** AlterPartitionReassignments: begins or cancels moves of replicas. Responds once every running broker knows them. */
+/**
+ * AlterPartitionReassignments: starts or cancels reassignments. Responds once every running broker has applied them.
+ */
 import { must } from '../../errors/assert.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { alterPartitionReassignments } from '../../kafka/protocol/schemas/administration.js';

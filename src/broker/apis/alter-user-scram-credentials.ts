@@ -51,7 +51,7 @@ export const alterUserScramCredentialsHandler = defineHandler({
   },
 });
 
-/** By Kafka's numbers, which begin with 1. */
+/** Maps Kafka's mechanism number, which starts at 1, to the mechanism. */
 function mechanismOf(number: number): ScramMechanism | undefined {
   return SCRAM_MECHANISMS[number - 1];
 }

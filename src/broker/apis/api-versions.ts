@@ -20,7 +20,7 @@ export function apiVersionsHandler(others: readonly Handler[]): Handler {
         const minVersion = options.strict ? oldestListedByKafka(api, release) : api.oldest;
         return { apiKey: api.key, minVersion, maxVersion: release.newestOf(api) };
       };
-      // A request in an unknown version was not read.
+      // The body of a request with an unknown version has not been parsed.
       if (version < 0 || version > release.newestOf(apiVersions)) {
         const apiKeys = release.isBefore('2.4') ? [] : [entryOf(apiVersions)];
         respond({ errorCode: ErrorCode.UNSUPPORTED_VERSION, apiKeys });

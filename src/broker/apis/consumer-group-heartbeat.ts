@@ -78,7 +78,7 @@ export const consumerGroupHeartbeatHandler = defineHandler({
   },
 });
 
-/** Kafka's message, followed by that of the metadata. */
+/** Builds the error message: Kafka's wording, followed by the message from the metadata store. */
 function messageOf(errorCode: ErrorNumber, { message, details }: ErrorValue, request: Request): string {
   const { groupId, memberId, memberEpoch } = request;
   const epoch = details?.['memberEpoch'];
@@ -91,7 +91,7 @@ function messageOf(errorCode: ErrorNumber, { message, details }: ErrorValue, req
   return message;
 }
 
-/** Under ACLs, an expression stands only for the topics that the client may describe. */
+/** With ACLs, a regex subscription matches only the topics that the client may describe. */
 function send(exchange: RequestContext, call: ConsumerHeartbeat, done: Callback<ConsumerHeartbeatAnswer>): void {
   const { broker, access } = exchange;
   const asking = access.isUnrestricted ? call : { ...call, permitted: null };
@@ -187,7 +187,7 @@ function heartbeatOf(exchange: Exchange<typeof consumerGroupHeartbeat>, memberId
   };
 }
 
-/** Nobody can have a partition with another number. */
+/** Drops out-of-range partition numbers, which no member can own. */
 function withPossiblePartitions({ topicId, partitions }: TopicPartitions): TopicPartitions {
   return { topicId, partitions: partitions.filter((number) => number >= 0 && number < MAX_PARTITIONS_PER_TOPIC) };
 }

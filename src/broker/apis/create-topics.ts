@@ -71,7 +71,8 @@ export function createTopicsFor(exchange: Exchange<typeof createTopics>): void {
     const { name } = topic;
     const isNew = !isStored(broker, name);
     const problem = refusalOf(exchange, topic) ?? (isNew ? reservation.take(partitionsOf(topic, broker)) : null);
-    // A problem with the name comes first. By itself it is left to the store, whose metadata may be newer.
+    // A name error takes precedence over other errors. If it is the only one, the store reports it, since its metadata
+    // may be newer.
     const refusal = problem && (nameRefusal(broker, name) ?? problem);
     if (refusal === null) wanted.push({ ...newTopicOf(topic, broker), ...AS_IN_KAFKA });
     else results.set(name, refused(name, refusal));
@@ -128,7 +129,7 @@ function refuseTotal(context: RequestContext, total: number): Outcome | null {
   return { errorCode: ErrorCode.POLICY_VIOLATION, errorMessage: TOO_MANY_IN_REQUEST };
 }
 
-/** The names of the topics by their collision key. It is made only for requests with faults. */
+/** Topic names by collision key. Built only for requests that have errors. */
 const namesByKey = new WeakMap<ViewImage, ReadonlyMap<string, string>>();
 
 function nameRefusal({ image, settings: { release } }: Broker, name: string): Outcome | null {
@@ -194,7 +195,7 @@ function newTopicOf(topic: RequestedTopic, broker: Broker): { name: string } & N
   const { name, replicationFactor, assignments, configs } = topic;
   const texts = configs.flatMap(({ name: key, value }) => (value === null ? [] : [[key, value] as const]));
   const config = topicConfigOf(texts);
-  // The metadata keeps only the texts of lists.
+  // The metadata preserves the original spelling only for list values.
   if (broker.options.strict && texts.length > 0)
     config.exactValues = { ...Object.fromEntries(texts), ...config.exactValues };
   if (assignments.length === 0) {

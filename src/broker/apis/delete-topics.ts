@@ -87,7 +87,7 @@ export const deleteTopicsHandler = defineHandler({
       })),
     ];
     const deleteOne = (topic: NamedTopic, done: (deleted: Deleted) => void): void => {
-      // Kafka deletes it too, and creates it again when a group needs it.
+      // Kafka also allows deleting `__consumer_offsets`, and recreates it when a group needs it.
       if (broker.offsetsTopic.isNamed(topic.name)) done({ ...topic, errorCode: ErrorCode.NONE });
       else
         broker.shell.callStore('deleteTopic', [topic.name, { timeoutMs: Math.max(1, timeoutMs) }], (reply) =>

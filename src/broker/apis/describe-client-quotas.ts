@@ -33,7 +33,7 @@ export const describeClientQuotasHandler = defineHandler({
       if (entity === null || !components.every((each) => matches(each, entity))) return [];
       const parts = Object.entries(entity).map(([entityType, entityName = null]) => ({ entityType, entityName }));
       const values = Object.entries(settings.values).map(([key, value]) => ({ key, value: Number(value) }));
-      // A strict filter excludes entities with other parts than it names.
+      // A strict filter excludes entities that have components which the filter does not name.
       return strict && parts.length > components.length ? [] : [{ entity: parts, values }];
     });
     respond({ errorCode: ErrorCode.NONE, errorMessage: '', entries });

@@ -4,7 +4,7 @@ import { describeCluster } from '../../kafka/protocol/schemas/cluster.js';
 import { addressOf, runningBrokers } from './shared/brokers.js';
 import { allowEveryone, defineHandler, topLevelError } from './shared/handler.js';
 
-/** The kind of addresses requested. Clients cannot connect to controllers here. */
+/** The endpoint type for brokers. Clients cannot connect to controllers here. */
 const BROKERS = 1;
 const CONTROLLERS = 2;
 

@@ -89,7 +89,7 @@ function describe(exchange: Exchange<typeof describeConfigs>, requested: Request
   return {
     ...resource,
     errorCode: ErrorCode.NONE,
-    // The list is made while the response is written, since those of all topics together would not fit into the heap.
+    // Computed while the response is encoded, since the configs of all topics together would not fit into the heap.
     get configs() {
       return settingsOf(info.config, broker.settings)
         .filter(isWanted)

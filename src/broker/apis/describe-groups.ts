@@ -29,7 +29,7 @@ export const describeGroupsHandler = defineHandler({
         return;
       }
       callGroups(broker, 'describe', [groupId], (errorCode, group) => {
-        // Each other type has an API of its own.
+        // Only classic groups are described here. Every other group type has its own API.
         const found = group?.type === undefined ? group : undefined;
         if (found === undefined && header.version >= KNOWS_MISSING_GROUPS) {
           const errorMessage = `Group ${groupId} ${group ? 'is not a classic group' : 'not found'}.`;

@@ -49,7 +49,8 @@ function producersOf({ producers, transactions }: PartitionLog): DescribedPartit
     producerEpoch: epoch,
     lastSequence,
     lastTimestamp,
-    // Only a marker tells a log this epoch. Coordinators have no state here, so it never rises.
+    // A log learns the coordinator epoch only from a transaction marker. Coordinators are stateless here, so it never
+    // increases.
     coordinatorEpoch: transactions.lastNumberOf(producerId) > 0 ? 0 : -1,
     currentTxnStartOffset: transactions.startOf(producerId) ?? -1,
   }));

@@ -43,13 +43,14 @@ export const describeQuorumHandler = defineHandler({
   },
 });
 
-/** In Kafka, an end is the offset after the last entry. */
+/** In Kafka, an end offset is the offset after the last entry. */
 function describe(
   { term, commitIndex, nodes, askedAt }: Quorum,
   leader: number,
 ): Omit<Partition, 'partitionIndex' | 'errorCode'> {
   const describeNode = ({ id, lastLogIndex }: QuorumNode): Partition['observers'][number] => {
-    // Nodes do not report when they last heard from the leader. One that has all committed entries has them now.
+    // Nodes do not report their last contact with the leader. A node that has all committed entries counts as caught up
+    // now.
     const time = lastLogIndex !== null && lastLogIndex >= commitIndex ? askedAt : -1;
     return {
       replicaId: id,

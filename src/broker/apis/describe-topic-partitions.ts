@@ -1,6 +1,6 @@
 /**
- * DescribeTopicPartitions: the partitions of many topics in pieces. Each piece ends with a cursor, at which the client
- * continues.
+ * DescribeTopicPartitions: lists the partitions of many topics in pages. Each page ends with a cursor for the next
+ * request.
  */
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
@@ -73,7 +73,7 @@ function describeTopic(image: ViewImage, name: string, [start, end]: readonly [n
     .map((partition) => ({
       errorCode: ErrorCode.NONE,
       ...describePartition(partition),
-      // A replica outside the ISR can never lead here without a loss.
+      // Always empty: a replica outside the ISR can never become leader here without data loss.
       eligibleLeaderReplicas: [],
       lastKnownElr: [],
     }));

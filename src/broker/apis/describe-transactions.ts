@@ -11,7 +11,7 @@ import { OFFSETS_TOPIC, partitionOfGroup } from '../../metadata/offsets-topic/st
 
 type TransactionResponse = ResponseOf<typeof describeTransactions>['transactionStates'][number];
 
-/** A longer list gets one entry for each id, since a transaction may have many partitions. */
+/** Requests with more ids than this are deduplicated, since a transaction may have many partitions. */
 const MAX_REPEATING_IDS = 10;
 
 const NO_TRANSACTION = {
@@ -45,7 +45,7 @@ export const describeTransactionsHandler = defineHandler({
   },
 });
 
-/** Kafka lists a group as the partition that has its offsets. */
+/** Kafka lists a group in a transaction as the `__consumer_offsets` partition that stores its offsets. */
 function describe(transaction: DescribedTransaction, { access, broker }: RequestContext): TransactionResponse {
   const { transactionalId, state, timeoutMs, startedAt, producerId, producerEpoch, partitions } = transaction;
   const ofGroups = new Set(

@@ -110,7 +110,7 @@ function fetchNews(exchange: FetchExchange, session: FetchSession): void {
   });
 }
 
-/** Calls `done` once. `wanted` returns the partitions that may have news. */
+/** Calls `done` once, when the fetch can be completed. `wanted` returns the partitions that may have changed. */
 function whenDue<Wanted extends WantedPartition>(
   exchange: FetchExchange,
   session: FetchSession | null,
@@ -167,12 +167,12 @@ function whenDue<Wanted extends WantedPartition>(
   if (session !== null) session.onWake = onWake;
 }
 
-/** Kafka ends a wait when the segment is closed in which it began. */
+/** Kafka completes a delayed fetch when the segment in which it started is rolled. */
 function beginsSegment({ extent, replica }: PlannedRead): boolean {
   return extent?.position === 0 && extent.segment !== replica?.log.segments[0];
 }
 
-/** A response ends with the segment, so waiting cannot add to a partition that is behind by one. */
+/** A response never spans segments, so waiting cannot add data for a partition that is read from an older segment. */
 function isEnough(reads: readonly PlannedRead[], minBytes: number): boolean {
   let bytes = 0;
   for (const read of reads) {
@@ -214,7 +214,7 @@ function readAll<Wanted extends WantedPartition>(
   return reads.map((read) => ({ read, response: carryOut(exchange, read, isCommitted) }));
 }
 
-/** Notes what the consumer learns of a partition of its session. Returns whether that is news. */
+/** Records the state sent to the consumer for a session partition. Returns whether it has changed. */
 function note(broker: Broker, partition: SessionPartition, { read, response }: Result): boolean {
   const { errorCode, highWatermark, logStartOffset = -1 } = response;
   const hasMoved = highWatermark !== partition.highWatermark || logStartOffset !== partition.logStartOffset;
@@ -231,7 +231,7 @@ function send(exchange: FetchExchange, sessionId: number, results: readonly Resu
   exchange.respond({ sessionId, responses, throttleTimeMs, ...endpointsFor(exchange, partitions) });
 }
 
-/** Only neighbours share an entry, since the order of partitions has a meaning. */
+/** Only adjacent partitions share a topic entry, since the partition order is significant. */
 function byTopic<Partition>(entries: readonly (readonly [WantedPartition['topic'], Partition])[]) {
   const topics: { topic: string; topicId: string; partitions: Partition[] }[] = [];
   for (const [{ name, topicId }, partition] of entries) {

@@ -1,4 +1,4 @@
-/** InitProducerId: gives each idempotent producer its own number. */
+/** InitProducerId: assigns a producer id to each idempotent producer. */
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { initProducerId } from '../../kafka/protocol/schemas/records.js';
 import type { Broker } from '../broker.js';
@@ -8,7 +8,7 @@ import { Operation } from '../security/access-rules.js';
 import { defineHandler, type Exchange } from './shared/handler.js';
 import { coordinatorErrorOf, fencedErrorOf, proposeToTransaction } from './shared/transactions.js';
 
-/** An abort that takes longer waits for a partition without a leader. */
+/** An abort that takes longer than this is waiting for a leaderless partition. */
 const MAX_ABORT_WAIT_MS = 1_000;
 
 export const initProducerIdHandler = defineHandler({
@@ -35,8 +35,8 @@ export const initProducerIdHandler = defineHandler({
 });
 
 /**
- * A producer with a transactional id begins: its earlier lives are fenced, and what they left open is aborted.
- * `repeats`: the broker waits for that and repeats the request, as the client would after its back-off.
+ * Initializes a transactional producer: fences its earlier instances and aborts their open transaction. `repeats`: the
+ * broker waits for the abort and retries the request, as the client would after its backoff.
  */
 function initTransactions(exchange: Exchange<typeof initProducerId>, transactionalId: string, repeats: boolean): void {
   const { broker, request, respond } = exchange;

@@ -92,7 +92,10 @@ function fail(exchange: Exchange<typeof joinGroup>, errorCode: ErrorNumber): voi
   }
 }
 
-/** Not by its description, which has all its members: each new member of a large group asks. */
+/**
+ * Uses the group's listing instead of its description, which contains all members: this runs for each new member of a
+ * large group.
+ */
 function findListing(broker: Broker, groupId: string, done: (group: GroupListing | undefined) => void): void {
   broker.shell.callStore('query', [{ type: 'list_groups', groupId }], (result) => {
     done('error' in result ? undefined : (result.value.value as GroupListing[])[0]);
@@ -143,7 +146,8 @@ function callOf(exchange: Exchange<typeof joinGroup>, memberId: string): JoinGro
 }
 
 /**
- * A leader that has only restarted must not assign. An older client cannot be told so, and takes itself for a follower.
+ * A static leader that has merely restarted must skip the assignment. Older clients cannot be told that, so they get a
+ * follower's response.
  */
 function responseOf(joined: JoinedGroup, version: number): Omit<ResponseOf<typeof joinGroup>, 'errorCode'> {
   const { memberId, generation: generationId, protocol: protocolName, leader, formerLeader } = joined;
@@ -160,7 +164,8 @@ function responseOf(joined: JoinedGroup, version: number): Omit<ResponseOf<typeo
 }
 
 /**
- * The member has brought its group back to the classic protocol, which now rebalances. Its SyncGroup will tell it so.
+ * The response for a member whose join has downgraded the group to the classic protocol. The group is rebalancing,
+ * which the member learns from its SyncGroup.
  */
 function withoutGeneration({ memberId, protocols }: JoinGroup): JoinedGroup {
   return { memberId, generation: 0, protocol: protocols[0]?.name ?? '', leader: '', members: [] };
@@ -174,8 +179,8 @@ function join(exchange: Exchange<typeof joinGroup>, call: JoinGroup, done: Callb
     const write = (callback: Callback<JoinedGroup>): void =>
       callWithClaims(exchange, 'join', [{ ...call, isNew }, { timeoutMs }], callback);
     callAsMember(broker, { ...request, memberId: call.memberId }, write, (errorCode, joined, error) => {
-      // Another member has joined in the meantime. This one joins again for its client, which is still waiting for the
-      // result. Under the consumer protocol, the client itself must say what it still reads.
+      // Another member has joined in the meantime, so the broker rejoins on behalf of the client, which is still
+      // waiting. Under the consumer protocol, the client itself must report the partitions that it still owns.
       const isOvertaken = errorCode === ErrorCode.REBALANCE_IN_PROGRESS && error?.details?.['type'] !== 'consumer';
       if (isOvertaken && error?.details?.['formerLeader'] === '') done(ErrorCode.NONE, withoutGeneration(call));
       else if (isOvertaken && broker.shell.now() < deadline) attempt(false);

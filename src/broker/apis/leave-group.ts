@@ -9,7 +9,7 @@ import { noteReason } from './shared/reasons.js';
 
 const KNOWS_SEVERAL_MEMBERS = 3;
 const KNOWS_REASON = 5;
-/** A rebalance lists only its first causes. */
+/** Only the first causes of a rebalance are listed, so further reasons are not needed. */
 const MAX_REASONS = 100;
 const ERRORS = { removed: ErrorCode.NONE, unknown: ErrorCode.UNKNOWN_MEMBER_ID, fenced: ErrorCode.FENCED_INSTANCE_ID };
 

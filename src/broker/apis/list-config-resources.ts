@@ -14,7 +14,7 @@ export const listConfigResourcesHandler = defineHandler({
   handle(exchange) {
     const { broker, header, request, respond } = exchange;
     if (header.version === 0) {
-      // It asks for settings of client metrics, and there are none.
+      // This request lists client metrics configs, of which there are none.
       respond({ errorCode: ErrorCode.NONE, configResources: [] });
       return;
     }

@@ -27,7 +27,7 @@ export const listGroupsHandler = defineHandler({
   },
 });
 
-/** As in Kafka, upper and lower case are the same, and an empty filter lets everything pass. */
+/** As in Kafka, the filter is case-insensitive, and an empty filter matches everything. */
 function filterOf(values: readonly string[]): (value: string) => boolean {
   const wanted = new Set(values.map((each) => each.toLowerCase()));
   return (value) => wanted.size === 0 || wanted.has(value.toLowerCase());

@@ -17,11 +17,9 @@ import { findLed, READ_COMMITTED } from './shared/topics.js';
 import type { NamedPartition } from '../log/partition-state.js';
 
 export interface LogEnd extends NamedPartition {
-  /**
-   * `start`: the oldest message that is kept. `written`: the end of all. Default: the end of the committed messages.
-   */
+  /** `start`: the log start offset. `written`: the log end offset. Default: the high watermark. */
   readonly side?: 'start' | 'written';
-  /** Only the leader of this epoch answers. */
+  /** If set, only the leader in this epoch returns an offset. */
   readonly leaderEpoch?: number;
 }
 
@@ -30,15 +28,18 @@ type ListResponse = ResponseOf<typeof listOffsets>;
 type ListedPartition = ListResponse['topics'][number]['partitions'][number];
 type RequestedPartition = RequestOf<typeof listOffsets>['topics'][number]['partitions'][number];
 
-/** Values of `replicaId`. All but a consumer see uncommitted messages, and tools may ask a follower too. */
+/**
+ * Values of `replicaId`. Only consumers are limited to committed messages, and debugging tools may also query a
+ * follower.
+ */
 const CONSUMER = -1;
 const ANY_REPLICA = -2;
 const LATEST = -1;
 const EARLIEST = -2;
 const LARGEST_TIMESTAMP = -3;
-/** The first offset that is not only on remote storage. There is none here, so it equals the earliest. */
+/** The earliest offset on local storage. There is no remote storage here, so it equals the earliest offset. */
 const EARLIEST_LOCAL = -4;
-/** The version that introduced each special time. The missing ones refer to remote storage. */
+/** The version that introduced each special timestamp. Those not listed refer to remote storage. */
 const SINCE: Readonly<Record<number, number>> = { [-1]: 0, [-2]: 0, [-3]: 7, [-4]: 8, [-5]: 9, [-6]: 11 };
 /**
  * OFFSET_NOT_AVAILABLE exists since this version. Older clients get another code that makes them repeat the request.
@@ -65,7 +66,7 @@ export const listOffsetsHandler = defineHandler({
         return { partitionIndex, errorCode: ErrorCode.UNSUPPORTED_VERSION };
       const replica = findListed(exchange, name, partitionIndex, currentLeaderEpoch);
       if (typeof replica === 'number') return { partitionIndex, errorCode: replica };
-      // To a release that does not know it, a special time is a time before all messages.
+      // A release that does not know a special timestamp treats it as a time before all messages.
       const time = since > Math.max(header.version, release.newestOf(listOffsets)) ? 0 : timestamp;
       const position = broker.logs.attempt(replica, () => positionOf(exchange, replica, time));
       return { partitionIndex, ...(position ?? { errorCode: broker.logs.errorOf(replica) }) };
@@ -141,8 +142,8 @@ function errorOfUnknownEnd({ request, header }: ListExchange, { leadership }: Re
 }
 
 /**
- * Kafka reads a compressed batch up to the record that it finds. It then checks the lengths of the records, which it
- * has not done on their arrival, and applies the present `max.decompressed.message.bytes`.
+ * Kafka decompresses a batch up to the matching record. In doing so it checks the record lengths, which it skips on
+ * append, and applies the current `max.decompressed.message.bytes`.
  */
 function isUnreadable({ broker }: ListExchange, { log, state }: Replica, found: TimedOffset): boolean {
   if (!broker.options.strict) return false;
@@ -163,7 +164,7 @@ function isUnreadable({ broker }: ListExchange, { log, state }: Replica, found: 
   }
 }
 
-/** Null: another broker leads the partition, or this one does not know the end of the committed messages yet. */
+/** Null: another broker leads the partition, or this leader does not know its high watermark yet. */
 export function findLogEnd(broker: Broker, { topic, partition, side, leaderEpoch }: LogEnd): number | null {
   const led = findLed(broker, { name: topic, topicId: NO_UUID }, partition, leaderEpoch);
   if (typeof led === 'number') return null;

@@ -168,7 +168,7 @@ function describeCluster(
       rack: info.rack === '' ? null : info.rack,
     })),
     clusterId: broker.options.clusterId,
-    // Every broker handles requests for Kafka's controller.
+    // Any broker can be named as controller, since all of them handle controller requests.
     controllerId: brokers[0]?.id ?? -1,
     topics: visibleTopics(access, topics, request.includeTopicAuthorizedOperations),
     clusterAuthorizedOperations: access.operations(request.includeClusterAuthorizedOperations, 'Cluster'),

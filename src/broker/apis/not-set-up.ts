@@ -1,7 +1,7 @@
 /**
- * The APIs for what Conclave leaves out on purpose. Tools recognize a release by its list of APIs, so these are listed.
- * They respond like a Kafka without a secret for delegation tokens, with one folder for each broker and with fixed
- * voters. A request succeeds only if it asks for what is already so.
+ * Stubs for the APIs of features that Conclave deliberately omits. They are advertised because tools recognize a
+ * release by its API list. They respond like a Kafka without a delegation token secret, with one log directory per
+ * broker and with static voters. A request succeeds only if it changes nothing.
  */
 import { groupBy } from '../../collections/group-by.js';
 import type { Api, RequestOf } from '../../kafka/protocol/api.js';
@@ -26,7 +26,7 @@ type Refusal = readonly [errorCode: ErrorNumber, errorMessage: string];
 
 // ------------------------------------------------------------ delegation tokens
 
-/** Only a client that has proved who it is may ask for tokens. */
+/** Only an authenticated client may request delegation tokens. */
 function tokenErrorOf({ broker, access: { entrance, user } }: RequestContext): ErrorNumber {
   const own = broker.endpoints.get(broker.options.id)?.find(({ name }) => name === entrance?.listener);
   const isKnown = user !== 'ANONYMOUS' || own?.protocol.startsWith('SASL') === true;
@@ -45,7 +45,7 @@ function withoutTokens(api: Api, rest: (errorCode: ErrorNumber) => object): Hand
   };
 }
 
-/** Kafka's brokers write -1 for no time, and its controllers 0. */
+/** For a missing timestamp, Kafka's brokers write -1 and its controllers write 0. */
 const noTime = (errorCode: ErrorNumber): number => (errorCode === ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED ? 0 : -1);
 const noExpiry = (errorCode: ErrorNumber): object => ({ expiryTimestampMs: noTime(errorCode) });
 
@@ -139,7 +139,7 @@ function movesWith(
   const moves = dirs.flatMap(({ path, topics }) =>
     topics.map(({ name, partitions }) => ({ name, partitionIndexes: partitions, path })),
   );
-  // The last folder for a partition counts.
+  // If a partition is listed for several log directories, the last one wins.
   const paths = new Map<string, Map<number, string>>(moves.map(({ name }) => [name, new Map()]));
   for (const { name, partitionIndexes, path } of moves)
     for (const index of partitionIndexes) paths.get(name)?.set(index, path);
@@ -264,7 +264,7 @@ export const readShareGroupStateSummaryHandler = withoutShareCoordinator(schemas
 
 // ------------------------------------------------------------ descriptions of topologies
 
-/** Kafka stores them only with a plugin, and asks no client for one otherwise. */
+/** Kafka stores topology descriptions only with a plugin, and otherwise never asks clients for them. */
 export const streamsGroupTopologyDescriptionUpdateHandler = defineHandler({
   api: streamsGroupTopologyDescriptionUpdate,
   feature: 'streams.version',

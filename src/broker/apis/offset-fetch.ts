@@ -69,7 +69,8 @@ export const offsetFetchHandler = defineHandler({
             fetched({ groupId, errorCode, topics: hideForbidden(access, found, topics !== null) });
           });
         };
-        // Read first: a transaction that ends in between has changed the offsets.
+        // Read the pending offsets first, since a transaction that ends between the two reads changes the committed
+        // offsets.
         if (request.requireStable) readPending(broker, groupId, read);
         else read([]);
       });
@@ -88,7 +89,7 @@ interface RequestedTopic extends NamedTopic {
 
 interface RequestedGroup {
   readonly groupId: string;
-  /** Only members of the consumer protocol tell who they are. */
+  /** Only members of the consumer protocol send their member id. */
   readonly memberId?: string | null;
   readonly memberEpoch?: number;
   /** Null: all committed offsets. */
@@ -102,7 +103,7 @@ function mergeGroups(groups: readonly RequestedGroup[]): RequestedGroup[] {
   }));
 }
 
-/** The partitions whose offsets depend on an open transaction. Null: the metadata did not respond. */
+/** Reads the partitions whose offsets depend on an open transaction. Null: the metadata store did not respond. */
 function readPending(
   broker: Broker,
   groupId: string,
@@ -137,7 +138,7 @@ function refused({ partitionIndex }: Pick<FetchedPartition, 'partitionIndex'>, e
   return { partitionIndex, errorCode, committedOffset: -1, committedLeaderEpoch: -1, metadata: '' };
 }
 
-/** A member that was removed, or does not know its newest epoch, must not go on from offsets of others. */
+/** A member that was removed or has a stale epoch must not resume from offsets that other members committed. */
 function checkMember(
   exchange: RequestContext,
   { groupId, memberId = null, memberEpoch = -1 }: RequestedGroup,

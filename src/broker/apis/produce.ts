@@ -108,7 +108,7 @@ function isTransactional({ topicData }: RequestOf<typeof produce>): boolean {
   );
 }
 
-/** Some flaws of one batch make Kafka refuse all batches of the request. */
+/** Finds a batch error for which Kafka refuses all batches of the request. */
 function findErrorOfAll(exchange: ProduceExchange): ErrorNumber | null {
   const { broker, header, request } = exchange;
   if (
@@ -142,7 +142,7 @@ function describeNoId(): string {
   return 'sent a transactional batch without a transactional id; Apache Kafka responds with TRANSACTIONAL_ID_AUTHORIZATION_FAILED';
 }
 
-/** Of a partition that a request repeats, Kafka writes the last readable batch, and reports the last error. */
+/** If a request repeats a partition, Kafka writes the last readable batch and reports the last error. */
 interface Entry {
   readonly index: number;
   batch: Uint8Array | null;
@@ -230,8 +230,8 @@ export function wantsResponse({ api, message }: Request): boolean {
 }
 
 /**
- * Whether its handler has done all but wait for the followers when it returns. A transaction may ask the metadata
- * first.
+ * Whether the batch is already appended when the handler returns, so that only replication remains. A transactional
+ * write may have to query the metadata first.
  */
 export function isWrittenAtOnce({ api, message }: Request): boolean {
   return api.key === produce.key && (message as RequestOf<typeof produce>).transactionalId === null;
@@ -297,7 +297,8 @@ function confirm(exchange: ProduceExchange, request: Write, { replica }: Led): v
   }
   const batch = must(readHeader(request.batch), 'a batch that was checked');
   confirmBatch(exchange, { transactionalId, replica, batch }, (confirmed) => {
-    // Kafka finds this error in the log, and the others before it looks there.
+    // Kafka detects this error in the log, so it reports the log start offset. It detects the other errors before it
+    // opens the log.
     const logStartOffset = confirmed === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER ? replica.log.startOffset : -1;
     if (typeof confirmed === 'number') request.done({ errorCode: confirmed, logStartOffset });
     else write(exchange, request, confirmed.number);

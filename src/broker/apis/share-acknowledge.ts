@@ -1,4 +1,4 @@
-/** ShareAcknowledge: a member of a share group accepts, releases, rejects or keeps messages that it holds. */
+/** ShareAcknowledge: a share group member accepts, releases or rejects acquired messages, or renews their locks. */
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { shareAcknowledge } from '../../kafka/protocol/schemas/share-records.js';
 import { acknowledge, authorizeMember, memberOf, partitionsIn, responseOf } from './shared/acknowledgements.js';

@@ -36,7 +36,7 @@ export const shareFetchHandler = defineHandler({
     const acknowledged = named.filter(({ acknowledgementBatches }) => acknowledgementBatches.length > 0);
     const session = sessionOf(exchange, acknowledged.length > 0);
     if (typeof session === 'number') {
-      // As in Kafka, so that a client without a session does not ask all the time.
+      // As in Kafka, the error is delayed so that a client without a session does not retry in a tight loop.
       const waitMs = session === ErrorCode.SHARE_SESSION_LIMIT_REACHED ? request.maxWaitMs : 0;
       broker.deadlines.add(broker.shell.now() + waitMs, () => respond({ errorCode: session, responses: [] }));
       return;
@@ -63,7 +63,7 @@ function sessionOf({ broker, request, connection }: FetchExchange, acknowledges:
   if (request.shareSessionEpoch !== OPENING_EPOCH)
     return broker.shareSessions.resume(member, request.shareSessionEpoch);
   if (acknowledges) return ErrorCode.INVALID_REQUEST;
-  // Nobody would end a session that is opened after its connection has closed.
+  // A session that is opened after its connection has closed would never be cleaned up.
   return connection?.isClosed === true
     ? ErrorCode.SHARE_SESSION_NOT_FOUND
     : broker.shareSessions.open(member, connection);

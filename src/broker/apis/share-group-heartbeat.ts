@@ -11,7 +11,7 @@ import { callGroups } from './shared/groups.js';
 import { defineHandler, topLevelError, type Exchange } from './shared/handler.js';
 import { senderOf } from './shared/member-ids.js';
 
-/** That of a UUID with dashes. */
+/** The length of a UUID with dashes. */
 const MAX_MEMBER_ID_LENGTH = 36;
 
 export const shareGroupHeartbeatHandler = defineHandler({

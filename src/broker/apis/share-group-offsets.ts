@@ -53,7 +53,7 @@ export const describeShareGroupOffsetsHandler = defineHandler({
   },
 });
 
-/** `group` null: there is no such share group. */
+/** Reads a share group. The callback's `group` is null if it does not exist. */
 function readGroup(
   context: RequestContext,
   groupId: string,

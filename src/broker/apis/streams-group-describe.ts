@@ -16,7 +16,7 @@ import { topicsOf } from './shared/streams-requests.js';
 
 type DescribedGroup = ResponseOf<typeof streamsGroupDescribe>['groups'][number];
 
-/** The status of a description of the topology. Kafka stores those only with a plugin. */
+/** Status codes of a topology description. Kafka stores descriptions only with a plugin. */
 const NOT_REQUESTED = 0;
 const NOT_STORED = 1;
 

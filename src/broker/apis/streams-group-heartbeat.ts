@@ -21,7 +21,7 @@ type Request = RequestOf<typeof streamsGroupHeartbeat>;
 
 /** From this version on, clients know the status for missing tags. */
 const KNOWS_MISSING_TAGS = 1;
-/** A creation that takes longer goes on, and a later heartbeat finds its topics. */
+/** Topic creation continues after this timeout, and a later heartbeat finds the topics. */
 const CREATION_TIMEOUT_MS = 5_000;
 const MOST_FAILURES = 3;
 /** The default of `group.streams.heartbeat.interval.ms`. */
@@ -65,7 +65,7 @@ function send(exchange: Heartbeat): void {
   });
 }
 
-/** With the permissions of the member. `failure` is added to the status, and is empty if all went well. */
+/** Creates the topics with the member's permissions. `failure` is appended to the status, and is empty on success. */
 function createInternalTopics(
   exchange: Heartbeat,
   missing: readonly InternalTopic[],
@@ -122,7 +122,7 @@ function heartbeatOf(exchange: Heartbeat): StreamsHeartbeat {
   };
 }
 
-/** Only a broker that is strict and not eager waits without having been told to. */
+/** The initial rebalance delay. Unless it is configured, only a broker that is strict and not eager waits. */
 function firstDelayMs(broker: Broker, groupId: string): number {
   const name = 'streams.initial.rebalance.delay.ms';
   const { strict, eager = false } = broker.options;

@@ -58,7 +58,7 @@ function commit(exchange: RequestContext, data: AddOffsetsToTransaction, done: C
   proposeToTransaction(exchange, { type: 'add_offsets_to_transaction', data }, (error, refused, rule) => {
     const describe = (): string =>
       `sent offsets of group ${groupId} ${rule === undefined ? 'without AddOffsetsToTxn' : 'with a wrong instance id or generation'}; Apache Kafka refuses them`;
-    // It may have begun the transaction.
+    // The commit may have started the transaction.
     if (error === ErrorCode.NONE) broker.transactionEnds.watchOnce(transactionalId);
     if (data.needsGroup === true && error === ErrorCode.INVALID_TXN_STATE) {
       if (!refusesLikeKafka(exchange, 'group-not-added', describe))

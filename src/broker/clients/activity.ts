@@ -1,7 +1,7 @@
-/** What a broker has recorded of each connection, as the waits and the reports get it. Times are in Unix ms. */
+/** A broker's record of each connection, in the form that waits and reports receive. Times are in Unix ms. */
 import type { NamedPartition } from '../log/partition-state.js';
 
-/** A consumer that has not fetched for longer is not polled any more. It may be idle between two tests. */
+/** A consumer that has not fetched for this long is no longer being polled. It may be idle between two tests. */
 export const POLLED_MS = 2_000;
 
 /** The Java client, librdkafka and kafka-go pause for up to a second before they repeat a request. */
@@ -12,7 +12,7 @@ export interface Activity {
   /** Earlier requests may be missing, since a broker has started later or has forgotten closed connections. */
   readonly completeSince: number;
   readonly lateStarts: readonly LateStart[];
-  /** When the open connections of a client id have last asked for messages. An id may have several entries. */
+  /** When the open connections of each client id last fetched. An id may have several entries. */
   readonly fetchedAt: readonly (readonly [clientId: string, at: number])[];
   /**
    * How many messages were written since the last reset or clear, also by the helpers. A topic may have several
@@ -21,24 +21,27 @@ export interface Activity {
   readonly written: readonly (readonly [topic: string, messages: number])[];
 }
 
-/** Clients may share an id, and each has several connections. So nothing here is merged by that id. */
+/**
+ * The record of one connection. Records are not merged by client id, since clients may share an id and each has several
+ * connections.
+ */
 export interface ConnectionRecord {
   /** Unique in the cluster. */
   readonly id: string;
-  /** '' if the client has not named itself. */
+  /** '' if the client sent no client id. */
   readonly clientId: string;
-  /** Null: it is open. A closed connection has no memberships, fetch or write. */
+  /** Null while the connection is open. A closed connection has no memberships, fetch or write. */
   readonly closedAt: number | null;
-  /** The last one that it has named. */
+  /** The last transactional id that the connection has used. */
   readonly transactionalId: string | null;
   readonly memberships: readonly Membership[];
   readonly lastSync: Sync | null;
   readonly lastFetch: LastFetch | null;
   readonly lastWrite: LastWrite | null;
   readonly lastLookUp: LookUp | null;
-  /** The topics that did not exist when it asked for them in Metadata, with the time of the last response. */
+  /** Topics that did not exist when the connection requested their metadata, with the time of the last response. */
   readonly missedTopics: readonly (readonly [topic: string, at: number])[];
-  /** Those with messages or commits since the last reset or clear. */
+  /** The partitions with messages or commits since the last reset or clear. */
   readonly partitions: readonly PartitionRecord[];
 }
 
@@ -48,8 +51,8 @@ export interface Membership {
   readonly memberId: string;
   readonly clientId: string;
   /**
-   * `misplaced`: it was accepted, but the coordinator has moved since. `disconnected`: the client has closed the
-   * connection, without having been sent elsewhere. `abandoned`: it has joined on it as another member.
+   * `misplaced`: the request was accepted, but the coordinator has moved since. `disconnected`: the client closed the
+   * connection without being redirected. `abandoned`: the client has joined on this connection as another member.
    */
   readonly state: 'joining' | 'accepted' | 'refused' | 'misplaced' | 'disconnected' | 'abandoned';
   readonly at: number;
@@ -64,16 +67,16 @@ export interface Sync {
 
 export interface LastFetch {
   readonly at: number;
-  /** The ids of the partitions that it has requested at a valid offset. */
+  /** The ids of the partitions that were fetched at a valid offset. */
   readonly partitions: readonly string[];
-  /** Also those of earlier fetches. */
+  /** The fetch positions, including those of earlier fetches. */
   readonly positions: readonly FetchPosition[];
 }
 
 /** The offset that a connection has last asked for. */
 export interface FetchPosition extends NamedPartition {
   readonly offset: number;
-  /** Until when it has asked for the partition. */
+  /** The last time at which the connection was fetching the partition. */
   readonly at: number;
   /** This broker responds with messages, so the consumer need not look for another. */
   readonly isServed: boolean;
@@ -81,13 +84,13 @@ export interface FetchPosition extends NamedPartition {
 
 /** A Metadata request that may create topics. */
 export interface LookUp {
-  /** Those that were not ready. The client will ask again. */
+  /** The topics that were not ready. The client will request them again. */
   readonly missed: readonly string[];
   readonly at: number;
 }
 
 export interface LastWrite {
-  /** `open`: it has no response yet. `done`: it will not be repeated. Otherwise the name of its error. */
+  /** `open`: no response yet. `done`: the client will not retry. Any other value is the name of the error. */
   readonly outcome: string;
   readonly topics: readonly string[];
   readonly at: number;
@@ -95,7 +98,7 @@ export interface LastWrite {
 
 /** What has passed through one connection for one partition. Each list has the oldest entry first. */
 export interface PartitionRecord extends NamedPartition {
-  /** What the broker has acknowledged. A write whose response a fault has taken is missing. */
+  /** The acknowledged writes. A write whose response was dropped by a fault is not included. */
   readonly written: readonly Span[];
   readonly delivered: readonly Delivery[];
   /** Only the latest are kept. */
@@ -128,7 +131,7 @@ export interface Commit {
   readonly lastAt: number;
 }
 
-/** A consumer has begun to read a partition at its end. */
+/** A consumer that started reading a partition at its end. */
 export interface LateStart extends NamedPartition {
   readonly clientId: string;
   readonly offset: number;

@@ -6,17 +6,17 @@ import { compareCodeUnits } from '../../metadata/code-units.js';
 import { setNewest } from '../../collections/recent-map.js';
 
 export interface ClientError {
-  /** When it last happened, in milliseconds since 1970. */
+  /** When the error last occurred, in milliseconds since the Unix epoch. */
   readonly at: number;
-  /** The broker at which it last happened. */
+  /** The broker on which the error last occurred. */
   readonly broker: number;
   /** `refused`: a response had the error. `login`: a login failed. `closed`: the broker closed the connection. */
   readonly kind: 'refused' | 'login' | 'closed';
-  /** Kafka's name, such as `Produce`. Null for a closed connection. */
+  /** The Kafka API name, such as `Produce`. Null for a closed connection. */
   readonly api: string | null;
-  /** Kafka's name, such as `NOT_ENOUGH_REPLICAS`. Null for a closed connection. */
+  /** The Kafka error name, such as `NOT_ENOUGH_REPLICAS`. Null for a closed connection. */
   readonly error: string | null;
-  /** The text in the response, or why the login failed or the connection was closed. */
+  /** The response's error message, or the reason why the login failed or the connection was closed. */
   readonly message: string | null;
   readonly topic: string | null;
   readonly partition: number | null;
@@ -24,38 +24,44 @@ export interface ClientError {
   readonly count: number;
 }
 
-/** `member`: of a group. `transactional`: it has a transactional id. */
+/** `member`: the client is a group member. `transactional`: it has a transactional id. */
 type ClientRole = 'consumer' | 'member' | 'producer' | 'transactional';
 
 export interface ClientInfo {
-  /** Null: the client has not named itself. */
+  /** Null if the client sent no client id. */
   readonly clientId: string | null;
-  /** '' if it has disconnected during the TLS handshake. */
+  /** The client's IP address, or '' if it disconnected during the TLS handshake. */
   readonly host: string;
   readonly listener: string;
-  /** Such as `User:alice`. Null: it has not logged in. */
+  /** The principal, such as `User:alice`. Null if the client has not authenticated. */
   readonly principal: string | null;
-  /** What it has named in ApiVersions. Null: nothing, like kafkajs. */
+  /** The client software reported in ApiVersions. Null if the client reports none, as with kafkajs. */
   readonly software: { readonly name: string; readonly version: string } | null;
-  /** Its open connections, sorted by broker. Empty if it has left. */
+  /** The client's open connections, sorted by broker. Empty if it has disconnected. */
   readonly connections: readonly { readonly broker: number; readonly count: number }[];
-  /** When its oldest open connection began, or its first one if it has left. Times are in milliseconds since 1970. */
+  /**
+   * When the client's oldest open connection was opened, or its first connection if it has disconnected. Times are in
+   * milliseconds since the Unix epoch.
+   */
   readonly connectedAt: number;
-  /** Null: it is connected. */
+  /** When the client disconnected. Null while it is connected. */
   readonly leftAt: number | null;
-  /** Null: no request of it could be read. */
+  /** The client's last request. Null if none of its requests could be parsed. */
   readonly lastRequest: { readonly api: string; readonly at: number } | null;
-  /** The topics that it has written and read, and the groups that it has joined or committed for. Sorted. */
+  /**
+   * The topics that the client has written and read, and the groups that it has joined or committed offsets for.
+   * Sorted.
+   */
   readonly writes: readonly string[];
   readonly reads: readonly string[];
   readonly groups: readonly string[];
-  /** The newest first. Repetitions are counted. */
+  /** The client's recent errors, newest first. Repeated errors are counted in one entry. */
   readonly errors: readonly ClientError[];
-  /** What its open connections have done, also before a reset. Sorted. */
+  /** The roles in which the client's open connections have acted, including before a reset. Sorted. */
   readonly roles: readonly ClientRole[];
 }
 
-/** For each client: of the topics that it writes, of those that it reads, and of its groups. */
+/** The limit per client on each of its lists: written topics, read topics and groups. */
 export const MAX_NAMES = 100;
 const MAX_ERRORS = 20;
 export const MAX_LEFT_CLIENTS = 200;
@@ -70,19 +76,19 @@ export class RecentErrors {
 
   add(added: ClientError): void {
     const { kind, api, error, topic, partition, group, message } = added;
-    // The text of a response may name an offset or an epoch that changes each time.
+    // The key omits the error message, which may contain an offset or epoch that changes each time.
     const key = JSON.stringify([kind, api, error, topic, partition, group, kind === 'refused' || message]);
     const count = added.count + (this.#known.get(key)?.count ?? 0);
     setNewest(this.#known, key, { ...added, count }, MAX_ERRORS);
   }
 
-  /** The newest first. */
+  /** Returns the errors, newest first. */
   list(): ClientError[] {
     return [...this.#known.values()].reverse();
   }
 }
 
-/** Merges two parts of the same client. */
+/** Merges two partial records of the same client. */
 export function mergeClient(one: ClientInfo, other: ClientInfo): ClientInfo {
   const both = [one, other];
   const connected = both.filter(({ leftAt }) => leftAt === null);
@@ -124,7 +130,8 @@ export function mergeClients(parts: Iterable<ClientInfo>, keyOf = keyOfClient): 
 
 /** Merges what all brokers know. Connected clients come first, sorted by id, and then the others, the newest first. */
 export function listClients(parts: readonly ClientInfo[]): ClientInfo[] {
-  // Some clients send ApiVersions only on their first connection. The others belong to it, unless that is ambiguous.
+  // Some clients send ApiVersions only on their first connection. Their other connections are merged with it, unless
+  // that is ambiguous.
   const withoutSoftware = (client: ClientInfo): string => keyOfClient({ ...client, software: null });
   const merged = mergeClients(parts);
   const kinds = new Map<string, number>();

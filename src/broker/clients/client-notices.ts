@@ -1,8 +1,8 @@
-/** What the host learns about connections as it happens, since that must outlive the broker. Types only. */
+/** Connection events that a broker sends to the host immediately, since they must outlive the broker. Types only. */
 import type { Membership } from './activity.js';
 
-/** Requests that only describe or administer something do not use it. */
-/** `membership` names a group too, but only one in which the client has spoken as a member. */
+/** What a client can use. Requests that only describe or administer a resource do not count as using it. */
+/** `membership` also names a group, but only one in which the client has acted as a member. */
 export type UseKind = 'topic' | 'group' | 'membership' | 'transactionalId';
 
 export type UseNotice = { readonly connection: string } & (
@@ -12,11 +12,14 @@ export type UseNotice = { readonly connection: string } & (
   | { readonly kind: 'closed'; readonly by: 'client' | 'idleClient' | 'broker' }
 );
 
-/** A member has closed its connection or lost it to another member, and stays in its group. */
+/**
+ * A member has closed its connection, or another member has taken the connection over. The member is still in its
+ * group.
+ */
 export interface Disconnection {
   readonly kind: 'disconnection';
   readonly membership: Membership;
 }
 
-/** `firstClient`: this life of the broker has had a client. */
+/** `firstClient`: this incarnation of the broker has seen its first client. */
 export type ClientNotice = UseNotice | Disconnection | { readonly kind: 'firstClient' };

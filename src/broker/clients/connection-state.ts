@@ -1,6 +1,6 @@
 /**
- * All that a broker knows about one connection: its client, its members and its transaction, what has passed through
- * it, and its errors. It is updated for every request, so it only sets fields then. `connections.ts` has the views.
+ * The state of one connection: its client, group memberships, transaction, traffic and errors. It is updated on every
+ * request, so updates only set fields. `connections.ts` builds the views.
  */
 import { setNewest } from '../../collections/recent-map.js';
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
@@ -24,7 +24,7 @@ import { findErrors } from './response-errors.js';
 const MAX_GROUPS = 1_000;
 const MAX_USED_NAMES = 100_000;
 const NO_SUBJECT = { topic: null, partition: null, group: null };
-/** Besides those of members. */
+/** APIs that use a group, in addition to the membership APIs. */
 const GROUP_APIS: ReadonlySet<string> = new Set(['ShareFetch', 'OffsetCommit', 'TxnOffsetCommit', 'AddOffsetsToTxn']);
 /** The errors after which a producer sends the same messages again. */
 const REPEATED: readonly number[] = [
@@ -37,7 +37,7 @@ const REPEATED: readonly number[] = [
   ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
   ErrorCode.KAFKA_STORAGE_ERROR,
 ];
-/** An idle consumer sends these too. They count as activity only if they change something. */
+/** APIs that an idle consumer also sends. They count as activity only if they change something. */
 const ROUTINE_APIS: ReadonlySet<string> = new Set([
   'Fetch',
   'ShareFetch',
@@ -84,12 +84,12 @@ export class ConnectionState {
   /** In Unix ms, like all times here. */
   readonly connectedAt: number;
   closedAt: number | null = null;
-  /** The broker has closed it, so the client will come back on another connection. */
+  /** The broker has closed the connection, so the client will reconnect. */
   isRefused = false;
-  /** Its last response as a member has sent it to another broker. */
+  /** The last response to this member redirected it to another coordinator. */
   seeksCoordinator = false;
   clientId: string | null = null;
-  /** Only on a listener without SASL. */
+  /** Set only on a listener without SASL. */
   principal: string | null = null;
   software: ClientInfo['software'] = null;
   transactionalId: string | null = null;
@@ -101,20 +101,28 @@ export class ConnectionState {
   lastWrite: LastWrite | null = null;
   lastLookUp: LookUp | null = null;
   errors: RecentErrors | null = null;
-  /** Also those that the request has created, which are not among the errors. */
+  /**
+   * Requested topics that did not exist. Includes topics that the request auto-created, which are not among the errors.
+   */
   readonly missedTopics = new Map<string, number>();
   readonly roles = new Set<Role>();
-  /** By group. The metadata know the members, but not whether their clients agree. */
+  /** Memberships by group id. The metadata knows the members, but not how their clients see their state. */
   readonly memberships = new Map<string, Membership>();
   readonly partitions: PartitionRecords;
-  /** What it has used with success since the last reset or clear. */
+  /** The topics and groups that the connection has used successfully since the last reset or clear. */
   readonly names = { writes: new Set<string>(), reads: new Set<string>(), groups: new Set<string>() };
-  /** What it has ever asked for, but groups only since a reset. Null: the host does not know the connection yet. */
+  /**
+   * Every resource that the connection has requested; groups only since the last reset. Null until the host has been
+   * notified of the connection.
+   */
   uses: Readonly<Record<UseKind, Set<string>>> | null = null;
-  /** By group: the id in its last JoinGroup, until it learns of that member's end. Other requests may name old ids. */
+  /**
+   * By group id: the member id of the last JoinGroup, until the client learns that this member is gone. Other requests
+   * may carry stale ids.
+   */
   readonly #joinedAs = new Map<string, string>();
   readonly #recorder: Recorder;
-  /** It has had a response or an error since the last reset or clear. */
+  /** Whether the connection has had a response or an error since the last reset or clear. */
   #isUsed = false;
 
   constructor(recorder: Recorder, origin: Origin) {
@@ -124,7 +132,7 @@ export class ConnectionState {
     this.partitions = new PartitionRecords(recorder.broker);
   }
 
-  /** Such as a check whether the port is open. */
+  /** Whether the connection has sent nothing, as with a port probe. */
   get isSilent(): boolean {
     return this.lastApi === null && this.errors === null;
   }
@@ -191,7 +199,10 @@ export class ConnectionState {
     this.partitions.reset();
   }
 
-  /** A reset has deleted its groups. Their generations begin again, and the host must learn which it still uses. */
+  /**
+   * Forgets the groups that a reset has deleted. Their generations restart, and the host must learn which ones the
+   * connection still uses.
+   */
   forgetGroups(): void {
     this.lastSync = null;
     if (this.uses === null || this.uses.group.size === 0) return;
@@ -331,7 +342,7 @@ export class ConnectionState {
     this.lastSync = { memberId, generation, at };
   }
 
-  /** A client abandons nothing if it knows that its member has ended. */
+  /** A member does not count as abandoned once its client knows that the membership has ended. */
   #noteEnd({ api, message }: ReceivedRequest, errorCode: number): void {
     const { groupId, memberId } = message as { groupId: string; memberId?: string };
     const isRemoved = errorCode === ErrorCode.UNKNOWN_MEMBER_ID && memberId === this.#joinedAs.get(groupId);
@@ -350,8 +361,9 @@ export class ConnectionState {
   }
 
   /**
-   * A JoinGroup holds up its connection until all members have joined. So an earlier member of this connection cannot
-   * follow, and its client has given it up. In kafkajs, the fetcher of each broker joins by itself after an error.
+   * A JoinGroup blocks its connection until all members have joined. An earlier member on the same connection therefore
+   * cannot rejoin, so its client has abandoned it. This happens in kafkajs, where each broker's fetcher rejoins
+   * independently after an error.
    */
   #noteJoin(joining: Membership): void {
     const memberId = this.#joinedAs.get(joining.groupId) ?? '';

@@ -1,4 +1,4 @@
-/** Keeps a `ConnectionState` for each connection of a broker, and gives the views of them. It changes no response. */
+/** Keeps a `ConnectionState` for each connection of a broker, and builds views of them. It never changes a response. */
 import { setNewest } from '../../collections/recent-map.js';
 import type { ResponseOf } from '../../kafka/protocol/api.js';
 import { listOffsets } from '../../kafka/protocol/schemas/records.js';
@@ -23,10 +23,13 @@ const NONE = Object.freeze([]);
 export class Connections implements ConnectionObserver {
   readonly #broker: Broker;
   readonly #recorder: Recorder;
-  /** A client may leave requests behind, so this includes closed ones. */
+  /** Includes closed connections, since their requests may still be pending. */
   readonly #states = new WeakMap<Origin, ConnectionState>();
   readonly #open = new Set<ConnectionState>();
-  /** Those that have been used, by id, beginning with the first to close. A state would keep its buffers. */
+  /**
+   * Records of the closed connections that were used, by id, in closing order. Keeping their states would retain their
+   * buffers.
+   */
   readonly #closed = new Map<string, ConnectionRecord>();
   /** The closed connections of each client, merged, since a client may open one for each message. */
   readonly #left = new Map<string, ClientInfo>();
@@ -86,7 +89,7 @@ export class Connections implements ConnectionObserver {
     notify({ kind: 'closed', connection: origin.id, by: state.isRefused ? 'broker' : client });
   }
 
-  /** A TLS handshake or a limit has refused a client. */
+  /** Records a client that was refused by the TLS handshake or a connection limit. */
   turnedAway(host: string, listener: string, reason: string): void {
     const origin = { id: '', host, entrance: { listener }, session: null, isClosed: true };
     this.opened(origin);
@@ -94,7 +97,7 @@ export class Connections implements ConnectionObserver {
     this.closed(origin);
   }
 
-  /** Forgets all but the open connections, and what has passed through these. */
+  /** Forgets the closed connections, and the recorded traffic of the open ones. */
   reset(): void {
     for (const part of [this.#closed, this.#left]) part.clear();
     for (const part of [...this.#open, this.#recorder.starts]) part.reset();
@@ -116,7 +119,10 @@ export class Connections implements ConnectionObserver {
     return this.#activityOf(withClosed ? [...this.#closed.values(), ...open] : open);
   }
 
-  /** Of a connection that only waits at partitions for which `rests` holds, it has no fetch, or nothing at all. */
+  /**
+   * A reduced activity record. If a connection only fetches partitions for which `rests` is true, its fetch or the
+   * whole connection is omitted.
+   */
   outline(rests: (key: PartitionKey) => boolean): Activity {
     const records: ConnectionRecord[] = [];
     const since = this.#broker.shell.unixMs() - BACK_OFF_MS;
@@ -144,12 +150,12 @@ export class Connections implements ConnectionObserver {
     };
   }
 
-  /** By the open connections that have fetched. */
+  /** The read positions of each open connection that has fetched. */
   positions(): Map<object, readonly ReadPosition[]> {
     return new Map(Array.from(this.#open, (state) => [state.origin, this.#positionsOf(state)]));
   }
 
-  /** Those in deleted topics come first. */
+  /** Positions in deleted topics come first. */
   #positionsOf(state: ConnectionState): ReadPosition[] {
     const broker = this.#broker;
     const at = state.lastFetch?.answeredAt ?? broker.shell.unixMs();
@@ -179,7 +185,7 @@ export class Connections implements ConnectionObserver {
       : { ...record, memberships: [], lastWrite: null };
   }
 
-  /** Without anything about topics. */
+  /** The connection's record without any topic data. */
   #bareRecordOf(state: ConnectionState): ConnectionRecord {
     const { origin, clientId, closedAt, transactionalId, lastSync, lastWrite, lastLookUp } = state;
     return {

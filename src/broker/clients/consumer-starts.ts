@@ -1,6 +1,6 @@
 /**
- * The consumers that have looked up the end of a partition and begun to read there. That outlasts the connection, since
- * a test has usually closed its consumers when it reports its failure.
+ * Tracks consumers that looked up a partition's end offset and started reading there. The record outlives the
+ * connection, since a test has usually closed its consumers by the time it reports a failure.
  */
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import type { Request } from '../../kafka/protocol/frames.js';
@@ -14,7 +14,7 @@ const LATEST = -1;
 const MAX_REMEMBERED = 1_000;
 
 export class ConsumerStarts {
-  /** By `keyOf`: the end that the client has last looked up. */
+  /** The end offset that each client last looked up, by `keyOf`. */
   readonly #ends = new Map<string, number>();
   readonly #late = new Map<string, LateStart>();
 

@@ -1,6 +1,6 @@
 /**
- * Where a connection stands in the partitions that it reads. A consumer that fetches a partition has taken its position
- * there, and the offset of its fetch shows how much it has taken.
+ * Computes a connection's position in each partition that it reads. A consumer that fetches a partition has established
+ * its position, and the fetch offset shows how much it has consumed.
  */
 import type { RequestOf } from '../../kafka/protocol/api.js';
 import type { fetch } from '../../kafka/protocol/schemas/records.js';
@@ -43,7 +43,7 @@ export function describeFetch(broker: Broker, last: ReceivedFetch, entries: read
       isServed: serves(broker, { topic, partition, epoch, version, offset: asked.offset }),
     };
   });
-  // A request outside a session may have waited since there was an earlier topic of the same name.
+  // A sessionless fetch may have been waiting since before its topic was deleted and recreated.
   const askedIds = new Set(entries.filter(({ asked }) => asked !== null).map(({ topicId }) => topicId));
   const isMeant = (topicId: string): boolean => isIncremental(request) || askedIds.has(topicId);
   return { at: last.at, positions, partitions: wanted.flatMap((each) => idIfValid(broker, each, isMeant)) };
@@ -67,7 +67,10 @@ interface Asked extends Pick<PartitionEntry, 'topic' | 'partition'> {
   readonly epoch: number | undefined;
 }
 
-/** As in Kafka, a follower serves a newer consumer that names no outdated epoch, which then stays with it. */
+/**
+ * Whether this broker serves the fetch. As in Kafka, a follower serves a newer consumer unless its leader epoch is
+ * stale, and the consumer then stays with that follower.
+ */
 function serves(broker: Broker, { topic, partition, epoch, version, offset }: Asked): boolean {
   const info = broker.image.findTopic(topic)?.info;
   const replica = info && broker.replicaOf(info, partition);

@@ -16,7 +16,7 @@ const MAX_GROUPS = 1_000;
 
 export class LoneStarts implements ConnectionObserver {
   readonly #broker: Broker;
-  /** By group. */
+  /** The start of each group, by group id. */
   readonly #starts = new Map<string, { readonly at: number; readonly connection: Connection }>();
 
   constructor(broker: Broker) {

@@ -12,15 +12,18 @@ import type { Broker } from '../broker.js';
 import type { Commit, Delivery, PartitionRecord, Span } from './activity.js';
 import { partitionKey, type PartitionKey } from '../log/partition-state.js';
 
-/** For each list of a partition. */
+/** The maximum length of each list in a partition's record. */
 const MAX_ENTRIES = 16;
 
 export interface PartitionEntry extends PartitionRecord {
   readonly topicId: string;
   readonly key: PartitionKey;
-  /** A consumer leaves a partition out while it works on its messages, or has paused it. Null: it has never asked. */
+  /**
+   * The last fetch of this partition, or null if there was none. A consumer omits a partition while it is paused or its
+   * messages are being processed.
+   */
   asked: { readonly offset: number; readonly at: number } | null;
-  /** It has received no message from this offset on. */
+  /** The connection has received no message at or after this offset. */
   receivedTo: number;
   written: Span[];
   delivered: Delivery[];
@@ -42,19 +45,19 @@ export class PartitionRecords {
   readonly #broker: Broker;
   /** By the id of each topic, and then by partition. */
   readonly #topics = new Map<string, Map<number, PartitionEntry>>();
-  /** The number of messages in each write without a response. Their bytes do not last as long. */
+  /** The message count of each pending write, saved because the request's bytes do not live until the response. */
   readonly #sent = new Map<object, Map<PartitionEntry, number>>();
 
   constructor(broker: Broker) {
     this.#broker = broker;
   }
 
-  /** Those of topics that exist. */
+  /** The entries for topics that still exist. */
   get entries(): PartitionEntry[] {
     return [...this.#topics].flatMap(([topicId, entries]) => (this.#exists(topicId) ? [...entries.values()] : []));
   }
 
-  /** Those of topics that were deleted since the last reset or clear. */
+  /** The entries for topics that were deleted since the last reset or clear. */
   get lostEntries(): PartitionEntry[] {
     return [...this.#topics].flatMap(([topicId, entries]) => (this.#exists(topicId) ? [] : [...entries.values()]));
   }
@@ -79,7 +82,7 @@ export class PartitionRecords {
     }
   }
 
-  /** Returns the names of its topics. */
+  /** Records a Produce request, and returns the names of its topics. */
   sent(request: RequestOf<typeof produce>): string[] {
     const counts = new Map<PartitionEntry, number>();
     for (const topic of request.topicData) {
@@ -158,7 +161,7 @@ export class PartitionRecords {
     });
   }
 
-  /** Whether nothing has passed since the last reset or clear, and `rests` holds for all that it has asked for. */
+  /** Whether there was no traffic since the last reset or clear, and `rests` is true for every fetched partition. */
   isResting(rests: (key: PartitionKey) => boolean): boolean {
     for (const entries of this.#topics.values())
       for (const entry of entries.values())

@@ -14,10 +14,10 @@ type FoundError = Subject & Pick<ClientError, 'error' | 'message'>;
 
 /** A request for a thousand partitions must not push all other errors of its client out. */
 const MAX_ERRORS_OF_RESPONSE = 5;
-/** What the APIs call the number of a partition. */
+/** The field names that the APIs use for a partition index. */
 const PARTITION_FIELDS = ['partitionIndex', 'index', 'partition', 'partitionId'];
 
-/** Steps of the protocol that healthy clients go through, by API. */
+/** Error codes that healthy clients receive as normal protocol steps, by API. */
 const ROUTINE: Readonly<Record<string, readonly number[]>> = {
   ApiVersions: [ErrorCode.UNSUPPORTED_VERSION],
   JoinGroup: [ErrorCode.MEMBER_ID_REQUIRED, ErrorCode.REBALANCE_IN_PROGRESS],

@@ -1,6 +1,6 @@
 /**
- * Keeps `max.connections` and its relatives as Kafka does. A client waits while the broker or the listener is full, or
- * while connections come too fast. One from an address that has too many is disconnected.
+ * Enforces `max.connections` and related limits as Kafka does. A client waits while the broker or listener is full, or
+ * while the connection rate is too high. A client whose address has too many connections is disconnected.
  */
 import type { Broker } from '../broker.js';
 import { Pace } from '../pace.js';
@@ -22,12 +22,12 @@ type Host = Pick<Broker, 'settings' | 'shell' | 'deadlines' | 'endpoints' | 'opt
 
 export class ConnectionLimits implements ConnectionObserver {
   readonly #broker: Host;
-  /** The one that was used least recently comes first. */
+  /** The open connections, least recently used first. */
   readonly #open = new Set<Connection>();
   readonly #waiting = new Set<Arrival>();
-  /** By listener, and '' for the whole broker. */
+  /** Connection rate limiters by listener name, with '' for the whole broker. */
   readonly #paces = new Map<string, Pace>();
-  /** By the hosts in the overrides. Null: it is being looked up. */
+  /** The resolved addresses of each host in the overrides. Null while the lookup is pending. */
   readonly #addresses = new Map<string, readonly string[] | null>();
   #delayedUntil = 0;
 
@@ -46,7 +46,7 @@ export class ConnectionLimits implements ConnectionObserver {
     else deadlines.add(shell.now() + delayMs, enter);
   }
 
-  /** The settings have changed. */
+  /** Reapplies the limits after the settings have changed. */
   review(): void {
     const most = this.#broker.settings.number('max.connections');
     for (const connection of this.#open) {
@@ -102,7 +102,7 @@ export class ConnectionLimits implements ConnectionObserver {
     return this.#open.size < most || [...this.#open].filter(counts).length < most;
   }
 
-  /** Only its own limits concern the listener between brokers, if there is another. */
+  /** The inter-broker listener is exempt from broker-wide limits, provided that another listener exists. */
   #isProtected(listener: string): boolean {
     const { settings, endpoints, options } = this.#broker;
     const between = settings.text('inter.broker.listener.name') || settings.text('security.inter.broker.protocol');
@@ -115,7 +115,7 @@ export class ConnectionLimits implements ConnectionObserver {
     return first && Number(first.value);
   }
 
-  /** Null: not all overrides are known yet. */
+  /** Returns null until the hosts of all overrides are resolved. */
   #limitOfHost(host: string): number | null {
     const { settings } = this.#broker;
     const overrides = overridesIn(settings.text('max.connections.per.ip.overrides'));

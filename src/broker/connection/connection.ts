@@ -16,7 +16,7 @@ const MAX_BYTES_TO_AUTHENTICATE = 524_288;
 const MAX_OPEN_WRITES = 16;
 
 interface Response {
-  /** Null: its request is still open. */
+  /** Null while the request is still being handled. */
   chunks: readonly Uint8Array[] | null;
 }
 
@@ -37,7 +37,7 @@ export interface ClientSocket {
  */
 export type HandleFrame = (frame: Uint8Array, respond: (chunks: readonly Uint8Array[]) => void) => boolean | undefined;
 
-/** What a client must do before its requests are answered. */
+/** The authentication that a client must complete before its requests are handled. */
 export interface Authentication {
   readonly isComplete: boolean;
   /** Whether the frame belongs to the authentication, and so to `handleFrame`. Throws `ClientRefused`. */
@@ -48,7 +48,7 @@ export interface Authentication {
 /** The client may not connect. The message is the reason for the log. */
 export class ClientRefused extends Error {
   readonly lastResponse: readonly Uint8Array[];
-  /** Only if a login has failed: Kafka's code for that. */
+  /** Kafka's error code, if the cause is a failed login. */
   readonly loginError: number | undefined;
 
   constructor(reason: string, lastResponse: readonly Uint8Array[], loginError?: number) {
@@ -64,7 +64,7 @@ export class ClientConnection {
   readonly #frames = new FrameAssembler({ reusesMemory: true });
   readonly #authentication: Authentication | null;
   readonly #maxRequestBytes: number | undefined;
-  /** Those that were not sent yet, in the order of their requests. */
+  /** The unsent responses, in request order. */
   readonly #responses: Response[] = [];
   /** Ends the connection once the writes before the failed request have their responses. */
   #failure: { readonly error: unknown } | null = null;
@@ -88,7 +88,7 @@ export class ClientConnection {
     return this.#frames.bytes === 0 ? undefined : this.#frames.nextApiKey();
   }
 
-  /** No further request begins, including those that have arrived. */
+  /** Stops starting requests, including those that have already arrived. */
   abandon(): void {
     this.#isAbandoned = true;
   }
@@ -120,7 +120,7 @@ export class ClientConnection {
     }
   }
 
-  /** Returns true if it has begun a write that others may join. */
+  /** Returns true if it has started a write that further writes may be pipelined with. */
   #beginNext(): boolean {
     const authentication = this.#authentication;
     const frame = this.#frames.take(
@@ -134,7 +134,7 @@ export class ClientConnection {
     const isWritten = handleFrame(frame, (chunks) => {
       response.chunks = chunks;
       if (response !== this.#responses[0]) return;
-      // The others are usually committed in the same turn, and then leave together.
+      // The other pipelined writes usually commit in the same turn, and their responses are then sent together.
       if (this.#responses.length === 1) this.#send();
       else this.#socket.later(() => this.#send());
     });

@@ -17,7 +17,7 @@ export interface ReceivedRequest extends Request {
   /** See `RequestContext`. */
   readonly isOwn?: true;
   readonly refused?: Exchange<Api>['refused'];
-  /** It is a step of SASL. Those are not recorded, and only faults that name their API hit them. */
+  /** The request is a SASL step. Such requests are not recorded, and only faults that name their API apply to them. */
   readonly isLogin?: true;
 }
 

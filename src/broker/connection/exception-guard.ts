@@ -3,7 +3,7 @@
  * through here. A callback belongs to the connection whose request created it.
  */
 
-/** Closes the connection that the work is for. Null: it is the broker's own work. */
+/** Closes the connection to which the work belongs. Null for the broker's own work. */
 type Owner = (() => void) | null;
 
 export class ExceptionGuard {

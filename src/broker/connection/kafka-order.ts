@@ -9,7 +9,7 @@ import { CLUSTER_METADATA_TOPIC } from '../../metadata/model.js';
 
 type Entry = Readonly<Record<string, unknown>>;
 type Order = (entries: readonly Entry[], request: Entry) => readonly Entry[];
-/** The orders of the lists in a structure, by their names. They apply one after another. */
+/** The sort orders for the arrays of a structure, by field name. They are applied in sequence. */
 type Orders = Readonly<Record<string, readonly Order[]>>;
 
 const { GROUP_AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_ID } = ErrorCode;
@@ -36,7 +36,9 @@ function within(orders: Orders): Order {
   return (entries, request) => entries.map((entry) => ordered(entry, orders, request));
 }
 
-/** `fields` identify an entry. The request may instead list only the values of one. */
+/**
+ * Sorts entries in request order. `fields` identify an entry; the request may instead list plain values of one field.
+ */
 function asRequested(list: string, ...fields: readonly string[]): Order {
   const keyOf = (entry: Entry | string): string =>
     JSON.stringify(typeof entry === 'string' ? [entry] : fields.map((field) => entry[field]));

@@ -1,4 +1,4 @@
-/** How the parts that watch or disturb clients follow their connections. */
+/** The hooks through which recorders and fault injection observe client connections. */
 import type { Entrance } from '../endpoints.js';
 import type { ReceivedRequest, Respond } from './dispatch.js';
 
@@ -10,12 +10,12 @@ export interface Connection {
   /** Null: the listener has no SASL. `user` is null until the client has authenticated. */
   readonly session: { readonly user: string | null } | null;
   readonly isClosed: boolean;
-  /** Of the request that waits behind the present one. Null: it is not known yet. Undefined: there is none. */
+  /** The API key of the request queued behind the current one. Null: not known yet. Undefined: nothing is queued. */
   readonly queuedApiKey?: number | null | undefined;
   close(reason: string): void;
 }
 
-/** A client may leave requests behind, so `received` and `responded` can follow `closed`. */
+/** Requests can outlive their connection, so `received` and `responded` may be called after `closed`. */
 export interface ConnectionObserver<Request = ReceivedRequest> {
   opened?(connection: Connection): void;
   received?(request: Request, connection: Connection): void;
@@ -27,12 +27,12 @@ export interface ConnectionObserver<Request = ReceivedRequest> {
   closed?(connection: Connection): void;
 }
 
-/** Lets a request take effect. */
+/** Executes a request. */
 export type Handle = (request: ReceivedRequest, respond: Respond) => void;
 
-/** Stands between each request and its handler. */
+/** Intercepts each request before its handler. */
 export interface Interceptor {
-  /** Requests take effect at once, and nothing keeps them. */
+  /** True if requests are executed immediately and not retained. */
   readonly isIdle: boolean;
   receive(request: ReceivedRequest, connection: Connection, handle: Handle, send: Respond): void;
 }

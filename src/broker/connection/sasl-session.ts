@@ -17,7 +17,7 @@ import { ClientRefused, type Authentication, type HandleFrame } from './connecti
 import { handlerOf, type Values } from './dispatch.js';
 
 const MAX_SHOWN = 40;
-/** Kafka answers an earlier attempt like that of a client whose session does not expire. */
+/** Kafka treats a sooner reauthentication attempt like one from a client whose session does not expire. */
 const MIN_RENEWAL_PAUSE_MS = 1_000;
 
 interface Begun {
@@ -31,7 +31,7 @@ interface Login {
   readonly mechanism: SaslMechanism;
   /** Unix ms. */
   readonly at: number;
-  /** Null: never. */
+  /** When the login expires, or null if it never does. */
   readonly expiresAt: number | null;
   readonly isAccessKey: boolean;
 }
@@ -97,7 +97,7 @@ export class SaslSession implements Authentication {
       this.#handle(frame, respond);
       return;
     }
-    // The memory of a frame is used again.
+    // Copy the frame, since its buffer is reused.
     const kept = Uint8Array.from(frame);
     const message = header?.version === 0 ? { authBytes: kept } : this.#frames.read(kept).message;
     const { authBytes = new Uint8Array(0) } = (message ?? {}) as Partial<RequestOf<typeof saslAuthenticate>>;

@@ -1,4 +1,4 @@
-/** Decides what happens on one client's socket: how its requests are handled and answered, and when it is closed. */
+/** Serves one client socket: handles its requests, sends the responses, and decides when to close it. */
 import { readRequest, writeResponse, type Request } from '../../kafka/protocol/frames.js';
 import { APIS } from '../apis/handlers.js';
 import { findProduceError, isWrittenAtOnce, wantsResponse } from '../apis/produce.js';
@@ -19,7 +19,7 @@ import { SaslSession, type DisturbLogin, type Refuses } from './sasl-session.js'
 
 /** A client that has not authenticated by then is disconnected. */
 const AUTHENTICATION_TIMEOUT_MS = 10_000;
-/** This much of its incarnation id distinguishes the connections of a broker's lives. */
+/** The number of incarnation id characters in a connection id, which makes it unique across broker restarts. */
 const LIFE_DIGITS = 8;
 
 /** What all connections of a broker share. */
@@ -46,7 +46,7 @@ export interface Transport extends Omit<ClientSocket, 'refuse' | 'later'>, Pick<
 
 interface CertifiedUser {
   readonly name: string;
-  /** Whether the listener has its own rules for names. */
+  /** Whether the listener has its own principal mapping rules. */
   readonly isMapped: boolean;
 }
 
@@ -55,14 +55,14 @@ export class ServedConnection implements Connection {
   readonly host: string;
   readonly entrance: Connection['entrance'];
   readonly session: SaslSession | null;
-  /** Whom its certificate names. As in Kafka, that counts only on listeners without SASL. */
+  /** The user named by the client certificate. As in Kafka, it applies only on listeners without SASL. */
   certified: CertifiedUser | null = null;
   readonly #serving: Serving;
   readonly #socket: Transport;
   readonly #requests: ClientConnection;
   readonly #cancelLoginTimeout: (() => void) | null;
   readonly #resetsAtOpen: number;
-  /** The number of resets before the socket closed. Later ones discard the requests that it has left. */
+  /** The reset count when the socket closed. A later reset discards the connection's pending requests. */
   #resetsAtClose = Number.POSITIVE_INFINITY;
 
   /** `users` null: the listener asks for no password. */
@@ -195,7 +195,10 @@ export class ServedConnection implements Connection {
   }
 }
 
-/** Throws `ClientRefused`, since Kafka closes the connection of a client for which no rule has a name. */
+/**
+ * Maps a certificate to a user. Throws `ClientRefused` if no mapping rule applies, since Kafka then closes the
+ * connection.
+ */
 function userOf({ settings }: Broker, listener: string, subject: string): CertifiedUser {
   const setting = settings.names.find((name) => isForListener(name, listener, NAME_RULES)) ?? NAME_RULES;
   const rules = settings.text(setting);
@@ -252,7 +255,7 @@ function withoutExpectation(message: Values | null): Values | null {
   return namesBoth ? { ...message, clusterId: null, nodeId: -1 } : message;
 }
 
-/** All numbers of these requests are codes, and 0 stands for UNKNOWN. */
+/** Every number in an ACL request is an enum code, and 0 stands for UNKNOWN. */
 function hasUnknownCode(message: Values): boolean {
   const entries = [message, ...listIn(message, 'creations'), ...listIn(message, 'filters')];
   return entries.some((entry) => Object.values(entry).includes(0));

@@ -1,11 +1,17 @@
-/** What `cluster.age()` asks the leaders, and how their answers become its operation. The simulator does the same. */
+/**
+ * The offsets that `cluster.age()` requests from the leaders, and how it builds its operation from the results. The
+ * simulator uses the same code.
+ */
 import type { AgeMessages } from '../../metadata/ages.js';
 import type { PartitionInfo, TopicInfo } from '../../metadata/model.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import type { LogEnd } from '../apis/list-offsets.js';
 import { kafkaEpochOf } from '../log/partition-state.js';
 
-/** Two for each partition. Only the leader of that very epoch answers, since a former one may have a longer log. */
+/**
+ * Two offset requests per partition. Only the leader in exactly that epoch responds, since a former leader may have a
+ * longer log.
+ */
 export function endsToAsk(partitions: readonly Readonly<PartitionInfo>[]): LogEnd[] {
   return partitions.flatMap((info) => {
     const asked = { topic: info.topic, partition: info.partition, leaderEpoch: kafkaEpochOf(info) };
@@ -16,7 +22,7 @@ export function endsToAsk(partitions: readonly Readonly<PartitionInfo>[]): LogEn
   });
 }
 
-/** `answers`: to `endsToAsk`. Null: a leader that `runs` has not answered. */
+/** `answers`: the results for `endsToAsk`. Returns null if a running leader has not responded. */
 export function agedTopics(
   topics: readonly Readonly<TopicInfo>[],
   partitions: readonly Readonly<PartitionInfo>[],

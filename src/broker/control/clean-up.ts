@@ -7,7 +7,7 @@ const LOOK_EVERY_MS = 2;
 /** Messages that are not committed by then stay, as they would until a later check. */
 const MAX_COMMIT_WAIT_MS = 2_000;
 
-/** `topic` null: all logs lose what is too old. Otherwise that topic is compacted, including its newest messages. */
+/** If `topic` is null, applies retention to all logs. Otherwise compacts that topic, including its newest messages. */
 export function cleanUp(broker: Broker, topic: string | null, done: () => void): void {
   const { cleaner, logs, settings, shell } = broker;
   const replicas = [...broker.replicas].filter(
@@ -18,7 +18,7 @@ export function cleanUp(broker: Broker, topic: string | null, done: () => void):
     const unixMs = shell.unixMs();
     const job = { replica, unixMs, producerExpiryMs: settings.number('producer.id.expiration.ms') };
     if (topic !== null || log.hasAged(unixMs, state)) logs.attempt(replica, () => log.roll());
-    // A pass only notes the tombstones that it has not seen before, so old ones need two.
+    // The first pass only marks new tombstones, so removing them takes two passes.
     if (topic === null) cleaner.force({ ...job, ignoresRatio: false, done: () => undefined });
     cleaner.force({ ...job, ignoresRatio: topic !== null, done: () => compacted(null) });
   };
@@ -44,7 +44,7 @@ function whenCommitted(broker: Broker, replicas: readonly Replica[], done: () =>
   const lookLater = (): void => {
     deadlines.add(shell.now() + LOOK_EVERY_MS, replicas.some(isBehind) && shell.now() < deadline ? lookLater : done);
   };
-  // Idle followers learn at the check how far the log is committed.
+  // The periodic check sends the high watermark to idle followers.
   broker.checkSoon();
   lookLater();
 }

@@ -1,6 +1,6 @@
 /**
- * A broker with its test instruments: the faults, the record of its connections, and the steps of a reset and a clear.
- * A thread and the simulator run it alike. They give it its clients, its peers and its turns.
+ * A broker with its test instrumentation: fault injection, connection records, and the steps of a reset and a clear.
+ * The broker thread and the simulator both use it, and supply its clients, peers and scheduling.
  */
 import type { Disk } from '../../consensus/storage/disk.js';
 import { readRequest, writeResponse } from '../../kafka/protocol/frames.js';
@@ -46,13 +46,13 @@ export class ControlledBroker implements BrokerQuestions {
   readonly connections: Connections;
   readonly limits: ConnectionLimits;
   readonly faults: DisturbedClients;
-  /** For each `ServedConnection`. */
+  /** The state shared by every `ServedConnection`. */
   readonly serving: Serving;
   readonly #shell: ControlShell;
   readonly #copies: CopyRecords;
-  /** The calls of the metadata that have no answer yet. */
+  /** The number of pending calls to the metadata store. */
   #openCalls = 0;
-  /** One has failed since the last drain, and may yet take effect. */
+  /** Whether a store call has failed since the last drain. Such a call may still take effect. */
   #hasFailedCall = false;
 
   constructor(options: BrokerOptions, disk: Disk, shell: ControlShell) {
@@ -102,7 +102,7 @@ export class ControlledBroker implements BrokerQuestions {
     this.#shell.flushSoon();
   }
 
-  /** Ends a turn. Returns when it must be called again at the latest. */
+  /** Ends a turn by sending pending output. Returns the latest time at which it must be called again. */
   flush(): number {
     const nextAt = this.broker.flush();
     this.#copies.sample(this.#shell.now());
@@ -124,7 +124,7 @@ export class ControlledBroker implements BrokerQuestions {
     return isDrained;
   }
 
-  /** A consumer that is not polled may seek before it goes on. */
+  /** Only consumers that are being polled count, since any other may seek before it continues. */
   #polledPositions(): Map<object, ReadPosition[]> {
     const since = this.#shell.unixMs() - POLLED_MS;
     const polled = (positions: readonly ReadPosition[]): ReadPosition[] => positions.filter(({ at }) => at >= since);
@@ -133,7 +133,7 @@ export class ControlledBroker implements BrokerQuestions {
 
   async completeReset(index: number): Promise<void> {
     await this.reach(index);
-    // The turn that has learned of the reset still answers the fetches that were waiting.
+    // Wait one turn, since the turn that applied the reset still completes the delayed fetches.
     await this.#shell.nextTurn();
     this.broker.formerTopics.isResetting = false;
     this.broker.fetchSessions.reset();

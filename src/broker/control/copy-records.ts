@@ -1,16 +1,16 @@
 /**
- * Records when the replicas of a partition received new messages and when these were committed. A record is kept only
- * for half a minute after somebody has asked for it.
+ * Records when a partition's replicas received new messages, and when those were committed. Recording lasts for 30
+ * seconds after it was requested.
  */
 import type { Broker } from '../broker.js';
 import type { NamedPartition } from '../log/partition-state.js';
 import type { Replica } from '../replication/replica.js';
 
-/** The way of one message to the replicas of its partition, as the leader saw it. */
+/** The replication timeline of one message, as seen by the partition's leader. */
 export interface CopiedMessage {
   /** The broker that led the partition. */
   readonly leader: number;
-  /** Milliseconds from the time when the leader had written the message. Null: it is not committed yet. */
+  /** Milliseconds from the leader's append to the commit. Null if the message is not committed yet. */
   readonly committedAfterMs: number | null;
   readonly followers: readonly {
     readonly broker: number;
@@ -21,10 +21,10 @@ export interface CopiedMessage {
 }
 
 const RECORD_MS = 30_000;
-/** Then the older half is dropped. */
+/** When this many steps are recorded, the older half is dropped. */
 const MAX_STEPS = 10_000;
 
-/** How far everything was at one time. */
+/** The replication progress at one point in time. */
 interface Step {
   readonly at: number;
   readonly endOffset: number;

@@ -23,7 +23,7 @@ import type { GivenReason } from '../findings/given-reasons.js';
 import type { Sighting } from '../findings/sightings.js';
 import type { Survey } from './survey.js';
 
-/** The broker's own ports to a new life of a node. */
+/** The broker's ports to a new incarnation of a Raft node. */
 export interface NodePorts {
   readonly id: number;
   readonly life: number;
@@ -31,13 +31,16 @@ export interface NodePorts {
   readonly storePort: MessagePort;
 }
 
-/** Options of Node's TLS server. Certificates and keys are PEM texts. */
+/** Options of Node's TLS server. Certificates and keys are PEM strings. */
 export interface BrokerTls {
   readonly cert?: string;
   readonly key?: string;
-  /** Clients must have one of these certificates, or one that leads to it. */
+  /** Trusted certificates. A client certificate must be one of them or chain to one. */
   readonly ca?: string;
-  /** Only clients with such a certificate may connect. If `rejectUnauthorized` is false, also those without any. */
+  /**
+   * Requires a trusted client certificate. If `rejectUnauthorized` is false, clients without a certificate may connect
+   * too.
+   */
   readonly requestCert: boolean;
   readonly rejectUnauthorized?: boolean;
   readonly minVersion?: 'TLSv1.3';
@@ -54,7 +57,7 @@ export interface Listener extends Endpoint {
 export interface BrokerConfig {
   readonly options: BrokerOptions;
   readonly listeners: readonly Listener[];
-  /** The memory for its logs. Null: they are in the folder given in its options. */
+  /** The memory for the broker's logs. Null: the logs are in the folder given in its options. */
   readonly memory: SharedArrayBuffer | null;
   /** The lock of the data folder. Null: there is no folder. */
   readonly lock: HeldLock | null;
@@ -75,11 +78,11 @@ export interface ChangedTopicDefaults {
   readonly kind: 'topicDefaults';
   readonly index: number;
   readonly values: Readonly<Record<string, string>>;
-  /** Of new topics, while a launcher has replaced `num.partitions`. */
+  /** The partition count of new topics, while a launcher overrides `num.partitions`. */
   readonly partitions?: number | undefined;
 }
 
-/** What a broker posts by itself. It does so before it responds to the client that has caused it. */
+/** Unsolicited messages from a broker to the host. Each is posted before the response to the client that caused it. */
 export type BrokerNotice =
   | ClientNotice
   | { readonly kind: 'finding'; readonly finding: Finding }
@@ -89,7 +92,7 @@ export type BrokerNotice =
   | ChangedTopicDefaults
   | FaultNotice;
 
-/** What the host can ask any broker, be it in a thread or simulated. */
+/** The calls that the host can make to any broker, whether it runs in a thread or in the simulator. */
 export interface BrokerQuestions {
   /**
    * Begins the requests that are held back, so that none takes effect after a reset. Resolves with true once their
@@ -100,26 +103,29 @@ export interface BrokerQuestions {
   completeReset(index: number): Promise<void>;
   /** Deletes the messages before these ends, and clears its counters. Returns false if its disk has failed. */
   clear(cleared: ClearedOffsets): boolean;
-  /** Replaces what it knows of the last clear, and deletes nothing. */
+  /** Replaces the broker's record of the last clear, without deleting messages. */
   learnCleared(cleared: ClearedOffsets): void;
   /** Resolves once the broker knows the metadata up to this index. */
   reach(index: number): Promise<void>;
-  /** Then deletes and compacts what is old enough. With a topic, it compacts all of that one instead. */
+  /**
+   * Waits for the metadata `index`, then applies retention and compaction. With a `topic`, fully compacts that topic
+   * instead.
+   */
   cleanUp(index: number, topic: string | null): Promise<void>;
-  /** Sentences for the status. */
+  /** Storage problems, as sentences for the status. */
   problems(): readonly string[];
-  /** The record of its open connections, and on request of those that have closed since the last reset or clear. */
+  /** The records of the open connections. `withClosed` adds those closed since the last reset or clear. */
   activity(withClosed: boolean): Activity;
-  /** Waits until the broker knows the metadata up to this index. */
+  /** Takes a snapshot of the broker's logs and connections, once it has applied the metadata up to `index`. */
   survey(index: number): Promise<Survey>;
-  /** Resolves once something has happened from this time in Unix ms on, or else after half a second. */
+  /** Resolves at the first activity at or after `since` (Unix ms), or after 500 ms. */
   awaitStir(since: number): Promise<void>;
-  /** Its part of each client. */
+  /** This broker's partial record of each client. */
   clients(): readonly ClientInfo[];
-  /** Those of any broker. Null: the metadata does not have that one. */
+  /** The settings of broker `id`, which need not be this one. Null if it is not in the metadata. */
   settings(id: number): BrokerSetting[] | null;
   acls(): Acl[];
-  /** One end of each partition's log. Null for partitions that it does not lead. */
+  /** The requested start or end offset of each partition. Null for partitions that this broker does not lead. */
   endOffsets(partitions: readonly LogEnd[]): (number | null)[];
   logEnds(): LogEnds;
   writtenSince(ends: LogEnds): Written[];
@@ -127,11 +133,14 @@ export interface BrokerQuestions {
   recordCopies(partition: NamedPartition): void;
   /** Null: this broker does not lead the partition, or the record began too late. */
   describeCopies(partition: NamedPartition, offset: number): CopiedMessage | null;
-  /** Answers a request as it would answer a client. Neither has its length before it. */
+  /** Handles a Kafka request as it would for a client. Neither the request nor the response has a length prefix. */
   exchange(request: Uint8Array): Promise<Uint8Array>;
-  /** Replaces the disturbances that were set before. */
+  /** Replaces the active request faults. */
   disturb(disturbances: readonly Disturbance[], isRecording: boolean): void;
-  /** `isLast`: the broker is about to be ended. It does nothing more, so that its record is complete. */
+  /**
+   * Takes the recorded requests. `isLast`: the broker is about to be stopped, and handles nothing more, so that the
+   * record is complete.
+   */
   takeRecord(isLast: boolean): readonly ClientRequest[];
 }
 
@@ -146,9 +155,9 @@ export function answer<Asked extends Question>(
   return (broker[question] as (...given: unknown[]) => Answer<Asked>)(...parameters);
 }
 
-/** The calls of a broker's thread. */
+/** The calls that the host can make to a broker thread. */
 export interface BrokerControl {
-  /** `endpoints`: its listeners, with the ports that they have got. */
+  /** `endpoints`: the broker's listeners, with their bound ports. */
   hello(): { readonly endpoints: readonly Endpoint[]; readonly logsId: string };
   /** Resolves once the broker knows the metadata up to this index, which is also the epoch of its registration. */
   register(brokerEpoch: number): Promise<void>;
@@ -158,7 +167,7 @@ export interface BrokerControl {
    */
   attachBroker(id: number, port: MessagePort | null, delayMs: number, endpoints: readonly Endpoint[]): void;
   metrics(): BrokerCounts;
-  /** Answers the requests on this port as `exchange` does. */
+  /** Serves the schema registry's requests on this port, like `exchange`. */
   attachRegistry(port: MessagePort): void;
   ask(question: Question, parameters: Parameters<BrokerQuestions[Question]>): unknown;
   stop(): void;

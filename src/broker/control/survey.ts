@@ -1,4 +1,7 @@
-/** All that a clear or a wait for idleness needs of one broker. It leaves out what has rested since the last clear. */
+/**
+ * The snapshot of one broker that a clear or a wait for idleness needs. It omits whatever is unchanged since the last
+ * clear.
+ */
 import type { Broker } from '../broker.js';
 import type { Activity } from '../clients/activity.js';
 import type { Connections } from '../clients/connections.js';
@@ -13,14 +16,14 @@ export interface LogRange {
 
 export interface TouchedLog extends NamedPartition {
   readonly key: PartitionKey;
-  /** Null: this broker does not lead it, or does not know its committed messages. */
+  /** Null if this broker does not lead the partition or does not know its high watermark yet. */
   readonly range: LogRange | null;
 }
 
 export interface Survey {
-  /** Its other logs are empty, and end where the last clear has left them. */
+  /** The logs that changed since the last clear. All other logs are empty, and end where that clear left them. */
   readonly touched: readonly TouchedLog[];
-  /** Without the fetches that only wait at those other logs. */
+  /** The connection records, without fetches that only wait on unchanged logs. */
   readonly activity: Activity;
   readonly stirredAt: number;
 }

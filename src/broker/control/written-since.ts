@@ -3,15 +3,15 @@ import type { Broker } from '../broker.js';
 import type { NamedPartition, PartitionKey } from '../log/partition-state.js';
 import type { Replica } from '../replication/replica.js';
 
-/** The messages that a partition has got since a moment. */
+/** The messages written to a partition since a given moment. */
 export interface Written extends NamedPartition {
   /** The offset of the first of `messages`, and the one after the last. Equal if there are none. */
   readonly from: number;
   readonly to: number;
-  /** Those that consumers can read, or soon will. */
+  /** The number of messages that consumers can read, or soon will. */
   readonly messages: number;
   readonly aborted: number;
-  /** Those of open transactions. */
+  /** The number of messages in open transactions. */
   readonly undecided: number;
 }
 
@@ -21,7 +21,7 @@ export function logEndsOf({ replicas }: Broker): LogEnds {
   return new Map(Array.from(replicas, ({ state, log }) => [state.key, log.endOffset]));
 }
 
-/** Also for the partitions that it follows, since their leader may be dead. */
+/** Includes the partitions that this broker only follows, since their leader may be dead. */
 export function writtenSince(broker: Broker, ends: LogEnds): Written[] {
   return [...broker.replicas].flatMap((replica) => {
     const { log, state } = replica;

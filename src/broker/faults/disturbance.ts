@@ -31,7 +31,7 @@ interface DisturbedCall extends Call {
   request: ReceivedRequest;
   readonly handle: Handle;
   readonly send: Respond;
-  /** The faults that have fired first at this call. */
+  /** The ids of the faults whose first hit was this call. */
   readonly firstOf: number[];
 }
 
@@ -46,9 +46,9 @@ export class DisturbedClients implements Interceptor {
   readonly #sendToHost: (notice: FaultNotice) => void;
   /** Sorted by id. */
   #faults: readonly Disturbance[] = [];
-  /** Null: nobody wants a record. */
+  /** Null while requests are not being recorded. */
   #log: RequestLog | null = null;
-  /** By ticket: each continues a request that waits for the host or for a delay. */
+  /** Continuations of the requests that wait for the host or for a delay, by ticket. */
   readonly #waiting = new Map<number, (isWanted: boolean) => void>();
   #lastTicket = 0;
 
@@ -93,7 +93,7 @@ export class DisturbedClients implements Interceptor {
     this.#examine(call, 0);
   }
 
-  /** The oldest fault after the one with this id that may be meant for the call. */
+  /** Finds the oldest fault after `afterId` that may match the call. */
   #nextFault({ request }: Call, afterId: number, endsFetches: boolean): Disturbance | undefined {
     if (this.#faults.length === 0) return undefined;
     const unixMs = this.#broker.shell.unixMs();
@@ -185,7 +185,7 @@ export class DisturbedClients implements Interceptor {
     return changeEntries(this.#broker, message, path, ({ id, fields }) => (ids.has(id) === isSelected ? fields : null));
   }
 
-  /** Passes `request` to its handler. It lacks the partitions of the call that a fault has refused. */
+  /** Passes `request` to its handler. `request` omits the call's partitions that a fault has refused. */
   #run(call: DisturbedCall, request: ReceivedRequest, done: Respond): void {
     call.handle(request, (response) => {
       call.outcome = response;
@@ -213,7 +213,7 @@ export class DisturbedClients implements Interceptor {
     this.#ask(caught, () => this.#fire(caught, disturb, pass), pass);
   }
 
-  /** Lets the fault's `when` decide. */
+  /** Asks the host to evaluate the fault's `when` callback. */
   #ask(caught: Catch, disturb: () => void, pass: () => void): void {
     if (!caught.fault.asks) {
       disturb();

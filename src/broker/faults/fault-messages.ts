@@ -1,8 +1,8 @@
-/** What the host and a broker tell each other about faults. Types only. */
+/** The messages about faults between the host and a broker. Types only. */
 import type { NamedPartition } from '../log/partition-state.js';
 import type { ArrivedRequest } from './recorded-requests.js';
 
-/** What shall happen to some requests of clients. See `RequestFault`. A selector that is null selects all. */
+/** A request fault as brokers receive it. See `RequestFault`. A null selector matches everything. */
 export interface Disturbance {
   readonly id: number;
   readonly apis: readonly string[] | null;
@@ -12,14 +12,14 @@ export interface Disturbance {
   readonly topic: string | null;
   readonly partition: number | null;
   readonly offset: number | null;
-  /** The host decides about each selected request. */
+  /** Whether the host must decide on each selected request. */
   readonly asks: boolean;
-  /** Each request that is hit waits for the host. */
+  /** Whether each affected request waits until the host releases it. */
   readonly holds: boolean;
   readonly delayMs: number;
   readonly errorCode: number | null;
   readonly disconnects: boolean;
-  /** Null: it depends on the error. */
+  /** Whether the fault applies after the request has taken effect. Null: that depends on the error. */
   readonly afterEffect: boolean | null;
   readonly endFetchAt: number | null;
   readonly durationMs: number | null;
@@ -39,18 +39,21 @@ export type FaultNotice =
 
 export interface FaultReply {
   readonly ticket: number;
-  /** The verdict about a request for which the broker has asked. */
+  /** The host's decision on whether the fault applies to the request. */
   readonly isWanted: boolean;
 }
 
 /** A request that a fault has selected. */
 export interface CaughtRequest extends ArrivedRequest {
-  /** Those that the fault selects. */
+  /** The request's partitions that the fault selects. */
   readonly partitions: readonly CaughtPartition[];
 }
 
 export interface CaughtPartition extends NamedPartition {
-  /** Where a Produce would write, where a Fetch reads, or what is committed. Null: another API, or another leader. */
+  /**
+   * The offset at which a Produce would write or a Fetch reads, or the offset being committed. Null for other APIs, or
+   * if another broker is the leader.
+   */
   readonly offset: number | null;
   /** The number of messages in a Produce. Otherwise 0. */
   readonly count: number;

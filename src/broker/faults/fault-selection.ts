@@ -27,7 +27,8 @@ export function isMeantFor(fault: Disturbance, request: ReceivedRequest): boolea
 function keysOf({ apis }: Disturbance, { api, message }: Request, kind: CoordinatorKind): readonly unknown[] {
   const fields = (message ?? {}) as Values;
   if (api.name === 'FindCoordinator') {
-    // Any broker answers it, and never with the errors of a coordinator. So a fault must ask for it by name.
+    // Any broker handles FindCoordinator, and never with coordinator errors. So a fault applies to it only if it names
+    // that API.
     const isAsked = apis !== null && COORDINATOR_KINDS[fields['keyType'] as number] === kind;
     return isAsked ? [fields['key'], fields['coordinatorKeys']].flat() : [];
   }
@@ -63,7 +64,7 @@ function describePartition(broker: Broker, { api }: Request, entry: PartitionEnt
   return { topic, partition, offset: typeof led === 'number' ? null : led.replica.log.endOffset, count };
 }
 
-/** The last message that is written or committed, or the first one that is asked for. */
+/** The offset of the last message that is written or committed, or of the first one that is fetched. */
 function lastReached({ api }: Request, { offset, count }: CaughtPartition): number {
   if (offset === null) return -1;
   return api.name === 'Fetch' ? offset : offset + count - 1;

@@ -10,13 +10,13 @@ import { changeEntries, entriesIn, fetchOffsetsOf, responsePath, type PartitionE
 
 export interface EndedFetch {
   readonly response: object;
-  /** Those that have lost messages. */
+  /** The partitions from which messages were removed. */
   readonly partitions: readonly CaughtPartition[];
 }
 
 const NOTHING = new Uint8Array(0);
 
-/** Null: the fault takes nothing from this response. */
+/** Returns null if the fault removes nothing from this response. */
 export function endFetch(broker: Broker, fault: Disturbance, request: Request, response: object): EndedFetch | null {
   const end = must(fault.endFetchAt, 'a fault that ends fetches');
   const offsets = fetchOffsetsOf(broker, request);

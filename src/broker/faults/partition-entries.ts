@@ -1,4 +1,4 @@
-/** Walks through the partitions of requests and responses, whatever their API calls its fields. */
+/** Iterates over the partitions of requests and responses, regardless of each API's field names. */
 import { errorName } from '../../kafka/protocol/error-codes.js';
 import type { RequestOf } from '../../kafka/protocol/api.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
@@ -18,7 +18,7 @@ export interface PartitionEntry extends NamedPartition {
   readonly fields: Values;
 }
 
-/** The responses of all other APIs have the names of their requests. */
+/** The responses of all other APIs use the same field names as their requests. */
 const RESPONSE_PATHS: Readonly<Record<string, Path>> = {
   Produce: ['responses', 'partitionResponses', 'index'],
   Fetch: ['responses', 'partitions', 'partitionIndex'],

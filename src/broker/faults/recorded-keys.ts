@@ -1,11 +1,11 @@
-/** What a record keeps of the keys of messages: enough to recognise them in a trace. */
+/** Abbreviates message keys for the request record, keeping enough to recognise them in a trace. */
 import { isBinary } from '../../text/printable.js';
 
-/** Of one batch, or of one call of `send()`. */
+/** The number of keys recorded per batch, or per call of `send()`. */
 export const MAX_RECORDED_KEYS = 8;
 const MAX_KEY_BYTES = 64;
 
-/** Bytes that are no text are written in hexadecimal. */
+/** Keys that are not readable text are shown in hexadecimal. */
 export function keyText(key: Uint8Array | null): string | null {
   if (key === null) return null;
   const bytes = Buffer.from(key.subarray(0, MAX_KEY_BYTES));

@@ -1,14 +1,14 @@
 /** The requests of clients as `cluster.recordRequests()` returns them. */
 import type { NamedPartition } from '../log/partition-state.js';
 
-/** Of a record of requests, until the host takes them from the broker. Older ones are forgotten. */
+/** The number of recorded requests that a broker buffers until the host collects them. Older ones are dropped. */
 export const MAX_UNTAKEN_REQUESTS = 10_000;
 
 export interface ArrivedRequest {
-  /** Milliseconds since 1970. */
+  /** When the request arrived, in milliseconds since the Unix epoch. */
   readonly at: number;
   readonly broker: number;
-  /** Kafka's name, such as 'Produce'. */
+  /** The Kafka API name, such as 'Produce'. */
   readonly api: string;
   readonly version: number;
   readonly clientId: string | null;
@@ -16,32 +16,32 @@ export interface ArrivedRequest {
   readonly connection: string;
   /** The name of the listener at which it arrived. */
   readonly listener: string;
-  /** The request with Kafka's names of its fields. Bytes are replaced by their number. */
+  /** The request body, with Kafka's field names. Byte fields are replaced by their length. */
   readonly request: Readonly<Record<string, unknown>>;
 }
 
-/** A request in a record. */
+/** A recorded request with its outcome. */
 export interface ClientRequest extends ArrivedRequest {
-  /** Null: the client wanted none, or the connection was closed before there was one. */
+  /** The response body. Null if the client expected no response, or the connection was closed before there was one. */
   readonly answer: Readonly<Record<string, unknown>> | null;
   readonly answeredAt: number;
   /** The id of the fault that hit it. */
   readonly fault: number | null;
   /** The connection was closed first, so the client has not received `answer`. */
   readonly closed: boolean;
-  /** Kafka's name of the first error that the client has received in the answer. */
+  /** The Kafka name of the first error in the response that the client received. */
   readonly error: string | null;
-  /** Only a Produce has some. */
+  /** The batches of a Produce request. Empty for other APIs. */
   readonly batches: readonly RecordedBatch[];
-  /** Only a Fetch has some. */
+  /** The messages that a Fetch returned. Empty for other APIs. */
   readonly delivered: readonly DeliveredRange[];
   /** Only in ShareFetch and ShareAcknowledge. */
   readonly shared?: readonly SharedRange[];
-  /** Only OffsetCommit and TxnOffsetCommit have some. */
+  /** The offsets of an OffsetCommit or TxnOffsetCommit. Empty for other APIs. */
   readonly commits: readonly (NamedPartition & { readonly offset: number; readonly error: string | null })[];
 }
 
-/** Messages that a member of a share group has acknowledged with `deeds`, or else has been delivered. */
+/** A range of messages that was delivered to a share group member, or that the member acknowledged with `deeds`. */
 export interface SharedRange extends DeliveredRange {
   readonly deeds: readonly ('accepted' | 'released' | 'rejected' | 'renewed')[];
   /** 0 in an acknowledgement. */
@@ -54,19 +54,25 @@ export interface RecordedBatch extends NamedPartition {
   readonly producerEpoch: number;
   readonly sequence: number;
   readonly count: number;
-  /** One for the key and value of each message. Empty if they cannot be read, or the record has too many. */
+  /**
+   * A digest of each message's key and value. Empty if the messages cannot be read, or the recording has reached its
+   * digest limit.
+   */
   readonly digests: readonly string[];
-  /** One for the key of each message that has a digest. Null: it has no key. */
+  /** A digest of the key of each message in `digests`. Null for a message without a key. */
   readonly keyDigests?: readonly (string | null)[];
-  /** Those of its first messages, as text. */
+  /** The keys of the batch's first messages, as strings. */
   readonly keys?: readonly (string | null)[];
-  /** Where the leader has written it, even if the client has not learned that. Null: nowhere, or it is not known. */
+  /**
+   * The offset at which the leader appended the batch, even if the client never learned it. Null if it was not
+   * appended, or that is unknown.
+   */
   readonly offset: number | null;
-  /** The error that the client has received for it. */
+  /** The error that the client received for this batch. */
   readonly error: string | null;
 }
 
-/** The offsets of the messages in a response, without `to` itself. */
+/** The offset range of the messages in a response. `to` is exclusive. */
 export interface DeliveredRange extends NamedPartition {
   readonly from: number;
   readonly to: number;

@@ -27,7 +27,7 @@ import {
 } from './partition-entries.js';
 import { findSharedRanges, isShareRequest } from './share-requests.js';
 
-/** For one recording. Later batches have no digests. */
+/** The limit on digests per recording. Later batches have none. */
 const MAX_DIGESTS = 250_000;
 
 /** A request of a client, from its arrival to its response. */
@@ -70,7 +70,7 @@ export class RequestLog implements ConnectionObserver<Call> {
     this.#end(call, response, call.connection.isClosed);
   }
 
-  /** The connection ends before the call has its response. */
+  /** Records a call whose connection closed before its response. */
   dropped(call: Call): void {
     this.#end(call, call.outcome, true);
   }
@@ -163,7 +163,7 @@ function findDelivered(broker: Broker, request: Request, response: object): Deli
   });
 }
 
-/** Two different hashes of 32 bits, since one alone repeats among some ten thousand messages. */
+/** Combines two 32-bit hashes, since a single one collides within some ten thousand messages. */
 function digestOf({ key, value }: Pick<StoredRecord, 'key' | 'value'>): string {
   const lengths = Buffer.from(`${key?.length ?? -1} ${value?.length ?? -1} `);
   const bytes = Buffer.concat([lengths, key, value].filter((part) => part !== null));

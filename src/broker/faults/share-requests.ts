@@ -12,14 +12,14 @@ import type { SharedRange } from './recorded-requests.js';
 import { listIn, type Values } from '../connection/dispatch.js';
 import { changeEntries, entriesIn, requestPath, responsePath } from './partition-entries.js';
 
-/** By the type of an acknowledgement. 0 stands for a gap. */
+/** Action names, indexed by acknowledge type. Type 0 stands for a gap. */
 const ACTIONS = [null, 'accepted', 'released', 'rejected', 'renewed'] as const;
 
 export function isShareRequest({ api }: Request): boolean {
   return api.key === shareFetch.key || api.key === shareAcknowledge.key;
 }
 
-/** Names the partitions that a ShareFetch reads anyway. */
+/** Adds the partitions that a ShareFetch reads implicitly through its session. */
 export function withSessionPartitions<Received extends Request>(broker: Broker, received: Received): Received {
   if (received.api.key !== shareFetch.key) return received;
   const request = received.message as RequestOf<typeof shareFetch>;

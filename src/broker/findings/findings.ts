@@ -8,7 +8,7 @@ import { setNewest } from '../../collections/recent-map.js';
 export interface Finding {
   /** Names the check, such as `short-session-timeout`. */
   readonly rule: string;
-  /** Null: the client has not named itself. */
+  /** Null if the client sent no client id. */
   readonly clientId: string | null;
   /** What the client did the first time, and what Apache Kafka does then, or what to do instead. */
   readonly message: string;
@@ -21,12 +21,12 @@ export interface Exemption extends Pick<Finding, 'rule' | 'clientId'> {
 
 /** Clients that make up a new id for each connection would otherwise fill the memory. */
 const MAX_FINDINGS = 1_000;
-/** The rule of a last finding, which says that others are missing. */
+/** The rule of the final finding, which says that further findings were dropped. */
 const TOO_MANY = 'too-many-findings';
 
 export class Findings {
   readonly #known = new Map<string, Finding>();
-  /** They outlast a reset, as the clients may. */
+  /** Exemptions survive a reset, since the clients may too. */
   readonly #exempt = new Map<string, true>();
   onNew: (finding: Finding) => void = () => undefined;
   onExemption: (exemption: Exemption) => void = () => undefined;

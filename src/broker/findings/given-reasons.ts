@@ -1,6 +1,6 @@
 /**
- * The reasons that clients give in JoinGroup and LeaveGroup (KIP-800). They are not in the log of the metadata. Brokers
- * pass them to the host, which keeps them beyond the end of a broker, and adds them to the causes of rebalances.
+ * The reasons that clients give in JoinGroup and LeaveGroup (KIP-800). They are not in the metadata log. Brokers pass
+ * them to the host, which keeps them across broker restarts and adds them to the rebalance causes.
  */
 import type { RebalanceCause, RecordedRebalance } from '../../metadata/groups/recorded-rebalance.js';
 import { setNewest } from '../../collections/recent-map.js';
@@ -8,7 +8,7 @@ import { keptText } from './kept-text.js';
 
 export type Rebalance = RecordedRebalance<
   RebalanceCause & {
-    /** What the client has written in JoinGroup or LeaveGroup, as the Java client does. */
+    /** The reason that the client sent in JoinGroup or LeaveGroup. The Java client sends one. */
     readonly clientReason: string | null;
   }
 >;
@@ -19,7 +19,7 @@ export interface GivenReason {
   readonly groupId: string;
   /** The instance id of a static member, and otherwise the member id. */
   readonly member: string;
-  /** Null: the client could have given one, and has not. */
+  /** Null if the request could have carried a reason but did not. */
   readonly text: string | null;
   readonly unixMs: number;
 }
@@ -37,7 +37,7 @@ const REQUESTS: Partial<Record<RebalanceCause['kind'], GivenReason['request']>> 
 };
 
 export class GivenReasons {
-  /** For each member the newest first. The member that was silent longest comes first. */
+  /** Each member's reasons, newest first. Members are ordered from least to most recently active. */
   readonly #known = new Map<string, readonly GivenReason[]>();
 
   add(reason: GivenReason): void {

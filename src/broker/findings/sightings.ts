@@ -1,6 +1,6 @@
 /**
- * What a broker with the option `advice` notices about producers and groups. One broker sees only a part of what a
- * client does, so the host judges the sightings of all of them.
+ * Observations about producers and groups for the `advice` option. One broker sees only part of what a client does, so
+ * the host evaluates the observations of all brokers.
  */
 import { must } from '../../errors/assert.js';
 import { crc32c } from '../../kafka/protocol/crc32c.js';
@@ -18,7 +18,7 @@ export interface SeenKeys extends Seen, Pick<PartitionState, 'topic' | 'topicId'
   readonly kind: 'keys';
   /** The number of the topic's partitions. */
   readonly partitions: number;
-  /** One character for each byte. A long key is cut, and ends with its checksum. */
+  /** The keys, with one character per byte. A long key is truncated, and ends with its checksum. */
   readonly keys: readonly string[];
 }
 
@@ -35,7 +35,7 @@ export interface SeenGeneration extends Seen {
   readonly groupId: string;
   readonly generation: number;
   readonly members: number;
-  /** Grows with what the group reads: the number of its topics, or of their partitions. */
+  /** The size of the group's subscription: its number of topics, or of their partitions. */
   readonly scope: number;
   /** Two subscriptions that differ, as text. Null: all members have the same. */
   readonly mixed: readonly [string, string] | null;
@@ -48,13 +48,13 @@ export const FEW_MESSAGES = 2;
 export const MAX_KEY_BYTES = 48;
 /** Later messages of a connection to the same topic are not read, so that bulk writes keep their speed. */
 const MAX_READ_MESSAGES = 1_000;
-/** The limits until the next reset. They also bound what waits for a host thread that is blocked. */
+/** The limits on observations until the next reset. They also bound the backlog for a blocked host thread. */
 const MAX_SIGHTINGS = { keys: 20_000, write: 10_000, generation: 10_000 };
 
 interface Writer {
   readonly producer: string;
   messages: number;
-  /** By the id of each topic. */
+  /** The number of messages inspected, by topic id. */
   readonly read: Map<string, number>;
 }
 
@@ -95,7 +95,7 @@ export class Sightings {
     if (keys.length > 0) this.#post({ kind: 'keys', clientId, unixMs, ...named, keys }, keys.length);
   }
 
-  /** Whether a member with this generation may bring news. */
+  /** Whether a member of this generation may yield a new observation. */
   awaits(groupId: string, generation: number): boolean {
     return this.#left.generation > 0 && generation > (this.#generations.get(groupId) ?? 0);
   }

@@ -1,7 +1,7 @@
 /**
- * What each log of a broker contained at the end of the last turn, and how far it was committed. The file lies beside
- * the broker's folder, so that it also reveals a missing folder or an older copy of it. Each turn that changes a log
- * appends one line: a CRC-32, and JSON whose entries replace earlier ones. Like the logs, it is not synced.
+ * Checkpoints each log's bounds and high watermark at the end of every turn. The file is next to the broker's folder,
+ * so it also reveals a missing folder or an older copy of it. Each turn that changes a log appends one line: a CRC-32,
+ * and JSON whose entries replace earlier ones. Like the logs, the file is not synced.
  */
 import { crc32 } from 'node:zlib';
 import { closingOnFailure, type Disk, type DiskFile } from '../../consensus/storage/disk.js';
@@ -25,7 +25,7 @@ type Entry = readonly [
 /** The file is rewritten once it has doubled and grown by this much. */
 const SPARE_BYTES = 256 * 1024;
 
-/** Deletes the logs with their checkpoints, so that the next life of the broker does not miss them. */
+/** Deletes the logs with their checkpoints, so that the broker's next incarnation does not report them as lost. */
 export function wipeLogs(disk: Disk, folder: string): void {
   for (const path of [checkpointFileOf(folder), folder]) disk.remove(path);
 }

@@ -12,11 +12,11 @@ import type { Segment } from './segment.js';
 const STEP_BYTES = 64 * 1024;
 /** Few compressed bytes can contain many messages. */
 const STEP_MESSAGES = 300;
-/** How much may wait to be put on the disk, which then takes little time. */
+/** The limit on unsynced bytes, which keeps each sync short. */
 const SYNC_BYTES = 1024 * 1024;
 
 export interface CleaningRange {
-  /** The end of a closed segment. */
+  /** The end offset of the last closed segment to compact. */
   readonly end: number;
   /** The size up to which segments are merged. */
   readonly segmentBytes: number;
@@ -93,7 +93,7 @@ class SegmentsCopy {
   readonly #log: PartitionLog;
   readonly #copy: Segment;
   #unsyncedBytes = 0;
-  /** The last batch, if nothing of it was kept. */
+  /** The last batch, if all of its records were removed. */
   #lost: Uint8Array | null = null;
   #isFinished = false;
 
@@ -126,7 +126,7 @@ class SegmentsCopy {
     this.#isFinished = true;
   }
 
-  /** Does nothing once it is finished. */
+  /** Discards the copy, unless it was finished. */
   discard(): void {
     if (!this.#isFinished) this.#log.discardCopy(this.#copy);
   }

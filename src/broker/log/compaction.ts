@@ -16,13 +16,16 @@ import type { PartitionLog } from './partition-log.js';
 import type { CompactionSettings } from './partition-state.js';
 import type { Segment } from './segment.js';
 
-/** Limits the memory for keys. What does not fit is compacted the next time. */
+/** Limits the memory for keys. Keys that do not fit are compacted in the next pass. */
 const MAX_KEY_BYTES = 64 * 1024 * 1024;
-/** What an entry takes besides the key itself, roughly. */
+/** The approximate overhead of an entry, in addition to its key. */
 const ENTRY_BYTES = 64;
 /** A producer that was silent for this long may lose its sequence numbers. Kafka's `producer.id.expiration.ms`. */
 const PRODUCER_EXPIRES_MS = 86_400_000;
-/** In the year 37,000. Timestamps are stored relative to the horizon, and clients may add them up as doubles. */
+/**
+ * The latest delete horizon, around the year 37,000. Timestamps are stored relative to the horizon, and clients may add
+ * them up as doubles.
+ */
 const LATEST_HORIZON_MS = 2 ** 50;
 
 export interface CompactionOptions extends CompactionSettings {
@@ -31,13 +34,13 @@ export interface CompactionOptions extends CompactionSettings {
   readonly producerExpiryMs?: number | undefined;
   /** See `PartitionLog.agedMs`. */
   readonly agedMs?: (offset: number) => number;
-  /** The end of the messages whose outcome is final. */
+  /** The last stable offset. */
   readonly stableEnd: number;
-  /** The end of what the last compaction has compared. No two messages before it have the same key. */
+  /** The end of the range that the last compaction deduplicated. No two messages before it have the same key. */
   readonly cleanedTo: number;
 }
 
-/** Returns the end of the segments that a compaction includes. Null: it is not due yet. */
+/** Returns the end offset of the segments to compact, or null if compaction is not due. */
 export function compactionEnd(closed: readonly Segment[], options: CompactionOptions): number | null {
   const { unixMs, stableEnd, cleanedTo, minLagMs, maxLagMs, minDirtyRatio, agedMs = () => 0 } = options;
   let cleanBytes = 0;
@@ -67,7 +70,7 @@ export class Compaction {
   #keyBytes = 0;
   /** The end of the messages whose keys were compared. */
   #comparedTo = Infinity;
-  /** Producers of which a transactional batch was read, and no marker after it. */
+  /** Producers with a transactional batch whose marker has not been read yet. */
   readonly #inTransaction = new Set<number>();
   /** The offsets of the markers that were removed. */
   readonly removedMarkers = new Set<number>();
@@ -154,7 +157,7 @@ export class Compaction {
     return this.#options.unixMs - maxTimestamp < (this.#options.producerExpiryMs ?? PRODUCER_EXPIRES_MS);
   }
 
-  /** The present, for the message at this offset. */
+  /** The current time as it applies to the message at this offset, including aging. */
   #timeOf(offset: number): number {
     return this.#options.unixMs + this.#log.agedMs(offset);
   }
@@ -169,7 +172,7 @@ export class Compaction {
   }
 }
 
-/** Text with one character for each byte, since a `Map` compares buffers by identity. */
+/** Converts a key to a string with one character per byte, since a `Map` compares buffers by identity. */
 function nameOf(key: Uint8Array): string {
   return Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
 }

@@ -26,7 +26,7 @@ export class Flushing {
     this.#syncFolders = syncFolders;
   }
 
-  /** Must be called after each batch that the log has taken. */
+  /** Must be called after each appended batch. */
   count(baseOffset: number, { flushMessages = Infinity }: FlushSettings): void {
     this.#unsyncedFrom = Math.min(this.#unsyncedFrom ?? baseOffset, baseOffset);
     if (this.#log.endOffset - this.#unsyncedFrom >= flushMessages) this.#sync(this.#unsyncedFrom);
@@ -42,7 +42,7 @@ export class Flushing {
     const { segments } = this.#log;
     const written = segments.slice(countBefore(segments, ({ endOffset }) => endOffset <= from));
     for (const segment of written) segment.sync();
-    // A new file survives a power failure only if its name does.
+    // A new file survives a power failure only if its directory entry is synced too.
     if (written.some((segment) => segment !== this.#named)) this.#syncFolders();
     this.#named = written.at(-1);
     this.#unsyncedFrom = this.#unsyncedSinceMs = null;

@@ -1,16 +1,19 @@
 /**
- * Hides the batches without messages that compaction leaves in a log. kafka-go goes back to offset 1 after one, and
- * kafkajs asks for it again and again. Other clients need its offsets to reach the end of the partition, so the batch
- * before it takes them over, as if compaction had removed its last messages.
+ * Hides the empty batches that compaction leaves in a log. kafka-go goes back to offset 1 after such a batch, and
+ * kafkajs fetches it forever. Other clients need its offsets to reach the log end, so the preceding batch is extended
+ * over them, as if compaction had removed its last messages.
  */
 import { must } from '../../errors/assert.js';
 import { batchesIn, endOfBatches, placeBatch, readHeader, setLastOffset } from '../../kafka/protocol/record-batch.js';
 import type { PartitionLog } from './partition-log.js';
 
-/** A batch stores its last offset as a distance of 32 bits. */
+/** A batch stores its last offset as a 32-bit delta. */
 const MAX_SPAN = 2 ** 31 - 1;
 
-/** `batches`: read from the log at `offset`. They stay as they are if no batch can take the offsets over. */
+/**
+ * `batches` were read from the log at `offset`. They are returned unchanged if no batch can be extended over the empty
+ * ones.
+ */
 export function foldEmptyBatches(log: PartitionLog, offset: number, batches: Uint8Array): Uint8Array {
   if (offset >= log.compactedTo) return batches;
   const all = [...batchesIn(batches)];

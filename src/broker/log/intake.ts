@@ -1,6 +1,7 @@
 /**
- * Decides whether a topic takes a batch, and in which form. A strict broker reads every record, as Kafka does.
- * Otherwise the findings come from the header, from the start of a compressed frame, and from small batches.
+ * Validates a produced batch, and converts it to the form in which the topic stores it. A strict broker reads every
+ * record, as Kafka does. Other brokers derive findings only from the header, the start of a compressed frame, and small
+ * batches.
  */
 import { must } from '../../errors/assert.js';
 import { ByteReader, MalformedMessage } from '../../kafka/protocol/bytes.js';
@@ -21,14 +22,14 @@ import { findUnkeyed, MAX_NAMED_RECORDS, renumberRecords } from '../../kafka/pro
 import type { PartitionState } from './partition-state.js';
 import { missingKey, refuseRecords, timestampOutOfRange, type RecordError } from './record-errors.js';
 
-/** Reading the records of a batch up to this size takes a small part of the time for writing it. */
+/** Batches up to this size are always inspected, since that costs little compared with writing them. */
 const SMALL_BATCH_BYTES = 1_024;
 const NO_TIMESTAMP = -1;
 
 export interface IntakeOptions {
   readonly unixMs: number;
   readonly isStrict: boolean;
-  /** Whose messages the errors have. Null: the writer is a helper of the cluster, and gets short ones. */
+  /** The Kafka release whose error messages to use. Null for the cluster's own helpers, which get short messages. */
   readonly release: Release | null;
   /** See `refusesLikeKafka`. */
   readonly refuses: (rule: string, describe: () => string) => boolean;
@@ -37,7 +38,7 @@ export interface IntakeOptions {
 export interface Refusal {
   readonly errorCode: ErrorNumber;
   readonly errorMessage?: string;
-  /** The records that are to blame, so that the producer can send the others again. */
+  /** The invalid records, so that the producer can resend the others. */
   readonly recordErrors?: readonly RecordError[];
 }
 
@@ -83,7 +84,7 @@ class Intake {
     return this.#refuse('negative-sequence', 'INVALID_RECORD', 'has a producer id, but no sequence number');
   }
 
-  /** Null: the broker is not strict, and has a finding instead. */
+  /** Returns null if the broker is not strict, and reports a finding instead. */
   #refuse(rule: string, error: keyof typeof ErrorCode, flaw: string): Refusal | null {
     const { topic } = this.#state;
     const describe = (): string => `sent a batch to topic ${topic} that ${flaw}; Apache Kafka responds with ${error}`;
@@ -236,7 +237,7 @@ class Intake {
   }
 }
 
-/** Kafka has no error code for these. */
+/** A refusal for which Kafka has no specific error code. */
 function failure(errorMessage: string): Refusal {
   return { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage };
 }

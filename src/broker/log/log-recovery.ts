@@ -1,4 +1,4 @@
-/** Opens the files of a log, finds out whether they are damaged, and rescues what is left if no replica has more. */
+/** Opens a log's files, detects corruption, and salvages what is left if no replica has more. */
 import { HEADER_BYTES, readHeader } from '../../kafka/protocol/record-batch.js';
 import type { Disk } from '../../consensus/storage/disk.js';
 import {
@@ -12,7 +12,7 @@ import {
   type StoredBatch,
 } from './segment.js';
 
-/** The end of a file's name, while it is a copy that is not complete. */
+/** The file name suffix of a compacted copy that is not complete yet. */
 export const COPY = 'cleaned';
 
 export interface LogBounds {
@@ -22,7 +22,7 @@ export interface LogBounds {
 }
 
 export interface Opening {
-  /** What the log contained when the broker last recorded it. Null: that is unknown. */
+  /** The log's bounds at its last checkpoint. Null if there is none. */
   readonly expected: LogBounds | null;
   readonly isCompacted: boolean;
   /** Whether the older segments are verified now, and not when they are first read. */
@@ -37,7 +37,7 @@ export interface Damage extends Omit<LogBounds, 'startOffset'> {
   readonly holes: number;
 }
 
-/** `segments` gains each one as it is opened, so that the caller can close them after a failure. */
+/** Appends each segment to `segments` as it is opened, so that the caller can close them after a failure. */
 export function openSegments(disk: Disk, folder: string, opening: Opening, segments: Segment[]): void {
   const bases = disk.list(folder).flatMap((name) => baseOffsetIn(name) ?? []);
   const newest = bases.at(-1) ?? 0;
@@ -57,7 +57,7 @@ export function openSegments(disk: Disk, folder: string, opening: Opening, segme
   }
 }
 
-/** Null: the log is whole, apart from a last write that a crash has interrupted, which is removed. */
+/** Returns null if the log is intact. A last write that a crash interrupted is removed, and is not damage. */
 export function findDamage(
   segments: readonly Segment[],
   startOffset: number,
@@ -111,7 +111,7 @@ function countReadable(
     const readable = isWhole(segments, index, expected)
       ? segment.batchesFrom(0)
       : readableIn(segments, index, expected);
-    // Between batches that touch each other, only compaction leaves out offsets.
+    // Between physically adjacent batches, only compaction leaves offset gaps.
     let touchesAt = segment.baseOffset <= left.endOffset ? 0 : -1;
     for (const { baseOffset, lastOffset, leaderEpoch, position, bytes } of readable) {
       if (position !== touchesAt) left.holes += Math.max(0, baseOffset - left.endOffset);
@@ -163,7 +163,9 @@ function* searchBatches(bytes: Uint8Array): Generator<StoredBatch, void, void> {
   }
 }
 
-/** Leaves files that are whole, with gaps in their offsets as after a compaction. They must then be opened again. */
+/**
+ * Rewrites the files so that they are intact, with offset gaps as after a compaction. The caller must then reopen them.
+ */
 export function rescueSegments(
   disk: Disk,
   folder: string,
@@ -182,7 +184,7 @@ export function rescueSegments(
       kept.close();
       disk.rename(kept.path, path);
     }
-    // Each segment is named after the end of the one before, which it replaces if that one is empty.
+    // Each segment is named after the previous segment's end offset, and replaces that segment if it is empty.
     if (baseOffset > end) disk.rename(path, pathOf(folder, end));
     if (kept.bytes > 0) end = kept.endOffset;
   }

@@ -26,9 +26,9 @@ export class LogTransactions {
   forgotten = 0;
   /** By producer: the first offset of its open transaction. */
   readonly #open = new Map<number, number>();
-  /** Sorted by their markers, and kept until all in-sync replicas have these. */
+  /** Ended transactions, sorted by marker offset, and kept until all in-sync replicas have the marker. */
   #ended: Ended[] = [];
-  /** Sorted by their markers. */
+  /** Aborted transactions, sorted by marker offset. */
   #aborted: Aborted[] = [];
   /** By producer: the number of the last transaction that has a marker. */
   readonly #lastNumbers = new Map<number, number>();
@@ -100,7 +100,10 @@ export class LogTransactions {
     );
   }
 
-  /** Between `from` and `to`, the log no longer has these markers, nor any message of their transactions. */
+  /**
+   * Forgets the markers between `from` and `to` that compaction has removed along with all messages of their
+   * transactions.
+   */
   forgetMarkers(offsets: ReadonlySet<number>, from: number, to: number): void {
     const start = endedBefore(this.#aborted, from);
     const end = endedBefore(this.#aborted, to);
@@ -115,7 +118,7 @@ export class LogTransactions {
     this.#aborted.splice(0, endedBefore(this.#aborted, startOffset));
   }
 
-  /** The producer's open transaction no longer holds readers back. Its next batch opens it again. */
+  /** Stops the producer's open transaction from holding back the last stable offset. Its next batch opens it again. */
   forgetOpen(producerId: number): void {
     if (this.#open.delete(producerId)) this.forgotten += 1;
   }

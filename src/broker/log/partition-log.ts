@@ -28,7 +28,7 @@ export interface EpochEnd {
 
 export interface LogExtent extends Extent {
   readonly segment: Segment;
-  /** The size of all batches of the segment from `position` up to the limit. */
+  /** The total size of the segment's batches from `position` up to the limit. */
   readonly readable: number;
   /** The limit lies in a later segment. */
   readonly isBehind: boolean;
@@ -49,8 +49,8 @@ const NO_CHECKPOINT: LogOptions = {
 };
 
 /**
- * Marks are empty files whose names contain an offset. 'start': where the log begins, if that is after the start of its
- * first segment. 'compacted': the end of what was compacted.
+ * Marks are empty files whose names contain an offset. 'start': the log start offset, if it is after the first
+ * segment's base offset. 'compacted': the end of the compacted range.
  */
 type Mark = 'start' | 'compacted';
 const MARK = /^(\d{20})\.(start|compacted)$/;
@@ -58,7 +58,7 @@ const MARK = /^(\d{20})\.(start|compacted)$/;
 export class PartitionLog {
   readonly producers = new Producers();
   readonly transactions = new LogTransactions();
-  /** What `cluster.age()` has made older. The metadata keep it. */
+  /** How much `cluster.age()` has aged the messages. This is stored in the metadata. */
   ages = NO_MESSAGE_AGES;
   readonly #disk: Disk;
   readonly #folder: string;
@@ -98,17 +98,18 @@ export class PartitionLog {
 
   #load(): void {
     this.#countAll();
-    // A power failure may have taken messages that were compacted. Others will be in their place.
+    // A power failure may have lost compacted messages. New messages will reuse their offsets.
     if (this.#markOf('compacted') > this.#endOffset) this.#setMark('compacted', null);
     this.#compactedTo = this.#markOf('compacted');
-    // Messages that were deleted stay so, even if a mark is missing.
+    // Deleted messages stay deleted, even if a mark is missing.
     const start = Math.max(this.#startOffset, this.#options.expected?.startOffset ?? 0);
     if (start > this.#endOffset) this.startAnew(start);
     else this.deleteBefore(start);
   }
 
   /**
-   * What was found when the log was opened. Until `discardDamage` or `rescue`, it counts as empty and stays untouched.
+   * The damage found when the log was opened. Until `discardDamage` or `rescue`, the log appears empty and its files
+   * are not touched.
    */
   get damage(): Damage | null {
     return this.#damage;
@@ -184,7 +185,7 @@ export class PartitionLog {
     return this.#segments.slice(0, -1);
   }
 
-  /** How often segments were removed, and not replaced by compacted ones. */
+  /** The number of times that segments were removed other than by compaction. */
   get removals(): number {
     return this.#removals;
   }
@@ -310,7 +311,7 @@ export class PartitionLog {
     });
   }
 
-  /** Empties the log, which then begins at this offset, since its leader has nothing older. */
+  /** Empties the log and restarts it at this offset, since the leader has nothing older. */
   startAnew(offset: number): void {
     this.#shrink(() => {
       this.compactedTo = 0;
@@ -344,7 +345,7 @@ export class PartitionLog {
     });
   }
 
-  /** Frees the deleted messages of the first segment by copying the others, if that frees a quarter of it. */
+  /** Reclaims the space of deleted messages in the first segment by copying the rest, if that frees a quarter of it. */
   trim(): void {
     const [first] = this.#segments;
     const [kept] = first?.batchesFrom(this.#startOffset) ?? [];
@@ -392,7 +393,7 @@ export class PartitionLog {
     return Segment.create(this.#disk, this.#folder, baseOffset, COPY);
   }
 
-  /** Leaves the file if it has already taken the place of a segment. */
+  /** Deletes the copy, unless it has already replaced a segment. */
   discardCopy(copy: Segment): void {
     if (copy.path.endsWith(COPY)) this.#remove(copy);
   }
@@ -446,7 +447,7 @@ export class PartitionLog {
   /** `read`: returns the whole batch. */
   #count(batch: BatchHeader, read: () => Uint8Array): void {
     if (batch.leaderEpoch > this.lastEpoch) {
-      // Its first messages may have been compacted away, but not the end of the epoch before.
+      // The epoch's first messages may have been compacted away, but the end of the previous epoch is still known.
       const startOffset = this.#epochs.length === 0 ? batch.baseOffset : this.#endOffset;
       this.#epochs.push({ epoch: batch.leaderEpoch, startOffset });
     }

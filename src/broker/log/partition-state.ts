@@ -19,7 +19,7 @@ export interface NamedPartition {
 export type PartitionKey = string;
 
 export interface CompactionSettings {
-  /** Compaction begins when more than this part of the log has been written since the last time. */
+  /** Compaction starts when the log's dirty ratio exceeds this value. */
   readonly minDirtyRatio: number;
   /** Newer messages are not compacted yet. */
   readonly minLagMs: number;
@@ -34,9 +34,9 @@ export interface IntakeSettings {
   /** How far a timestamp may lie before and after the broker's clock. */
   readonly beforeMaxMs: number;
   readonly afterMaxMs: number;
-  /** For one record of a compressed batch. */
+  /** The limit for one record of a compressed batch. */
   readonly maxDecompressedBytes: number;
-  /** The number of the codec with which batches are stored. Null: that of the producer. */
+  /** The number of the codec with which batches are stored. Null keeps the producer's codec. */
   readonly compression: number | null;
   readonly gzipLevel: number;
 }
@@ -47,9 +47,9 @@ export interface PartitionState extends RollingSettings, FlushSettings {
   readonly topic: string;
   readonly partition: number;
   readonly leader: number;
-  /** In the range that Kafka's protocol allows. */
+  /** The leader epoch, converted to the range that Kafka's protocol allows. */
   readonly leaderEpoch: number;
-  /** As stored in the metadata. */
+  /** The leader epoch as stored in the metadata. */
   readonly storedLeaderEpoch: number;
   readonly partitionEpoch: number;
   readonly replicas: readonly number[];
@@ -152,7 +152,7 @@ function readSettings(config: Config) {
       gzipLevel: setting('compression.gzip.level'),
     },
     segmentBytes: Number(extra['internal.segment.bytes'] ?? config.segmentBytes),
-    // Messages of the newest segment are never compacted, so it must not outlast their longest wait.
+    // The active segment is never compacted, so it must roll within `max.compaction.lag.ms`.
     segmentMs: Math.min(config.segmentMs, compaction?.maxLagMs ?? Infinity),
     segmentJitterMs: setting('segment.jitter.ms'),
     index: { bytes: setting('segment.index.bytes'), intervalBytes: setting('index.interval.bytes') },

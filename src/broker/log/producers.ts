@@ -1,11 +1,11 @@
 /**
- * The last batches of each idempotent producer of a partition, which reveal repetitions and gaps. As in Kafka, five
- * count, the most that a producer sends without a response.
+ * Tracks each idempotent producer's last batches in a partition, to detect duplicates and sequence gaps. As in Kafka,
+ * the last five count, which is a producer's maximum of in-flight requests.
  */
 import type { BatchHeader } from '../../kafka/protocol/record-batch.js';
 
 const REMEMBERED_BATCHES = 5;
-/** The last five may be uncommitted. After their truncation, the five before them count. */
+/** The last five batches may be uncommitted. If they are truncated, the five before them are needed. */
 const KEPT_BATCHES = 2 * REMEMBERED_BATCHES;
 /** Sequence numbers have 32 bits, and continue with 0 after the highest. */
 const SEQUENCES = 2 ** 31;
@@ -21,9 +21,9 @@ interface KnownBatch {
 interface Producer {
   readonly epoch: number;
   readonly batches: readonly KnownBatch[];
-  /** Of its last batch, or of the end of its last transaction. */
+  /** The timestamp of the producer's last batch or transaction marker. */
   readonly lastTimestamp: number;
-  /** The log has only markers of it, all of one epoch. */
+  /** The log contains only transaction markers of this producer, all with the same epoch. */
   readonly isOnlyMarked?: boolean;
 }
 
@@ -41,9 +41,12 @@ export type Verdict =
 const NEW: Verdict = { kind: 'new' };
 
 export class Producers {
-  /** The log had lost its beginning when these producers were read from it. Kafka keeps snapshots of them instead. */
+  /**
+   * Whether the start of the log was already deleted when the producer state was rebuilt from it. Kafka avoids this
+   * with producer snapshots.
+   */
   isPartial = false;
-  /** The ids of those that have lived through a clear, which may have replaced their topic. */
+  /** The ids of the producers that survived a clear, which may have replaced their topic. */
   survivors: ReadonlySet<number> = new Set();
   readonly #known = new Map<number, Producer>();
 
@@ -118,7 +121,10 @@ export class Producers {
     });
   }
 
-  /** Whether the log must know this batch after a restart, or after a truncation that leaves all before `finalEnd`. */
+  /**
+   * Whether this batch is needed to rebuild the producer state after a restart, or after a truncation to `finalEnd` or
+   * later.
+   */
   isRemembered({ producerId, lastOffset }: BatchHeader, finalEnd: number): boolean {
     const final = this.#known.get(producerId)?.batches.filter((batch) => batch.lastOffset < finalEnd) ?? [];
     return final.slice(-REMEMBERED_BATCHES).some((batch) => batch.lastOffset === lastOffset);

@@ -23,7 +23,7 @@ export function missingKey({ topic, partition }: PartitionState, release: Releas
   return `Compacted topic cannot accept message without key in topic partition ${topic}-${partition}${end}`;
 }
 
-/** As in Kafka, the end of a range without a limit overflows. */
+/** As in Kafka, the bound of an unlimited range overflows. */
 export function timestampOutOfRange(offset: number, timestamp: number, unixMs: number, limits: IntakeSettings): string {
   const long = (ms: number): bigint => (ms >= Number(MAX_LONG) ? MAX_LONG : BigInt(Math.floor(ms)));
   const from = long(unixMs) - long(limits.beforeMaxMs);
@@ -32,7 +32,7 @@ export function timestampOutOfRange(offset: number, timestamp: number, unixMs: n
   return `Timestamp ${timestamp} of message with offset ${offset} is out of range. The timestamp should be within ${range}`;
 }
 
-/** Many clients show only the message of the batch, so it always has that of the first record. */
+/** Many clients show only the batch's error message, so it always includes the first record's error. */
 export function refuseRecords(
   errorCode: ErrorNumber,
   recordErrors: readonly RecordError[],

@@ -8,7 +8,9 @@ type Retention = Pick<PartitionState, 'retentionMs' | 'retentionBytes' | 'segmen
 export interface RetentionCheck {
   readonly unixMs: number;
   readonly highWatermark: number;
-  /** The broker has had to refuse a write. It then deletes all that it may, and not only whole segments. */
+  /**
+   * The broker has refused a write for lack of space. Retention then deletes all that it may, not only whole segments.
+   */
   readonly isFull: boolean;
   /** The broker also deletes messages that Kafka would have deleted by now, and that a program may still expect. */
   readonly isStrict?: boolean;
@@ -17,8 +19,9 @@ export interface RetentionCheck {
 }
 
 /**
- * `frequent`: one of this broker's own checks, which spare old timestamps. `scheduled`: a check at the interval that
- * the user has set, which spares nothing, as in Kafka. `between`: the time between two of those.
+ * `frequent`: one of this broker's own checks, which spare recently written messages with old timestamps. `scheduled`:
+ * a check at the configured interval, which spares nothing, as in Kafka. `between`: the time between two scheduled
+ * checks.
  */
 export type RetentionTurn = 'frequent' | 'scheduled' | 'between';
 
@@ -31,9 +34,12 @@ const KAFKA_BEGINS_AFTER_MS = 30_000;
 /** With `retention.bytes=0`, consumers that keep up still get each message, as they do between Kafka's checks. */
 const NEWEST_STAYS_MS = 2_000;
 
-/** Kafka's sample `server.properties` sets the default interval, so that value counts as none. */
+/**
+ * Schedules the retention checks. Kafka's sample `server.properties` sets the default interval, so that value counts as
+ * unset.
+ */
 export class RetentionChecks {
-  /** Null: the user has set none. */
+  /** Null if no interval is configured. */
   readonly #intervalMs: number | null;
   #nextAt: number;
 
@@ -80,8 +86,8 @@ function endOfExpired(log: PartitionLog, retention: Retention, check: RetentionC
 }
 
 /**
- * Whether a test has aged the segment beyond its retention, or beyond one of Kafka's checks. It is then no fixture that
- * must stay readable.
+ * Whether a test has aged the segment beyond its retention or beyond one of Kafka's check intervals. If so, it is not a
+ * fixture that must stay readable.
  */
 function isAgedOut({ maxTimestamp }: Segment, { retentionMs }: Retention, unixMs: number, agedMs: number): boolean {
   if (agedMs === 0 || retentionMs < 0 || maxTimestamp < 0) return false;
@@ -98,9 +104,9 @@ function excessOf({ bytes }: PartitionLog, { retentionBytes }: Retention): numbe
 }
 
 /**
- * As in Kafka, a segment is as old as its latest message. But Kafka checks every five minutes and this broker twice a
- * second, so messages with old timestamps would vanish before a test has read them. The broker must therefore have
- * held the newest segment for the retention time, and one that only its timestamps have closed for `segment.ms`.
+ * As in Kafka, a segment's age is that of its latest message. But Kafka checks every five minutes and this broker twice
+ * a second, so messages with old timestamps would vanish before a test has read them. So the broker must have held the
+ * active segment for the retention time, and a segment that was rolled only because of its timestamps for `segment.ms`.
  */
 function hasExpired(
   segment: Segment,
@@ -121,7 +127,7 @@ function isUrgent(heldMs: number, { isFull, isStrict = false, turn }: RetentionC
   return isFull || turn === 'scheduled' || (isStrict && heldMs > KAFKA_CHECKS_EVERY_MS);
 }
 
-/** A segment of the default size can fill the whole memory of a broker. */
+/** Deletes expired batches within a segment, since one segment of the default size can fill a broker's whole memory. */
 function expireBatches(log: PartitionLog, retention: Retention, { unixMs, highWatermark }: RetentionCheck): void {
   const excess = excessOf(log, retention);
   let start = log.startOffset;

@@ -1,4 +1,4 @@
-/** Decides when the newest segment of a log is full, by the rules of Kafka. */
+/** Decides when to roll a log's active segment, by Kafka's rules. */
 import { crc32 } from 'node:zlib';
 import type { BatchHeader } from '../../kafka/protocol/record-batch.js';
 import type { Segment } from './segment.js';
@@ -10,7 +10,7 @@ const TIME_ENTRY_BYTES = 12;
 export interface RollingSettings {
   readonly segmentBytes: number;
   readonly segmentMs: number;
-  /** Each segment is full up to this much earlier than `segmentMs`. */
+  /** Each segment rolls up to this much earlier than `segmentMs`. */
   readonly segmentJitterMs?: number;
   /** The size of Kafka's index files, and the distance between their entries. */
   readonly index?: { readonly bytes: number; readonly intervalBytes: number };
@@ -22,7 +22,7 @@ export interface RollingSettings {
  */
 export class Rolling {
   readonly segment: Segment;
-  /** From 0 to 1. It is the same on all replicas, and differs between partitions and segments. */
+  /** A factor from 0 to 1. It is the same on all replicas, and differs between partitions and segments. */
   readonly #jitter: number;
   readonly #intervalBytes: number;
   #freeOffsetEntries: number;
@@ -54,12 +54,12 @@ export class Rolling {
     return isYoung && segment.bytes + bytes <= segmentBytes && this.#freeOffsetEntries > 0 && this.#freeTimeEntries > 0;
   }
 
-  /** Kafka closes the segment before it looks at sequence numbers, so a batch that is not written may close it too. */
+  /** Kafka rolls the segment before it checks sequence numbers, so a batch that is not appended may roll it too. */
   offer(header: BatchHeader, settings: RollingSettings): void {
     this.#isFull = !this.hasRoomFor(header, settings);
   }
 
-  /** Must be called after each batch that the segment has taken. */
+  /** Must be called after each appended batch. */
   count({ bytes }: BatchHeader): void {
     if (this.#unindexedBytes > this.#intervalBytes) {
       this.#freeOffsetEntries -= 1;

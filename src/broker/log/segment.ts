@@ -10,7 +10,7 @@ import type { Disk, DiskFile } from '../../consensus/storage/disk.js';
 import { countBefore } from './binary-search.js';
 
 const INDEX_EVERY_BYTES = 4_096;
-/** How much is read first to find a batch. Little, since most are near. */
+/** The size of the first read when scanning for a batch. It is small, since the batch is usually near. */
 const FIRST_SCAN_BYTES = 8_192;
 const MAX_SCAN_BYTES = 1024 * 1024;
 export const MAGIC_AT = 16;
@@ -41,7 +41,7 @@ export function offsetName(offset: number): string {
   return String(offset).padStart(20, '0');
 }
 
-/** Null for other files. */
+/** Parses the base offset from a segment's file name. Returns null for other files. */
 export function baseOffsetIn(name: string): number | null {
   const [, digits] = NAME.exec(name) ?? [];
   return digits === undefined ? null : Number(digits);
@@ -63,13 +63,15 @@ export function isIntact(batch: Uint8Array): boolean {
 
 export class Segment {
   readonly baseOffset: number;
-  /** Since when this run has held it unchanged, in Unix ms. Null: retention has not checked it since. */
+  /**
+   * Since when this broker incarnation has held the segment unchanged, in Unix ms. Null until retention next checks it.
+   */
   heldSinceMs: number | null = null;
   #file: DiskFile;
   #isVerified = true;
   #lastEpoch = -1;
   #index: IndexEntry[] = [];
-  /** The number of entries that stay. Later ones belong to the last few batches. */
+  /** The number of permanent index entries. Later entries cover the last few batches. */
   #kept = 0;
   #bytes = 0;
   #endOffset: number;
@@ -97,7 +99,7 @@ export class Segment {
     return segment;
   }
 
-  /** More than `bytes` if a part of the file could not be read as batches. */
+  /** The file size. It exceeds `bytes` if part of the file could not be parsed as batches. */
   fileBytes(): number {
     return this.#file.size();
   }
@@ -155,8 +157,8 @@ export class Segment {
   }
 
   /**
-   * Finds batches from the one with this offset on: as many as fit, but at least one, and none that reaches `limit`.
-   * Null: there is none. The index usually answers without reading the file.
+   * Finds batches starting with the one that contains this offset: as many as fit, but at least one, and none that
+   * reaches `limit`. Returns null if there is none. The index usually suffices, without reading the file.
    */
   find(offset: number, maxBytes: number, limit: number): Extent | null {
     if (offset >= Math.min(limit, this.#endOffset)) return null;

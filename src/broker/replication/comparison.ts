@@ -1,12 +1,13 @@
 /**
- * Chooses the log that leads, after a leader has read its own from files. These may have been cut short, changed or
- * replaced, and followers truncate whatever their leader lacks. So it serves nobody before it has compared them.
+ * Chooses which replica's log should lead after a leader has loaded its own from disk. The files may have been
+ * truncated, changed or replaced, and followers truncate whatever their leader lacks. So the leader serves no clients
+ * until it has compared the logs.
  */
 import type { Registration } from './leadership.js';
 import type { LogBounds } from '../log/log-recovery.js';
 import type { LogPosition } from './peer-messages.js';
 
-/** How long a leader waits for a silent replica that should be running, if a log in sync seems whole. */
+/** How long a leader waits for an unresponsive replica that should be running, if an in-sync log seems intact. */
 const PATIENCE_MS = { inSync: 30_000, other: 2_000 };
 
 export type Candidate = LogPosition & Registration;
@@ -20,7 +21,7 @@ export interface Comparison {
   /** The replicas that have not described their logs. */
   readonly silent: readonly { readonly id: number; readonly isUp: boolean }[];
   readonly waitedMs: number;
-  /** The topic prefers a leader with less to no leader: `unclean.leader.election.enable`. */
+  /** The topic prefers data loss to having no leader: `unclean.leader.election.enable`. */
   readonly allowsLoss: boolean;
 }
 
@@ -31,7 +32,7 @@ export type Verdict =
 
 export function compareLogs({ candidates, expected, isr, silent, waitedMs, allowsLoss }: Comparison): Verdict {
   const [own] = candidates;
-  // An unclean election may have given up what a replica of an older epoch knows as committed.
+  // An unclean election may have discarded messages that a replica in an older epoch considers committed.
   const witnesses = candidates.filter((each) => each === own || each.lastEpoch >= own.lastEpoch);
   const committed = Math.max(...witnesses.map(({ highWatermark }) => highWatermark));
   const lacks = ({ holes, offset }: Candidate): number => holes + Math.max(0, committed - offset);

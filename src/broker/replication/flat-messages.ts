@@ -1,6 +1,6 @@
 /**
- * The usual question of a follower and its answer cross threads as flat lists. Cloning the names of an object's members
- * takes as long as all the rest.
+ * Encodes the common follower fetch request and its response as flat arrays for crossing threads. Cloning an object's
+ * field names takes as long as all the rest.
  */
 import type { FetchedPartition, FollowedPartition, PeerMessage } from './peer-messages.js';
 

@@ -1,4 +1,7 @@
-/** The partitions that one other broker follows here, and what has changed for it since the last answer. */
+/**
+ * The leader's side of replication to one follower broker: the partitions that it fetches, and what has changed since
+ * the last response.
+ */
 import type { LogFolder } from '../log-folder.js';
 import type { EpochEnd } from '../log/partition-log.js';
 import type { PartitionKey } from '../log/partition-state.js';
@@ -26,7 +29,7 @@ export class FollowerSession {
   readonly #throttle: ReplicationThrottle;
   readonly #logs: LogFolder;
   readonly #partitionBytes: number;
-  /** The partitions that were requested and not answered since. */
+  /** The partitions that the follower has requested and not yet received a response for. */
   readonly #asked = new Map<PartitionKey, FollowedPartition>();
   readonly #news = new Set<PartitionKey>();
   #brokerEpoch = 0;
@@ -57,8 +60,9 @@ export class FollowerSession {
   }
 
   /**
-   * The log has grown, or this broker has become leader. If the follower asked under another epoch, one of the two has
-   * not learned of the change yet. Its question then waits until both agree, or until it asks again.
+   * Call this when the log has grown or this broker has become leader. If the follower fetched in another leader epoch,
+   * one of the two brokers has stale metadata. The request then waits until both agree, or until the follower resends
+   * it.
    */
   poll(key: PartitionKey, now: number): void {
     const asked = this.#asked.get(key);
@@ -82,7 +86,7 @@ export class FollowerSession {
     }
   }
 
-  /** Null: there is nothing new, or no question is open. */
+  /** Returns the next fetch response, or null if there is nothing new or no request is pending. */
   takeAnswer(now: number): PeerFetched | null {
     if (!this.#isWaiting || this.#news.size === 0) return null;
     const partitions: FetchedPartition[] = [];
@@ -125,7 +129,8 @@ function isUpToDate(asked: FollowedPartition, { log, highWatermark }: Replica): 
 function answerTo(replica: Replica, asked: FollowedPartition, maxBytes: number): FetchedPartition {
   const { log, highWatermark } = replica;
   const { key, leaderEpoch, offset } = asked;
-  // The follower will delete its damaged segments, which may hold what this log has lost unnoticed.
+  // Verify this log first: the follower will delete its damaged segments, which may hold messages that this log has
+  // lost unnoticed.
   if (asked.condition === 'damaged') log.verify();
   const diverging = divergence(replica, asked);
   const continues = diverging === null && offset >= log.startOffset;

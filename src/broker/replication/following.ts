@@ -1,6 +1,6 @@
 /**
- * Fetches partitions from one other broker that leads them. A question contains only the changes since the previous
- * one, and is answered once there is something new.
+ * Fetches partitions from one leader broker. A request contains only the changes since the previous one, and the leader
+ * responds once there is new data.
  */
 import type { PartitionKey } from '../log/partition-state.js';
 import type { FollowedPartition, PeerFetch } from './peer-messages.js';
@@ -24,18 +24,18 @@ export class Following {
     this.#left.add(key);
   }
 
-  /** The other broker has forgotten the earlier questions. */
+  /** Resends all partitions, since the leader has forgotten the earlier requests. */
   beginAnew(): void {
     this.#left.clear();
     for (const key of this.#replicas.keys()) this.#changed.add(key);
   }
 
-  /** The last answer for this partition was processed. */
+  /** Call this once the last response for this partition has been processed. */
   answered(key: PartitionKey): void {
     if (this.#replicas.has(key)) this.#changed.add(key);
   }
 
-  /** Null: everything necessary was already asked. */
+  /** Returns the next fetch request, or null if everything has already been requested. */
   takeQuestion(brokerEpoch: number): PeerFetch | null {
     if (this.#changed.size === 0 && this.#left.size === 0) return null;
     const followed: FollowedPartition[] = [];

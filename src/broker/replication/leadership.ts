@@ -1,6 +1,6 @@
 /**
- * The role of leader for one partition: appends the messages of producers, tracks the followers' progress, and derives
- * from it how far the log is committed and which replicas are in sync.
+ * The leader role for one partition: appends produced batches, tracks the followers' progress, and derives the high
+ * watermark and the ISR from it.
  */
 import { must } from '../../errors/assert.js';
 import type { ErrorValue } from '../../errors/errors.js';
@@ -19,11 +19,14 @@ import { defaultOf } from '../settings/catalog.js';
 import type { EpochEnd, PartitionLog } from '../log/partition-log.js';
 import type { PartitionState } from '../log/partition-state.js';
 
-/** An ISR that the leader has proposed. Unless it was refused, it may be in force, so its members count too. */
+/**
+ * An ISR that the leader has proposed. Unless it was refused, it may already be in effect, so its replicas count as in
+ * sync too.
+ */
 export interface IsrReport {
   readonly isr: readonly number[];
   /**
-   * The epochs of their registrations. A repeated report keeps them, since a member that has registered again may have
+   * The broker epochs of those replicas. A retried report keeps them, since a broker that has registered again may have
    * lost its log.
    */
   readonly isrEpochs: readonly number[];
@@ -37,7 +40,7 @@ export interface Registration {
   readonly epoch: number;
 }
 
-/** What the metadata know of brokers. */
+/** The broker registrations in the metadata. */
 export interface Registrations {
   readonly isAlive: (broker: Registration) => boolean;
   /** The epoch of the broker's current registration. */
@@ -45,20 +48,24 @@ export interface Registrations {
 }
 
 interface Follower {
-  /** The epoch of the registration that last sent a request. 0: none has. */
+  /** The broker epoch in the follower's last fetch, or 0 if it has not fetched. */
   brokerEpoch: number;
-  /** -1: it has not sent a request under this epoch. */
+  /** The follower's log end offset, or -1 if it has not fetched in this leader epoch. */
   endOffset: number;
   startOffset: number;
   /** The last time at which the leader's log had nothing that the follower lacks now. */
   caughtUpAt: number;
-  /** An end of the leader's log for the follower to reach, and a time at which the log ended there. */
+  /** A leader log end offset that the follower must reach, and the time at which the log ended there. */
   goalOffset: number;
   goalAt: number;
-  /** It is not in the ISR, but keeps up. The commit waits for it, or steady writes would keep it out for ever. */
+  /**
+   * The follower is outside the ISR but keeps up. The high watermark waits for it, or steady writes would keep it out
+   * forever.
+   */
   isJoining: boolean;
   /**
-   * It has left the ISR for its lag, and has not asked since. The commit may stand still, so it may be level with it.
+   * The follower left the ISR because of lag, and has not fetched since. It may still be level with a high watermark
+   * that has not moved.
    */
   isSilent: boolean;
 }
@@ -95,9 +102,9 @@ interface CommitWait {
 export interface LeadershipOptions {
   readonly brokerId: number;
   readonly log: PartitionLog;
-  /** As known before this broker became leader. */
+  /** The high watermark as known before this broker became leader. */
   readonly highWatermark: number;
-  /** Called when the commit has advanced, or when a follower has caught up and may join the ISR. */
+  /** Called when the high watermark has advanced, or when a follower has caught up and may join the ISR. */
   readonly moved: () => void;
 }
 
@@ -129,7 +136,10 @@ export class Leadership {
     return this.#highWatermark;
   }
 
-  /** Before that, a client could be told an end that later moves back. */
+  /**
+   * Whether the high watermark is reliable in this epoch. Until then, a client could get an end offset that later moves
+   * back.
+   */
   get knowsItsEnd(): boolean {
     return this.#highWatermark >= this.startOffset;
   }
@@ -144,8 +154,8 @@ export class Leadership {
   }
 
   /**
-   * The follower from which a consumer can read at this offset: one in sync that has it, and of those the one that is
-   * furthest ahead. `isNear` says which brokers count.
+   * Chooses the follower for a consumer at this offset: the most advanced in-sync follower that has the offset.
+   * `isNear` selects the eligible brokers.
    */
   followerToRead(offset: number, isNear: (id: number) => boolean): number | undefined {
     const able = [...this.#followers].filter(
@@ -184,9 +194,9 @@ export class Leadership {
   }
 
   /**
-   * The batch must have passed `takeIn`.
-   * `transaction`: the number of the producer's open transaction, if the metadata confirmed that it has this partition.
-   * Returns 'unconfirmed' for the first batch of a transaction without that.
+   * Appends a batch that has passed `takeIn`. `transaction`: the number of the producer's open transaction, if the
+   * metadata has confirmed that it includes this partition. Returns 'unconfirmed' for a transaction's first batch
+   * without that confirmation.
    */
   append(batch: Uint8Array, { unixMs, transaction }: AppendOptions): Appended | ErrorNumber | 'unconfirmed' {
     const { stampsOnAppend } = this.#state;
@@ -207,7 +217,7 @@ export class Leadership {
     return { baseOffset, lastOffset: baseOffset + header.count - 1, logAppendTimeMs: stampsOnAppend ? unixMs : -1 };
   }
 
-  /** As in Kafka, a transaction without its partition's confirmation could stay open for ever (KIP-890). */
+  /** As in Kafka, a transaction could hang forever if its partition were not verified (KIP-890). */
   #refuseTransaction(
     { producerId, isTransactional }: BatchHeader,
     transaction: number | null,
@@ -249,7 +259,7 @@ export class Leadership {
     this.#waits.add(wait);
   }
 
-  /** The follower has everything before this offset. */
+  /** Records that the follower has every message before this offset. */
   onFollowerFetch({ id, epoch }: Registration, endOffset: number, now: number): void {
     const follower = this.#followers.get(id);
     if (follower === undefined) return;
@@ -262,7 +272,7 @@ export class Leadership {
     follower.endOffset = endOffset;
     const hasReached = endOffset >= follower.goalOffset;
     if (hasReached) follower.caughtUpAt = Math.max(follower.caughtUpAt, follower.goalAt);
-    // A follower outside the ISR must reach its goal with one fetch, so that the commit waits only briefly for it.
+    // A follower outside the ISR must reach its goal with one fetch, so that it delays the high watermark only briefly.
     if (hasReached || (isNews && !isInSync)) {
       follower.goalOffset = this.#log.endOffset;
       follower.goalAt = now;
@@ -300,12 +310,12 @@ export class Leadership {
   takeIsrReport(now: number, { isAlive, epochOf }: Registrations): IsrReport | null {
     this.#watchFollowers(now, isAlive);
     if (this.#report?.isOpen === true) return null;
-    // If the outcome of the last report is unknown, it is repeated before any other. If it is in force, the repetition
-    // is refused.
+    // A report with an unknown outcome is retried before any other. If it has already taken effect, the retry is
+    // refused.
     const next = this.#report?.isr ?? this.#wantedIsr(now, isAlive);
     const { isr } = this.#state;
     if (next.length === isr.length && next.every((id) => isr.includes(id))) return null;
-    // A follower that has not asked yet was in sync with the previous leader.
+    // A follower that has not fetched yet was in sync with the previous leader.
     const isrEpochs = this.#report?.isrEpochs ?? next.map((id) => this.#followers.get(id)?.brokerEpoch || epochOf(id));
     this.#report = { isr: next, isrEpochs, isOpen: true };
     return this.#report;

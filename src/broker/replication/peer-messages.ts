@@ -1,13 +1,13 @@
 /**
- * The messages between brokers. A follower sends requests, and the leader's broker answers when there is something new.
- * Both remember earlier requests, so that each one contains only changes (KIP-227). Everything is plain data, which
+ * The messages between brokers. A follower sends fetch requests, and the leader responds when there is new data. Both
+ * sides remember earlier requests, so each request contains only changes (KIP-227). All messages are plain data, which
  * could also be sent to other machines.
  */
 import type { Marker } from '../../kafka/protocol/record-batch.js';
 import type { ProducerEpoch, TransactionPartition } from '../../metadata/transactions/transaction.js';
 import type { PartitionKey } from '../log/partition-state.js';
 
-/** Names a question among those of all lives of a broker, since an answer may arrive after a restart. */
+/** A request id that is unique across a broker's incarnations, since a response may arrive after a restart. */
 export type Question = string;
 
 export interface LogPosition {
@@ -16,9 +16,12 @@ export interface LogPosition {
   /** The epoch of the last batch in it. -1: the log is empty. */
   readonly lastEpoch: number;
   readonly startOffset: number;
-  /** Above the end if the log has lost committed messages. */
+  /** Exceeds the log end offset if the log has lost committed messages. */
   readonly highWatermark: number;
-  /** 'unproven': the log was read from files in which no damage shows, and was not compared with another one yet. */
+  /**
+   * 'unproven': the log was loaded from files without visible damage, but has not been compared with another replica
+   * yet.
+   */
   readonly condition: 'whole' | 'unproven' | 'damaged';
   /** The number of offsets before the end that cannot be read. */
   readonly holes: number;
@@ -33,22 +36,22 @@ export interface FollowedPartition extends LogPosition {
 
 export interface PeerFetch {
   readonly kind: 'fetch';
-  /** The epoch of the follower's registration, since data of its earlier lives may be lost (KIP-903). */
+  /** The follower's broker epoch, since data of its earlier incarnations may be lost (KIP-903). */
   readonly brokerEpoch: number;
   readonly followed: readonly FollowedPartition[];
-  /** Partitions that it no longer follows. */
+  /** Partitions that the follower no longer fetches. */
   readonly left: readonly PartitionKey[];
 }
 
 export interface FetchedPartition {
   readonly key: PartitionKey;
-  /** The epoch of the request. Answers to older requests are ignored. */
+  /** The leader epoch of the request. Responses to older requests are ignored. */
   readonly leaderEpoch: number;
   /** The requested offset. */
   readonly offset: number;
   readonly highWatermark: number;
   readonly logStartOffset: number;
-  /** The end of the leader's log, for a follower that is not whole until it has reached it. */
+  /** The leader's log end offset, for a follower whose log counts as intact only once it has reached it. */
   readonly wholeAt?: number;
   /** Complete batches that follow the requested offset. */
   readonly records: Uint8Array;
@@ -63,7 +66,7 @@ export interface PeerFetched {
   readonly partitions: readonly FetchedPartition[];
 }
 
-/** Answered once the other broker's metadata has reached this index. */
+/** Asks another broker to respond once its metadata has reached this index. */
 export interface PeerReach {
   readonly kind: 'reach' | 'reached';
   readonly question: Question;
@@ -85,7 +88,7 @@ export interface PeerEnded {
   readonly partitions: readonly TransactionPartition[];
 }
 
-/** Asks the leader of a partition where its committed messages end, after it has appended the batch if there is one. */
+/** Asks a partition's leader for its high watermark, after appending the batch if there is one. */
 export interface PeerCall extends TransactionPartition {
   readonly kind: 'call';
   readonly question: Question;
@@ -108,11 +111,11 @@ export interface PeerLeft {
 /** Only between eager brokers: a member of a group has these partitions from now on. */
 export interface PeerAssigned {
   readonly kind: 'assigned';
-  /** The same in each message about a member. */
+  /** Identifies the member across messages. */
   readonly key: string;
   readonly clientId: string | null;
   readonly partitions: readonly string[];
-  /** The group may remove the member after so long a silence. */
+  /** The group may remove the member after this long without a request. */
   readonly timeoutMs: number;
 }
 

@@ -1,6 +1,7 @@
 /**
  * One partition on this broker: its log and the broker's current role, which is leader, follower, or neither if the
- * partition has no leader. A replica whose log is not known to be whole leads only after a comparison.
+ * partition has no leader. A replica whose log is not known to be intact leads only after comparing it with the other
+ * replicas.
  */
 import { must } from '../../errors/assert.js';
 import { readHeader } from '../../kafka/protocol/record-batch.js';
@@ -18,9 +19,12 @@ export interface ReplicaOptions extends Omit<LeadershipOptions, 'highWatermark'>
 
 export class Replica {
   readonly log: PartitionLog;
-  /** As it was when the log was opened. */
+  /** The checkpoint at the time the log was opened. */
   readonly checkpoint: Checkpoint;
-  /** Consumers read here even while another broker leads. That costs a message for each commit. */
+  /**
+   * Whether consumers fetch from this replica while it is a follower. That costs a message for each high watermark
+   * change.
+   */
   isRead = false;
   readonly #brokerId: number;
   readonly #moved: () => void;
@@ -61,7 +65,7 @@ export class Replica {
     return this.#leadership?.highWatermark ?? this.#highWatermark;
   }
 
-  /** The end of the messages that a consumer sees if it reads only committed transactions. */
+  /** The last stable offset, up to which read_committed consumers can read. */
   get stableEnd(): number {
     return Math.max(this.log.startOffset, this.log.transactions.stableEnd(this.highWatermark));
   }
@@ -92,7 +96,7 @@ export class Replica {
     };
   }
 
-  /** No replica has a better log, so this one leads with what it has. */
+  /** Starts leading with the current log, since no replica has a better one. */
   prevail(now: number): void {
     const { highWatermark } = this.position;
     if (this.log.damage !== null) this.log.rescue();
@@ -102,7 +106,8 @@ export class Replica {
   }
 
   /**
-   * Returns true for a new leader, or a new epoch of the same one. News that is older than the known state is ignored.
+   * Applies the partition's state from the metadata, unless it is stale. Returns true for a new leader or a new leader
+   * epoch.
    */
   learn(state: PartitionState, now: number): boolean {
     if (state.leaderEpoch < this.#state.leaderEpoch) return false;
@@ -118,7 +123,7 @@ export class Replica {
     return true;
   }
 
-  /** Applies the leader's answer to a question of this epoch. */
+  /** Applies the leader's response to a fetch in the current leader epoch. */
   follow(fetched: FetchedPartition): void {
     const { offset, diverging, wholeAt = Infinity } = fetched;
     if (this.log.damage === null) {
@@ -157,7 +162,8 @@ export class Replica {
   clearBefore(committed: number): void {
     const { log } = this;
     if (!this.isWhole) return;
-    // They have not written since the last clear. As after an expiry, they can go on with any sequence number.
+    // These producers have not written since the last clear. As after an expiry, they can continue with any sequence
+    // number.
     for (const producerId of log.producers.idsBefore(log.startOffset))
       if (!log.producers.survivors.has(producerId)) log.producers.forget(producerId);
     log.deleteBefore(Math.min(committed, this.#leadership?.highWatermark ?? log.endOffset));

@@ -25,7 +25,9 @@ interface Host {
 interface Unproven {
   readonly replica: Replica;
   readonly since: number;
-  /** It has already led in this epoch, or asked for a successor. Such a request may still change the ISR. */
+  /**
+   * The replica has already led in this epoch, or has requested a successor. Such a request may still change the ISR.
+   */
   needsNewEpoch: boolean;
   nextAt: number;
 }

@@ -22,7 +22,7 @@ export interface AccessControl {
   readonly acls: readonly Acl[];
 }
 
-/** Kafka's numbers. */
+/** Kafka's numeric codes. */
 export const ResourceType = {
   Any: 1,
   Topic: 2,
@@ -84,7 +84,7 @@ export interface AuthorizationConfig {
   readonly superUsers: readonly string[];
   /** Whether everybody may use a resource that no rule mentions. */
   readonly isOpen: boolean;
-  /** A client with a certificate has the name of its subject, even without `strict`. */
+  /** Whether a client with a certificate is named after its subject, even without `strict`. */
   readonly namesSubjects?: boolean;
 }
 
@@ -108,7 +108,7 @@ export function accessRulesIn({ settings }: ViewImage): readonly AccessRule[] {
   return rules;
 }
 
-/** With Kafka's names instead of its numbers, sorted by resource. */
+/** Lists the ACLs with Kafka's names instead of its numeric codes, sorted by resource. */
 export function rulesInWords(image: ViewImage): Record<keyof AccessRule, string>[] {
   const rules = accessRulesIn(image).map((rule) => ({
     ...rule,
@@ -137,7 +137,7 @@ function ruleOf({ values }: ResourceSettings): AccessRule {
   };
 }
 
-/** How the metadata gain or lose the rule. */
+/** The settings change that adds the rule to the metadata or removes it. */
 export function changeOfRule(rule: AccessRule, isAdded: boolean): AlterSettings {
   const values = {
     'resource.type': String(rule.resourceType),
@@ -152,7 +152,7 @@ export function changeOfRule(rule: AccessRule, isAdded: boolean): AlterSettings 
   return { kind: 'acl', name: JSON.stringify(Object.values(values)), changes };
 }
 
-/** A rule that denies counts before all that allow. */
+/** A DENY rule takes precedence over all ALLOW rules. */
 export function isAllowed(
   rules: readonly AccessRule[],
   { superUsers, isOpen }: AuthorizationConfig,
@@ -178,7 +178,7 @@ function isFor({ principal, host }: AccessRule, client: Client): boolean {
 }
 
 const { Read, Write, Delete, Alter, Describe, DescribeConfigs, AlterConfigs } = Operation;
-/** Who may do one of these may also do what is on the left. Who may not do them may still do that. */
+/** Being allowed any of the listed operations implies the operation in the key. Being denied them does not deny it. */
 const IMPLIED_BY: Readonly<Partial<Record<number, readonly number[]>>> = {
   [Describe]: [Read, Write, Delete, Alter],
   [DescribeConfigs]: [AlterConfigs],
@@ -196,7 +196,7 @@ export function isAllowedSomewhere(
   client: Client,
   { operation, resourceType }: Omit<Action, 'resourceName'>,
 ): boolean {
-  // No resource has a name with this character, so only prefixes and rules for everything concern it.
+  // No resource name contains this character, so only prefixed and wildcard rules match it.
   const names = rules.map(({ resourceName, patternType }) =>
     patternType === PatternType.Prefixed ? `${resourceName}\0` : resourceName,
   );
@@ -205,7 +205,7 @@ export function isAllowedSomewhere(
   });
 }
 
-/** Whether a client that lists or deletes rules with this filter means this one. */
+/** Whether the rule matches a DescribeAcls or DeleteAcls filter. */
 export function passesFilter(rule: AccessRule, filter: AccessFilter): boolean {
   const { resourceTypeFilter, principalFilter, hostFilter, operation, permissionType } = filter;
   return (

@@ -81,7 +81,7 @@ export class Access {
     return may ? ErrorCode.NONE : ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED;
   }
 
-  /** For a producer without transactions. */
+  /** Authorizes a non-transactional producer. */
   produceAnything(): ErrorNumber {
     if (this.#subject === null) return ErrorCode.NONE;
     const action = { operation: Operation.Write, resourceType: ResourceType.Topic };

@@ -5,7 +5,10 @@ const IPV6_GROUP = /^[0-9a-f]{1,4}$/i;
 const HOST_NAME = /^[\w-]{1,63}(\.[\w-]{1,63})*\.?$/;
 const MAX_NAME_LENGTH = 254;
 
-/** Names are not looked up. None below `.invalid` ever resolves (RFC 6761), and no top-level domain is a number. */
+/**
+ * Checks the host name without resolving it. Names under `.invalid` never resolve (RFC 6761), and no top-level domain
+ * is numeric.
+ */
 export function mayNameHost(text: string): boolean {
   if (text.length > MAX_NAME_LENGTH) return false;
   const address = text.replace(/^\[(.*:.*)\]$/, '$1').replace(/(?<=:[^%]*)%\w+$/, '');
@@ -24,7 +27,7 @@ export function includesAddress(host: string, address: string): boolean {
   return prefix !== null && prefix.of === bits?.length && bits.startsWith(prefix.bits);
 }
 
-/** `of`: the length of a whole address. */
+/** `of`: the number of bits in a complete address. */
 function prefixOf(host: string): { readonly bits: string; readonly of: number } | null {
   const [, address = '', length] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(host) ?? [];
   const bits = bitsOf(address);

@@ -22,7 +22,7 @@ const VERSION = 0xa0;
 interface Element {
   readonly tag: number;
   readonly content: Buffer;
-  /** With its tag and length. */
+  /** The complete DER element, including its tag and length. */
   readonly whole: Buffer;
 }
 
@@ -50,7 +50,7 @@ function textOf({ tag, content }: Element): string {
   return content.toString(tag === UTF8_STRING ? 'utf8' : 'latin1');
 }
 
-/** Each number has seven bits in each of its bytes. The first one stands for two numbers. */
+/** Decodes an OID. Each component has seven bits per byte, and the first one encodes two components. */
 function objectIdOf(bytes: Buffer): string {
   const numbers: number[] = [];
   let value = 0;

@@ -5,7 +5,7 @@
  */
 
 export interface JavaPattern {
-  /** For the flag `v`. Group 1 has the name `g1`. */
+  /** The pattern source for the `v` flag. Group 1 is named `g1`. */
   readonly source: string;
   readonly groupCount: number;
   readonly groupNumbers: ReadonlyMap<string, number>;
@@ -20,7 +20,7 @@ const SETS: Readonly<Partial<Record<string, string>>> = {
   h: '[\\t\\u180e\\p{Zs}]',
   v: '[\\n-\\r\\x85\\u2028\\u2029]',
 };
-/** In Java, these have only ASCII. */
+/** In Java, these character classes match only ASCII. */
 const POSIX_SETS = new Map(
   Object.entries({
     Lower: '[a-z]',
@@ -103,7 +103,7 @@ class Translation {
     return mode === '+' ? this.#atomic(`(?:${atom})${times}`) : `(?:${atom})${times}${mode}`;
   }
 
-  /** A lookahead never gives back what it has matched. */
+  /** Emulates an atomic group with a lookahead, which never backtracks. */
   #atomic(source: string): string {
     this.#atomicCount += 1;
     return `(?=(?<a${this.#atomicCount}>${source}))\\k<a${this.#atomicCount}>`;
@@ -171,7 +171,7 @@ class Translation {
     return this.#inBothCases(this.#take(/^-(?![[\]])/) ? `[${first}-${this.#character()}]` : first);
   }
 
-  /** Such as `\d` or `\p{Alpha}`. */
+  /** Parses a predefined class, such as `\d` or `\p{Alpha}`. */
   #set(): string | undefined {
     const [, letter, kind, long, short] = this.#take(/^\\(?:([dwshvDWSHV])|([pP])(?:\{(\w+)\}|(\w)))/) ?? [];
     const name = long ?? short ?? '';

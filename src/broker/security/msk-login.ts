@@ -10,7 +10,7 @@ import type { TokenOwner } from './unsigned-token.js';
 
 export const MSK_VERSION = '2020_10_22';
 
-/** In the order in which they are signed. */
+/** The signed parameters, in signing order. */
 const SIGNED = [
   'Action',
   'X-Amz-Algorithm',
@@ -27,10 +27,10 @@ const DATE = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
 const MAX_AHEAD_MS = 15 * 60_000;
 const MAX_SECONDS = 7 * 86_400;
 
-/** By the names in lower case, with `host`. */
+/** The login's fields by lower-case name, including `host`. */
 type Members = Readonly<Record<string, unknown>>;
 
-/** These two return the reason if the login is not valid. */
+/** This function and the next return the reason if the login is invalid. */
 export function readMskToken(token: string, users: SaslUsers): TokenOwner | string {
   const text = Buffer.from(token, 'base64url').toString();
   if (!URL.canParse(text)) return 'it is not a signed URL of Amazon MSK';
@@ -94,7 +94,7 @@ function signatureOf(get: Get, scope: string, secret: string): string {
   return sign(key, [ALGORITHM, get('X-Amz-Date'), scope, hash(request)].join('\n')).toString('hex');
 }
 
-/** As RFC 3986 demands. */
+/** Percent-encodes a string as RFC 3986 requires. */
 function escaped(text: string): string {
   return Buffer.from(text)
     .toString('latin1')

@@ -10,7 +10,10 @@ type Groups = Readonly<Partial<Record<string, string>>>;
 /** A backslash protects the next character, so a pattern and a replacement can have slashes. A rule may be empty. */
 const NEXT_RULE = /^\s*(?:(DEFAULT)|RULE:((?:[^\\/]|\\.)*)\/((?:[^\\/]|\\.)*)\/([LU])?)?\s*(?:,|$)/;
 
-/** The first rule that applies gives the name. Throws `SyntaxError`, with words that follow the name of the setting. */
+/**
+ * Parses the rules. The first matching rule gives the name. Throws a `SyntaxError` whose message is meant to follow the
+ * setting's name.
+ */
 export function readNameRules(text: string): Rule {
   const rules: Rule[] = [];
   for (let rest = text.trim(); rest !== '';) {
@@ -58,7 +61,8 @@ function expand(replacement: string, { groupCount, groupNumbers }: JavaPattern, 
     const number = digits ?? groupNumbers.get(name)?.toString();
     if (number === undefined || (groupCount === 0 && !number.startsWith('0')))
       throw new SyntaxError(`has the replacement ${replacement}, in which a $ names no group; write \\$ for the sign`);
-    // With fewer than 12 groups, $12 is group 1 and a 2. A higher group than there is stays as it is written.
+    // With fewer than 12 groups, $12 means group 1 followed by "2". A reference to a group that does not exist stays
+    // literal.
     let length = number.length;
     while (length > 0 && Number(number.slice(0, length)) > groupCount) length -= 1;
     return length === 0 ? whole : (groups[`g${Number(number.slice(0, length))}`] ?? '') + number.slice(length);

@@ -1,6 +1,6 @@
 /**
- * The server's side of the SASL mechanisms PLAIN (RFC 4616), SCRAM (RFC 5802), OAUTHBEARER (RFC 7628) and
- * AWS_MSK_IAM. Their messages are tokens: the client sends the first one, and the server answers each.
+ * The server side of the SASL mechanisms PLAIN (RFC 4616), SCRAM (RFC 5802), OAUTHBEARER (RFC 7628) and AWS_MSK_IAM.
+ * The client sends the first token, and the server responds to each.
  */
 import type { SaslMechanism, SaslUsers } from './sasl-users.js';
 import { isProof, serverSignature, type ScramMechanism } from '../../kafka/protocol/scram-proof.js';
@@ -19,9 +19,9 @@ export interface SaslAnswer extends Pick<TokenOwner, 'isAccessKey'> {
 }
 
 export interface SaslExchange {
-  /** Answers the next token. Throws `WrongCredentials`. */
+  /** Responds to the next token. Throws `WrongCredentials`. */
   (token: string): SaslAnswer;
-  /** If it is there, it must have settled for a token before that is answered. It never rejects. */
+  /** If present, it must be awaited for each token before the token is handled. It never rejects. */
   readonly prepare?: (token: string) => Promise<void>;
 }
 
@@ -29,7 +29,7 @@ const MAX_SHOWN = 40;
 /** Identity providers stay far below this, since their tokens must fit into a header of HTTP. */
 const MAX_TOKEN_LENGTH = 65_536;
 
-/** `serverNonce`: any text that no other exchange has used. */
+/** `serverNonce`: any string that no other exchange has used. */
 export function beginExchange(
   users: SaslUsers,
   mechanism: SaslMechanism,
@@ -84,10 +84,10 @@ const BEARER_HEADER = /^n,(?:a=((?:[^=,]|=2C|=3D)+))?,$/;
 const BEARER_PAIR = /^[A-Za-z]+=[ -~\t\r\n]+$/;
 const BEARER_TOKEN = /^auth=bearer +([\w~+/.-]+=*)$/i;
 const SEPARATOR = '\x01';
-/** Clients read this text. */
+/** Clients parse this string. */
 export const INVALID_TOKEN = '{"status":"invalid_token"}';
 
-/** An invalid token is answered with a challenge. The exchange fails once the client has confirmed that. */
+/** An invalid token gets an error challenge. The exchange fails once the client has acknowledged it. */
 function bearer(users: SaslUsers): SaslExchange {
   const { checkSigned, mechanisms } = users;
   // A JSON Web Token has dots, and a URL in base64 has none.

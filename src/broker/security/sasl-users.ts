@@ -1,6 +1,6 @@
 /**
- * The users that may connect, and what each SASL mechanism needs to check their passwords. They come from the options
- * of the cluster and from Kafka's tools. What a tool has set counts first.
+ * The users that may connect, and what each SASL mechanism needs to check their passwords. They come from the cluster's
+ * options and from the Admin API, which takes precedence.
  */
 import { must } from '../../errors/assert.js';
 import { isSameSecret, scramKeys, type ScramKeys, type ScramMechanism } from '../../kafka/protocol/scram-proof.js';
@@ -27,12 +27,12 @@ export interface SaslConfig {
 }
 
 export interface SaslSources {
-  /** By how much `cluster.age()` has made a login of this time older. */
+  /** How much `cluster.age()` has aged a login that happened at this time. */
   readonly agedSince?: (unixMs: number) => number;
   /** Returns bytes that nobody can predict, for salts and nonces. */
   readonly randomBytes: () => Buffer;
   readonly unixMs: () => number;
-  /** The keys that a tool has set. Null: there are none. */
+  /** Finds the SCRAM keys that were set through the Admin API, or returns null. */
   readonly findKeys: (user: string, mechanism: ScramMechanism) => ScramKeys | null;
   readonly readKeys?: KeySources['readKeys'];
 }
@@ -67,13 +67,16 @@ export class SaslUsers {
     this.checkSigned = async (token) => (await check)(token);
   }
 
-  /** Undefined: there is no such user. Null: a tool has created it, so only a digest of its password is known. */
+  /**
+   * Returns the user's password. Undefined: the user does not exist. Null: the user was created through the Admin API,
+   * so only a digest is known.
+   */
   secretOf(user: string): string | null | undefined {
     const hasKeys = (['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const).some((each) => this.#findKeys(user, each) !== null);
     return this.#passwords.get(user) ?? (hasKeys ? null : undefined);
   }
 
-  /** Null: there is no such user with PLAIN. Tools set no passwords for it. */
+  /** Returns null if the user has no PLAIN password. The Admin API cannot set one. */
   isPassword(user: string, given: string): boolean | null {
     const password = this.#passwords.get(user);
     return password === undefined ? null : isSameSecret(password, given);

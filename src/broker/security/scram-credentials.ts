@@ -1,11 +1,11 @@
-/** The users that Kafka's tools create. The metadata contain the SCRAM keys of each, and never a password. */
+/** The users that are created through the Admin API. The metadata stores their SCRAM keys, never a password. */
 import { HASHES, type ScramKeys, type ScramMechanism } from '../../kafka/protocol/scram-proof.js';
 import { settingsKey } from '../../metadata/model.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
 
 const STORED = /^iterations=(\d+),salt=([^,]*),stored_key=([^,]+),server_key=([^,]+)$/;
 
-/** Null: no tool has set a password of this user for the mechanism. */
+/** Returns null if the user has no credential for this mechanism. */
 export function findScramKeys({ settings }: ViewImage, user: string, mechanism: ScramMechanism): ScramKeys | null {
   const stored = settings.get(settingsKey({ kind: 'user', name: user }))?.values[scramSettingOf(mechanism)] ?? '';
   const [, iterations, ...strings] = STORED.exec(stored) ?? [];

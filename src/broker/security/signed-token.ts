@@ -8,7 +8,7 @@ import { WrongCredentials } from './wrong-credentials.js';
 export interface TokenRules {
   readonly keysUrl: string;
   readonly refreshMs: number;
-  /** It needs one of them. Empty: it needs none. */
+  /** The token must name one of these audiences. If empty, the audience is not checked. */
   readonly audiences: readonly string[];
   readonly issuer: string | null;
   readonly subjectClaim: string;
@@ -25,7 +25,10 @@ export interface KeySources {
 /** A token with an unknown key makes the broker ask for the keys again, but not more often than this. */
 const KEYS_PAUSE_MS = 1_000;
 
-/** The result resolves with the reason if a token is not valid. Without keys, it rejects with `WrongCredentials`. */
+/**
+ * Returns a check that resolves with the reason if a token is invalid. If the keys cannot be loaded, it rejects with
+ * `WrongCredentials`.
+ */
 export function createTokenCheck(
   rules: TokenRules,
   { readKeys, unixMs }: KeySources,

@@ -7,7 +7,7 @@ export interface TokenOwner {
   readonly user: string;
   /** Unix ms. */
   readonly expiresAt: number;
-  /** The user is a key of AWS. A client may get another one, and stays the same principal. */
+  /** The user is an AWS access key. A client may rotate its key and remain the same principal. */
   readonly isAccessKey?: true;
 }
 

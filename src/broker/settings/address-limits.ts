@@ -10,7 +10,10 @@ export function overridesIn(text: string): (readonly [host: string, most: number
   });
 }
 
-/** Returns words that follow the name of the overrides. Null: they are valid with this `max.connections.per.ip`. */
+/**
+ * Returns a problem description that is meant to follow the setting's name, or null if the overrides are valid with
+ * this `max.connections.per.ip`.
+ */
 export function problemOfAddressLimits(usual: number | undefined, overrides = ''): string | null {
   const { length } = overridesIn(overrides);
   if (length < elementsOf(overrides).filter((each) => each !== '').length) return 'must be a list of HOST:COUNT';

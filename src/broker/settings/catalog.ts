@@ -34,9 +34,9 @@ interface Row<Default = string | number | boolean> {
   readonly range?: Range;
   /** Clients can change it while the cluster runs: for `all` brokers or one, or only for `one`. */
   readonly changes?: 'all' | 'one';
-  /** Its synonym among the topic settings. Without `unitMs`, it has the type, default and range of that one. */
+  /** The corresponding topic setting. Without `unitMs`, this setting shares its type, default and range. */
   readonly topic?: string;
-  /** For a time that brokers take in several units. The smallest unit that is given counts. */
+  /** The unit of a duration that can be configured in several units. The smallest configured unit wins. */
   readonly unitMs?: number;
 }
 
@@ -52,7 +52,7 @@ const LIMIT = { effect: 'limit', type: 'int', range: POSITIVE } as const;
 const PROTOCOL_MAP = 'SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT';
 const PRINCIPAL_BUILDER = 'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder';
 
-/** They limit what a client may set for a group. */
+/** These settings bound the values that a client may set for a group. */
 export const ASSIGNMENT_BOUNDS = ['consumer', 'share', 'streams'].flatMap((type) => [
   `group.${type}.min.assignment.interval.ms`,
   `group.${type}.max.assignment.interval.ms`,
@@ -80,7 +80,7 @@ const CATALOG = {
     default: CLUSTER_DEFAULTS['group.consumer.max.session.timeout.ms'],
     range: POSITIVE,
   },
-  // Members learn by heartbeats which partitions they get, and tests would wait for that.
+  // Lower than Kafka's default: members receive their assignments through heartbeats, and tests would wait for them.
   'group.consumer.heartbeat.interval.ms': { effect: 'limit', type: 'int', default: 5_000, own: 500, range: POSITIVE },
   'group.consumer.min.heartbeat.interval.ms': { effect: 'limit', type: 'int', default: 5_000, range: POSITIVE },
   'group.consumer.max.heartbeat.interval.ms': { effect: 'limit', type: 'int', default: 15_000, range: POSITIVE },
@@ -244,12 +244,12 @@ for (const setting of SETTINGS.filter(({ topic }) => topic).sort((a, b) => (a.un
 function settingOf(name: string, row: Row, other: Partial<Setting> = {}): Setting {
   const { effect, own, topic, unitMs, type = other.type, range = other.range } = row;
   const usual = row.default?.toString() ?? other.default ?? sharedDefault(name, row);
-  // Of a time in several units, only the milliseconds can change.
+  // If a duration exists in several units, only the millisecond setting is dynamic.
   const changes = topic !== undefined && (unitMs ?? 1) === 1 ? 'all' : (row.changes ?? other.changes);
   return { name, effect, type, default: usual, range, changes, own, topic, unitMs };
 }
 
-/** The default of the topic setting, or else of the metadata. */
+/** The default of the corresponding topic setting, or else the metadata's default. */
 function sharedDefault(name: string, { topic = '', unitMs }: Row): string | undefined {
   const ofTopic = unitMs === undefined ? TOPIC_SETTINGS.get(topic)?.default : undefined;
   return ofTopic ?? (CLUSTER_DEFAULTS as Record<string, Row['default']>)[name]?.toString();
@@ -289,7 +289,7 @@ export function isSecret(name: string): boolean {
   return topic === undefined && (type ?? 'password') === 'password';
 }
 
-/** The values that Kafka takes. Undefined: any text. */
+/** The values that Kafka accepts. Undefined: any string. */
 export function ruleOf({ type, range, topic = '', unitMs }: Setting): ValueRule | undefined {
   if (type === undefined || unitMs === 1) {
     const rule = TOPIC_SETTINGS.get(topic)?.rule;
@@ -305,7 +305,7 @@ function wholeNumbers(isLong: boolean, [from, to]: Range = isLong ? LONG : ANY):
   return { type: isLong ? 'long' : 'int', from: BigInt(from), to: to === 2 ** 63 ? MAX_LONG : BigInt(to) };
 }
 
-/** The settings of brokers that give a topic setting its default, in the order in which they count. */
+/** The broker settings that provide a topic setting's default, in order of precedence. */
 export function synonymsOfTopic(name: string): readonly Setting[] {
   return BY_TOPIC.get(name) ?? [];
 }

@@ -13,12 +13,12 @@ export function hasStreamsProtocol(settings: SettingsInForce): boolean {
   return /streams/i.test(settings.text('group.coordinator.rebalance.protocols'));
 }
 
-/** `text`: `group.consumer.assignors`, in which Kafka's own assignors may have the names of their classes. */
+/** Parses `group.consumer.assignors`, in which Kafka's built-in assignors may be given by class name. */
 export function assignorsIn(text = ''): string[] {
   return elementsOf(text).map((name) => OWN_CLASS.exec(name)?.[1]?.toLowerCase() ?? name);
 }
 
-/** For a member that names none. Null: the one that groups take anyway. */
+/** The assignor for a member that names none. Null if it is the groups' default anyway. */
 export function preferredAssignor(settings: SettingsInForce): string | null {
   const [first = null] = assignorsIn(settings.text('group.consumer.assignors'));
   return first === ASSIGNOR_NAMES[0] ? null : first;

@@ -13,14 +13,14 @@ export interface GroupSettingRow {
   readonly least?: number;
   readonly most?: number;
   readonly default?: string;
-  /** The brokers' settings, where their names do not follow the pattern. */
+  /** The names of the broker settings, if they do not follow the pattern. */
   readonly synonym?: string;
   readonly max?: string;
   /** A time that may be shorter than in Kafka, unless the broker is strict. */
   readonly mayBeShort?: true;
   /** Kafka shows it only once it is set. */
   readonly isInternal?: true;
-  /** For texts: a test, and words that follow "must be". */
+  /** For string settings: a predicate, and a description that follows "must be". */
   readonly valid?: readonly [test: (text: string) => boolean, wanted: string];
 }
 
@@ -104,7 +104,7 @@ export function groupSetting<Name extends GroupSettingName>(
   return (type === 'boolean' ? text.toLowerCase() === 'true' : text) as ValueOf<Name>;
 }
 
-/** What has been set for this group. The metadata stores any text, so one that is invalid is left out. */
+/** The value set for this group. The metadata accepts any string, so an invalid value is ignored. */
 export function ownText({ image }: Holder, groupId: string, name: string): string | undefined {
   const text = image.settings.get(settingsKey({ kind: 'group', name: groupId }))?.values[name];
   const row = GROUP_SETTINGS.get(name);
@@ -116,7 +116,7 @@ export function isGroupSettingGiven(broker: Holder, groupId: string, name: Group
   return ownText(broker, groupId, name) !== undefined || broker.settings.isGiven(synonymOf(name));
 }
 
-/** For a group that has not set it. */
+/** The value for a group that has not set this setting. */
 export function usualText({ settings }: Holder, name: string): string {
   return GROUP_SETTINGS.get(name)?.default ?? settings.text(synonymOf(name));
 }
@@ -125,7 +125,7 @@ export function synonymOf(name: string): string {
   return GROUP_SETTINGS.get(name)?.synonym ?? `group.${name}`;
 }
 
-/** Undefined: the text is not of the setting's type. */
+/** Returns undefined if the value does not have the setting's type. */
 export function canonicalGroupText({ type, valid, mayBeShort }: GroupSettingRow, text: string): string | undefined {
   if (type === 'boolean') return canonicalText({ type }, text);
   if (type === 'int' || type === 'long')

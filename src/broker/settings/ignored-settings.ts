@@ -1,13 +1,13 @@
 /**
- * Sorts the settings of Kafka 2.x to 4.4 that have no effect here by whether a client of Apache Kafka could see theirs.
- * The names that `catalog.ts` does not describe are known by these patterns alone.
+ * Classifies the settings of Kafka 2.x to 4.4 that have no effect here by whether their effect in Apache Kafka is
+ * visible to clients. Names that `catalog.ts` does not describe are recognized only by these patterns.
  */
 
 interface Difference {
   readonly names: RegExp;
   /** What happens here, whatever the value. */
   readonly here: string;
-  /** The value with which Kafka does the same. For settings of older releases, also their default. */
+  /** The value with which Kafka behaves the same as Conclave. For settings of older releases, also their default. */
   readonly harmless?: RegExp;
 }
 
@@ -107,7 +107,7 @@ const DIFFERENCES: readonly Difference[] = [
   },
 ];
 
-/** No client sees what these do, except in how fast Kafka works. `DIFFERENCES` counts first. */
+/** Settings that affect only Kafka's performance, as far as clients can see. `DIFFERENCES` takes precedence. */
 const NOT_NEEDED: readonly RegExp[] = [
   // ZooKeeper, controllers, and how brokers find each other.
   /^(zookeeper|controller|control\.plane|controlled\.shutdown|(internal\.)?metadata|inter\.broker|leader\.imbalance)\./,
@@ -118,7 +118,7 @@ const NOT_NEEDED: readonly RegExp[] = [
   /^(num\.[a-z.]*threads|background\.threads|queued\.|socket\.(send|receive|listen|connection)\.|request\.timeout\.ms)/,
   /^((kafka\.)?metrics?|telemetry|jmx|log4j|auto\.include\.jmx|security\.providers|password\.encoder|unstable)(\.|$)/,
   /\.purgatory\.|^([a-z.]+\.)?quota\.window\.|^max\.incremental\.fetch\.|^connection\.failed\./,
-  // What the images of Kafka read from variables for themselves and for the JVM.
+  // Environment variables that Kafka's Docker images read for themselves and for the JVM.
   /^((heap|gc\.log|jvm\.performance|extra)\.)?opts$|^(tools\.log4j|kraft|enable\.kraft|tls\.type|version|home|skip\.kraft)(\.|$)/,
   /^(client\.listener\.name|zookeeper|ssl\.(key|keystore|truststore)\.(filename|credentials))$/,
   // Replication, files and internal topics.
@@ -130,7 +130,7 @@ const NOT_NEEDED: readonly RegExp[] = [
   /^(group\.(share|streams)|share)\./,
   // Features that Conclave does not offer to clients.
   /^(remote|rlmm|rsm|delegation\.token|confluent)\./,
-  // The listeners check those of them that protect anything.
+  // The listeners validate the security-relevant settings among these.
   /^(listener\.name|sasl\.(client|kerberos|login|mechanism|oauthbearer|server))\./,
   /^ssl\.(allow|endpoint|engine|keymanager|protocol|provider|secure|trustmanager)(\.|$)/,
 ];

@@ -31,7 +31,10 @@ interface Given {
 }
 
 const NONE: Values = {};
-/** Without a prototype, V8 keeps the members in a table. Otherwise it would make a class for each of some 300 names. */
+/**
+ * Without a prototype, V8 stores the fields in a hash table. Otherwise it would create a hidden class for each of some
+ * 300 names.
+ */
 function valuesOf(entries: readonly (readonly [string, string | number | undefined])[]): Values {
   const values = Object.create(null) as Record<string, string>;
   for (const [name, value] of entries) if (value !== undefined) values[name] = String(value);
@@ -63,7 +66,7 @@ export class SettingsInForce {
   readonly release: Release;
   /** What is set for all brokers. */
   readonly ofCluster: Values;
-  /** These three have the names that topics use. The sources are only for what clients have set. */
+  /** These three fields use the topic setting names. The sources cover only what clients have set. */
   readonly topicDefaults: GivenTopicDefaults;
   readonly changedTopicDefaults: GivenTopicDefaults;
   readonly topicSources: Readonly<Record<string, number>>;
@@ -102,7 +105,7 @@ export class SettingsInForce {
     ]);
   }
 
-  /** Without what is set for this broker alone. */
+  /** The settings without this broker's own overrides. */
   get forCluster(): SettingsInForce {
     return (this.#forCluster ??= new SettingsInForce(this.#given, this.#id, NONE, this.#cluster));
   }
@@ -113,7 +116,7 @@ export class SettingsInForce {
     return Number.isInteger(count) && count > 0 ? count : undefined;
   }
 
-  /** Of the settings that someone has set. */
+  /** The names of the settings that were explicitly set. */
   get names(): string[] {
     return [...new Set(this.#layers.slice(0, -1).flatMap(([, values]) => Object.keys(values)))];
   }
@@ -122,7 +125,7 @@ export class SettingsInForce {
     return storedSettings(image, this.#id) === this.#own && storedSettings(image, '') === this.#cluster;
   }
 
-  /** All values of these names. The first one is in force. */
+  /** Finds all values for these names, with the effective one first. */
   find(names: readonly string[]): Synonym[] {
     return this.#layers.flatMap(([source, values]) =>
       names.filter((name) => Object.hasOwn(values, name)).map((name) => ({ name, value: values[name] ?? '', source })),
@@ -152,7 +155,7 @@ export class SettingsInForce {
   }
 }
 
-/** The metadata stores any text, so one that is invalid is left out. */
+/** The metadata accepts any string, so invalid values are ignored. */
 function forTopics(values: Values): GivenTopicDefaults {
   const defaults = Object.entries(values).flatMap(([name, text]) => {
     const setting = findSetting(name);

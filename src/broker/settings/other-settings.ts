@@ -273,7 +273,7 @@ interface OtherSetting {
   readonly changes: 'all' | 'one' | undefined;
 }
 
-/** All rows have the same members, since every start builds them, and spreads would take it milliseconds. */
+/** All rows get the same fields, since they are built at every startup and object spreads would cost milliseconds. */
 function rowsOf(table: string, changes?: 'all' | 'one'): OtherSetting[] {
   return Array.from(
     table.matchAll(/^(\w+) ([^=\s]+)(?:=(\S*))?(?: (\d+))?$/gm),

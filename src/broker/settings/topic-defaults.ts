@@ -9,7 +9,7 @@ import type { TopicConfig } from '../../metadata/model.js';
 import { MAX_LONG } from '../../metadata/settings/setting-values.js';
 import { setByName } from '../../metadata/settings/topic-config.js';
 
-/** Checked values under the names that topics have for them. */
+/** Validated values, by topic setting name. */
 export type GivenTopicDefaults = Readonly<Record<string, string>>;
 
 const BOTH_LIMITS = 'message.timestamp.difference.max.ms';

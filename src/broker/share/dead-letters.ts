@@ -1,4 +1,4 @@
-/** Tells a share group's dead-letter topic of the messages that it has given up (KIP-1191). */
+/** Writes the messages that a share group has given up on to its dead-letter topic (KIP-1191). */
 import { batchOf, type KeyedMessage } from '../../kafka/protocol/records.js';
 import { batchesIn } from '../../kafka/protocol/record-batch.js';
 import { openValidRecords, type StoredRecord } from '../../kafka/protocol/stored-records.js';
@@ -11,7 +11,7 @@ import type { LeaderCalls } from './leader-calls.js';
 const ENABLED = 'errors.deadletterqueue.group.enable';
 const NO_CONTENT = { key: null, value: null };
 const LETTERS_PER_BATCH = 100;
-/** A batch ends with the letter that reaches it. */
+/** A batch ends with the dead letter that reaches this size. */
 const BATCH_BYTES = 256 * 1024;
 
 export interface DeadMessages extends Acquired {
@@ -19,7 +19,10 @@ export interface DeadMessages extends Acquired {
   readonly replica: Replica;
 }
 
-/** Writes the first of them. `done` gets those that need no further letter. Null: it must be tried again. */
+/**
+ * Writes one batch of dead letters. `done` receives the messages that are finished, or null if the write must be
+ * retried.
+ */
 export function sendDeadLetters(
   host: ShareHost,
   calls: LeaderCalls,

@@ -1,6 +1,6 @@
 /**
- * The messages of one partition that a share group has begun, from its first open one on: who holds each, and how often
- * it was delivered. The rules are those of Kafka's share partitions. Pure: callers pass in batches and times.
+ * The in-flight messages of one share partition, from its start offset on: which member holds each, and its delivery
+ * count. The rules are those of Kafka's share partitions. Pure: callers pass in batches and times.
  */
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { decodeRuns, encodeRuns, type StoredState } from '../../metadata/groups/share/stored-deliveries.js';
@@ -8,7 +8,7 @@ import { countBefore } from '../log/binary-search.js';
 
 export const Acknowledgement = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const;
 
-/** A whole batch is acquired beyond the limit of locks, but not beyond this, so that the state can be stored. */
+/** Acquiring a whole batch may exceed the lock limit, but never this limit, so that the state can be stored. */
 const MAX_OPEN_MESSAGES = 32_000;
 
 export interface Range {
@@ -21,14 +21,14 @@ export interface Acquired extends Range {
 }
 
 export interface Acknowledged extends Range {
-  /** One for all, or one for each offset. */
+  /** Either one type for the whole range, or one for each offset. */
   readonly acknowledgeTypes: readonly number[];
 }
 
 export interface LogBatch {
   readonly baseOffset: number;
   readonly lastOffset: number;
-  /** It belongs to an aborted transaction, and the group reads only committed ones. */
+  /** The batch belongs to an aborted transaction, and the group uses read_committed. */
   readonly isSkipped: boolean;
 }
 
@@ -36,7 +36,7 @@ export interface LogBatch {
 export interface ShareRules {
   readonly maxDeliveries: number;
   readonly maxLocks: number;
-  /** When a lock that begins now ends. */
+  /** When a lock that is acquired now expires. */
   readonly lockEnd: number;
   readonly mayRenew: boolean;
   readonly hasDeadLetters: boolean;
@@ -51,7 +51,7 @@ export interface Wanted {
   readonly isExact: boolean;
 }
 
-/** Neighbours in the same state. */
+/** A range of adjacent messages in the same state. */
 interface Run {
   first: number;
   last: number;
@@ -59,22 +59,22 @@ interface Run {
   count: number;
   memberId: string;
   lockEnd: number;
-  /** What was first acquired with it. That is delivered again as one, unless it keeps failing. */
+  /** The range with which this run was first acquired. It is redelivered as a unit, unless it keeps failing. */
   readonly unit: Range;
 }
 
 export class Deliveries {
   #start: number;
-  /** Without gaps, from the start on. */
+  /** Contiguous runs, beginning at the start offset. */
   readonly #runs: Run[] = [];
 
-  /** From what `stored` has returned. */
+  /** Restores the state that `stored` returned. */
   constructor(start: number, runs = '') {
     this.#start = start;
     for (const { length, state, count } of decodeRuns(runs)) this.#add(this.#end + length - 1, state, count);
   }
 
-  /** A delivery that is under way does not count yet, as in Kafka. */
+  /** The state to persist. As in Kafka, a delivery in progress is not counted yet. */
   get stored(): { readonly offset: number; readonly runs: string } {
     const runs = this.#runs.map(({ first, last, state, count }) => {
       const isHeld = state === 'acquired';
@@ -97,7 +97,10 @@ export class Deliveries {
     return this.#runs.filter(({ state }) => state === 'dead').map(acquiredOf);
   }
 
-  /** Where to read, and up to which offset at least. Null: all is held, and no further message may be. */
+  /**
+   * Returns the offset to read from, and the minimum offset to read up to. Null: all messages are locked, and the lock
+   * limit is reached.
+   */
   nextRead(maxRecords: number, { maxLocks }: ShareRules): Range | null {
     const end = this.#end;
     const firstOffset = this.#runs.find(({ state }) => state === 'available')?.first ?? end;
@@ -106,7 +109,7 @@ export class Deliveries {
     return { firstOffset, lastOffset: end + Math.max(0, Math.min(room, maxRecords)) - 1 };
   }
 
-  /** `batches`: of the log, from the offset of `nextRead` on. */
+  /** `batches`: the log's batches from the offset that `nextRead` returned. */
   acquire(batches: readonly LogBatch[], wanted: Wanted, rules: ShareRules): Acquired[] {
     const first = batches[0];
     const last = batches.at(-1);
@@ -135,7 +138,8 @@ export class Deliveries {
   }
 
   /**
-   * Returns false if nothing else may be in the same response. Messages that keep failing come in ever smaller numbers.
+   * Acquires released messages. Returns false if the response must contain nothing else. Messages that keep failing are
+   * delivered in ever smaller groups.
    */
   #takeReleased(taken: Run[], wanted: Wanted, batches: readonly LogBatch[], { maxDeliveries }: ShareRules): boolean {
     const slowFrom = Math.max(2, Math.ceil(maxDeliveries / 2));
@@ -151,7 +155,7 @@ export class Deliveries {
     return true;
   }
 
-  /** By unit. */
+  /** The available runs up to `last`, grouped by unit. */
   #availableUpTo(last: number): Map<Range, Run[]> {
     const units = new Map<Range, Run[]>();
     for (const run of this.#within(this.#start, last))
@@ -159,7 +163,7 @@ export class Deliveries {
     return units;
   }
 
-  /** The last delivery of a message has no other. */
+  /** A message on its final delivery attempt is delivered alone. */
   #takeFrom(runs: readonly Run[], most: number, maxDeliveries: number): Run[] {
     const taken: Run[] = [];
     for (let index = 0, left = most; left > 0 && index < runs.length; index += 1) {
@@ -194,7 +198,7 @@ export class Deliveries {
     return acquired;
   }
 
-  /** All of them apply, or none. */
+  /** Applies all acknowledgements or none. */
   acknowledge(memberId: string, batches: readonly Acknowledged[], rules: ShareRules): ErrorNumber {
     const parts = batches.flatMap(splitByType).filter(({ lastOffset }) => lastOffset >= this.#start);
     const changes: (readonly [Run, number])[] = [];
@@ -212,7 +216,7 @@ export class Deliveries {
     return ErrorCode.NONE;
   }
 
-  /** Releases those of this member, or else those whose lock has ended. Returns whether there were any. */
+  /** Releases the messages that a member holds, or those whose locks have expired. Returns whether there were any. */
   release(which: { readonly memberId: string } | { readonly now: number }, rules: ShareRules): boolean {
     const isMeant = (run: Run): boolean =>
       'now' in which ? run.lockEnd <= which.now : run.memberId === which.memberId;
@@ -226,14 +230,14 @@ export class Deliveries {
     for (const run of this.#runs) run.lockEnd -= ms;
   }
 
-  /** The dead-letter topic has these messages, or the log no longer has them. */
+  /** Finishes messages that were written to the dead-letter topic or are no longer in the log. */
   finish({ firstOffset, lastOffset }: Range): void {
     if (lastOffset >= this.#end) this.#add(lastOffset, 'finished', 0);
     for (const run of this.#within(firstOffset, lastOffset)) run.state = 'finished';
     this.#advance();
   }
 
-  /** Whether it knows of messages that a log with this end has lost. */
+  /** Whether the state refers to messages beyond this log end offset, which the log has lost. */
   exceeds(end: number): boolean {
     return this.#end > end;
   }
@@ -249,7 +253,7 @@ export class Deliveries {
     return run;
   }
 
-  /** Afterwards a run begins at this offset, and the one that had it ends before. Returns its index. */
+  /** Splits the run that contains this offset, and returns the index of the run that begins there. */
   #cut(offset: number): number {
     const index = countBefore(this.#runs, ({ last }) => last < offset);
     const run = this.#runs[index];
@@ -288,7 +292,9 @@ function splitByType({ firstOffset, lastOffset, acknowledgeTypes }: Acknowledged
   return parts;
 }
 
-/** What a former leader has never delivered is not one unit, so it ends with a batch, like new messages. */
+/**
+ * Messages that a former leader never delivered do not form a unit, so they end at a batch boundary, like new messages.
+ */
 function wholeBatches(batches: readonly LogBatch[], [run]: readonly Run[], wanted: number): number {
   return run?.count === 0 ? endOfBatchWith(batches, run.first + wanted - 1) - run.first + 1 : Infinity;
 }
@@ -301,7 +307,7 @@ function sizeOf(runs: readonly Run[]): number {
   return runs.reduce((sum, { first, last }) => sum + last - first + 1, 0);
 }
 
-/** Neighbours of one unit with the same count make one range. */
+/** Merges adjacent runs of one unit with the same delivery count into ranges. */
 function rangesOf(runs: readonly Run[]): Acquired[] {
   const ranges: Acquired[] = [];
   for (const [at, run] of runs.entries()) {

@@ -1,6 +1,6 @@
 /**
- * The share partitions that this broker leads. Their locks exist only here. All that must survive the broker is
- * written to the metadata, one operation at a time, which takes whatever has changed since the last one.
+ * The share partitions that this broker leads. Their locks exist only in memory. State that must survive the broker is
+ * written to the metadata, one operation at a time, each containing all changes since the previous one.
  */
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import type { ShareWrite, ShareWritten } from '../../metadata/groups/share/state-operations.js';
@@ -24,9 +24,9 @@ export interface SharePartition {
   readonly groupId: string;
   readonly replica: Replica;
   readonly leadership: Leadership;
-  /** Null: it is not claimed yet, or no longer. */
+  /** Null while this broker has not claimed the share partition. */
   deliveries: Deliveries | null;
-  /** The claim under which they were loaded. */
+  /** The claim under which `deliveries` was loaded. */
   claim: number;
   /** When its locks are checked. */
   checkAt: number;
@@ -37,7 +37,7 @@ export class SharePartitions {
   readonly calls: LeaderCalls;
   readonly #host: ShareHost;
   readonly #partitions = new Map<string, SharePartition>();
-  /** For the next operation, with those who wait for it. */
+  /** The claims for the next operation, with their callbacks. */
   readonly #claims = new Map<SharePartition, Done[]>();
   readonly #writes = new Map<SharePartition, Done[]>();
   #isWriting = false;
@@ -66,7 +66,10 @@ export class SharePartitions {
     return known?.leadership === leadership ? known : undefined;
   }
 
-  /** Each session claims it again, since an administrator may have changed it while the group was empty. */
+  /**
+   * Each session claims the share partition again, since an administrator may have changed it while the group was
+   * empty.
+   */
   claim(groupId: string, replica: Replica, leadership: Leadership, done: Done): void {
     const key = `${replica.state.key} ${groupId}`;
     const unclaimed = { deliveries: null, claim: 0, checkAt: Infinity, isSendingLetters: false };
@@ -75,7 +78,7 @@ export class SharePartitions {
     this.#queue(this.#claims, partition, done);
   }
 
-  /** Call this after deliveries have ended. `done`: the metadata have that. */
+  /** Call this after deliveries have ended. Calls `done` once the state is stored in the metadata. */
   store(partition: SharePartition, done: Done = () => undefined): void {
     this.#queue(this.#writes, partition, done);
     this.#host.grew(partition.replica, 0);
@@ -113,7 +116,7 @@ export class SharePartitions {
     }
   }
 
-  /** Forgets those that this broker no longer leads. */
+  /** Forgets the share partitions that this broker no longer leads. */
   sweep(): void {
     for (const partition of this.#partitions.values())
       if (partition.replica.leadership !== partition.leadership) this.#forget(partition);
@@ -140,7 +143,7 @@ export class SharePartitions {
     this.#writeSoon(0);
   }
 
-  /** At the end of the turn, so that all partitions of a request share the operation. */
+  /** Writes at the end of the turn, so that all partitions of a request share one operation. */
   #writeSoon(delayMs: number): void {
     if (this.#isWriting) return;
     this.#isWriting = true;
@@ -165,7 +168,7 @@ export class SharePartitions {
     const clears = this.#clears;
     this.#host.shell.callStore('propose', [{ type: 'write_share_state', data }], (answer) => {
       const results = 'error' in answer ? [] : (answer.value.value as ShareWritten[]);
-      // A clear may have moved the state back since a claim has read it, so that is made again.
+      // A clear may have rewound the state since a claim read it, in which case the claim is repeated.
       const codes = taken.map(({ partition, write }, index) =>
         write.claim === undefined && clears !== this.#clears ? null : this.#learn(partition, write, results[index]),
       );
@@ -178,7 +181,7 @@ export class SharePartitions {
     });
   }
 
-  /** Null: this broker no longer leads it. */
+  /** Returns null if this broker no longer leads the partition. */
   #describe({ groupId, replica, leadership, deliveries, claim }: SharePartition, isClaim: boolean): ShareWrite | null {
     const { topic, topicId, partition, leaderEpoch } = replica.state;
     if (replica.leadership !== leadership) return null;
@@ -198,7 +201,7 @@ export class SharePartitions {
     return this.#host.logs.attempt(replica, () => Math.min(log.findTime(since)?.offset ?? Infinity, highWatermark));
   }
 
-  /** `result` undefined: the metadata have not answered. */
+  /** `result` is undefined if the metadata store did not respond. */
   #learn(partition: SharePartition, write: ShareWrite, result: ShareWritten | undefined): ErrorNumber {
     const isClaim = write.claim === undefined;
     if (result === undefined) {
@@ -214,7 +217,7 @@ export class SharePartitions {
   }
 
   #load(partition: SharePartition, { offset, runs, claim }: NonNullable<ShareWritten>): void {
-    // What waits to be written belongs to the state that is gone.
+    // The pending writes belong to the discarded state.
     for (const done of this.#writes.get(partition)?.splice(0) ?? []) done(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     partition.deliveries = new Deliveries(offset, runs);
     partition.claim = claim;

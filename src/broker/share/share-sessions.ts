@@ -19,7 +19,7 @@ export interface ShareMember {
 export interface SharedPartition {
   readonly topicId: string;
   readonly partitionIndex: number;
-  /** This session has had its state checked. */
+  /** Whether this session has claimed the partition, which revalidates its state. */
   isClaimed?: boolean;
 }
 
@@ -28,7 +28,7 @@ export class ShareSession implements ShareMember {
   readonly memberId: string;
   readonly connection: object | undefined;
   readonly #partitions = new Map<string, SharedPartition>();
-  /** Of the next request. */
+  /** The expected epoch of the next request. */
   epoch = 1;
   isOpen = true;
 
@@ -38,7 +38,7 @@ export class ShareSession implements ShareMember {
     this.connection = connection;
   }
 
-  /** Each request begins with another one, so that none starves. */
+  /** Each request starts with a different partition, so that none starves. */
   get partitions(): SharedPartition[] {
     const all = [...this.#partitions.values()];
     const turn = (this.epoch - 1) % Math.max(1, all.length);
@@ -65,7 +65,7 @@ export class ShareSessions {
     this.#partitions = partitions;
   }
 
-  /** As in Kafka, it replaces the member's last one, whose locks stay. */
+  /** As in Kafka, a new session replaces the member's previous one, whose locks remain. */
   open(member: ShareMember, connection: object | undefined): ShareSession | ErrorNumber {
     const known = this.find(member);
     if (known !== undefined) known.isOpen = false;
@@ -98,7 +98,7 @@ export class ShareSessions {
     this.#partitions.releaseAll(session.groupId, session.memberId);
   }
 
-  /** Returns whether the connection had any. */
+  /** Closes the connection's sessions. Returns whether there were any. */
   closeAllOf(connection: object): boolean {
     const own = [...this.#sessions.values()].filter((session) => session.connection === connection);
     for (const session of own) this.close(session);

@@ -7,9 +7,9 @@ import type { Replica } from '../replication/replica.js';
 
 export interface ClearedOffsets {
   readonly ends: ReadonlyMap<PartitionKey, number>;
-  /** The groups that have lived through the call. Their members may still commit positions from before it. */
+  /** The groups that survived the clear. Their members may still commit positions from before it. */
   readonly groups: ReadonlySet<string>;
-  /** The ids of the transactional producers that have lived through it. */
+  /** The ids of the transactional producers that survived the clear. */
   readonly producers: ReadonlySet<number>;
 }
 

@@ -16,11 +16,14 @@ import { MemberConnections, type MemberConnection, type MembersBroker } from './
 import { groupSetting, isGroupSettingGiven } from '../settings/group-settings.js';
 
 const SHORTEST_MS = 10;
-/** Idle consumers ask at this interval, which decides what they cost. */
+/** The longest shortened wait. Idle consumers poll at this interval, which determines their cost. */
 const LONGEST_MS = 500;
-/** A request that waits no longer behind a fetch is within the usual timeouts. */
+/** A request that is queued behind a fetch for at most this long stays within the usual timeouts. */
 const HARMLESS_MS = 1_000;
-/** Java and franz-go only pause for the interval. librdkafka takes it as the timeout of its next heartbeat. */
+/**
+ * The Java client and franz-go merely sleep for the heartbeat interval. librdkafka uses it as the timeout of its next
+ * heartbeat.
+ */
 const PATIENT_SOFTWARE: readonly string[] = ['apache-kafka-java', 'kgo'];
 const FETCH_KEYS: readonly number[] = [fetch.key, shareFetch.key];
 
@@ -49,7 +52,9 @@ interface Asked<Fields> {
 interface Pace {
   /** When the connection last got messages or an assignment. */
   newsAt: number;
-  /** The fetch before this one made way for a fetch. Two that took turns would never rest. */
+  /**
+   * The previous fetch already ended early for another fetch. Two fetches that kept yielding to each other would spin.
+   */
   holdsOut: boolean;
 }
 
@@ -113,7 +118,7 @@ export class EagerWaits {
     if (apiKey === shareFetch.key) return true;
     const timeoutMs = this.members.timeoutOf(connection);
     if (timeoutMs === undefined) return isIncremental({ sessionEpoch }) && maxWaitMs <= LONGEST_MS;
-    // kafkajs sends heartbeats only between fetches, so a longer wait can cost it its place in the group.
+    // kafkajs sends heartbeats only between fetches, so a longer wait can get it removed from its group.
     return maxWaitMs <= timeoutMs / 2;
   }
 

@@ -16,7 +16,7 @@ interface Broker {
 }
 
 export interface FirstJoin {
-  /** Those of its topics that do not exist yet. */
+  /** The member's subscribed topics that do not exist yet. */
   readonly missing: readonly string[];
   readonly join: () => void;
 }
@@ -56,7 +56,9 @@ export class FirstJoins {
     for (const [groupId, held] of [...this.#held]) this.#release(groupId, held);
   }
 
-  /** The very first would otherwise receive all partitions, and have to return them at once. */
+  /**
+   * Waits for further members. Otherwise the first one would receive all partitions and have to revoke them at once.
+   */
   #awaitMembers(held: readonly FirstJoin[], done: () => void): void {
     const { deadlines, options, shell } = this.#broker;
     const before = held.length;
@@ -65,7 +67,7 @@ export class FirstJoins {
     else deadlines.add(shell.now() + options.initialRebalanceDelayMs, lookAgain);
   }
 
-  /** The leader of the group may ask any broker for them. */
+  /** Waits until all brokers know the topics, since the group leader may ask any of them. */
   #awaitTopics(held: readonly FirstJoin[], endsAt: number, done: () => void): void {
     const broker = this.#broker;
     const exists = (topic: string): boolean => broker.image.findTopic(topic) !== undefined;

@@ -5,7 +5,7 @@
 import type { NamedPartition, PartitionState } from '../log/partition-state.js';
 import { partitionId } from '../../metadata/model.js';
 
-/** A consumer has fetched again by then. A later request for the same offset comes from a seek. */
+/** Consumers have fetched again within this time. A later fetch at the same offset comes from a seek. */
 const REMEMBERED_MS = 10_000;
 
 interface FormerPosition {
@@ -15,16 +15,19 @@ interface FormerPosition {
   readonly to: number;
 }
 
-/** By the ids of partitions. */
+/** Former positions by partition id. */
 type FormerPositions = Map<string, FormerPosition>;
 
-/** Also in a topic that the test has deleted. `at`: until when the connection has asked for it, in Unix ms. */
+/**
+ * A read position, possibly in a topic that the test has deleted. `at`: when the connection last fetched there, in Unix
+ * ms.
+ */
 export interface ReadPosition extends NamedPartition, FormerPosition {
   readonly at: number;
 }
 
 export class FormerTopics {
-  /** From the preparation of a reset to its end. */
+  /** True from the preparation of a reset until its completion. */
   isResetting = false;
   #positions: ReadonlyMap<object, FormerPositions> = new Map();
   #until = 0;

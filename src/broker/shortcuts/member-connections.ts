@@ -1,7 +1,8 @@
 /**
- * Which connections fetch for a member of a group. A Fetch names no group, and many clients share a default client id.
- * So the coordinator tells all brokers of each assignment, and the first connection with the member's client id that
- * asks for one of these partitions is taken for the member's. Any other stays outside for as long as it is open.
+ * Tracks which connections fetch for a group member. A Fetch names no group, and many clients share a default client
+ * id. So the coordinator sends each assignment to all brokers, and the first connection with the member's client id
+ * that fetches one of those partitions is attributed to the member. Any other connection stays unattributed for as long
+ * as it is open.
  */
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import type { Request } from '../../kafka/protocol/frames.js';
@@ -18,7 +19,7 @@ import { groupSetting } from '../settings/group-settings.js';
 import type { SettingsInForce } from '../settings/in-force.js';
 import type { BrokerOptions, BrokerShell } from '../shell.js';
 
-/** The fetches of older members wait in full. */
+/** The limit on tracked members. Fetches of members beyond it are not shortened. */
 const MAX_MEMBERS = 1_000;
 
 export interface MembersBroker {
@@ -47,14 +48,16 @@ export class MemberConnections {
   readonly #members = new Map<string, Member>();
   /** Null: the connection has fetched outside a group. */
   readonly #owners = new WeakMap<Reader, Member | null>();
-  /** The members that this broker coordinates: by connection and group, the lower of their two timeouts. */
+  /**
+   * For the members that this broker coordinates: the lower of session and rebalance timeout, by connection and group.
+   */
   readonly #timeouts = new Map<MemberConnection, Map<string, number>>();
 
   constructor(broker: MembersBroker) {
     this.#broker = broker;
   }
 
-  /** How long the member of this connection may be silent. Undefined: it has none. */
+  /** How long this connection's member may go without a request. Undefined if the connection has no member. */
   timeoutOf(connection: Reader): number | undefined {
     return this.#owners.get(connection)?.timeoutMs;
   }

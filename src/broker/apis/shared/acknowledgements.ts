@@ -49,7 +49,9 @@ export function findShared(context: RequestContext, { topicId, partitionIndex }:
   return context.access.topic(Operation.Read, topic) || findLedIn(context, topic, partitionIndex);
 }
 
-/** Applies them at once, and then ends the session if the request asks for that. `done`: they are stored. */
+/**
+ * Applies the acknowledgements at once, and then closes the session if requested. Calls `done` once they are stored.
+ */
 export function acknowledge(
   exchange: ShareExchange,
   session: ShareSession,

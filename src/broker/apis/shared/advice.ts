@@ -1,4 +1,4 @@
-/** Notes what producers and groups do, for the option `advice`. The cluster's own helpers are left out. */
+/** Records the behaviour of producers and groups for the `advice` option. The cluster's own helpers are excluded. */
 import { readSubscription } from '../../../metadata/groups/consumer-data.js';
 import type { GroupMemberDescription, JoinedGroup } from '../../../metadata/groups/queries.js';
 import { nameClient } from '../../findings/findings.js';
@@ -34,12 +34,12 @@ export function noteWrite(exchange: RequestContext, acks: number, state: Partiti
   });
 }
 
-/** Call this with the result of a consumer's JoinGroup. Only that of the leader has the members. */
+/** Call this with the result of a consumer's JoinGroup. Only the group leader's result lists the members. */
 export function noteJoin(exchange: RequestContext, groupId: string, { generation, members }: JoinedGroup): void {
   if (exchange.broker.options.advice && members.length > 0) noteGeneration(exchange, { groupId, generation, members });
 }
 
-/** The same for the consumer protocol, whose heartbeats do not tell of other members. */
+/** Like `noteJoin`, for the consumer protocol, whose heartbeats do not list the other members. */
 export function noteEpoch(exchange: RequestContext, groupId: string, memberEpoch: number, done: () => void): void {
   const { broker } = exchange;
   if (!broker.options.advice || !broker.sightings.awaits(groupId, memberEpoch)) {
@@ -48,7 +48,7 @@ export function noteEpoch(exchange: RequestContext, groupId: string, memberEpoch
   }
   callGroups(broker, 'describe', [groupId], (_, group) => {
     const partitions = group?.subscribed?.reduce((sum, topic) => sum + topic.partitions, 0);
-    // The guests of `rebalanceGroup()` have no client.
+    // The temporary members that `rebalanceGroup()` adds have no client.
     const members = group?.members.filter(({ client }) => client !== undefined) ?? [];
     if (group) noteGeneration(exchange, { ...group, members }, partitions);
     done();

@@ -18,7 +18,7 @@ const OF_LISTENERS_FOR_ALL =
 const THREADS = /^(background\.threads|num\.(io\.threads|network\.threads|recovery\.threads\..*|replica\.fetchers))$/;
 
 interface Wanted {
-  /** The id of the broker. '': all. */
+  /** The broker id, or '' for all brokers. */
   readonly name: string;
   readonly changes: readonly ConfigChange[];
   readonly validateOnly: boolean;
@@ -113,7 +113,7 @@ function isForOneBroker(name: string): boolean {
   return name.startsWith('listener.name.') ? !OF_LISTENERS_FOR_ALL.test(name) : findSetting(name)?.changes === 'one';
 }
 
-/** For what would work here. */
+/** Returns why Kafka refuses a change that would work here. */
 function reasonOfKafka(name: string, before: SettingsInForce, after: SettingsInForce): string | null {
   const old = before.number(name);
   const value = after.number(name);
@@ -138,7 +138,7 @@ function refuseRepeatedPolicy(
   return refusesLikeKafka(context, `setting-${key}`, describe) ? invalidRequest(reason) : null;
 }
 
-/** Newer releases keep one value for the whole cluster, on which their eligible leader replicas depend. */
+/** Newer releases require one cluster-wide `min.insync.replicas`, because eligible leader replicas depend on it. */
 function refuseMinIsr(context: RequestContext, name: string, changes: readonly Change[]): Outcome | null {
   if (!context.broker.settings.release.has('eligibleLeaders')) return null;
   if (!changes.some(({ setting, value }) => setting === SET_FOR_CLUSTER && (name !== '' || value === null)))

@@ -19,15 +19,15 @@ import { asInJava, TYPES, type DescribedSetting } from './topic-configs.js';
 export interface BrokerSetting {
   /** Kafka's name. */
   readonly key: string;
-  /** The value in force. Null: it has none, or it may be a secret. */
+  /** The effective value. Null if it is unset or may be a secret. */
   readonly value: string | null;
-  /** Kafka's name of its origin: set at run time for this broker or for all, set at the start, or Kafka's default. */
+  /** Kafka's name for the value's source: dynamic for this broker, dynamic for all brokers, static, or the default. */
   readonly source:
     | 'DYNAMIC_BROKER_CONFIG'
     | 'DYNAMIC_DEFAULT_BROKER_CONFIG'
     | 'STATIC_BROKER_CONFIG'
     | 'DEFAULT_CONFIG';
-  /** True: the brokers here do not need it, and only show it. */
+  /** Whether the setting has no effect in Conclave and is only displayed. */
   readonly isIgnored: boolean;
 }
 
@@ -36,15 +36,15 @@ interface DescribedBrokerSetting extends Omit<DescribedSetting, 'value'> {
   readonly synonyms: readonly (Omit<Synonym, 'value'> & { readonly value: string | null })[];
 }
 
-/** Kafka describes these only once they are set. */
+/** Kafka lists these settings only once they are set. */
 const UNLISTED =
   /\.throttled\.rate$|^replica\.alter\.log\.dirs\.|\.offload\.enable$|^producer\.id\.expiration\.check\.|^unclean\.leader\.election\.interval\./;
 const LISTED = SETTINGS.filter(({ name, type, topic }) => (type ?? topic) !== undefined && !UNLISTED.test(name));
-/** The defaults of these are more than a small cluster can have. */
+/** The defaults of these settings exceed what a small cluster can provide. */
 const FOR_INTERNAL_TOPICS =
   /^(offsets\.topic|transaction\.state\.log|share\.coordinator\.state\.topic)\.(replication\.factor|min\.isr)$/;
 
-/** `id`: '' = only what is set for all brokers. Null: there is no such broker. */
+/** With an `id` of '', returns only the cluster-wide settings. Null: the broker does not exist. */
 export function settingsOfBroker(broker: Broker, id: string): DescribedBrokerSetting[] | null {
   const { image, options } = broker;
   if (id === '') {
@@ -70,7 +70,7 @@ const SOURCE_NAMES: Readonly<Partial<Record<number, BrokerSetting['source']>>> =
   [Source.option]: 'STATIC_BROKER_CONFIG',
 };
 
-/** The same settings for people. */
+/** Lists a broker's settings in the form that the public API returns. */
 export function listSettings(broker: Broker, id: number): BrokerSetting[] | null {
   const settings = settingsOfBroker(broker, String(id))?.map(({ name: key, value, configSource }) => {
     const source = SOURCE_NAMES[configSource] ?? 'DEFAULT_CONFIG';
@@ -79,7 +79,10 @@ export function listSettings(broker: Broker, id: number): BrokerSetting[] | null
   return settings?.sort((one, other) => (one.key < other.key ? -1 : 1)) ?? null;
 }
 
-/** What is in use, whatever was given. Every broker has the same, except for its rack, its folder and its listeners. */
+/**
+ * The effective values, regardless of what was configured. They are the same on every broker, except for rack, log
+ * directory and listeners.
+ */
 function optionsOf(broker: Broker, id: string): Record<string, string | number | boolean> {
   const { image, options, endpoints } = broker;
   const rack = image.brokers.get(Number(id))?.rack ?? '';
@@ -107,7 +110,7 @@ function optionsOf(broker: Broker, id: string): Record<string, string | number |
   };
 }
 
-/** As in Kafka, the list begins with the setting itself. `only`: the one source that counts. */
+/** As in Kafka, the list begins with the setting itself. `only`: restricts the list to one source. */
 function synonymsOf(settings: SettingsInForce, name: string, only?: number): Synonym[] {
   const { name: base = name, topic } = findBaseSetting(name) ?? {};
   const names = topic === undefined || base !== name ? [name, base] : synonymsOfTopic(topic).map((each) => each.name);
@@ -116,7 +119,7 @@ function synonymsOf(settings: SettingsInForce, name: string, only?: number): Syn
   return first === -1 ? [] : all.slice(first);
 }
 
-/** The first synonym is in force. `asWritten`: Kafka does not parse the settings for all brokers. */
+/** The first synonym is the effective one. `asWritten`: Kafka returns cluster-wide settings unparsed. */
 function describe(name: string, found: readonly Synonym[], asWritten = false): DescribedBrokerSetting {
   const setting = findBaseSetting(name);
   const isSensitive = isSecret(name);
@@ -127,7 +130,7 @@ function describe(name: string, found: readonly Synonym[], asWritten = false): D
   return { name, value, configSource, configType: numberOfType(setting), readOnly, isSensitive, synonyms };
 }
 
-/** 0: unknown. */
+/** Returns Kafka's number for the setting's type, or 0 if it is unknown. */
 function numberOfType(setting: Setting | undefined): number {
   const type = setting && (setting.type ?? ruleOf(setting)?.type);
   return type === undefined ? 0 : TYPES[type];

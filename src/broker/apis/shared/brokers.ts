@@ -24,7 +24,7 @@ export function isWrongCoordinator(exchange: RequestContext, kind: CoordinatorKi
   });
 }
 
-/** Clients join the lists of all brokers, so only one of them may list each group and each transaction. */
+/** Clients merge the lists of all brokers, so each group and transaction must be listed by exactly one broker. */
 export function isListedBy(
   { coordinators, options }: Broker,
   key: string,

@@ -19,7 +19,7 @@ interface Describing<Group> extends RequestContext {
 
 interface Protocol<Group> {
   readonly type: 'consumer' | 'share' | 'streams';
-  /** False: the settings of the broker have switched it off. */
+  /** False: the broker's settings disable this group protocol. */
   readonly isEnabled: boolean;
   /** Undefined: the group has another protocol. */
   describe(group: GroupDescription): Group | undefined;

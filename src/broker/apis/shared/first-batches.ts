@@ -21,7 +21,7 @@ import { addToTransaction, type Producer } from './transactions.js';
 const KNOWS_ABORTABLE = 11;
 const LEADER_ADDS = 12;
 
-/** The number of the transaction. */
+/** A confirmed partition, with the sequence number of its transaction. */
 type Confirmed = { readonly number: number } | ErrorNumber;
 
 interface Question {
@@ -37,11 +37,11 @@ interface Attempts {
   readonly producerEpoch: number;
   readonly lowestSequence: number;
   readonly followsProtocol2: boolean;
-  /** They count until the log has another batch or marker of the producer. */
+  /** The attempts stay valid until the log gets another batch or marker from the producer. */
   readonly progress: string;
 }
 
-/** For each log, by producer id. */
+/** The attempts for each log, by producer id. */
 const attempts = new WeakMap<PartitionLog, Map<number, Attempts>>();
 const MAX_ATTEMPTING_PRODUCERS = 1_000;
 
@@ -99,7 +99,7 @@ function skipsBatch({ producers }: PartitionLog, batch: BatchHeader, tried: Atte
 }
 
 function refusesEarly(exchange: RequestContext, { state }: Replica, tried: Attempts): boolean {
-  // The first batch was sent and refused. Producers send both again, so nothing would fail.
+  // The first batch was sent and refused. Producers resend both batches, so refusing this one is harmless.
   if (tried.lowestSequence === 0) return exchange.broker.options.strict;
   return refusesLikeKafka(exchange, 'first-sequence', () => {
     return `wrote to ${state.topic} without the first batch of its transaction; Apache Kafka responds with OUT_OF_ORDER_SEQUENCE_NUMBER`;

@@ -1,5 +1,6 @@
 /**
- * Which replica serves a consumer (KIP-392): any that it asks, unless the leader sends it to a follower in its rack.
+ * Chooses the replica that serves a consumer (KIP-392). Any replica does, but the leader may redirect the consumer to a
+ * follower in its rack.
  */
 import type { RequestOf } from '../../../kafka/protocol/api.js';
 import type { fetch } from '../../../kafka/protocol/schemas/records.js';

@@ -38,7 +38,7 @@ function refuseValue(context: RequestContext, setting: string, given: string): s
   return !row.mayBeShort || refusesLikeKafka(context, `setting-${setting}`, describe) ? problem : null;
 }
 
-/** Null: each session is still longer than its interval after these changes. */
+/** Returns null if every session timeout is still greater than its heartbeat interval after these changes. */
 function refuseTimes(broker: Broker, { name, changes }: AlterSettings): string | null {
   const ownOf = (setting: string): string | undefined => {
     const change = changes.findLast((each) => each.setting === setting);

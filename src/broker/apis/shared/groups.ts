@@ -22,7 +22,7 @@ const ERRORS: Readonly<Partial<Record<ErrorValue['code'], ErrorNumber>>> = {
   StaleMemberEpoch: ErrorCode.STALE_MEMBER_EPOCH,
   MemberExists: ErrorCode.UNRELEASED_INSTANCE_ID,
   UnsupportedVersion: ErrorCode.UNSUPPORTED_VERSION,
-  // Kafka, too, cannot store a group of more than about a megabyte. After this error a client does not try forever.
+  // Kafka also cannot store a group larger than about 1 MB. This error code stops a client from retrying forever.
   TooLarge: ErrorCode.UNKNOWN_SERVER_ERROR,
 };
 
@@ -54,7 +54,10 @@ export function callGroups<Method extends keyof GroupApi>(
   });
 }
 
-/** As `callGroups`, for a request with `claims`. Without `strict`, a wrong claim is only a finding. */
+/**
+ * Like `callGroups`, for a request with `claims` that the coordinator verifies. Without `strict`, a wrong claim only
+ * causes a finding.
+ */
 export function callWithClaims<
   Method extends 'join' | 'sync' | 'heartbeat' | 'commitOffsets' | 'consumerHeartbeat' | 'streamsHeartbeat',
 >(
@@ -119,7 +122,7 @@ export function stateOf({ type, state, assignmentEpoch }: GroupListing): string 
   return assignmentEpoch === undefined || type === 'share' || state === 'NotReady' ? state : 'Assigning';
 }
 
-/** Joins the assignments, and leaves out topics that were deleted. */
+/** Merges the assignments, and omits deleted topics. */
 export function namedAssignment(
   broker: Broker,
   ...assignments: readonly Assignment[]

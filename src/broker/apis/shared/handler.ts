@@ -1,4 +1,4 @@
-/** What the file of each API exports. */
+/** The interface that every API handler implements. */
 import type { Api, RequestOf, ResponseOf } from '../../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
 import type { RequestHeader } from '../../../kafka/protocol/frames.js';
@@ -17,14 +17,14 @@ export interface RequestContext {
   readonly isOwn?: true | undefined;
   /** A fault refuses these partitions of a share session, by their ids. The request must still reach the session. */
   readonly refused?: { readonly ids: ReadonlySet<string>; readonly errorCode: number } | undefined;
-  /** On which the request came. */
+  /** The connection on which the request arrived. */
   readonly connection?: RequestConnection | undefined;
 }
 
 interface RequestConnection {
   readonly isClosed: boolean;
   readonly queuedApiKey?: number | null | undefined;
-  /** It was open before the last reset or clear. */
+  /** The connection was opened before the last reset or clear. */
   readonly isOfEarlierTest?: boolean;
 }
 
@@ -54,12 +54,15 @@ export interface Handler<Of = Api> {
     broker: Broker,
     version: number,
   ) => ErrorNumber | EntryChecks<RequestOf<Of>>;
-  /** Refuses everything in `request`. If that is a part of what the client sent, only the response's lists are used. */
+  /**
+   * Builds a response that refuses everything in `request`. If that is only part of the client's request, only the
+   * response's arrays are used.
+   */
   readonly errorResponse: (request: RequestOf<Of>, errorCode: number, version?: number) => Sparse<ResponseOf<Of>>;
   readonly handle: (exchange: Exchange<Of>) => void;
   /** The fields that lead to the request's partitions, so that a fault can select some of them. */
   readonly partitions?: readonly [topics: keyof RequestOf<Of>, partitions: string, index: string];
-  /** Whether the request reads a log of `__consumer_offsets`. `handle` then waits until that is up to date. */
+  /** Whether the request reads `__consumer_offsets`. If so, `handle` waits until that log is up to date. */
   readonly readsOffsetsTopic?: (request: RequestOf<Of>, broker: Broker) => boolean;
   /** A release in which this feature is switched off lists the API, but responds with UNSUPPORTED_VERSION. */
   readonly feature?: string;

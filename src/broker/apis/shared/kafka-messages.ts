@@ -1,6 +1,6 @@
 /**
- * The messages with which Kafka refuses requests about topics. Programs match them, so they are part of the protocol.
- * A release with ZooKeeper has other words for some.
+ * Kafka's error messages for topic requests. Programs match them, so they are part of the protocol. ZooKeeper-based
+ * releases word some of them differently.
  */
 import { ErrorCode } from '../../../kafka/protocol/error-codes.js';
 import type { Release } from '../../../kafka/protocol/releases.js';
@@ -17,7 +17,7 @@ const STANDARD_MESSAGES: Readonly<Partial<Record<number, string>>> = {
   [ErrorCode.ELECTION_NOT_NEEDED]: 'Leader election not needed for topic partition.',
 };
 
-/** For an error to which Kafka adds no details. */
+/** Returns the error with Kafka's default message for its code. */
 export function standardError<Code extends number>(errorCode: Code): { errorCode: Code; errorMessage: string | null } {
   return { errorCode, errorMessage: STANDARD_MESSAGES[errorCode] ?? null };
 }
@@ -26,7 +26,7 @@ export function withAdvice(message: string, advice: string): string {
   return `${message} (${advice})`;
 }
 
-/** For a name that no topic can have. */
+/** Kafka's message for an invalid topic name. */
 export function invalidName(name: string, release: Release): string {
   const allowed = "ASCII alphanumerics, '.', '_' and '-'";
   const isDots = name === '.' || name === '..';

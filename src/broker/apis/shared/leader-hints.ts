@@ -15,7 +15,7 @@ export function currentLeaderOf(broker: Broker, topic: string, partition: number
   return { leaderId: info.leader === 0 ? -1 : info.leader, leaderEpoch: kafkaEpochOf(info) };
 }
 
-/** The field of a response with the addresses of the leaders that its partitions name. */
+/** Builds the response field with the endpoints of the leaders that the response's partitions refer to. */
 export function endpointsFor(
   context: Pick<RequestContext, 'broker' | 'access'>,
   partitions: readonly { readonly currentLeader?: CurrentLeader | null | undefined }[],

@@ -1,6 +1,6 @@
 /**
- * The ids that this broker gives to group members, and the clients behind them. As in Kafka, an id begins with that of
- * the client.
+ * Generates group member ids, and maps members back to their clients. As in Kafka, a member id begins with the client
+ * id.
  */
 import type { GroupMemberDescription } from '../../../metadata/groups/queries.js';
 import type { Broker } from '../../broker.js';
@@ -12,7 +12,7 @@ const MADE_HERE = /-member[0-9a-z]+$/;
 /** Leaves space for the rest of the id. */
 const MAX_CLIENT_ID = 200;
 
-/** Null: the broker has just started, and cannot tell its own ids from others yet. */
+/** Returns null if the broker has just started and cannot generate unique ids yet. */
 export function makeMemberId(broker: Broker, clientId: string | null): string | null {
   const unique = broker.takeProducerId();
   return unique === null ? null : `${(clientId ?? '').slice(0, MAX_CLIENT_ID)}-member${unique.toString(36)}`;
@@ -22,7 +22,7 @@ export function isMadeHere(memberId: string): boolean {
   return MADE_HERE.test(memberId);
 }
 
-/** Members that joined before rules 11, or through this program's own API, have no host. */
+/** Members that joined before metadata rules version 11, or through the store API, have no host. */
 export function clientOf({ memberId, client, consumer }: GroupMemberDescription): Client {
   const id = isMadeHere(memberId) ? memberId.replace(MADE_HERE, '') : (consumer?.clientId ?? '');
   return client ?? { id, host: '' };

@@ -28,7 +28,7 @@ const OLDEST_IN_KAFKA: Readonly<Partial<Record<string, number>>> = {
   DescribeDelegationToken: 1,
 };
 
-/** `release`: by default the newest. */
+/** The oldest version of the API that a Kafka release supports. `release` defaults to the newest. */
 export function oldestInKafka({ name, oldest }: Api, release?: Release): number {
   return release?.isBefore('4.0') === true ? oldest : (OLDEST_IN_KAFKA[name] ?? oldest);
 }

@@ -14,7 +14,7 @@ const UNKNOWN_OUTCOME_MS = 5_000;
 
 type Bucket = ViewImage['topics'][number];
 
-/** The partitions of a bucket of topics, by their first replica. Images share the buckets that did not change. */
+/** Caches each topic bucket's partition counts, by first replica. Images share unchanged buckets. */
 const counted = new WeakMap<Bucket, ReadonlyMap<number, number>>();
 /** The partitions that each broker has admitted, and that its metadata may not show yet. */
 const reserved = new WeakMap<Broker, number>();
@@ -67,7 +67,7 @@ export class PartitionReservation {
     this.#isOutcomeUnknown ||= 'error' in answer && answer.error.code === 'OutcomeUnknown';
   }
 
-  /** Must be called once, when the request is answered. */
+  /** Must be called once, when the response is sent. */
   release(): void {
     const broker = this.#broker;
     const free = (): void => void reserved.set(broker, (reserved.get(broker) ?? 0) - this.#taken);

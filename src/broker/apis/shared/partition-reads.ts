@@ -34,7 +34,7 @@ const EARLY_ERRORS: readonly number[] = [
 ];
 
 export interface ReadLimits {
-  /** What the earlier partitions have left of the response's limit. */
+  /** The bytes of the response limit that the earlier partitions have left. */
   readonly maxBytes: number;
   /** No earlier partition has messages, so this one gets a batch of any size. */
   readonly isFirst: boolean;
@@ -45,16 +45,16 @@ export interface PlannedRead<Wanted extends WantedPartition = WantedPartition> {
   readonly wanted: Wanted;
   readonly errorCode: ErrorNumber;
   readonly replica?: Replica;
-  /** Only if the consumer is behind messages that `cluster.clear()` has deleted: where it goes on. */
+  /** The offset at which the consumer continues, if `cluster.clear()` has deleted the messages at its position. */
   readonly skipsTo?: number;
   readonly diverging?: EpochEnd;
   /** The follower to which the consumer is sent, instead of getting messages. */
   readonly preferred?: number;
   /** Absent: there are no messages to read. */
   readonly extent?: LogExtent;
-  /** Its share of the response. As in Kafka, that may end within a batch. */
+  /** The partition's bytes in the response. As in Kafka, they may end within a batch. */
   readonly bytes: number;
-  /** The next batch is larger than its share may be. */
+  /** The next batch does not fit into the bytes that this partition may use. */
   readonly isCrowdedOut?: boolean;
 }
 
@@ -62,7 +62,7 @@ export function isEarlyError({ errorCode }: PlannedRead): boolean {
   return EARLY_ERRORS.includes(errorCode);
 }
 
-/** The consumer must go on at another offset or broker, and learns that at once. */
+/** Whether the consumer must continue at another offset or broker. Such a response is sent at once. */
 export function sendsElsewhere({ diverging, preferred }: PlannedRead): boolean {
   return diverging !== undefined || preferred !== undefined;
 }
@@ -78,7 +78,7 @@ export function planRead<Wanted extends WantedPartition>(
   if (typeof replica === 'number') return { wanted, errorCode: replica, bytes: 0 };
   if (broker.formerTopics.takeOutdated(connection, replica.state, request.fetchOffset, broker.shell.now()))
     return { wanted, errorCode: ErrorCode.OFFSET_OUT_OF_RANGE, bytes: 0 };
-  // The helpers must learn that messages are gone.
+  // The cluster's own helpers do not skip cleared offsets, since they must notice that messages are gone.
   const offset = context.isOwn ? request.fetchOffset : skipCleared(broker.cleared, replica, request.fetchOffset);
   const plain = { wanted, errorCode: ErrorCode.NONE, replica, bytes: 0 };
   const empty = offset === request.fetchOffset ? plain : { ...plain, skipsTo: offset };
@@ -131,7 +131,7 @@ function findWanted(context: FetchContext, wanted: WantedPartition): Replica | E
     : ErrorCode.NOT_LEADER_OR_FOLLOWER;
 }
 
-/** A log that may be damaged serves nobody until it has been compared with the leader's. */
+/** A possibly damaged log serves no reads until it has been compared with the leader's log. */
 function findFollower({ broker }: RequestContext, { topic, request }: WantedPartition): Replica | undefined {
   const record = findTopic(broker, topic);
   const replica = record && broker.replicaOf(record.info, request.partition);
@@ -157,7 +157,10 @@ function endFor(replica: Replica, isCommitted: boolean): number {
   return isCommitted ? replica.stableEnd : replica.highWatermark;
 }
 
-/** Returns an error, or where the log departs from what the client has read, or null if the client may read on. */
+/**
+ * Returns an error, or the point where the log diverges from what the client has read, or null if the position is
+ * valid.
+ */
 function checkPosition(
   { log, newestEpoch: newest }: Replica,
   fetchOffset: number,
@@ -209,7 +212,8 @@ export function carryOut(context: RequestContext, read: PlannedRead, isCommitted
 }
 
 /**
- * A consumer that must reach the end, as Kafka Streams does when it restores a store, passes a gap by an empty batch.
+ * Returns an empty batch for an offset gap, so that a consumer can reach the log end, as Kafka Streams must when it
+ * restores a store.
  */
 function withoutMessages(read: PlannedRead, { state }: Replica): Uint8Array {
   const { skipsTo, extent } = read;
@@ -236,8 +240,8 @@ function refusalOf({ broker, header: { version } }: RequestContext, read: Planne
 }
 
 /**
- * Reads on where compaction has left only batches without messages. Some clients would ask for the same offset again,
- * since they do not look at the offsets of a batch.
+ * Reads past batches that compaction has emptied. Some clients ignore batch offsets and would fetch the same offset
+ * again.
  */
 function readOn(log: PartitionLog, offset: number, maxBytes: number, limit: number): Uint8Array {
   const parts: Uint8Array[] = [];

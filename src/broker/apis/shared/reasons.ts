@@ -4,7 +4,7 @@ import type { GivenReason } from '../../findings/given-reasons.js';
 import { keptText } from '../../findings/kept-text.js';
 import type { NamedMember } from './groups.js';
 
-/** Call this before the write, so that the reason is never younger than its effect. */
+/** Call this before the metadata write, so that the reason's timestamp is never later than its effect. */
 export function noteReason(
   { shell }: Broker,
   request: GivenReason['request'],

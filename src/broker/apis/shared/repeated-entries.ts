@@ -1,4 +1,4 @@
-/** Joins the entries of a request that name the same thing, so that repeating a name does not multiply the response. */
+/** Deduplicates the entries of a request, so that repeating a name does not multiply the response. */
 import { groupBy } from '../../../collections/group-by.js';
 import { refusesLikeKafka } from '../../findings/findings.js';
 import type { RequestContext } from './handler.js';
@@ -6,7 +6,7 @@ import { invalidRequest } from './outcome.js';
 
 export const LISTED_TWICE = invalidRequest('The entry is listed more than once in the request.');
 
-/** For requests in which Kafka refuses such entries. Only strict brokers take them out, grouped as `repeated`. */
+/** For APIs in which Kafka refuses duplicate entries. Only strict brokers separate them, grouped in `repeated`. */
 export function splitRepeated<Entry>(
   context: RequestContext,
   entries: readonly Entry[],

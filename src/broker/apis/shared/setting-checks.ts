@@ -21,7 +21,7 @@ import { invalidValue } from './setting-messages.js';
 const MIN_SEGMENT_BYTES = 1024n * 1024n;
 const MAX_SHOWN_NAME = 200;
 
-/** For a new topic. Null: the settings are valid. */
+/** Validates the settings of a new topic. Returns null if they are valid. */
 export function refuseSettings(
   context: RequestContext,
   settings: readonly { readonly name: string; readonly value: string | null }[],
@@ -73,7 +73,7 @@ export function ruleIn(release: Release, topicSetting: string | undefined, rule:
   return isNarrower && rule.type === 'int' ? { ...rule, from: MIN_SEGMENT_BYTES } : rule;
 }
 
-/** Kafka's message. Null: it takes the value. */
+/** Returns Kafka's error message, or null if Kafka accepts the value. */
 function problemOfValue({ key, op, value = '' }: ConfigChange, release: Release): string | null {
   const setting = TOPIC_SETTINGS.get(key);
   if (op === 'delete') return null;
@@ -84,12 +84,12 @@ function problemOfValue({ key, op, value = '' }: ConfigChange, release: Release)
 }
 
 interface Reason {
-  /** Kafka's. */
+  /** Kafka's error message. */
   readonly message: string;
   readonly advice: string;
 }
 
-/** For what the metadata takes. `value`: that of the setting after the change. */
+/** Returns why Kafka refuses a change that the metadata accepts. `value`: the setting's value after the change. */
 function reasonOfKafka({ key, op, value: given }: ConfigChange, value: string, release: Release): Reason | null {
   if (key === 'cleanup.policy' && op === 'append' && given === '' && value !== '')
     return { message: `Configuration '${key}' values must not be empty.`, advice: `${key} has an empty element` };

@@ -9,11 +9,11 @@ import {
 } from '../../../metadata/settings/setting-values.js';
 import { asInJava } from './topic-configs.js';
 
-/** Of a value in a message. A response can repeat it for many resources. */
+/** The maximum length of a value quoted in a message, since a response can repeat it for many resources. */
 const MAX_SHOWN = 500;
 const ANY_DOUBLE: ValueRule = { type: 'double', from: -Infinity, to: Infinity, mayHaveSuffix: true };
 
-/** For a text that `rule` does not allow. */
+/** Kafka's message for a value that `rule` does not allow. */
 export function invalidValue(name: string, rule: ValueRule, text: string, release: Release): string {
   const [value, reason] = flawOf(name, rule, text, release);
   if (rule.type === 'list' && value === '') return `Configuration '${name}' values must not be empty.`;

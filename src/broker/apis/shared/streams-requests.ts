@@ -1,4 +1,6 @@
-/** Checks a StreamsGroupHeartbeat as far as that needs no group, in Kafka's order and with its texts. */
+/**
+ * Validates the parts of a StreamsGroupHeartbeat that need no group state, in Kafka's order and with Kafka's messages.
+ */
 import type { RequestOf } from '../../../kafka/protocol/api.js';
 import { ErrorCode } from '../../../kafka/protocol/error-codes.js';
 import type { streamsGroupHeartbeat } from '../../../kafka/protocol/schemas/streams-groups.js';

@@ -35,7 +35,7 @@ export const TYPES = {
   password: 9,
 } as const;
 
-/** The topic setting of each setting of brokers that is its only synonym. */
+/** Maps a broker setting to the topic setting whose only synonym it is. */
 export const TOPIC_NAMES = new Map(
   SETTINGS.flatMap(({ name, topic, unitMs }) => (topic === undefined || unitMs !== undefined ? [] : [[name, topic]])),
 );
@@ -43,7 +43,7 @@ const BROKER_SYNONYMS = new Map(
   Array.from(TOPIC_SETTINGS.keys(), (name) => [name, synonymsOfTopic(name).map((each) => each.name)]),
 );
 
-/** `onlyGiven`: only those that the topic or a setting of the brokers gives a value. */
+/** `onlyGiven`: lists only the settings that are set on the topic or through a broker setting. */
 export function settingsOf(config: Readonly<TopicConfig>, defaults: Defaults, onlyGiven = false): DescribedSetting[] {
   const changed = changedSettingsOf(config);
   const { release = releaseOf({}) } = defaults;
@@ -82,7 +82,7 @@ export function asInJava(rule: ValueRule, text: string): string {
   return digits.replace(/^-?\d+(?=E|$)/, '$&.0');
 }
 
-/** Where the value of a topic setting comes from, and what it would be without that. */
+/** Lists the source of a topic setting's value, followed by the values that it overrides. */
 export function synonymsOf({ name, value, configSource }: DescribedSetting, settings: SettingsInForce): Synonym[] {
   const own = configSource === Source.topic ? [{ name, value, source: Source.topic }] : [];
   const names = TOPIC_SETTINGS.get(name)?.isFormer ? [`log.${name}`] : (BROKER_SYNONYMS.get(name) ?? []);

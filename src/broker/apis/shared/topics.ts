@@ -32,7 +32,10 @@ export function findTopic(broker: Broker, { name, topicId }: NamedTopic): TopicR
   return topicId === NO_UUID ? broker.image.findTopic(name) : broker.findTopicById(topicId);
 }
 
-/** `leaderEpoch`: the one that the client knows. -1: the request contains none. */
+/**
+ * Finds a partition that this broker leads. `leaderEpoch`: the client's current leader epoch, or -1 if the request has
+ * none.
+ */
 export function findLed(broker: Broker, topic: NamedTopic, partition: number, leaderEpoch = -1): Led | ErrorNumber {
   const record = findTopic(broker, topic);
   if (record === undefined)
@@ -75,7 +78,8 @@ export const TOPIC_NAME = /^(?!\.{1,2}$)[A-Za-z0-9._-]{1,249}$/;
 export const INTERNAL_TOPICS = new Set([OFFSETS_TOPIC, '__transaction_state', '__share_group_state']);
 
 /**
- * For lists of all topics. Programs that count theirs do not expect `__consumer_offsets`, unless they ask for `strict`.
+ * The topics to return when a client lists all of them. `__consumer_offsets` is included only under `strict`, since
+ * programs that count their topics do not expect it.
  */
 export function listedTopics({ image, options, offsetsTopic }: Broker): TopicRecord[] {
   const stored = image.topics.flatMap((bucket) => [...bucket.values()]);
@@ -105,7 +109,7 @@ export function errorOfName(name: string): ErrorNumber {
   return TOPIC_NAME.test(name) ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.INVALID_TOPIC_EXCEPTION;
 }
 
-/** The same with Kafka's message. */
+/** Like `errorOfName`, with Kafka's error message. */
 export function refuseMissing({ settings }: Broker, name: string): Outcome {
   const errorCode = errorOfName(name);
   return TOPIC_NAME.test(name)
@@ -158,7 +162,7 @@ export function whenChanged(
   broker.whenAllKnow(() => changed.every(isKnown), done, timeoutMs);
 }
 
-/** Leaves out the topics that the client may not describe, and adds its operations to the others. */
+/** Omits the topics that the client may not describe, and adds the authorized operations to the others. */
 export function visibleTopics<Topic extends { readonly name?: string | null | undefined }>(
   access: Access,
   topics: readonly Topic[],
