@@ -50,7 +50,7 @@ export class Coordinators {
     return id === undefined ? undefined : Number(id);
   }
 
-  /** Whether clients may have been sent to another broker than the present coordinator. */
+  /** Whether clients may have been sent to another broker than the current coordinator. */
   mayHaveMoved(kind: CoordinatorKind, key: string, coordinatorId: number): boolean {
     return this.#replacedIds.has(coordinatorId) || this.#movedKeys.has(settingsKey(coordinatorResource(kind, key)));
   }

@@ -1,5 +1,5 @@
 /**
- * How often a fault has fired, and how long it goes on. The host shares this memory with all brokers, or with the
+ * Tracks how often a fault has fired and when it ends. The host shares this memory with all brokers, or with the
  * registry. So a count holds for the whole cluster, and a fault ends without a message.
  */
 

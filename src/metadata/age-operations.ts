@@ -69,8 +69,8 @@ interface AgedPartition {
 }
 
 /**
- * Without an end from the present leader, all earlier epochs are meant. A leader that was elected meanwhile has its
- * own.
+ * If the current leader has not reported an end offset, the mark covers all earlier leader epochs. A leader that was
+ * elected in the meantime writes under a later epoch.
  */
 function markMessages(draft: ImageDraft, name: string, { info, log, ms }: AgedPartition): void {
   const epoch = epochOf(info);
@@ -85,8 +85,8 @@ function olderMark({ leader, leaderEpoch }: PartitionInfo, end: number, ms: numb
 }
 
 /**
- * Wraps the registration of a broker. Marks of rules 13 get the present epochs of their partitions then, since all
- * messages that they mean exist by now, and no other has been written.
+ * Wraps broker registration. It binds the age marks of rules version 13 to their partitions' current leader epochs,
+ * since by then all messages that the marks cover exist, and no others have been written.
  */
 export function bindingOlderAges(register: OperationHandler): OperationHandler {
   return (draft, input, context) => {
@@ -121,7 +121,7 @@ function recordsById(draft: ImageDraft): Map<string, TopicRecord> {
   return new Map(Array.from(eachTopicRecord(draft), (record) => [topicIdOf(record.info), record]));
 }
 
-/** As batches carry it. */
+/** The leader epoch in the form that record batches carry. */
 function epochOf({ leaderEpoch }: PartitionInfo): number {
   return leaderEpoch % (MAX_LEADER_EPOCH + 1);
 }

@@ -1,7 +1,6 @@
 /**
- * What `cluster.age()` has made older. No stored time changes. Each call leaves a mark instead, and what lies before
- * the mark counts as older: offsets, transactions and logins by their time. `message-ages.ts` has the marks of
- * messages.
+ * Tracks what `cluster.age()` has aged. Stored timestamps never change. Instead, each call leaves a mark, and offsets,
+ * transactions and logins from before the mark count as older. `message-ages.ts` has the marks for messages.
  */
 import { settingsKey, type ResourceSettings } from './model.js';
 import type { Image, ReadableImage } from './image.js';
@@ -9,18 +8,23 @@ import { findSettings } from './settings/resource-settings.js';
 
 /** A thousand years. */
 export const MAX_AGE_MS = 31_557_600_000_000;
-/** Beyond them, the second oldest call no longer counts for what came after the oldest. */
+/** The limit on marks. Beyond it, the second oldest call no longer ages what happened after the oldest. */
 export const MAX_MARKS = 500;
 
 export interface AgeMark {
-  /** A time in Unix ms. Under rules 13 also an offset. */
+  /** A time in Unix ms. Under rules version 13 it may also be an offset. */
   readonly before: number;
   readonly ms: number;
-  /** Only under rules 13: `before` is a leader epoch, since the partition had no leader that could name its end. */
+  /**
+   * Only under rules version 13: `before` is a leader epoch, since the partition had no leader to report its end
+   * offset.
+   */
   readonly isEpoch?: true;
 }
 
-/** Also ends what is too old now. Answer: the time before which everything is older, and the aborted transactions. */
+/**
+ * Also expires whatever is now too old. Result: the time before which everything is aged, and the aborted transactions.
+ */
 export interface AgeMetadata {
   ms: number;
 }
@@ -30,31 +34,31 @@ export interface AgedMetadata {
   readonly transactionalIds: readonly string[];
 }
 
-/** Answer: null. */
+/** Result: null. */
 export interface AgeMessages {
   ms: number;
   /** Topics that are gone are skipped. */
   topics: readonly {
     topicId: string;
-    /** For each partition, or -1 if it has no leader. */
+    /** The end offset of each partition, or -1 if it has no leader. */
     ends: readonly number[];
-    /** Where the logs begin. Default: 0. */
+    /** The log start offset of each partition. Default: 0. */
     starts?: readonly number[];
-    /** Of the leaders that have named the ends. Default: the present ones. */
+    /** The epochs of the leaders that reported `ends`. Default: the current epochs. */
     leaderEpochs?: readonly number[];
   }[];
 }
 
-/** The oldest first. */
+/** Age marks, oldest first. */
 export type Ages = readonly AgeMark[];
 
 const NO_AGES: Ages = [];
 
 const TIME_KEY = agesKey();
-/** Only the last ones, since a store keeps thousands of earlier records for its watchers. */
+/** Caches only the last parsed marks, since a store keeps thousands of earlier records for its watchers. */
 let parsed: { readonly stored: ResourceSettings; readonly ages: Ages } | null = null;
 
-/** `name`: the key of a partition. Default: the marks in time. */
+/** The settings key of the marks. `name`: a partition key, or '' for the time-based marks. */
 export function agesKey(name = ''): string {
   return settingsKey({ kind: 'age', name });
 }
@@ -65,19 +69,19 @@ export function agesIn(stored: ResourceSettings | undefined): Ages {
   return parsed.ages;
 }
 
-/** By how much something from this time is older. */
+/** How much something from time `since` has been aged. */
 function agedMs(ages: Ages, since: number): number {
   let sum = 0;
   for (const { before, ms } of ages) if (since < before) sum += ms;
   return sum;
 }
 
-/** How old something from this time is at `timestamp`. */
+/** The age at `timestamp` of something from time `since`, including aging. */
 export function ageAt(image: ReadableImage, since: number, timestamp: number): number {
   return timestamp - since + agedMs(agesIn(findSettings(image, TIME_KEY)), since);
 }
 
-/** The same for a broker. */
+/** How much something from a given time has been aged, according to a broker's image. */
 export function agedSince({ settings }: Pick<Image, 'settings'>, since: number): number {
   return agedMs(agesIn(settings.get(TIME_KEY)), since);
 }

@@ -1,5 +1,5 @@
 /**
- * The result of an operation or a query as plain data, which crosses threads and is kept for repeated requests. A
+ * The result of an operation or query as plain data, which crosses threads and is kept for retried requests. A
  * rejection is a result too.
  */
 import type { ErrorCode, ErrorValue } from '../errors/errors.js';
@@ -10,7 +10,7 @@ export function rejected(code: ErrorCode, message: string): { readonly error: Er
   return { error: { code, message } };
 }
 
-/** For malformed data. */
+/** An InvalidArgument result for malformed input. */
 export function malformed(problem: string): { readonly error: ErrorValue } {
   return rejected('InvalidArgument', problem);
 }

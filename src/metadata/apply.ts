@@ -1,7 +1,7 @@
 /**
- * Applies one operation of the log to a draft of the image. Total and deterministic: any bytes give an answer, and an
- * error changes nothing. Time comes from the operation, or is the latest time in the image if the operation has no
- * timestamp. The seed of placements also comes from the operation, and defaults to 0. The index comes from the log.
+ * Applies one log operation to a draft of the image. Total and deterministic: any bytes produce a result, and an error
+ * changes nothing. The time comes from the operation's timestamp, or else is the latest time in the image. The
+ * placement seed also comes from the operation, and defaults to 0. The index comes from the log.
  */
 import { assert } from '../errors/assert.js';
 import type { ErrorValue } from '../errors/errors.js';
@@ -117,7 +117,7 @@ function applyOperation(draft: ImageDraft, given: unknown, entry: LogEntry, isSt
       operation.worded(`Unknown operation "${shown}".`, `unknown operation ${shown}`),
     );
   }
-  // Built member by member, since this runs for every operation and an object from a spread is much slower to copy.
+  // Built field by field, since this runs forevery operation and an object from a spread is much slower to copy.
   const { index, indexes } = entry;
   const context = { index: uniqueIndex(draft, index), timestamp, placementSeed, indexes };
   const input = new InputReader(operation.value('data'), '', { problem: undefined, rules: draft.rules, isStored });
@@ -141,7 +141,7 @@ function orValidateOnly(handler: OperationHandler): OperationHandler {
   };
 }
 
-/** The operation has no place in a log. */
+/** The index for an operation that is only validated and never logged. */
 const NO_INDEX = 0;
 
 /** Returns the result that an operation would have, without changing the state. `operation` is untrusted JSON data. */
@@ -149,10 +149,10 @@ export function dryRun(image: Image, indexes: Indexes, operation: unknown): Oper
   return applyOperation(draftOf(image), operation, { index: NO_INDEX, indexes }, false);
 }
 
-/** The log may already allow operations that only the newest rules know, and its settings may have raised limits. */
+/** An empty image with the newest rules and the widest limits, since the real log may already allow both. */
 const nothing = { ...emptyImage(), rules: NEWEST_RULES, settings: WIDEST_SETTINGS };
 const noIndexes = indexesOf(nothing);
-/** An empty image refuses most operations, which leaves their draft as it was. */
+/** A reusable draft: an empty image refuses most operations, which leaves the draft unchanged. */
 let unusedDraft: ImageDraft | null = null;
 
 /**

@@ -31,7 +31,10 @@ interface BaselineTopic {
   readonly replicationFactor: number;
   /** Only what differs from the defaults, since every reset writes it into the log. */
   readonly config: Partial<TopicConfig>;
-  /** By partition. An empty list: the partition does not exist. Absent: the brokers take turns. */
+  /**
+   * The replicas of each partition. An empty array means that the partition does not exist. If absent, replicas are
+   * placed round-robin.
+   */
   readonly replicas?: readonly (readonly number[])[];
   readonly firstLeaderEpoch?: number;
 }
@@ -55,10 +58,11 @@ function describeTopic(record: TopicRecord): BaselineTopic {
 }
 
 export interface CheckedBaseline {
-  /** By the name of each topic. */
+  /** Partition counts by topic name. */
   readonly partitionCounts: ReadonlyMap<string, number>;
   /**
-   * Puts it into the draft, and cannot fail. A topic that still exists gets its settings and missing partitions back.
+   * Restores the baseline into the draft, and cannot fail. A topic that still exists gets its settings and missing
+   * partitions back.
    */
   restore(): void;
 }
@@ -104,7 +108,9 @@ function restoreConfig(draft: ImageDraft, kept: TopicRecord, config: TopicConfig
   replaceTopic(draft, kept, { ...kept.info, config, modifiedAt: context.timestamp });
 }
 
-/** A partition keeps its brokers, even fenced ones. If one is no longer registered, the others take turns. */
+/**
+ * A partition keeps its brokers, even fenced ones. If one is no longer registered, the replicas are placed round-robin.
+ */
 function place(
   { partitions, replicationFactor, replicas }: BaselineTopic,
   brokers: number[],
@@ -132,7 +138,7 @@ function restoreTopic(
   addTopic(draft, { ...info, createdAt: timestamp, modifiedAt: timestamp }, partitions);
 }
 
-/** A client has created the topic again, with fewer partitions. */
+/** Adds the missing partitions of a topic that a client has recreated with fewer partitions. */
 function restorePartitions(
   draft: ImageDraft,
   topic: Required<BaselineTopic>,

@@ -1,4 +1,4 @@
-/** The key under which answers wait for a change of a broker. */
+/** The key under which delayed responses wait for a change of a broker. */
 export function brokerKey(brokerId: number): string {
   return `broker ${brokerId}`;
 }

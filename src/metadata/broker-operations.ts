@@ -163,7 +163,7 @@ function readIncarnation(input: InputReader): Pick<BrokerInfo, 'incarnationId'> 
   return input.has('incarnationId') ? { incarnationId: readName(input, 'incarnationId') } : {};
 }
 
-/** In their stored form. */
+/** Reads the broker's `logs` field in its stored form. */
 function readLogs(input: InputReader): Pick<BrokerInfo, 'logs'> {
   if (!input.has('logs')) return {};
   const logs = input.nested('logs');
@@ -175,7 +175,7 @@ function readName(input: InputReader, member: string): string {
   return input.text(member, wanted, ({ length }) => length >= 1 && length <= MAX_INCARNATION_ID_LENGTH);
 }
 
-/** Reads only the members that are present. */
+/** Reads only the fields that are present. */
 export function readResources(input: InputReader): Partial<BrokerResources> {
   const resources: Partial<BrokerResources> = {};
   if (!input.has('resources')) return resources;

@@ -16,7 +16,7 @@ export function isFenced({ status }: Pick<BrokerInfo, 'status'>): boolean {
   return status === 'dead' || status === 'unreachable';
 }
 
-/** The same for broker ids. An unregistered broker counts as fenced. */
+/** Status predicates by broker id. An unregistered broker counts as fenced. */
 export interface BrokerStates {
   readonly isActive: (brokerId: number) => boolean;
   readonly isFenced: (brokerId: number) => boolean;

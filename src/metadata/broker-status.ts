@@ -24,7 +24,10 @@ export function placeBroker(draft: ImageDraft, broker: BrokerInfo, context: Oper
   changePartitions(draft, { id: broker.id, before: standingOf(known), after: standingOf(broker), renewed }, context);
 }
 
-/** Its replicas stay in their lists as offline. They return with the next broker that registers under this id. */
+/**
+ * Removes the broker. Its replicas stay assigned but offline, and return with the next broker that registers under this
+ * id.
+ */
 export function withdrawBroker(draft: ImageDraft, broker: Readonly<BrokerInfo>, context: OperationContext): void {
   removeBroker(draft, broker);
   const change = { id: broker.id, before: standingOf(broker), after: standingOf(undefined), renewed: undefined };
@@ -65,7 +68,7 @@ interface BrokerTurn {
   readonly renewed: RenewedReplica | undefined;
 }
 
-/** For brokers that name their logs. */
+/** Determines how a broker that reports a logs id has changed by registering again. */
 function renewalOf(known: Readonly<BrokerInfo>, { id, brokerEpoch, logs }: BrokerInfo): RenewedReplica | undefined {
   if (logs === undefined || brokerEpoch === known.brokerEpoch) return undefined;
   return { id, hasLostLog: known.logs !== undefined && known.logs.id !== logs.id };

@@ -28,7 +28,7 @@ export function withChanges<Key, Kept>(
   return next;
 }
 
-/** FNV-1a over code units. `start`: the hash of the text before this one. */
+/** FNV-1a over UTF-16 code units. `start`: the hash of the preceding string, to continue from. */
 export function hashOf(key: string, start = 0x811c9dc5): number {
   let hash = start | 0;
   for (let position = 0; position < key.length; position += 1) {

@@ -1,4 +1,4 @@
-/** Tells requests for the leader's controller from those for the metadata. */
+/** Distinguishes requests for the leader's controller from metadata queries. */
 import type { ControllerRequestType } from './queries/queries.js';
 
 const TYPES: Readonly<Record<ControllerRequestType, true>> = {

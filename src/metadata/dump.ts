@@ -1,4 +1,4 @@
-/** The whole image as plain data: the answer to `metadata`, and the groups with their offsets. */
+/** The whole image as plain data: the result of the `metadata` query, and the groups with their offsets. */
 import { toClusterMetadata } from './queries/answer-query.js';
 import { listGroups } from './groups/group-image.js';
 import { plainGroup, type PlainGroup } from './groups/group-record.js';

@@ -14,7 +14,7 @@ import type { Transaction } from './transactions/transaction.js';
 /** In a small cluster most buckets are empty. Computed on first use, so that a start loads no hash functions. */
 let emptyBucket: string | undefined;
 
-/** Inside a JSON text its quotes would be escaped. */
+/** This marker cannot occur inside a JSON string, where its quotes would be escaped. */
 const NO_MEMBERS = '"members":[]';
 
 const known = new WeakMap<object, string>();
@@ -81,7 +81,7 @@ function digestOffsets(table: OffsetTable): string {
   return digests.join('');
 }
 
-/** Yields the canonical JSON member by member, since the whole may exceed the maximum length of a string. */
+/** Yields the canonical JSON field by field, since the whole may exceed the maximum length of a string. */
 function* groupTexts(group: Group): Generator<string> {
   const [before = '', after = ''] = canonicalJson(plainGroup(group, [])).split(NO_MEMBERS);
   yield `${before}"members":[`;

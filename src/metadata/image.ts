@@ -46,7 +46,7 @@ export interface Image {
   readonly settings: ReadonlyMap<string, ResourceSettings>;
   /** The version of the rules in force (`src/versions/rules.ts`). */
   readonly rules: number;
-  /** How often a recovery has given up the end of a log: `recovery.ts`. */
+  /** The number of recoveries that have discarded the end of a log. See `recovery.ts`. */
   readonly recoveries: number;
   /** New partitions begin with at least this leader epoch: `reset.ts`. */
   readonly resetEpoch: number;
@@ -54,7 +54,7 @@ export interface Image {
   readonly lastModified: number;
 }
 
-/** An image whose members can be replaced: a new one, or an immer draft. */
+/** An image whose fields can be replaced: a new one, or an immer draft. */
 export type MutableImage = { -readonly [Member in keyof Image]: Image[Member] };
 
 /**
@@ -72,7 +72,7 @@ export interface ImageDraft {
   readonly changedBrokers: Map<number, Readonly<BrokerInfo> | null>;
   readonly changedTopics: Map<string, TopicRecord | null>;
   readonly changedGroups: Map<string, GroupRecord | null>;
-  /** Nobody watches them, so they do not count as changes. */
+  /** Transactions cannot be watched, so they do not count as changes. */
   readonly changedTransactions: Map<string, Transaction | null>;
   readonly changedSettings: Map<string, ResourceSettings | null>;
   /** Members that have committed offsets, which proves that they are alive. Not part of the image. */
@@ -138,7 +138,7 @@ export function findBroker(image: ReadableImage, id: number): Readonly<BrokerInf
 /** Every placement needs this list, and brokers rarely change. */
 const sortedBrokers = new WeakMap<Image['brokers'], readonly Readonly<BrokerInfo>[]>();
 
-/** By id. */
+/** Lists the brokers, sorted by id. */
 export function listBrokers(image: ReadableImage): Readonly<BrokerInfo>[] {
   if (isDraft(image)) {
     const { base, changedBrokers } = image;
@@ -176,7 +176,7 @@ export function nameOfTopic({ info }: TopicRecord): string {
   return info.name;
 }
 
-/** By name, in code-unit order. */
+/** Lists the topics, sorted by name in code-unit order. */
 export function listTopicRecords(image: Image): TopicRecord[] {
   const records: TopicRecord[] = [];
   for (const bucket of image.topics) records.push(...bucket.values());
@@ -196,7 +196,7 @@ export function findPartition(record: TopicRecord, partition: number): Partition
   return record.chunks[Math.floor(partition / PARTITIONS_PER_CHUNK)]?.[partition % PARTITIONS_PER_CHUNK] ?? undefined;
 }
 
-/** By number. */
+/** Lists the topic's partitions, sorted by number. */
 export function listPartitionsOf(record: TopicRecord): PartitionInfo[] {
   const partitions: PartitionInfo[] = [];
   for (const chunk of record.chunks) {

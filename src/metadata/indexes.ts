@@ -1,4 +1,4 @@
-/** What a machine derives from its image, so that an operation need not search all records. */
+/** The indexes that a state machine derives from its image, so that an operation need not scan all records. */
 import { OffsetIndex } from './groups/offset-index.js';
 import type { ReadableImage, RecordChange } from './image.js';
 import { ReplicaIndex } from './partitions/replica-index.js';

@@ -1,7 +1,7 @@
 /**
- * Reads untrusted JSON member by member. The first malformed value is recorded as `problem`, and replaced by a
- * substitute. Callers check `problem` before they use any value. So there are no exceptions, and no operation is read
- * only in part.
+ * Reads untrusted JSON field by field. The first malformed value is recorded as `problem`, and replaced by a
+ * placeholder. Callers check `problem` before they use any value. So nothing throws, and no operation is read only in
+ * part.
  */
 import { isObject } from '../input/objects.js';
 import { NEWEST_RULES } from '../versions/rules.js';
@@ -22,7 +22,7 @@ interface Findings {
 
 export class InputReader {
   readonly #members: Readonly<Record<string, unknown>>;
-  /** Its own, or how to build it. Only a problem needs it. */
+  /** The path of this object, or a function that builds it, since only an error message needs it. */
   readonly #path: string | (() => string);
   readonly #findings: Findings;
 
@@ -52,7 +52,7 @@ export class InputReader {
 
   value(name: string): unknown {
     const value = this.#members[name];
-    // Checked last, since most requested members exist: a member that only the prototype has counts as absent.
+    // Checked last, since most requested fields exist: a field that only the prototype has counts as absent.
     return value === undefined || Object.hasOwn(this.#members, name) ? value : undefined;
   }
 
@@ -75,7 +75,7 @@ export class InputReader {
     return 0;
   }
 
-  /** `wanted` may be a function, so that a text with numbers is built only for a problem. */
+  /** `wanted` may be a function, so that the description is built only on an error. */
   text(name: string, wanted: string | (() => string), fits: (text: string) => boolean): string {
     const value = this.value(name);
     if (typeof value === 'string' && fits(value)) return value;
@@ -105,12 +105,12 @@ export class InputReader {
     return [];
   }
 
-  /** A list of whole numbers. */
+  /** Reads an array of integers. */
   integers(name: string, range: IntegerRange, maxLength: number): number[] {
     return this.list(name, maxLength).map((value) => this.#element(name, range, value));
   }
 
-  /** A list of lists of whole numbers. */
+  /** Reads an array of arrays of integers. */
   integerLists(name: string, range: IntegerRange, maxLength: number): number[][] {
     return this.list(name, maxLength).map((inner) => {
       if (Array.isArray(inner)) return inner.map((value) => this.#element(name, range, value));
@@ -119,7 +119,7 @@ export class InputReader {
     });
   }
 
-  /** A list of objects. */
+  /** Returns a reader for each object in an array. */
   readers(name: string, maxLength: number): InputReader[] {
     return this.list(name, maxLength).map(
       (value, position) => new InputReader(value, () => this.#pathOf(`${name}[${position}].`), this.#findings),
@@ -130,7 +130,7 @@ export class InputReader {
     return new InputReader(this.value(name), () => this.#pathOf(`${name}.`), this.#findings);
   }
 
-  /** For additional rules of the caller. `subject`: the full path of the value. */
+  /** Records a violation of one of the caller's own rules. `subject`: the full path of the value. */
   report(subject: string, wanted: string, found: unknown): void {
     this.complain(`${subject} must be ${wanted}, but got ${describe(found)}.`, storedProblem(subject, wanted, found));
   }

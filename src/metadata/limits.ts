@@ -9,16 +9,16 @@ export const MAX_BROKER_ID = 2_147_483_647;
 export const MAX_BROKERS_PER_OPERATION = 10_000;
 export const MAX_ADDRESS_LENGTH = 261;
 export const MAX_RACK_LENGTH = 255;
-/** Kafka uses UUIDs. Here any text works. */
+/** Kafka uses UUIDs. Here any string works. */
 export const MAX_INCARNATION_ID_LENGTH = 255;
 /** The maximum for Kafka's topic names. */
 export const MAX_NAME_LENGTH = 249;
 export const MAX_PARTITIONS_PER_TOPIC = 100_000;
 /** Kafka's factor is an int16. */
 export const MAX_REPLICATION_FACTOR = 32_767;
-/** For a leader epoch that an operator sets. The numbers above it are enough for all later elections. */
+/** The limit for a leader epoch that an operator sets. It leaves enough room for all later elections. */
 export const MAX_REQUESTED_EPOCH = 2 ** 51;
-/** Kafka's are int32. */
+/** Kafka's leader epochs are int32. */
 export const MAX_LEADER_EPOCH = 2_147_483_647;
 /** The highest epoch that a request can set. Higher ones are reduced to it. */
 export const MAX_GIVEN_EPOCH = 2 ** 30;
@@ -36,11 +36,11 @@ export const MAX_REPLICAS_PER_OPERATION = 1_000_000;
 export const MAX_TOPICS_PER_OPERATION = 10_000;
 export const MAX_SETTING_LENGTH = 32_767;
 
-/** For the ids and names in a group. It is the longest string of Kafka's protocol. */
+/** The limit for ids and names in a group: the maximum string length in Kafka's protocol. */
 export const MAX_GROUP_NAME_LENGTH = 32_767;
 /** Kafka's group.max.size, which is unlimited by default. Here a change of one member copies the list of all. */
 export const MAX_GROUP_MEMBERS = 10_000;
-/** In the topology of a streams group. Each heartbeat derives their numbers of tasks. */
+/** The limit for a streams group's topology, since each heartbeat derives the task count of every subtopology. */
 export const MAX_SUBTOPOLOGIES = 1_000;
 /** Kafka's generations are int32. */
 export const MAX_GENERATION = 2_147_483_647;
@@ -50,22 +50,22 @@ export const MAX_GENERATION = 2_147_483_647;
  */
 export const MIN_SESSION_TIMEOUT_MS = 10;
 export const MAX_SESSION_TIMEOUT_MS = 1_800_000;
-/** The settings of brokers can raise it up to this. */
+/** Broker settings can raise the maximum session timeout up to this value. */
 export const LONGEST_SESSION_MS = 2_147_483_647;
 /** An int32 in Kafka. */
 export const MAX_REBALANCE_TIMEOUT_MS = 2_147_483_647;
-/** Of a regular expression for the names of topics. */
+/** The maximum length of a topic subscription regex. */
 export const MAX_PATTERN_LENGTH = 4_096;
 /** Partitions that the server assigns in one operation. A user's own leader may assign more. */
 export const MAX_ASSIGNED_PARTITIONS = 200_000;
 export const MAX_OFFSETS_PER_COMMIT = 100_000;
 /** Kafka's offset.metadata.max.bytes, in characters. */
 export const MAX_OFFSET_METADATA_LENGTH = 4_096;
-/** That setting can raise it up to the longest string of Kafka's protocol. */
+/** `offset.metadata.max.bytes` can be raised up to the maximum string length in Kafka's protocol. */
 export const LONGEST_OFFSET_METADATA = 32_767;
 /** The default of offsets.retention.minutes: one week. */
 export const OFFSETS_RETENTION_MS = 604_800_000;
-/** In Kafka only the length of a string limits it. Control characters are refused too. */
+/** Kafka limits a transactional id only by the protocol's string length. Here control characters are refused too. */
 export const MAX_TRANSACTIONAL_ID_LENGTH = 255;
 export const MAX_TRANSACTIONS = 100_000;
 /** The default of transactional.id.expiration.ms: one week. */
@@ -75,7 +75,7 @@ export const MAX_PARTITIONS_PER_TRANSACTION = 100_000;
 export const MAX_TRANSACTION_TIMEOUT_MS = 900_000;
 /** Kafka's epochs are int16. */
 export const MAX_PRODUCER_EPOCH = 32_767;
-/** Of `__consumer_offsets`. */
+/** The maximum partition count of `__consumer_offsets`. */
 export const MAX_OFFSETS_PARTITIONS = 1_000;
 
 export const MAX_SETTINGS_PER_RESOURCE = 1_000;

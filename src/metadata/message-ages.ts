@@ -1,6 +1,6 @@
 /**
- * By how much `cluster.age()` has made the messages of a partition older. An offset may be used again after a wipe, an
- * unclean election or a restore, but never under the same leader epoch. So a mark names both.
+ * Tracks how much `cluster.age()` has aged a partition's messages. An offset may be reused after a wipe, an unclean
+ * election or a restore, but never in the same leader epoch. So a mark has both an offset and an epoch.
  */
 import { agesIn, MAX_MARKS } from './ages.js';
 import type { ResourceSettings } from './model.js';
@@ -8,11 +8,11 @@ import type { ResourceSettings } from './model.js';
 /** The messages before the offset `before` that were written up to the leader epoch `lastEpoch` are older by `ms`. */
 export type MessageMark = readonly [before: number, lastEpoch: number, ms: number];
 
-/** The oldest first. */
+/** Message age marks, oldest first. */
 export type MessageAges = readonly MessageMark[];
 
 export const NO_MESSAGE_AGES: MessageAges = [];
-/** As an offset or an epoch of a mark: it has no such bound. */
+/** The offset or epoch of a mark that has no such bound. */
 export const UNBOUNDED = Number.MAX_SAFE_INTEGER;
 
 export function messageAgesIn(stored: ResourceSettings | undefined): MessageAges {
@@ -23,7 +23,7 @@ export function messageAgesIn(stored: ResourceSettings | undefined): MessageAges
   );
 }
 
-/** Under rules 13, a mark had either an offset or an epoch. */
+/** Under rules version 13, a mark had either an offset or an epoch. */
 export function isOfOlderRules({ values }: ResourceSettings): boolean {
   return values['marks'] !== undefined;
 }
@@ -48,6 +48,7 @@ export function withMessageMark(ages: MessageAges, added: MessageMark, start: nu
   const marks = all.filter(([end]) => end > start);
   const [first, second, ...others] = marks;
   if (first === undefined || second === undefined || marks.length <= MAX_MARKS) return marks;
-  // Only the messages that both cover keep the age of the second, so that none becomes older than it is.
+  // When two marks are merged, only the messages that both cover keep the second one's age, so that no message is aged
+  // too much.
   return [[Math.min(first[0], second[0]), Math.min(first[1], second[1]), first[2] + second[2]], ...others];
 }

@@ -47,8 +47,8 @@ export class MetadataChange {
   }
 
   /**
-   * Created again for each caller. A topic comes before partitions created with it, and after those deleted with it, so
-   * that no partition is ever without its topic. Otherwise the order is that of the operation.
+   * Builds new events for each caller. A topic comes before partitions created with it, and after those deleted with
+   * it, so that no partition is ever without its topic. Otherwise the order is that of the operation.
    */
   get events(): MetadataEvent[] {
     return this.records.flatMap(eventsOf);

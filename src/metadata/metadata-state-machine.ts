@@ -1,7 +1,7 @@
 /**
- * The metadata as a state machine. Commands are `Operation`s in the form of `operation-codec.ts`, requests are
- * `Query`s, and every answer is an `OperationAnswer`. It holds an image, and a draft with the changes since. The draft
- * becomes the next image only when somebody reads, which on a follower is mostly for a snapshot. It knows nothing of
+ * The metadata as a state machine. Commands are `Operation`s in the encoding of `operation-codec.ts`, requests are
+ * `Query`s, and every result is an `OperationAnswer`. It holds an image, and a draft with the changes since. The draft
+ * becomes the next image only when it is read, which on a follower is mostly for a snapshot. It knows nothing of
  * sessions or Raft.
  */
 import { Immer } from 'immer';
@@ -62,7 +62,7 @@ export interface MetadataMachine extends HostedStateMachine {
   dump(): MetadataDump;
   /** Do not call it between `begin` and `end`. For tests that check conditions on every image. */
   readonly image: () => Image;
-  /** They belong to that image. */
+  /** The indexes of the current image. */
   readonly indexes: () => Indexes;
 }
 
@@ -154,10 +154,10 @@ function captured(image: Image): CapturedState {
   return { serialize: () => writeSnapshot(image) };
 }
 
-/** The keys for which answers may wait: those of group members and brokers. */
+/** The keys for which delayed responses may wait: those of group members and brokers. */
 function keysOf(draft: ImageDraft, changes: readonly MetadataChange[]): ReadonlySet<string> {
   const keys = new Set<string>();
-  /** As they were before the batch. */
+  /** The changed groups, as they were before the batch. */
   const regrouped = new Map<string, Group>();
   for (const { records } of changes) for (const record of records) noteRecord(record, keys, regrouped);
   for (const [groupId, before] of regrouped) {

@@ -25,19 +25,22 @@ export interface BrokerInfo {
   addr: string;
   status: BrokerStatus;
   resources: BrokerResources;
-  /** '' = none. */
+  /** The broker's rack, or '' if it has none. */
   rack: string;
   /** Comes from the operation, never from a clock while it is applied. */
   registeredAt: number;
-  /** As the leader knows it. Watchers and local reads see the value of the last change of a broker. */
+  /**
+   * The time of the last heartbeat that the leader has received. Watchers and local reads see the value from the
+   * broker's last recorded change.
+   */
   lastHeartbeat: number;
   /** Identifies one run of the broker's process, as in KIP-631. Absent if it sent none. */
   incarnationId?: string;
   /** The log index of this registration, so that later ones are higher (KIP-631). */
   brokerEpoch: number;
   /**
-   * The broker has sent a heartbeat. From then on it is fenced for silence, even in later incarnations. Without this, a
-   * broker keeps the status that it was given.
+   * Set once the broker has sent a heartbeat. From then on it is fenced when heartbeats stop, even in later
+   * incarnations. An unsupervised broker keeps the status that it was given.
    */
   supervised?: true;
   /** For brokers that store messages: the id of their logs, and the epoch of the registration that first named them. */
@@ -58,8 +61,8 @@ export interface NewBroker {
    */
   logsId?: string;
   /**
-   * The previous incarnation has certainly ended, so this one takes over even if that one still counts as alive. The
-   * broker stays in its ISRs, since after a stop of the whole cluster no broker has fallen behind.
+   * Asserts that the previous incarnation has stopped, so this one takes over even if that one still counts as alive.
+   * The broker stays in its ISRs, since no broker has fallen behind after a stop of the whole cluster.
    */
   takesOver?: boolean;
 }
@@ -76,7 +79,7 @@ export interface BrokerChange {
 /** What a broker sends to the leader's controller, several times within `brokerSessionTimeoutMs`. */
 export interface BrokerHeartbeat {
   brokerId: number;
-  /** The epoch of its registration. */
+  /** The epoch that the broker's registration returned. */
   brokerEpoch: number;
   /** The log index up to which the broker knows the metadata. Absent: it is up to date. */
   appliedIndex?: number;
@@ -111,8 +114,8 @@ export interface TopicConfig {
   /** The typed settings that were explicitly set to their default, in the order above. Absent: there are none. */
   setToDefault?: TypedField[];
   /**
-   * The typed settings whose value is beyond ±(2^53 − 1), as text. Their fields hold that limit. Also the lists that
-   * were given `asWritten` and not in canonical form, under their names in `extra`. Absent: none.
+   * The exact values, as strings, of typed settings beyond ±(2^53 − 1), whose fields hold that limit. Also lists that
+   * were given `asWritten` and are not in canonical form, under their names in `extra`. Absent if there are none.
    */
   exactValues?: Partial<Record<string, string>>;
 }
@@ -143,7 +146,7 @@ export interface NewTopic {
   replicationFactor: number;
   config?: Partial<TopicConfig>;
   /**
-   * 'auto' (default): the cluster places and creates the partitions. 'none': creates only the topic. A list: the
+   * 'auto' (default): the cluster places and creates the partitions. 'none': creates only the topic. An array: the
    * replicas of each partition in order, or objects with replicas, leader and ISR, as taken from another cluster. A
    * partition without replicas is not created yet.
    */
@@ -168,9 +171,9 @@ export interface TopicInfo {
 export interface PartitionInfo {
   topic: string;
   partition: number;
-  /** 0 = none. */
+  /** The leader's broker id, or 0 if there is no leader. */
   leader: number;
-  /** In order of preference, distinct. */
+  /** Distinct broker ids, in order of preference. */
   replicas: number[];
   isr: number[];
   offlineReplicas: number[];
@@ -193,7 +196,7 @@ export interface PartitionInfo {
 export type NewPartition = Pick<PartitionInfo, 'topic' | 'partition' | 'replicas'> &
   Partial<Pick<PartitionInfo, 'leader' | 'isr'>>;
 
-/** Describes one partition. Its number is its position in the list. */
+/** Describes one partition. Its position in the array is its partition number. */
 export type GivenPlace = Omit<NewPartition, 'topic' | 'partition'>;
 
 export type PartitionChange = Partial<
@@ -221,7 +224,7 @@ export interface Operation {
   placementSeed?: number;
 }
 
-/** `queries.ts` documents each `type` and its members. */
+/** `queries.ts` documents each `type` and its fields. */
 export interface Query {
   type: string;
   [key: string]: unknown;
@@ -268,9 +271,9 @@ export function defaultTopicConfig(): TopicConfig {
 }
 
 /**
- * A user has the keys of its password as settings, a rule of an access control list has its parts, and a coordinator
- * that was moved has its broker. Quotas that name a user or an address are a `quota`, and the others a `client`.
- * `age` and `offsetsTopic` are the cluster's own, and have operations of their own.
+ * The kinds of resources that have settings. A user's settings are its SCRAM keys, an ACL's are its fields, and a moved
+ * coordinator's is its broker. Quotas that name a user or an IP address have the kind `quota`, and other quotas the
+ * kind `client`. `age` and `offsetsTopic` are internal, and have their own operations.
  */
 export type ResourceKind =
   | 'acl'
@@ -285,9 +288,9 @@ export type ResourceKind =
 
 export interface ResourceSettings {
   readonly kind: ResourceKind;
-  /** The id of a broker, client or group, or a user. '' = all that do not have the setting themselves. */
+  /** The id of a broker, client or group, or a user name. '' holds the defaults for all resources of this kind. */
   readonly name: string;
-  /** By Kafka's names. */
+  /** The values, by Kafka's setting names. */
   readonly values: Readonly<Record<string, string>>;
 }
 

@@ -11,15 +11,14 @@ type ListedType = 'update_leader' | 'update_isr' | 'update_replica_list';
 type Listed = { readonly [Type in ListedType]: readonly (keyof OperationData[Type])[] };
 
 /**
- * The members of `data` in order, which is part of the format. The type comes before them, and the timestamp after
- * them.
+ * The fields of `data` in order, which is part of the format. The type comes before them, and the timestamp after them.
  */
 const LISTED: Listed = {
   update_leader: ['topic', 'partition', 'leader', 'leaderEpoch'],
   update_isr: ['topic', 'partition', 'isr'],
   update_replica_list: ['topic', 'partition', 'replicas'],
 };
-/** The same the other way. Literals take a fraction of the time of members that are added by name. */
+/** The reverse mapping. Object literals are much faster than adding fields by name. */
 const DATA_OF: { readonly [Type in ListedType]: (list: readonly unknown[]) => Record<Listed[Type][number], unknown> } =
   {
     update_leader: (list) => ({ topic: list[1], partition: list[2], leader: list[3], leaderEpoch: list[4] }),
@@ -31,7 +30,7 @@ const MEMBERS_BESIDE_DATA = 2;
 
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
-/** Plain JSON data, so no member is undefined. */
+/** Plain JSON data, so no field is undefined. */
 export interface PlainOperation {
   readonly type: unknown;
   readonly data: unknown;
@@ -63,7 +62,7 @@ export function decodeJson(bytes: Uint8Array): unknown {
   }
 }
 
-/** Undefined: the operation has other members than the list form allows. */
+/** Undefined: the operation has other fields than the list form allows. */
 function listText(operation: PlainOperation, timestamp: unknown): string | undefined {
   const { type, data } = operation;
   const members = MEMBERS_OF.get(type);

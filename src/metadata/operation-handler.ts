@@ -8,7 +8,7 @@ import type { Indexes } from './indexes.js';
 /** The context from the operation's log entry. */
 export interface OperationContext {
   /**
-   * The log index, or a higher number after a recovery. No other operation ever has the same. It grows, but not always
+   * The log index, or a higher number after a recovery. It is unique to the operation, and increases, though not always
    * by one.
    */
   readonly index: number;
@@ -16,7 +16,7 @@ export interface OperationContext {
   readonly timestamp: number;
   /** Determines all random choices of a placement. */
   readonly placementSeed: number;
-  /** As before the operation. */
+  /** The indexes as they were before the operation. */
   readonly indexes: Indexes;
 }
 
@@ -26,7 +26,7 @@ export interface OperationContext {
  */
 export type OperationHandler = (draft: ImageDraft, input: InputReader, context: OperationContext) => OperationAnswer;
 
-/** Under older rules the operation does not exist, and gets the same answer as before. */
+/** Under older rules the operation does not exist, and keeps its old result of UnknownOperation. */
 export function sinceRule(rule: RuleName, handler: OperationHandler): OperationHandler {
   return (draft, input, context) =>
     has(draft.rules, rule) ? handler(draft, input, context) : rejected('UnknownOperation', 'unknown operation');

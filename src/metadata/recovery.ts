@@ -31,7 +31,7 @@ export function beginAfterRecovery(
   return { value: null };
 }
 
-/** The number from which ids and epochs are derived. 0: the operation is only tried out, and has no place in a log. */
+/** The number from which ids and epochs are derived. 0 for an operation that is only validated and never logged. */
 export function uniqueIndex({ recoveries }: ImageDraft, index: number): number {
   return index === 0 ? 0 : index + recoveries * LOST_INDEXES;
 }

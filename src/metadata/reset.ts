@@ -17,7 +17,7 @@ import { emptyOffsetsTopic, OFFSETS_TOPIC_KEY } from './offsets-topic/state.js';
 import { removeSettings } from './settings/resource-settings.js';
 import { eachTransaction } from './transactions/transaction-image.js';
 
-/** Answer: null. */
+/** Result: null. */
 export interface ResetMetadata {
   /** The brokers that stay registered. Default: all. */
   brokers?: readonly { brokerId: number }[];
@@ -46,7 +46,7 @@ function empty(draft: ImageDraft, kept: ReadonlySet<number> | null): void {
   emptyOffsetsTopic(draft, groups.length > 0);
 }
 
-/** Returns them sorted by name, since watchers must see the same order on every node. */
+/** Returns the removed topics sorted by name, since watchers must see the same order on every node. */
 export function removeTopics(draft: ImageDraft, topics: readonly TopicRecord[]): TopicRecord[] {
   const sorted = [...topics].sort((one, other) => compareCodeUnits(one.info.name, other.info.name));
   for (const topic of sorted) {

@@ -39,7 +39,7 @@ import type { Transaction } from './transactions/transaction.js';
 
 /** Contains groups, and the epochs of brokers and partitions. */
 const FORMAT = 2;
-/** The same with newer rules than the first version. Programs that know no versions refuse it. */
+/** The format for rules newer than the first version. Releases without rule versions refuse it. */
 const FORMAT_WITH_RULES = 3;
 const PARSED_TOGETHER = 256;
 /** A single record may have megabytes, and a string is limited to 512 MiB. */
@@ -55,9 +55,9 @@ const OFFSETS_LINE = /^\},"lastModified":(\d+),"offsets":\{$/;
 const PARTITIONS_LINE = '},"partitions":{';
 const TOPICS_LINE =
   /^\},(?:"recoveries":([1-9]\d*),)?(?:"resetEpoch":([1-9]\d*),)?(?:"rules":([1-9]\d*),)?"(?:settings|topics)":\{$/;
-/** Only if there are any settings before the topics. */
+/** Written only if settings precede the topics. */
 const TOPICS_AFTER_SETTINGS = '},"topics":{';
-/** Only if there are any, since older rules know none. */
+/** Written only if there are transactions, since older rules have none. */
 const TRANSACTIONS_LINE = '},"transactions":{';
 const LAST_LINE = /^\},"version":(\d+)\}$/;
 
@@ -78,7 +78,7 @@ export function* writeSnapshot(image: Image): Generator<Uint8Array, void, void> 
   yield* encodeInSlices(snapshotLines(image, entries));
 }
 
-/** Each part of the work is an empty slice. */
+/** Yields an empty slice for each step of the work. */
 function* inSlices<Result>(work: LongWork<Result>): Generator<Uint8Array, Result, void> {
   for (;;) {
     const part = work.next();

@@ -1,6 +1,6 @@
 /**
  * The wording of validation errors for operations that are applied from the log. Their results are kept in the session
- * table and written to snapshots, so replaying an entry must produce the same bytes in every release.
+ * table and written to snapshots. They keep this wording so that replaying a log gives the same snapshot bytes.
  */
 const STORED_TERMS: Readonly<Record<string, string>> = {
   'a string': 'a text',

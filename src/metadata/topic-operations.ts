@@ -29,12 +29,12 @@ import { conflictIn } from './settings/topic-config-rules.js';
 import { initialConfig, mergeConfig } from './settings/topic-config.js';
 import { makeTopicId } from './topic-id.js';
 
-/** The place of each partition, or who decides it. */
+/** The placement of each partition, or who decides it. */
 type WantedAssignment = 'auto' | 'none' | GivenAssignment;
 
 interface GivenAssignment {
   readonly places: readonly GivenPlace[];
-  /** Whether each place was given with its leader and ISR, and not only as a list of replicas. */
+  /** Whether each placement was given with its leader and ISR, and not only as a list of replicas. */
   readonly isDescribed: boolean;
 }
 
@@ -127,8 +127,9 @@ function beginPartitions(
 }
 
 /**
- * By Kafka's rule, all lists of replicas have as many as the replication factor. Partitions with leader and ISR come
- * from another cluster, where their numbers may differ after a reassignment. The first one then determines the factor.
+ * By Kafka's rule, every replica list has the length of the replication factor. Partitions with a leader and ISR come
+ * from another cluster, where the lengths may differ after a reassignment. The first partition then determines the
+ * factor.
  */
 function beginAt(
   image: ReadableImage,
@@ -217,7 +218,7 @@ export function readTopicName(input: InputReader, member: string): string {
   return input.text(member, WANTED, isTopicName);
 }
 
-/** Most operations follow one about the same topic. */
+/** Caches the last valid name, since consecutive operations usually concern the same topic. */
 let lastValidName: string | null = null;
 
 function isTopicName(text: string): boolean {

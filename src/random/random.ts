@@ -42,7 +42,7 @@ export function drawFraction(random: Random): number {
   return drawUint32(random) / 0x1_0000_0000;
 }
 
-/** A whole number in [from, to). */
+/** An integer in [from, to). */
 export function drawInteger(random: Random, from: number, to: number): number {
   return from + Math.floor(drawFraction(random) * (to - from));
 }

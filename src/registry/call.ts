@@ -6,13 +6,16 @@ import { isRetired, RETIRED, type RegistryState } from './state.js';
 
 export interface Surroundings {
   readonly state: RegistryState;
-  /** That of the brokers. */
+  /** The Kafka cluster's id. */
   readonly clusterId: string;
-  /** Milliseconds since 1970. */
+  /** The current time in Unix ms. */
   readonly now: number;
   /** The default of the setting with this name. Default: true. */
   readonly validateNewSchemas?: boolean | undefined;
-  /** Gets what Confluent's registry would have refused. Null: this one is strict, and refuses it too. */
+  /**
+   * Receives a finding for what Confluent's registry would have refused. Null: this registry is strict, and refuses it
+   * too.
+   */
   readonly report: ((finding: RegistryFinding) => void) | null;
 }
 
@@ -80,14 +83,14 @@ export function pageOf<Item>({ query }: Call, items: readonly Item[]): Item[] {
   return items.slice(offset, limit > 0 ? offset + limit : undefined);
 }
 
-/** Throws if the subject has none. */
+/** The subject's versions. Throws if it has none. */
 export function versionsOf({ state, subject }: Call, withDeleted: boolean): readonly Version[] {
   const versions = state.versions(subject, withDeleted);
   if (versions.length === 0) throw subjectNotFound(subject);
   return versions;
 }
 
-/** Null: the latest one. */
+/** The version number in the path, or null for `latest`. */
 export function versionNumber({ version }: Call): number | null {
   if (version.toLowerCase() === 'latest' || version === '-1') return null;
   if (/^\d+$/.test(version) && isNumber(Number(version)) && Number(version) > 0) return Number(version);

@@ -37,10 +37,12 @@ export function namesSchema(bytes: Uint8Array, header: Uint8Array | null): boole
   return header !== null || (bytes.length >= PREFIX_BYTES && bytes[0] === 0);
 }
 
-/** Asks for each schema once, so it is for one call: a later one may find a schema that was missing. */
+/**
+ * Fetches each schema only once, so use an instance for a single call: a later call may find a schema that was missing.
+ */
 export class SchemaCodec {
   readonly #ask: AskRegistry;
-  /** By path. A text is the reason why there is none. */
+  /** Schemas by path. A string is the reason why the schema is unavailable. */
   readonly #schemas = new Map<string, Promise<FoundSchema | string>>();
 
   constructor(ask: AskRegistry) {
@@ -69,7 +71,7 @@ export class SchemaCodec {
     }
   }
 
-  /** A text is the reason why that is not possible. */
+  /** Returns the bytes, or a string with the reason why the value cannot be encoded. */
   async encode(value: unknown, { subject, version, messageType }: Encoding): Promise<Uint8Array | string> {
     const found = await this.#find(pathOf({ subject, version }));
     if (typeof found === 'string') return found;
@@ -110,7 +112,7 @@ export class SchemaCodec {
     return (Array.isArray(ids) ? (ids[0] as Members | undefined) : undefined)?.['id'] ?? 0;
   }
 
-  /** By path. Those that are missing are left to the parser, which names them. */
+  /** Loads the referenced schemas, by path. Missing ones are left for the parser to report. */
   async #loadReferred(root: SchemaText): Promise<Map<string, SchemaText>> {
     const referred = new Map<string, SchemaText>();
     const paths = new Set(root.references.map(pathOf));
@@ -126,7 +128,7 @@ export class SchemaCodec {
   }
 }
 
-/** Its references are in the context of its subject, unless they name another. */
+/** A schema's references are in its subject's context, unless they name another. */
 function readText(described: Members): SchemaText | string {
   const text = readContent(described);
   const { subject } = described;

@@ -37,7 +37,10 @@ export function testCompatibility(call: Call): Outcome {
   return respond({ is_compatible: messages.length === 0, ...(isVerbose && { messages }) });
 }
 
-/** `earlier`: the oldest is first, and deleted ones are skipped. Returns the reasons for the newest that conflicts. */
+/**
+ * Returns the reasons for the newest conflicting version. `earlier` is sorted oldest first; deleted versions are
+ * skipped.
+ */
 export function findConflicts(call: Call, posted: Posted, earlier: readonly Version[]): string[] {
   const { compatibilityLevel, compatibilityGroup: group, validateFields } = configOf(call);
   const level = String(compatibilityLevel);

@@ -4,7 +4,7 @@
  */
 
 export const DEFAULT_CONTEXT = '.';
-/** Its settings apply in all contexts. It has no subjects. */
+/** The global context, whose settings apply in all contexts. It has no subjects. */
 export const GLOBAL_CONTEXT = '.__GLOBAL';
 
 export function splitSubject(subject: string): { readonly context: string; readonly name: string } {
@@ -21,7 +21,7 @@ export function inContext(context: string, name = ''): string {
 }
 
 /**
- * The name under which it is stored. Without a prefix it is in the context of `neighbour`, as references and aliases
+ * The subject's stored name. A subject without a prefix is in the context of `neighbour`, as references and aliases
  * are.
  */
 export function fullSubject(subject: string, neighbour = ''): string {

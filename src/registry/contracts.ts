@@ -11,7 +11,7 @@ export interface Contract {
   readonly ruleSet?: Members | undefined;
 }
 
-/** It holds the number of the version, which makes an earlier schema a new one. */
+/** This metadata property holds the version number, which makes an earlier schema count as a new one. */
 export const VERSION_PROPERTY = 'confluent:version';
 
 const WHEN_USED = ['WRITE', 'READ', 'WRITEREAD'];
@@ -41,7 +41,7 @@ export function withVersion(contract: Contract, version: number | undefined): Co
   return { ruleSet: contract.ruleSet, metadata: mergeMetadata([{ ...contract.metadata, properties }]) };
 }
 
-/** Later ones win. The result is sorted, has only texts, and leaves out what is empty. */
+/** Later values win. The result is sorted, contains only strings, and omits empty parts. */
 export function mergeMetadata(given: readonly unknown[]): Members | undefined {
   const all = given.filter(isObject);
   const entries = (name: string): [string, unknown][] =>
@@ -78,7 +78,7 @@ export function rulesOf({ ruleSet }: Contract): Members[] {
   return Object.keys(RULE_MODES).flatMap((list) => rulesIn(ruleSet, list));
 }
 
-/** What a GUID takes from them, in its order. Equal contracts have equal texts. */
+/** The part of a contract that goes into a GUID, in hashing order. Equal contracts give equal strings. */
 export function identityOf(contract: Contract): string {
   const { metadata, ruleSet } = contract;
   const pairs = (given: unknown): string[] => sortedEntries(given).flatMap(([name, value]) => [name, textOf(value)]);

@@ -1,6 +1,6 @@
 /**
- * Deletes contexts, subjects and versions. A soft deletion hides them, and only a permanent one after it ends their
- * ids.
+ * Deletes contexts, subjects and versions. A soft deletion hides them, and only a subsequent permanent deletion removes
+ * their ids.
  */
 import { checkSubject, isSet, respond, versionOf, versionsOf, type Call, type Outcome } from './call.js';
 import { contextOf } from './contexts.js';

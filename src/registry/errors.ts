@@ -42,7 +42,7 @@ export class RegistryError extends Error {
     this.code = RegistryCode[name];
   }
 
-  /** The first three digits of the code. */
+  /** The HTTP status: the first three digits of the code. */
   get status(): number {
     return this.code < 1_000 ? this.code : Math.floor(this.code / 100);
   }

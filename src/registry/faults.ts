@@ -17,10 +17,10 @@ export interface RegistryDisturbance {
 
 /** A request of a client to the schema registry. */
 export interface RegistryCall {
-  /** Milliseconds since 1970. */
+  /** When the request arrived, in milliseconds since the Unix epoch. */
   readonly at: number;
   readonly method: string;
-  /** Without the query. */
+  /** The path without the query string. */
   readonly path: string;
 }
 
@@ -34,7 +34,7 @@ export function isSelected(
   return (method ?? call.method) === call.method && fits(path ?? '*', call.path);
 }
 
-/** The oldest one that selects the request takes it. */
+/** The oldest fault that matches the request applies. */
 export function takeFault(
   faults: readonly RegistryDisturbance[],
   call: RegistryCall,

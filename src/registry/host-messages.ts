@@ -7,7 +7,7 @@ import type { Change, Members } from './records.js';
 import type { RegistryFinding } from './call.js';
 
 export interface RegistryConfig extends Listening {
-  /** 0: any free one. */
+  /** 0 picks any free port. */
   readonly port: number;
   /** How long a change may take. */
   readonly timeoutMs: number;
@@ -31,11 +31,11 @@ export type SendToRegistry = (
 ) => Promise<{ readonly status: number; readonly body: unknown }>;
 
 export interface RegistryControl {
-  /** Sets the port to a new life of a broker. */
+  /** Sets the port to a new incarnation of a broker. */
   attachBroker(id: number, port: MessagePort): void;
   /** Creates and reads the topic. Resolves with the reason if that fails, and otherwise with null. */
   open(timeoutMs: number): Promise<string | null>;
-  /** The records that make the present subjects and settings. */
+  /** The records that would recreate the current subjects and settings. */
   describe(): Promise<Change[]>;
   /** Until the next `open` has succeeded, a new topic begins with these records. */
   expectReset(baseline: readonly Change[]): void;

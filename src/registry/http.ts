@@ -1,4 +1,4 @@
-/** The registry over HTTP: who may ask, and how bodies and errors are written. */
+/** The registry's HTTP layer: which callers are allowed, and how bodies and errors are written. */
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import { isIP } from 'node:net';
 import { RegistryError } from './errors.js';
@@ -18,7 +18,9 @@ export interface Listening {
 
 export interface HttpOptions extends Listening {
   respond(request: RegistryRequest): Promise<string>;
-  /** Resolves once a fault lets the request go on, with what it gets instead of its response. */
+  /**
+   * Resolves once the faults let the request continue, with the injected outcome that replaces its response, if any.
+   */
   admit(method: string, path: string): Promise<{ readonly status: number } | 'closed' | null>;
   /** Gets each error that is a bug. */
   report(error: unknown): void;
@@ -53,8 +55,8 @@ function withStatus(method: string, json: string): [status: number, json: string
 }
 
 /**
- * Browsers mark the requests of pages, and the registry has no page. But a site can point its own name at this machine,
- * and then reads without a mark, so the name must be one that no site can own.
+ * Refuses requests from web pages. Browsers mark such requests, and the registry has no page of its own. But with DNS
+ * rebinding a site can read without that mark, so the Host must be a name that no site can own.
  */
 function checkCaller(
   { host = '', origin, 'sec-fetch-site': site = 'none' }: IncomingHttpHeaders,

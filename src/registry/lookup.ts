@@ -28,10 +28,10 @@ export function lookUp(call: Call): Outcome {
   throw new RegistryError('SCHEMA_NOT_FOUND', 'Schema not found');
 }
 
-/** The newest one with this very text, or else with the same meaning. */
+/** The newest version with exactly this text, or else with the same meaning. */
 export function findSame(call: Call, posted: Posted, isWanted: (version: Version) => boolean): Version | undefined {
   const { state, subject } = call;
-  // The keys of a schema cost more than all the rest of its registration.
+  // Computing a schema's comparison keys costs more than the rest of its registration.
   if (state.versions(subject, true).length === 0) return undefined;
   const { schemaType, schema, parsed } = posted;
   const candidates = state
@@ -42,7 +42,7 @@ export function findSame(call: Call, posted: Posted, isWanted: (version: Version
     candidates.findLast((each) => each.schema === schema || state.parsed(each).sameness() === parsed.sameness());
   const alike = candidates.at(-1);
   if (same !== undefined || alike === undefined) return same;
-  // Versions without a time were stored under other rules of spelling, and must still be found.
+  // Versions without a timestamp were stored under older formatting rules, and must still be found.
   if (alike.ts === undefined) return alike;
   const action = `found version ${alike.version} by another spelling of its schema; Confluent's does not, unless both are normalized`;
   return refusesLikeConfluent(call, 'schema-in-other-spelling', action) ? undefined : alike;

@@ -14,11 +14,11 @@ const WITHOUT_VALIDATION =
 
 export interface Posted extends SchemaContent {
   readonly parsed: ParsedSchema;
-  /** The same before it was normalized, which can lose details. */
+  /** The schema before normalization, which can lose details. */
   readonly asSent: ParsedSchema;
 }
 
-/** `inherits`: without a text, it is the latest schema of the subject. */
+/** `inherits`: a request without a schema text means the subject's latest schema. */
 export function readPosted(call: Call, { inherits = false } = {}): Posted {
   const read = readContent(call.body);
   if (typeof read === 'string') throw new InvalidSchema(read);
@@ -74,8 +74,8 @@ function inOrder(one: Reference, other: Reference): number {
 }
 
 /**
- * Without metadata or rules of its own, it takes over those of the latest version. The subject's defaults lie below
- * them, and its overrides above. `version`: the number that it gets, and whether the request has asked for one.
+ * A schema without its own metadata or rules inherits those of the latest version. They are merged over the subject's
+ * defaults, and under its overrides. `version`: the number that the schema gets, and whether the request asked for one.
  */
 export function completed(call: Call, posted: Posted, version?: { number: number; isWished: boolean }): Posted {
   if (isImporting(call)) return posted;

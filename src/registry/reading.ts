@@ -7,7 +7,7 @@ import { describeVersion, type Members, type Version } from './records.js';
 import { aliasedBy } from './settings.js';
 import { isRetired } from './state.js';
 
-/** It stands for all contexts in a prefix. */
+/** In a subject prefix, this stands for all contexts. */
 const ANY_CONTEXT = ':*:';
 
 export function listContexts(call: Call): Outcome {
@@ -99,7 +99,7 @@ export function holdersOfId({ state, id, query }: Call): [Version, ...Version[]]
   return found(id, own === undefined ? others : [own, ...others]);
 }
 
-/** Those of the default context are first. */
+/** The versions with this GUID, those in the default context first. */
 export function holdersOfGuid({ state, id }: Call): [Version, ...Version[]] {
   const all = state.withGuid(id);
   return found(

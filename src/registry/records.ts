@@ -1,6 +1,6 @@
 /**
  * The records of the topic `_schemas`, in the format of Confluent's registry. Keys and values are JSON. The order of a
- * key's members is fixed, since compaction compares their bytes.
+ * key's fields is fixed, since compaction compares their bytes.
  */
 import { createHash } from 'node:crypto';
 import { isObject } from '../input/objects.js';
@@ -21,7 +21,7 @@ export interface Version extends SchemaContent {
   readonly version: number;
   readonly id: number;
   readonly deleted: boolean;
-  /** A stored one stays, whatever rule has made it. Default: the hash of the content. */
+  /** A stored GUID is kept, whichever rule produced it. Default: the hash of the content. */
   readonly guid?: string | undefined;
   /** When it was registered. */
   readonly ts?: number | undefined;
@@ -69,14 +69,14 @@ export function writeRecord(change: Change): { readonly key: string; readonly va
   return { key, value: JSON.stringify({ subject, ...value }) };
 }
 
-/** As both records and responses have it. */
+/** A version in the form that both records and responses use. */
 export function describeVersion(version: Version): Members {
   const { subject, id, schemaType, references, metadata, ruleSet, schema } = version;
   const content = { schemaType, references: references.length > 0 ? references : undefined, metadata, ruleSet, schema };
   return { subject, version: version.version, id, guid: guidOf(version), ...content };
 }
 
-/** Null: it changes nothing here, or is not a record of a registry. */
+/** Returns null if the record has no effect here, or is not a registry record. */
 export function readRecord(keyBytes: Uint8Array | null, valueBytes: Uint8Array | null): Change | null {
   const key = readObject(keyBytes);
   const value = readObject(valueBytes);
@@ -108,7 +108,7 @@ function settingsIn({ subject: _subject, offset: _offset, ts: _ts, ...settings }
   return Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== null));
 }
 
-/** Reads the members that a record and a request share. Returns a text if one of them is malformed. */
+/** Reads the fields that a record and a request share. Returns an error string if one is malformed. */
 export function readContent(given: Members): SchemaContent | string {
   const schema = given['schema'] ?? '';
   const schemaType = given['schemaType'] || 'AVRO';
@@ -138,7 +138,7 @@ function readReference(given: unknown): Reference | null {
   return isNumber(version) || version === -1 ? { name, subject, version } : null;
 }
 
-/** Templates and shell scripts write a number as a text. Returns anything else as it is. */
+/** Templates and shell scripts write a number as a string. Returns anything else as it is. */
 export function numberIn(given: unknown): unknown {
   return typeof given === 'string' && /^\s*[+-]?\d+\s*$/.test(given) ? Number(given) : given;
 }

@@ -22,11 +22,11 @@ import {
 import { checkRules, checkWritable, configOf, CONTRACT_SETTINGS, isImporting } from './settings.js';
 import { isRetired } from './state.js';
 
-/** As a version it asks for the next one, even for a schema that an earlier one has. */
+/** This version number requests the next version, even for a schema that an earlier version has. */
 const NEXT = -1;
 const TAG_CHANGES = ['schemaTagsToAdd', 'schemaTagsToRemove', 'propagateSchemaTags'];
 
-/** Null: the request leaves it to the registry. */
+/** The id and version that the request asks for. Null leaves the choice to the registry. */
 interface Wishes {
   readonly id: number | null;
   readonly version: number | null;

@@ -8,11 +8,13 @@ import { RegistryState } from './state.js';
 import { SchemasTopic } from './topic.js';
 
 /**
- * A request waits this long for what others have written to the topic. Then it gets what the registry knows, if that is
- * whole.
+ * How long a request waits for records that others have written to the topic. It is then served from the registry's
+ * state, if that is complete.
  */
 const REFRESH_MS = 250;
-/** What it does not find may be in the topic, so slow brokers then get this long. */
+/**
+ * The longer wait after a lookup has failed, since the missing item may be in the topic and the brokers may be slow.
+ */
 const SEARCH_MS = 5_000;
 const RETRY_MS = 20;
 const NOT_FOUND = 404;
@@ -32,7 +34,7 @@ export class Registry {
   readonly #shell: RegistryShell;
   readonly #state = new RegistryState();
   readonly #topic = new SchemasTopic(this.#state);
-  /** The last work on the topic. Never rejects. */
+  /** The most recently queued operation on the topic. Never rejects. */
   #last: Promise<unknown> = Promise.resolve();
   /** A read of the topic that has not begun yet. All requests until then share it. */
   #refresh: Promise<unknown> | null = null;
@@ -77,7 +79,7 @@ export class Registry {
     });
   }
 
-  /** Reads what is new for up to this time, and then for as long as a read that has begun gets further. */
+  /** Reads new records for up to `patienceMs`, and then for as long as a read in progress keeps advancing. */
   async #whenWhole<Result>(patienceMs: number, look: () => Result): Promise<Result> {
     const shell = this.#shell;
     let revision = -1;

@@ -40,7 +40,7 @@ const READERS = new Map<string, Reader>(
   } satisfies Record<string, Reader>),
 );
 
-/** A `subject` without a name is its context, here and below. That of the default context is empty. */
+/** Here and below, a `subject` without a name stands for its context. It is empty for the default context. */
 function ownOf({ settings }: RegistryState, kind: Kind, subject: string): Members | undefined {
   return settings[kind].get(subject || null);
 }
@@ -82,7 +82,7 @@ export function checkWritable(call: Call): void {
   throw new RegistryError('NOT_PERMITTED', `${what} is in read-only mode.`);
 }
 
-/** Returns the rule set. Undefined: it is none. */
+/** Returns the rule set, or undefined if the value is not one. */
 export function checkRules(call: Call, given: unknown): Members | undefined {
   const rules = isObject(given) ? given : undefined;
   const problem = findInvalidRule(rules);
@@ -91,7 +91,7 @@ export function checkRules(call: Call, given: unknown): Members | undefined {
   return rules;
 }
 
-/** Its own settings, with the level or the mode that is in force. Undefined: it has none. */
+/** The subject's own settings, with the effective level or mode. Undefined if it has none. */
 function describe(kind: Kind, { state, subject }: Call): Members | undefined {
   const own = ownOf(state, kind, subject);
   const all = inScope(state, kind, subject);
@@ -144,7 +144,7 @@ export function updateConfig(call: Call): Outcome {
   return respond(next, [{ keytype: 'CONFIG', subject: subject || null, value: Object.fromEntries(value) }]);
 }
 
-/** Clients that send every member of their own type give false or an empty text for those that are not set. */
+/** Clients that send every field of their own type use false or an empty string for unset ones. */
 function readSetting(call: Call, name: string, given: unknown): unknown {
   const reader = READERS.get(name);
   if (given === null || (given === '' && name !== 'compatibility') || (reader === undefined && !given))

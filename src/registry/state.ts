@@ -23,13 +23,13 @@ export function isRetired({ subject }: Pick<Version, 'subject'>): boolean {
   return splitSubject(subject).name === RETIRED;
 }
 
-/** Its references are in the context of the subject. */
+/** A schema with its subject, in whose context its references are resolved. */
 type PlacedSchema = SchemaContent & Pick<Version, 'subject'>;
 
 interface Subject {
-  /** The oldest is first. */
+  /** The subject's versions, oldest first. */
   readonly versions: Version[];
-  /** By the keys of their schemas. Those need parsing, so a version enters only when the subject is searched. */
+  /** Versions by schema key. Keys need parsing, so a version is indexed only when the subject is searched. */
   readonly byKey: Index;
   readonly unkeyed: Set<Version>;
 }
@@ -86,7 +86,7 @@ export class RegistryState {
     return this.#maxIds.get(context) ?? 0;
   }
 
-  /** Sorted, with the default one first. */
+  /** The contexts, sorted, with the default one first. */
   get contexts(): string[] {
     const stored = [...this.settings.CONTEXT.keys()].filter((context) => context !== null);
     return [...new Set([DEFAULT_CONTEXT, ...stored, ...this.subjects.map(contextOf)])].sort();
@@ -97,14 +97,17 @@ export class RegistryState {
     return [...this.#maxIds.keys()].sort();
   }
 
-  /** Sorted, with those of the default context first. Includes those whose versions are all soft-deleted. */
+  /**
+   * The subjects, sorted, with those of the default context first. Includes subjects whose versions are all
+   * soft-deleted.
+   */
   get subjects(): string[] {
     const all = [...this.#subjects.keys()].filter((subject) => !isRetired({ subject })).sort();
     const isDefault = (subject: string): boolean => contextOf(subject) === DEFAULT_CONTEXT;
     return [...all.filter(isDefault), ...all.filter((subject) => !isDefault(subject))];
   }
 
-  /** The oldest is first. */
+  /** The subject's versions, oldest first. */
   versions(subject: string, withDeleted = false): readonly Version[] {
     const all = this.#subjects.get(subject)?.versions ?? [];
     return withDeleted ? all : all.filter(({ deleted }) => !deleted);
@@ -114,17 +117,17 @@ export class RegistryState {
     return this.versions(subject, true).findLast(({ deleted }) => !deleted);
   }
 
-  /** Also finds a soft-deleted one. */
+  /** Also finds a soft-deleted version. */
   find({ subject, version }: Omit<Reference, 'name'>): Version | undefined {
     return this.#byPlace.get(`${version} ${subject}`);
   }
 
-  /** The retired one is last. */
+  /** The versions with this id. A version from before a reset comes last. */
   withId(context: string, id: number): Version[] {
     return retiredLast(this.#byId.get(`${id}${context}`));
   }
 
-  /** Also finds those with this hash, whose GUID may follow an earlier rule. */
+  /** Also finds versions with this content hash, whose GUID may follow an earlier rule. */
   withGuid(guid: string): Version[] {
     return retiredLast(this.#byGuid.get(guid));
   }
@@ -195,7 +198,7 @@ export class RegistryState {
     return parsed;
   }
 
-  /** The records that make the present subjects and settings. */
+  /** The records that would recreate the current subjects and settings. */
   describe(): Change[] {
     const settings = SETTING_KINDS.flatMap((keytype) =>
       Array.from(this.settings[keytype], ([subject, value]) => ({ keytype, subject, value })),
@@ -212,7 +215,7 @@ export class RegistryState {
         const prefix = contextOf(subject) === contextOf(each.subject) ? '' : `:${contextOf(subject)}:`;
         return { name: reference.name, subject: prefix + RETIRED, version: id };
       });
-      // Its former references may soon mean other schemas, so it gives up the GUID that they have made.
+      // The schema's former references may soon resolve to other schemas, so it gives up the GUID derived from them.
       const guid = references.length === 0 ? each.guid : undefined;
       return {
         ...each,

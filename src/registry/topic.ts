@@ -1,4 +1,4 @@
-/** Keeps the registry's state and its topic the same: reads what was added, and writes changes with `acks=all`. */
+/** Keeps the registry's state in sync with its topic: reads new records, and writes changes with `acks=all`. */
 import { KafkaError, type KafkaClient } from '../kafka/client/client.js';
 import { findEnd, findStart, readPartition } from '../kafka/client/reading.js';
 import { createProducer, createWriter, inBatches, type WriteBatch } from '../kafka/client/writing.js';
@@ -15,7 +15,7 @@ const MAX_REPLICAS = 3;
 
 type Written = ReturnType<typeof writeRecord> & { readonly change: Change };
 
-/** Its calls must not overlap. */
+/** Calls to its methods must not overlap. */
 export class SchemasTopic {
   /** What the state begins with when the topic is replaced. */
   baseline: readonly Change[] = [];
@@ -106,7 +106,7 @@ export class SchemasTopic {
   async #writeBatch(write: WriteBatch, batch: readonly Written[]): Promise<void> {
     try {
       const offset = await write(batch);
-      // At once, since a client learns the id even if a reset deletes the topic before the next read.
+      // Apply at once, since a client learns the id even if a reset deletes the topic before the next read.
       for (const { change } of batch) this.#state.apply(change);
       if (offset === this.#next) this.#next += batch.length;
     } catch (error) {

@@ -1,14 +1,13 @@
 /**
  * The versions of the rules by which operations change the metadata, like Kafka's `metadata.version`. The log is
  * replayed at each start, and on etcd by several processes. So an entry must always be applied under the rules that
- * were in force when it was first applied. To change a rule, add a version with a sentence, name the rule, and ask
+ * were in force when it was first applied. To change a rule, add a version with a sentence, name the rule, and check
  * for it where it is applied:
  *
  *     if (has(draft.rules, 'topicIds')) …
  *
- * The same holds for new operations and new members of operations: under earlier versions, such operations are answered
- * with `UnknownOperation`, and such members are ignored. The wording of errors is not a rule, and may change at any
- * time.
+ * The same holds for new operations and new fields of operations: under earlier versions, such operations fail with
+ * `UnknownOperation`, and such fields are ignored. The wording of errors is not a rule, since digests exclude it.
  */
 import { ClusterError } from '../errors/errors.js';
 

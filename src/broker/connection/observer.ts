@@ -19,7 +19,7 @@ export interface Connection {
 export interface ConnectionObserver<Request = ReceivedRequest> {
   opened?(connection: Connection): void;
   received?(request: Request, connection: Connection): void;
-  /** Bytes of another request have arrived, and wait for the response to the present one. */
+  /** Bytes of another request have arrived, and wait for the response to the current one. */
   queued?(connection: Connection): void;
   responded?(request: Request, response: object, connection: Connection): void;
   /** The broker is about to close the connection. `loginError`: a login has failed with this code. */

@@ -35,7 +35,7 @@ export interface ControlShell extends Omit<BrokerShell, 'sendReason' | 'onSettin
   readonly notify: (notice: BrokerNotice) => void;
   /** Asks for a call of `flush` once everything that has arrived by now is handled. */
   readonly flushSoon: () => void;
-  /** Resolves after the present turn, and after the inputs that are waiting. */
+  /** Resolves after the current turn, and after the inputs that are waiting. */
   readonly nextTurn: () => Promise<void>;
   /** Resolves with true once the broker's writes to the metadata are applied, and with false if there is no quorum. */
   readonly drainStore: () => Promise<boolean>;

@@ -1,6 +1,6 @@
 /**
  * Access control lists with the rules of Kafka's StandardAuthorizer: who may do what with which resource. The metadata
- * contain each rule as settings of its own, so that two changes never overwrite each other.
+ * contains each rule as settings of its own, so that two changes never overwrite each other.
  */
 import type { ResourceSettings } from '../../metadata/model.js';
 import type { AlterSettings } from '../../metadata/settings/resource-settings.js';

@@ -21,7 +21,7 @@ export function encodeScramKeys({ iterations, salt, storedKey, serverKey }: Scra
   return `iterations=${iterations},salt=${saltText},stored_key=${storedText},server_key=${serverText}`;
 }
 
-/** The name under which the metadata store the keys. */
+/** The name under which the metadata stores the keys. */
 export function scramSettingOf(mechanism: ScramMechanism): string {
   return mechanism.toLowerCase();
 }

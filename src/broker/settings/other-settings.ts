@@ -1,6 +1,6 @@
 /**
  * The types and defaults of those settings of Kafka 4.4 that `catalog.ts` does not describe itself. Each line has the
- * type, the name, `=` and the default if there is one, and the least value if that is checked here. The metadata have
+ * type, the name, `=` and the default if there is one, and the least value if that is checked here. The metadata has
  * the defaults of the settings that they read.
  */
 

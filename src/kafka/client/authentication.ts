@@ -20,7 +20,7 @@ export interface Credentials {
 }
 
 const NONCE_BYTES = 24;
-/** Of the header that tells the server that the client binds to no channel: `n,,` in Base64. */
+/** The GS2 header for "no channel binding": `n,,` in Base64. */
 const NO_BINDING = 'biws';
 
 /** Must be the first exchange on the connection. Rejects with a `KafkaError` if the broker refuses the user. */

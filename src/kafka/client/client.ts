@@ -1,6 +1,6 @@
 /**
- * A Kafka client for the needs of this program: it finds the leader of a partition, asks it, and asks again after a
- * change of leaders. How a request reaches a broker is up to the `Transport`.
+ * The internal Kafka client. It finds a partition's leader, sends it the request, and retries after a leader change.
+ * The `Transport` decides how a request reaches a broker.
  */
 import type { Api } from '../protocol/api.js';
 import { describeConfigs } from '../protocol/schemas/administration.js';
@@ -26,18 +26,21 @@ export interface ClusterDescription {
   readonly topics: readonly {
     readonly name: string | null;
     readonly topicId: string;
-    /** It belongs to the brokers. */
+    /** Whether this is one of Kafka's internal topics. */
     readonly isInternal: boolean;
     readonly partitions: readonly { readonly replicaNodes: readonly number[] }[];
   }[];
 }
 
 export interface Transport {
-  /** Sends a request and resolves with its answer, both without their length. `broker` null: any broker will do. */
+  /**
+   * Sends a request and resolves with its response, both without the length prefix. If `broker` is null, any broker
+   * will do.
+   */
   exchange(broker: number | null, request: Uint8Array): Promise<Uint8Array>;
-  /** The addresses that brokers give to clients. */
+  /** Receives the addresses that the brokers advertise. */
   learn?(brokers: readonly BrokerAddress[]): void;
-  /** Waits before the next attempt. `reason`: what the previous one lacked. Rejects once the time is over. */
+  /** Waits before the next attempt. `reason`: why the previous attempt failed. Rejects once the timeout has passed. */
   pause(reason: string): Promise<void>;
 }
 
@@ -60,18 +63,18 @@ export class MissingTopic extends KafkaError {
   }
 }
 
-/** Only from a client that does not wait for leaders. */
+/** A partition has no running leader. Thrown only by a client that does not wait for leaders. */
 export class MissingLeader extends Error {
   override readonly name = 'MissingLeader';
 }
 
-/** In the answers of brokers. */
+/** The leader id with which brokers report a leaderless partition. */
 const NO_LEADER = -1;
 const BROKER_RESOURCE = 4;
 /** A topic that someone has just created is known to every broker after this many attempts. */
 const CREATION_ATTEMPTS = 10;
 
-/** The request may succeed later, perhaps at another broker. */
+/** Retriable errors: the request may succeed later, perhaps at another broker. */
 const PASSING: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ErrorCode.LEADER_NOT_AVAILABLE,
@@ -92,14 +95,14 @@ const PASSING: ReadonlySet<number> = new Set([
 export interface TopicPartition {
   readonly topic: string;
   readonly partition: number;
-  /** With it, a request rejects with `MissingTopic` once a new topic is known to have this name. */
+  /** If set, a request rejects with `MissingTopic` once another topic is known to have this name. */
   readonly topicId?: string;
 }
 
 export interface FoundTopic {
   /** Differs from that of an earlier topic of the same name. */
   readonly id: string;
-  /** By the number of the partition. */
+  /** The leader of each partition, indexed by partition number. */
   readonly leaders: readonly number[];
 }
 
@@ -145,19 +148,19 @@ export class KafkaClient {
   }
 
   /**
-   * The number of partitions. Null: there is no such topic. `creates`: it is created, unless the brokers are set to
-   * create none.
+   * Returns the partition count, or null if the topic does not exist. `creates`: auto-creates the topic, unless the
+   * brokers disable that.
    */
   async countPartitions(topic: string, creates = false): Promise<number | null> {
     return (await this.findTopic(topic, creates))?.leaders.length ?? null;
   }
 
-  /** As `countPartitions`. */
+  /** Looks up a topic's id and leaders. Null and `creates` are as in `countPartitions`. */
   async findTopic(topic: string, creates = false): Promise<FoundTopic | null> {
     for (let attempt = 1; ; attempt += 1) {
       const found = await this.#findLeaders(topic, creates);
       if (typeof found !== 'string') return found;
-      // Kafka gives this answer also while it creates the topic.
+      // Kafka also returns this error while it is creating the topic.
       const isUnknown = found.endsWith('UNKNOWN_TOPIC_OR_PARTITION');
       if (isUnknown && attempt % CREATION_ATTEMPTS === 0 && (await this.#createsNoTopics())) return null;
       await this.#transport.pause(found);
@@ -181,7 +184,7 @@ export class KafkaClient {
     this.#topics.delete(topic);
   }
 
-  /** False also if the broker does not tell. */
+  /** Whether the brokers have topic auto-creation disabled. Also false if the broker does not report the setting. */
   async #createsNoTopics(): Promise<boolean> {
     const { brokers } = await this.ask(null, metadata, { topics: [] }).catch(() => ({ brokers: [] }));
     const id = brokers[0]?.nodeId;
@@ -193,8 +196,8 @@ export class KafkaClient {
   }
 
   /**
-   * Asks the leader of a partition until `ask` returns an answer without an error that passes. Rejects with a
-   * `KafkaError` for all others.
+   * Calls `ask` on the partition's leader, retrying after retriable errors. Rejects with a `KafkaError` for any other
+   * error.
    */
   async askLeader<Answer extends { readonly errorCode: number; readonly errorMessage?: string | null }>(
     topicPartition: TopicPartition,
@@ -231,7 +234,7 @@ export class KafkaClient {
     return this.ask(broker, findCoordinator, { key, keyType, coordinatorKeys: [] });
   }
 
-  /** As `askAny`, but asks the broker that coordinates the consumer group. */
+  /** Like `askAny`, but asks the broker that coordinates the consumer group. */
   async askCoordinator<Answer extends { readonly errorCode: number }>(
     group: string,
     ask: (coordinator: number) => Promise<Answer>,
@@ -244,7 +247,7 @@ export class KafkaClient {
     });
   }
 
-  /** Asks any broker until it answers without an error that passes. `what` is named if none does. */
+  /** Sends a request to any broker, retrying after retriable errors. `what` describes the request in error messages. */
   async askAny<Answer extends { readonly errorCode: number }>(
     what: string,
     ask: () => Promise<Answer>,
@@ -258,7 +261,7 @@ export class KafkaClient {
     }
   }
 
-  /** Returns a text if the answer may be another one later. */
+  /** Returns the reason as a string if the lookup should be retried. */
   async #findLeaders(
     topic: string,
     creates: boolean,

@@ -17,12 +17,12 @@ export interface Selection {
   /** Only messages with this timestamp or a later one. */
   readonly time: number | null;
   readonly key: Uint8Array | null;
-  /** Only those for which this holds. */
+  /** Selects only the messages for which this returns true. */
   readonly isWanted?: (message: ReadMessage) => Promise<boolean>;
-  /** Only the oldest ones, or only the newest ones. */
+  /** `limit` keeps only this many of the oldest messages, and `last` this many of the newest. */
   readonly limit: number | null;
   readonly last: number | null;
-  /** Waits until there are so many. */
+  /** Waits until at least this many messages match. */
   readonly atLeast: number;
   /** Reads one message more than `limit` or `last`, to find out whether there are more. */
   readonly looksAhead?: boolean;
@@ -49,7 +49,10 @@ export interface Collected {
 /** Beyond this, the caller has to select fewer messages. */
 const MAX_BYTES = 256 * 1024 * 1024;
 
-/** Null: there is no such topic. If a new topic takes the name meanwhile, the result has only messages of that one. */
+/**
+ * Returns null if the topic does not exist. If it is recreated meanwhile, the result has only messages of the new
+ * topic.
+ */
 export async function collectMessages(
   client: KafkaClient,
   topic: string,
@@ -95,7 +98,7 @@ export async function unlessGone<Result>(
   }
 }
 
-/** For `catch`. */
+/** A `catch` handler that turns `MissingLeader` into null. */
 export function nullWithoutLeader(error: unknown): null {
   if (error instanceof MissingLeader) return null;
   throw error;
@@ -156,8 +159,8 @@ class TopicReader {
 }
 
 /**
- * Keeps the oldest or the newest ones of all partitions. A producer may give any timestamps, so a message counts as no
- * older than those before it in its partition.
+ * Keeps the oldest or the newest messages across all partitions. Producers may set any timestamp, so a message counts
+ * as no older than those before it in its partition.
  */
 function choose(readers: readonly Reader[], { limit, last }: Selection): ReadMessage[] {
   const timed = readers.flatMap(({ messages }) => {
@@ -211,7 +214,7 @@ class Reader {
     this.#next = Math.max(this.#next, end);
   }
 
-  /** Reads the last messages. The outcomes of transactions have offsets too, so a longer part may be needed. */
+  /** Reads the last messages. Transaction markers take offsets too, so a longer range may be needed. */
   async #readBack(end: number, count: number): Promise<void> {
     const first = await this.#findFirst(end);
     this.#room.bytes += bytesOf(this.messages.splice(0));

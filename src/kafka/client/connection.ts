@@ -9,14 +9,14 @@ import type { Draft, Fields, Message } from '../protocol/fields.js';
 import { FrameAssembler } from '../protocol/frame-assembler.js';
 import { framed, readResponse, writeRequest } from '../protocol/frames.js';
 
-/** The time to connect, and that for an answer. */
+/** The timeout for connecting, and for each response. */
 const DEFAULT_LIMIT_MS = 60_000;
 
 export interface SocketOptions {
   /** Null: TCP without TLS. */
   readonly tls?: TlsOptions | null;
   readonly limitMs?: number;
-  /** Closes the connection. */
+  /** Aborting this signal closes the connection. */
   readonly signal?: AbortSignal;
 }
 
@@ -33,8 +33,8 @@ export class ConnectionLost extends Error {
   readonly failure: ConnectionFailure;
 
   /**
-   * `foreign`: the other side sends something that no broker would send. `outdated`: it does not know the requests that
-   * this client sends.
+   * `foreign`: the peer sends something that no Kafka broker would. `outdated`: the peer does not support this client's
+   * requests.
    */
   constructor(failure: ConnectionFailure, message: string, cause?: unknown) {
     super(message, { cause });
@@ -95,7 +95,7 @@ export class Connection {
     return readResponse(api as unknown as Api<Fields, Answer>, version, frame);
   }
 
-  /** Sends a request and resolves with its answer, both without their length. Rejects with `ConnectionLost`. */
+  /** Sends a request and resolves with its response, both without their length. Rejects with `ConnectionLost`. */
   exchange(request: Uint8Array): Promise<Uint8Array> {
     return this.#send(framed([request]));
   }

@@ -17,10 +17,12 @@ export interface CommittedOffset extends TopicPartition {
   readonly metadata: string | null;
 }
 
-/** The types of groups that have offsets. Those without members may have none. */
+/** The protocol types of groups that have offsets. A group without members may have no protocol type. */
 const CONSUMERS: ReadonlySet<string> = new Set(['consumer', '', 'share', 'streams']);
 
-/** The second is the answer of brokers on which the consumer protocol is switched off. */
+/**
+ * Errors that mean that the group does not exist. The second comes from brokers with the consumer protocol disabled.
+ */
 const NO_GROUP: ReadonlySet<number> = new Set([ErrorCode.GROUP_ID_NOT_FOUND, ErrorCode.UNSUPPORTED_VERSION]);
 
 /** The protocol types of all groups that can have offsets, by name. `brokers`: ids. Each knows those it coordinates. */
@@ -82,7 +84,7 @@ export async function readOffsets(client: KafkaClient, groupId: string): Promise
   );
 }
 
-/** For a group without members. Rejects with a `KafkaError` if it has any. */
+/** Commits offsets for a group without members. Rejects with a `KafkaError` if it has any. */
 export async function commitOffsets(
   client: KafkaClient,
   groupId: string,

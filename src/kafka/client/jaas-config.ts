@@ -16,7 +16,10 @@ export function jaasOptions(config: string): Map<string, string> {
   return options;
 }
 
-/** The first line with a user whom `jaasOptions` overlooks, or whose closing quote is missing. Null: there is none. */
+/**
+ * The first line with a user that `jaasOptions` fails to parse, or whose closing quote is missing. Null if there is
+ * none.
+ */
 export function unreadUserLine(config: string): number | null {
   const rest = config.replace(COMMENT_OR_OPTION, (read) =>
     /^user_[^"]*"[^"]*\n/.test(read) ? read : read.replace(/[^\r\n]/g, ''),

@@ -1,6 +1,6 @@
 /**
- * Reaches the brokers of a cluster over the network. Each request has a connection for itself while it is answered, so
- * requests for different partitions do not wait for one another.
+ * Reaches a cluster's brokers over the network. Each in-flight request has its own connection, so requests for
+ * different partitions do not wait for one another.
  */
 import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -20,18 +20,18 @@ export interface Security {
 }
 
 export interface NetworkOptions extends Security {
-  /** The first ones to ask, as `host:port`. The cluster names its brokers. */
+  /** The bootstrap servers, as `host:port`. */
   readonly servers: readonly string[];
-  /** Ends all waiting. Brokers have a few seconds to answer the last requests. */
+  /** Aborts all waiting. Brokers get a few seconds to respond to the last requests. */
   readonly signal: AbortSignal;
 }
 
 const BETWEEN_ATTEMPTS_MS = 200;
-/** To answer after the signal. */
+/** How long brokers may take to respond after the abort signal. */
 const LAST_ANSWERS_MS = 3_000;
-/** For one and the same reason. */
+/** The longest time to keep retrying for the same reason. */
 const LONGEST_WAIT_MS = 60_000;
-/** Without a new attempt for this long, the reason has passed. */
+/** A retry reason that has not recurred for this long counts as resolved. */
 const PASSED_MS = 5_000;
 /** Further requests wait, so that a topic with many partitions does not need as many connections. */
 const MAX_EXCHANGES = 64;
@@ -48,9 +48,9 @@ export class Network implements Transport {
   readonly #idle = new Map<string, Connection[]>();
   readonly #waits = new Map<string, { readonly beganMs: number; lastMs: number }>();
   readonly #ended = new AbortController();
-  /** The server that answered the last request for any broker. */
+  /** The server that responded to the last request that any broker could handle. */
   #preferred: string | null = null;
-  /** Why the last request was not answered. */
+  /** Why the last request got no response. */
   #trouble = '';
   #exchanges = 0;
   readonly #queue: (() => void)[] = [];
@@ -193,7 +193,7 @@ export class Network implements Transport {
   }
 }
 
-/** Brokers answer this even to clients that have to authenticate first. Returns the keys of their APIs. */
+/** Brokers respond to ApiVersions even before authentication. Returns the keys of their APIs. */
 async function checkVersions(connection: Connection): Promise<number[]> {
   const { apiKeys } = await connection.ask(apiVersions, {}, OLDEST_VERSION);
   const unknown = findUnknown(apiKeys);

@@ -149,9 +149,9 @@ async function fetchFrom(
   });
 }
 
-/** Tells which batches belong to aborted transactions, as long as it sees all batches of an answer in their order. */
+/** Detects the batches of aborted transactions. It must see all batches of a response in order. */
 export class AbortedTransactions {
-  /** The earliest one is last. */
+  /** The aborted transactions that have not started yet, with the earliest one last. */
   readonly #expected: { readonly producerId: number; readonly firstOffset: number }[];
   readonly #open = new Set<number>();
 

@@ -1,4 +1,4 @@
-/** Sends messages to a topic as a producer would: by partition, by key, or in turns. */
+/** Sends messages to a topic as a producer would: by explicit partition, by key, or round-robin. */
 import { crc32 } from 'node:zlib';
 import type { KeyedMessage } from '../protocol/records.js';
 import { KafkaError, type KafkaClient } from './client.js';
@@ -6,7 +6,7 @@ import { createProducer, createWriter, inBatches, type WriteBatch } from './writ
 
 export interface SentMessage extends KeyedMessage {
   readonly key: Uint8Array | null;
-  /** Undefined: by its key, or in turns. */
+  /** Undefined: the partition is chosen by key, or round-robin. */
   readonly partition: number | undefined;
 }
 
@@ -30,7 +30,7 @@ export function choosePartitions(topic: string, count: number, { messages, parti
   });
 }
 
-/** Returns the place of each message. Messages of one partition keep their order. */
+/** Returns the partition and offset of each message. Messages of one partition keep their order. */
 export async function sendMessages(
   client: KafkaClient,
   topic: string,

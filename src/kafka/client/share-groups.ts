@@ -19,7 +19,7 @@ export async function readStartOffsets(client: KafkaClient, groupId: string): Pr
   );
 }
 
-/** For a group without members. Rejects with a `KafkaError` if it has any. */
+/** Sets the start offsets of a group without members. Rejects with a `KafkaError` if it has any. */
 export async function setStartOffsets(
   client: KafkaClient,
   groupId: string,

@@ -13,8 +13,8 @@ interface OpenTransaction {
 }
 
 /**
- * Asks once for the producer's next epoch. The coordinator then begins to abort, and responds with
- * CONCURRENT_TRANSACTIONS. Resolves with the name of its response.
+ * Requests the producer's next epoch once. The coordinator then starts the abort, and responds with
+ * CONCURRENT_TRANSACTIONS. Resolves with the name of the response's error code.
  */
 export async function abortTransaction(client: KafkaClient, open: OpenTransaction): Promise<string> {
   const { transactionalId, producerId, producerEpoch, timeoutMs: transactionTimeoutMs } = open;

@@ -58,7 +58,10 @@ interface KnownVersions {
   readonly maxVersion: number;
 }
 
-/** `known`: the answer of a broker to ApiVersions. Returns a request that it does not know. Null: it knows all. */
+/**
+ * `known`: a broker's ApiVersions response. Returns a request that the broker does not support, or null if it supports
+ * all.
+ */
 export function findUnknown(known: readonly KnownVersions[]): string | null {
   const ranges = new Map(known.map((range) => [range.apiKey, range]));
   for (const [{ key, name }, version] of VERSIONS) {

@@ -14,7 +14,7 @@ const MAX_BATCH_BYTES = 512 * 1024;
 const RECORD_BYTES = 64;
 const ALL_REPLICAS = -1;
 const ACK_TIMEOUT_MS = 30_000;
-/** The sequence numbers of a producer begin again after the largest one of 32 bits. */
+/** A producer's sequence numbers wrap around after the largest int32. */
 const SEQUENCE_NUMBERS = 2 ** 31;
 
 /** Returns the offset of the first message. The others follow it. */
@@ -34,7 +34,7 @@ export type BatchMaker = (options: Producer & { readonly baseSequence: number })
 /** Returns the offset of the first message. `make` receives what identifies the batch. */
 export type WriteMadeBatch = (count: number, make: BatchMaker) => Promise<number>;
 
-/** As `createWriter`, for batches that the caller encodes. */
+/** Like `createWriter`, for batches that the caller encodes. */
 export function createBatchWriter(
   client: KafkaClient,
   topicPartition: TopicPartition,

@@ -8,7 +8,7 @@ import { areEqual, keyName } from './same-message.js';
 interface Latest {
   /** The latest message with this key in the target. */
   readonly written: ReadMessage;
-  /** That in the source. */
+  /** The latest message with this key in the source. */
   found: ReadMessage | null;
 }
 

@@ -1,5 +1,5 @@
 /**
- * Finds where to continue in a partition. The notes of an earlier run may be older than its last messages, so what
+ * Finds where to resume copying a partition. An earlier run's checkpoints may lag behind its last messages, so whatever
  * follows them in the target is compared with the source.
  */
 import type { KafkaClient, TopicPartition } from '../client/client.js';
@@ -11,7 +11,7 @@ import { areEqual, findFirst } from './same-message.js';
 export interface Clusters {
   readonly source: KafkaClient;
   readonly target: KafkaClient;
-  /** The target does not know their requests. */
+  /** The target cluster does not support the share group APIs. */
   readonly lacksShareGroups?: boolean;
 }
 
@@ -22,7 +22,10 @@ export interface Remaining {
   readonly end: number;
 }
 
-/** `note`: null if no earlier run has copied this topic. Returns a text if the target has other messages. */
+/**
+ * `note` is null if no earlier run has copied this topic. Returns the reason as a string if the target has other
+ * messages.
+ */
 export async function findRemaining(
   { source, target }: Clusters,
   topicPartition: TopicPartition,
@@ -43,10 +46,10 @@ export async function findRemaining(
 }
 
 interface Ends {
-  /** Of the source. */
+  /** The start offset in the source. */
   readonly start: number;
   readonly end: number;
-  /** The end of the target. */
+  /** The end offset in the target. */
   readonly written: number;
 }
 

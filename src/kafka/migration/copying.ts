@@ -26,10 +26,10 @@ export interface Copying {
   readonly source: KafkaClient;
   readonly target: KafkaClient;
   readonly producer: Producer;
-  /** Ends the work after the present request. */
+  /** Ends the work after the current request. */
   readonly signal: AbortSignal;
   readonly onWritten: (messages: number, bytes: number) => void;
-  /** Lifts the limits of a topic in the target that cause this error of Kafka. False: none could be lifted. */
+  /** Lifts the target topic's limits that cause this Kafka error. Resolves with false if none could be lifted. */
   readonly lift: (topic: string, code: string) => Promise<boolean>;
 }
 
@@ -101,7 +101,7 @@ class Copier {
     if (this.#joinedBytes >= MIN_BATCH_BYTES) await this.flush();
   }
 
-  /** Whether producers may send such a batch. Compaction leaves others. */
+  /** Whether a producer may send this batch unchanged. Compaction can leave batches that it may not. */
   #canSend({ baseOffset, lastOffset, count, hasAppendTime, deleteHorizonMs }: BatchHeader): boolean {
     const isWhole = baseOffset >= this.#position.source && count === lastOffset - baseOffset + 1;
     return isWhole && count <= MAX_BATCH_RECORDS && !hasAppendTime && deleteHorizonMs === null;

@@ -86,7 +86,10 @@ async function translateAll(
   return (each) => (each.offset < 0 ? each.offset : (found.get(noteKey(each))?.get(each.offset) ?? 0));
 }
 
-/** Offsets that are further in the target stay, since the group already reads there. Null: they are committed. */
+/**
+ * Commits the offsets, but keeps any that are already higher in the target, since the group is consuming there. Returns
+ * null on success.
+ */
 async function commit(
   { target }: Clusters,
   group: string,

@@ -18,15 +18,15 @@ import { TargetSettings } from './target-settings.js';
 import { createTopic, readSettings, topicsOf } from './topics.js';
 
 export interface Counts {
-  /** Those copied by this run. */
+  /** The number of messages that this run has copied. */
   messages: number;
   bytes: number;
-  /** Those that are complete. */
+  /** The number of completed partitions. */
   partitions: number;
 }
 
 export interface Run extends Clusters {
-  /** The work stops after the present requests, and what was copied is noted. */
+  /** On abort, the work stops after the current requests, and the progress is recorded. */
   readonly signal: AbortSignal;
   readonly onProgress: (counts: Readonly<Counts>) => void;
   readonly onRemark: (line: string) => void;
@@ -149,7 +149,7 @@ async function copyAll(
   await note();
 }
 
-/** A note that fails is written with the next ones. */
+/** Records the progress periodically. A failed checkpoint is written with the next one. */
 async function noteRegularly(note: () => Promise<void>, signal: AbortSignal): Promise<void> {
   for (;;) {
     await sleep(BETWEEN_NOTES_MS, undefined, { signal }).catch(() => undefined);

@@ -20,18 +20,18 @@ import {
 
 export interface PlannedPartition {
   readonly topicPartition: TopicPartition;
-  /** Moves while the partition is copied. */
+  /** The copy position, which advances while the partition is copied. */
   readonly position: Position;
   readonly end: number;
 }
 
 export interface PlannedTopic {
-  /** As it will be in the target. */
+  /** The topic as it will be in the target. */
   readonly topic: Topic;
   readonly sourceId: string;
   /** Null: the topic does not exist in the target yet. */
   readonly targetId: string | null;
-  /** Those that the target accepts. */
+  /** The settings that the target accepts. */
   readonly settings: Settings;
   readonly partitions: readonly PlannedPartition[];
 }

@@ -1,5 +1,5 @@
 /**
- * Remembers in the target how far each partition was copied, so that a later run continues there. The notes are the
+ * Records in the target how far each partition was copied, so that a later run resumes there. These checkpoints are the
  * committed offsets of a consumer group, which Kafka keeps apart from the topics and shows with its tools.
  */
 import type { KafkaClient, TopicPartition } from '../client/client.js';
@@ -8,7 +8,7 @@ import { commitOffsets, readOffsets } from '../client/group-offsets.js';
 /** The group has no members. */
 export const NOTES_GROUP = 'conclave-migration';
 
-/** The messages of the source before the first offset are those of the target before the second one. */
+/** A pair of offsets: the source's messages before `source` are the target's messages before `target`. */
 export interface Position {
   source: number;
   target: number;
@@ -25,7 +25,7 @@ export interface Note extends TopicPartition {
   readonly position: Readonly<Position>;
 }
 
-/** By the names that `noteKey` makes. */
+/** Reads the checkpoints, keyed by `noteKey`. */
 export async function readNotes(target: KafkaClient): Promise<ReadonlyMap<string, Note>> {
   const notes = new Map<string, Note>();
   for (const { topic, partition, offset, metadata } of await readOffsets(target, NOTES_GROUP)) {

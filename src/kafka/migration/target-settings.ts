@@ -9,7 +9,9 @@ import { alterSettings, hasCompaction, readSettings, type Settings, type Topic, 
 
 type Changes = ReadonlyMap<string, string | null>;
 
-/** Nobody chooses these values, so the next run recognises and removes those that an interrupted run has left. */
+/**
+ * No user would choose these values, so the next run can recognise and remove those that an interrupted run has left.
+ */
 const LIFTED_LONG = '9007199254740881';
 const LIFTED_INT = '1073741789';
 const isLifted = (value: string): boolean => value === LIFTED_LONG || value === LIFTED_INT;

@@ -17,7 +17,7 @@ export function hasCompaction(settings: Settings): boolean {
 }
 
 const TOPIC_RESOURCE = 2;
-/** The source of a setting that was given for this topic. */
+/** The config source of a setting that is set on the topic itself. */
 const OF_THE_TOPIC = 1;
 const SET = 0;
 const DELETE = 1;
@@ -35,11 +35,11 @@ export function topicsOf({ topics }: ClusterDescription): Topic[] {
 export interface TopicSettings {
   /** The settings that were given for the topic. */
   readonly own: Settings;
-  /** These include the defaults of the cluster. */
+  /** The effective settings, including the cluster's defaults. */
   readonly effective: Settings;
 }
 
-/** Returns the settings by the names of the topics. `broker` null: any broker may answer. */
+/** Returns the settings by the names of the topics. `broker` null: any broker may respond. */
 export async function readSettings(
   client: KafkaClient,
   topics: readonly Topic[],
@@ -63,7 +63,7 @@ export async function readSettings(
 }
 
 export interface Refusal {
-  /** Kafka's name for it. */
+  /** Kafka's name for the error. */
   readonly code: string;
   readonly reason: string;
 }
@@ -95,7 +95,7 @@ export async function createTopic(
     return { errorCode: isPassing ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.NONE, created: result };
   });
   const code = created?.errorCode ?? ErrorCode.NONE;
-  // An earlier request may have created it, without an answer in time.
+  // An earlier request may have created it, without a response in time.
   if (code === ErrorCode.NONE || (code === ErrorCode.TOPIC_ALREADY_EXISTS && !validateOnly)) return null;
   return { code: errorName(code), reason: created?.errorMessage ?? errorName(code) };
 }

@@ -1,6 +1,6 @@
 /**
- * Translates offsets of the source to those of the target. The target has the same messages, but neither the outcomes
- * of transactions nor the gaps that compaction leaves, so its offsets follow from a count of messages.
+ * Translates source offsets to target offsets. The target has the same messages, but neither transaction markers nor
+ * compaction gaps, so its offsets follow from counting messages.
  */
 import { openRecords } from '../protocol/stored-records.js';
 import type { TopicPartition } from '../client/client.js';
@@ -102,7 +102,7 @@ async function firstMessages(pieces: AsyncIterable<readonly ReadMessage[]>): Pro
   return messages;
 }
 
-/** Never more than were copied before it, so the group may read messages again, but misses none. */
+/** Never counts more messages than were copied before the offset, so the group may reread messages but misses none. */
 async function countBefore({ source }: Clusters, topicPartition: TopicPartition, offset: number): Promise<number> {
   let count = 0;
   for await (const batches of readBatches(source, topicPartition, await findStart(source, topicPartition), offset)) {

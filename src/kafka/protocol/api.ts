@@ -8,7 +8,7 @@ export interface Api<Request extends Fields = Fields, Response extends Fields = 
   /** The versions of Kafka 4, and older ones that clients still request. */
   readonly oldest: number;
   readonly newest: number;
-  /** The first one with compact lengths and tagged fields (KIP-482). */
+  /** The first version with compact lengths and tagged fields (KIP-482). */
   readonly flexibleFrom: number;
   readonly requestFields: Request;
   readonly responseFields: Response;
@@ -21,7 +21,7 @@ export type RequestOf<Of> = Of extends Api<infer Request> ? Message<Request> : n
 export type ResponseOf<Of> = Of extends Api<infer _, infer Response> ? Draft<Response> : never;
 
 interface Versions {
-  /** `0-13` */
+  /** A version range, such as `0-13`. */
   readonly versions: string;
   readonly flexibleFrom: number;
 }

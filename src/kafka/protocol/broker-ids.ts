@@ -1,6 +1,6 @@
 /**
- * The fields of Kafka's messages that have the ids of brokers. Ids begin at 1 here, but clients may expect a broker 0.
- * So a codec can shift them all, and nothing behind it knows. Kafka gives such fields the same names in every API.
+ * The protocol fields that hold broker ids. Ids begin at 1 here, but clients may expect a broker 0. So a codec can
+ * shift all ids, unnoticed by the code behind it. Kafka gives these fields the same names in every API.
  */
 
 type Values = Readonly<Record<string, unknown>>;
@@ -16,7 +16,7 @@ const several = (ids: readonly number[], by: number): number[] => ids.map((id) =
 const inText = (text: string, ids: RegExp, by: number): string => text.replace(ids, (id) => String(Number(id) + by));
 
 function ofResource(name: string, by: number, message: Values): string {
-  // The type of an ACL's resource has other numbers, and no name of the cluster is a number.
+  // ACL resource types use other numbers, and a cluster's name is never numeric, so ACLs are not affected.
   return message['resourceType'] === BROKER_RESOURCE ? inText(name, /^\d{1,10}$/, by) : name;
 }
 

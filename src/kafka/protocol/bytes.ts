@@ -93,7 +93,7 @@ export class ByteReader {
     return isNegative ? -value - 1 : value;
   }
 
-  /** As `signedVarint`, but exact and slow. */
+  /** Like `signedVarint`, but exact and slow. */
   signedVarlong(): bigint {
     const start = this.#at;
     this.signedVarint();

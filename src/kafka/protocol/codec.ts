@@ -135,7 +135,7 @@ function orNull(codec: Codec): Codec {
   };
 }
 
-/** Encodes the length of a text, a list or bytes. -1: null. */
+/** Encodes the length of a string, a list or bytes. -1: null. */
 interface Length {
   read(from: ByteReader): number;
   write(to: ByteWriter, length: number): void;
@@ -228,7 +228,8 @@ function textCodec(length: Length, nullable: boolean): Codec<string | null> {
       const size = value === null ? -1 : Buffer.byteLength(value);
       length.write(to, Math.min(size, MAX_TEXT_BYTES));
       if (value === null) return;
-      // A response may quote a string of the request in a sentence, or with three bytes for each invalid one.
+      // Truncate, since a response may quote a request's string in a sentence, or with three bytes for each invalid
+      // byte.
       if (size > MAX_TEXT_BYTES) to.bytes(Buffer.from(value).subarray(0, MAX_TEXT_BYTES));
       else to.text(value, size);
     },
@@ -239,7 +240,7 @@ function bytesCodec(length: Length, nullable: boolean): Codec<Uint8Array | null>
   return {
     read: (from) => {
       const size = length.read(from);
-      // Only record batches are nullable. They stay outside the heap, while other bytes are stored as text.
+      // Only record batches are nullable. They stay outside the heap, while other bytes are stored as strings.
       if (!nullable && size > 0) from.budget?.spendBytes(size);
       return size < 0 ? nullOr(nullable, new Uint8Array(0)) : from.bytes(size);
     },

@@ -16,7 +16,7 @@ export type ScalarType =
   | 'bytes';
 
 /**
- * `Value` is the type in a message that was read, and `Given` the type to write, in which optional members may be
+ * `Value` is the field's type in a decoded message. `Given` is its type for encoding, in which optional fields may be
  * missing.
  */
 export interface Field<Value, Given = Value> {
@@ -32,11 +32,11 @@ export interface Field<Value, Given = Value> {
    * differ from `absent`.
    */
   readonly tag?: number;
-  /** For a structure or a list of structures. */
+  /** The nested fields of a structure or an array of structures. */
   readonly members?: Fields;
-  /** For a list of plain values. */
+  /** The element type of an array of scalars. */
   readonly element?: ScalarType;
-  /** Exists only for the types. */
+  /** Exists only for type inference. */
   readonly given?: Given;
 }
 
@@ -169,7 +169,7 @@ function scalar<Value>(kind: ScalarType, none: Value): ScalarOr<Value> {
   function field(versions?: string): Field<Value>;
   function field(versions: string, absent: Value): OptionalField<Value>;
   function field(versions = '0+', absent?: Value): Field<Value> | OptionalField<Value> {
-    // Each start describes a thousand fields, and spreading objects would take most of that time.
+    // Every startup defines a thousand fields, and object spreads would take most of that time.
     const { since, until } = range(versions);
     if (absent === undefined) return { kind, since, until, nullable: false, absent: none };
     return { kind, since, until, nullable: false, absent, optional: true };

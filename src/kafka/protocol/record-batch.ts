@@ -133,7 +133,7 @@ export function messagesIn(
   return found.count === 0 ? null : found;
 }
 
-/** The result must see all batches of a response, in their order. */
+/** Returns a stateful predicate that must see all batches of a response in order. */
 function showsMessages(aborted: readonly AbortedStart[]): (header: BatchHeader) => boolean {
   const expected = aborted.toSorted((one, other) => other.firstOffset - one.firstOffset);
   const skipped = new Set<number>();
@@ -146,7 +146,7 @@ function showsMessages(aborted: readonly AbortedStart[]): (header: BatchHeader) 
   };
 }
 
-/** The offset after complete batches. `start`: if there are none. */
+/** The offset after the last complete batch, or `start` if there is none. */
 export function endOfBatches(batches: Uint8Array, start: number): number {
   let end = start;
   for (const batch of batchesIn(batches)) end = must(readHeader(batch), 'a batch').lastOffset + 1;
@@ -194,7 +194,7 @@ export function hasRightChecksum(bytes: Uint8Array): boolean {
   return crc32c(bytes, ATTRIBUTES) === view.getUint32(CHECKSUM);
 }
 
-/** Gives the batch its place in the log. */
+/** Sets the batch's base offset and leader epoch. */
 export function placeBatch(bytes: Uint8Array, baseOffset: number, leaderEpoch: number): void {
   const view = new DataView(bytes.buffer, bytes.byteOffset, HEADER_BYTES);
   setInt64(view, BASE_OFFSET, baseOffset);
@@ -274,7 +274,7 @@ export function rewriteBatch(
   return bytes;
 }
 
-/** Copies a batch without its records. It belongs to no transaction, and that of a marker to no producer. */
+/** Copies a batch without its records. The copy is not transactional, and the copy of a marker has no producer. */
 export function emptyBatch(batch: Uint8Array): Uint8Array {
   const bytes = batch.slice(0, HEADER_BYTES);
   const view = new DataView(bytes.buffer);
@@ -302,7 +302,7 @@ function setInt64(view: DataView, at: number, value: number): void {
   view.setUint32(at + 4, value >>> 0);
 }
 
-/** The outcome of a transaction, as a log has it. */
+/** A transaction marker in a log. */
 export interface Marker {
   readonly commits: boolean;
   /** The number of the transaction. Kafka stores the epoch of its coordinator in this place. */

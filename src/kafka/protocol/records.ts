@@ -51,7 +51,7 @@ export interface KeyedMessage {
   readonly timestamp?: number;
 }
 
-/** Creates a batch with valid records. A text is the value of a message without a key. */
+/** Creates a batch with valid records. A string is the value of a message without a key. */
 export function batchOf(messages: readonly (string | KeyedMessage)[], options: BatchOptions = {}): Buffer {
   const records = new ByteWriter();
   const timestamp = options.timestamp ?? 1_000;

@@ -5,7 +5,7 @@
 
 /** The first release with each rule. */
 export const CHANGES = {
-  /** The error of a batch lists the first records that are to blame. */
+  /** A batch's error message lists the first invalid records. */
   listsRecordErrors: '3.2',
   /**
    * KRaft checks topics and their settings, with other messages than a broker with ZooKeeper. Version 0 of OffsetCommit
@@ -36,7 +36,7 @@ export interface SettingChanges {
   readonly defaultBefore?: string;
 }
 
-/** The settings of topics. All releases have the others, with the same defaults. */
+/** The topic settings that differ between releases. All releases have the others, with the same defaults. */
 export const SETTING_CHANGES: Readonly<Partial<Record<string, SettingChanges>>> = {
   'max.compaction.lag.ms': { added: '2.3' },
   'local.retention.bytes': { added: '3.0' },

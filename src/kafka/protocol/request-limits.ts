@@ -1,6 +1,6 @@
 /**
- * The limits for one request, as in the manual's page of limits. Two bytes of a request can become an object of
- * a hundred, so the size of its frame does not bound the memory that it takes.
+ * The limits for one request, as documented on the limits page. Two bytes of a request can decode into a 100-byte
+ * object, so the frame size does not bound its memory use.
  */
 import type { RequestOf } from './api.js';
 import type { produce } from './schemas/records.js';

@@ -13,14 +13,14 @@ export interface ScramKeys {
   readonly serverKey: Buffer;
 }
 
-/** Kafka's bounds. */
+/** Kafka's bounds for the iteration count. */
 export const MIN_ITERATIONS = 4_096;
 export const MAX_ITERATIONS = 16_384;
 
 export const HASHES = { 'SCRAM-SHA-256': 'sha256', 'SCRAM-SHA-512': 'sha512' } as const;
 const HASH_BYTES = { sha256: 32, sha512: 64 } as const;
 
-/** Takes milliseconds. */
+/** Derives the keys from a password, which takes milliseconds. */
 export function scramKeys(password: string, mechanism: ScramMechanism, salt: Uint8Array): ScramKeys {
   // A test has nothing to gain from more iterations.
   const parameters = { salt, iterations: MIN_ITERATIONS };
@@ -76,7 +76,7 @@ export function serverSignature(signed: string, { hash, serverKey }: ScramKeys):
   return createHmac(hash, serverKey).update(signed).digest('base64');
 }
 
-/** Takes the same time for any two texts of these lengths. */
+/** Compares in constant time for strings of the given lengths. */
 export function isSameSecret(one: string, other: string): boolean {
   const [first, second] = [one, other].map((text) => createHash('sha256').update(text).digest()) as [Buffer, Buffer];
   return timingSafeEqual(first, second);

@@ -3,7 +3,7 @@ import { ByteReader, ByteWriter, MalformedMessage } from './bytes.js';
 import { DecompressedBytes } from './decompressed-bytes.js';
 
 const FRAMED = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0]);
-/** The mark above and two version numbers. */
+/** The magic bytes above and two version numbers. */
 const FRAME_HEADER_BYTES = 16;
 const FRAME_VERSION = 1;
 const BLOCK_BYTES = 32 * 1024;

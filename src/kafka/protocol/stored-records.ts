@@ -79,7 +79,7 @@ function skipField(record: ByteReader): number {
   return length;
 }
 
-/** As `openRecords`, but checks all records first and shows each to `visit`. Null: they cannot be read. */
+/** Like `openRecords`, but checks all records first and shows each to `visit`. Null: they cannot be read. */
 export function openValidRecords(
   batch: Uint8Array,
   visit?: (...record: Parameters<RecordFilter>) => void,
@@ -97,7 +97,7 @@ export function openValidRecords(
   }
 }
 
-/** Decodes all records at once, so it is only for batches that are known to be small. */
+/** Decodes all records at once, so use it only for batches that are known to be small. */
 export function readStoredRecords(batch: Uint8Array): StoredRecord[] {
   return [...openRecords(batch)()];
 }
@@ -111,7 +111,9 @@ export function readField(record: ByteReader): Uint8Array | null {
 /** Limits the size of a response, which has an error message for each refused record. */
 export const MAX_NAMED_RECORDS = 100;
 
-/** The places of the first records without a key in any bytes that a client sent. Null: they are not a valid batch. */
+/**
+ * The indexes of the first records without a key, in untrusted bytes from a client. Null if they are not a valid batch.
+ */
 export function findUnkeyed(batch: Uint8Array): readonly number[] | null {
   const count = readHeader(batch)?.count ?? 0;
   if (count <= 0 || count > MAX_BATCH_RECORDS) return null;

@@ -1,6 +1,6 @@
 /**
- * Reads and writes frames of Zstandard. For each block, the package that decompresses moves as much memory as the frame
- * asks for, up to 2 GiB. So the frame gets a new header here, with a window that is not larger than its content.
+ * Reads and writes Zstandard frames. For each block, the decompression package moves as much memory as the frame's
+ * window, up to 2 GiB. So the frame header is rewritten here, with a window no larger than the content.
  */
 import { Decompress } from 'fzstd';
 import { ByteReader, ByteWriter, MalformedMessage } from './bytes.js';
@@ -15,7 +15,10 @@ const MAX_BLOCK_BYTES = 128 * 1024;
 const RUN_LENGTH_BLOCK = 1;
 /** Frames whose first four bytes match this, except for the lowest four bits, have no content. */
 const SKIPPABLE = 0x184d2a50;
-/** What the largest content moves in full blocks. Many tiny blocks in a large window would take hours. */
+/**
+ * The memory that the largest allowed content moves when it uses full blocks. Many tiny blocks in a large window would
+ * take hours.
+ */
 const MAX_MOVED_BYTES = (MAX_DECOMPRESSED_BYTES / MAX_BLOCK_BYTES + 1) * MAX_DECOMPRESSED_BYTES;
 /** The descriptor of a window that holds one full block. */
 const WINDOW_OF_ONE_BLOCK = 7 << 3;
@@ -24,7 +27,7 @@ const KAFKA_MAX_WINDOW_BYTES = 2 ** 27;
 const RESERVED_FLAG = 0x08;
 
 interface Frame {
-  /** With the new header. */
+  /** The frame with its rewritten header. */
   readonly bytes: Uint8Array;
   readonly movedBytes: number;
   /** Null: the frame does not state it. */

@@ -1,8 +1,8 @@
 /**
- * The sessions of brokers at the leader, by KRaft's rules (KIP-631): which brokers are alive, which are fenced for
- * silence, which may return, and which may shut down. Heartbeats are not in the log. Their consequences are proposed
- * one step at a time for each broker, and repeated until the metadata shows them. Departures from KRaft: a broker is
- * supervised from its first heartbeat on, and a session that is not supervised never ends.
+ * Broker sessions on the leader, by KRaft's rules (KIP-631): which brokers are alive, which are fenced for missed
+ * heartbeats, which may return, and which may shut down. Heartbeats are not in the log. Their consequences are proposed
+ * one step at a time for each broker, and retried until the metadata shows them. Unlike in KRaft, a broker is
+ * supervised only from its first heartbeat on, and an unsupervised session never expires.
  */
 import { must } from '../../errors/assert.js';
 import type { ControllerPart } from './controller-part.js';
@@ -22,8 +22,8 @@ const BROKERS_PER_RECORD = 2_000;
 /** A proposal without effect after this time may have been dropped on its way into the log, and is repeated. */
 const PROPOSE_AGAIN_MS = 1_000;
 /**
- * A fence is repeated later than that. With slow commits, a repeated fence would hit a broker that has returned in the
- * meantime.
+ * Fencing is retried only after this many session timeouts. With slow commits, an earlier retry could fence a broker
+ * that has returned in the meantime.
  */
 const FENCE_AGAIN_SESSIONS = 4;
 
@@ -32,17 +32,16 @@ export class BrokerSessions implements ControllerPart {
   readonly #sessions = new Map<number, BrokerSession>();
   /** The sessions with a step in progress. */
   readonly #stepping = new Set<BrokerSession>();
-  /**
-   * Brokers heard from since their last heartbeat was written to the log. The next record of any broker includes them.
-   */
+  /** Brokers with heartbeats that are not in the log yet. The next `record_heartbeats` operation includes them all. */
   readonly #unrecorded = new Set<BrokerSession>();
   /**
-   * One of them has reported new resources. Heartbeats without news are not written, so an idle cluster writes nothing.
+   * Whether one of those brokers has reported new resources. Otherwise heartbeats are not written, so an idle cluster
+   * writes nothing.
    */
   #hasNews = false;
-  /** The brokers as readers see them, in place of those in an image. Null: not computed yet. */
+  /** Caches the image's brokers with their latest heartbeats, as readers see them. Null: not computed yet. */
   #shown: { readonly of: Image['brokers']; readonly brokers: Image['brokers'] } | null = null;
-  /** The brokers at the last look. */
+  /** The image's brokers at the last check. */
   #seen: Image['brokers'] | null = null;
   /** No session ends before this time. */
   #nextEndAt = 0;
@@ -52,7 +51,7 @@ export class BrokerSessions implements ControllerPart {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Every broker starts a new session. */
+  /** Called on becoming leader. Every broker starts a new session. */
   lead(): void {
     this.#sessions.clear();
     this.#stepping.clear();
@@ -85,7 +84,7 @@ export class BrokerSessions implements ControllerPart {
     return new NotYet(brokerKey(brokerId));
   }
 
-  /** Adds the latest heartbeats heard here, which are not all in the log. */
+  /** Adds the latest heartbeats that this node has received, which are not all in the log. */
   withHeartbeats(image: Image): Image {
     if (this.#shown?.of !== image.brokers) {
       this.#shown = { of: image.brokers, brokers: image.brokers.map((bucket) => this.#withHeartbeats(bucket)) };
@@ -177,7 +176,7 @@ export class BrokerSessions implements ControllerPart {
     this.#unrecorded.delete(session);
   }
 
-  /** Takes in the brokers' changes. */
+  /** Updates the sessions from the broker changes in the image. */
   #observe(image: Image, { now, appliedIndex }: Moment): void {
     if (image.brokers === this.#seen) return;
     this.#seen = image.brokers;
@@ -193,7 +192,10 @@ export class BrokerSessions implements ControllerPart {
     }
   }
 
-  /** Ends one session at a time, the longest silent first. The next one follows once the metadata shows the fence. */
+  /**
+   * Expires one session at a time, starting with the oldest heartbeat. The next one follows once the metadata shows the
+   * broker as fenced.
+   */
   #endOneSession(image: Image, now: number): void {
     if (now < this.#nextEndAt || this.#isFencing()) return;
     let first: BrokerSession | null = null;
@@ -282,7 +284,7 @@ export interface BrokerSession {
   readonly brokerId: number;
   /** The registration that this session belongs to. */
   readonly brokerEpoch: number;
-  /** When the broker was last heard from, or the session began. */
+  /** The time of the broker's last contact, or of the session's start. */
   contactAt: number;
   /** The time of its last heartbeat. Null: none has reached this leader. */
   beatAt: number | null;
@@ -318,7 +320,7 @@ function followBroker(session: BrokerSession, info: Readonly<BrokerInfo>, now: n
   session.drainedAt = info.status === 'draining' ? (session.drainedAt ?? appliedIndex) : null;
 }
 
-/** Whether the session ends if the broker falls silent. */
+/** Whether the session expires if the broker stops sending heartbeats. */
 function isWatched(info: Readonly<BrokerInfo> | undefined): boolean {
   return info?.supervised === true && !isFenced(info);
 }

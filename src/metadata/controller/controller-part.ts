@@ -8,6 +8,6 @@ export interface ControllerPart {
   lead(moment: Moment): void;
   /** Returns operations to propose now. They must do no harm if they arrive twice or late. */
   operations(image: Image, moment: Moment): Operation[];
-  /** When it has further operations, even if nothing happens before. Infinity: never. */
+  /** When the part next has operations to propose, if nothing else happens. Infinity: never. */
   nextDueAt(): number;
 }

@@ -1,6 +1,6 @@
 /**
- * The controller of the leading node: what it changes in the metadata as time passes. Pure: an image, the heartbeats
- * heard and a moment give operations. Its parts are independent of each other.
+ * The controller on the leader node, which makes the time-driven changes to the metadata. Pure: it derives operations
+ * from an image, the received heartbeats and the current time. Its parts are independent of each other.
  */
 import { BrokerSessions } from './broker-sessions.js';
 import type { ControllerPart } from './controller-part.js';
@@ -32,7 +32,10 @@ export interface ControllerOptions {
 
 type ControlledMachine = Pick<MetadataMachine, 'image' | 'takeCommitters' | 'showThrough'>;
 
-/** How often the controller looks at the clock. A longer gap between two looks was a stall of its own thread. */
+/**
+ * How often the controller checks the clock per session timeout. A longer gap between two checks means that its own
+ * thread stalled.
+ */
 const TICKS_PER_SESSION = 16;
 
 const encoder = new TextEncoder();
@@ -156,7 +159,7 @@ interface Beats extends Omit<ControllerRequestMembers, 'consumer_heartbeat' | 's
   consumer_heartbeat: HeartbeatRead;
 }
 
-/** A heartbeat, once its members have been checked. */
+/** A validated heartbeat request. */
 type ControllerRequest = {
   readonly [Type in ControllerRequestType]: { readonly type: Type; readonly beat: Beats[Type] };
 }[ControllerRequestType];
@@ -199,8 +202,8 @@ function readGroupHeartbeat(input: InputReader): ControllerRequestMembers['group
 }
 
 /**
- * The time that this thread was awake to observe. A longer gap between two looks counts only as the longest planned
- * one, so that a stall of this thread is never mistaken for silence of others.
+ * A clock that advances only while this thread is running. A gap between two checks counts at most as the planned
+ * interval, so that a stall of this thread is never mistaken for missed heartbeats.
  */
 class ObservedTime {
   readonly #longestStepMs: number;

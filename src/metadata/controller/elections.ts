@@ -1,6 +1,6 @@
 /**
- * Elections that nobody requests. As in KRaft, two passes look at all partitions at fixed intervals. If one pass cannot
- * do everything, the next follows at once.
+ * Automatic leader elections. As in KRaft, two passes scan all partitions at fixed intervals. If a pass hits its limit,
+ * the next follows at once.
  */
 import type { ControllerPart } from './controller-part.js';
 import { findPartition, findTopic, type Image } from '../image.js';

@@ -1,8 +1,8 @@
 /**
- * The time-outs of consumer groups, on the leading node. The times at which members were heard are not in the log. Only
- * the consequences of silence become operations. Each leadership starts with new timers, so that every member gets a
- * full session and every rebalance its full time. Pure: the caller passes in all times. It must pass on the heartbeats
- * that have arrived before it asks what is due, or a stall of its own thread would look like silence.
+ * Consumer group timeouts on the leader node. Heartbeat times are not in the log; only expirations become operations.
+ * Each leadership starts with new timers, so that every member gets a full session and every rebalance its full
+ * timeout. Pure: the caller passes in all times. It must deliver the heartbeats that have arrived before it asks what
+ * is due, or a stall of its own thread would look like missed heartbeats.
  */
 import { must } from '../../errors/assert.js';
 import type { ErrorValue } from '../../errors/errors.js';
@@ -28,7 +28,7 @@ const PROPOSE_AGAIN_MS = 1_000;
 
 type ProposedType = 'expire_group_members' | 'complete_rebalance' | 'fence_consumers' | 'expire_offsets';
 
-/** To be proposed with a timestamp. */
+/** An operation that the caller proposes after adding a timestamp. */
 export type GroupProposal = {
   [Type in ProposedType]: { readonly type: Type; readonly data: GroupOperationData[Type] };
 }[ProposedType];
@@ -41,12 +41,12 @@ interface WatchedMember {
    * protocol has had to join again. Infinity: it need not.
    */
   behindSince: number;
-  /** The epoch in which it has to. */
+  /** The member epoch to which `behindSince` applies. */
   epoch: number;
 }
 
 interface WatchedGroup {
-  /** At the last look. */
+  /** The value at the last check. */
   group: Group;
   /** When the group began to wait for joins, and when its generation began. */
   joinSince: number;
@@ -60,7 +60,7 @@ interface WatchedGroup {
 
 /** The groups in one bucket of the image. */
 interface WatchedBucket {
-  /** At the last look. */
+  /** The value at the last check. */
   readonly records: ReadonlyMap<string, GroupRecord>;
   /** Nothing is due before this time, unless the bucket changes. */
   readonly checkAt: number;
@@ -70,7 +70,7 @@ interface WatchedBucket {
 export class GroupTimers {
   readonly #groups = new Map<string, WatchedGroup>();
   readonly #buckets: WatchedBucket[] = [];
-  /** At the last look. */
+  /** The value at the last check. */
   #seen: Image['groups'] | null = null;
   #nextDueAt = Number.NEGATIVE_INFINITY;
   #retentionCheckedAt: number;
@@ -85,8 +85,8 @@ export class GroupTimers {
   }
 
   /**
-   * Follows Kafka's Heartbeat. Null: the heartbeat is accepted. UnknownMember, IllegalGeneration. After
-   * RebalanceInProgress the member must join again, but it still counts as heard.
+   * Handles a heartbeat like Kafka's Heartbeat API. Returns null if it is accepted. Errors: UnknownMember,
+   * IllegalGeneration, RebalanceInProgress. After the last, the member must rejoin, but its session is still renewed.
    */
   heartbeat(
     image: Image,
@@ -105,7 +105,7 @@ export class GroupTimers {
     return mustJoin ? rebalanceInProgress(group).error : null;
   }
 
-  /** A member of the consumer protocol is alive. */
+  /** Renews the session of a consumer protocol member. */
   onConsumerHeartbeat(image: Image, groupId: string, memberId: string, now: number): void {
     const group = findGroup(image, groupId)?.group;
     const member = group === undefined ? undefined : this.#watch(group, now).members.get(memberId);
@@ -192,7 +192,9 @@ function follow(watched: WatchedGroup, group: Group, now: number): void {
   watched.checkAt = isNewState || watched.isDue ? now : Math.min(watched.checkAt, nextDeadline(watched, changed));
 }
 
-/** Also if the group moves to the other protocol, since some of its members may have waited in silence. */
+/**
+ * Sessions also restart when the group changes protocol, since some members may have been waiting without heartbeats.
+ */
 function restartsSessions(before: Group, group: Group): boolean {
   if (before.type !== group.type) return true;
   if (hasEpochs(group)) return false;
@@ -250,7 +252,7 @@ function nextDeadline(watched: WatchedGroup, members: Iterable<GroupMember>): nu
   return next;
 }
 
-/** The longest time that any member allows, while some have not joined or synced. */
+/** The deadline while some members have not joined or synced, based on the longest rebalance timeout of any member. */
 function rebalanceDeadline({ group, joinSince, syncSince }: WatchedGroup): number {
   if (group.members.unready === 0 || hasEpochs(group)) return Number.POSITIVE_INFINITY;
   return (group.state === 'PreparingRebalance' ? joinSince : syncSince) + group.members.rebalanceTimeoutMs;
@@ -258,7 +260,7 @@ function rebalanceDeadline({ group, joinSince, syncSince }: WatchedGroup): numbe
 
 /**
  * The end of the member's session. Under the classic protocol, members that wait for others have none. Under the
- * consumer protocol, each member must also give up partitions, or join again, within its own rebalance time-out.
+ * consumer protocol, each member must also give up partitions, or join again, within its own rebalance timeout.
  */
 function memberDeadline({ group, members }: WatchedGroup, member: GroupMember): number {
   const { memberId, ready, sessionTimeoutMs, rebalanceTimeoutMs } = member;

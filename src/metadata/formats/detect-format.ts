@@ -1,12 +1,12 @@
-/** Detects which of this folder's formats a text has, before it is parsed. */
+/** Detects which of this folder's formats a file has, before it is parsed. */
 
 import { isGenerated } from './reassignment.js';
 
 export type FileFormat = 'kcat' | 'strimzi' | 'reassignment';
 
 /**
- * Looks for members that only one of the formats has, so that it also works for texts with errors further on. A text
- * that is in neither of the two JSON formats is read as YAML.
+ * Looks for fields that are unique to one format, so that it also works for input with later errors. Input in neither
+ * of the two JSON formats is read as YAML.
  */
 export function detectFormat(text: string): FileFormat {
   if (isGenerated(text)) return 'reassignment';

@@ -1,9 +1,9 @@
-/** Reads JSON from other tools member by member. Malformed input causes one `InvalidArgument` that names the member. */
+/** Reads JSON from other tools field by field. Malformed input causes one `InvalidArgument` that names the field. */
 import { invalid, messageOf } from '../../errors/errors.js';
 import { withoutMark } from '../../input/text-input.js';
 import { InputReader } from '../input-reader.js';
 
-/** `read`: receives the members of the object. Throws `InvalidArgument`, with `details.line` for a syntax error. */
+/** `read`: receives the fields of the object. Throws `InvalidArgument`, with `details.line` for a syntax error. */
 export function readJson<T>(text: string, read: (input: InputReader) => T): T {
   const input = new InputReader(parseJson(text));
   const value = read(input);

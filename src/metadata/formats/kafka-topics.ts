@@ -1,6 +1,6 @@
 /**
- * Topics as Strimzi `KafkaTopic` resources in YAML (`kafka.strimzi.io/v1` and `v1beta2`, which are the same for
- * everything that is used here).
+ * Topics as Strimzi `KafkaTopic` resources in YAML (`kafka.strimzi.io/v1` and `v1beta2`, which are the same
+ * foreverything that is used here).
  */
 import { refuseUnknown } from '../../input/known-names.js';
 import { compareCodeUnits } from '../code-units.js';
@@ -17,10 +17,10 @@ export interface KafkaTopicOptions {
 }
 
 /**
- * Returns every KafkaTopic in a text, in order. The text may contain several documents, a `List` (`items`) or an
- * OpenShift `Template` (`objects`, with `${PARAMETER}`s that have their defaults in `parameters`). Resources of other
- * kinds are skipped. Rejects with `InvalidArgument`, and `details.line` where the line is known, if the text is not
- * YAML, contains no KafkaTopic or the same name twice, or if a count or setting is malformed.
+ * Returns every KafkaTopic in the YAML, in order. The input may contain several documents, a `List` (`items`) or an
+ * OpenShift `Template` (`objects`, with `${PARAMETER}`s whose defaults are in `parameters`). Resources of other kinds
+ * are skipped. Rejects with `InvalidArgument`, with `details.line` if the line is known, if the input is not YAML,
+ * contains no KafkaTopic or the same name twice, or has a malformed count or setting.
  */
 export async function readKafkaTopics(text: string): Promise<RequestedTopic[]> {
   const { parseKafkaTopics } = await import('./parse-kafka-topics.js');
@@ -28,8 +28,8 @@ export async function readKafkaTopics(text: string): Promise<RequestedTopic[]> {
 }
 
 /**
- * One document for each topic, sorted by name. Settings with their default value here are left out. If Kubernetes does
- * not allow a topic's name, the resource gets another one, and `spec.topicName`.
+ * Writes one document per topic, sorted by name. Settings with their default value are omitted. If Kubernetes does not
+ * allow a topic's name, the resource gets a derived name, and the topic's name goes into `spec.topicName`.
  */
 export function writeKafkaTopics(topics: Iterable<TopicInfo>, options: KafkaTopicOptions = {}): string {
   refuseUnknown(options, ['apiVersion', 'cluster'], 'option');

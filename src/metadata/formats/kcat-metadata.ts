@@ -9,7 +9,7 @@ import type { BrokerInfo, ClusterMetadata, PartitionInfo, TopicInfo } from '../m
 import { partitionId } from '../model.js';
 import { readJson, reportRepeated } from './json-input.js';
 
-/** The members that describe the cluster. Broker ids are Kafka's, so 0 is an ordinary one. */
+/** The fields that describe the cluster. Broker ids are Kafka's, so 0 is an ordinary one. */
 export interface KcatMetadata {
   /** The brokers that were running. `addr` is host:port, with brackets around an IPv6 address. */
   brokers: { id: number; addr: string }[];
@@ -32,13 +32,13 @@ export interface KcatPartition {
 
 const NO_BROKER = -1;
 const LEADER_NOT_AVAILABLE = 'Broker: Leader not available';
-/** For brokers and topics. Clusters have no such limit, but a text cannot contain more. */
+/** The limit on brokers and on topics. Clusters have no such limit, but a string cannot hold more. */
 const MAX_LISTED = 10_000_000;
 
 /**
- * Parses the output of `kcat -L -J`. Members other than those of `KcatMetadata` may be missing. Topics without
+ * Parses the output of `kcat -L -J`. Fields other than those of `KcatMetadata` may be missing. Topics without
  * partitions are ignored, since kcat prints them for topics that it could not find. Throws `InvalidArgument` for the
- * first malformed member, such as `topics[3].partitions[0].leader must be …`.
+ * first malformed field, such as `topics[3].partitions[0].leader must be …`.
  */
 export function readKcatMetadata(text: string): KcatMetadata {
   return readJson(text, (input) => {
@@ -63,7 +63,7 @@ export function readKcatMetadata(text: string): KcatMetadata {
 }
 
 /**
- * Prints a cluster like `kcat -L -J`, without a final line break. As in Kafka's answers, fenced and dead brokers are
+ * Prints a cluster like `kcat -L -J`, without a final line break. As in Kafka's responses, fenced and dead brokers are
  * missing, and the partitions that they led have no leader. Partitions that were not created yet have no replicas. The
  * controller is -1, since it is not one of the brokers.
  */

@@ -42,7 +42,7 @@ const SPEC_MEMBERS = ['topicName', 'partitions', 'replicas', 'config'];
 /** A kind with at most this many wrong letters counts as misspelt. */
 const MAX_MISSPELT = 2;
 
-/** The output of other tools for people, and the command to run instead. */
+/** Patterns for the human-readable output of other tools, each with an error that names the command to use instead. */
 const PRINTED: readonly (readonly [RegExp, string])[] = [
   [/^Metadata for .+ \(from broker /m, 'This is the human-readable output of kcat -L. Use the output of: kcat -L -J'],
   [

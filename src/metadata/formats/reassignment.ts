@@ -24,7 +24,7 @@ const ANY_LOG_DIR = 'any';
 /**
  * Reads the file like Kafka's tool. Without a version it is version 1, and `log_dirs` must have one entry for each
  * replica. They are ignored, since brokers have no log directories here. Throws `InvalidArgument` for the first
- * malformed member, and for a partition that is listed twice. From the output of `--generate` it reads the proposed
+ * malformed field, and for a partition that is listed twice. From the output of `--generate` it reads the proposed
  * assignment.
  */
 export function readReassignment(text: string): Reassignment[] {
@@ -62,13 +62,13 @@ export function isGenerated(text: string): boolean {
   return PROPOSED.test(text);
 }
 
-/** Keeps the line numbers. */
+/** Extracts the proposed assignment, preserving the line numbers. */
 function proposedIn(text: string): string {
   const { index, 0: heading } = PROPOSED.exec(text) ?? { index: 0, 0: '' };
   return text.slice(0, index).replace(/[^\n]/g, '') + text.slice(index + heading.length);
 }
 
-/** Sorted by topic and number, in the format of Kafka's tool, without a final line break. */
+/** Writes the file in the format of Kafka's tool, sorted by topic and partition, without a final line break. */
 export function writeReassignment(partitions: Iterable<Pick<PartitionInfo, keyof Reassignment>>): string {
   const sorted = [...partitions].sort((a, b) => compareCodeUnits(a.topic, b.topic) || a.partition - b.partition);
   return JSON.stringify({

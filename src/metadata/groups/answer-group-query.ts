@@ -1,4 +1,4 @@
-/** Answers every query of `queries.ts` from one image. Some answers must wait until the group has changed. */
+/** Evaluates every query of `queries.ts` against one image. Some results must wait until the group has changed. */
 import { unreachable } from '../../errors/assert.js';
 import { NotYet } from '../../consensus/state-machine/state-machine.js';
 import type { OperationAnswer } from '../answer.js';
@@ -149,7 +149,7 @@ function listGroupTopics(image: Image, groupId: string): GroupTopic[] {
   });
 }
 
-/** Returns Kafka's delayed answer to a JoinGroup. A member that is not ready has missed a whole generation. */
+/** Returns Kafka's delayed response to a JoinGroup. A member that is not ready has missed a whole generation. */
 function awaitJoin(image: Image, groupId: string, memberId: string): OperationAnswer<JoinedGroup> | NotYet {
   const found = memberOf(findGroup(image, groupId)?.group, memberId);
   if (found === undefined) return unknownMember(groupId, memberId);

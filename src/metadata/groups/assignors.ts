@@ -28,7 +28,7 @@ interface Member {
   readonly memberId: string;
   readonly topics: ReadonlySet<string>;
   readonly owned: Assignment;
-  /** The number of partitions over all topics. */
+  /** The member's partition count over all topics. */
   load: number;
 }
 

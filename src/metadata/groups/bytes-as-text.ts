@@ -1,7 +1,6 @@
 /**
- * The data that members of a group exchange is bytes in Kafka's protocol, but text in the metadata. Bytes from clients
- * are stored as Base64 with a prefix. Text without the prefix comes from this program's own API, and is passed on
- * unchanged.
+ * Group members exchange data as bytes in Kafka's protocol, but the metadata stores strings. Bytes from clients are
+ * stored as Base64 with a prefix. A string without the prefix comes from the store API, and is passed on unchanged.
  */
 const MARK = 'base64:';
 

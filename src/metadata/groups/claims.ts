@@ -1,6 +1,7 @@
 /**
- * What a Kafka client says about itself besides its member id. Kafka refuses a request with a wrong claim. A broker
- * without `strict` reports the `rule` in the error's details as a finding, and repeats the call without the claims.
+ * Checks what a Kafka client claims about itself besides its member id. Kafka refuses a request with a wrong claim. A
+ * broker without `strict` reports the `rule` in the error's details as a finding, and repeats the call without the
+ * claims.
  */
 import { has } from '../../versions/rules.js';
 import { rejected } from '../answer.js';
@@ -66,7 +67,7 @@ export function refuseVersion({ isClassic }: Claims, member: GroupMember): Refus
   return breaks('old-offset-commit', rejected('UnsupportedVersion', message));
 }
 
-/** `member`: the one with that instance id. It has not left. */
+/** Refuses a second static member with the same instance id. `member`: the current holder, which has not left. */
 export function refuseSecond({ isFirst }: Claims, { instanceId = '' }: GroupMember): Refusal {
   if (isFirst !== true) return undefined;
   return breaks('unreleased-instance-id', rejected('MemberExists', `the static member ${instanceId} has not left`));

@@ -74,7 +74,7 @@ function createsGroup(input: InputReader, known: GroupRecord | undefined): boole
   return has(input.rules, 'commitCreatesGroup') && input.flag('createsGroup') && known === undefined;
 }
 
-/** The offsets that a group gets if a transaction is committed, or why it does not. */
+/** The offsets that a group gets if the transaction commits, or the reason for refusing them. */
 export interface PendingCommit {
   readonly groupId: string;
   readonly offsets: readonly CommittedOffset[];
@@ -106,7 +106,7 @@ function refusePendingCommitter(groupId: string, committer: Committer, offsets: 
   if (group === undefined)
     return has(image.rules, 'kafkaPendingOffsets') && generation === NO_GENERATION ? undefined : groupNotFound(groupId);
   const refusal = refuseCommitter(group, committer, offsets);
-  // A producer cannot wait for the end of a rebalance. The next reader waits for its transaction instead.
+  // A producer cannot wait for a rebalance to end. Instead, the partition's next consumer waits for the transaction.
   return has(image.rules, 'kafkaPendingOffsets') && refusal?.error.code === 'RebalanceInProgress' ? undefined : refusal;
 }
 
@@ -115,7 +115,7 @@ function refuseNameless(group: Group | undefined, claims: Claims): Refusal {
   return refuseInstance(claims, {}) ?? refuseGeneration(claims, group);
 }
 
-/** The transaction is committed. Offsets of partitions that were deleted in the meantime are left out. */
+/** Applies the offsets of a committed transaction, except for partitions that were deleted in the meantime. */
 export function commitPending(
   draft: ImageDraft,
   groupId: string,
@@ -138,7 +138,7 @@ function readOffsets(input: InputReader, draft: ImageDraft, committedAt: number)
   return input.readers('offsets', MAX_OFFSETS_PER_COMMIT).map((each) => {
     const { topic, partition, offset, metadata } = readOffset(each, draft.rules, most);
     const { leaderEpoch } = has(draft.rules, 'offsetLeaderEpochs') ? readLeaderEpoch(each) : {};
-    // Built member by member, since a spread would take longer than the rest of a commit.
+    // Built field by field, since a spread would take longer than the rest of a commit.
     return leaderEpoch === undefined
       ? { topic, partition, offset, metadata, committedAt }
       : { topic, partition, offset, metadata, leaderEpoch, committedAt };
@@ -155,7 +155,8 @@ function readCommitter(image: ReadableImage, input: InputReader): Committer {
 }
 
 /**
- * Invalid if the input has a problem. Negative offsets mean something to clients: kafkajs commits -2 for "earliest".
+ * The result is invalid if the input has a problem. Negative offsets are meaningful to clients: kafkajs commits -2 for
+ * "earliest".
  */
 export function readOffset(
   input: InputReader,
@@ -201,7 +202,7 @@ export function deleteOffsets(draft: ImageDraft, input: InputReader): OperationA
   return { value: null };
 }
 
-/** Its offsets follow from what its members acknowledge. */
+/** A share group takes no commits, since its offsets follow from its members' acknowledgements. */
 function refuseShareGroup(group: Group | undefined): Refusal {
   return group?.type === 'share' ? refuseType(group, 'consumer') : undefined;
 }
@@ -221,8 +222,8 @@ function refuseCommitter(group: Group, committer: Committer, offsets: readonly C
 }
 
 /**
- * A member that has reached a later epoch may not know it yet. It may still commit what it has read ever since, as no
- * other member has had that.
+ * A member may not know yet that its epoch has advanced. It may still commit partitions that it has owned continuously,
+ * since no other member has had them.
  */
 function refuseConsumer(
   group: Group,

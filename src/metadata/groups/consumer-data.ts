@@ -9,7 +9,7 @@ import { bytesToText, textToBytes } from './bytes-as-text.js';
 
 export interface Subscription {
   readonly topics: readonly string[];
-  /** What the member still reads, by the names of topics. Older clients stop reading before they join. */
+  /** The partitions that the member still owns, by topic name. Older clients revoke all of them before they join. */
   readonly owned: Assignment;
   readonly rackId?: string;
 }
@@ -91,18 +91,18 @@ function pushText(bytes: number[], text: string): void {
   bytes.push(...encoded);
 }
 
-/** The highest byte comes first. */
+/** Appends a big-endian integer. */
 function pushInteger(bytes: number[], length: number, value: number): void {
   for (let shift = 8 * (length - 1); shift >= 0; shift -= 8) bytes.push((value >> shift) & 0xff);
 }
 
-/** Null: the text is not a subscription in JSON. */
+/** Returns null if the string is not a JSON subscription. */
 export function topicsInJson(metadata: string): readonly string[] | null {
   const topics = memberOfJson(metadata, 'topics');
   return isListOf(topics, (topic) => typeof topic === 'string') ? (topics as string[]) : null;
 }
 
-/** Null: the text is not an assignment in JSON. Members that are not lists of partitions are left out. */
+/** Returns null if the string is not a JSON assignment. Fields that are not arrays of partitions are omitted. */
 export function partitionsInJson(assignment: string): Assignment | null {
   const partitions = memberOfJson(assignment, 'partitions');
   if (typeof partitions !== 'object' || partitions === null) return null;
@@ -121,8 +121,7 @@ export function topicsInBytes(metadata: string): readonly string[] | null {
 }
 
 function memberOfJson(text: string, name: string): unknown {
-  // Every member has this text before its first assignment, and throwing an error would be the most expensive step
-  // here.
+  // Every member has an empty assignment at first, and a parse exception would be the most expensive step here.
   if (text === '') return undefined;
   try {
     const json: unknown = JSON.parse(text);

@@ -1,4 +1,4 @@
-/** The handler of each operation on groups. */
+/** The handler of each group operation. */
 import { sinceRule, type OperationHandler } from '../operation-handler.js';
 import { commitOffsets, deleteOffsets } from './commit.js';
 import { consumerGroupHeartbeat, streamsGroupHeartbeat } from './heartbeat.js';

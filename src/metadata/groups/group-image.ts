@@ -32,7 +32,7 @@ export function putGroup(draft: ImageDraft, group: Group): void {
   replace(draft, known, group, { table: known?.offsets ?? NO_OFFSETS, before: NONE, after: NONE });
 }
 
-/** Removes first. It adds `group` if that is new. Returns false, and does nothing, if no offset differs. */
+/** Applies the removals first, and adds `group` if it is new. Returns false, and does nothing, if no offset differs. */
 export function putOffsets(
   draft: ImageDraft,
   group: Group,
@@ -51,7 +51,7 @@ function replace(draft: ImageDraft, known: GroupRecord | undefined, group: Group
   draft.changedGroups.set(group.groupId, new GroupRecord(group, change.table));
 }
 
-/** For a group that is new or removed. */
+/** One side of a change with all offsets, for a group that is created or removed. */
 export function wholeSideOf({ group, offsets }: GroupRecord): GroupSide {
   return { group, offsets: listOffsets(offsets) };
 }

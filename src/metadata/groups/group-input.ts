@@ -9,7 +9,7 @@ import { hasEpochs, type Group } from './group-record.js';
 import type { ReadableImage } from '../image.js';
 import { maxMembers } from '../settings/cluster-settings.js';
 
-/** Before rules 11. Since then, only the size of an operation limits the protocols and topics of a member. */
+/** The limits before rules version 11. Since then, only the operation size limits a member's protocols and topics. */
 const EARLIER_GROUP_LIMITS = { name: 255, protocols: 16, metadata: 65_536, topics: 10_000, topic: 249 } as const;
 
 export function limitOf(rules: number, what: keyof typeof EARLIER_GROUP_LIMITS): number {
@@ -17,7 +17,7 @@ export function limitOf(rules: number, what: keyof typeof EARLIER_GROUP_LIMITS):
   return what === 'name' || what === 'topic' ? MAX_GROUP_NAME_LENGTH : Number.MAX_SAFE_INTEGER;
 }
 
-/** For a member that the group does not have yet. */
+/** Refuses a new member if the group is full. */
 export function refuseFull(image: ReadableImage, group: Group): ReturnType<typeof rejected> | undefined {
   const most = maxMembers(image, group.type);
   if (group.members.length < most) return undefined;
@@ -62,14 +62,14 @@ export function readMemberId(input: InputReader, member = 'memberId'): string {
   return input.text(member, () => `a string of at most ${most} characters`, fits);
 }
 
-/** Most members have none. */
+/** Reads the optional instance id of a static member. */
 export function readInstanceId(input: InputReader): Pick<GroupMember, 'instanceId'> {
   return input.has('instanceId')
     ? { instanceId: readName(input, 'instanceId', has(input.rules, 'kafkaGroupLimits') ? 0 : 1) }
     : {};
 }
 
-/** Only members that a broker serves have one. */
+/** Reads the member's client. Only members that join through a broker have one. */
 export function readClient(input: InputReader): Pick<GroupMember, 'client'> {
   if (!has(input.rules, 'memberHosts') || !input.has('client')) return {};
   const client = input.nested('client');

@@ -1,6 +1,6 @@
 /**
- * The conditions that every group must meet, and that must hold between two of its states. Used by the invariants, and
- * to check snapshots.
+ * The conditions that every group must meet, and that must hold between two of its states. Used by the invariant
+ * checks, and to validate snapshots.
  */
 import type { ReadableImage } from '../image.js';
 import { findPartition, findTopic } from '../image.js';

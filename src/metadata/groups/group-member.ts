@@ -2,7 +2,7 @@
 import type { Assignment } from './assignors.js';
 import type { StreamsMember } from './streams/model.js';
 
-/** A way to assign partitions: its name, and this member's data for it. */
+/** An assignment protocol: its name, and this member's metadata for it. */
 export interface GroupProtocol {
   readonly name: string;
   readonly metadata: string;
@@ -21,8 +21,8 @@ export interface GroupMember {
   /** The latest assignment, '' before the first. It is in force only while the group is Stable. */
   readonly assignment: string;
   /**
-   * Whether the member has done its part: joined while the group prepares, and synced afterwards. Under the consumer
-   * protocol: whether it has exactly the partitions that it should have in the current generation.
+   * Whether the member has completed the current rebalance phase: it has joined in PreparingRebalance, or synced
+   * afterwards. Under the consumer protocol: whether it owns exactly its target partitions for the current generation.
    */
   readonly ready: boolean;
   /**
@@ -39,28 +39,33 @@ export function usesClassicProtocol({ protocols }: GroupMember): boolean {
   return protocols.length > 0;
 }
 
-/** What a member of the consumer protocol (KIP-848) has. Partitions are grouped by the ids of their topics. */
+/** The state of a consumer protocol (KIP-848) member. Partitions are grouped by topic id. */
 export interface ConsumerMember {
   readonly clientId: string;
   readonly rackId?: string;
-  /** The assignor that the member asks for. The one that most members ask for is used. */
+  /** The member's preferred server-side assignor. The group uses the one that most members prefer. */
   readonly assignor?: string;
-  /** The names that it subscribes to. Such a topic need not exist. */
+  /** The names of the subscribed topics, which need not exist. */
   readonly topics: readonly string[];
-  /** It also subscribes to all topics whose names match this regular expression. */
+  /** A regular expression. The member also subscribes to all topics whose names match it. */
   readonly pattern?: string;
   /** Only where ACLs restrict the member: the matching topics that it may describe. */
   readonly permitted?: readonly string[];
-  /** The generation that the member has reached. 0: none. -2: the static member has left for a moment. */
+  /** The generation that the member has reached. 0: none yet. -2: the static member has left temporarily. */
   readonly memberEpoch: number;
-  /** A request may still name it, since the member may have missed the answer with the next one. */
+  /**
+   * The previous member epoch. Requests may still use it, since the member may have missed the response with the new
+   * one.
+   */
   readonly previousMemberEpoch: number;
   readonly assigned: Assignment;
-  /** What the member must stop reading before another one gets it. */
+  /** The partitions that the member must revoke before another member gets them. */
   readonly revoking: Assignment;
-  /** What it should have in the current generation of the group. */
+  /** The member's target assignment in the group's current generation. */
   readonly target: Assignment;
-  /** The epochs in which it received what it has or is revoking. Since then, no other member has read that. */
+  /**
+   * The epochs in which the member received its assigned and revoking partitions. No other member has owned them since.
+   */
   readonly received?: readonly { readonly memberEpoch: number; readonly partitions: Assignment }[];
 }
 

@@ -23,7 +23,7 @@ export interface SubscribedTopic {
   readonly partitions: number;
 }
 
-/** Each has a folder of its own, and a row in `group-types.ts`. */
+/** Each group type has its own folder, and a row in `group-types.ts`. */
 export type GroupType = 'classic' | 'consumer' | 'share' | 'streams';
 
 export interface Group {
@@ -48,19 +48,20 @@ export interface Group {
   readonly subscribed?: readonly SubscribedTopic[];
   /** Only in share groups of strict brokers: the partitions that members have ever subscribed to. */
   readonly prepared?: readonly SubscribedTopic[];
-  /** Only after members of that protocol have left, until the next heartbeat: the generation of the targets. */
+  /** The generation of the target assignment. Set only from the time a member leaves until the next heartbeat. */
   readonly assignmentEpoch?: number;
   /** Only in streams groups. */
   readonly streams?: StreamsState;
   /**
-   * Only once Kafka clients have changed during a generation of the classic protocol: the topics that it began with.
+   * The topics with which the current classic generation began. Set only once Kafka clients have changed during the
+   * generation.
    */
   readonly generationTopics?: readonly string[];
   /** The ids with which Kafka clients are about to join (KIP-394). `until` is in Unix ms. */
   readonly reserved?: readonly { readonly memberId: string; readonly until: number }[];
 }
 
-/** Something that holds for every group of a type. */
+/** An invariant that holds forevery group of a type. */
 export type Condition = readonly [holds: (group: Group) => boolean, sentence: string];
 
 export class GroupRecord {
@@ -114,7 +115,8 @@ export function withoutReserved(group: Group, memberIds: readonly string[]): Gro
 }
 
 /**
- * With a plain list of members, as it is stored and shown. The first two types are told apart by `subscribed` there.
+ * A group with a plain array of members, as it is stored and displayed. In this form, `subscribed` distinguishes
+ * consumer groups from classic ones.
  */
 export type PlainGroup = Omit<Group, 'members' | 'type'> & {
   readonly type?: GroupType;

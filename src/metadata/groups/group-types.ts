@@ -1,4 +1,4 @@
-/** What the operations that all groups share must know about each type. */
+/** The type-specific behaviour that the operations shared by all groups need. */
 import { rejected } from '../answer.js';
 import type { ReadableImage } from '../image.js';
 import type { Refusal } from '../partitions/assignment.js';
@@ -13,7 +13,7 @@ import { STREAMS_CONDITIONS, withoutStreamers } from './streams/streams-groups.j
 interface Row {
   readonly conditions: readonly Condition[];
   readonly withoutMembers: (image: ReadableImage, group: Group, ids: Iterable<string>, timestamp: number) => Group;
-  /** The other types of group that its members may join, and those that they may take over once they are empty. */
+  /** The other group types that members of this type may join, and those that they may take over when empty. */
   readonly joins: readonly GroupType[];
   readonly replaces: readonly GroupType[];
 }
@@ -32,7 +32,7 @@ export const GROUP_TYPES: Readonly<Record<GroupType, Row>> = {
 
 export const GROUP_TYPE_NAMES = Object.keys(GROUP_TYPES) as GroupType[];
 
-/** The members have left, or were removed. */
+/** Returns the group after members have left or were removed. */
 export function withoutLeavers(image: ReadableImage, group: Group, ids: Iterable<string>, timestamp: number): Group {
   return GROUP_TYPES[group.type].withoutMembers(image, group, ids, timestamp);
 }

@@ -1,6 +1,6 @@
 /**
  * `consumer_group_heartbeat` and `streams_group_heartbeat`, by which members with epochs join, change and leave. One
- * that changes nothing is answered by the controller and does not enter the log.
+ * that changes nothing is handled by the controller and does not enter the log.
  */
 import { malformed, type OperationAnswer } from '../answer.js';
 import type { ImageDraft, ReadableImage } from '../image.js';
@@ -49,7 +49,10 @@ function written<Beat extends HeartbeatRead, Answer>(
   };
 }
 
-/** The answer to a heartbeat that changes nothing. Null: it must be written. `timestamp`: Unix ms. */
+/**
+ * The response to a heartbeat that changes nothing. Null: the heartbeat must be written to the log. `timestamp`: Unix
+ * ms.
+ */
 function unwritten<Beat extends HeartbeatRead, Answer>(
   apply: Apply<Beat, Answer>,
 ): (image: ReadableImage, beat: Beat, timestamp?: number) => OperationAnswer<Answer | null> {

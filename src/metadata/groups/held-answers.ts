@@ -1,6 +1,6 @@
 /**
- * Joins and syncs are answered only once the group has changed. Each one waits for a change that concerns its own
- * member. If every change woke them all, joining a group of n members would cost n times as much.
+ * Join and sync responses are delayed until the group changes. Each waits for a change that concerns its own member. If
+ * every change woke them all, joining a group of n members would cost n times as much.
  */
 import type { Group } from './group-record.js';
 
@@ -9,7 +9,7 @@ export function memberKey(groupId: string, memberId: string): string {
   return `${groupId}\u0000${memberId}`;
 }
 
-/** The keys of the members of `before` whose answers may be due now. */
+/** The keys of the members of `before` whose responses may be due now. */
 export function keysOfDueAnswers(before: Group, after: Group | undefined): string[] {
   const isSamePhase = after?.state === before.state && after.generation === before.generation;
   const due = isSamePhase

@@ -1,7 +1,6 @@
 /**
- * Removes members: on request (`leave_group`, `remove_members`), after a whole session of silence
- * (`expire_group_members`), or because they delayed a rebalance for too long (`complete_rebalance`). The controller
- * proposes the last two.
+ * Removes members: on request (`leave_group`, `remove_members`), after a session timeout (`expire_group_members`), or
+ * after a rebalance timeout (`complete_rebalance`). The controller proposes the last two.
  */
 import { has } from '../../versions/rules.js';
 import type { OperationAnswer } from '../answer.js';
@@ -37,7 +36,7 @@ export function leaveGroup(draft: ImageDraft, input: InputReader, { timestamp }:
   return { value: null };
 }
 
-/** `remove_members`. They leave together, so the group rebalances once. */
+/** `remove_members`. The members leave together, so the group rebalances only once. */
 export function removeNamedMembers(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
   const groupId = readGroupId(input);
   const named = input

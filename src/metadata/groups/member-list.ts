@@ -10,7 +10,7 @@ const MEMBERS_PER_CHUNK = 128;
 /** Null for a member that has left. */
 type Chunk = readonly (GroupMember | null)[];
 
-/** Positions of the members, and the numbers of members that have something in common. */
+/** The members' positions, and counts of the members that share a property. */
 interface MemberIndex {
   readonly slots: Map<string, number>;
   readonly instances: Map<string, number>;
@@ -66,7 +66,7 @@ export class MemberList implements Iterable<GroupMember> {
     return (this.#indexed().byProtocol.get(protocol) ?? 0) === this.length;
   }
 
-  /** The longest time that any member allows. */
+  /** The longest rebalance timeout of any member. */
   get rebalanceTimeoutMs(): number {
     let longest = 0;
     for (const timeoutMs of this.#indexed().byRebalanceTimeout.keys()) longest = Math.max(longest, timeoutMs);

@@ -22,8 +22,8 @@ import { findReadTopic } from '../offsets-topic/state.js';
 export const CONSUMER_TYPE = 'consumer';
 
 /**
- * Every member keeps its partitions and its generation. Null: its members are no consumers, or have data that cannot be
- * read.
+ * Converts a classic group. Every member keeps its partitions and generation. Returns null if the members are not
+ * consumers, or their data cannot be parsed.
  */
 export function toConsumerGroup(image: ReadableImage, { reserved: _, ...group }: Group): Group | null {
   if (group.protocolType !== CONSUMER_TYPE) return null;
@@ -34,7 +34,7 @@ export function toConsumerGroup(image: ReadableImage, { reserved: _, ...group }:
     const subscription = subscriptionOf(member.protocols, image.rules);
     const held = readAssignment(member.assignment);
     if (subscription === null || held === null) return null;
-    // The clients have assigned the partitions, so any of them may be in two assignments.
+    // The clients made this assignment, so a partition may be assigned to two members.
     const assigned = withIds(image, held, (id) => !isTaken.has(id));
     for (const [topicId, partitions] of Object.entries(assigned)) {
       for (const partition of partitions) isTaken.add(`${topicId}-${partition}`);
@@ -124,7 +124,7 @@ export function withIds(
   return Object.fromEntries(topics);
 }
 
-/** What a member of the classic protocol receives. */
+/** The encoded assignment for a classic protocol member. */
 export function assignmentFor(
   subscribed: readonly SubscribedTopic[],
   { protocols }: Pick<GroupMember, 'protocols'>,

@@ -53,7 +53,7 @@ export class OffsetIndex {
   }
 }
 
-/** As they have after most commits. */
+/** Whether both lists have the same topics, as is the case for most commits. */
 function haveSameTopics(one: readonly CommittedOffset[], other: readonly CommittedOffset[]): boolean {
   return one.length === other.length && one.every(({ topic }, index) => topic === other[index]?.topic);
 }

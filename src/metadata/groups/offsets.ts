@@ -36,7 +36,7 @@ type Offsets = readonly CommittedOffset[];
 
 export interface OffsetTable {
   readonly size: number;
-  /** Their number is a power of two. */
+  /** The number of buckets is a power of two. */
   readonly buckets: readonly Offsets[];
 }
 
@@ -91,7 +91,7 @@ export function findOffset({ buckets }: OffsetTable, place: OffsetPlace): Commit
   return isAt(found, place) ? found : undefined;
 }
 
-/** Those of the first `partitions` partitions of a topic, in order. */
+/** The offsets of a topic's first `partitions` partitions, in order. */
 export function offsetsOfTopic(table: OffsetTable, topic: string, partitions: number): CommittedOffset[] {
   if (table.size < partitions)
     return listOffsets(table).filter((each) => each.topic === topic && each.partition < partitions);
@@ -131,13 +131,13 @@ function spread(table: OffsetTable, count: number): Offsets[] {
   return buckets;
 }
 
-/** Sorted, with the last one for each partition. */
+/** Sorts the offsets, and keeps the last one for each partition. */
 function lastOfEach(committed: readonly CommittedOffset[]): Offsets {
   if (committed.length <= 1) return committed;
   return committed.toSorted(compare).filter((each, index, all) => !isAt(all[index + 1], each));
 }
 
-/** Of the first offset that does not come before this place. */
+/** The position of the first offset that does not sort before `place`. */
 function positionIn(bucket: Offsets, place: OffsetPlace): number {
   let low = 0;
   let high = bucket.length;

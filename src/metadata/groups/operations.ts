@@ -7,25 +7,25 @@ import type { GroupMember } from './group-member.js';
 import type { StreamsMember, Tasks, Topology } from './streams/model.js';
 import type { CommittedOffset } from './offsets.js';
 
-/** What a Kafka client says about itself besides its member id: `claims.ts`. */
+/** What a Kafka client claims about itself besides its member id. See `claims.ts`. */
 export interface Claims {
   instanceId?: string;
   protocolType?: string;
   protocol?: string;
   /** The request has a version that only members of the classic protocol may use. */
   isClassic?: boolean;
-  /** No other member has its instance id. */
+  /** The member expects that no other member has its instance id. */
   isFirst?: boolean;
-  /** Its generation was below -1, which only a group of the classic protocol takes for none. */
+  /** The request's generation was below -1, which only a classic group treats as "no generation". */
   isBelowNone?: boolean;
   /** If the group still uses the classic protocol, all its members support the assignor that it has chosen. */
   findsAgreement?: boolean;
 }
 
 /**
- * Answer: `{ memberId }`, which is the given id, or a new one for ''. `await_join` returns the rest. Creates the group
- * if necessary. UnknownMember. InvalidArgument for a protocol type or protocols that the other members do not support.
- * Overloaded if the group is full.
+ * Result: `{ memberId }`, which is the given id, or a new one for ''. `await_join` returns the rest. Creates the group
+ * if necessary. Errors: UnknownMember. InvalidArgument for a protocol type or protocols that the other members do not
+ * support. Overloaded if the group is full.
  */
 export interface JoinGroup extends Pick<
   GroupMember,
@@ -41,20 +41,20 @@ export interface JoinGroup extends Pick<
    * so that the others need not join again.
    */
   instanceId?: string;
-  /** 'consumer' for consumers. All members of a group must have the same. */
+  /** The protocol type: 'consumer' for consumers. It must be the same for all members of a group. */
   protocolType: string;
   claims?: Claims;
 }
 /**
  * Checks a join, and lets the member join with this id within its session (KIP-394). Creates the group if necessary.
- * Answer: null. InvalidArgument, Overloaded. Without protocols it only creates the group: UnknownMember if there is no
- * classic one, and `memberId` is not ''.
+ * Result: null. Errors: InvalidArgument, Overloaded. Without protocols it only creates the group: UnknownMember if
+ * there is no classic one, and `memberId` is not ''.
  */
 export type ReserveMember = JoinGroup | Pick<JoinGroup, 'groupId' | 'memberId'>;
 /**
- * Answer: null. `await_sync` returns the assignment. The leader sends the assignments of all members, and those that it
- * omits get ''. Without `assignments` the server assigns (`server-assignment.ts`). UnknownMember, IllegalGeneration,
- * RebalanceInProgress.
+ * Result: null. `await_sync` returns the assignment. The leader sends the assignments of all members, and those that it
+ * omits get ''. Without `assignments` the server assigns (`server-assignment.ts`). Errors: UnknownMember,
+ * IllegalGeneration, RebalanceInProgress.
  */
 export interface SyncGroup {
   groupId: string;
@@ -63,12 +63,12 @@ export interface SyncGroup {
   assignments?: readonly { memberId: string; assignment: string }[];
   claims?: Claims;
 }
-/** Answer: null. UnknownMember. */
+/** Result: null. Errors: UnknownMember. */
 export interface LeaveGroup {
   groupId: string;
   memberId: string;
 }
-/** Answer: a Removal for each. A static member is found by its instance id, and then `memberId` may be ''. */
+/** Result: a Removal for each. A static member is found by its instance id, and then `memberId` may be ''. */
 export interface RemoveMembers {
   groupId: string;
   members: readonly { memberId: string; instanceId?: string }[];
@@ -80,10 +80,10 @@ export interface RefusedOffset extends Pick<CommittedOffset, 'topic' | 'partitio
   error: ErrorValue;
 }
 /**
- * Answer: null, or the offsets that were refused while the others were committed. If all are refused, the error of the
+ * Result: null, or the offsets that were refused while the others were committed. If all are refused, the error of the
  * first. A member commits with its generation. Without a member, at generation -1 (default), a commit works only while
- * the group has no members, and creates the group if necessary. GroupNotFound, UnknownMember, IllegalGeneration,
- * RebalanceInProgress.
+ * the group has no members, and creates the group if necessary. Errors: GroupNotFound, UnknownMember,
+ * IllegalGeneration, RebalanceInProgress.
  */
 export interface CommitOffsets {
   groupId: string;
@@ -95,24 +95,24 @@ export interface CommitOffsets {
   claims?: Claims;
 }
 /**
- * Deletes all of them or none. Missing offsets cause no error. Answer: null. GroupNotFound. GroupNotEmpty for a topic
- * that members are reading.
+ * Deletes all of them or none. Missing offsets cause no error. Result: null. Errors: GroupNotFound. GroupNotEmpty for a
+ * topic that members are reading.
  */
 export interface DeleteOffsets {
   groupId: string;
   offsets: readonly Pick<CommittedOffset, 'topic' | 'partition'>[];
-  /** As in Kafka, the subscriptions with which the generation began count, not the present ones. */
+  /** As in Kafka, the subscriptions with which the generation began count, not the current ones. */
   byGeneration?: boolean;
 }
-/** Also deletes the offsets. Answer: null. GroupNotFound, GroupNotEmpty. */
+/** Also deletes the offsets. Result: null. Errors: GroupNotFound, GroupNotEmpty. */
 export interface DeleteGroup {
   groupId: string;
 }
 /**
- * A heartbeat of the consumer protocol (KIP-848), by which a member joins, changes, tells what it reads, and leaves.
- * Members that are absent have not changed since the last heartbeat. GroupNotFound, also for a group whose members use
- * the classic protocol. UnknownMember. StaleMemberEpoch: the member must stop reading and join again. MemberExists: an
- * earlier member with this instance id has not left. Overloaded if the group is full.
+ * A consumer protocol (KIP-848) heartbeat, by which a member joins, updates its subscription, reports its owned
+ * partitions, and leaves. Absent fields are unchanged since the last heartbeat. Errors: GroupNotFound, also for a group
+ * whose members use the classic protocol. UnknownMember. StaleMemberEpoch: the member must stop consuming and rejoin.
+ * MemberExists: an earlier member with this instance id has not left. Overloaded if the group is full.
  */
 export interface ConsumerHeartbeat extends Pick<GroupMember, 'client'> {
   /** Default: `consumer`. A member of a share group is not static, names its topics, and never gives up partitions. */
@@ -120,11 +120,11 @@ export interface ConsumerHeartbeat extends Pick<GroupMember, 'client'> {
   /** As in Kafka, a share group assigns a partition that is new to it only at the next heartbeat. */
   isDelayed?: boolean;
   groupId: string;
-  /** The member makes it up, and keeps it as long as it lives. */
+  /** The member generates its id, and keeps it for its lifetime. */
   memberId: string;
   /**
-   * 0 or absent to join, -1 to leave, -2 if a static member leaves for a moment. Otherwise the one from the last
-   * answer.
+   * 0 or absent to join, -1 to leave, -2 for a static member to leave temporarily. Otherwise the epoch from the last
+   * response.
    */
   memberEpoch?: number;
   instanceId?: string;
@@ -132,19 +132,19 @@ export interface ConsumerHeartbeat extends Pick<GroupMember, 'client'> {
   rackId?: string;
   /** Default: 45,000. */
   sessionTimeoutMs?: number;
-  /** How long the member may take to stop reading partitions that others shall get. */
+  /** How long the member may take to revoke partitions. */
   rebalanceTimeoutMs?: number;
   topics?: readonly string[];
-  /** Subscribes to all topics whose whole names match this regular expression, in the syntax of RE2. '' to end that. */
+  /** Subscribes to all topics whose whole names match this RE2 regular expression. '' removes the pattern. */
   pattern?: string;
   /**
-   * Limits `pattern` to these topics. Null: there is such a limit, and the caller needs the member's expression to list
-   * them. It is in `details.pattern` of an InvalidArgument.
+   * Limits `pattern` to these topics. Null: a limit applies, but the caller needs the member's pattern to compute it.
+   * The call then fails with InvalidArgument, with the pattern in `details.pattern`.
    */
   permitted?: readonly string[] | null;
   assignor?: string;
   claims?: Claims;
-  /** The partitions that the member reads. */
+  /** The partitions that the member currently owns. */
   owned?: readonly TopicPartitions[];
 }
 export interface TopicPartitions {
@@ -154,12 +154,12 @@ export interface TopicPartitions {
 export interface ConsumerHeartbeatAnswer {
   memberId: string;
   memberEpoch: number;
-  /** What the member shall read from now on. Null: the same as before. */
+  /** The member's new assignment. Null if it is unchanged. */
   assignment: readonly TopicPartitions[] | null;
 }
 /**
- * A heartbeat in a streams group (KIP-1071), with the epochs and errors of a `ConsumerHeartbeat`. InvalidArgument for
- * another topology than the group's, and with `details.isTopology` for one that cannot work.
+ * A heartbeat in a streams group (KIP-1071), with the epochs and errors of a `ConsumerHeartbeat`. Errors:
+ * InvalidArgument for another topology than the group's, and with `details.isTopology` for one that cannot work.
  */
 export interface StreamsHeartbeat
   extends
@@ -169,7 +169,7 @@ export interface StreamsHeartbeat
   topology?: Topology;
   /** The tasks that the member runs. */
   tasks?: Tasks;
-  /** That of the hosts which the member knows. */
+  /** The epoch of the endpoint information that the member has. */
   endpointEpoch?: number;
   /** Asks all instances of the application to shut down. */
   shutsDown?: boolean;
@@ -179,23 +179,23 @@ export interface StreamsHeartbeat
   requiredTags?: readonly string[];
 }
 /**
- * Removes members of the consumer protocol that have been silent for a whole session, or that have not given up
- * partitions in time. One that has reached another epoch since then stays. Answer: the removed ids. GroupNotFound.
+ * Removes consumer protocol members whose session has expired, or that have not revoked partitions in time. A member
+ * whose epoch has changed since then stays. Result: the removed ids. Error: GroupNotFound.
  */
 export interface FenceConsumers {
   groupId: string;
   members: readonly { memberId: string; memberEpoch: number }[];
 }
-/** Removes members whose sessions have ended. Answer: the removed ids. GroupNotFound, IllegalGeneration. */
+/** Removes members whose sessions have ended. Result: the removed ids. Errors: GroupNotFound, IllegalGeneration. */
 export interface ExpireGroupMembers {
   groupId: string;
   generation: number;
   memberIds: readonly string[];
 }
 /**
- * Ends a rebalance after its time-out. 'join': the generation after `generation` begins with the members that have
- * joined. 'sync': members that have not synced at `generation` are removed. Answer: the removed ids. GroupNotFound,
- * IllegalGeneration.
+ * Ends a rebalance after its timeout. 'join': the generation after `generation` begins with the members that have
+ * joined. 'sync': members that have not synced at `generation` are removed. Result: the removed ids. Errors:
+ * GroupNotFound, IllegalGeneration.
  */
 export interface CompleteRebalance {
   groupId: string;
@@ -204,7 +204,7 @@ export interface CompleteRebalance {
 }
 /**
  * Removes offsets whose retention has ended by the operation's time, and then the group if it has neither offsets nor
- * members left. Answer: the number of removed offsets. GroupNotFound.
+ * members left. Result: the number of removed offsets. Errors: GroupNotFound.
  */
 export interface ExpireOffsets {
   groupId: string;

@@ -5,7 +5,7 @@ export const NO_PARTITIONS: Assignment = Object.freeze({});
 
 export type Holds = (topic: string, partition: number) => boolean;
 
-/** Answers in constant time, for any number of questions. */
+/** Builds a lookup that tests a partition in constant time. */
 export function lookUpIn(partitions: Assignment): Holds {
   const byTopic = new Map(Object.entries(partitions).map(([topic, numbers]) => [topic, new Set(numbers)]));
   return (topic, partition) => byTopic.get(topic)?.has(partition) === true;

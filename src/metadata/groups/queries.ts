@@ -1,4 +1,4 @@
-/** The queries about consumer groups and the types of their answers. `answer-group-query.ts` answers them. */
+/** The consumer group queries and their result types. `answer-group-query.ts` evaluates them. */
 import type { Claims } from './operations.js';
 import type { ConsumerMember, GroupMember } from './group-member.js';
 import type { GroupState, GroupType, SubscribedTopic } from './group-record.js';
@@ -13,7 +13,7 @@ export interface GroupListing {
   protocolType: string;
   /** Absent in classic groups. `consumer`: the protocol of KIP-848. `share`: a queue (KIP-932). */
   type?: Exclude<GroupType, 'classic'>;
-  /** Only after members of that protocol have left, until the next heartbeat: the generation of the targets. */
+  /** The generation of the target assignment. Set only from the time a member leaves until the next heartbeat. */
   assignmentEpoch?: number;
 }
 
@@ -41,7 +41,7 @@ export interface GroupMemberDescription extends Pick<GroupMember, 'client'> {
   metadata: string;
   /** '' unless the group is Stable. */
   assignment: string;
-  /** Only for Kafka clients, while the group rebalances. */
+  /** The member's previous assignment. Only for Kafka clients, while the group rebalances. */
   lastAssignment?: string;
   /** Only under the consumer protocol. `metadata` and `assignment` are then empty. */
   consumer?: ConsumerMember;
@@ -59,7 +59,9 @@ export interface JoinedGroup {
   leader: string;
   /** The members to assign partitions to. Empty for all but the leader. */
   members: { memberId: string; instanceId?: string; metadata: string }[];
-  /** Only if a static member has replaced the leader of a stable group. It need not assign partitions. */
+  /**
+   * Set only if a static member has replaced the leader of a stable group. The new leader need not assign partitions.
+   */
   formerLeader?: string;
 }
 
@@ -80,8 +82,8 @@ export interface GroupTopic {
 
 export interface GroupQueryMembers {
   /**
-   * With `groupId` only that group, if it exists: its state without its members, of which there may be many. With
-   * `topic` only the groups that subscribe to it or have offsets in it.
+   * With `groupId`, lists only that group if it exists, which gives its state without its possibly many members. With
+   * `topic`, lists only the groups that subscribe to that topic or have offsets in it.
    */
   list_groups: { groupId?: string; topic?: string };
   describe_group: { groupId: string };
@@ -89,13 +91,13 @@ export interface GroupQueryMembers {
   list_group_topics: { groupId: string };
   list_rebalances: { groupId: string };
   /**
-   * Answered once the generation that the member has joined is complete. UnknownMember: the member was removed in the
-   * meantime. RebalanceInProgress: it must join again.
+   * Completes once the generation that the member has joined is complete. Errors: UnknownMember: the member was removed
+   * in the meantime. RebalanceInProgress: it must rejoin.
    */
   await_join: { groupId: string; memberId: string };
   /**
-   * Answered once the generation's leader has sent the assignment. UnknownMember. RebalanceInProgress: the generation
-   * has ended, join again. IllegalGeneration: it has not begun yet.
+   * Completes once the generation's leader has sent the assignment. Errors: UnknownMember. RebalanceInProgress: the
+   * generation has ended, so the member must rejoin. IllegalGeneration: the generation has not begun yet.
    */
   await_sync: { groupId: string; memberId: string; generation: number };
 }
@@ -116,7 +118,7 @@ export interface GroupQueryValue {
    * empty for an unknown group.
    */
   list_group_topics: GroupTopic[];
-  /** Those that the answering node has seen, the newest first. Undefined for an unknown group. */
+  /** The rebalances that the responding node has seen, newest first. Undefined for an unknown group. */
   list_rebalances: RecordedRebalance[] | undefined;
   await_join: JoinedGroup;
   await_sync: { assignment: string };

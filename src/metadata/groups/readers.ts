@@ -14,9 +14,9 @@ export interface ReadPartition {
 }
 
 export interface DecodedMember extends GroupMemberDescription {
-  /** The topics that it subscribes to by name. Null: only its client understands its metadata. */
+  /** The topics to which the member subscribes by name. Null if its metadata has a client-specific format. */
   topics: readonly string[] | null;
-  /** The partitions that it reads, by the names of topics. Null: only its client understands its assignment. */
+  /** The member's assigned partitions, by topic name. Null if its assignment has a client-specific format. */
   partitions: Assignment | null;
 }
 
@@ -59,7 +59,7 @@ export function readersOf(group: GroupDescription): ReadonlyMap<string, string> 
   return new Map(read.map(({ topic, partition, memberId }) => [partitionId(topic, partition), memberId]));
 }
 
-/** Those of clients whose assignments only they understand are missing. */
+/** Yields the assigned partitions, except those in assignments with a client-specific format. */
 export function* readPartitionsOf({
   members,
   subscribed = [],

@@ -7,7 +7,7 @@ import { isEmptySet, isSubset } from './partition-sets.js';
 import type { RebalanceCause } from './recorded-rebalance.js';
 import { findReadTopic } from '../offsets-topic/state.js';
 
-/** The client id of the members that `rebalanceGroup()` adds for a moment. */
+/** The client id of the temporary members that `rebalanceGroup()` adds. */
 export const GUEST_CLIENT_ID = 'conclave-guest';
 const MAX_NAMED_TOPICS = 3;
 
@@ -33,7 +33,7 @@ export function findMemberCauses(step: GroupStep, limit: number): RebalanceCause
   const known = new Set(Array.from(before.members, ({ memberId }) => memberId));
   const joined = [...after.members].filter(({ memberId }) => !known.has(memberId));
   const gone = [...before.members].filter(({ memberId }) => after.members.find(memberId) === undefined);
-  // An operation that adds a member removes only the earlier self of a static one.
+  // An operation that adds a member can remove only the previous incarnation of that static member.
   const why: Why = ['joined', gone.length > 0 ? 'restarted and joined again' : 'joined the group'];
   if (joined.length > 0) return joined.slice(0, limit).map((member) => causeOf(step, member, why));
   return gone.slice(0, limit).map((member) => causeOf(step, member, whyGone(step, member)));
@@ -48,7 +48,7 @@ function whyGone({ type, before, at }: GroupStep, member: GroupMember): Why {
       `did not ${missed} within the rebalance timeout of ${before.members.rebalanceTimeoutMs} ms`,
     ];
   }
-  // The log does not say which time was over, so the member's state decides.
+  // The log does not say which timeout expired, so the member's state decides.
   const isLate =
     consumer !== undefined && !isEmptySet(consumer.revoking) && at - before.stateSince >= rebalanceTimeoutMs;
   if (type === 'fence_consumers' && isLate) {
@@ -63,7 +63,10 @@ function whyGone({ type, before, at }: GroupStep, member: GroupMember): Why {
     : ['left', 'left the group'];
 }
 
-/** For a rebalance that begins with the same members. `sizes`: when the last generation began. Null: not known. */
+/**
+ * Finds the cause of a rebalance without a membership change. `sizes`: the partition counts when the last generation
+ * began, or null if unknown.
+ */
 export function findOtherCause(step: GroupStep, sizes: TopicSizes | null): RebalanceCause {
   const { before, after, memberId, at } = step;
   const [known, member] = [before, after].map(({ members }) => [...members].find((each) => each.memberId === memberId));

@@ -20,15 +20,15 @@ const MAX_MEMBER_IDS = 20;
 interface History {
   /** The newest first. Entries are replaced, never changed, since callers may hold them. */
   readonly rebalances: RecordedRebalance[];
-  /** When the last generation began. */
+  /** The subscribed topics' partition counts when the last generation began. */
   sizes: TopicSizes | null;
 }
 
 export class RebalanceHistory {
-  /** Beginning with the group whose last rebalance is oldest. */
+  /** Histories by group id, least recently rebalanced first. */
   readonly #groups = new Map<string, History>();
 
-  /** The newest first. */
+  /** Lists the group's rebalances, newest first. */
   list(groupId: string): RecordedRebalance[] {
     return [...(this.#groups.get(groupId)?.rebalances ?? [])];
   }

@@ -2,17 +2,23 @@
 import type { GroupType } from './group-record.js';
 
 export interface RecordedRebalance<Cause = RebalanceCause> {
-  /** When it began, in milliseconds since 1970. */
+  /** When the rebalance began, in milliseconds since the Unix epoch. */
   readonly at: number;
-  /** Until the group was stable or empty. Null: it goes on, or the next one has interrupted it. */
+  /**
+   * The time until the group was stable or empty. Null if the rebalance is still in progress, or the next one
+   * interrupted it.
+   */
   readonly durationMs: number | null;
   readonly protocol: GroupType;
-  /** The generation that it leads to. The consumer protocol calls it the group epoch. */
+  /** The generation that the rebalance produces. The consumer protocol calls it the group epoch. */
   readonly generation: number;
   /** The number of members in that generation, and the ids of the first 20. */
   readonly members: number;
   readonly memberIds: readonly string[];
-  /** The first one has begun it. The others are members that came or went while the group was waiting for joins. */
+  /**
+   * The first cause triggered the rebalance. The others are members that joined or left while the group was waiting for
+   * joins.
+   */
   readonly causes: readonly [Cause, ...Cause[]];
 }
 
@@ -29,9 +35,9 @@ export interface RebalanceCause {
     | 'member-rejoined'
     | 'evicted'
     | 'forced';
-  /** A sentence for people. */
+  /** A human-readable sentence. */
   readonly message: string;
-  /** Milliseconds since 1970. */
+  /** When the cause occurred, in milliseconds since the Unix epoch. */
   readonly at: number;
   /** Null if no member is the cause. */
   readonly memberId: string | null;

@@ -1,6 +1,6 @@
 /**
- * How groups and offsets end: `delete_group`, `expire_offsets` (KIP-211), and the deletion of a topic with its offsets.
- * A group without members and offsets is removed at the next check.
+ * Removes groups and offsets: `delete_group`, `expire_offsets` (KIP-211), and the offsets of a deleted topic. A group
+ * without members and offsets is removed at the next check.
  */
 import type { OperationAnswer } from '../answer.js';
 import { malformed, rejected } from '../answer.js';
@@ -79,7 +79,7 @@ function retentionBase({ group }: GroupRecord, rules: number): ((offset: Committ
   return ({ topic, committedAt }) => (topics.has(topic) ? Number.POSITIVE_INFINITY : committedAt);
 }
 
-/** The topic is deleted. A later topic of the same name starts with new offsets. */
+/** Removes the offsets of a deleted topic, so that a later topic of the same name starts without any. */
 export function removeOffsetsOfTopic(draft: ImageDraft, topic: TopicInfo, { indexes }: OperationContext): void {
   for (const groupId of indexes.offsets.groupsOf(topic.name)) {
     // The same operation may have removed the group.

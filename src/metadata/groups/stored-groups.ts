@@ -42,7 +42,7 @@ const STATES: readonly GroupState[] = [
   'NotReady',
 ];
 
-/** Whether the text can stand for a topic in an assignment. */
+/** Whether the string is a valid topic key in an assignment. */
 type IsKey = (text: string) => boolean;
 type Entry = readonly [key: string, record: unknown];
 
@@ -78,7 +78,7 @@ function membersByRecord({ members }: Group): GroupMember[][] {
   return records;
 }
 
-/** A number of a partition has at most six characters. */
+/** A partition number takes at most six characters. */
 function lengthOf({ topics, assigned, revoking, target }: ConsumerMember): number {
   const lists = [assigned, revoking, target].flatMap((partitions) => Object.values(partitions));
   const numbers = lists.reduce((sum, list) => sum + list.length, 0);

@@ -20,17 +20,17 @@ export function idOfEntry({ type, key }: GroupEntry): string {
 }
 
 export function entriesOfChange(image: Image, change: Replaced<GroupSide>): GroupEntry[] {
-  // Readers would take a share group for a consumer group, and its state for commits.
+  // Share groups are omitted: readers would mistake one for a consumer group, and its state for commits.
   const [before, after] = [change.before, change.after].map((each) =>
     each?.group.type === 'share' ? undefined : each,
   );
   const offsets = withTombstones(offsetEntries(image, before), offsetEntries(image, after));
   const group = groupEntries(before?.group, after?.group);
-  // As in Kafka, a group comes before its offsets, and goes after them.
+  // As in Kafka, a group is written before its offsets, and deleted after them.
   return after === undefined ? [...offsets, ...group] : [...group, ...offsets];
 }
 
-/** Members go before their group. */
+/** Members are deleted before their group. */
 function withTombstones(before: readonly GroupEntry[], after: readonly GroupEntry[]): GroupEntry[] {
   const kept = new Set(after.map(idOfEntry));
   const gone = before.filter((entry) => !kept.has(idOfEntry(entry))).reverse();

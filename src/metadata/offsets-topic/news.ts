@@ -13,9 +13,9 @@ import { offsetsTopicIn, offsetsTopicState, type OffsetsTopicState } from './sta
 import type { InputReader } from '../input-reader.js';
 
 export interface OffsetsTopicNews extends OffsetsTopicState {
-  /** To be given as `afterIndex` the next time. */
+  /** Pass this as `afterIndex` in the next query. */
   readonly index: number;
-  /** False: the entries are those of the changes after `afterIndex`. True: they contain all that exists. */
+  /** True: the entries describe the complete state. False: they describe only the changes after `afterIndex`. */
   readonly isWhole: boolean;
   readonly entries: readonly GroupEntry[];
 }
@@ -40,7 +40,7 @@ export function newsOf(image: Image, ring: ChangeRing<KeptChange>, input: InputR
   return { ...state, index, isWhole, entries };
 }
 
-/** Leaves out what a reset has emptied. */
+/** Omits the changes from before the last reset. */
 function entriesSince(image: Image, ring: ChangeRing<KeptChange>, first: number): GroupEntry[] {
   const changes: (readonly RecordChange[])[] = [];
   for (let sequence = ring.end - 1; sequence >= first; sequence -= 1) {

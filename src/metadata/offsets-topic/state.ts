@@ -1,7 +1,7 @@
 /**
- * What the metadata know of `__consumer_offsets`. It is no topic of theirs: one broker writes its records from the
- * groups, and only while clients read it. That broker first reserves their offsets here, so that its successor never
- * gives out a lower one.
+ * The metadata's state for `__consumer_offsets`. It is not a topic in the metadata: one broker generates its records
+ * from the groups, and only while clients read it. That broker first reserves the records' offsets here, so that its
+ * successor never assigns a lower one.
  */
 import { has } from '../../versions/rules.js';
 import { malformed, type OperationAnswer } from '../answer.js';
@@ -18,7 +18,7 @@ export const OFFSETS_TOPIC_ID = makeTopicId(OFFSETS_TOPIC, 0);
 /** Kafka's default of `offsets.topic.num.partitions`. */
 const DEFAULT_OFFSETS_PARTITIONS = 50;
 export const OFFSETS_TOPIC_KEY = settingsKey({ kind: 'offsetsTopic', name: '' });
-/** Exists from the first group until a reset. */
+/** A marker resource that exists from the first group until a reset. */
 const USE = { kind: 'offsetsTopic', name: 'used' } as const;
 export const OFFSETS_TOPIC_USE_KEY = settingsKey(USE);
 
@@ -27,16 +27,16 @@ const SEGMENT_BYTES = 1024 * 1024;
 const MAX_RESERVED = 2 ** 31;
 
 export interface OffsetsTopicState {
-  /** How often a reset has emptied it. */
+  /** The number of resets that have emptied the topic. */
   readonly resets: number;
-  /** By partition: where it begins, and the first offset that is not reserved. Empty before the first read. */
+  /** For each partition: its start offset, and its first unreserved offset. Empty before the first read. */
   readonly starts: readonly number[];
   readonly ends: readonly number[];
 }
 
-/** Answer: the `OffsetsTopicState` afterwards. */
+/** Result: the `OffsetsTopicState` afterwards. */
 export interface ReserveRecords {
-  /** For each partition. The first operation fixes the number of partitions. */
+  /** The number of offsets to reserve in each partition. The first operation fixes the partition count. */
   counts: readonly number[];
 }
 
@@ -72,13 +72,13 @@ export function noteGroups(draft: ImageDraft): void {
     putSettings(draft, { ...USE, values: { groups: 'true' } });
 }
 
-/** For a reset. The offsets go on where they were. */
+/** Empties the topic for a reset. Its offsets continue where they were. */
 export function emptyOffsetsTopic(draft: ImageDraft, hadGroups: boolean): void {
   const { resets, starts, ends } = offsetsTopicIn(draft);
   const hadRecords = hadGroups || starts.join() !== ends.join();
   if (!has(draft.rules, 'offsetsTopic') || !hadRecords) return;
   put(draft, { resets: resets + 1, starts: ends, ends });
-  // Before the first read nothing stays. The change has still marked the reset among the kept ones.
+  // Before the first read, there is no state to keep. The change still marks the reset in the change history.
   if (ends.length === 0) putSettings(draft, { kind: 'offsetsTopic', name: '', values: {} });
 }
 
@@ -109,6 +109,6 @@ export function findReadTopic(image: ReadableImage, name: string): TopicRecord |
 export function partitionOfGroup(groupId: string, partitions: number): number {
   let hash = 0;
   for (let index = 0; index < groupId.length; index += 1) hash = (Math.imul(hash, 31) + groupId.charCodeAt(index)) | 0;
-  // Java's smallest number has no opposite, and counts as 0.
+  // Java's `Integer.MIN_VALUE` has no absolute value, and counts as 0.
   return (Math.abs(hash) % 2 ** 31) % partitions;
 }

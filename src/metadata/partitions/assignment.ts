@@ -78,7 +78,7 @@ export function checkLeader(leader: number, isr: readonly number[]): Refusal {
   return rejected('InvalidAssignment', `leader ${leader} is not in the ISR ${shown(isr)}`);
 }
 
-/** Searching such a list takes less time than making a set of it. */
+/** Up to this length, a linear search is faster than building a set. */
 const SHORT_LIST = 8;
 
 function areDistinct(ids: readonly number[]): boolean {

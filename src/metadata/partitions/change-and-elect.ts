@@ -14,7 +14,7 @@ export interface ChangeContext {
   readonly election: Election;
   readonly brokers: BrokerStates;
   readonly timestamp: number;
-  /** The replica that the present leader has chosen to lead in a new epoch. */
+  /** The replica that the current leader has chosen to lead in a new epoch. */
   readonly successor?: number | undefined;
 }
 

@@ -42,7 +42,7 @@ export function changeAsAsked(
   if ('error' in lists) return lists;
   const leadership = changedLeadership(image, current, lists.value, wanted);
   if ('error' in leadership) return leadership;
-  // Built member by member, since spreading frozen records would take longer than everything else.
+  // Built field by field, since spreading frozen records would take longer than everything else.
   const { replicas, isr, offlineReplicas, addingReplicas, removingReplicas } = lists.value;
   const { leader, leaderEpoch } = leadership.value;
   const parts = { leader, leaderEpoch, replicas, isr, offlineReplicas, addingReplicas, removingReplicas };

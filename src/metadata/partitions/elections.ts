@@ -38,12 +38,12 @@ export function electLeader(election: Election, electorate: Electorate, brokers:
   const inSync = replicas.find(isEligible);
   if (inSync !== undefined) return { leader: inSync, unclean: false };
   const online = election === 'unclean' ? replicas.filter(isActive) : [];
-  // A replica that has lost its log comes last, since the others may lack only little.
+  // A replica that has lost its log comes last, since the others may be only slightly behind.
   online.sort((a, b) => logsSince(a) - logsSince(b));
   return { leader: online[0] ?? 0, unclean: online.length > 0 };
 }
 
-/** The kind of election for a partition of such a topic if no one requests another. */
+/** The default election type for the partitions of a topic with this config. */
 export function electionOf({ extra }: TopicConfig, image: ReadableImage): Election {
   const own = extra['unclean.leader.election.enable']?.toLowerCase();
   const isUnclean = own === undefined ? clusterSetting(image, 'unclean.leader.election.enable') : own === 'true';

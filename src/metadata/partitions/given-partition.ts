@@ -1,4 +1,4 @@
-/** A new partition with a given place: the brokers of its replicas, its leader, and the replicas in sync. */
+/** A new partition with an explicit placement: its replicas, its leader and its ISR. */
 import { rejected, type OperationAnswer } from '../answer.js';
 import { checkAssignment, checkLeader, checkSubset } from './assignment.js';
 import { beginOn } from '../broker-states.js';

@@ -1,5 +1,5 @@
 /**
- * Creates partitions, one or many (all or none), and sets their members in four ways, all by the rules of
+ * Creates one partition or many (all or none), and has the four operations that update a partition, all by the rules of
  * `change-as-asked.ts`.
  */
 import { must } from '../../errors/assert.js';
@@ -74,7 +74,7 @@ function changeOne(
   return { value: partition };
 }
 
-/** Checks all of them before creating any. */
+/** Validates all partitions before creating any. */
 function createAll(
   draft: ImageDraft,
   wanted: readonly NewPartition[],
@@ -149,7 +149,7 @@ export function readTopicPartition(input: InputReader): TopicPartition {
   };
 }
 
-/** TopicNotFound, PartitionNotFound. */
+/** Errors: TopicNotFound, PartitionNotFound. */
 export function findNamedPartition(
   image: ReadableImage,
   topicPartition: TopicPartition,
@@ -168,7 +168,7 @@ export function findNamedPartition(
   return { value: { record, partition } };
 }
 
-/** Each may occur only once. The order stays. A missing one refuses the whole list. */
+/** Finds the partitions in the given order. A duplicate or missing partition refuses the whole list. */
 export function findNamedPartitions(
   image: ReadableImage,
   partitions: readonly TopicPartition[],

@@ -73,7 +73,7 @@ function begun(
 }
 
 /**
- * If only new replicas are in sync, the first of the old ones then counts as in sync, and the data that it lacks is
+ * If only new replicas are in sync, the first original replica then counts as in sync, and the data that it lacks is
  * lost.
  */
 function cancelled(partition: PartitionInfo, context: ChangeContext): OperationAnswer<PartitionInfo> {

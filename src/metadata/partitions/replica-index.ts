@@ -62,7 +62,7 @@ export class ReplicaIndex {
     return [...this.#counts.keys()].sort((a, b) => a - b).map((id) => [id, [...this.#topicsOf(id)]]);
   }
 
-  /** In order. */
+  /** The broker's topics, in sorted order. */
   #topicsOf(brokerId: number): Map<string, CountsByChunk> {
     return new Map([...(this.#counts.get(brokerId) ?? [])].sort(([a], [b]) => compareCodeUnits(a, b)));
   }

@@ -95,7 +95,7 @@ function balanceOfBroker(info: Readonly<BrokerInfo>, load: BrokerLoad | undefine
 function* findSharingRack(image: Image, infos: readonly Readonly<BrokerInfo>[]): LongWork<PartitionInfo[]> {
   const rackOf = new Map(infos.map(({ id, rack }) => [id, rack]));
   const usableRacks = new Set(infos.filter(isUsable).map(({ rack }) => rack));
-  // One set for all: to make one for each partition takes most of the time.
+  // One set is reused for all partitions, since allocating one for each would take most of the time.
   const racks = new Set<string | undefined>();
   const sharesRack = ({ replicas }: PartitionInfo): boolean => {
     racks.clear();

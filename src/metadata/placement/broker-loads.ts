@@ -11,13 +11,13 @@ import { estimatePartitionBytes } from './capacity.js';
 export interface BrokerLoad {
   leaders: number;
   replicas: number;
-  /** The size that its replicas may reach, in whole bytes. */
+  /** The size that the broker's replicas may reach, as an integer number of bytes. */
   promisedBytes: number;
 }
 
 type TopicLoads = ReadonlyMap<number, Pick<BrokerLoad, 'leaders' | 'replicas'>>;
 
-/** Each record is counted only once. */
+/** Caches the loads, so that each topic record is counted only once. */
 const counted = new WeakMap<TopicRecord, TopicLoads>();
 
 export function* countLoads(
@@ -35,8 +35,8 @@ export function* countLoads(
       if (load === undefined || resources === undefined) continue;
       load.leaders += leaders;
       load.replicas += replicas;
-      // The order of the summands differs between nodes. The sum of whole numbers does not, unless it exceeds any real
-      // disk.
+      // Nodes add the terms in different orders. An integer sum is still the same, unless it exceeds any real disk
+      // size.
       load.promisedBytes += replicas * estimatePartitionBytes(record.info.config, resources);
     }
   }

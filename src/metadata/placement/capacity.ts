@@ -51,7 +51,7 @@ export function estimatePartitionBytes(config: Readonly<TopicConfig>, resources:
 
 /**
  * How many more partitions of this size fit on the disk. `promisedBytes`: the size that the existing partitions may
- * reach. Their current data also counts as used, and so twice, since nobody knows its size. A refusal is better than a
+ * reach. Their current data also counts as used, and so twice, since its size is unknown. A refusal is better than a
  * full disk. A disk of unknown size has space for any number.
  */
 export function countRoom(resources: Readonly<BrokerResources>, promisedBytes: number, partitionBytes: number): number {
@@ -61,7 +61,7 @@ export function countRoom(resources: Readonly<BrokerResources>, promisedBytes: n
   return leftBytes <= 0 ? 0 : Math.floor(leftBytes / partitionBytes);
 }
 
-/** 0 to 1. Undefined without a disk size. */
+/** The used fraction of the disk, from 0 to 1. Undefined without a disk size. */
 export function usedDiskShare(resources: Readonly<BrokerResources>): number | undefined {
   const freeBytes = freeDiskOf(resources);
   const { diskTotalBytes } = resources;

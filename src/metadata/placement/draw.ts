@@ -5,7 +5,7 @@
 import { createRandom, drawInteger } from '../../random/random.js';
 import { hashOf } from '../buckets.js';
 
-/** A whole number in [0, bound). */
+/** An integer in [0, bound). */
 export type Draw = (bound: number) => number;
 
 /**

@@ -30,8 +30,8 @@ export interface PlacementRequest {
 }
 
 /**
- * Returns a list of replicas for each partition. NotEnoughBrokers. InvalidArgument if one operation may not place this
- * many.
+ * Returns a list of replicas for each partition. Errors: NotEnoughBrokers. InvalidArgument if one operation may not
+ * place this many.
  */
 export function placeReplicas(image: ReadableImage, request: PlacementRequest): OperationAnswer<number[][]> {
   const { partitions, replicationFactor, strategy, topic, seed } = request;

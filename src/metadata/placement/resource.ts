@@ -26,7 +26,7 @@ interface Candidate {
   readonly rack: string;
   readonly isFenced: boolean;
   readonly weight: number;
-  /** Over all topics. */
+  /** The broker's count over all topics. */
   leaders: number;
   replicas: number;
   /** How many more leaders of this topic are within its share. */
@@ -165,7 +165,7 @@ function replicaRank({ replicas, replicasDue, weight, isFenced: fenced }: Candid
   return { group: (fenced ? 2 : 0) + (replicasDue > 0 ? 0 : 1), load: (replicas + 1) / weight, otherLoad: 0 };
 }
 
-/** Excludes brokers without space for good. */
+/** Permanently excludes brokers that have no space. */
 function ifRoom(rankOf: (candidate: Candidate) => Rank): (candidate: Candidate) => Rank | undefined {
   return (candidate) => (candidate.room > 0 ? rankOf(candidate) : undefined);
 }

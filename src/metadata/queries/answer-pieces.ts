@@ -1,6 +1,6 @@
 /**
- * Sends answers that grow with the metadata from a metadata-store's thread to the host in small pieces, so that writes
- * continue in between on both threads. All pieces come from the same image, and so from one moment.
+ * Sends large query results from a metadata store's thread to the host in small pieces, so that both threads can
+ * process writes in between. All pieces come from the same image, so the result is consistent.
  */
 import type { OperationAnswer } from '../answer.js';
 import { browse } from './browse.js';
@@ -20,16 +20,16 @@ import { packSteps, readSteps } from '../watching/posted-image.js';
 export interface AnswerPiece extends Pick<Image, 'version' | 'lastModified'> {
   readonly isMetadata: boolean;
   readonly steps: PackedRecords;
-  /** In the last piece, where the answer is not made of the records that have come. */
+  /** Set in the last piece, if the result is not assembled from the records in the pieces. */
   readonly answer?: OperationAnswer;
 }
 
-/** Work that leads to records for the host, or to an answer. */
+/** Incremental work that yields records for the host, or returns a result. */
 type Steps = Generator<ImageStep | null, OperationAnswer | undefined, void>;
 
 /**
- * Yields the pieces, at least one, and returns the last. Null: this request is answered as a whole. `request` is
- * untrusted.
+ * Yields at least one piece, and returns the last. Returns null if this request's result is sent in one piece.
+ * `request` is untrusted.
  */
 export function answerInPieces(image: Image, request: unknown): Generator<AnswerPiece, AnswerPiece, void> | null {
   const { type, topic } = (request ?? {}) as { readonly type?: unknown; readonly topic?: unknown };
@@ -76,7 +76,7 @@ function* piecesOf(
   }
 }
 
-/** Its answer is the records. */
+/** For a query whose result consists of the yielded records. */
 function* withoutAnswer(steps: Generator<ImageStep | null, unknown, void>): Steps {
   yield* steps;
   return undefined;
@@ -113,7 +113,7 @@ function* stepsToReassignments(image: Image): Generator<ImageStep | null, void, 
   }
 }
 
-/** The host's side. The result is the same as that of `answer-query.ts`, and belongs to the caller. */
+/** Assembles the pieces on the host. The result equals that of `answer-query.ts`, and belongs to the caller. */
 export class CollectedAnswer {
   readonly #records: Pick<ClusterMetadata, 'brokers' | 'topics' | 'partitions'> = {
     brokers: {},

@@ -1,6 +1,6 @@
 /**
- * Answers every query of `queries.ts` from one image. The result is frozen or belongs to the caller, and is never a
- * draft.
+ * Evaluates every query of `queries.ts` against one image. The result is frozen or belongs to the caller, and is never
+ * a draft.
  */
 import { unreachable } from '../../errors/assert.js';
 import type { NotYet } from '../../consensus/state-machine/state-machine.js';
@@ -55,18 +55,18 @@ const QUERY_TYPES: readonly RecordQueryType[] = [
   'validate',
 ];
 
-/** These need the changes that the node keeps. */
+/** The queries that need the node's change history. */
 const LOOKS_BACK = { offsets_topic_news: newsOf, changed_since: changedSince };
 
 const MAX_SHOWN_TYPE = 40;
 
-/** The data to answer from. */
+/** The state that queries read. */
 interface State {
   readonly image: Image;
-  /** They belong to the image. */
+  /** The indexes of `image`. */
   readonly indexes: Indexes;
   readonly rebalances: RebalanceHistory;
-  /** The latest changes. Null: nobody keeps them. */
+  /** The latest changes. Null if no change history is kept. */
   readonly ring: ChangeRing<KeptChange> | null;
 }
 

@@ -70,7 +70,7 @@ export function* browse(image: Image, input: InputReader): LongWork<OperationAns
   return { value: yield* of === 'topics' ? browseTopics(records, wanted) : browsePartitions(records, wanted) };
 }
 
-/** By name. */
+/** Yields the matching topics, sorted by name. */
 function* findTopics(image: Image, { topic, find }: Wanted): LongWork<TopicRecord[]> {
   if (topic !== null) {
     const record = findTopic(image, topic);

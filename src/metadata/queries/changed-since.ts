@@ -1,6 +1,6 @@
 /**
- * The query `changed_since`: the present form of all that has changed after an index. It follows from the changes that
- * the node keeps for watches, so it costs nothing for what has stayed as it was.
+ * The query `changed_since`: the current state of everything that has changed after an index. It uses the change
+ * history that the node keeps for watches, so unchanged records cost nothing.
  */
 import { must } from '../../errors/assert.js';
 import { describeGroup, fetchOffsets } from '../groups/answer-group-query.js';
@@ -16,24 +16,24 @@ import { TouchedRecords } from '../watching/touched-records.js';
 import { topicIdOf } from '../topic-id.js';
 
 export interface ChangedSince {
-  /** To be given as `afterIndex` the next time. */
+  /** Pass this as `afterIndex` in the next query. */
   readonly index: number;
-  /** The changes are no longer kept, so this has all that exists. */
+  /** The changes are no longer retained, so this result contains the complete state. */
   readonly isWhole: boolean;
   readonly lastModified: number;
-  /** All of them. Null: neither a broker nor a setting outside a topic has changed. */
+  /** All brokers. Null if neither a broker nor a non-topic setting has changed. */
   readonly brokers: readonly BrokerInfo[] | null;
-  /** Null stands for one that is gone. */
+  /** The changed topics. Null stands for a deleted one. */
   readonly topics: readonly (readonly [name: string, topic: WholeTopic | null])[];
   readonly groups: readonly (readonly [groupId: string, group: WholeGroup | null])[];
-  /** All of them, since their changes are not kept. */
+  /** All transactions, since their changes are not tracked. */
   readonly transactions: readonly DescribedTransaction[];
 }
 
 export interface WholeTopic {
   readonly info: TopicInfo;
   readonly partitions: readonly PartitionInfo[];
-  /** Its settings before the first of these changes that is still kept. */
+  /** The topic's config before the earliest retained change. */
   readonly formerConfig: TopicConfig;
 }
 

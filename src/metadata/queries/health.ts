@@ -33,7 +33,7 @@ export interface HealthProblem<Reason extends string = string> {
   detail: string;
 }
 
-/** The counts include everything. */
+/** The counts cover all of the metadata. */
 export interface MetadataHealth {
   brokers: number;
   topics: number;
@@ -87,9 +87,9 @@ class Tally {
 }
 
 const brokerTallies = new WeakMap<object, Tally>();
-/** Only for the default of `min.insync.replicas` that was last asked for. The brokers of a cluster have one. */
+/** Cached only for the most recently requested default of `min.insync.replicas`. All brokers of a cluster share one. */
 let topicTallies = { defaultMinIsr: 1, known: new WeakMap<object, Tally>() };
-/** Includes the setting, which may change while the chunk stays the same. */
+/** The cache entry includes the min ISR setting, which may change while the chunk stays the same. */
 const chunkTallies = new WeakMap<Chunk, { readonly minInsyncReplicas: number; readonly tally: Tally }>();
 
 export interface HealthMembers {

@@ -1,6 +1,5 @@
 /**
- * All queries that the metadata answers, with the types of their members and answers. `answer-query.ts` answers them
- * from an image.
+ * All metadata queries, with the types of their fields and results. `answer-query.ts` evaluates them against an image.
  */
 import type { MetadataBaseline } from '../baseline.js';
 import type { BrowseMembers, BrowsePage } from './browse.js';
@@ -58,15 +57,15 @@ export interface QueryMembers extends GroupQueryMembers, TransactionQueryMembers
 
 export type QueryType = keyof QueryMembers;
 
-/** Requests to the leader's controller, sent like linearizable queries. The metadata itself does not answer them. */
+/** Requests to the leader's controller, sent like linearizable queries. The state machine does not handle them. */
 export interface ControllerRequestMembers {
-  /** Answer: a HeartbeatAnswer. */
+  /** Result: a HeartbeatAnswer. */
   broker_heartbeat: BrokerHeartbeat;
-  /** Answer: null. UnknownMember, IllegalGeneration. RebalanceInProgress: the member must join again. */
+  /** Result: null. Errors: UnknownMember, IllegalGeneration. RebalanceInProgress: the member must join again. */
   group_heartbeat: GroupHeartbeat;
-  /** Answer: a ConsumerHeartbeatAnswer. Null: the heartbeat changes the group, so it must be written. */
+  /** Result: a ConsumerHeartbeatAnswer. Null: the heartbeat changes the group, so it must be written. */
   consumer_heartbeat: ConsumerHeartbeat;
-  /** The same for a member of a streams group. */
+  /** Like `consumer_heartbeat`, for a member of a streams group. */
   streams_heartbeat: StreamsHeartbeat;
 }
 
@@ -85,7 +84,7 @@ export interface QueryValue extends GroupQueryValue, TransactionQueryValue {
   /** Reassignments in progress, sorted by topic and number. */
   list_reassignments: PartitionInfo[];
   /**
-   * The records have only own members, under any name (even '__proto__'), which structured clone keeps. But the clones
+   * The records have only own fields, under any name (even '__proto__'), which structured clone keeps. But the clones
    * inherit from Object.prototype. To look up names, copy them into objects without a prototype.
    */
   metadata: ClusterMetadata;
@@ -97,6 +96,6 @@ export interface QueryValue extends GroupQueryValue, TransactionQueryValue {
   offsets_topic_news: OffsetsTopicNews;
   changed_since: ChangedSince;
   browse: BrowsePage;
-  /** The operation's answer. */
+  /** The operation's result. */
   validate: unknown;
 }

@@ -50,7 +50,7 @@ export const CLUSTER_SETTINGS = Object.keys(CLUSTER_DEFAULTS) as readonly Name[]
 const SESSION_SETTINGS = CLUSTER_SETTINGS.filter((name) => name.endsWith('.session.timeout.ms'));
 const CHANGED_KEY = settingsKey({ kind: 'broker', name: '' });
 const GIVEN_KEY = settingsKey(STATIC_SETTINGS);
-/** Each check looks at everything that can expire. */
+/** A lower limit, since each check scans everything that can expire. */
 const MIN_CHECK_INTERVAL_MS = 100;
 const CHECKS_PER_LIFETIME = 10;
 
@@ -58,10 +58,10 @@ const WIDEST_VALUES = {
   'group.max.session.timeout.ms': String(LONGEST_SESSION_MS),
   'offset.metadata.max.bytes': String(LONGEST_OFFSET_METADATA),
 };
-/** The settings of an image that accepts every value which some cluster accepts. */
+/** The most permissive settings: an image with them accepts every value that any cluster accepts. */
 export const WIDEST_SETTINGS = new Map([[settingsKey(STATIC_SETTINGS), { ...STATIC_SETTINGS, values: WIDEST_VALUES }]]);
 
-/** The metadata stores any text. One that makes no sense gives the default. */
+/** The metadata accepts any string. An invalid value gives the default. */
 export function clusterSetting<Which extends Name>(
   image: ReadableImage,
   name: Which,
@@ -78,7 +78,7 @@ export function offsetsRetentionMs(image: ReadableImage): number {
   return clusterSetting(image, 'offsets.retention.minutes') * 60_000;
 }
 
-/** Settings only raise these two limits. Brokers keep lower ones themselves. */
+/** Settings can only raise these two limits here. Brokers enforce lower limits themselves. */
 export function maxSessionMs(image: ReadableImage): number {
   return Math.min(
     Math.max(MAX_SESSION_TIMEOUT_MS, ...SESSION_SETTINGS.map((name) => Number(clusterSetting(image, name)))),

@@ -1,6 +1,6 @@
 /**
- * Converts topic settings between Kafka's names, as its tools and files use them, and our `TopicConfig`. For users of
- * the library, who get an error instead of an answer.
+ * Converts topic settings between Kafka's names, as its tools and files use them, and our `TopicConfig`. These
+ * functions are public, and throw errors instead of returning them.
  */
 import { invalid } from '../../errors/errors.js';
 import { InputReader } from '../input-reader.js';
@@ -10,9 +10,9 @@ import { isAlwaysShown, TOPIC_SETTINGS, TYPED_FIELDS } from './topic-settings.js
 
 /**
  * Converts settings to a config for `createTopic`. Six of them become typed fields, and all others go to `extra` in
- * their canonical text. Whole numbers that a double cannot hold exactly are in `exactValues` too. Throws
- * InvalidArgument for a name that is no topic setting of Kafka 3.9 to 4.4, and suggests the nearest one. Also throws it
- * for values that the setting does not allow.
+ * canonical form. Integers that a double cannot hold exactly are also put in `exactValues`. Throws InvalidArgument for
+ * a value that the setting does not allow, and for a name that is not a topic setting of Kafka 3.9 to 4.4, in which
+ * case it suggests the closest name.
  */
 export function topicConfigOf(settings: Iterable<readonly [name: string, value: string]>): Partial<TopicConfig> {
   const given = new Map(settings);
@@ -27,7 +27,7 @@ export function topicConfigOf(settings: Iterable<readonly [name: string, value: 
   return config;
 }
 
-/** Under Kafka's names: the six typed fields, followed by all other settings that were set. */
+/** Returns the settings under Kafka's names: the six typed fields, followed by all other settings that were set. */
 export function kafkaSettingsOf(config: Readonly<TopicConfig>): Record<string, string> {
   const typed = Array.from(TYPED_FIELDS.keys(), (name) => [name, settingText(config, name)] as const);
   return { ...Object.fromEntries(typed), ...config.extra };

@@ -1,6 +1,6 @@
 /**
- * Settings of brokers, clients, groups and users that change while the cluster runs. Topics keep theirs in their own
- * record. The metadata stores any setting: those who read it know which ones have an effect.
+ * Dynamic settings of brokers, clients, groups and users. Topics keep their settings in their own record. The metadata
+ * stores any setting; its readers know which ones have an effect.
  */
 import { assert } from '../../errors/assert.js';
 import { has } from '../../versions/rules.js';
@@ -10,7 +10,7 @@ import { InputReader } from '../input-reader.js';
 import { MAX_SETTING_LENGTH, MAX_SETTINGS_PER_RESOURCE } from '../limits.js';
 import { settingsKey, type ResourceKind, type ResourceSettings } from '../model.js';
 
-/** Answer: the ResourceSettings. */
+/** Result: the ResourceSettings. */
 export interface AlterSettings {
   kind: ResourceKind;
   name: string;
@@ -22,7 +22,7 @@ export interface AlterSettings {
 export const COORDINATOR_KINDS = ['group', 'transactionalId'] as const;
 export type CoordinatorKind = (typeof COORDINATOR_KINDS)[number];
 
-/** Its setting `broker` is the id of the broker that an operator has chosen as coordinator. */
+/** The resource whose `broker` setting is the id of the coordinator that an operator has chosen. */
 export function coordinatorResource(kind: CoordinatorKind, key: string): Pick<ResourceSettings, 'kind' | 'name'> {
   return { kind: 'coordinator', name: `${kind}:${key}` };
 }
@@ -31,7 +31,7 @@ const KINDS: readonly ResourceKind[] = ['acl', 'broker', 'client', 'coordinator'
 const STORED_KINDS: readonly ResourceKind[] = [...KINDS, 'age', 'offsetsTopic'];
 const SETTING = /^[a-z][a-z0-9._-]{0,127}$/;
 
-/** What the brokers were started with. A reset keeps it. */
+/** The resource with the brokers' startup settings. A reset keeps it. */
 export const STATIC_SETTINGS = { kind: 'broker', name: 'static' } as const;
 
 export function findSettings(image: ReadableImage, key: string): ResourceSettings | undefined {
@@ -72,7 +72,7 @@ export function alterSettings(draft: ImageDraft, input: InputReader): OperationA
   return { value: after };
 }
 
-/** Removes all that `alter_settings` can set, except those of the start. Answer: null. */
+/** Removes everything that `alter_settings` can set, except the startup settings. Result: null. */
 export function clearSettings(draft: ImageDraft): OperationAnswer {
   removeSettings(draft, ({ kind }) => KINDS.includes(kind));
   return { value: null };
@@ -111,7 +111,7 @@ function replaceSettings(
   draft.changes.push({ kind: 'settings', before, after });
 }
 
-/** From a snapshot. Throws for records that no operation could have created. */
+/** Restores settings from a snapshot. Throws for records that no operation could have created. */
 export function putStoredSettings(draft: ImageDraft, records: readonly unknown[]): void {
   for (const record of records) {
     const input = new InputReader(record);

@@ -1,7 +1,7 @@
 /**
- * Which texts are valid for a setting, by the types of Kafka's ConfigDef, and the canonical text in which each value is
- * stored. Kafka stores the original text, but here equal values must be equal bytes. `topic-settings.ts` assigns a rule
- * to each setting.
+ * Defines the valid values of a setting, by the types of Kafka's ConfigDef, and the canonical string in which each
+ * value is stored. Kafka stores the original string, but here equal values must be equal bytes. `topic-settings.ts`
+ * assigns a rule to each setting.
  */
 import { unreachable } from '../../errors/assert.js';
 import { MAX_SETTING_LENGTH } from '../limits.js';
@@ -29,7 +29,9 @@ const DECIMAL = /^[+-]?(\d+(\.\d*)?|\.\d+)([eE][+-]?\d{1,3})?$/;
 const REPLICA = /^\d{1,10}:\d{1,10}$/;
 const VERSION = /^\d{1,3}(\.\d{1,3}){1,3}(-IV\d{1,3})?$/;
 
-/** Returns the canonical text of the value, or undefined if the text is not allowed. Surrounding spaces are ignored. */
+/**
+ * Returns the canonical string of the value, or undefined if the text is not allowed. Surrounding spaces are ignored.
+ */
 export function canonicalText(rule: ValueRule, text: string, keepsRepeats = false): string | undefined {
   if (text.length > MAX_SETTING_LENGTH) return undefined;
   const trimmed = text.trim();

@@ -6,7 +6,7 @@
 import type { TopicConfig } from '../model.js';
 import { settingText } from './topic-config.js';
 
-/** For a local retention: the same as the topic's retention. */
+/** The local retention value that means "the same as the topic's retention". */
 const AS_THE_TOPIC = -2;
 const UNLIMITED = -1;
 

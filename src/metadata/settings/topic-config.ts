@@ -1,7 +1,7 @@
 /**
- * The settings of one topic: reads our own form (typed fields, and all others as texts in `extra`), applies changes by
- * Kafka's names, and compares settings. `topic-settings.ts` defines the allowed values. Each entry of `extra` has a
- * setting's name and a canonical text. Names of typed fields are refused there, in our spelling and in Kafka's.
+ * The settings of one topic: reads our own form (typed fields, and all others as strings in `extra`), applies changes
+ * by Kafka's names, and compares settings. `topic-settings.ts` defines the allowed values. Each entry of `extra` has a
+ * setting's name and a canonical string. Names of typed fields are refused there, in our spelling and in Kafka's.
  */
 import { has, NEWEST_RULES, RULES } from '../../versions/rules.js';
 import type { InputReader } from '../input-reader.js';
@@ -74,7 +74,10 @@ function putFields(config: TopicConfig, input: InputReader, rules: number): void
   }
 }
 
-/** A text counts only for a field that is given with it, and that holds its limit, or for a list with its elements. */
+/**
+ * An exact value is accepted only for a field that is given too and holds the safe integer limit, or for a list with
+ * the same elements.
+ */
 function putExactValues(config: TopicConfig, input: InputReader): void {
   const texts = input.has('exactValues') ? input.nested('exactValues') : null;
   for (const [name, field] of TYPED_FIELDS) {
@@ -96,7 +99,9 @@ function putWrittenLists(config: TopicConfig, texts: InputReader): void {
   }
 }
 
-/** Keeps `text` if the field is only the nearest number to it, or the list only its canonical form. */
+/**
+ * Keeps `text` as the exact value if the field holds only an approximation of it, or the list only its canonical form.
+ */
 function keepExact(config: TopicConfig, name: string, text?: string): void {
   const field = FIELDS.find((each) => each === name);
   const held = field === undefined ? config.extra[name] : config[field];
@@ -138,7 +143,7 @@ function withSetFields(config: TopicConfig, isSet: (field: TypedField) => boolea
   const { setToDefault: _, exactValues, ...rest } = config;
   if (rest.compressionType === 'none') rest.compressionType = defaults.compressionType;
   const setToDefault = FIELDS.filter((field) => rest[field] === defaults[field] && isSet(field));
-  // The order of the members is that of a snapshot, so that equal configs have equal digests.
+  // The fields are in snapshot order, so that equal configs have equal digests.
   return { ...rest, ...(exactValues && { exactValues }), ...(setToDefault.length > 0 && { setToDefault }) };
 }
 
@@ -235,7 +240,8 @@ function alterSetting(config: TopicConfig, key: string, change: InputReader, rul
 }
 
 /**
- * Those of the list and those of `value`, as Kafka splits them: with their spaces, and without empty ones at the end.
+ * The elements of the current list and of `value`, as Kafka splits them: with their spaces, and without trailing empty
+ * elements.
  */
 function writtenElements(config: Readonly<TopicConfig>, key: string, value: string): [string[], string[]] {
   const current = (config.exactValues?.[key] ?? settingText(config, key))
@@ -273,7 +279,7 @@ function put(config: TopicConfig, name: string, canonical: string, rules: number
   if (rules >= RULES_WITH_EXACT_VALUES) keepExact(config, field ?? name, canonical);
 }
 
-/** Unlimited values in Kafka end here where a double is no longer exact: 285,000 years, or eight petabytes. */
+/** Clamps Kafka's "unlimited" values to the largest exact double, which is 285,000 years or eight petabytes. */
 function exactNumber(value: string | bigint): number {
   return Math.max(-Number.MAX_SAFE_INTEGER, Math.min(Number(value), Number.MAX_SAFE_INTEGER));
 }

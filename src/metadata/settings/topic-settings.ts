@@ -138,7 +138,7 @@ export function isAlwaysShown({ isFormer, isInternal }: TopicSetting): boolean {
 const MAX_SHOWN_NAME = 40;
 const NAMES = [...TOPIC_SETTINGS.keys()];
 
-/** The error text for an unknown name. */
+/** The error message for an unknown setting name, in the wording for callers and in the stored wording. */
 export function unknownSetting(name: string): [problem: string, stored: string] {
   const shown = JSON.stringify(name.slice(0, MAX_SHOWN_NAME));
   const nearest = nearestName(name, NAMES);

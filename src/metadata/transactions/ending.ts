@@ -13,11 +13,11 @@ import {
 export interface EndingTransaction extends ProducerEpoch {
   readonly number: number;
   readonly commits: boolean;
-  /** Without those that were deleted in the meantime. */
+  /** The transaction's partitions, except those that were deleted in the meantime. */
   readonly partitions: readonly TransactionPartition[];
   /** False: nothing is left to write. */
   readonly isOpen: boolean;
-  /** The producer whose messages the transaction has. It differs if the epochs have run out. */
+  /** The producer that wrote the transaction's messages. It differs from the current one if the epochs have run out. */
   readonly writer: ProducerEpoch;
 }
 

@@ -17,7 +17,7 @@ export function expiredIds(image: ReadableImage, timestamp: number): string[] {
     .map(({ transactionalId }) => transactionalId);
 }
 
-/** Returns how many there were. */
+/** Returns the number of removed ids. */
 export function forgetExpiredIds(draft: ImageDraft, timestamp: number): number {
   const expired = expiredIds(draft, timestamp);
   for (const transactionalId of expired) draft.changedTransactions.set(transactionalId, null);

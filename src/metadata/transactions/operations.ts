@@ -8,7 +8,7 @@ import type { EndingTransaction } from './ending.js';
 import type { ProducerEpoch, TransactionPartition } from './transaction.js';
 
 /**
- * Answer: the new `ProducerEpoch`, or `{ ending: true }` if a transaction must end first. An open one is aborted for
+ * Result: the new `ProducerEpoch`, or `{ ending: true }` if a transaction must end first. An open one is aborted for
  * that, and its producer is fenced.
  */
 export interface InitProducer {
@@ -16,11 +16,14 @@ export interface InitProducer {
   timeoutMs: number;
   /** An id that no producer has had. */
   unusedProducerId: number;
-  /** The producer continues with its next epoch. Absent: it begins, and fences its earlier lives. */
+  /**
+   * The producer's current id and epoch, to continue with the next epoch. If absent, a new producer starts and fences
+   * its earlier instances.
+   */
   current?: ProducerEpoch;
   /**
-   * Since rules 11. As in Kafka, an open transaction is aborted even if `current` has been fenced. Default: false, and
-   * such a request gets InvalidTransaction.
+   * Since rules version 11. As in Kafka, an open transaction is aborted even if `current` has been fenced. Default:
+   * false, and such a request gets InvalidTransaction.
    */
   abortsAny?: boolean;
 }
@@ -30,24 +33,26 @@ interface ByProducer extends ProducerEpoch {
 }
 
 /**
- * Begins a transaction if none is open. Answer: a `BegunTransaction`. TransactionEnding.
- * TopicNotFound and PartitionNotFound.
+ * Begins a transaction if none is open. Result: a `BegunTransaction`. TransactionEnding. Errors: TopicNotFound and
+ * PartitionNotFound.
  */
 export interface AddToTransaction extends ByProducer {
   /** May be empty. */
   partitions: readonly TransactionPartition[];
-  /** Since rules 11. A group whose offsets follow. */
+  /** Since rules version 11. A group whose offsets follow. */
   groupId?: string;
 }
 
 /** The offsets are committed with the transaction. Answer and errors as for `commit_offsets`, and TransactionEnding. */
 export interface AddOffsetsToTransaction extends ByProducer, CommitOffsets {
-  /** Since rules 11. InvalidTransaction unless the group has been added to the open transaction. Default: false. */
+  /**
+   * Since rules version 11. InvalidTransaction unless the group has been added to the open transaction. Default: false.
+   */
   needsGroup?: boolean;
 }
 
 /**
- * Decides the outcome, and commits the offsets. Answer: an `EndingTransaction`. InvalidTransaction if none is open.
+ * Decides the outcome, and commits the offsets. Result: an `EndingTransaction`. InvalidTransaction if none is open.
  * Repeated calls get the same answer.
  */
 export interface EndTransaction extends ByProducer {
@@ -58,13 +63,13 @@ export interface EndTransaction extends ByProducer {
   unusedProducerId: number;
 }
 
-/** Aborts a transaction that has taken too long, and raises the epoch of its producer. Answer: null. */
+/** Aborts a transaction that has taken too long, and raises the epoch of its producer. Result: null. */
 export interface AbortLateTransaction {
   transactionalId: string;
   number: number;
 }
 
-/** All leaders have written the outcome. Answer: null. */
+/** All leaders have written the outcome. Result: null. */
 export interface CompleteTransaction {
   transactionalId: string;
   number: number;
@@ -78,7 +83,10 @@ export interface TransactionOperationData {
   end_transaction: EndTransaction;
   abort_late_transaction: AbortLateTransaction;
   complete_transaction: CompleteTransaction;
-  /** Since rules 13. Forgets the ids that were not used for `transactional.id.expiration.ms`. Answer: their number. */
+  /**
+   * Since rules version 13. Forgets the ids that were not used for `transactional.id.expiration.ms`. Result: their
+   * number.
+   */
   expire_transactional_ids: Record<string, never>;
 }
 
@@ -88,7 +96,7 @@ export interface BegunTransaction {
   readonly timeoutMs: number;
 }
 
-/** The value of each operation's answer. */
+/** The value of each operation's result. */
 export interface TransactionOperationValue {
   init_producer: ProducerEpoch | { readonly ending: true };
   add_to_transaction: BegunTransaction;

@@ -1,6 +1,7 @@
 /**
- * The offsets of open transactions. Kafka writes them into the group's log at once, so their place among other commits
- * and deletions is that of TxnOffsetCommit, not that of the transaction's end. Rules before 11 do not follow this.
+ * The offsets of open transactions. Kafka writes them to the group's log at once, so their order among other commits
+ * and deletions is that of TxnOffsetCommit, not that of the transaction's end. Rules before version 11 do not follow
+ * this.
  */
 import { has } from '../../versions/rules.js';
 import { findGroup, putGroup, putOffsets } from '../groups/group-image.js';
@@ -37,7 +38,9 @@ export function commitNewest(draft: ImageDraft, { groupId, offsets }: PendingOff
   putOffsets(draft, record?.group ?? emptyGroup(groupId, timestamp), newest);
 }
 
-/** A group or some of its offsets are deleted. `places` null: all of them. */
+/**
+ * Drops pending offsets when a group or some of its offsets are deleted. If `places` is null, drops all of the group's.
+ */
 export function dropPending(
   draft: ImageDraft,
   groupId: string,

@@ -1,4 +1,4 @@
-/** The queries about transactions, the types of their answers, and their answers from an image. */
+/** The transaction queries, their result types, and their evaluation against an image. */
 import { unreachable } from '../../errors/assert.js';
 import type { OperationAnswer } from '../answer.js';
 import { compareCodeUnits } from '../code-units.js';
@@ -19,7 +19,7 @@ export interface TransactionQueryMembers {
 
 export type TransactionQueryType = keyof TransactionQueryMembers;
 
-/** With what its partitions' leaders must write, while it is ending. */
+/** A transaction, with the markers that its partitions' leaders must write while it is ending. */
 export type DescribedTransaction = Transaction & { readonly ending?: EndingTransaction };
 
 export interface TransactionQueryValue {

@@ -54,7 +54,7 @@ function initProducer(draft: ImageDraft, input: InputReader, { timestamp }: Oper
 }
 
 interface Renewal {
-  /** Null: the producer begins, and fences its earlier lives. */
+  /** Null: a new producer starts, and fences its earlier instances. */
   readonly current: ProducerEpoch | null;
   readonly abortsAny: boolean;
   readonly timeoutMs: number;
@@ -105,7 +105,7 @@ function newTransaction(transactionalId: string, timestamp: number): Omit<Transa
 /** Once there are too many ids, the expired ones do not wait for the controller. */
 function makeRoom(draft: ImageDraft, timestamp: number): boolean {
   const stored = draft.base.transactions.reduce((sum, { size }) => sum + size, 0);
-  // This sum may be too high, and spares most calls the exact count.
+  // This sum may be too high, but saves most calls from counting exactly.
   if (stored + draft.changedTransactions.size < MAX_TRANSACTIONS) return true;
   return countTransactions(draft) < MAX_TRANSACTIONS || forgetExpiredIds(draft, timestamp) > 0;
 }
@@ -215,7 +215,10 @@ function commitOffsets(draft: ImageDraft, transaction: Transaction, timestamp: n
   }
 }
 
-/** `mayBeEmpty`: with epochs that rise, a client may abort before it has written anything, to get the next one. */
+/**
+ * `mayBeEmpty`: with per-transaction epoch bumps, a client may abort before it has written anything, to get the next
+ * epoch.
+ */
 function refuseEnd(known: Transaction, mayBeEmpty: boolean): Refusal {
   if (known.state === 'Ongoing' || (mayBeEmpty && !isEnding(known))) return undefined;
   return rejected('InvalidTransaction', `${known.transactionalId} has no open transaction`);
@@ -234,7 +237,7 @@ function abortLateTransaction(draft: ImageDraft, input: InputReader, { timestamp
   return { value: null };
 }
 
-/** Returns their transactional ids. */
+/** Returns the transactional ids of the aborted transactions. */
 export function abortLateTransactions(draft: ImageDraft, timestamp: number): string[] {
   const late = [...eachTransaction(draft)].filter((transaction) => isLate(draft, transaction, timestamp));
   for (const transaction of late) putTransaction(draft, fenced(draft, transaction, timestamp));
@@ -313,8 +316,8 @@ function unknownProducer(transactionalId: string): NonNullable<Refusal> {
 }
 
 /**
- * Aborted under the next epoch, so that its producer cannot write any more. Since rules 11 that producer may ask for
- * the new epoch, until another one has begun.
+ * Aborted under the next epoch, so that its producer cannot write any more. Since rules version 11 that producer may
+ * ask for the new epoch, until another one has begun.
  */
 function fenced({ rules }: ImageDraft, transaction: Transaction, timestamp: number): Transaction {
   const producerEpoch = transaction.producerEpoch + 1;
@@ -323,7 +326,7 @@ function fenced({ rules }: ImageDraft, transaction: Transaction, timestamp: numb
   return { ...transaction, producerEpoch, previous, state: 'PrepareAbort', offsets: [], modifiedAt: timestamp };
 }
 
-/** The last epoch is left for fencing. After the one before it, the producer gets another id. */
+/** The highest epoch is reserved for fencing. After the one before it, the producer gets a new producer id. */
 function nextEpoch({ producerId, producerEpoch }: ProducerEpoch, unusedProducerId: number): ProducerEpoch {
   return producerEpoch + 1 < MAX_PRODUCER_EPOCH
     ? { producerId, producerEpoch: producerEpoch + 1 }

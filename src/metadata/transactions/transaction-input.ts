@@ -1,4 +1,4 @@
-/** Reads the members that operations, queries and stored records of transactions have in common. */
+/** Reads the fields that operations, queries and stored records of transactions have in common. */
 import { has, NEWEST_RULES } from '../../versions/rules.js';
 import type { InputReader } from '../input-reader.js';
 import {
@@ -12,7 +12,7 @@ import { readTopicName } from '../topic-operations.js';
 import type { ProducerEpoch, TransactionPartition } from './transaction.js';
 
 const TRANSACTIONAL_ID = new RegExp(`^[^\\0-\\x1f\\x7f-\\x9f]{1,${MAX_TRANSACTIONAL_ID_LENGTH}}$`, 'u');
-/** Since rules 11, the limits are those of Kafka's protocol. */
+/** Since rules version 11, the limits are those of Kafka's protocol. */
 const MAX_STRING_LENGTH = 2 ** 15 - 1;
 const MAX_INT32 = 2 ** 31 - 1;
 
@@ -33,7 +33,8 @@ export function readProducerEpoch(input: InputReader): ProducerEpoch {
 }
 
 /**
- * The identity that a client names. Since rules 11, one that no producer can have is refused like any other wrong one.
+ * The identity that a client names. Since rules version 11, one that no producer can have is refused like any other
+ * wrong one.
  */
 export function readClaim(input: InputReader, rules: number): ProducerEpoch {
   if (!has(rules, 'kafkaTransactionLimits')) return readProducerEpoch(input);

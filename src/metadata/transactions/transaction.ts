@@ -1,6 +1,6 @@
 /**
  * The state of one transactional id as frozen data, like a record of Kafka's `__transaction_state`. A transactional
- * producer has one id for all its lives, and an epoch that grows with each, so that earlier lives are fenced.
+ * producer keeps one id across restarts, and gets a higher epoch each time, which fences its earlier instances.
  */
 import type { CommittedOffset } from '../groups/offsets.js';
 

@@ -30,7 +30,7 @@ export class ChangeRing<Item extends object> {
   #horizon: number;
   #lastIndex: number;
 
-  /** `horizon`: all earlier changes are up to this index. */
+  /** `horizon`: the index up to which changes are not in the ring. */
   constructor(bounds: RingBounds, sizeOf: (item: Item) => number, horizon: number) {
     this.#bounds = bounds;
     this.#sizeOf = sizeOf;
@@ -43,7 +43,7 @@ export class ChangeRing<Item extends object> {
     return this.#horizon;
   }
 
-  /** That of the newest change, or else the horizon. */
+  /** The index of the newest change, or the horizon if the ring is empty. */
   get lastIndex(): number {
     return this.#lastIndex;
   }

@@ -1,5 +1,5 @@
 /**
- * One subscription to the changes in a metadata-store. Sends the kept changes after its index, several in one message.
+ * One subscription to the changes in a metadata store. Sends the kept changes after its index, several in one message.
  */
 import { must } from '../../errors/assert.js';
 import type { ErrorValue } from '../../errors/errors.js';
@@ -18,7 +18,7 @@ export class ChangeSubscriber implements Subscriber {
   readonly #packer = new RecordPacker();
   /** Everything up to this index was sent. */
   #throughIndex: number;
-  /** All later changes have been kept here since it subscribed. */
+  /** Whether this store has retained every change since the subscription began. */
   #begun = false;
 
   constructor(published: Published, { subscription, credit, fromIndex }: Subscribe) {
@@ -28,7 +28,7 @@ export class ChangeSubscriber implements Subscriber {
     this.#throughIndex = must(fromIndex, 'changes are told from an index on');
   }
 
-  /** The changes are read from the ring. */
+  /** Nothing to do here, since the changes are read from the ring. */
   changed(): void {
     // Nothing must be recorded.
   }

@@ -1,5 +1,5 @@
 /**
- * One subscription to the image in a metadata-store. Sends the steps from the view's image to the current one. While it
+ * One subscription to the image in a metadata store. Sends the steps from the view's image to the current one. While it
  * has no credit, changes are combined. If too few changes are kept to compute the steps, it sends the whole image.
  */
 import { must } from '../../errors/assert.js';
@@ -13,7 +13,8 @@ import type { Published, Subscribe, Subscriber } from './subscriber.js';
 import { TouchedRecords } from './touched-records.js';
 
 /**
- * Keeps the index of an unchanged image among the changes that every store keeps, so that it can continue at another.
+ * An unchanged image is resent after this many entries, so that the view's index stays within every store's retained
+ * changes and it can continue at another store.
  */
 const MAX_UNSENT_ENTRIES = 256;
 

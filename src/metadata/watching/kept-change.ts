@@ -1,5 +1,5 @@
 /**
- * A change as a metadata-store keeps it for subscribers: a single record, or a list if there are several. Most have one
+ * A change as a metadata store keeps it for subscribers: a single record, or a list if there are several. Most have one
  * record, and a list around each would double the memory.
  */
 import { must } from '../../errors/assert.js';

@@ -1,7 +1,7 @@
-/** The limits for watching and viewing, on both sides of the port between a metadata-store and the host. */
+/** The limits for watching and viewing, on both sides of the port between a metadata store and the host. */
 export const watchLimits = {
   /**
-   * The number of log indexes for which every metadata-store keeps the changes. It exceeds the writes that a host may
+   * The number of log indexes for which every metadata store keeps the changes. It exceeds the writes that a host may
    * have in flight (16,384), so a host that pauses briefly does not fall behind its own writes.
    */
   maxKeptChanges: 20_000,
@@ -12,7 +12,7 @@ export const watchLimits = {
   maxUnreadRecords: 200_000,
   /** The credit of a subscription: messages that may be in flight or unhandled. */
   windowMessages: 16,
-  /** The same for a watch that is catching up. It receives no more than it reads. */
+  /** The credit of a watch that is catching up. It receives no more than it reads. */
   catchUpWindowMessages: 1,
   /** The limit for one message of a feed. A change with more records is sent alone. */
   maxChangesPerMessage: 1_024,

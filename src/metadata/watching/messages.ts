@@ -4,8 +4,8 @@ import type { PackedRecords } from './packed-records.js';
 
 export type SubscriberToStore =
   /**
-   * `fromIndex`: the subscriber knows everything up to here. Null, for an image: it knows nothing. `credit`: the number
-   * of messages that may be posted. `subscription`: unique within the host.
+   * `fromIndex`: the subscriber has everything up to this index; null for an image subscriber that has nothing yet.
+   * `credit`: the number of messages that may be posted. `subscription`: unique within the host.
    */
   | {
       readonly kind: 'subscribe';

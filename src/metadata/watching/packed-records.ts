@@ -1,7 +1,7 @@
 /**
- * Packs records for the way from a metadata-store's thread to the host: all numbers in one array, whose memory is
- * moved, and each text only once. Partitions, which most changes concern, consist only of numbers. Cloning records as
- * objects or lists takes several times as long on both sides. Rare records are sent unpacked.
+ * Packs records for transfer from a metadata store's thread to the host: all numbers in one transferred array, and each
+ * string only once. Partitions, which most changes concern, consist only of numbers. Cloning records as objects or
+ * arrays takes several times as long on both sides. Rare records are sent unpacked.
  */
 import { assert, must } from '../../errors/assert.js';
 import type { PartitionInfo } from '../model.js';

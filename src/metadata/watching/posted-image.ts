@@ -6,7 +6,7 @@ import { watchLimits } from './limits.js';
 import type { PackedRecords, RecordForm, RecordPacker } from './packed-records.js';
 import { RecordReader } from './packed-records.js';
 
-/** What a part of work costs that leads to no step, in steps. */
+/** The cost, in steps, of a unit of work that yields no step. */
 const STEPS_PER_PART = 4;
 
 /** Yields the slices, at least one, and returns the last. A null is a part of work without a step. */

@@ -1,5 +1,5 @@
 /**
- * Sends a metadata-store's changes and images to subscribers, and keeps recent changes for them. Pure: messages leave
+ * Sends a metadata store's changes and images to subscribers, and keeps recent changes for them. Pure: messages leave
  * through a function, within the credit of each subscription.
  */
 import type { Image } from '../image.js';
@@ -94,7 +94,7 @@ export class Publisher implements Published {
     this.#postAll();
   }
 
-  /** The thread has ended. */
+  /** Removes the subscriptions of a thread that has exited. */
   unsubscribeAll(post: Post): void {
     this.#threads.delete(post);
   }

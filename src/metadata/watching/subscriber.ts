@@ -1,4 +1,4 @@
-/** One subscription in a metadata-store, and the data it reads from. Types only, used by `publisher.ts`. */
+/** One subscription in a metadata store, and the data it reads from. Types only, used by `publisher.ts`. */
 import type { ErrorValue } from '../../errors/errors.js';
 import type { Image } from '../image.js';
 import type { MetadataChange } from '../metadata-change.js';
@@ -18,9 +18,9 @@ export interface Published {
 export interface Subscriber {
   /** The number of messages that may still be posted. */
   credit: number;
-  /** The ring also contains these changes. */
+  /** Announces new changes, which are also in the ring. */
   changed(changes: readonly MetadataChange[]): void;
-  /** The current state did not result from known changes. */
+  /** Announces that a snapshot has replaced the state, so the individual changes are unknown. */
   restored(): void;
   /** Why the subscription must end. Null: it continues. */
   ending(): ErrorValue | null;

@@ -18,7 +18,7 @@ interface TouchedTopic {
 export class TouchedRecords {
   readonly brokers = new Set<number>();
   readonly topics = new Map<string, TouchedTopic>();
-  /** By key. */
+  /** The changed settings, by key. */
   readonly settings = new Map<string, ResourceSettings>();
 
   get isEmpty(): boolean {

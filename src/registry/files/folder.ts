@@ -60,7 +60,7 @@ export async function readFolder(folder: string, onProgress?: () => void): Promi
   }
 }
 
-/** Tries every file whose references went in, so that one start names several mistakes. */
+/** Tries every file whose references were registered, so that one startup reports several errors. */
 export async function loadFolder(folder: string, send: SendToRegistry, observer: LoadObserver): Promise<Registered[]> {
   const { files, others } = await readFolder(folder, observer.onProgress);
   const loaded = new Map<string, Registered>();
@@ -163,7 +163,7 @@ async function findFiles(folder: string, onProgress?: () => void): Promise<strin
   return paths;
 }
 
-/** What is not Unicode is Latin-1, which older editors write. */
+/** A file that is not Unicode is read as Latin-1, which older editors write. */
 async function readText(path: string): Promise<string> {
   if ((await stat(path)).size > MAX_FILE_MIB * 2 ** 20) {
     if (/(?<!schema)\.json$|\.avro$/i.test(path)) return '';

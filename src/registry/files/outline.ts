@@ -1,6 +1,6 @@
 /**
- * What the text of a schema says about its format and its names, without the libraries of the formats. It judges
- * nothing: for a broken text it finds what it can, and the registry names the mistake.
+ * Extracts a schema's format and names from its text, without the format libraries. It does not validate: for broken
+ * input it finds what it can, and the registry reports the error.
  */
 import { isObject } from '../../input/objects.js';
 import type { SchemaType } from '../formats/format.js';
@@ -8,9 +8,9 @@ import type { SchemaType } from '../formats/format.js';
 export interface Outline {
   /** The full name of an Avro type, or the `$id` of a JSON Schema. */
   readonly name: string | undefined;
-  /** That name, and those of the parts. */
+  /** The schema's own name, and the names of its nested types. */
   readonly defines: ReadonlySet<string>;
-  /** What it takes from other schemas: the name as a reference has it, and the name that the other one defines. */
+  /** What the schema needs from other schemas: maps each reference name to the name that the other schema defines. */
   readonly needs: ReadonlyMap<string, string>;
 }
 
@@ -24,7 +24,7 @@ const NAMED = ['record', 'error', 'enum', 'fixed'];
 const JSON_TYPES = ['null', 'boolean', 'integer', 'number', 'string', 'array', 'object'];
 const RULE_KEYWORD =
   /^(type|enum|const|\$ref|\$defs|definitions|(all|any|one)Of|not|if|properties|(additional|pattern)Properties|items|prefixItems)$/;
-/** With those that generators add, such as `connect.type` and `x-owner`. */
+/** Includes the keywords that generators add, such as `connect.type` and `x-owner`. */
 const OTHER_KEYWORD =
   /^(\$\w+|id|title|description|default|examples|deprecated|(read|write)Only|nullable|format|pattern|required|then|else|contains|multipleOf|propertyNames|(min|max|exclusive|unique|additional|unevaluated|dependen|content)\w+|javaType|(x-|connect\.|confluent:).+)$/;
 /** The registry refuses a schema long before it is so deep. */

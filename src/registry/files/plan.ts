@@ -1,5 +1,6 @@
 /**
- * Decides which files of a folder are schemas, what their subjects and references are, and in which order they go in.
+ * Decides which files of a folder are schemas, what their subjects and references are, and in which order they are
+ * registered.
  */
 import { posix } from 'node:path';
 import { unescape } from 'node:querystring';
@@ -8,7 +9,7 @@ import type { SchemaType } from '../formats/format.js';
 import { mayBeJsonSchema, outlineOf, recognize, type Outline } from './outline.js';
 
 export interface TextFile {
-  /** Within the folder, with slashes. */
+  /** The path relative to the folder, with forward slashes. */
   readonly path: string;
   readonly text: string;
 }
@@ -18,7 +19,7 @@ export interface PlannedFile extends TextFile {
   readonly subject: string;
   /** The paths of the files that it needs, by the names of its references. */
   readonly references: ReadonlyMap<string, string>;
-  /** What it needs, and no file has. The registry may know it, as with `google/protobuf/any.proto`. */
+  /** Dependencies that no file provides. The registry may have them built in, as with `google/protobuf/any.proto`. */
   readonly missing: readonly string[];
   /** It may be data, so the folder loads without it if the registry refuses it. */
   readonly isGuess: boolean;
@@ -143,7 +144,9 @@ function targetsOf(source: Source, sources: readonly Source[], folder: string): 
   return targets;
 }
 
-/** The one that shares the most folders with the source, and of those the last, which is the latest version. */
+/**
+ * The candidate that shares the most folders with the source. A tie goes to the last one, which is the latest version.
+ */
 function nearest({ path }: Source, candidates: readonly Source[]): Source | undefined {
   const shared = (other: Source): number => other.path.split('/').findIndex((part, at) => part !== path.split('/')[at]);
   return candidates.toSorted((one, other) => shared(one) - shared(other)).at(-1);

@@ -1,4 +1,4 @@
-/** Registers and checks a schema over the REST API, and puts the registry's reasons into words for people. */
+/** Registers and checks a schema over the REST API, and turns the registry's reasons into readable sentences. */
 import { ClusterError } from '../../errors/errors.js';
 import type { Reference, SchemaText } from '../formats/parse-schema.js';
 import type { SendToRegistry } from '../host-messages.js';
@@ -84,7 +84,7 @@ export async function withReferences(send: SendToRegistry, subject: string, text
   return { ...text, references };
 }
 
-/** Throws the refusal, if it is one. */
+/** Returns the response body, or throws for an error response. */
 export function bodyOf({ status, body }: Awaited<ReturnType<SendToRegistry>>): unknown {
   if (status < 400) return body;
   throw new ClusterError(status < 500 ? 'InvalidArgument' : 'OutcomeUnknown', (body as { message: string }).message);

@@ -4,9 +4,9 @@ export type SchemaType = 'AVRO' | 'PROTOBUF' | 'JSON';
 
 export interface SchemaSource {
   readonly schema: string;
-  /** The names of the schemas that it refers to itself. */
+  /** The names of the schema's direct references. */
   readonly references: readonly string[];
-  /** The texts of all schemas that it reaches, by the names of the references. Each follows those that it needs. */
+  /** The texts of all transitively referenced schemas, by reference name. Each comes after its dependencies. */
   readonly resolved: ReadonlyMap<string, string>;
 }
 
@@ -16,13 +16,13 @@ export type ParseSchema = (source: SchemaSource) => ParsedSchema;
 export interface ParsedSchema {
   /** The text that is stored and served. Texts that differ only in their layout have the same one. */
   readonly canonical: string;
-  /** The same for `normalize=true`, where the order of what has no order does not count either. */
+  /** The canonical text for `normalize=true`, which also ignores the order of unordered elements. */
   normalized(): string;
   /** A key that is equal for the schemas that Confluent's registry takes for the same one. */
   sameness(): string;
   /** A key that is also equal for other spellings of one meaning, which only a registry without `strict` finds. */
   likeness(): string;
-  /** Why it would be refused as a new schema. A stored one is read in spite of them. */
+  /** The reasons why this would be refused as a new schema. A stored schema is read in spite of them. */
   findFlaws(): Flaw[];
   /** The text for the parameter `format`, such as `serialized` or `resolved`. An unknown format gives `canonical`. */
   formatted(format: string): string;
@@ -31,7 +31,7 @@ export interface ParsedSchema {
    * `Undecidable` where that is not known.
    */
   findIncompatibilities(writer: this): Incompatibility[];
-  /** Those of its outermost records, objects or messages. */
+  /** The field names of the schema's top-level records, objects or messages. */
   fieldNames(): string[];
   /** The bytes that follow the id in a message. `messageType`: which one of a Protobuf file. Throws `UnfitData`. */
   encode(value: unknown, messageType?: string): Uint8Array;
@@ -47,7 +47,7 @@ export interface Flaw {
    * is only a finding.
    */
   readonly refused: 'always' | 'validation' | 'fields' | 'strict';
-  /** It follows "Invalid schema: ". */
+  /** A clause that follows "Invalid schema: ". */
   readonly reason: string;
 }
 

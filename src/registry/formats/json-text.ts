@@ -12,7 +12,7 @@ export type Members = Map<string, Json>;
 export class Numeral {
   readonly text: string;
   readonly value: number;
-  /** It has neither a point nor an exponent. */
+  /** Whether the number has neither a decimal point nor an exponent. */
   readonly isWhole: boolean;
 
   constructor(text: string) {
@@ -106,11 +106,11 @@ export function readJson(text: string, allowed: 'comments' | 'NaN'): { readonly 
 
 export interface Layout {
   readonly isSorted?: boolean;
-  /** Without it, a number keeps its digits. */
+  /** Formats a number. By default, a number keeps its original digits. */
   readonly spell?: (number: Numeral) => string;
 }
 
-/** Writes without blanks. */
+/** Writes JSON without whitespace. */
 export function printJson(value: Json, layout: Layout = {}): string {
   if (value instanceof Numeral) return layout.spell?.(value) ?? value.text;
   if (Array.isArray(value)) return `[${value.map((item) => printJson(item, layout)).join(',')}]`;

@@ -4,9 +4,12 @@
 export const MAX_SCHEMA_BYTES = 2 * 1024 * 1024;
 /** The nesting of a schema's text, and of a decoded value. */
 export const MAX_DEPTH = 100;
-/** The numbers, texts, lists and objects in one decoded message. A few bytes can announce any number of empty ones. */
+/**
+ * The limit on numbers, strings, arrays and objects in one decoded message. A few bytes can declare any number of empty
+ * ones.
+ */
 export const MAX_DECODED_VALUES = 1_000_000;
-/** The pairs of types that one question of compatibility may compare before it counts as undecidable. */
+/** The number of type pairs that one compatibility check may compare before it counts as undecidable. */
 export const MAX_COMPARISONS = 200_000;
 /** The characters of a Protobuf file in the registry's layout, whose indentation can multiply its size. */
 export const MAX_PROTOBUF_TEXT_LENGTH = 2 * 1024 * 1024;
@@ -25,5 +28,5 @@ export const MAX_URL_LENGTH = 2_000;
  * The characters of one name in the path of a subschema. Paths appear in messages, which a huge name must not inflate.
  */
 export const MAX_STEP_LENGTH = 200;
-/** The reasons that are given for two incompatible JSON Schemas. */
+/** The maximum number of reasons reported for two incompatible JSON Schemas. */
 export const MAX_FINDINGS = 20;

@@ -49,7 +49,7 @@ export function findLed(broker: Broker, topic: NamedTopic, partition: number, le
 /** From this version on, Produce and Fetch name topics by their ids. */
 export const USES_IDS = 13;
 
-/** As `findLed`, for Produce and Fetch. */
+/** Like `findLed`, for Produce and Fetch. */
 export function findLedIn(
   { broker, header }: RequestContext,
   topic: NamedTopic,

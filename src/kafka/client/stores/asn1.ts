@@ -2,7 +2,7 @@
 import { createRequire } from 'node:module';
 import { must } from '../../../errors/assert.js';
 
-/** node-forge holds bytes in texts, one in each character. */
+/** node-forge stores bytes in strings, one per character. */
 export interface Asn1 {
   readonly value: string | readonly Asn1[];
 }
@@ -52,7 +52,7 @@ export function membersOf(node: Asn1 | undefined): readonly Asn1[] {
   return node === undefined || typeof node.value === 'string' ? [] : node.value;
 }
 
-/** Follows the places of members. Throws if one is missing. */
+/** Follows a path of child indexes. Throws if a child is missing. */
 export function at(node: Asn1, ...path: readonly number[]): Asn1 {
   return path.reduce((outer, place) => must(membersOf(outer)[place], 'a member'), node);
 }

@@ -12,7 +12,7 @@ const [PLAIN_KEY, LOCKED_KEY, CERTIFICATE] = [1, 2, 3].map((kind) => `1.2.840.11
 /** The attribute that a key shares with its certificate, and that with which Java marks an entry as trusted. */
 const KEY_ID = '1.2.840.113549.1.9.21';
 const TRUSTED = '2.16.840.1.113894.746875.1.1';
-/** Java's limit. */
+/** Java's limit on key derivation iterations. */
 const MAX_ROUNDS = 5_000_000;
 const FOR_CHECKSUM = 3;
 

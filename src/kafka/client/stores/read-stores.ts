@@ -10,11 +10,11 @@ import { UnreadableStore, type Store, type StoredKey } from './store.js';
 
 export interface Passwords {
   readonly ofStore: string | undefined;
-  /** Default: that of the store. */
+  /** The key's password. Default: the store's password. */
   readonly ofKey: string | undefined;
 }
 
-/** A sequence whose first member is the version 3. */
+/** An ASN.1 sequence whose first element is version 3. */
 const PKCS12_START = /^30(8[0-4](..){0,4}|[0-7].)020103/;
 const CERTIFICATE = /-{5}BEGIN ((?:TRUSTED |X509 )?CERTIFICATE)-{5}[^]*?-{5}END \1-{5}/g;
 

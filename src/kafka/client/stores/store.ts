@@ -5,7 +5,7 @@ import type { KeyObject, X509Certificate } from 'node:crypto';
 export class UnreadableStore extends Error {}
 
 export interface StoredKey {
-  /** Beginning with the key's own certificate. */
+  /** The certificate chain, beginning with the key's own certificate. */
   readonly chain: readonly X509Certificate[];
   /** Throws if the password is wrong. */
   readonly open: (password: string) => KeyObject;

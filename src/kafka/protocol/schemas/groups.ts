@@ -244,7 +244,7 @@ export const deleteGroups = api(
   },
 );
 
-/** Member epochs: 0 to join, -1 to leave, -2 if a static member leaves for a moment. */
+/** Member epochs: 0 to join, -1 to leave, -2 if a static member leaves temporarily. */
 export const consumerGroupHeartbeat = api(
   [68, 'ConsumerGroupHeartbeat'],
   { versions: '0-1', flexibleFrom: 0 },

@@ -18,7 +18,7 @@ import {
 } from '../fields.js';
 
 const leader = { leaderId: int32(), leaderEpoch: int32() };
-/** The address of the new leader, so that a client needs no Metadata request (KIP-951). */
+/** The new leader's address, so that a client needs no Metadata request (KIP-951). */
 const endpoint = { nodeId: int32(), host: string(), port: int32(), rack: stringOrNull() };
 
 export const produce = api(

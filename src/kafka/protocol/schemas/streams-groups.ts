@@ -31,7 +31,7 @@ const tasksOrNull = {
 };
 
 const statusOrNull = listOrNull({ statusCode: int8(), statusDetail: string() });
-/** Even a refusal has a list. */
+/** Even an error response has an array here. */
 const status: typeof statusOrNull = { ...statusOrNull, absent: [] };
 
 /** Member epochs are those of ConsumerGroupHeartbeat. Null and -1 stand for what has not changed. */

@@ -1,4 +1,4 @@
-/** What every classic group must meet. */
+/** The invariants of a classic group. */
 import type { Condition, Group } from '../group-record.js';
 
 export const CLASSIC_CONDITIONS: readonly Condition[] = [

@@ -59,7 +59,8 @@ export function joinGroup(draft: ImageDraft, input: InputReader, context: Operat
 }
 
 /**
- * A static member has replaced the leader, and the assignments stay. Or it has replaced the last consumer of KIP-848.
+ * Finds the former leader if a static member has replaced the leader without a rebalance, or has replaced the last
+ * KIP-848 member.
  */
 function formerLeaderOf({ rules }: ImageDraft, before: Group, after: Group): { formerLeader?: string } {
   const isReplaced =
@@ -99,8 +100,8 @@ function openGroup(draft: ImageDraft, input: InputReader, timestamp: number): Op
 }
 
 /**
- * A group of the consumer protocol becomes a classic one if it is empty. Before rules 11 it also did so here if this
- * member replaced the last one of that protocol. Its offsets stay.
+ * A group of the consumer protocol becomes a classic one if it is empty. Before rules version 11 it also did so here if
+ * this member replaced the last one of that protocol. Its offsets stay.
  */
 function groupToJoin(draft: ImageDraft, known: Group | undefined, request: JoinRequest, timestamp: number): Group {
   const { groupId } = request;
@@ -134,7 +135,7 @@ function withMember(image: ImageDraft, known: Group, joining: Joining, timestamp
   };
 }
 
-/** A restarted static member replaces its earlier self. */
+/** Finds the member that a restarted static member replaces. */
 function findReplaced({ members }: Group, { memberId, isNew, instanceId }: JoinRequest): GroupMember | undefined {
   if (instanceId === undefined || (memberId !== '' && !isNew)) return undefined;
   return members.findInstance(instanceId);
@@ -218,8 +219,9 @@ function supports(
 }
 
 /**
- * A member that joins again without changes has missed an answer. If the leader joins again, the data for its
- * assignment has changed. In a group of the consumer protocol, every join looks for changed topics.
+ * Whether the join causes a rebalance. A member that rejoins unchanged has merely missed a response. If the leader
+ * rejoins, the input for its assignment has changed. In a consumer protocol group, every join checks for changed
+ * topics.
  */
 function bringsNews({ rules }: ImageDraft, group: Group, known: GroupMember, request: JoinRequest): boolean {
   if (has(rules, 'kafkaProtocolChanges') && group.type === 'consumer') return true;

@@ -38,8 +38,8 @@ export function withoutMembers(group: Group, removed: Iterable<string>, timestam
 }
 
 /**
- * The time to join is over. As in Kafka, static members stay until their sessions end, and one that has joined leads.
- * Returns the same group if nothing can change yet.
+ * Ends the join phase after its timeout. As in Kafka, static members stay until their sessions expire, and a member
+ * that has joined becomes leader. Returns the same group if nothing can change yet.
  */
 export function withoutLate(group: Group, removed: readonly string[], timestamp: number): Group {
   const next = removed.length === 0 ? group : withoutMembers(group, removed, timestamp);

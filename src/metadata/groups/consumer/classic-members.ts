@@ -1,7 +1,7 @@
 /**
- * Members that still use the classic protocol in a group of the consumer protocol. They join and sync as before, but no
- * member leads and no answer waits for others: the server assigns, and each member joins again for its next step
- * towards its partitions.
+ * Members that still use the classic protocol in a consumer protocol group. They join and sync as before, but there is
+ * no leader and no response waits for other members: the server assigns, and each member rejoins forevery
+ * reconciliation step.
  */
 import { has } from '../../../versions/rules.js';
 import type { OperationAnswer } from '../../answer.js';
@@ -27,11 +27,11 @@ export interface Joining {
   readonly before: GroupMember | undefined;
   readonly member: Omit<GroupMember, 'ready'>;
   readonly protocolType: string;
-  /** As the request names it. */
+  /** The instance id in the request. */
   readonly instanceId: string | undefined;
 }
 
-/** A member joins, or joins again to tell what it has stopped reading. */
+/** Applies a join, or a rejoin by which the member reports the partitions that it has revoked. */
 export function withClassicMember(
   image: ReadableImage,
   group: Group,
@@ -52,7 +52,8 @@ export function withClassicMember(
   const reconciled = withReconciled(subscribed, change, circumstances, timestamp).group;
   if (!mayReturn(image) || !replacesConsumer(joining) || !others.every(usesClassicProtocol))
     return { value: reconciled };
-  // It has replaced the last member of the consumer protocol. If the targets are out of date, it too must join again.
+  // The member may have replaced the last consumer protocol member. If the target assignment is stale, it must rejoin
+  // too.
   const isCurrent =
     reconciled.state === 'Stable' && subscribed.generation === (group.assignmentEpoch ?? group.generation);
   if (isCurrent) return { value: toClassicGroup(reconciled, reconciled.members, image.rules) };
@@ -80,7 +81,10 @@ export function supportsClassicProtocols(
   return protocolType === CONSUMER_TYPE && protocols.some(isCommon);
 }
 
-/** Returns the same member if it brings no news. One that replaces another has its partitions, but no epoch yet. */
+/**
+ * Returns the same member if nothing has changed. A member that replaces another inherits its partitions, but has no
+ * epoch yet.
+ */
 function joinedMember(
   known: Consumer | undefined,
   member: Joining['member'],
@@ -97,7 +101,7 @@ function joinedMember(
   return { ...member, ready: false, consumer };
 }
 
-/** As in Kafka, they remain until another is named. */
+/** As in Kafka, the assignor and rack are kept until the member names new ones. */
 function choicesOf({ assignor, rackId }: ConsumerMember): Pick<ConsumerMember, 'assignor' | 'rackId'> {
   return { ...(assignor === undefined ? {} : { assignor }), ...(rackId === undefined ? {} : { rackId }) };
 }

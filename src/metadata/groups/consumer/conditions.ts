@@ -1,4 +1,4 @@
-/** What every group of the consumer protocol must meet. */
+/** The invariants of a consumer protocol group. */
 import { partitionId } from '../../model.js';
 import type { GroupMember } from '../group-member.js';
 import type { Condition } from '../group-record.js';
@@ -22,7 +22,7 @@ export const CONSUMER_CONDITIONS: readonly Condition[] = [
   ],
 ];
 
-/** `counts`: the topics to look at. */
+/** `counts`: selects the topics to check. */
 export function sharePartitions(members: Iterable<GroupMember>, counts = (_topic: string): boolean => true): boolean {
   const owned = new Set<string>();
   let count = 0;

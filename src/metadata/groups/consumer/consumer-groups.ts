@@ -21,7 +21,7 @@ import { mayMigrate } from '../../settings/cluster-settings.js';
 /** A member of this protocol. */
 export type Consumer = GroupMember & { readonly consumer: ConsumerMember };
 
-/** A member that has nothing yet. */
+/** The initial state of a member. */
 export const NEW_CONSUMER: ConsumerMember = {
   clientId: '',
   topics: [],
@@ -108,7 +108,7 @@ export function withoutConsumers(
 }
 
 export interface ChangedConsumer {
-  /** As it was. Undefined: it is new. */
+  /** The member's previous state. Undefined for a new member. */
   readonly before: Consumer | undefined;
   readonly member: Consumer;
 }
@@ -139,12 +139,12 @@ function isNews({ rules }: ReadableImage, { members, protocol }: Group, { before
 }
 
 export interface Reconciling {
-  /** What the member says that it reads. */
+  /** The partitions that the member reports as owned. */
   readonly owned: Assignment | null;
   readonly rules: number;
 }
 
-/** Leads the member as far towards its target as the others allow. */
+/** Reconciles the member with its target as far as the other members allow. */
 export function withReconciled(
   group: Group,
   { before, member: { memberId } }: ChangedConsumer,
@@ -179,7 +179,7 @@ function withState(group: Group, members: MemberList, timestamp: number): Group 
   return Object.freeze({ ...group, state, stateSince, members });
 }
 
-/** The one that most members ask for. If several are asked for equally often, the first in the list. */
+/** The assignor that most members prefer. A tie goes to the first in the list. */
 function assignorOf(members: Iterable<GroupMember>): AssignorName {
   const consumers = [...members].filter(isConsumer);
   const votes = (name: AssignorName): number => consumers.filter(({ consumer }) => consumer.assignor === name).length;

@@ -90,7 +90,7 @@ interface HeartbeatContext {
   readonly image: ReadableImage;
   readonly group: Group;
   readonly beat: HeartbeatRead;
-  /** The member as it was. Undefined: it is new. */
+  /** The member's previous state. Undefined for a new member. */
   readonly before: Consumer | undefined;
   readonly timestamp: number;
 }
@@ -157,7 +157,10 @@ export function refuseTakenId(
   return rejected('MemberExists', `${beat.memberId} is in group ${groupId} already, with another instance id or none`);
 }
 
-/** Only the first heartbeat names the expression, and only a broker knows what ACLs allow. */
+/**
+ * Asks the broker for the permitted topics: only the first heartbeat carries the regex, and only a broker can evaluate
+ * ACLs.
+ */
 function askForPermitted(
   { lacksPermitted, memberEpoch, changes }: HeartbeatRead,
   member: Consumer | undefined,
@@ -167,7 +170,7 @@ function askForPermitted(
   return { error: { ...malformed('permitted must list the matching topics').error, details: { pattern } } };
 }
 
-/** Under the classic protocol, static members do not leave before their next life begins. */
+/** Under the classic protocol, a static member does not leave before its next incarnation joins. */
 function isReplaceable(member: Consumer): boolean {
   return member.consumer.memberEpoch === LEAVES_FOR_A_MOMENT || usesClassicProtocol(member);
 }
@@ -189,7 +192,7 @@ function left({ image, group, beat, before, timestamp }: HeartbeatContext): Hear
   return { group: withConsumer(group, pausedMember(before, image.rules), timestamp), answer };
 }
 
-/** A static member that has left for a moment. */
+/** The state of a static member that has left temporarily. */
 export function pausedMember(member: Consumer, rules: number): Consumer {
   const consumer = {
     ...member.consumer,
@@ -200,7 +203,7 @@ export function pausedMember(member: Consumer, rules: number): Consumer {
   return { ...member, consumer };
 }
 
-/** Returns the same member if the heartbeat brings no news. */
+/** Returns the same member if the heartbeat changes nothing. */
 export function changed(beat: HeartbeatRead, before: Consumer | undefined, rules: number): Consumer {
   const { memberId, instanceId, client, changes } = beat;
   const known = knownConsumer(beat, before);
@@ -237,13 +240,13 @@ function bringsNothing(beat: HeartbeatRead, known: Consumer): boolean {
   );
 }
 
-/** An empty expression takes the subscription back. */
+/** An empty regex removes the pattern subscription. */
 function withoutEmptyPattern(member: ConsumerMember): ConsumerMember {
   const { pattern = '', permitted: _, ...consumer } = member;
   return pattern === '' ? consumer : member;
 }
 
-/** One that comes from the classic protocol keeps only its partitions. */
+/** A member that migrates from the classic protocol keeps only its partitions. */
 function knownConsumer(beat: HeartbeatRead, before: Consumer | undefined): Consumer {
   if (before !== undefined && !usesClassicProtocol(before)) return before;
   const { memberId, instanceId, sessionTimeoutMs, rebalanceTimeoutMs } = beat;

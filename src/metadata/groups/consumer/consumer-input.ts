@@ -17,12 +17,12 @@ import { limitOf, readClient, readGroupId, readInstanceId, readName, readSession
 import type { ConsumerMember, GroupMember } from '../group-member.js';
 import { isTopicPattern } from './topic-pattern.js';
 
-/** In the place of a member's epoch: it leaves the group. */
+/** The member epoch with which a member leaves the group. */
 export const LEAVES = -1;
-/** The static member leaves, and will soon come back under another id. */
+/** The member epoch with which a static member leaves temporarily. It will return under another member id. */
 export const LEAVES_FOR_A_MOMENT = -2;
 
-/** What is absent has not changed since the heartbeat before. */
+/** A parsed heartbeat. Absent fields are unchanged since the previous heartbeat. */
 export interface HeartbeatRead extends Pick<GroupMember, 'client'> {
   readonly groupType: 'consumer' | 'share';
   readonly isDelayed: boolean;
@@ -35,7 +35,7 @@ export interface HeartbeatRead extends Pick<GroupMember, 'client'> {
   readonly changes: Partial<
     Pick<ConsumerMember, 'clientId' | 'rackId' | 'assignor' | 'topics' | 'pattern' | 'permitted'>
   >;
-  /** ACLs restrict the member, and the heartbeat does not say to which topics. */
+  /** ACLs restrict the member, but the heartbeat does not list the permitted topics. */
   readonly lacksPermitted: boolean;
   readonly claims: Claims;
   readonly owned: Assignment | null;
@@ -71,7 +71,7 @@ function readGroupType(input: InputReader): Pick<HeartbeatRead, 'groupType' | 'i
   return { groupType: 'share', isDelayed: input.flag('isDelayed') };
 }
 
-/** They are also read from snapshots. */
+/** Reads the member's changeable fields. Also used for snapshots. */
 export function readChanges(input: InputReader): HeartbeatRead['changes'] {
   const isRestricted = has(input.rules, 'permittedTopics') && (input.value('permitted') ?? null) !== null;
   return {

@@ -1,6 +1,6 @@
 /**
- * `fence_consumers`: removes members of a group with epochs that the controller has waited for in vain. A member that
- * has reached another epoch since the controller looked stays.
+ * `fence_consumers`: removes timed-out members from a group with member epochs. A member whose epoch has changed since
+ * the controller's check stays.
  */
 import type { OperationAnswer } from '../../answer.js';
 import { malformed } from '../../answer.js';

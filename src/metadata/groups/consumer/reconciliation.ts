@@ -1,6 +1,6 @@
 /**
- * How a member of the consumer protocol gets from the partitions that it has to those that it should have, in the steps
- * of KIP-848: first it gives up partitions, then it receives those that no other member has.
+ * Reconciles a consumer protocol member with its target assignment, in the steps of KIP-848: first it revokes
+ * partitions, then it receives those that no other member owns.
  */
 import { has } from '../../../versions/rules.js';
 import type { Assignment } from '../assignors.js';
@@ -20,7 +20,7 @@ import {
 export interface Circumstances {
   /** The current generation of the group, to which the member's target belongs. */
   readonly generation: number;
-  /** What the member says that it reads. Null: it has not said it. */
+  /** The partitions that the member reports as owned. Null if it has not reported them. */
   readonly owned: Assignment | null;
   /** Whether no other member has the partition. */
   readonly isFree: Holds;
@@ -31,7 +31,7 @@ export interface Circumstances {
 
 type Step = Pick<ConsumerMember, 'memberEpoch' | 'assigned' | 'revoking'>;
 
-/** Returns the same object if the member cannot go on yet, or has arrived. */
+/** Returns the same object if the member cannot make progress yet, or has reached its target. */
 export function reconciled(member: ConsumerMember, circumstances: Circumstances): ConsumerMember {
   const step = hasArrived(member, circumstances.generation) ? null : nextStep(member, circumstances);
   if (step === null) return member;
@@ -45,7 +45,7 @@ export function reconciled(member: ConsumerMember, circumstances: Circumstances)
   return { ...member, ...step, previousMemberEpoch, ...received };
 }
 
-/** Null: the member must first stop reading what it has lost. */
+/** Returns null if the member must first revoke partitions. */
 function nextStep(member: ConsumerMember, circumstances: Circumstances): Step | null {
   const { generation, owned, isFree, rules } = circumstances;
   const { memberEpoch, assigned, revoking, target } = member;
@@ -108,7 +108,7 @@ export function hasArrived({ memberEpoch, revoking, assigned, target }: Consumer
 
 type Owners = ReadonlyMap<string, ReadonlyMap<number, string>>;
 
-/** Each list of members never changes. */
+/** Caches the partition owners per member list, which is immutable. */
 const known = new WeakMap<MemberList, Owners>();
 
 /** Whether no member but this one has the partition, or still has to give it up. */

@@ -18,10 +18,10 @@ interface Wanted {
   readonly matched: WeakMap<Image['topics'], readonly SubscribedTopic[]>;
 }
 
-/** Each list of members never changes. */
+/** Caches the subscriptions per member list, which is immutable. */
 const known = new WeakMap<MemberList, Wanted>();
 
-/** The existing topics among them, sorted by name. */
+/** The subscribed topics that exist, sorted by name. */
 export function subscribedTopicsOf(image: ReadableImage, members: MemberList): SubscribedTopic[] {
   let wanted = known.get(members);
   if (wanted?.rules !== image.rules) {

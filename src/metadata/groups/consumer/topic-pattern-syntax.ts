@@ -11,7 +11,7 @@ export type Expression =
 
 type Characters = readonly boolean[];
 
-/** Names of topics consist of such characters. Others match nothing. */
+/** Topic names consist of ASCII characters. Other characters match nothing. */
 const CHARACTERS = 128;
 /** RE2's own limit. */
 const MAX_COUNT = 1_000;
@@ -35,7 +35,7 @@ const CLASSES = new Map<string, RegExp>([
   ['word', /[0-9A-Za-z_]/],
   ['xdigit', /[0-9A-Fa-f]/],
 ]);
-/** Known since rules 11. */
+/** Character classes that are supported since rules version 11. */
 const LATER_CLASSES = new Map<string, RegExp>([
   ['ascii', /./s],
   ['blank', /[\t ]/],
@@ -62,7 +62,7 @@ const FLAGS = /\?([imsU]*)(?:-([imsU]+))?([:)])/y;
 const ONLY_FLAGS = /\((?=\?[imsU]*(?:-[imsU]+)?\))/y;
 
 /**
- * Throws a SyntaxError. Without `isExact`, the text is read as before rules 11, when some of Kafka's syntax was
+ * Throws a SyntaxError. Without `isExact`, the text is read as before rules version 11, when some of Kafka's syntax was
  * missing.
  */
 export function parsePattern(text: string, isExact: boolean): Expression {
@@ -181,7 +181,7 @@ class Parser {
     this.#groupNames.add(name);
   }
 
-  /** A set in square brackets, of which the first is taken. */
+  /** Parses a character class whose opening bracket has been consumed. */
   #set(): Characters {
     const isNegated = this.#takes('^');
     const included = new Array<boolean>(CHARACTERS).fill(false);
@@ -270,7 +270,7 @@ class Parser {
     return isThere;
   }
 
-  /** `sticky` must be sticky. */
+  /** `sticky` must have the `y` flag. */
   #match(sticky: RegExp): RegExpExecArray | null {
     sticky.lastIndex = this.#index;
     const found = sticky.exec(this.#text);

@@ -8,15 +8,15 @@ import { has, NEWEST_RULES } from '../../../versions/rules.js';
 import { parsePattern, type Assertion, type Expression } from './topic-pattern-syntax.js';
 
 export interface TopicPattern {
-  /** It can be read only as before rules 11, and Kafka refuses it. */
+  /** The pattern parses only under the syntax from before rules version 11, and Kafka refuses it. */
   readonly isLenient: boolean;
   /** Whether the whole name matches. */
   matches(name: string): boolean;
 }
 
-/** Repetitions make an expression longer. */
+/** The limit on automaton steps, since counted repetitions expand an expression. */
 const MAX_STEPS = 10_000;
-/** Sets of steps that are remembered at the same time. */
+/** The limit on cached step sets. */
 const MAX_KNOWN_SETS = 1_000;
 const MAX_KNOWN_PATTERNS = 100;
 
@@ -29,7 +29,7 @@ type Step =
 /** The steps at which the expression may be after some characters. */
 interface StepSet {
   readonly places: readonly number[];
-  /** Whether the last character is one of a word. */
+  /** Whether the last character is a word character. */
   readonly isInWord: boolean;
   readonly after: Map<number, StepSet>;
 }
@@ -48,7 +48,7 @@ export function topicPattern(text: string, rules = NEWEST_RULES): TopicPattern {
   return pattern;
 }
 
-/** What has once been accepted stays so. */
+/** A pattern that earlier rules accepted must still compile. */
 function compile(text: string, isExact: boolean): TopicPattern {
   try {
     return new Automaton(parsePattern(text, isExact), false);

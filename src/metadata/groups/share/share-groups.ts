@@ -48,7 +48,9 @@ interface Beat extends ChangedConsumer {
   readonly isDelayed: boolean;
 }
 
-/** After a heartbeat of the member, which then has its target. Returns the same group if nothing has changed. */
+/**
+ * Applies a member's heartbeat, which gives it its target assignment. Returns the same group if nothing has changed.
+ */
 export function withShareMember(image: ReadableImage, known: Group, beat: Beat, timestamp: number): Group {
   const { before, member, isDelayed } = beat;
   const members = member === before ? known.members : known.members.with(member);
@@ -85,7 +87,7 @@ function withPrepared(image: ReadableImage, { prepared = [] }: Group, added: Sub
   return [...new Map([...existing, ...added].map((topic) => [topic.topicId, topic])).values()];
 }
 
-/** Partitions are only ever added, so the last one tells. */
+/** Partitions are only ever added, so it is enough to check the last one. */
 function hasUnassigned({ prepared, assignmentEpoch, members }: Group, topics: readonly SubscribedTopic[]): boolean {
   if (prepared === undefined || assignmentEpoch !== undefined) return false;
   const targets = Array.from(members, ({ consumer }) => consumer?.target ?? NO_PARTITIONS);

@@ -18,7 +18,7 @@ import { emptyShareGroup } from './share-groups.js';
 import type { ShareWrite, ShareWritten } from './state-operations.js';
 import { decodeDeliveries, encodeDeliveries, STORED_RUNS, type StoredDeliveries } from './stored-deliveries.js';
 
-/** Leaves room for the two sequences. */
+/** Leaves room for the two sequence numbers that precede the runs. */
 const LONGEST_RUNS = LONGEST_OFFSET_METADATA - 40;
 
 export function writeShareState(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
@@ -75,7 +75,7 @@ function isOutdated({ claim, sequence }: ShareWrite, stored: StoredDeliveries): 
   return claim !== stored.claim || sequence <= stored.sequence;
 }
 
-/** Of the partition. Null: it is gone, or has another leader epoch. */
+/** The partition's creation time. Null if it no longer exists, or has another leader epoch. */
 function creationOf(draft: ImageDraft, { topic, topicId, partition, leaderEpoch }: ShareWrite): number | null {
   const record = findTopic(draft, topic);
   const info =

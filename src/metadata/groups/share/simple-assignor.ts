@@ -1,5 +1,5 @@
 /**
- * Distributes partitions as Kafka's simple assignor does: every partition has as many readers as it takes for every
+ * Distributes partitions as Kafka's simple assignor does: every partition has as many readers as it takes forevery
  * member to get one, and members keep what they have as far as the balance allows.
  */
 import type { Assignment } from '../assignors.js';
@@ -17,7 +17,7 @@ type Shares = Map<string, Record<string, number[]>>;
 interface Place {
   readonly topic: string;
   readonly partition: number;
-  /** How many more members can get it. */
+  /** How many more members can be assigned this partition. */
   free: number;
 }
 
@@ -47,7 +47,7 @@ function distribute(members: readonly ShareMember[], places: readonly Place[], s
     const has = lookUpIn(owned);
     return { memberId, kept: places.filter(({ topic, partition }) => has(topic, partition)), taken: new Set<Place>() };
   });
-  // Those who have most get the larger shares.
+  // The members that keep the most partitions get the larger shares.
   wishes.sort((one, other) => other.kept.length - one.kept.length);
   for (const isKeeping of [true, false]) {
     for (const [rank, { kept, taken }] of wishes.entries()) {

@@ -6,13 +6,13 @@ export interface ShareWrite {
   topic: string;
   topicId: string;
   partition: number;
-  /** As Kafka's clients see it. */
+  /** The leader epoch as Kafka clients see it. */
   leaderEpoch: number;
   /** The start offset. In a claim it counts only if the group has none yet. */
   offset: number;
-  /** Grows with each write of the broker. One that it has given up on may still arrive after a later one. */
+  /** Increases with each of the broker's writes, since a write that timed out may still arrive after a later one. */
   sequence: number;
-  /** The `claim` of the state that it replaces. Absent: it is a claim. */
+  /** The `claim` of the state that this write replaces. If absent, this write is a claim. */
   claim?: number;
   /** See `stored-deliveries.ts`. */
   runs?: string;
@@ -26,11 +26,11 @@ export interface ShareWrite {
 export type ShareWritten = { readonly offset: number; readonly runs: string; readonly claim: number } | null;
 
 export interface ShareStateOperationData {
-  /** Answer: a `ShareWritten` for each. */
+  /** Result: a `ShareWritten` for each. */
   write_share_state: { writes: readonly ShareWrite[] };
   /**
    * Sets start offsets, and forgets all deliveries. An offset of -1 removes the state. Missing partitions are skipped,
-   * and a missing group is created. Answer: null. GroupNotFound for another type of group, GroupNotEmpty.
+   * and a missing group is created. Result: null. Errors: GroupNotFound for another type of group, GroupNotEmpty.
    */
   alter_share_offsets: { groupId: string; offsets: readonly { topic: string; partition: number; offset: number }[] };
 }

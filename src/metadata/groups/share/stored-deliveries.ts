@@ -1,7 +1,8 @@
 /**
- * What outlives the leader of a share partition. It is stored as the group's offset: `offset` is the first open
- * message, and `metadata` has a letter for each run of messages from there on, after its length if that is more than 1.
- * Before them stand the sequences of the leader's claim and of its last write, as in `4:9:3b_a`.
+ * The persistent state of a share partition, which outlives its leader. It is stored as the group's offset: `offset` is
+ * the first unfinished message, and `metadata` has a letter for each run of messages from there on, preceded by the
+ * run's length if that is more than 1. The string begins with the sequence numbers of the leader's claim and of its
+ * last write, as in `4:9:3b_a`.
  */
 
 /** `dead`: the message is finished once the dead-letter topic has it. Locks are not stored. */
@@ -10,7 +11,7 @@ export type StoredState = 'available' | 'dead' | 'finished';
 export interface StoredRun {
   readonly length: number;
   readonly state: StoredState;
-  /** Of the deliveries that have ended, at most 25. */
+  /** The number of completed delivery attempts, at most 25. */
   readonly count: number;
 }
 
@@ -53,7 +54,7 @@ export function encodeDeliveries({ claim, sequence, runs }: StoredDeliveries): s
   return `${claim}:${sequence}:${runs}`;
 }
 
-/** An administrator stores an empty text. */
+/** An offset that an administrator has set has empty metadata. */
 export function decodeDeliveries(metadata: string): StoredDeliveries {
   const [claim, sequence = 0, runs = ''] = metadata.split(':');
   return { claim: Number(claim), sequence: Number(sequence), runs };

@@ -26,7 +26,7 @@ export function describeStreamer(
   };
 }
 
-/** One entry for each member that answers interactive queries. */
+/** One entry for each member that serves interactive queries. */
 export function hostsOf({ members, streams: { topology }, subscribed }: StreamsGroup): HostPartitions[] {
   return [...members].flatMap(({ consumer, streams }) => {
     if (consumer === undefined || streams?.userEndpoint === undefined) return [];
@@ -36,7 +36,7 @@ export function hostsOf({ members, streams: { topology }, subscribed }: StreamsG
   });
 }
 
-/** In Kafka's order, and with its texts. */
+/** The member's statuses, in Kafka's order and with Kafka's messages. */
 export function statusesOf(
   { streams: { topology, delayedUntil, shutdownBy } }: StreamsGroup,
   { streams: { topologyEpoch, clientTags } = NEW_STREAMS_MEMBER }: GroupMember,

@@ -6,7 +6,7 @@ export interface Topology {
   readonly subtopologies: readonly Subtopology[];
 }
 
-/** It has one task for each partition of its largest input. */
+/** A subtopology has one task for each partition of its largest input topic. */
 export interface Subtopology {
   readonly subtopologyId: string;
   readonly sourceTopics: readonly string[];
@@ -17,7 +17,7 @@ export interface Subtopology {
   readonly copartitioned: readonly { readonly topics: readonly string[] }[];
 }
 
-/** A number that is 0 is left to the cluster. */
+/** The cluster chooses any number that is 0. */
 export interface InternalTopic {
   readonly name: string;
   readonly partitions: number;
@@ -34,12 +34,15 @@ export interface StreamsState {
   readonly topology: Topology;
   /** Whether all topics of the topology existed and fitted at the last heartbeat. Only then are there tasks. */
   readonly isReady: boolean;
-  /** Of all changelogs that exist. No task reads them, but as in Kafka a change begins a generation. */
+  /**
+   * The total partition count of the existing changelog topics. No task reads them, but as in Kafka a change begins a
+   * generation.
+   */
   readonly changelogPartitions: number;
   readonly standbyReplicas: number;
   /** Grows when the tasks at a host change. */
   readonly endpointEpoch: number;
-  /** Only during the first delay. Unix ms. */
+  /** The end of the initial rebalance delay, in Unix ms. Set only during that delay. */
   readonly delayedUntil?: number;
   /** The member that has asked all instances to shut down. */
   readonly shutdownBy?: string;
@@ -48,12 +51,12 @@ export interface StreamsState {
 /** The member's epoch and tasks are in its `consumer`, as `tasks.ts` explains. */
 export interface StreamsMember {
   readonly topologyEpoch: number;
-  /** The threads of one instance of the application have the same. */
+  /** Shared by all threads of one application instance. */
   readonly processId: string;
-  /** Where the instance answers interactive queries. */
+  /** Where the instance serves interactive queries. */
   readonly userEndpoint?: Endpoint;
   readonly clientTags: readonly KeyValue[];
-  /** How far its copies of the state are, and where their changelogs end. */
+  /** The offsets of the member's state copies, and the end offsets of their changelogs. */
   readonly taskOffsets: readonly TaskOffset[];
   readonly taskEndOffsets: readonly TaskOffset[];
   /** While the group has such members, they get all active tasks. `rebalanceGroup()` uses one. */
@@ -107,13 +110,13 @@ export interface StreamsStatus {
 
 export interface StreamsHeartbeatAnswer {
   memberEpoch: number;
-  /** What the member shall run from now on. Null: the same as before. */
+  /** The member's new tasks. Null if they are unchanged. */
   tasks: Tasks | null;
   status: readonly StreamsStatus[];
-  /** The caller should create them. */
+  /** The internal topics that the caller should create. */
   missingTopics: readonly InternalTopic[];
   endpointEpoch: number;
-  /** Null: the member has those of this epoch. */
+  /** Null if the member already has the hosts of this endpoint epoch. */
   hosts: readonly HostPartitions[] | null;
 }
 

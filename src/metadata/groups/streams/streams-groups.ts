@@ -66,7 +66,7 @@ export function withNextEpoch(group: StreamsGroup): StreamsGroup {
   return { ...group, generation: nextEpoch(group), assignmentEpoch, members };
 }
 
-/** `taskCounts`: by subtopology. Only one with a changelog has state, and so standby tasks. */
+/** `taskCounts`: by subtopology. Only a subtopology with a changelog is stateful, and so gets standby tasks. */
 export function withTargets(
   { assignmentEpoch: _, ...group }: StreamsGroup,
   taskCounts: readonly number[],

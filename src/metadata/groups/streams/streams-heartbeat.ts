@@ -32,7 +32,7 @@ interface Context {
   readonly image: ReadableImage;
   readonly group: StreamsGroup;
   readonly beat: StreamsBeat;
-  /** The member as it was. Undefined: it is new. */
+  /** The member's previous state. Undefined for a new member. */
   readonly before: Consumer | undefined;
   readonly timestamp: number;
 }
@@ -71,7 +71,7 @@ function groupFor(known: Group | undefined, beat: StreamsBeat, timestamp: number
   return memberEpoch > 0 ? unknownMember(groupId, memberId) : groupNotFound(groupId);
 }
 
-/** A member with an earlier topology may join, and is told so by a status. */
+/** A member with an older topology may join, and gets a status that says so. */
 function refuseTopology(known: Topology, given: Topology | null): Refusal {
   if (given === null || given.epoch < known.epoch || isSame(known, given)) return undefined;
   return rejected('InvalidArgument', 'Topology updates are not supported yet.');
@@ -150,7 +150,10 @@ function withNews({ image, group, beat, before }: Context, { problem }: TopicPla
   return isAsBefore ? next : withNextEpoch(withStreams({ ...next, subscribed }, now));
 }
 
-/** Returns the same member if the heartbeat brings no news. One that joins without a host has none any more. */
+/**
+ * Returns the same member if the heartbeat changes nothing. A member that joins without an endpoint loses its previous
+ * one.
+ */
 function changedMember(beat: StreamsBeat, before: Consumer | undefined, rules: number): Consumer {
   const member = changed(beat, before, rules);
   const known = member.streams ?? NEW_STREAMS_MEMBER;
@@ -160,7 +163,10 @@ function changedMember(beat: StreamsBeat, before: Consumer | undefined, rules: n
   return member.streams !== undefined && isSame(streams, known) ? member : { ...member, streams };
 }
 
-/** What begins a generation when it changes. For a static member that is less, so that it can restart unnoticed. */
+/**
+ * The member properties whose change begins a generation. A static member has fewer, so that it can restart without a
+ * rebalance.
+ */
 function traitsOf(member: Consumer, { instanceId }: StreamsBeat): unknown {
   const { client, rebalanceTimeoutMs, consumer, streams = NEW_STREAMS_MEMBER } = member;
   const { topologyEpoch, processId, clientTags, userEndpoint, takesAll } = streams;
@@ -196,7 +202,7 @@ function withShutdown(group: StreamsGroup, { shutsDown, memberId }: StreamsBeat)
   return shutsDown && group.streams.shutdownBy === undefined ? withStreams(group, { shutdownBy: memberId }) : group;
 }
 
-/** For values that one reader has made, so that their members are in the same order. */
+/** Compares values that the same reader has built, so their fields are in the same order. */
 function isSame(one: unknown, other: unknown): boolean {
   return one === other || JSON.stringify(one) === JSON.stringify(other);
 }

@@ -21,7 +21,7 @@ export const NEW_STREAMS_MEMBER: StreamsMember = Object.freeze({
 export interface StreamsBeat extends HeartbeatRead {
   readonly topology: Topology | null;
   readonly tasks: Tasks | null;
-  /** What is absent has not changed. */
+  /** Absent fields are unchanged. */
   readonly member: Partial<StreamsMember>;
   readonly endpointEpoch: number;
   readonly shutsDown: boolean;

@@ -6,7 +6,7 @@ export interface Worker {
   readonly memberId: string;
   readonly processId: string;
   readonly takesAll: boolean;
-  /** The tasks that it has now. */
+  /** The member's current tasks. */
   readonly former: Assignment;
 }
 
@@ -16,9 +16,9 @@ export type Demand = readonly { readonly tasks: number; readonly standbys: numbe
 interface Task {
   readonly position: number;
   readonly number: number;
-  /** The processes that have it, in either role. */
+  /** The processes that have this task, as active or standby. */
   readonly processes: Set<string>;
-  /** The members that had it, by role. */
+  /** The members that previously had this task, by role. */
   readonly former: Readonly<Record<string, Seat[]>>;
 }
 

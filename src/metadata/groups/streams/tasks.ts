@@ -21,7 +21,7 @@ import { inputsOf, type TaskIds, type Tasks, type Topology } from './model.js';
 
 export const ACTIVE = 'a';
 export const STANDBY = 's';
-/** Members may name such tasks, but get none. */
+/** The role of warm-up tasks. Members may report such tasks, but are never assigned any. */
 const WARMUP = 'w';
 type Role = typeof ACTIVE | typeof STANDBY | typeof WARMUP;
 

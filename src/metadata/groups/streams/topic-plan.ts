@@ -1,6 +1,6 @@
 /**
  * Derives from a topology and the existing topics how many tasks there are, and which internal topics they need. The
- * texts are those of Kafka, since Kafka Streams shows them to its users.
+ * messages are those of Kafka, since Kafka Streams shows them to its users.
  */
 import { malformed, type OperationAnswer } from '../../answer.js';
 import { compareCodeUnits } from '../../code-units.js';
@@ -54,7 +54,10 @@ function compared(wanted: InternalTopic[], existing: SizeOf, taskCounts: number[
   return stopped(Status.MISSING_INTERNAL_TOPICS, `Internal topics are missing: ${names}`, missing);
 }
 
-/** A repartition topic without a stated count gets that of its writer's largest input. A text: why that fails. */
+/**
+ * A repartition topic without an explicit partition count gets that of its writer's largest input. On failure, returns
+ * the reason as a string.
+ */
 function countRepartitions(subtopologies: readonly Subtopology[], existing: SizeOf): Counts | string {
   const read = subtopologies.flatMap((each) => each.repartitionSourceTopics);
   const counts = new Map(read.filter(isFixed).map(({ name, partitions }) => [name, partitions]));
@@ -77,7 +80,7 @@ function countRepartitions(subtopologies: readonly Subtopology[], existing: Size
   return `${failure}, because a repartition source topic is never used as a sink topic.`;
 }
 
-/** Adapts `counts` to the topics that are joined with each other. Returns what does not fit. */
+/** Adjusts `counts` for co-partitioned topics. Returns the mismatch, if there is one. */
 function copartition(
   subtopologies: readonly Subtopology[],
   counts: Counts,

@@ -3,7 +3,7 @@ import { Undecidable, type Incompatibility } from '../format.js';
 import { MAX_COMPARISONS, MAX_DEPTH } from '../limits.js';
 import { isNamed, nameOf, splitName, type AvroType, type EnumType, type NamedType, type RecordType } from './types.js';
 
-/** The other types of writers that each type of reader takes. */
+/** For each reader type, the other writer types that it can read. */
 const PROMOTIONS: Readonly<Record<string, readonly string[]>> = {
   long: ['int'],
   float: ['int', 'long'],
@@ -27,7 +27,7 @@ class Resolution {
   #comparisons = 0;
   #depth = 0;
 
-  /** A pair that is met again within itself counts as compatible there. `path`: the names of the fields so far. */
+  /** A pair that recurs within its own comparison counts as compatible there. `path`: the field names so far. */
   compare(reader: AvroType, writer: AvroType, path: string): Found {
     if ((this.#comparisons += 1) > MAX_COMPARISONS || this.#depth > MAX_CHAIN) {
       throw new Undecidable('the schemas have too many types to compare');

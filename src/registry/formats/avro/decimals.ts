@@ -1,8 +1,8 @@
-/** Avro's decimals as texts, such as "12.50". Their bytes are a whole number in two's complement. */
+/** Converts Avro decimals to and from strings such as "12.50". Their bytes are an integer in two's complement. */
 import { isInt, Numeral } from '../json-text.js';
 import type { AvroType } from './types.js';
 
-/** Longer ones stay bytes, since the time to write digits grows faster than their number. */
+/** Longer decimals stay bytes, since formatting takes superlinear time in the number of digits. */
 const MAX_BYTES = 128;
 const MAX_DIGITS = 300;
 
@@ -13,7 +13,7 @@ export function scaleOf({ properties }: AvroType): number | null {
   return Number.isInteger(scale.value) && scale.value >= 0 && scale.value <= MAX_DIGITS ? scale.value : null;
 }
 
-/** Whether it is a valid one, whose precision covers its scale and fits into its bytes. */
+/** Whether the type is a valid decimal, whose precision covers its scale and fits into its bytes. */
 export function isDecimal(type: AvroType): boolean {
   const scale = scaleOf(type);
   const precision = type.properties.get('precision');

@@ -16,7 +16,7 @@ export function spellDouble(value: number): string {
   return text.includes('.') ? text : text.replace(/E|$/, '.0$&');
 }
 
-/** Java takes a text as the default of a `float` or a `double`, if it contains a number. */
+/** Java takes a string as the default of a `float` or a `double`, if it contains a number. */
 export function readDefault(value: Json | undefined, type: AvroType): Json | undefined {
   if (typeof value !== 'string' || !isFloating(type)) return value;
   const digits = /^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?(?=[df]?$)/i.exec(value.trim())?.[0];
@@ -37,7 +37,8 @@ export function findDefaultFlaws(fields: readonly Field[]): Flaw[] {
 type Fits = (type: AvroType, value: Json | undefined) => boolean;
 
 /**
- * `isExact`: `0.0` is not an int, and `"NaN"` is not a double. Without the memory, nested unions take exponential time.
+ * `isExact`: `0.0` is not an int, and `"NaN"` is not a double. Without memoization, nested unions take exponential
+ * time.
  */
 function createJudge(isExact: boolean): Fits {
   const known = new Map<unknown, Map<AvroType, boolean>>();
@@ -78,7 +79,7 @@ function fitsSimple(type: AvroType, value: Json | undefined, isExact: boolean): 
   return typeName === 'null' ? value === null : typeof value === (typeName === 'boolean' ? typeName : 'string');
 }
 
-/** Normalizing gives each number the form of its type. It drops an invalid default that is a text or a number. */
+/** Normalizing gives each number the form of its type. It drops an invalid default that is a string or a number. */
 export function normalizeDefault(type: AvroType, value: Json): Json | undefined {
   return convert(type, value) ?? (value === null || createJudge(false)(type, value) ? value : undefined);
 }

@@ -11,7 +11,7 @@ import { isWhole, nameOf, NOT_FINITE, type AvroType, type RecordType, type Union
 interface Scope {
   readonly path: string;
   readonly depth: number;
-  /** The value is from the schema, which has bytes as the characters of a text. */
+  /** The value is a default from the schema, where bytes are written as the characters of a string. */
   readonly isDefault: boolean;
 }
 
@@ -53,7 +53,7 @@ class DataWriter {
       refuse(within(context, unknown), `is not a field of ${name}`);
   }
 
-  /** The keys of a map are texts, and are written too. */
+  /** The keys of a map are strings, and are written too. */
   #block(type: AvroType, entries: readonly (readonly [string | number, unknown])[], context: Scope): void {
     if (entries.length > 0) this.chunks.push(longBytes(entries.length));
     for (const [key, item] of entries) {
@@ -67,7 +67,7 @@ class DataWriter {
   #union({ types: branches }: UnionType, value: unknown, context: Scope): void {
     const [only, ...others] = isPlainObject(value) ? Object.entries(value) : [];
     const named = others.length === 0 ? branches.find((branch) => nameOf(branch) === only?.[0]) : undefined;
-    // Bytes and numbers can be given as texts too.
+    // Bytes and numbers can be given as strings too.
     const rank = ({ typeName }: AvroType): number => (typeName === 'string' || typeName === 'enum' ? 0 : 1);
     const attempts = branches.toSorted((one, other) => rank(one) - rank(other)).map((branch) => ({ branch, value }));
     if (named !== undefined) attempts.push({ branch: named, value: only?.[1] });

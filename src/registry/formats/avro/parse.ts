@@ -21,7 +21,7 @@ export function parseAvro({ schema, resolved }: SchemaSource): ParsedSchema {
 class AvroSchema implements ParsedSchema {
   readonly canonical: string;
   readonly #type: AvroType;
-  /** The outermost types of its references. As in Java, its text repeats the inner ones that it uses. */
+  /** The top-level types of the schema's references. As in Java, its text repeats the nested ones that it uses. */
   readonly #referred: readonly string[];
   readonly #flaws: readonly Flaw[];
 

@@ -24,12 +24,12 @@ export class TypeReader {
   readonly flaws: Flaw[] = [];
   /** The first definition of each name. */
   readonly #defined = new Map<string, NamedType>();
-  /** Empty objects for the names that are used before their definition ends, which fills them. */
+  /** Placeholders for names that are used before their definition is complete. The definition fills them in. */
   readonly #awaited = new Map<string, NamedType>();
   /** The names whose definitions have begun. */
   readonly #begun = new Set<string>();
   readonly #fields: Field[] = [];
-  /** They need the types that are still awaited. */
+  /** Deferred checks, which need types that are not defined yet. */
   readonly #checks: (() => void)[] = [];
 
   /** Throws `InvalidSchema`. */
@@ -188,7 +188,7 @@ function isPrimitive(name: string): name is (typeof PRIMITIVES)[number] {
   return (PRIMITIVES as readonly string[]).includes(name);
 }
 
-/** Java ignores a member of another type. */
+/** Java ignores a field that is not a string. */
 function textOf(json: Members, keyword: string): string | undefined {
   const value = json.get(keyword);
   return typeof value === 'string' ? value : undefined;

@@ -138,7 +138,7 @@ class SchemaWriter {
     return this.#form === 'stored' ? [...aliases] : aliases.toSorted();
   }
 
-  /** Normalizing sorts them, after those of a valid logical type. */
+  /** Normalizing sorts the properties, after those of a valid logical type. */
   #properties(type: AvroType): Members {
     const { properties } = type;
     if (this.#form !== 'normalized') return properties;
@@ -168,7 +168,7 @@ function orNone(names: string[]): string[] | undefined {
   return names.length === 0 ? undefined : names;
 }
 
-/** A name that is also that of a kind of type keeps its namespace. */
+/** A name that is also an Avro type keyword keeps its namespace. */
 function nameIn(space: string, fullName: string): string {
   const [own, name] = splitName(fullName);
   const isKind = /^(record|enum|array|map|union|fixed|string|bytes|int|long|float|double|boolean|null)$/.test(name);

@@ -1,4 +1,4 @@
-/** The types of an Avro schema. Through their names, they can form circles. */
+/** The types of an Avro schema. Named types can form cycles. */
 import type { Json, Members } from '../json-text.js';
 
 export const PRIMITIVES = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'] as const;
@@ -13,12 +13,12 @@ export type AvroType =
 export type NamedType = RecordType | EnumType | (Named & { readonly typeName: 'fixed'; readonly size: number });
 
 interface Annotated {
-  /** The members that are not keywords of Avro, such as `logicalType`. */
+  /** The fields that are not keywords of Avro, such as `logicalType`. */
   readonly properties: Members;
 }
 
 export interface Named extends Annotated {
-  /** For a type, it includes the namespace, as the aliases do. */
+  /** A type's name includes its namespace, as its aliases do. */
   readonly name: string;
   readonly aliases: readonly string[];
   readonly doc: string | undefined;
@@ -55,7 +55,7 @@ export function nameOf(type: AvroType): string {
   return isNamed(type) ? type.name : type.typeName;
 }
 
-/** JSON has these numbers only as texts. */
+/** JSON has these numbers only as strings. */
 export const NOT_FINITE: readonly unknown[] = ['NaN', 'Infinity', '-Infinity'];
 
 export function isWhole(value: unknown, kind: 'int' | 'long'): value is number | bigint {

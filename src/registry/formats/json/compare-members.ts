@@ -127,7 +127,7 @@ export function compareObjects(pair: Pair): Findings {
   return [...findings.flat(), ...compareDependencies(pair), ...compareUndeclared('PROPERTIES', pair)];
 }
 
-/** It counts only for a property that both declare, and the reader is trusted to fill in a default. */
+/** `required` counts only for a property that both sides declare, and the reader is trusted to fill in a default. */
 function compareRequired(member: Member, { writer, reader }: Pair): Findings {
   const { name, written, read } = member;
   if (written === undefined || read === undefined || read.hasDefault === true) return [];

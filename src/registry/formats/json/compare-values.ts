@@ -13,7 +13,7 @@ export interface Pair {
   readonly comparer: { compare(writer: Shape, reader: Shape): Findings; spend(steps: number): void };
 }
 
-/** `text` is the rest of a sentence that begins with the place in the reader. */
+/** `text` completes a sentence that begins with the location in the reader's schema. */
 export function finding(errorType: string, reader: Shape, text: string): Findings {
   return [{ errorType, description: `At ${reader.path}, ${text}.` }];
 }
@@ -43,7 +43,7 @@ export function compareBounds(type: keyof typeof BOUNDS, { writer, reader }: Pai
     const name = keyword.replace(/[A-Z]/, '_$&').toUpperCase();
     const text = `${keyword} is ${limit} in the reader, but ${written ?? 'absent'} in the writer`;
     if (written === undefined) return finding(`${name}_ADDED`, reader, text);
-    // Confluent measures a lowered exclusiveMaximum by the maximum beside it.
+    // Confluent compares a lowered exclusiveMaximum with the maximum next to it.
     if (keyword === 'exclusiveMaximum' && written <= (reader.maximum ?? limit)) return [];
     if (name.includes('MAX')) return limit < written ? finding(`${name}_DECREASED`, reader, text) : [];
     return limit > written ? finding(`${name}_INCREASED`, reader, text) : [];

@@ -103,7 +103,7 @@ class Comparison {
     ];
   }
 
-  /** By their texts, so that equal ones count once. */
+  /** The shape's parts, keyed by their text so that equal parts count once. */
   #partsOf(shape: Shape): ReadonlyMap<string, Shape> {
     const keyOf = ({ source, kind }: Shape): string => kind + printJson(new Map(source), { isSorted: true });
     const parts = this.#distinct.get(shape) ?? new Map(shape.parts?.map((part) => [keyOf(part), part]));

@@ -1,4 +1,7 @@
-/** Compiles a schema and its references into rules. What breaks its draft is left out. A URL is only a name here. */
+/**
+ * Compiles a schema and its references into rules. Keywords that violate the draft are omitted. URLs are only names
+ * here, and are never fetched.
+ */
 import { isObject } from '../../../input/objects.js';
 import { InvalidSchema } from '../format.js';
 import { MAX_DEPTH, MAX_STEP_LENGTH, MAX_URL_LENGTH } from '../limits.js';
@@ -28,13 +31,13 @@ interface Reference {
   readonly from: Resource;
   /** The schema that has the keyword. */
   readonly holder: unknown;
-  /** It receives the target. */
+  /** The rule that receives the reference's target. */
   readonly rule: { readonly path: string; readonly allOf: Rule[] };
 }
 
 export interface Compiled {
   readonly rule: Rule;
-  /** It follows its draft, and every reference has a target there. Otherwise the rule is only an approximation. */
+  /** Whether the schema follows its draft and every reference resolves. Otherwise the rule is only an approximation. */
   readonly isValid: boolean;
 }
 
@@ -136,7 +139,7 @@ class Compiler {
     const [name, fragment] = splitFragment(text);
     let resource = name === '' ? from : (this.#resources.get(resolveUrl(name, from.url)) ?? this.#resources.get(name));
     if (keyword !== '$ref' && resource?.dynamicAnchors.has(fragment) === true) {
-      // The outermost schema with the anchor counts. Unless that is the root, it depends on the way of the validation.
+      // The outermost schema with the anchor wins. Unless that is the root, it depends on the validation path.
       if (root.dynamicAnchors.has(fragment)) resource = root;
       else this.isValid &&= this.#dynamicAnchorCounts.get(fragment) === 1;
     }
@@ -179,7 +182,7 @@ function resolveUrl(text: string, base: string): string {
   return url;
 }
 
-/** Returns how many rules apply to the same value, one inside the other. A circle of those has no end. */
+/** Returns the nesting depth of rules that apply to the same value. A cycle of such rules would never terminate. */
 function measureHeight(rule: Rule, heights: Map<Rule, number>, depth: number): number {
   if (!heights.has(rule) && depth <= 2 * MAX_DEPTH) {
     heights.set(rule, Infinity);

@@ -31,7 +31,7 @@ class Inclusion {
 
   #takeApart(writer: Rule, reader: Rule): boolean {
     if ((reader.unevaluatedProperties ?? reader.unevaluatedItems) !== undefined) return false;
-    // Members of lists mostly keep their places. Trying those first saves comparing each with each.
+    // Subschemas in a list mostly keep their positions. Trying those first avoids comparing every pair.
     if (reader.allOf !== undefined)
       return reader.allOf.every(
         (part, at) => this.holds(writer.allOf?.[at] ?? writer, part) || this.holds(writer, part),
@@ -167,7 +167,7 @@ function branchesOf(rule: Rule): readonly Rule[] | undefined {
 
 const splits = new WeakMap<Rule, readonly Rule[]>();
 
-/** A rule with several types has one branch for each. They are kept, so that a circle meets the same pair again. */
+/** A rule with several types has one branch for each. They are kept, so that a cycle meets the same pair again. */
 function splitTypes(rule: Rule): readonly Rule[] | undefined {
   if (rule.type === undefined || rule.type.length === 1) return undefined;
   const branches = splits.get(rule) ?? rule.type.map((type) => ({ ...rule, type: [type] }));

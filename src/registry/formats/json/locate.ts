@@ -18,7 +18,7 @@ const OLD_META_SCHEMA = /^https?:\/\/json-schema\.org\/(?:draft-0([467])\/)?sche
 const MODERN_META_SCHEMA = /^https?:\/\/json-schema\.org\/draft\/(2019-09|2020-12)\/(schema|meta\/[a-z-]+)#?$/;
 
 export class Locator {
-  /** Of every object in the documents that have been opened. */
+  /** The location of every object in the opened documents. */
   readonly places = new Map<Json, Place>();
   readonly dialect: Dialect;
   /** The references by their names and URLs. */
@@ -54,7 +54,7 @@ export class Locator {
     return schema;
   }
 
-  /** Confluent has these built in. */
+  /** Confluent has the meta-schemas built in. */
   isMetaSchema(text: string): boolean {
     const isOld = /^https?:\/\/json-schema\.org\/draft-0[467]\/schema$/.test(addressOf(text));
     return isOld || (this.dialect === 'modern' && MODERN_META_SCHEMA.test(addressOf(text)));

@@ -1,4 +1,4 @@
-/** Remembers the verdicts on pairs of subschemas, ends the circles of recursive schemas, and limits the work. */
+/** Caches the results for pairs of subschemas, breaks the cycles of recursive schemas, and limits the work. */
 import { Undecidable } from '../format.js';
 import { MAX_COMPARISON_DEPTH, MAX_COMPARISONS } from '../limits.js';
 

@@ -1,4 +1,4 @@
-/** The regular expressions of a schema. They come from strangers, and some were written for Java. */
+/** A schema's regular expressions. They are untrusted, and some were written for Java. */
 import { createContext, Script, type Context } from 'node:vm';
 import { MAX_PATTERN_TIME_MS } from '../limits.js';
 

@@ -1,5 +1,6 @@
 /**
- * Turns a schema into shapes, and notes what Confluent's registry would refuse. Like that, it reads only what is used.
+ * Turns a schema into shapes, and records what Confluent's registry would refuse. Like Confluent, it reads only the
+ * parts that are used.
  */
 import { must } from '../../../errors/assert.js';
 import { isInt, isMembers, Numeral, printJson, type Json, type Members } from '../json-text.js';

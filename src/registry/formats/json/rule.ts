@@ -1,6 +1,6 @@
 /**
  * A schema of any draft in one form, which is itself a schema of draft 2020-12. A `$ref` has become an `allOf` with its
- * target, so rules can form circles. A rule has either `allOf`, or `anyOf`, or `oneOf`, or the other keywords. Only
+ * target, so rules can form cycles. A rule has either `allOf`, or `anyOf`, or `oneOf`, or the other keywords. Only
  * `unevaluatedProperties` and `unevaluatedItems` can stand beside `allOf`.
  */
 import { printJson, readJson } from '../json-text.js';
@@ -36,7 +36,7 @@ export interface Rule
     Readonly<Partial<Record<(typeof WITH_ONE_RULE)[number], Rule>>>,
     Readonly<Partial<Record<(typeof WITH_RULE_LIST)[number], readonly Rule[]>>>,
     Readonly<Partial<Record<(typeof WITH_NAMED_RULES)[number], Named<Rule>>>> {
-  /** Where it stands in its document, such as `#/properties/id`. */
+  /** The rule's location in its document, such as `#/properties/id`. */
   readonly path: string;
   readonly hasDefault?: boolean;
   readonly type?: readonly string[];
@@ -62,7 +62,7 @@ export function acceptsNothing(rule: Rule): boolean {
   return rule.enum?.length === 0;
 }
 
-/** Follows `$ref`, and lists of one member. */
+/** Follows `$ref`, and combinations with a single subschema. */
 export function unwrap(rule: Rule): Rule {
   const [only, second] = rule.allOf ?? rule.anyOf ?? rule.oneOf ?? [];
   return only !== undefined && second === undefined && keywordsOf(rule).length === 1 ? unwrap(only) : rule;

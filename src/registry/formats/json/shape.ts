@@ -20,11 +20,11 @@ export interface Shape extends Readonly<Partial<Record<Bound | 'multipleOf', num
   readonly hasDefault?: boolean;
   /** It has `"connect.type": "bytes"`. */
   readonly isBytes?: boolean;
-  /** Of a combination, or the one subschema of `not`. */
+  /** The parts of a combination, or the single subschema of `not`. */
   readonly parts?: readonly Shape[];
   /** The combination stands for a list of types, or for the keywords of one schema. */
   readonly isImplied?: boolean;
-  /** It is filled in once the target of the `$ref` has been read. */
+  /** Filled in once the target of the `$ref` has been read. */
   readonly link?: { target?: Shape };
   /** The texts of the values of `enum` or `const`, or the URL of an unknown target. */
   readonly values?: ReadonlySet<string>;

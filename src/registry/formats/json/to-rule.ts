@@ -10,7 +10,7 @@ export interface Parts {
   readonly path: string;
   /** A rule for each keyword that refers to another schema. */
   readonly references: readonly Rule[];
-  /** `steps`: the way from this schema to the subschema. */
+  /** `steps`: the path from this schema to the subschema. */
   readonly compile: (subschema: unknown, ...steps: string[]) => Rule;
 }
 

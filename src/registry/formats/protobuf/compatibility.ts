@@ -20,7 +20,7 @@ interface Task extends Pair<MessageType> {
 
 interface Context {
   readonly report: Report;
-  /** Compares two messages later, once. Types can refer to each other in circles, and in chains of any length. */
+  /** Compares two messages later, once. Types can refer to each other in cycles, and in chains of any length. */
   readonly enqueue: (messages: Pair<MessageType>, field?: string) => void;
 }
 
@@ -104,7 +104,7 @@ function compareOneofs({ reader, writer }: Pair<MessageType>, report: Report): v
   const names = new Set(reader.declaration.oneofs.map(({ name }) => name));
   for (const [oneof, members] of groupBy(fieldsOf(reader), (field) => field.declaration.oneof)) {
     const written = members.flatMap((field) => findPartner(writer, field) ?? []);
-    // The writer can set one field from each of these at the same time, and the reader would keep only the last.
+    // The writer can set one field from each of these oneofs at the same time, and the reader would keep only the last.
     const sources = new Set(written.map((field) => field.declaration.oneof ?? field));
     if (oneof === undefined || sources.size < 2) continue;
     const moved = written.filter((field) => field.declaration.oneof === undefined).length;

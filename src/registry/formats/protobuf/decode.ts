@@ -1,6 +1,6 @@
 /**
- * Turns the bytes of a message into plain data. The decoders that protobufjs generates are not used: they cannot stop
- * at a number of values, and they would put the names of a stranger's schema into code.
+ * Decodes a message's bytes into plain data. The decoders that protobufjs generates are not used: they cannot limit the
+ * number of values, and they would put names from an untrusted schema into code.
  */
 import protobuf from 'protobufjs';
 import { UnfitData } from '../format.js';
@@ -149,7 +149,7 @@ function readScalar(reader: protobuf.Reader, type: Scalar): unknown {
     return Number.isSafeInteger(Number(exact)) ? Number(exact) : exact;
   }
   if (typeof value === 'boolean') return value;
-  // JSON has no such numbers. These texts are the ones of Protobuf's own mapping to JSON.
+  // JSON has no such numbers. These strings are the ones of Protobuf's own mapping to JSON.
   if (!Number.isFinite(value)) return String(value);
   return type === 'float' ? shortenFloat(value) : value;
 }

@@ -56,7 +56,7 @@ export interface Message extends TypeDeclaration, Container {
   readonly fields: readonly Field[];
   readonly oneofs: readonly Declaration[];
   readonly extensionRanges: readonly { readonly ranges: readonly Range[]; readonly options: readonly Option[] }[];
-  /** It is the `inline` of a field. */
+  /** Whether this message is the `inline` of a field. */
   readonly isImplied?: boolean;
 }
 
@@ -77,7 +77,7 @@ export interface Import {
 export interface ProtoFile extends Container {
   /** `proto2`, `proto3`, or the year of an edition. */
   readonly syntax: string;
-  /** A file that does not name it is of proto2. */
+  /** Whether the file declares its syntax. If not, it is proto2. */
   readonly namesSyntax: boolean;
   readonly package: string;
   readonly imports: readonly Import[];
@@ -96,7 +96,7 @@ export function emptyMessage(name: string): Message {
   return { ...contents, name, options: [], reserved: [], fields: [], oneofs: [], extensionRanges: [] };
 }
 
-/** Those of one message are together. */
+/** Lists the extensions, grouped by the message that they extend. */
 export function extensionsOf(container: Container): Field[] {
   return [...groupBy(container.extends, ({ extendee }) => extendee).values()].flat().flatMap(({ fields }) => fields);
 }

@@ -24,7 +24,7 @@ export function findFlaws({ file, scope, scopes }: LinkedFile, find: FindFile): 
   const found = new Map<Flaw['refused'], Flaw>();
   const report: Context['report'] = (refused, reason) => found.set(refused, found.get(refused) ?? { refused, reason });
   const missing = file.imports.filter(({ path }) => find(path) === undefined).map(({ path }) => JSON.stringify(path));
-  // Any of them may declare the type.
+  // Any of the missing imports may declare the type.
   const advice = missing.length === 0 ? '' : `; add a reference with the name ${missing.join(' or ')}`;
   const context = { scope, visible: findVisible(file, find), advice, report };
   for (const names of [[...file.messages, ...file.enums], file.services]) {
@@ -94,7 +94,7 @@ function checkType({ type, inline }: Field, user: string, refused: Flaw['refused
   }
 }
 
-/** What is no map passes. */
+/** A field that is not a map passes. */
 function isValidMap(pair: readonly Field[] | undefined): boolean {
   const key = pair?.[0]?.type ?? '';
   return pair === undefined || (pair.length === 2 && isScalar(key) && !/^(bytes|float|double)$/.test(key));

@@ -64,7 +64,7 @@ export function quote(content: Uint8Array | string, isAscii = false): string {
   return `"${Buffer.from(escaped, 'latin1').toString()}"`;
 }
 
-/** Returns a whole number in decimal digits, and undefined for any other literal. */
+/** Returns an integer in decimal digits, and undefined for any other literal. */
 export function readInteger(literal: string): string | undefined {
   const [, sign = '', digits] = /^(-?)(0[xX][\da-fA-F]{1,16}|0[0-7]{0,22}|[1-9]\d{0,19})$/.exec(literal) ?? [];
   return digits === undefined ? undefined : `${sign}${BigInt(digits.replace(/^0(?=\d)/, '0o'))}`;

@@ -55,7 +55,10 @@ function follow(messages: readonly MessageType[], reader: protobuf.Reader): Mess
   }
 }
 
-/** Clients disagree on whether the entries of maps count. Nobody sends an entry, so its index was counted otherwise. */
+/**
+ * Clients disagree on whether map entry messages count. No client sends a map entry, so an index that points at one was
+ * counted without them.
+ */
 function pick(candidates: readonly MessageType[], index: number): MessageType | undefined {
   if (candidates[index]?.isMapEntry !== true) return candidates[index];
   const declared = candidates.filter((type) => !type.isMapEntry);

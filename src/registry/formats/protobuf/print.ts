@@ -1,4 +1,4 @@
-/** Writes a file as .proto text, in Confluent's layout: two blanks for a level, and each kind of member together. */
+/** Writes a file as .proto text, in Confluent's layout: two spaces per level, and declarations grouped by kind. */
 import { groupBy } from '../../../collections/group-by.js';
 import { InvalidSchema } from '../format.js';
 import { MAX_PROTOBUF_TEXT_LENGTH } from '../limits.js';
@@ -82,7 +82,7 @@ function brackets(items: readonly Lines[]): Lines {
   return items.length === 1 ? surround('[', items.flat(), ']') : ['[', separate(items), ']'];
 }
 
-/** `type`: that of the field which has the option. */
+/** `type`: the type of the field that has the option. */
 function printOption({ name, value }: Option, type?: string): Lines {
   if (typeof value !== 'string') {
     return surround(`${name} = `, 'items' in value ? brackets(value.items.map(printValue)) : printValue(value), '');

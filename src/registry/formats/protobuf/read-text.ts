@@ -182,7 +182,7 @@ function readPair(type: string, tokens: Tokens): string[] | undefined {
   return pair;
 }
 
-/** These two only look like options. Confluent writes them after the real ones. */
+/** `default` and `json_name` only look like options. Confluent writes them after the real ones. */
 function putSettingsLast(options: readonly Option[]): Option[] {
   const names = ['default', 'json_name'];
   const settings = names.flatMap((name) => options.findLast((option) => option.name === name) ?? []);

@@ -39,7 +39,7 @@ export class Scope {
     return this.#find(name, (found) => found.extension !== undefined);
   }
 
-  /** The name of a type from the root on. That of a scalar or of an unknown type stays as it is. */
+  /** The fully qualified name of a type. The name of a scalar or unknown type is returned unchanged. */
   complete(name: string): string {
     const type = this.findType(name);
     return type === undefined ? name : `.${type.fullName}`;

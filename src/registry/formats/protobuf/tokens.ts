@@ -1,4 +1,4 @@
-/** Splits .proto text into words, strings and signs, and collects what is wrong with the text but can still be read. */
+/** Splits .proto text into words, strings and symbols, and collects the recoverable errors. */
 import { InvalidSchema, type Flaw } from '../format.js';
 import { MAX_DEPTH, MAX_PROTOBUF_NAME_LENGTH } from '../limits.js';
 import { isQuoted, isWord } from './literals.js';
@@ -11,7 +11,7 @@ export class Tokens {
   readonly #flaws = new Map<string, Flaw>();
   #offset = 0;
   #depth = 0;
-  /** The blanks and comments before the next token. */
+  /** The whitespace and comments before the next token. */
   #gap: string[] = [];
   /** The next token. It is empty at the end of the text. */
   ahead = '';
@@ -52,7 +52,7 @@ export class Tokens {
     return isWord(this.ahead) ? this.take() : this.fail('a name is expected');
   }
 
-  /** Strings that follow each other are one. */
+  /** Adjacent string literals are concatenated. */
   takeString(): string {
     const parts = [];
     while (isQuoted(this.ahead)) parts.push(this.take());
@@ -82,7 +82,7 @@ export class Tokens {
     return result;
   }
 
-  /** For what protoc takes, but not the parser of Confluent's registry. */
+  /** Reports syntax that protoc accepts but Confluent's parser does not. */
   flagStrict(what: string): void {
     this.flag(`Confluent's registry does not take ${what}`, 'strict');
   }

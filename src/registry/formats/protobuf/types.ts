@@ -26,7 +26,7 @@ export interface MessageType {
 }
 
 export interface LinkedField {
-  /** That of an extension is its full name in brackets. */
+  /** The field's name. An extension's name is its full name in brackets. */
   readonly name: string;
   readonly declaration: Field;
   /** Its place among the fields of its message. */
@@ -39,7 +39,7 @@ export interface LinkedField {
   /** An absent field differs from one with the default value. */
   readonly hasPresence: boolean;
   readonly isPacked: boolean;
-  /** A message between two tags, and not after its length. */
+  /** The message is delimited by two tags instead of a length prefix. */
   readonly isDelimited: boolean;
 }
 
