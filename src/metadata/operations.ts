@@ -3,7 +3,7 @@
  * the arguments of `MetadataStore`. Every operation has a `timestamp` in Unix ms, set by the proposer and never while
  * applying. Without one, the latest known time applies. Operations that place replicas also have a `placementSeed`.
  * Without one it is 0, and the placement depends only on the topic's name. Unknown fields are ignored. Other malformed
- * input gives InvalidArgument as the answer, without throwing (`apply.ts`). Changes of missing records give
+ * input gives InvalidArgument as the result, without throwing (`apply.ts`). Changes of missing records give
  * TopicNotFound or PartitionNotFound.
  */
 import type { MetadataBaseline } from './baseline.js';

@@ -22,11 +22,11 @@ export interface Request {
   readonly message: unknown;
 }
 
-/** A request that cannot be answered by a message of its own API. The connection is closed, as in Kafka. */
+/** A request that cannot get a response of its own API. The connection is closed, as in Kafka. */
 class UnknownApi extends MalformedMessage {}
 
 /**
- * The frame without its length. A request for ApiVersions in an unknown version has no message, and is answered in
+ * The frame without its length. A request for ApiVersions in an unknown version has no message, and gets a response in
  * version 0 (KIP-511). `newestOf`: lowers the newest version of an API.
  */
 export function readRequest(

@@ -67,7 +67,7 @@ export class BrokerSessions implements ControllerPart {
     if (info?.brokerEpoch === beat.brokerEpoch) this.#contact(info, beat, moment);
   }
 
-  /** Returns a `NotYet` while the broker's state is about to change, so that the answer shows the new state. */
+  /** Returns a `NotYet` while the broker's state is about to change, so that the response shows the new state. */
   answer(image: Image, beat: BrokerHeartbeat, moment: Moment): OperationAnswer<HeartbeatAnswer> | NotYet {
     const { brokerId, brokerEpoch, shuttingDown = false } = beat;
     const info = findBroker(image, brokerId);

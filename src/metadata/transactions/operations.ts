@@ -53,7 +53,7 @@ export interface AddOffsetsToTransaction extends ByProducer, CommitOffsets {
 
 /**
  * Decides the outcome, and commits the offsets. Result: an `EndingTransaction`. InvalidTransaction if none is open.
- * Repeated calls get the same answer.
+ * Repeated calls get the same result.
  */
 export interface EndTransaction extends ByProducer {
   commits: boolean;

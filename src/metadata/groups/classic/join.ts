@@ -1,5 +1,5 @@
 /**
- * `join_group`, by the rules of Kafka's JoinGroup. The answer contains only the member's id. `await_join` returns the
+ * `join_group`, by the rules of Kafka's JoinGroup. The result contains only the member's id. `await_join` returns the
  * rest once the generation is complete.
  */
 import { has } from '../../../versions/rules.js';

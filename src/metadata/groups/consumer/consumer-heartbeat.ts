@@ -175,7 +175,7 @@ function isReplaceable(member: Consumer): boolean {
   return member.consumer.memberEpoch === LEAVES_FOR_A_MOMENT || usesClassicProtocol(member);
 }
 
-/** The member may have missed the answer with its newest epoch. */
+/** The member may have missed the response with its newest epoch. */
 function refuseEpoch({ memberId, consumer }: Consumer, { memberEpoch, owned }: HeartbeatRead): Refusal {
   const isPrevious = memberEpoch < consumer.memberEpoch && memberEpoch === consumer.previousMemberEpoch;
   if (memberEpoch === consumer.memberEpoch) return undefined;
