@@ -65,7 +65,7 @@ Examples:
   $ conclave broker kill 1          see how your service handles a failover
   $ conclave group list             show the lag of its consumers`;
 
-/** Undefined: help or version was requested, and is printed. Throws a usage `CommandError`. */
+/** Returns undefined if help or the version was requested, which it prints. Throws a usage `CommandError`. */
 export function parseCommandLine(words: readonly string[], output: Output): Request | undefined {
   if (words.length === 0) throw usageError('A command is missing. Try: conclave up');
   let request: Request | undefined;
@@ -109,7 +109,8 @@ export function parseCommandLine(words: readonly string[], output: Output): Requ
 function explain({ message }: CommanderError, program: Command, words: readonly string[]): string {
   const problem = capitalized(message.replace(/^error: /, ''));
   const advice = adviseOnHabits(program, words);
-  // The second line suggests a similar name, which is a worse guess than a known habit.
+  // Drop Commander's second line, which suggests a similar name: the advice for another tool's option is the better
+  // guess.
   if (advice.length > 0) return oneLine([problem.replace(/\.?(\n.*)?$/s, ''), ...advice].join('. '));
   // Commander ends a suggestion with "?)", which needs no period.
   const sentence = oneLine(problem.endsWith('?)') ? problem : asSentence(problem));

@@ -27,9 +27,9 @@ export function completionCommand(ask: (request: CompletionRequest) => void): Co
     });
 }
 
-/** A position after some words, and the words that may follow. */
+/** A position in the command line, and the words that may follow it. */
 interface Place {
-  /** For example "topic create". '' at the beginning. */
+  /** The preceding command words, such as "topic create". Empty at the start. */
   path: string;
   words: readonly Word[];
   /** Options with a fixed set of values. */
@@ -173,7 +173,7 @@ function names(words: readonly Word[]): string {
   return words.map(({ word }) => word).join(' ');
 }
 
-/** Works in all three shells. */
+/** Quotes a string in a way that works in all three shells. */
 function quoted(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
 }

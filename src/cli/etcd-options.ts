@@ -12,7 +12,7 @@ import { readBytes, readTextFile } from './input/text-file.js';
 import { withScheme } from './options.js';
 import { asSentence } from '../text/words.js';
 
-/** As commander returns them. Undefined: not given. */
+/** The options as Commander returns them. An option that was not given is undefined. */
 export interface ParsedEtcdOptions {
   endpoints?: string[];
   prefix?: string;
@@ -23,7 +23,7 @@ export interface ParsedEtcdOptions {
   key?: string;
 }
 
-/** Checked, but the password is not read yet. */
+/** Validated etcd options. The password file has not been read yet. */
 export interface EtcdTarget {
   location: EtcdPlace;
   passwordFile: string | null;
@@ -33,7 +33,7 @@ export interface EtcdTarget {
 const DEFAULT_ENDPOINTS = ['http://127.0.0.1:2379'];
 const DEFAULT_PREFIX = '/conclave';
 
-/** `whose`: names the owner of these options in the help. */
+/** `whose` is the label that precedes each option's description in the help. */
 export function addEtcdOptions(command: Command, whose: string): Command {
   return command
     .addOption(
@@ -53,7 +53,7 @@ export function addEtcdOptions(command: Command, whose: string): Command {
     .option('--key <file>', `${whose}: PEM file of the key of --cert`);
 }
 
-/** Adds to the error which endpoints did not answer, and what to check. */
+/** Adds to the error which endpoints did not respond, and what to check. */
 export function withAdvice(error: unknown, { endpoints }: EtcdPlace): unknown {
   if (!(error instanceof ClusterError) || error.code !== 'NoLeader') return error;
   const advice = /certificate/.test(error.message) ? ' See --cacert, --cert and --key.' : '';
@@ -63,7 +63,7 @@ export function withAdvice(error: unknown, { endpoints }: EtcdPlace): unknown {
   );
 }
 
-/** Returns one of the flags that were given. Undefined: none was. */
+/** Returns one of the etcd flags that were given, or undefined if none was. */
 export function givenEtcdFlag(options: ParsedEtcdOptions): string | undefined {
   const flags: Readonly<Record<keyof ParsedEtcdOptions, string>> = {
     endpoints: '--endpoints',

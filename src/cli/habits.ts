@@ -1,9 +1,9 @@
-/** What to write here in place of the usual commands and options of Kafka's own tools, of kcat and of rpk. */
+/** Advice for users who type the commands and options of Kafka's own tools, kcat or rpk: what to write here instead. */
 import type { Command, Option } from 'commander';
 
 /**
- * By a pattern for the command's words after `conclave`, and then by the words of other tools, with blanks between
- * them. The first advice that fits a word counts.
+ * Advice, keyed first by a pattern for the words after `conclave`, then by a space-separated list of other tools'
+ * words. The first match for a word wins.
  */
 const HABITS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   '^$': {
@@ -129,7 +129,7 @@ const HABITS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
 };
 
-/** For a command line that was refused: advice on each word that belongs to another tool, all in one go. */
+/** Returns advice on every word of a refused command line that belongs to another tool. */
 export function adviseOnHabits(program: Command, words: readonly string[]): string[] {
   let command = program;
   const path: string[] = [];

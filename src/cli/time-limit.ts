@@ -6,7 +6,7 @@ import { formatDuration } from './output/tables.js';
 import { asSentence } from '../text/words.js';
 
 export class TimeLimit {
-  /** For each call of the command. Its signal ends the call, so the call needs no limit of its own. */
+  /** The wait options for each call of the command. The signal ends the call, so it needs no limit of its own. */
   readonly wait: { readonly timeoutMs: number; readonly signal: AbortSignal };
   readonly #limitMs: number;
   readonly #allowance: Allowance;

@@ -26,7 +26,7 @@ import type { Input, Leadership, SnapshotRead, SnapshotWrite } from './raft/mess
 // ---------------------------------------------------------------- host and engine
 
 export type HostToEngine =
-  /** Appends all of them in this order, or none: they are refused unless `admission` is the open one. */
+  /** Appends all payloads in this order, or none: they are refused unless `admission` is the open one. */
   | { readonly kind: 'propose'; readonly admission: number; readonly payloads: PackedPayloads }
   /**
    * Linearizable reads. The metadata-store answers them (`readAnswers`), or this engine refuses them. `toController`:
@@ -34,7 +34,7 @@ export type HostToEngine =
    */
   | { readonly kind: 'read'; readonly batch: ReadBatch; readonly toController: boolean };
 
-/** Answered or refused as a whole. */
+/** A batch of reads, which is answered or refused as a whole. */
 export interface ReadBatch {
   /** Unique within the host. */
   readonly id: number;
@@ -59,7 +59,7 @@ export type EngineToHost =
 // ---------------------------------------------------------------- engine and metadata-store
 
 export type EngineToStore =
-  /** `answer`: this engine accepted these proposals, so its store posts their results to the host. */
+  /** `answer` is set if this engine accepted these proposals, so that its store posts their results to the host. */
   | { readonly kind: 'committed'; readonly runs: readonly EntryRun[]; readonly answer: boolean }
   /** Reads to answer once `index` is applied. */
   | { readonly kind: 'reads'; readonly index: number; readonly batch: ReadBatch }
@@ -72,7 +72,7 @@ export type EngineToStore =
    */
   | { readonly kind: 'leadership'; readonly leadership: Leadership };
 
-/** In the form of Raft's core. Proposals come from the controller. */
+/** These messages are inputs of the Raft core. Proposals come from the controller. */
 export type StoreToEngine = Extract<
   Input,
   { readonly kind: 'pull' | 'propose' | 'snapshotDurable' | 'snapshotChunk' | 'snapshotRestored' }
@@ -87,22 +87,22 @@ export interface ReadAnswers {
   readonly batch: number;
   /** The applied index at which the values hold. */
   readonly index: number;
-  /** One for each request. Undefined if it failed or has no answer yet. */
+  /** One value for each request. Undefined if the request failed or has no result yet. */
   readonly values: readonly unknown[];
-  /** `position`: that of the request in its batch. */
+  /** `position` is the request's position in its batch. */
   readonly errors: readonly { readonly position: number; readonly error: ErrorValue }[];
-  /** The positions of requests whose answers will follow. */
+  /** The positions of requests whose results will follow. */
   readonly parked: readonly number[];
 }
 
-/** Answers to parked reads. `index`: the applied index at which the values hold. */
+/** Results of parked reads. `index` is the applied index at which the values hold. */
 export interface ParkedAnswers {
   readonly kind: 'parkedAnswers';
   readonly index: number;
   readonly answers: readonly ParkedAnswer[];
 }
 
-/** A read that had no answer yet when its batch was answered, identified by its position there. */
+/** A read that had no result yet when its batch was answered, identified by its position in the batch. */
 export interface ParkedRead {
   readonly batch: number;
   readonly position: number;
@@ -111,8 +111,8 @@ export interface ParkedRead {
 export type ParkedAnswer = ParkedRead & ({ readonly value: unknown } | { readonly error: ErrorValue });
 
 /**
- * One piece of the answer to a parked read. The next one is sent when the host requests `more`, so that little is in
- * flight to a slow host.
+ * One piece of a parked read's result. The next one is sent when the host requests `more`, so that little is in flight
+ * to a slow host.
  */
 export interface PostedPiece extends ParkedRead {
   readonly kind: 'answerPiece';

@@ -47,7 +47,7 @@ export async function drillFunction(test: DrilledTest, given: unknown = {}): Pro
   }
 }
 
-/** `isDefault`: the number of partitions is the drill's choice. */
+/** In the result, `isDefault` says that the drill chose the number of partitions, not the user. */
 function clusterOptionsOf(given: unknown): { options: ClusterOptions; isDefault: boolean } {
   if (typeof given !== 'object' || given === null)
     throw invalid('cluster must be an object with startCluster() options.');
@@ -75,7 +75,9 @@ function runOnce(test: DrilledTest, cluster: Cluster, signal: AbortSignal, crash
   });
 }
 
-/** An error that a service does not catch would end its process. Here it fails the run that has started the service. */
+/**
+ * Turns a service's uncaught error, which would end its process, into a failure of the run that started the service.
+ */
 class Crashes {
   readonly #run = new AsyncLocalStorage<(error: unknown) => void>();
 

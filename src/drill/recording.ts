@@ -1,4 +1,4 @@
-/** What the clients did in one run of the test, and the questions that the drill asks about it. */
+/** What the clients did in one run of the test, and the drill's queries over it. */
 import type { ClientRequest, DeliveredRange } from '../broker/faults/recorded-requests.js';
 import type { HelperCall } from '../cluster/report/call-log.js';
 import type { TopicInfo } from '../metadata/model.js';
@@ -6,7 +6,7 @@ import { EPOCH_HEARTBEATS } from '../kafka/protocol/member-apis.js';
 
 /** A test as its launcher has marked it. */
 export interface TestSpan {
-  /** Printable, and no other test of the run has it. */
+  /** Printable, and unique within the run. */
   readonly name: string;
   readonly startedAt: number;
   /** For a test that was still running, the end of the run. */
@@ -16,9 +16,9 @@ export interface TestSpan {
 export interface Recording {
   /** In the order of their arrival. */
   readonly requests: readonly ClientRequest[];
-  /** The record has lost older requests. */
+  /** Whether older requests were dropped from the recording. */
   readonly isCut?: boolean;
-  /** Those of the test's helpers. */
+  /** Calls of the test's helpers. */
   readonly calls?: readonly HelperCall[];
   /** When clients asked the schema registry for a schema by its id. */
   readonly lookups?: readonly number[] | undefined;
@@ -27,7 +27,7 @@ export interface Recording {
   readonly topics: readonly TopicInfo[];
   /** Some keys of each compacted topic that is left at the end, as Latin-1 text. Only quiet runs have them. */
   readonly keys: ReadonlyMap<string, readonly string[]>;
-  /** In the order of their start. Absent or empty: no launcher has marked any. */
+  /** The tests in order of their start. Absent or empty if no launcher has marked any. */
   readonly tests?: readonly TestSpan[];
   /** Milliseconds since 1970, like all times here. */
   readonly startedAt: number;
@@ -50,7 +50,7 @@ export interface Hit {
   readonly planted: readonly { readonly partition: number; readonly offset: number }[];
   /** When the fault was over. Null: the test ended first. */
   readonly overAt: number | null;
-  /** When the broker was killed. What it had written since the hit had reached no follower. */
+  /** When the broker was killed. Nothing that it wrote since the hit had reached a follower. */
   readonly killedAt: number | null;
   /**
    * When an instance of the service was killed, had exited after SIGTERM, or was frozen. Empty for a fault of Kafka.
@@ -86,7 +86,7 @@ export function isCommit(request: ClientRequest): boolean {
   return COMMIT_APIS.includes(request.api) && request.commits.length > 0;
 }
 
-/** To a consumer, or to a member of a share group. */
+/** The ranges that a response delivered to a consumer or a share group member. */
 export function deliveredBy({ delivered, shared = [] }: ClientRequest): DeliveredRange[] {
   return [...delivered, ...shared.filter(({ deliveryCount }) => deliveryCount > 0)];
 }
@@ -101,7 +101,7 @@ export function textIn({ request }: Pick<ClientRequest, 'request'>, field: strin
   return typeof value === 'string' ? value : '';
 }
 
-/** Whether a member asks to join, or says that it is still there. */
+/** Whether the request is a join or a heartbeat. */
 export function isSignOfLife(request: ClientRequest): boolean {
   if (request.api === 'JoinGroup') return true;
   return (
@@ -117,7 +117,7 @@ export function isLeave({ api, request }: ClientRequest): boolean {
   return api === 'LeaveGroup' || (api.endsWith('GroupHeartbeat') && Number(request['memberEpoch']) < 0);
 }
 
-/** The writes that consumers with `read_committed` get, with a repetition of an idempotent producer only once. */
+/** The writes that `read_committed` consumers see. A retry by an idempotent producer counts once. */
 export function lastingWrites(recording: Recording & { readonly hit?: Hit }): Write[] {
   const isCommitted = committedRequests(recording.requests);
   const seen = new Set<string>();
@@ -188,7 +188,7 @@ interface Listing {
   }[];
 }
 
-/** The ends of logs that a client has asked for, and at which it has then fetched. */
+/** Log end offsets that a client looked up and then fetched from. */
 export function endsFetchedFrom(
   requests: readonly ClientRequest[],
 ): { request: ClientRequest; topic: string; partition: number; offset: number }[] {

@@ -4,120 +4,129 @@ import type { Cluster } from '../cluster/cluster.js';
 import type { ClusterOptions } from '../cluster/options/options.js';
 
 export interface CommonDrillOptions {
-  /** Only these clients are disturbed. `*` stands for any text. Default: all. */
+  /** Disturb only clients with these ids. `*` matches any string. Default: all clients. */
   client?: string | readonly string[];
   /** Names of faults, or ids of results, such as `ack-lost:billing:bills`. Default: the usual faults. */
   only?: string | readonly string[];
   skip?: string | readonly string[];
-  /** Also the optional faults, and each fault at a middle and at the last message. */
+  /** Also inject the optional faults, and inject each fault at a middle and at the last message too. */
   all?: boolean;
-  /** The limit for one run of the test. Default: a run ends once its clients have made no progress for a while. */
+  /** Timeout for one run of the test. By default, a run ends once its clients have made no progress for a while. */
   timeoutMs?: number;
   /** How long writes fail in the fault `outage`. Default: 4,000. */
   outageMs?: number;
-  /** Runs the test only without faults, to list the places with an estimate. */
+  /** Runs the test only without faults, and lists the places with time estimates. */
   plan?: boolean;
-  /** The limit for the whole drill. Each kind of fault is tried once before any is tried twice. */
+  /** Time limit for the whole drill. Each kind of fault is tried once before any is tried twice. */
   budgetMs?: number;
-  /** How many places are tried side by side, each on a cluster of its own. Default: 1. */
+  /** How many places are tried in parallel, each on its own cluster. Default: 1. */
   jobs?: number;
-  /** Such as '2/4': only the second of four parts of the plan. */
+  /** Runs only one part of the plan: '2/4' is the second of four. */
   shard?: string;
   /**
    * With 'harm', permitted duplicates and delays do not fail the drill, and a lost message always does. Default: 'any'.
    */
   failOn?: 'any' | 'harm';
-  /** Ids of failures that do not fail the drill. They may have `*`, and a remark after ` #`. */
+  /** Ids of failures that do not fail the drill. An id may contain `*`, and may be followed by a comment after ` #`. */
   known?: readonly string[];
   /** Ends the drill, which then rejects with `Aborted`. */
   signal?: AbortSignal;
   onProgress?: (progress: DrillProgress) => void;
 }
 
-/** It passes unless it throws. The signal is aborted when the drill stops waiting for it. */
+/** The test to drill. It passes unless it throws. The signal is aborted when the drill stops waiting for it. */
 export type DrilledTest = (cluster: Cluster, context: { readonly signal: AbortSignal }) => unknown;
 
 export interface DrillOptions extends CommonDrillOptions {
-  /** As for `startCluster`. Default: three brokers, which create topics with three partitions. */
+  /** Options as for `startCluster`. Default: three brokers, which create topics with three partitions. */
   cluster?: Omit<ClusterOptions, 'dataDir' | 'durability' | 'stateMachine' | 'signal'>;
 }
 
-/** One is reported before each run of the test, and one with the `result` after the first verdict on each place. */
+/**
+ * A progress event. One is reported before each run of the test, and one with `result` after each place's first
+ * verdict.
+ */
 export interface DrillProgress {
   readonly stage: 'quiet' | 'fault' | 'repeat';
   /** Counts from 1 in each stage. */
   readonly step: number;
   readonly steps: number;
-  /** Null in a quiet run. */
+  /** The id of the place. Null in a quiet run, which has no fault. */
   readonly id: string | null;
   readonly result: DrillResult | null;
 }
 
-/** Only `passed` is a pass. With the last three, the drill has learned nothing about the service. */
+/** Only `passed` is a pass. The last three outcomes say nothing about the service. */
 export type DrillOutcome = 'failed' | 'timed-out' | 'passed' | 'not-reached' | 'ended-before-recovery' | 'flaky';
 
-/** One row of the accounts: how many messages of a topic took one step, with the fault and without. */
+/**
+ * One row of the accounts: how many of a topic's messages a party wrote, received or committed, with and without the
+ * fault.
+ */
 export interface DrillAccount {
-  /** Null: it is outside of tests, or no launcher has marked them. */
+  /** The test's name. Null outside tests, or if no launcher has marked them. */
   readonly test: string | null;
   readonly topic: string;
   readonly step: 'written' | 'not stored' | 'delivered' | 'committed';
   /** Such as "client billing", "group billing" or "the helpers". */
   readonly party: string;
-  /** Over how many connections the party wrote or got them with the fault. */
+  /** The number of connections over which the party wrote or received the messages in the run with the fault. */
   readonly connections: number;
-  /** Each repetition counts. */
+  /** The number of messages, including duplicates. */
   readonly count: number;
   readonly quiet: readonly [number, number];
 }
 
 export interface DrillResult {
   readonly fault: string;
-  /** The fault and its place, as `only` and `skip` take it. Only the fault if the test has no place for it. */
+  /**
+   * The fault and its place, in the form that `only` and `skip` take. Just the fault's name if the test has no place
+   * for it.
+   */
   readonly id: string;
   readonly outcome: DrillOutcome;
   /** The fault in one sentence, or why it was not injected. */
   readonly description: string;
-  /** The name of the test in which the fault struck. Null: it struck in none, or no launcher has marked the tests. */
+  /** The name of the test that the fault hit. Null if it hit none, or if no launcher has marked the tests. */
   readonly test: string | null;
   /** What the brokers saw, one sentence each. */
   readonly evidence: readonly string[];
-  /** At most 12 rows, for a test that broke or lost a message. Those that differ from a quiet run are kept first. */
+  /** At most 12 rows, for a test that broke or lost a message. Rows that differ from a quiet run have priority. */
   readonly accounts?: readonly DrillAccount[];
-  /** Some of it is harm, duplicates or a delay, and not a mere remark. */
+  /** Whether `evidence` shows harm, duplicates or a delay, and not just remarks. */
   readonly hasEvidence: boolean;
-  /** A message that can be named is lost. With `failOn: 'harm'`, that fails the drill even if the test passed. */
+  /** Whether an identifiable message was lost. With `failOn: 'harm'`, that fails the drill even if the test passed. */
   readonly hasLoss: boolean;
   /**
-   * The test broke, but apart from repeats, or from a rest that is still under way, the topics equal those of the quiet
-   * runs. Null: that is not proven.
+   * Set if the test broke, but the topics equal those of the quiet runs apart from duplicates or messages still in
+   * flight. Null if that is not proven.
    */
   readonly permitted: 'duplicates' | 'delay' | null;
   /** Why a failure does not fail the drill. */
   readonly excused: 'known' | 'permitted' | null;
   /** The id of an earlier failure with the same cause. Null: there is none. */
   readonly sameCauseAs: string | null;
-  /** Null unless the fault broke the test, and the record shows the setting that it names. */
+  /** A suggested fix. Null unless the fault broke the test and the recorded requests show the setting that it names. */
   readonly remedy: string | null;
   /** The end of the output of a test that broke, or the error that it threw. Otherwise empty. */
   readonly output: string;
-  /** For the command: the whole output, if that is longer or `--report` keeps it. */
+  /** Command only: the file with the full output, if that is longer than `output` or `--report` keeps it. */
   readonly outputFile: string | null;
   /** With `--report`: the trace of a run that broke. */
   readonly traceFile: string | null;
-  /** The command or call that repeats it. Null: the fault has no place. */
+  /** The command or call that reproduces this result. Null if the fault has no place. */
   readonly replay: string | null;
   /** How often the test ran with this fault, and how often it broke. */
   readonly runs: number;
   readonly failures: number;
-  /** Of the run that is described. */
+  /** The duration of the run that this result describes. */
   readonly durationMs: number;
 }
 
 export interface DrillReport {
-  /** A fault has struck, and no failure counts. Also true for a mere plan, and for a shard without places. */
+  /** True if a fault has struck and no failure counts. Also true with `plan`, and for a shard without places. */
   readonly ok: boolean;
-  /** False: the drill was interrupted. */
+  /** False if the drill was interrupted. */
   readonly isComplete: boolean;
   readonly results: readonly DrillResult[];
   /** What the brokers noticed without any fault. Findings do not change `ok`. */

@@ -1,4 +1,4 @@
-/** The course of a drill: two quiet runs, one run for each fault and place, and the repetitions of failures. */
+/** Runs a drill: two quiet runs, one run for each fault and place, and repetitions of the failures. */
 import { hostname } from 'node:os';
 import type { Finding } from '../broker/findings/findings.js';
 import { ClusterError } from '../errors/errors.js';
@@ -32,9 +32,11 @@ import {
 export interface TestRunner extends Advice {
   /** `job` counts from 1. */
   start(job: number): Promise<Rig>;
-  /** A loss that the test has not noticed fails only the gate `harm`. */
+  /**
+   * The command or call that reproduces a result. A loss that the test did not notice fails only with `failOn: 'harm'`.
+   */
   replayOf(id: string, isUnnoticedLoss: boolean): string;
-  /** Absent: the rigs have no service. */
+  /** Tells whether a request comes from the service. Absent if the drill has no service. */
   readonly owns?: Owns | undefined;
   /** Gets the report so far: once the plan is made, and after each run. */
   onReport?(report: DrillReport): void;
@@ -134,7 +136,7 @@ class Course {
   readonly #results = new Map<Step, DrillResult>();
   /** In the order of their first run, from 1. */
   readonly #numbers = new Map<Step, number>();
-  /** Those that now take any partition. */
+  /** Steps that are no longer restricted to one partition. */
   readonly #widened = new Set<Step>();
 
   constructor(setting: Setting, [first, second]: readonly [QuietTrial, QuietTrial]) {
@@ -226,7 +228,7 @@ class Course {
     if (errors.length > 0) throw errors[0];
   }
 
-  /** A run that the budget would cut is not begun, but a shorter one may be. The first is begun in any case. */
+  /** Skips a run that would exceed the budget; a shorter one may still begin. The first run always begins. */
   async #begin(step: Step, job: Rehearsals): Promise<void> {
     const { options, clock } = this.#setting;
     const neededMs = neededFor(step, this.#usualMs, options.outageMs);
@@ -271,7 +273,7 @@ class Course {
   }
 }
 
-/** What the service did by itself is worth knowing, whatever the outcome. */
+/** Adds what the service did by itself, which is worth reporting whatever the outcome. */
 function withRemarks(result: DrillResult, { remarks }: Rehearsed): DrillResult {
   return { ...result, evidence: [...result.evidence, ...remarks] };
 }

@@ -23,7 +23,7 @@ import { locationFor, type ParsedLocation } from './location-options.js';
 import { tokenOption, urlOption } from '../remote/verbs.js';
 import type { FileFormat, KafkaTopicOptions } from '../../index.js';
 
-/** Work on a folder without a running cluster. */
+/** A command for a data folder whose cluster is not running. */
 export type OfflineRequest =
   | { command: 'log dump'; folder: string; node: number | null }
   | { command: 'snapshot inspect'; file: string; output: OutputFormat }
@@ -54,7 +54,7 @@ export interface ExportRequest {
   format: FileFormat;
   /** Added to every broker id. */
   brokerOffset: number;
-  /** For the resources of 'strimzi'. */
+  /** Options for the resources that the 'strimzi' format writes. */
   resources: KafkaTopicOptions;
 }
 
@@ -176,7 +176,7 @@ export function fileCommands(ask: (request: OfflineRequest) => void): Command[] 
   return [importing, exporting];
 }
 
-/** As commander returns them. */
+/** The options as Commander returns them. */
 interface ParsedImportOptions extends ParsedLocation, Pick<ImportRequest, 'brokerOffset' | 'output'> {
   dryRun?: true;
   timeout: number;

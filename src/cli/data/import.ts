@@ -1,6 +1,6 @@
 /**
  * `conclave import`: brings another tool's file into a data folder or a running cluster. First it reads the existing
- * content and reports everything that would be refused. Only then does it make the rehearsed calls.
+ * content and reports everything that a dry run refuses. Only then does it make the real calls.
  */
 
 import {
@@ -24,8 +24,7 @@ import { coloursFor } from '../output/screen.js';
 import type { Terminal } from '../output/terminal.js';
 
 /**
- * Each call changes all of these or none. This is the largest number that fits into an operation, whatever the names
- * are.
+ * Reassignments per call, which applies all of them or none. This many fit into one operation, whatever the names are.
  */
 const REASSIGNMENTS_AT_ONCE = 1_000;
 
@@ -33,17 +32,17 @@ const REASSIGNMENTS_AT_ONCE = 1_000;
 interface Report {
   format: ImportFile['format'];
   dryRun: boolean;
-  /** Ids. */
+  /** The ids of the brokers that were registered. */
   registered: number[];
   fenced: number[];
-  /** Names. */
+  /** The names of the topics that were created. */
   created: string[];
   /** Existing topics that lacked some of their partitions. */
   completed: string[];
   kept: string[];
-  /** As "topic:partition". */
+  /** The reassigned partitions, each as "topic:partition". */
   reassigned: string[];
-  /** Those whose new replicas are not all in sync yet. */
+  /** Reassigned partitions whose new replicas are not all in sync yet. */
   underWay: string[];
 }
 
@@ -82,7 +81,7 @@ export async function importFile(request: ImportRequest, terminal: Terminal): Pr
   }
 }
 
-/** Prints a line for each, and throws the last one. */
+/** Prints a line for each refusal, and throws the last one. */
 function refuse(refusals: readonly Refusal[], { stderr }: Terminal): void {
   const lines = refusals.map(refusalText);
   const last = lines.pop();

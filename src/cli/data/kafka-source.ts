@@ -1,4 +1,7 @@
-/** The brokers from which messages are copied: those of a running cluster, or of a folder for the time of the copy. */
+/**
+ * The brokers from which messages are copied: a running cluster's, or a data folder's, started for the duration of the
+ * copy.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { startCluster } from '../../index.js';
@@ -38,9 +41,9 @@ async function findRunning(
   return { servers: running.map(({ address }) => address), stop: () => Promise.resolve() };
 }
 
-/** Its brokers get the addresses that `up` would give them. */
+/** Starts the cluster in `dataDir`. Its brokers get the addresses that `up` would give them. */
 async function startFrom(dataDir: string, { stderr, interrupt }: Terminal): Promise<KafkaSource> {
-  // Otherwise the start would create a cluster.
+  // Without this check, starting would create a new cluster.
   if (!existsSync(join(dataDir, 'cluster.json'))) {
     throw new CommandError(`${dataDir} contains no cluster.`, ExitCode.failure);
   }

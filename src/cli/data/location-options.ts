@@ -4,7 +4,7 @@ import { usageError } from '../errors.js';
 import type { LocationRequest } from './location.js';
 import { givenToken } from '../remote/verbs.js';
 
-/** As commander returns them. */
+/** The options as Commander returns them. */
 export interface ParsedLocation {
   url: string;
   token?: string;

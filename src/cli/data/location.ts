@@ -29,7 +29,7 @@ export interface Location {
   change(wait: Wait, progress: Progress, calls: (store: ImportedStore) => Promise<void>): Promise<void>;
 }
 
-/** `timeoutMs`: the limit for everything together. Null: each call to a running cluster has its own. */
+/** `timeoutMs` limits the whole command. If it is null, each call to a running cluster has its own limit. */
 export function locationOf(request: LocationRequest, timeoutMs: number | null, interrupt: AbortSignal): Location {
   if ('data' in request) return folder(request.data);
   return running(connect({ ...request, version: packageVersion(), timeoutMs, interrupt }));

@@ -17,7 +17,7 @@ export interface MigrateRequest {
   direction: 'to etcd' | 'from etcd';
   etcd: EtcdTarget;
   data: string;
-  /** With `--from etcd`. Null: the default. */
+  /** The number of Raft nodes for `--from etcd`, or null for the default. */
   nodes: number | null;
   output: OutputFormat;
 }
@@ -72,7 +72,7 @@ function withEtcd(options: ParsedMigrateOptions, command: Command): MigrateReque
   return { command: 'migrate', direction, etcd: etcdTarget(options), data, nodes, output };
 }
 
-/** As commander returns them. */
+/** The options as Commander returns them. */
 interface ParsedMigrateOptions extends ParsedEtcdOptions, ParsedKafkaOptions {
   to?: 'kafka' | 'etcd';
   from?: 'etcd';

@@ -20,7 +20,7 @@ export interface MigrateToKafkaRequest {
   output: OutputFormat;
 }
 
-/** As commander returns them. */
+/** The options as Commander returns them. */
 export interface ParsedKafkaOptions extends ParsedLocation {
   bootstrap?: string[];
   commandConfig?: string;
@@ -46,7 +46,7 @@ export function addKafkaOptions(command: Command): Command {
     .addOption(tokenOption());
 }
 
-/** Returns one of the flags that were given. Undefined: none was. */
+/** Returns one of the Kafka flags that were given, or undefined if none was. */
 export function givenKafkaFlag(options: ParsedKafkaOptions, command: Command): string | undefined {
   const flags = {
     bootstrap: '--bootstrap',

@@ -22,19 +22,19 @@ interface TopicReport {
   readonly name: string;
   readonly partitions: number;
   readonly replicationFactor: number;
-  /** Whether this run creates it. */
+  /** Whether this run creates the topic. */
   readonly isNew: boolean;
-  /** The offsets of the source that this run copies. A few of them may have no message. */
+  /** The number of source offsets that this run copies. A few of them may have no message. */
   readonly offsets: number;
 }
 
-/** `-o json` prints it unchanged. */
+/** The result of the migration. `-o json` prints it unchanged. */
 interface Report {
   readonly dryRun: boolean;
   readonly topics: readonly TopicReport[];
   /** The settings and messages that are missing in the target. */
   readonly omissions: readonly string[];
-  /** Those that this run has copied. */
+  /** The number of messages that this run has copied. */
   readonly messages: number;
   readonly bytes: number;
   readonly durationMs: number;
@@ -197,7 +197,7 @@ const ADVICE: Readonly<Record<ConnectionFailure, (address: string, config: strin
   closed: (_, config) => `It may require TLS or a password: see ${config}.`,
 };
 
-/** `address` and `config`: the options that may be wrong. */
+/** Adds advice to a connection error. `address` and `config` name the options that may be wrong. */
 function withAdvice(error: unknown, address: string, config: string): unknown {
   if (error instanceof KafkaError)
     return new CommandError(`${asSentence(error.message)} See ${config}.`, ExitCode.failure);

@@ -88,7 +88,7 @@ function dump(folder: string, node: number | null, { stdout }: Terminal): void {
 
 /** The newest state is in the log, so the cluster is started to take a snapshot. */
 async function takeSnapshot(dataDir: string, terminal: Terminal): Promise<void> {
-  // Otherwise the start would create a cluster.
+  // Without this check, starting would create a new cluster.
   if (!existsSync(join(dataDir, 'cluster.json'))) {
     throw new CommandError(`${dataDir} contains no cluster.`, ExitCode.failure);
   }

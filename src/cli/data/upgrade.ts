@@ -1,4 +1,4 @@
-/** `conclave upgrade`: puts the newest rules in force on a prefix of etcd, and prints what has changed. */
+/** `conclave upgrade`: activates the newest metadata rules on an etcd prefix, and prints what has changed. */
 
 import { upgradeRules, type UpgradeReport } from '../../index.js';
 import { printableJson } from '../../text/printable.js';

@@ -24,14 +24,17 @@ const PROTOCOLS: Readonly<Record<string, { readonly tls: boolean; readonly sasl:
 };
 const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 
-/** The properties that may contain each part, or name its file. The first one that is set counts. */
+/** The properties that may contain each part, or name its file. The first one that is set wins. */
 const SOURCES = {
   ca: ['ssl.truststore.certificates', 'ssl.truststore.location', 'ssl.ca.pem', 'ssl.ca.location'],
   cert: ['ssl.keystore.certificate.chain', 'ssl.keystore.location', 'ssl.certificate.pem', 'ssl.certificate.location'],
   key: ['ssl.keystore.key', 'ssl.key.pem', 'ssl.key.location'],
 };
 
-/** Null: without TLS and password. Rejects with a usage `CommandError`, which never contains a password. */
+/**
+ * Resolves with null for a plaintext connection without a login. Rejects with a usage `CommandError`, which never
+ * contains a password.
+ */
 export async function readClientSecurity(path: string | null): Promise<Security> {
   if (path === null) return { tls: null, credentials: null };
   const properties = await readProperties(expandHome(path));
@@ -69,7 +72,10 @@ async function tlsIn(properties: Properties): Promise<TlsOptions> {
   return { ...(ca === null ? {} : { ca }), ...own, ...(checksName ? {} : { checkServerIdentity: () => undefined }) };
 }
 
-/** `parts`: the properties that may have each part of the store. Null: none of them has a value. */
+/**
+ * Reads a keystore or truststore. `parts` lists the properties that may hold each part. Resolves with null if none is
+ * set.
+ */
 async function readStore<Content>(
   properties: Properties,
   parts: readonly (readonly string[])[],
@@ -79,7 +85,7 @@ async function readStore<Content>(
   if (names.length === 0) return null;
   const contents = await Promise.all(names.map((name) => contentOf(name, properties.get(name) ?? '')));
   try {
-    // A key that is given by itself comes before one beside the certificate.
+    // A key that is given separately takes precedence over one in the certificate's file.
     return read(Buffer.concat(contents.reverse()));
   } catch (error) {
     if (!(error instanceof UnreadableStore)) throw error;

@@ -11,14 +11,17 @@ import { readTextFile } from './text-file.js';
 
 type Settings = Map<string, string>;
 
-/** `typed`: the names of the settings from `--set`, which count before all that is derived here. */
+/** `typed` holds the names of the settings from `--set`, which take precedence over everything derived here. */
 interface Completion {
   readonly environment: NodeJS.ProcessEnv;
   readonly typed: ReadonlySet<string>;
   readonly warn: (line: string) => void;
 }
 
-/** These are read by name, or come from the links that Kubernetes and Docker make to a service called kafka. */
+/**
+ * Variables that are not broker settings: they are read by name, or come from Kubernetes and Docker links to a service
+ * called kafka.
+ */
 const NO_SETTINGS =
   /^KAFKA_(CREATE_TOPICS|(CLIENT_(USERS|PASSWORDS)|(INTER_)?BROKER_(USER|PASSWORD)|MOUNTED_CONF_DIR)$|SERVICE_|PORT_\d|\d+_)/;
 /** Bitnami's own names for settings. */
@@ -33,7 +36,10 @@ const RENAMED: readonly (readonly [RegExp, string])[] = [
   [/^max\.message\.bytes$/, 'message.max.bytes'],
   [/^listener\.name\.sasl\.(ssl|plaintext)\./, 'listener.name.sasl_$1.'],
 ];
-/** Bitnami's image copies these over their twins with `KAFKA_CFG_`. Settings without an effect here are left out. */
+/**
+ * Variables that override their `KAFKA_CFG_` equivalents in Bitnami's image. Settings without an effect here are left
+ * out.
+ */
 const BEFORE_CFG =
   /^KAFKA_((ADVERTISED_)?LISTENERS|(BROKER|NODE)_ID|CONTROLLER_QUORUM_VOTERS|PROCESS_ROLES|DEFAULT_REPLICATION_FACTOR|(DELETE_TOPIC|AUTO_CREATE_TOPICS)_ENABLE|INTER_BROKER_LISTENER_NAME|LISTENER_SECURITY_PROTOCOL_MAP|LOG_(DIRS|FLUSH_INTERVAL_(MESSAGES|MS)|RETENTION_(BYTES|HOURS)|SEGMENT_BYTES)|MESSAGE_MAX_BYTES|NUM_PARTITIONS|SOCKET_REQUEST_MAX_BYTES)$/;
 const OLD_NAMES = /^KAFKA_(LOGS_DIRS|SEGMENT_BYTES|MAX_MESSAGE_BYTES)$/;
@@ -87,7 +93,7 @@ export function settingsIn(environment: NodeJS.ProcessEnv): Settings {
 
 /** If two variables name the same setting, the one with the higher rank wins. */
 function rankOf(variable: string, isBitnami: boolean): number {
-  // Only the images of Apache and Confluent know this one.
+  // Only the images of Apache and Confluent know this variable.
   if (variable === 'CLUSTER_ID') return isBitnami ? 0 : 5;
   if (variable === 'KAFKA_KRAFT_CLUSTER_ID') return 1;
   if (BEFORE_CFG.test(variable)) return 5;
@@ -173,7 +179,7 @@ async function addCertificates(settings: Settings, completion: Completion): Prom
   }
 }
 
-/** `listeners`: the names of those with SASL. If a user has two passwords, the one added later wins. */
+/** `listeners` holds the names of the SASL listeners. If a user has two passwords, the one added later wins. */
 async function addUsers(settings: Settings, listeners: readonly string[], completion: Completion): Promise<void> {
   const add = (name: string, options: string): void => {
     if (options !== '' && !completion.typed.has(name)) settings.set(name, `${settings.get(name) ?? ''}\n${options}`);
@@ -195,7 +201,7 @@ async function addUsers(settings: Settings, listeners: readonly string[], comple
 /** Throws a usage `CommandError`. */
 export function topicsIn(environment: NodeJS.ProcessEnv): NamedTopic[] {
   const { KAFKA_CREATE_TOPICS: list = '', KAFKA_CREATE_TOPICS_SEPARATOR: separator = '' } = environment;
-  // People write a line break as the shell does.
+  // Users write a line break in shell syntax, as `$'\n'`.
   const texts = list.split(separator.replace(/^\$*'\\n'$/, '\n') || /[,\n]/).flatMap((text) => text.trim() || []);
   return texts.map((text) => {
     const topic = namedTopic(text);

@@ -3,14 +3,14 @@ import { usageError } from '../errors.js';
 import { readTextFile } from './text-file.js';
 import { checkJaas } from './users-file.js';
 
-/** The name of a setting, and options of JAAS to add to it. */
+/** The name of a setting, and JAAS options to add to it. */
 export type Logins = readonly [setting: string, options: string];
 
 const QUOTED = /"(?:\\.|[^"\\])*"/.source;
 const JAAS_COMMENT = new RegExp(`(${QUOTED})|//.*|/\\*[^]*?\\*/`, 'g');
 const JAAS_SECTION = new RegExp(`(?<![\\w.-])(?:([\\w.-]+)\\.)?KafkaServer\\s*\\{((?:${QUOTED}|[^"}])*)\\}`, 'g');
 
-/** Null: these options of the JVM name no file. Rejects with a usage `CommandError`. */
+/** Resolves with null if these JVM options name no JAAS file. Rejects with a usage `CommandError`. */
 export async function loginsInJaasFile(javaOptions: string): Promise<Logins[] | null> {
   const path = [...javaOptions.matchAll(/-Djava\.security\.auth\.login\.config==?["']?([^\s"']+)/g)].at(-1)?.[1];
   if (path === undefined) return null;
@@ -21,8 +21,9 @@ export async function loginsInJaasFile(javaOptions: string): Promise<Logins[] | 
 }
 
 /**
- * The user between brokers belongs to their listener. With SCRAM, Kafka stores it for the whole cluster, and the user
- * of the controllers too. The image's default password is not accepted. Throws a usage `CommandError`.
+ * Reads the users from Bitnami's variables. The inter-broker user belongs to the inter-broker listener. With SCRAM,
+ * Kafka stores it for the whole cluster, and the controller user too. The image's default password is not accepted.
+ * Throws a usage `CommandError`.
  */
 export function loginsOfBitnami(
   environment: NodeJS.ProcessEnv,
@@ -55,7 +56,7 @@ export function loginsOfBitnami(
   return { shared: shared.join(' ').trim(), betweenBrokers };
 }
 
-/** Without a listener, it is the setting for all of them. */
+/** The name of a listener's JAAS setting, or of the setting for all listeners if none is given. */
 export function settingFor(listener?: string): string {
   return `${listener === undefined ? '' : `listener.name.${listener.toLowerCase()}.`}sasl.jaas.config`;
 }

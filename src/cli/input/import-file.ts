@@ -38,7 +38,7 @@ export interface WantedTopic {
   config: Partial<TopicConfig>;
   /** The partitions with their replicas, leaders and in-sync replicas. Null: the cluster places them. */
   placed: readonly NewPartition[] | null;
-  /** What has asked for it. Default: a file. */
+  /** What requested this topic, for messages. Default: a file. */
   source?: string;
 }
 

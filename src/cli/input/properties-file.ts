@@ -1,7 +1,7 @@
 /** Reads Java's properties files, in which Kafka's brokers and clients keep their settings. */
 import { readTextFile } from './text-file.js';
 
-/** If a name appears twice, its last value counts. Values are trimmed, as Kafka trims them. */
+/** If a name appears twice, its last value wins. Values are trimmed, as Kafka trims them. */
 export type Properties = ReadonlyMap<string, string>;
 
 /** Rejects with a usage `CommandError` if the file cannot be read. */
@@ -19,7 +19,7 @@ export function parseProperties(text: string): Properties {
   return properties;
 }
 
-/** Reads a text as the value of one property. A line break without a backslash, which would end the value, stays. */
+/** Parses a string as one property's value. An unescaped line break, which would normally end the value, is kept. */
 export function propertyValue(text: string): string {
   const joined = text.replace(/\\(?:(?:\r\n?|\n)[ \t\f]*|$|(.))/gs, (escape, next?: string) => (next ? escape : ''));
   return unescaped(joined).trim();

@@ -7,10 +7,10 @@ import { causeOf } from '../../errors/system-errors.js';
 import { decodeText } from '../../input/text-input.js';
 import { usageError } from '../errors.js';
 
-/** Node has no longer strings. */
+/** Node cannot hold longer strings. */
 const MAX_MIB = 500;
 
-/** By device and inode, since one pipe has several names, such as /dev/stdin and /dev/fd/0. */
+/** Pipe contents, keyed by device and inode, since one pipe has several names, such as /dev/stdin and /dev/fd/0. */
 const pipes = new Map<string, Promise<Buffer>>();
 
 /** Returns the same bytes whenever it is asked for the same path. Rejects with a usage `CommandError`. */

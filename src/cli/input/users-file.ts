@@ -3,7 +3,7 @@ import { jaasOptions, unreadUserLine } from '../../kafka/client/jaas-config.js';
 import { usageError } from '../errors.js';
 import { readTextFile } from './text-file.js';
 
-/** Both take the number of a line, and a sentence that contains no password. */
+/** Both functions take a line number, and a sentence that contains no password. */
 interface Report {
   readonly refuse: (line: number, problem: string) => never;
   readonly warn: (line: number, doubt: string) => void;
@@ -116,7 +116,7 @@ function formOf(lines: readonly string[], { refuse }: Report): Form {
   return all(/^[^:]*:(?:\s|$)/) ? 'yaml' : 'plain';
 }
 
-/** Removes quotes, and the comment that may follow them or a word of YAML. */
+/** Removes quotes, and a comment that follows them or an unquoted YAML value. */
 function valueOf(text: string, form: Form, refuse: (problem: string) => never): string {
   const unclear = (): never => refuse(`The password must be a single word, or a string in straight quotes. ${AS_JSON}`);
   if (/^[“”„‘’]/.test(text)) unclear();
@@ -130,7 +130,10 @@ function valueOf(text: string, form: Form, refuse: (problem: string) => never): 
   return value;
 }
 
-/** Null: in YAML it is not a text on this line. What YAML does not allow at all, such as `@a`, stays as it is. */
+/**
+ * Returns null unless the YAML value is a single-line string. What YAML does not allow at all, such as `@a`, stays as
+ * it is.
+ */
 function yamlValueOf(text: string): string | null {
   const [, double, single] = new RegExp(`^(?:(${JSON_TEXT})|'((?:''|[^'])*)')(?:\\s+#.*)?$`, 'u').exec(text) ?? [];
   if (double !== undefined) return JSON.parse(double) as string;

@@ -1,4 +1,4 @@
-/** Gets a launcher its cluster: one in this process, or a loan of the one that `run` or `drill` gives. */
+/** Gets a cluster for a launcher: a new one in this process, or a loan of the one that `run` or `drill` provides. */
 
 import type { Cluster } from '../../index.js';
 import type { ErrorBody } from '../../service/error-response.js';
@@ -13,13 +13,13 @@ import { asSentence } from '../../text/words.js';
 
 export interface Acquired {
   readonly launched: Launched;
-  /** Null: it is a loan. */
+  /** Null if the cluster is borrowed from another process. */
   readonly cluster: Cluster | null;
   /** Resolves if the pool goes away. */
   readonly lost: Promise<unknown>;
-  /** Rejects if there is no answer. */
+  /** Sends a request to the cluster's service. Rejects if there is no response. */
   readonly send: SendToService;
-  /** False: no client of Kafka, of HTTP or of the schema registry has reached the cluster since its start. */
+  /** False if no Kafka, HTTP or schema registry client has reached the cluster since its start. */
   mayHaveClients(): boolean;
   release(): Promise<void>;
 }
@@ -62,7 +62,7 @@ async function startOwn({ cluster: options, wanted }: LaunchRequest, terminal: T
   };
 }
 
-/** The loan lasts as long as its response. */
+/** Borrows a cluster. The loan lasts as long as the HTTP response stays open. */
 async function borrow(url: string, request: LaunchRequest, terminal: Terminal, borrower: string): Promise<Acquired> {
   if (request.ownFlags.length > 0) {
     throw usageError(

@@ -16,9 +16,9 @@ import type { Launched } from './cluster-pool.js';
 /** The first line on stdin, as JSON in UTF-8. */
 export interface Order {
   readonly options: object;
-  /** On 127.0.0.1. */
+  /** The launcher's port on 127.0.0.1. */
   readonly port: number;
-  /** The answer begins with it, since any program can connect to the port. */
+  /** The reply begins with this secret, since any program can connect to the port. */
   readonly secret: string;
 }
 
@@ -28,7 +28,7 @@ export async function readOrder(stdin: Readable, signal: AbortSignal): Promise<O
   const lines = createInterface({ input: stdin, signal }).on('error', () => undefined);
   const line = await new Promise<string>((resolve) => lines.once('line', resolve).once('close', () => resolve('')));
   lines.close();
-  // Only a stream that flows notices its end.
+  // A stream emits its end only in flowing mode.
   stdin.resume();
   const order = parse(line);
   if (!isOrder(order))

@@ -31,37 +31,37 @@ export interface Launched {
   bootstrapServers: string;
   schemaRegistryUrl: string | null;
   caCertificate: string | null;
-  /** Of a topic that names no number. */
+  /** The partition count for topics that specify none. */
   partitions: number;
-  /** It belongs to `run` or `drill`. */
+  /** Whether the cluster belongs to `run` or `drill`. */
   isGiven: boolean;
-  /** Those of `conclave run`, for this cluster. */
+  /** The environment variables that `conclave run` would set for this cluster. */
   variables: NodeJS.ProcessEnv;
 }
 
 export interface GivenCluster extends ServedCluster {
-  /** For the command. */
+  /** The environment variables for the user's command. */
   variables: NodeJS.ProcessEnv;
   tests: TestMarks;
-  /** This one, and those that were started for parallel workers. */
+  /** Returns this cluster, and the clusters that were started for parallel workers. */
   all: () => Cluster[];
   /** Replaces the function that performs the resets which the command asks for. */
   wrapResets: (around: AroundReset) => void;
 }
 
 type Naming = Pick<TestCommand, 'cluster' | 'variables'> & {
-  /** Gets each cluster before the command does. */
+  /** Called with each cluster before the user's command gets it. */
   readonly onStart?: (cluster: Cluster, tests: TestMarks) => Promise<void>;
   /** Replaces the passwords in the name of a test. */
   readonly hide?: (text: string) => string;
 };
 
 interface Loan {
-  /** Null: an older launcher does not say. */
+  /** The borrowing process or thread. Null for older launchers, which do not send it. */
   readonly borrower: string | null;
-  /** How many tests had begun on the cluster before. */
+  /** How many tests had begun on the cluster before this loan. */
   testsBefore: number;
-  /** Its baseline, while a later loan has the cluster. */
+  /** This loan's baseline, saved while a later loan has the cluster. */
   baseline: Baseline | null;
   readonly testOptions: TestOptions;
 }
@@ -71,7 +71,7 @@ interface PooledCluster {
   /** The state before the command began, or why a launcher cannot use the cluster. */
   readonly before: Baseline | string;
   readonly tests: TestMarks;
-  /** All are of one borrower. The last has the cluster. */
+  /** A stack of loans, all to one borrower. The last one has the cluster. */
   readonly loans: Loan[];
   /** Resolves once the cluster is as the last loan needs it. */
   returning: Promise<unknown>;
@@ -115,7 +115,7 @@ function variablesFor({ cluster, url }: ServedCluster, { variables, cluster: { t
   };
 }
 
-/** `whyAlone`: why parallel workers cannot get clusters of their own. Null: they can. */
+/** `whyAlone` is the reason why parallel workers cannot get their own clusters, or null if they can. */
 export async function startGiven(naming: Naming, terminal: Terminal, whyAlone: string | null): Promise<GivenCluster> {
   const pool = new ClusterPool(naming, terminal, whyAlone);
   const { served, tests } = await pool.start(terminal, []);
@@ -275,7 +275,7 @@ class ClusterPool {
   }
 }
 
-/** The borrower still holds the cluster, but the tests that used it have ended. */
+/** Whether the borrower still holds the cluster although the tests that used it have ended. */
 function isLeftBy({ loans, tests }: PooledCluster, borrower: string | null): boolean {
   const last = loans.at(-1);
   return (
@@ -329,7 +329,7 @@ function lackingInRegistry({ schemas, schemaRegistry, validateNewSchemas }: Clus
   ];
 }
 
-/** It lasts as long as the loan's baseline. */
+/** Sets the default partition count, which lasts as long as the loan's baseline. */
 async function setPartitions(cluster: Cluster, count: number): Promise<void> {
   const setting = 'num.partitions';
   const changes = [{ setting, value: String(count) }];
@@ -344,7 +344,7 @@ async function setPartitions(cluster: Cluster, count: number): Promise<void> {
   for (const id of cluster.brokerIds) while (!(await knows(id))) await setImmediate();
 }
 
-/** Creates those that are missing. */
+/** Creates the topics that are missing. */
 async function provide(cluster: Cluster, topics: readonly NamedTopic[]): Promise<void> {
   const { partitions: count, replicationFactor: replicas } = cluster.topicDefaults;
   const settings = { 'num.partitions': count, 'default.replication.factor': replicas };

@@ -9,7 +9,10 @@ const OF_ALL: readonly Setting[] = [
 /** Kafka 4 refuses messages that are dated over an hour ahead. */
 const BEFORE_KAFKA_4: readonly Setting[] = [['log.message.timestamp.after.max.ms', '9223372036854775807']];
 
-/** `image`: such as `apache/kafka:3.9.2`. Only defaults follow its release, so that every newer API stays usable. */
+/**
+ * `image` is a name such as `apache/kafka:3.9.2`. Only defaults follow its release, so that every newer API stays
+ * usable.
+ */
 export function defaultsOfImage(image: string): Setting[] {
   return [...OF_ALL, ...(isBeforeKafka4(image) ? BEFORE_KAFKA_4 : [])];
 }

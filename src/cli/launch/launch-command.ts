@@ -23,13 +23,13 @@ import { capitalized } from '../../text/words.js';
 
 export interface LaunchRequest {
   command: 'launch';
-  /** For a cluster of its own. */
+  /** The options for starting a new cluster. */
   cluster: ClusterRequest;
-  /** For a cluster that is given. Its `testOptions` hold for either. */
+  /** What a borrowed cluster must provide. Its `testOptions` apply to a new cluster too. */
   wanted: Wanted;
-  /** The flags that only a cluster of its own can follow. */
+  /** The flags that work only with a new cluster, not with a borrowed one. */
   ownFlags: string[];
-  /** The options are still to be read, and replace the other members. */
+  /** Whether the options are still to be read from stdin, and will replace the other fields. */
   isFromStdin: boolean;
 }
 
@@ -42,23 +42,23 @@ export interface LaunchOptions extends TestOptions {
   topics?: readonly string[];
   settings?: Readonly<Record<string, string | number | boolean>>;
   arguments?: readonly string[];
-  /** It does not change the cluster. The launcher sends it before each test. */
+  /** The call that the launcher makes before each test. It does not affect how the cluster starts. */
   betweenTests?: 'reset' | 'clear';
   /** The folder into which the launcher writes the trace of a failed test. */
   traces?: string;
 }
 
-/** Only what a test has asked for, and no default. */
+/** The options that a test has set explicitly, without defaults. */
 export interface Wanted {
   brokers?: number | undefined;
   strict?: boolean | undefined;
   schemaRegistry?: boolean;
   /** The absolute path of the folder. */
   schemas?: string;
-  /** Each as `--topic` takes it. */
+  /** Topics in the form that `--topic` takes. */
   topics?: readonly string[];
   settings?: Readonly<Record<string, string>>;
-  /** These three are absent unless they are asked for, since an older command refuses them. */
+  /** This field and the next two are absent unless requested, since an older command refuses them. */
   partitions?: number;
   validateNewSchemas?: false;
   testOptions?: TestOptions;
@@ -76,9 +76,12 @@ interface ParsedLaunchOptions extends ParsedClusterOptions, ParsedTestOptions {
 export const GIVEN_VARIABLE = 'CONCLAVE_TEST_CLUSTER';
 export const LAUNCH_DEFAULTS: ClusterDefaults = { brokers: 3, hasSample: false, hasFreePorts: true };
 
-/** A launcher empties its cluster. */
+/** Flags that are refused, because a launcher empties its cluster. */
 const REFUSED = ['data', 'durability', 'wipe', 'read-only'];
-/** A given cluster follows these, or is checked for them, or they do not change what a test sees. */
+/**
+ * Flags that also work with a borrowed cluster: it applies them or is checked against them, or tests cannot see their
+ * effect.
+ */
 const FOR_ANY = [
   'brokers',
   'strict',
@@ -162,7 +165,10 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
   });
 }
 
-/** `kafka` has the settings of a new cluster. The others are those that a borrowed one must have too. */
+/**
+ * In the result, `kafka` has the settings for a new cluster. The other fields are those that a borrowed one must have
+ * too.
+ */
 function settingsIn({ like, partitions, set = [], prefer = [] }: ParsedLaunchOptions): Pick<
   Wanted,
   'settings' | 'partitions'
@@ -177,7 +183,7 @@ function settingsIn({ like, partitions, set = [], prefer = [] }: ParsedLaunchOpt
   return { kafka, settings, ...(hasPartitions && { partitions }) };
 }
 
-/** For a launcher that runs no command. Throws a usage `CommandError`. */
+/** Builds the request for a launcher that starts its cluster in-process. Throws a usage `CommandError`. */
 export function requestFor(options: LaunchOptions): LaunchRequest {
   let request: LaunchRequest | undefined;
   const command = launchCommand((parsed) => (request = parsed));

@@ -1,12 +1,12 @@
-/** A launcher may borrow the cluster of an older command, which lacks routes and members that it uses. */
+/** A launcher may borrow the cluster of an older command, which lacks routes and fields that it uses. */
 
 // Released commands give these refusals no code of their own, so the patterns match every released wording.
 const LACKS = /^this path (does not exist|allows only)/i;
 const UNKNOWN_FIELD = /member of the body|^Unknown body field/;
-/** A launcher writes these requests itself, so an unknown member is not a mistake of the test. */
+/** A launcher writes these requests itself, so an unknown field is not the test's mistake. */
 const OWN_ROUTES = /^POST \/v1\/(loans|tests|set-ups)/;
 
-/** Returns the message of a refusal, with the cause and the cure if the command is too old for this route. */
+/** Returns the error message, adding the cause and the fix if the command is too old for this route. */
 export function explainRefusal(route: string, message: string): string {
   const isUnknown = LACKS.test(message) || (OWN_ROUTES.test(route) && UNKNOWN_FIELD.test(message));
   if (!isUnknown) return message;

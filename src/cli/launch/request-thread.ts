@@ -1,4 +1,4 @@
-/** The thread of `Requester`: it makes each request that is posted to it, and posts the answer. */
+/** The worker thread of `Requester`: it sends each request that is posted to it, and posts the response. */
 import { Agent, request, type IncomingMessage } from 'node:http';
 import { parentPort, type MessagePort } from 'node:worker_threads';
 import { causeOf } from '../../errors/system-errors.js';
@@ -6,11 +6,11 @@ import type { ServiceAnswer, ServiceRequest } from '../../service/direct-calls.j
 
 export interface Posted extends Omit<ServiceRequest, 'callbacks'> {
   readonly url: string;
-  /** It gets one `Outcome`, and closes with the response. The host closes it to end the request. */
+  /** Receives one `Outcome`, and closes when the response ends. The host closes it to abort the request. */
   readonly port: MessagePort;
 }
 
-/** A text says why there is no answer. */
+/** The response, or a string that says why there is none. */
 export type Outcome = ServiceAnswer | string;
 
 parentPort?.on('message', ({ url, method, path, headers, body, port }: Posted) => {
@@ -31,7 +31,7 @@ parentPort?.on('message', ({ url, method, path, headers, body, port }: Posted) =
   }
 });
 
-/** The response to a loan stays open, so its first line is the answer. */
+/** Posts the response. The response to a loan stays open, so only its first line is posted. */
 function passOn(response: IncomingMessage, port: MessagePort): void {
   const type = response.headers['content-type'] ?? '';
   const staysOpen = type === 'application/x-ndjson';

@@ -26,8 +26,8 @@ export class Requester {
   }
 
   /**
-   * Rejects with the reason if there is no answer. It keeps the process alive until then. `closed` resolves when the
-   * response has ended.
+   * Rejects with the reason if there is no response, and keeps the process alive until it settles. `closed` resolves
+   * when the response has ended.
    */
   send(
     url: string,

@@ -4,9 +4,9 @@ import type { BrokerCounts, BrokerMetrics } from '../../index.js';
 import type { Column } from './tables.js';
 
 export interface RunningState {
-  /** `record`: the broker exists only in the metadata, so no Kafka client can connect to it. */
+  /** `record` means that the broker exists only in the metadata, so no Kafka client can connect to it. */
   state: BrokerMetrics['state'] | 'record';
-  /** Null: the broker does not answer. */
+  /** Null if the broker does not respond. */
   counts: BrokerCounts | null;
 }
 

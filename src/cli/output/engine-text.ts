@@ -1,4 +1,4 @@
-/** The texts for a store whose entries etcd orders: its controller and its log. */
+/** Formats the status of a store on etcd: its controller and its log. */
 
 import type { EtcdStatus } from '../../index.js';
 import { formatBytes } from './tables.js';
@@ -28,7 +28,7 @@ function leaderText({ controller, writer, head }: Pick<EtcdStatus, 'controller' 
   return controller === null ? 'none' : `${processText(controller, writer)}, term ${head.term}`;
 }
 
-/** The names of processes are long, and their beginnings are enough to distinguish them. */
+/** Shortens a process name. The names are long, and a prefix is enough to distinguish them. */
 export function processText(writer: string, here: string): string {
   return `process ${writer.slice(0, SHOWN_LENGTH)}${writer === here ? ' (here)' : ''}`;
 }

@@ -121,10 +121,10 @@ function actionOf({ before, after }: ChangedRecord): string {
   return after === undefined ? 'deleted' : 'changed';
 }
 
-/** These members change with all others, or mean nothing on their own. */
+/** Fields that change whenever any other does, or mean nothing on their own. */
 const NOT_SHOWN = new Set(['modifiedAt', 'partitionEpoch', 'lastHeartbeat', 'stateSince']);
 
-/** Lists a topic's own settings next to its other members. The event does not say which defaults the brokers have. */
+/** Lists a topic's own settings next to its other fields. The event does not say which defaults the brokers have. */
 function shownFields(record: Fields): Fields {
   const { config, ...rest } = record;
   return config === undefined ? rest : { ...rest, ...changedSettingsOf(config as TopicInfo['config']) };

@@ -1,6 +1,6 @@
 /**
- * The texts that the command prints: tables, durations and sizes. Columns have no borders, so that other tools can
- * split the lines at spaces, as with kubectl. Nothing here reads from a cluster.
+ * Formats the command's output: tables, durations and sizes. Columns have no borders, so that other tools can split the
+ * lines at spaces, as with kubectl. Nothing here reads from a cluster.
  */
 
 import { printable } from '../../text/printable.js';
@@ -142,7 +142,7 @@ export function table(
 ): string {
   const heads = isHeaded ? [headings.map(([heading]) => colours.bold(heading))] : [];
   const lines = [...heads, ...rows].map((cells) => cells.map((text) => ({ text, width: textWidth(text) })));
-  // Rows are not spread into arguments, since their number is limited.
+  // Rows are not spread into a call, since the number of arguments is limited.
   const widths = headings.map((_, column) =>
     lines.reduce((most, cells) => Math.max(most, cells[column]?.width ?? 0), 0),
   );
@@ -195,7 +195,7 @@ const BYTE_UNITS = [
   [1_024, 'KiB'],
 ] as const;
 
-/** Uses the largest unit that gives a whole number: 3d, 36h, 90s. -1 is Kafka's "no limit". */
+/** Uses the largest unit that gives an integer: 3d, 36h, 90s. -1 is Kafka's "no limit". */
 export function formatDuration(durationMs: number): string {
   return inUnits(durationMs, DURATION_UNITS, 'ms');
 }
@@ -220,7 +220,7 @@ export function countsText({ brokers, topics, partitions }: RecordCounts): strin
   return [counted(brokers, 'broker'), counted(topics, 'topic'), counted(partitions, 'partition')].join(', ');
 }
 
-/** Shows a dash for an empty text. */
+/** Shows a dash for an empty string. */
 export function orDash(text: string): string {
   return text === '' ? '-' : text;
 }

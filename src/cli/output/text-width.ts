@@ -1,6 +1,6 @@
 /**
- * Measures and cuts texts by the columns that they take on a terminal. It supports the colours of `screen.ts`, wide
- * characters and those without width, but no other control characters.
+ * Measures and truncates strings by their width in terminal columns. It supports the colours of `screen.ts`, wide and
+ * zero-width characters, but no other control characters.
  */
 
 /** The codes that picocolors writes. */
@@ -17,7 +17,7 @@ export function textWidth(text: string): number {
   return Array.from(plain, characterWidth).reduce((sum, width) => sum + width, 0);
 }
 
-/** A cut text ends in "…". Its colours still end properly. */
+/** Truncates a string with "…". Its colour codes are still closed properly. */
 export function cutText(text: string, width: number): string {
   if (textWidth(text) <= width) return text;
   let left = width - 1;

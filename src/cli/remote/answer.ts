@@ -24,7 +24,7 @@ export function rowsOf<Row>(rows: readonly Row[], columns: readonly Column<Row>[
   return { json: rows, text: (style) => listing(columns, rows, style) };
 }
 
-/** Joins texts with a blank line in between. */
+/** Joins sections with a blank line in between. */
 export function sections(...texts: readonly string[]): string {
   return texts.filter((text) => text !== '').join('\n\n');
 }

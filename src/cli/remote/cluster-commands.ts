@@ -24,7 +24,7 @@ interface Status {
   /** Older services send neither brokers nor groups. */
   brokers?: BrokerMetrics[];
   groups?: ListedGroup[];
-  /** Absent if none is in force. */
+  /** The active faults. Absent if there are none. */
   faults?: { text: string }[];
 }
 
@@ -104,7 +104,7 @@ export function clusterCommands(ask: AskRemote): Command[] {
   return [status, health, watch];
 }
 
-/** Repeats the request while nothing answers. The port of a container accepts connections early, and closes them. */
+/** Retries the request while nothing responds. A container's port accepts connections early, and closes them. */
 async function getOnceStarted(remote: Remote, path: string): Promise<unknown> {
   for (;;) {
     try {

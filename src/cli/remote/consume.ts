@@ -27,7 +27,7 @@ export interface Consumption {
 const POLL_INTERVAL_MS = 100;
 const MAX_REASONS = 20;
 const MAX_PAGE_MESSAGES = 1_000;
-/** Half of what the service answers without cutting messages. */
+/** Half of the largest response that the service sends without truncating messages. */
 const PAGE_BYTES = 512 * 1024;
 
 export async function consume(remote: Remote, consumption: Consumption, terminal: Terminal): Promise<null> {
@@ -55,7 +55,7 @@ export async function consume(remote: Remote, consumption: Consumption, terminal
   }
 }
 
-/** `known`: the reasons that were given. Each is given once. */
+/** `known` holds the reasons that were already printed. Each is printed once. */
 function warnOfUndecodable(page: readonly ServedMessage[], known: Set<string>, { stderr }: Terminal): void {
   for (const { partition, offset, undecodable } of page) {
     if (undecodable === undefined || known.has(undecodable) || known.size >= MAX_REASONS) continue;
@@ -78,11 +78,11 @@ class Reader {
   readonly #remote: Remote;
   readonly #consumption: Consumption;
   readonly #path: string;
-  /** By partition. Null: the topic has not been seen yet. */
+  /** The next offset to read, by partition. Null until the topic has been seen. */
   #next: Map<number, number> | null = null;
   /** The topic that those offsets belong to. */
   #topicId: string | null = null;
-  /** By partition: the end at the last look. */
+  /** The end offset at the last poll, by partition. */
   readonly #ends = new Map<number, number>();
   #left: number;
   #pageMessages = 16;
@@ -133,7 +133,7 @@ class Reader {
     return [value as Value, topicId];
   }
 
-  /** Null: the service reads only a limited number of bytes for one request, and these messages have more. */
+  /** Resolves with null if the messages exceed the number of bytes that the service reads for one request. */
   async #getMessages(query: URLSearchParams): Promise<ServedMessage[] | null> {
     try {
       const [page, topicId] = await this.#get<ServedMessage[]>(`/messages?${query.toString()}`);
@@ -167,7 +167,7 @@ class Reader {
     return 'offset' in position ? position.offset : offsets.start;
   }
 
-  /** The service cuts messages if a page is too large for it. Then a shorter page is asked for. */
+  /** Reads one page. If it is so large that the service truncates messages, a shorter page is requested. */
   async #readPage(partition: number, offset: number): Promise<ServedMessage[]> {
     const { position, key, isRaw } = this.#consumption;
     const filter = {

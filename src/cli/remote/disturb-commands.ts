@@ -8,9 +8,9 @@ import { parseDuration, parseId } from '../options.js';
 import { formatDuration, type Column } from '../output/tables.js';
 import { readingVerb, parseWholeNumber, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 
-/** Without `--timeout`. */
+/** The limit if `--timeout` is not given. */
 const WAIT_MS = 60_000;
-/** The members of a fault that have a flag of the same name. */
+/** The fields of a fault that have a flag of the same name. */
 const PASSED = [
   'broker',
   'clientId',
@@ -24,7 +24,7 @@ const PASSED = [
   'endFetchAt',
   'count',
 ] as const;
-/** The members without a column of their own. */
+/** The fields of a fault that have no column of their own. */
 const OTHERS = [
   'clientId',
   'group',

@@ -5,7 +5,7 @@
 
 export interface ServerEvent {
   event: string;
-  /** '' before the first id. */
+  /** The last event id. Empty before the first. */
   id: string;
   data: string;
 }

@@ -38,7 +38,7 @@ type Member = GroupMemberDescription & Partial<DecodedMember>;
 interface Described {
   group: Omit<GroupDescription, 'members'> & { members: Member[] };
   offsets: Offset[];
-  /** Older services send only those with a committed offset. */
+  /** Older services send only partitions with a committed offset. */
   partitions?: Partition[];
   lag?: number | null;
   waiting?: number | null;

@@ -10,7 +10,7 @@ import { segment } from './remote.js';
 import type { Column } from '../output/tables.js';
 import { parseWholeNumber, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 
-/** Without `--timeout`. The default of the service is meant for a group that has already joined. */
+/** The limit if `--timeout` is not given. The service's default is meant for a group that has already joined. */
 const WAIT_MS = 60_000;
 const MAX_MEMBERS = 1_000_000;
 const TARGETS = 'start, end, an offset, or @TIME';

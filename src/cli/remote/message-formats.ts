@@ -28,7 +28,7 @@ export interface Delimiters {
   delimiter?: Buffer;
 }
 
-/** The formats of rpk that consist of delimiters. */
+/** Parses `json`, or an rpk input format that consists only of delimiters. */
 export function parseInputFormat(text: string): Delimiters | 'json' {
   if (text === 'json') return text;
   const [, key, end] = /^(?:%k([^%{][^%]*))?%[vs]([^%{][^%]*)$/.exec(text) ?? [];
@@ -38,7 +38,10 @@ export function parseInputFormat(text: string): Delimiters | 'json' {
 
 export type PrintedMessage = ServedMessage & { readonly topic: string };
 
-/** Null: the message has no such part. Each key, value or header passes through `show`. */
+/**
+ * Renders one part of a message, or returns null if it has no such part. Each key, value or header passes through
+ * `show`.
+ */
 type Placeholder = (message: PrintedMessage, show: Show) => Buffer | null;
 type Show = (bytes: Buffer) => Buffer;
 export type OutputFormat = readonly (Buffer | Placeholder)[];

@@ -18,7 +18,7 @@ export interface LineForm extends Delimiters {
 
 export type Posted = Readonly<Record<string, unknown>>;
 
-/** Each character stands for one byte. Null: the line has no key. */
+/** A line's key and value, with one character per byte. The key is null if the line has none. */
 interface Parts {
   readonly key: string | null;
   readonly value: string;
@@ -44,7 +44,7 @@ export async function* messagesIn(
   }
 }
 
-/** Converts UTF-16 that begins with its mark, as Windows PowerShell saves it. */
+/** Converts UTF-16 with a byte-order mark, as Windows PowerShell saves it, to UTF-8. */
 async function* inUtf8(input: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void, void> {
   let decoder: TextDecoder | null | undefined;
   for await (const chunk of input) {
@@ -96,7 +96,10 @@ function createLineReader(form: LineForm, warn: (text: string) => void): (line: 
   };
 }
 
-/** Where a schema asks for JSON, a mark and the rest of a line end are dropped. Null: the line is no message. */
+/**
+ * Splits a line, or returns null if it is not a message. Where a schema needs JSON, a byte-order mark and a leftover
+ * line end are dropped.
+ */
 function partsOf(line: Buffer, form: LineForm): Parts | null {
   const { keyDelimiter, subject, keySubject } = form;
   const bytes = line.toString('latin1');
@@ -114,7 +117,9 @@ function skipsBlank({ keyDelimiter, key, tombstone, subject, keySubject }: LineF
   return subject !== undefined && tombstone !== true;
 }
 
-/** What the bytes of a text file do to a key or a tombstone. Null: nothing. */
+/**
+ * Describes how a text file's invisible bytes would corrupt a key or a tombstone, or returns null if they would not.
+ */
 function harmIn({ key, value }: Parts, form: LineForm): string | null {
   const isKeyed = form.keyDelimiter !== undefined && form.key === undefined;
   if (key === null && isKeyed && BLANK.test(value)) return 'is empty, and becomes a message without a key';

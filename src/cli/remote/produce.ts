@@ -22,7 +22,7 @@ export async function produce(remote: Remote, production: Production, terminal: 
   const options = { partitioner, subject, keySubject, messageType };
   const post = async (messages: readonly Posted[]): Promise<object[]> =>
     (await remote.send('POST', `/topics/${segment(topic)}/messages`, { messages, ...options })) as object[];
-  // Nobody should type lines for a cluster that does not run.
+  // Check the connection first, so that nobody types lines for a cluster that is not running.
   await post([]);
   if (process.stdin.isTTY) remark(terminal.stderr, 'each line that you type becomes a message; Ctrl-D ends');
   const stdin = addAbortSignal(terminal.interrupt, process.stdin);

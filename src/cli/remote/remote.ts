@@ -1,7 +1,7 @@
 /**
- * The command's HTTP client: takes a path below /v1, and returns JSON. Every failure is a `CommandError` of one line:
- * no cluster, a time-out, an error with the library's code, or another kind of server. It never repeats a request. If
- * the answer to a change is lost, the line says that the change may have been made.
+ * The command's HTTP client: takes a path below /v1, and returns JSON. Every failure is a one-line `CommandError`: no
+ * cluster, a timeout, an error with the library's code, or another kind of server. It never retries a request. If the
+ * response to a change is lost, the error says that the change may have been made.
  */
 
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
@@ -17,7 +17,7 @@ export interface Remote {
   readonly url: string;
   /** `onHeaders` is called only if the request has succeeded. */
   get(path: string, onHeaders?: (headers: IncomingHttpHeaders) => void): Promise<unknown>;
-  /** Returns the answer. Undefined if it has no body. */
+  /** Resolves with the response body, or undefined if there is none. */
   send(method: 'POST' | 'PATCH' | 'DELETE', path: string, body?: unknown): Promise<unknown>;
   /** Yields the pieces of a stream until the server or the time limit ends it. */
   stream(path: string): AsyncIterable<Uint8Array>;
@@ -39,12 +39,12 @@ export interface RemoteTarget {
 const CALL_TIMEOUT_MS = 60_000;
 /** A stream that has been silent for so long has lost its server. */
 const SILENCE_MS = 300_000;
-/** Time for the answer to arrive. */
+/** Time allowed for the response to arrive. */
 const ANSWER_MS = 200;
 /** Every response of a service has this header. */
 const VERSION_HEADER = 'conclave-version';
 
-/** Nothing has answered, as is the case before a cluster has started. */
+/** Nothing has responded, as happens before a cluster has started. */
 export class Unreachable extends CommandError {
   constructor(message: string) {
     super(message, ExitCode.failure);
@@ -125,7 +125,7 @@ class Client implements Remote {
     }
   }
 
-  /** Resolves once the headers have arrived. `explained` is for the rest. */
+  /** Resolves once the headers have arrived. Wrap reads of the body in `explained`. */
   async #ask({ method, path, body, endless = false }: Call): Promise<Answered> {
     const { url, token, interrupt, timeoutMs } = this.#target;
     const limit = this.#limit ?? (endless ? null : AbortSignal.timeout(CALL_TIMEOUT_MS));
@@ -199,7 +199,7 @@ interface Call {
   method: string;
   path: string;
   body?: unknown;
-  /** Only the user's own limit applies. */
+  /** Marks a stream, to which only the user's own timeout applies. */
   endless?: boolean;
 }
 
@@ -217,7 +217,10 @@ function timedOut(timeoutMs: number | null, what: string): CommandError {
   return new CommandError(`Timed out after ${formatDuration(timeoutMs ?? CALL_TIMEOUT_MS)} ${what}`, ExitCode.timeout);
 }
 
-/** Until 1.0, a minor version may change the answers. One rule for all versions is easier to remember. */
+/**
+ * Returns major and minor version. Until 1.0, a minor version may change the responses. One rule for all versions is
+ * easier to remember.
+ */
 function seriesOf(version: string): string {
   return version.split('.', 2).join('.');
 }
@@ -230,7 +233,7 @@ function parsed(text: string): unknown {
   }
 }
 
-/** The first pattern that matches the code and the message counts. */
+/** Advice to append to an error. The first pattern that matches "code: message" wins. */
 const ADVICE: readonly (readonly [RegExp, string | null])[] = [
   [/^Unauthorized:/, 'Pass the token with --token or CONCLAVE_TOKEN.'],
   [/^NotFound: .*no schema registry/, null],
@@ -240,7 +243,7 @@ const ADVICE: readonly (readonly [RegExp, string | null])[] = [
   [/^NotFound:/, 'The cluster may run another version of Conclave.'],
 ];
 
-/** Returns the error that an answer contains. */
+/** Returns the error that a response body contains, if any. */
 export function refusalIn(value: unknown): CommandError | undefined {
   const { code, message, details } = fieldsOf(fieldsOf(value)['error']);
   if (typeof code !== 'string' || typeof message !== 'string') return undefined;
@@ -262,7 +265,7 @@ const NOBODY_THERE = new Set([
   'ENETUNREACH',
 ]);
 
-/** `isKnown`: a cluster has answered at this address before. */
+/** `isKnown` says whether a cluster has responded at this address before. */
 function unreachable(url: string, method: string, cause: unknown, isKnown: boolean): CommandError {
   const code = codeOf(cause);
   const advice = '--url takes the HTTP address that conclave up prints, not the address of a Kafka broker.';

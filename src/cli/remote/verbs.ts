@@ -30,12 +30,15 @@ export interface RemoteOptions {
   untilWell: boolean;
 }
 
-/** Null: the work has printed everything itself. `takeOver` ends the progress line, for work that uses the streams. */
+/**
+ * Performs a verb. Resolves with null if it has printed everything itself. `takeOver` ends the progress line, for work
+ * that uses the streams.
+ */
 export type Work = (remote: Remote, print: (line: string) => void, takeOver: () => Terminal) => Promise<Answer | null>;
 
 export type AskRemote = (options: ParsedRemoteOptions, work: Work) => void;
 
-/** As commander returns them. */
+/** The options as Commander returns them. */
 export interface ParsedRemoteOptions {
   url: string;
   token?: string;
@@ -53,7 +56,7 @@ export function remoteRequest(parsed: ParsedRemoteOptions, work: Work): RemoteRe
   return { command: 'remote', options: { url, token, output, headers, timeoutMs, watch, untilWell }, work };
 }
 
-/** A noun. Its examples follow the help text. */
+/** Creates a command group such as `topic`. Its examples follow the help text. */
 export function noun(name: string, description: string, examples: readonly string[]): Command {
   return new Command(name)
     .description(description)

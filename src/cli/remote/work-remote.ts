@@ -65,7 +65,9 @@ async function poll({ options, work }: RemoteRequest, remote: Remote, terminal: 
   }
 }
 
-/** An unexpected answer may come from a service of another version. In that case, this is the error to report. */
+/**
+ * An unexpected response may come from a service of another version. In that case, the version mismatch is reported.
+ */
 async function explained(error: unknown, remote: Remote): Promise<unknown> {
   const isUnexpected = error instanceof NotConclave || (error instanceof ServiceError && error.code === 'NotFound');
   if (error instanceof CommandError && !isUnexpected) return error;
@@ -75,7 +77,7 @@ async function explained(error: unknown, remote: Remote): Promise<unknown> {
   return error instanceof CommandError ? error : new NotConclave(remote.url);
 }
 
-/** Prints a text unless it equals the previous one. On a terminal it replaces that one, elsewhere it follows it. */
+/** Prints output unless it equals the previous output, which it replaces on a terminal and follows elsewhere. */
 function createShow({ watch, output }: RemoteOptions, { stdout }: Terminal): (text: string) => void {
   const draw = watch && output !== 'json' && stdout.isTTY === true ? blockPainter(stdout) : undefined;
   let before: string | undefined;

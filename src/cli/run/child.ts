@@ -32,7 +32,7 @@ export interface Child {
   readonly ended: Promise<ChildEnd>;
   kill(signal: NodeJS.Signals): void;
   /**
-   * With `hasOwnGroup`: all its processes get SIGTERM once, and then have this time, also if the first ends at once.
+   * With `hasOwnGroup`, sends SIGTERM once to all its processes, which get `graceMs` even if the first exits at once.
    */
   endAll(graceMs: number): void;
 }
@@ -46,8 +46,7 @@ export const GRACE_MS = 2_000;
 const LAST_OUTPUT_MS = 200;
 
 /**
- * A text is a line for the system's shell. A command that cannot be started causes a `CommandError`, here or in
- * `ended`.
+ * A string is run by the system's shell. A command that cannot be started causes a `CommandError`, here or in `ended`.
  */
 export function startChild(command: string | readonly [string, ...string[]], options: ChildOptions): Child {
   const { stdio, hasOwnGroup } = options;

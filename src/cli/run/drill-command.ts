@@ -49,7 +49,7 @@ const NOT_KEPT = [
   'output',
   'token',
 ];
-/** A drill empties its cluster for each run. */
+/** Options that are refused, because a drill empties its cluster for each run. */
 const OF_FOLDERS = ['data', 'durability', 'wipe'];
 const START_TIMEOUT_MS = 60_000;
 

@@ -83,7 +83,7 @@ export async function drill(request: DrillRequest, terminal: Terminal): Promise<
   return ExitCode.ok;
 }
 
-/** `problem`: why this is not the report of a whole drill. */
+/** Writes the report files. `problem` says why the drill did not finish. */
 function keep(folder: ReportFolder, report: DrillReport, problem: string | null): void {
   if (!folder.isKept) return;
   folder.restore();

@@ -6,12 +6,12 @@ import type { Freshness } from '../../drill/service/service.js';
 import type { Baseline, Cluster } from '../../index.js';
 import { baselinesOf, SCHEMAS_TOPIC } from '../../service/baselines.js';
 
-/** Equal states have equal texts. */
+/** A cluster's state, serialized so that equal states give equal strings. */
 interface State {
   readonly faults: string;
   /** What a baseline would contain. */
   readonly parts: string;
-  /** The ends of the partitions, the groups and the transactions. */
+  /** The log end offsets, the groups and the transactions. */
   readonly work: string;
   readonly hasMessages: boolean;
 }
@@ -38,7 +38,7 @@ export class FreshStart implements Freshness {
 
   async noteReady(): Promise<void> {
     const state = await this.#state().catch(() => null);
-    // They may be leftovers, such as the rows that an earlier run has left in an outbox.
+    // Messages at the first start may be leftovers, such as rows that an earlier run left in an outbox.
     this.#ready = this.#starts === 1 && state?.hasMessages === true ? null : state;
   }
 
@@ -47,7 +47,7 @@ export class FreshStart implements Freshness {
     const { baseline } = baselinesOf(this.#cluster);
     if (ready === null || ![this.#partsBefore, ready.parts].includes(describe(baseline))) return false;
     try {
-      // Under a new fault, the other questions might wait for long.
+      // Check the faults first, since under a new fault the other reads might block for long.
       if ((await this.#faults()) !== ready.faults) return false;
       const { parts, work } = await this.#state();
       return parts === ready.parts && work === ready.work;

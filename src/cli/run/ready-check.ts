@@ -9,9 +9,11 @@ import { causeOf } from '../../errors/system-errors.js';
 import { NUMBER_AS_HOST } from '../options.js';
 
 export const JOB_PLACEHOLDER = '{job}';
-/** A server may accept a connection while it starts, and never answer it. */
+/** A server may accept a connection while it starts, and never respond. */
 const ATTEMPT_MS = 5_000;
-/** The name `localhost` may stand for only one of them, and a service may listen at only the other. */
+/**
+ * Both loopback addresses are tried: `localhost` may resolve to only one, while the service listens only on the other.
+ */
 const LOOPBACK = ['127.0.0.1', '[::1]'];
 
 /** Returns the text as it is, since its port may depend on the job. */
@@ -50,7 +52,7 @@ export function readyCheckOf(typed: string, job: string): ReadyCheck {
 
 class WrongStatus extends Error {}
 
-/** A port has the scheme `tcp`. Null: the text is neither a port nor a URL. */
+/** Parses a port or URL, or returns null if it is neither. A port gets the scheme `tcp`. */
 function urlOf(typed: string, job: string): URL | null {
   const text = typed.replaceAll(JOB_PLACEHOLDER, job).replace(/^:?(\d+)(?=$|\/)/, 'localhost:$1');
   const hasScheme = text.includes('://');
@@ -71,7 +73,7 @@ async function connectTo(host: string, { port }: URL, signal: AbortSignal): Prom
   }
 }
 
-/** A redirect counts as an answer. An open connection could delay the service's shutdown. */
+/** A redirect counts as a response. An open connection could delay the service's shutdown. */
 async function get(host: string, url: URL, signal: AbortSignal): Promise<void> {
   const target = new URL(url);
   target.hostname = host;

@@ -18,7 +18,7 @@ import { usageError } from '../errors.js';
 /** Only these are deleted when the folder is used again. */
 const OWN_FILE = /^(?:report\.json|junit\.xml|trace\.html|(?:run|trace)-\d+-.*\.(?:log|html))$/;
 const MAX_NAME_LENGTH = 100;
-/** A line is hidden as a whole, unless it is longer than this. */
+/** Secrets are masked in whole lines, unless a line is longer than this. */
 const MAX_LINE_LENGTH = 1024 * 1024;
 
 export interface RunLog {
@@ -28,11 +28,14 @@ export interface RunLog {
 }
 
 export class ReportFolder {
-  /** The user has named it. Otherwise it is a temporary one, which keeps only what a result refers to. */
+  /** Whether the user named the folder. Otherwise it is temporary, and keeps only the files that a result refers to. */
   readonly isKept: boolean;
   readonly path: string;
   readonly #counts = { run: 0, trace: 0 };
-  /** Has a copy of each file of a named folder, which a command such as `mvn clean test` deletes in every run. */
+  /**
+   * A backup folder with a copy of each file, since a command such as `mvn clean test` deletes the named folder in
+   * every run.
+   */
   #spare: string | null = null;
 
   /** Deletes the files with the `own` names. Throws a usage `CommandError`. */
@@ -49,13 +52,13 @@ export class ReportFolder {
     }
   }
 
-  /** A name for a file about this place, which any file system and any store of artifacts takes. */
+  /** A file name for this place that is valid on any file system and in any artifact store. */
   nameFor(kind: 'run' | 'trace', id: string): string {
     const number = String((this.#counts[kind] += 1)).padStart(3, '0');
     return `${kind}-${number}-${id.replace(/[^\w.]+/g, '-').slice(0, MAX_NAME_LENGTH)}.${kind === 'run' ? 'log' : 'html'}`;
   }
 
-  /** The file is whole at every moment, also if the process is killed. Returns its path. */
+  /** Writes a file atomically, even if the process is killed. Returns its path. */
   write(name: string, text: string): string {
     if (this.isKept) this.#spare ??= mkdtempSync(join(tmpdir(), 'conclave-report-'));
     for (const path of this.#pathsOf(name)) {

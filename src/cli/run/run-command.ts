@@ -22,7 +22,7 @@ export interface ParsedRunOptions extends ParsedClusterOptions {
   env?: string[];
   service?: string;
   ready?: string;
-  /** Only a drill has them. */
+  /** The number of parallel jobs. Only a drill has them. */
   jobs?: number;
 }
 
@@ -33,7 +33,7 @@ export interface TestCommand {
   words: readonly [string, ...string[]];
   /** The variables beside KAFKA_BOOTSTRAP_SERVERS, each as `NAME` or `NAME=TEMPLATE`. */
   variables: readonly string[];
-  /** For a shell. Null: the test starts what it needs. */
+  /** The service's shell command. Null if the test starts what it needs. */
   service: string | null;
   /** The port or URL of the service. Null: it is ready once it has connected. */
   ready: string | null;

@@ -38,7 +38,7 @@ export async function run(request: RunRequest, terminal: Terminal, interrupts: I
     checkService(service);
     const start = (): Child => {
       const child = startChild(request.words, { environment, stdio: 'inherit', hasOwnGroup: !hasTerminal });
-      // It rejects when the command has ended first.
+      // The promise rejects if the command ends first.
       endWithCluster(child, served.cluster, service, finished.signal).catch(() => undefined);
       return child;
     };
@@ -78,7 +78,7 @@ function checkService(service: Service | null): void {
   service?.check((problem) => new CommandError(problem, ExitCode.failure));
 }
 
-/** Its clients would otherwise go on trying for minutes, or for ever. */
+/** Ends the command if the cluster dies. Its clients would otherwise keep retrying for minutes, or for ever. */
 async function endWithCluster(
   child: Child,
   cluster: Cluster,

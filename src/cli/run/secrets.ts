@@ -21,7 +21,7 @@ const QUOTED = String.raw`((?:\w{1,20}\(|[bru])?)(${QUOTE})(?!\$)(?:\\.|[^\\\n])
 const PLAIN = String.raw`(?![$"'\\{[(<|>-]|(?:null|nil|None|undefined|true|false|str|\d{1,4})(?![\w-]))[^\s,;&"'})]+`;
 const BEGINS = String.raw`(?<![\w.-])`;
 
-/** Each has what precedes the value as its first group, and then the prefix and the quote of a quoted value. */
+/** Each pattern captures the text before the value as group 1, then the prefix and the quote of a quoted value. */
 const ASSIGNMENTS: readonly RegExp[] = [
   // YAML, whose values may have blanks.
   String.raw`(^[\s-]{0,80}${SECRET_FIELD}: +)()()(?=${PLAIN})(?!\w+\(|[bru]["'])[^\r\n,]+$`,
@@ -38,7 +38,7 @@ const ASSIGNMENTS: readonly RegExp[] = [
   String.raw`(<${SECRET_FIELD}>)()()[^<]{1,999}`,
   String.raw`(authorization\W{1,6}(?:Bearer|Basic) )()()[\w+/.=~-]+`,
 ].map((source) => new RegExp(source, 'gim'));
-/** Spares most lines the patterns above. */
+/** A quick filter that spares most lines the patterns above. */
 const MENTIONS = new RegExp(`${SECRET}|key|pass|authorization`, 'i');
 /** Fields such as that of franz-go. Go's tests print `PASS: `. */
 const IN_GO = /(Pass(?:word)?:)()("?)[^\s"}]+\3/g;
@@ -47,16 +47,16 @@ const IN_URL = /(:\/\/[^\s/:@]*:)[^\s/@]+@/g;
 /** A JSON Web Token, and the signed URL of Amazon MSK in base64 or as it is. */
 const LOGIN_TOKEN =
   /(?<![\w-])(?:eyJ[\w-]{8,999}\.eyJ[\w.-]+|aHR0cHM6Ly9rYWZrYS[\w-]+)|(?<=x-amz-signature\W{1,5})[\da-f]{64}/gi;
-/** The address of MySQL in Go. */
+/** The password in a Go MySQL DSN. */
 const IN_DSN = /:[^\s:@]{1,99}@(?=(?:tcp|unix)\()/g;
 /** A diff or a message may repeat such a value without its name. */
 const NAMED = /pass(?:word|wd|phrase)["'\]]{0,2} ?[:=] ?b?(["'])(\w[^\s"'\\]{5,99})\1/gi;
 const MAX_LEARNED = 50;
-/** Shorter ones would hide ordinary words and numbers. */
+/** Masking shorter secrets would hide ordinary words and numbers. */
 const MIN_LENGTH = 3;
 /**
- * Passwords of throw-away databases. To hide each such word would give it away, so only a text's own word `password`
- * does.
+ * Common passwords of throw-away databases. Masking every occurrence would reveal them, so they are masked only where
+ * the text labels them as a password.
  */
 const ORDINARY =
   /^(?:tests?|testing|password|secret|postgres|mysql|redis|kafka|admin|root|guest|user|example|local|dev)$/i;
@@ -133,7 +133,10 @@ function withoutSecrets(text: string, known: RegExp | null): string {
   return [...ASSIGNMENTS, IN_GO].reduce((all, pattern) => all.replace(pattern, `$1$2$3${HIDDEN}$3`), rest);
 }
 
-/** The words of a command. A password that is a plain word must not change `mvn -q verify`, so it needs its flag. */
+/**
+ * Masks secrets in a command's arguments. A password that is a plain word must not change `mvn -q verify`, so it needs
+ * its flag.
+ */
 export function hiddenIn(words: readonly string[], hide: (text: string) => string): string[] {
   return words.map((word, at) => {
     const before = words[at - 1] ?? '';

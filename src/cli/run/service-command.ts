@@ -14,17 +14,19 @@ import { ADDRESS_ADVICE, type TestCommand } from './run-command.js';
 const MAX_LINE_LENGTH = 1024 * 1024;
 
 interface Surroundings {
-  /** That of the test. */
+  /** The test's environment. */
   readonly environment: NodeJS.ProcessEnv;
   readonly owns: Owns;
-  /** Replaces the passwords in a text that a report may quote. */
+  /** Masks the passwords in a string that a report may quote. */
   readonly hide: (text: string) => string;
   readonly connectTimeoutMs: number;
   /** Gets whole lines, each of which names its instance. */
   readonly write: (lines: string) => void;
 }
 
-/** Null: the user has named none. It is started afresh after each reset that has something to undo. */
+/**
+ * Returns the user's service, or null if there is none. It is restarted after each reset that has something to undo.
+ */
 export function serviceOf(request: TestCommand, given: GivenCluster, surroundings: Surroundings): Service | null {
   const { service: command, variables, ready } = request;
   const { cluster } = given;

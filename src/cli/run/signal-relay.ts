@@ -10,7 +10,7 @@ import type { Child, ChildEnd } from './child.js';
 import { SAME_PRESS_MS } from '../interrupts.js';
 
 const RELAYED = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'] as const;
-/** The time in which the end of the witness is noticed. */
+/** Time allowed for noticing that the `GroupWitness` process has ended. */
 const NOTICE_MS = 100;
 
 /**
@@ -37,7 +37,8 @@ export async function relaySignals(start: () => Child, sharesGroup: boolean): Pr
 }
 
 /**
- * Node does not say where a signal comes from. An idle process in this group ends by those that the whole group gets.
+ * Detects signals sent to the whole process group, since Node does not say where a signal comes from: they also end an
+ * idle process in the group.
  */
 class GroupWitness {
   readonly #seenAtMs = new Map<NodeJS.Signals, number>();

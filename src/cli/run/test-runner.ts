@@ -27,9 +27,9 @@ const PIPE = /^(?:-|\/dev\/(?:stdin|fd\/\d+)|\/proc\/self\/fd\/\d+)$/;
 
 export interface RunSetting {
   readonly folder: ReportFolder;
-  /** Replaces the passwords in a text. */
+  /** Masks the passwords in a string. */
   readonly hide: (text: string) => string;
-  /** The service and the test then share the listener. */
+  /** With a fixed address, the service and the test share one listener. */
   readonly hasFixedAddress: boolean;
 }
 
@@ -106,7 +106,7 @@ function runOf(
     const signal = AbortSignal.any([given, service.failure]);
     if (await service.begin(given)) return isUnclear ? withoutOtherClients(served, () => run(signal)) : run(signal);
     const at = Date.now();
-    // Its last line may lack a line break until then.
+    // The service's last line may lack a line break until it has stopped.
     await service.stop();
     return { hasPassed: false, at };
   };

@@ -6,7 +6,7 @@ import { findRelease, RELEASE_FORM } from '../../kafka/protocol/releases.js';
 import { expandHome } from '../options.js';
 import { repeatable } from '../remote/verbs.js';
 
-/** `NAME[:PARTITIONS[:REPLICAS[:CLEANUP_POLICY]]]`. Undefined: as the settings of the brokers say. */
+/** A topic given as `NAME[:PARTITIONS[:REPLICAS[:CLEANUP_POLICY]]]`. Undefined fields take the brokers' defaults. */
 export interface NamedTopic {
   name: string;
   partitions: number | undefined;
@@ -14,7 +14,7 @@ export interface NamedTopic {
   cleanupPolicy: string | undefined;
 }
 
-/** As commander returns them. */
+/** The options as Commander returns them. */
 export interface BrokerConfigOptions {
   /** One file for each broker. */
   config?: string[];
@@ -26,7 +26,7 @@ export interface BrokerConfigOptions {
   racks?: string[];
   empty?: boolean;
   topic?: NamedTopic[];
-  /** The defaults of what a drop-in replaces. All other settings count before them. */
+  /** The defaults of the container image that a drop-in replaces. All other settings take precedence. */
   ofImage?: readonly (readonly [name: string, value: string])[];
 }
 
@@ -66,7 +66,7 @@ export function addBrokerConfigOptions(command: Command): Command {
     .option('--set <name=value>', "a setting of Kafka's brokers (may be repeated)", repeatable(parseSetting));
 }
 
-/** Only those that were given. */
+/** Picks the broker options that were given. */
 export function brokerConfigOf(options: BrokerConfigOptions): BrokerConfigOptions {
   return Object.fromEntries(Object.entries(options).filter(([name]) => name in FLAGS));
 }
@@ -80,7 +80,7 @@ export function givenFlag(
   return given === undefined ? undefined : FLAGS[given];
 }
 
-/** Null: the text does not have the form. */
+/** Returns null if `text` does not have the form of a `NamedTopic`. */
 export function namedTopic(text: string): NamedTopic | null {
   const [, name, partitions, replicas, cleanupPolicy] =
     /^([^:\s]+)(?::([1-9]\d{0,8})?(?::([1-9]\d{0,3})?(?::([a-z,]+))?)?)?$/.exec(text) ?? [];

@@ -9,7 +9,7 @@ import { usageError } from '../errors.js';
 import { readTextFile } from '../input/text-file.js';
 import { readUsers } from '../input/users-file.js';
 
-/** As commander returns them. */
+/** The options as Commander returns them. */
 export interface ParsedSecurityOptions {
   tlsCert?: string;
   tlsKey?: string;
@@ -22,9 +22,9 @@ export interface ParsedSecurityOptions {
 export interface SecurityFiles {
   tls: { cert: string; key: string } | null;
   saslUsers: string | null;
-  /** Absent: those with passwords. */
+  /** Default: the mechanisms that use passwords. */
   mechanisms?: Mechanisms;
-  /** Names. Null: there are no access control lists. */
+  /** User names. Null if ACLs are disabled. */
   superUsers: string[] | null;
 }
 

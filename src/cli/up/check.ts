@@ -136,7 +136,7 @@ function describeHashes(dumps: readonly NodeDump[]): string {
   return `states differ at index ${dumps[0]?.appliedIndex}: ${hashes.join(', ')}`;
 }
 
-/** The time between two looks at nodes that are about to agree. */
+/** Waits between two polls of nodes that are about to agree. */
 export async function pause({ signal }: Wait): Promise<void> {
   await delay(POLL_INTERVAL_MS, undefined, signal ? { signal } : {});
 }

@@ -13,7 +13,7 @@ export interface DetachRequest {
 export interface DownRequest {
   command: 'down';
   url: string;
-  /** False: `url` is only the default. */
+  /** False if `url` is only the default. */
   isUrlGiven: boolean;
   token: string | null;
   all: boolean;

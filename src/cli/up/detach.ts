@@ -114,7 +114,7 @@ async function startInBackground(up: DetachRequest['up'], terminal: Terminal): P
   return ExitCode.ok;
 }
 
-/** Null: the child has ended without one. An interrupt stops the child. */
+/** Resolves with the child's first line of output, or null if it ends without one. An interrupt stops the child. */
 async function firstLine(child: ChildProcess, { stderr, environment, interrupt }: Terminal): Promise<string | null> {
   const output = must(child.stdout, 'it is a pipe');
   const progress = createProgress(stderr, coloursFor(stderr, environment));

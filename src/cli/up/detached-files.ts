@@ -20,7 +20,7 @@ export interface DetachedFiles {
 
 interface Description {
   readonly url: string;
-  /** Where it was started. */
+  /** The working directory in which the cluster was started. */
   readonly folder: string;
   readonly pid: number;
 }
@@ -67,7 +67,9 @@ export function listDetached(): Detached[] {
   });
 }
 
-/** Null: the cluster has ended. The connection closes when its process ends. */
+/**
+ * Connects to the cluster's socket, or resolves with null if it has ended. The connection closes when its process ends.
+ */
 export function reach({ files }: Detached): Promise<Socket | null> {
   return new Promise((resolve) => {
     const socket = connect(files.socket, () => resolve(socket.resume()));

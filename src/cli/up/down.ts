@@ -47,7 +47,7 @@ function contains(folder: string, path: string): boolean {
   return way.split(sep)[0] !== '..' && !isAbsolute(way);
 }
 
-/** The usual names of this machine count as one. */
+/** Normalizes a URL, so that the usual names of this machine compare equal. */
 function addressOf(url: string): string {
   return new URL(url).host.replace(/^(?:localhost|0\.0\.0\.0|\[::1?\])(?=:|$)/, '127.0.0.1');
 }
@@ -81,7 +81,7 @@ async function forget({ url, files }: Detached, { stderr }: Terminal): Promise<v
   removeFiles(files);
 }
 
-/** A script must not go on in the belief that the cluster which it has named is gone. */
+/** Fails for a cluster that runs in the foreground, so that a script does not assume that it has stopped. */
 async function refuseForeground({ url, token }: DownRequest, { interrupt }: Terminal): Promise<void> {
   const remote = connect({ url, token, interrupt, version: packageVersion(), timeoutMs: PROBE_MS });
   const isThere = await remote.get('/health').then(

@@ -24,7 +24,7 @@ export interface LiveState {
   /** The brokers that run in this process or can be restarted. */
   brokers: readonly BrokerMetrics[];
   groups: readonly Omit<ConsumerGroup, 'offsets' | 'partitions'>[];
-  /** Those that the status does not name. */
+  /** Active faults that the status does not name. */
   faults: readonly string[];
   /** The newest comes last. */
   events: readonly LiveEvent[];
@@ -172,7 +172,10 @@ function eventLine({ at, text }: LiveEvent, colours: Colours): string {
   return `${colours.dim(new Date(at).toTimeString().slice(0, 8))}  ${printable(text)}`;
 }
 
-/** Where npm has not installed Conclave, as for users of the wheel, npx would fetch a stranger's package. */
+/**
+ * The command name to show in hints. Where npm has not installed Conclave, as with the wheel, npx would fetch an
+ * unrelated package.
+ */
 export function programIn(environment: NodeJS.ProcessEnv): string {
   const isInClone = environment['npm_package_name'] === 'conclave';
   return environment['npm_command'] === 'exec' || isInClone ? 'npx conclave' : 'conclave';

@@ -76,7 +76,7 @@ export async function checkMessages(
   }
 }
 
-/** False: the broker does not lead, or no longer does. */
+/** Writes the values. Resolves with false if the broker is not, or no longer, the leader. */
 async function isWritten(address: string, values: readonly string[]): Promise<boolean> {
   const records = batchOf(values, { timestamp: Date.now() });
   const topicData = [{ name: TOPIC, topicId: NO_UUID, partitionData: [{ index: 0, records }] }];

@@ -1,6 +1,6 @@
 /**
- * Fills a cluster with brokers and topics, including given places of partitions. Existing ones stay unchanged. First
- * the same calls are rehearsed on a separate state machine, so that refusals are known before anything changes.
+ * Fills a cluster with brokers and topics, including given replica assignments. Existing ones stay unchanged. The calls
+ * first run on a separate state machine, so that refusals are known before anything changes.
  */
 
 import { ClusterError, createMetadataStateMachine, partitionId } from '../../index.js';
@@ -31,7 +31,7 @@ export type FilledStore = Pick<
   'registerBroker' | 'updateBroker' | 'createTopic' | 'createPartitions' | 'deleteTopic' | 'alterReassignments'
 >;
 
-/** The missing part of a filling: everything, or what an interrupted import left out. */
+/** The part of a `Filling` that the cluster lacks: everything, or what an interrupted import left out. */
 export interface Missing extends Filling {
   /** Existing topics, with their missing partitions. */
   incomplete: readonly WantedTopic[];
@@ -103,7 +103,7 @@ export async function fill(store: FilledStore, missing: Missing, wait: Wait): Pr
   if (refusals.length > 0) throw refusalError(refusals);
 }
 
-/** Returns what would be refused, in order. */
+/** Makes a dry run, and returns what would be refused, in order. */
 export async function rehearse(found: ClusterMetadata, missing: Missing, wait: Wait): Promise<Refusal[]> {
   const store = rehearsalStore();
   for (const { id, addr, rack, status, resources } of Object.values(found.brokers)) {
@@ -197,7 +197,10 @@ function shortened(partition: NewPartition, count: number): NewPartition {
   return { ...partition, replicas: replicas.filter((id) => kept.has(id)), isr: isr.filter((id) => kept.has(id)) };
 }
 
-/** Returns the refusals by `ClusterError`. Throws any other error, and every error after an abort. */
+/**
+ * Runs the calls concurrently, and returns each `ClusterError` as a refusal. Throws any other error, and every error
+ * after an abort.
+ */
 async function eachAtOnce<Item>(
   items: readonly Item[],
   nameOf: (item: Item) => string,
@@ -218,7 +221,7 @@ export function refusalText({ what, reason }: Refusal): string {
   return `${what} refused: ${describeError(reason)}`;
 }
 
-/** Describes the first one, and the number of others. */
+/** Describes the first refusal, and the number of others. */
 export function refusalError(refusals: readonly Refusal[]): CommandError {
   const text = refusals.slice(0, 1).map(refusalText).join();
   const kind = text.split(' ', 1).join();

@@ -41,9 +41,9 @@ function counted(number: number): string {
 }
 
 /**
- * The ports of the brokers. `byId` and `inOrder` count from 9092, and a broker whose port is in use takes the next free
- * one after them all. So do those that count from a number, but the first broker must get that port, and each one
- * its port of `configured`.
+ * How brokers get their ports. `byId` and `inOrder` count from 9092, and a broker whose port is in use takes the next
+ * free port after all of them. A number works the same way, except that the first broker must get that port. With
+ * `configured`, each broker must get its configured port.
  */
 export type Ports = 'byId' | 'inOrder' | 'free' | 'configured' | number;
 

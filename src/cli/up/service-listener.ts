@@ -11,7 +11,7 @@ type Settings = UpConfig['settings'][number];
 const PROTOCOL_MAP = 'listener.security.protocol.map';
 const BETWEEN_BROKERS = 'inter.broker.listener.name';
 
-/** The service may then know its address by itself, and would not find another listener. */
+/** With a fixed address, the service may have it hard-coded, and would not find another listener. */
 export function hasFixedAddress({ kafka: { port = 0 } }: ClusterRequest, { namesPorts }: UpConfig): boolean {
   return port !== 0 || namesPorts;
 }

@@ -58,14 +58,14 @@ export interface ClusterRequest extends UpWork {
   strict: boolean;
   eager?: true;
   advice: boolean;
-  /** True: at the default address. */
+  /** Whether, or where, a schema registry runs. True selects the default address. */
   schemaRegistry: boolean | ListenAddress;
   /** The folder whose schemas the registry starts with. */
   schemas?: string;
   validateNewSchemas?: false;
   /** Null: Kafka clients connect without TLS and passwords. */
   security: SecurityFiles | null;
-  /** The brokers get a second listener for it, unless their address is fixed. */
+  /** Set if the user has a service. The brokers get a second listener for it, unless their address is fixed. */
   hasService?: true;
 }
 
@@ -75,18 +75,18 @@ export interface UpRequest extends ClusterRequest {
   check: boolean;
 }
 
-/** For a log in etcd. */
+/** The request of `up --engine etcd`. */
 export interface UpEtcdRequest extends UpWork {
   command: 'up etcd';
   output: OutputFormat;
   etcd: EtcdTarget;
 }
 
-/** What a command starts where its options are silent. */
+/** What a command starts unless its options say otherwise. */
 export interface ClusterDefaults {
   readonly brokers: number;
   readonly hasSample: boolean;
-  /** For the brokers and for HTTP. */
+  /** Whether the brokers and the HTTP service listen on any free ports. */
   readonly hasFreePorts: boolean;
   readonly hasAdvice?: boolean;
 }
@@ -311,7 +311,7 @@ interface ParsedUpOptions extends ParsedClusterOptions, ParsedEtcdOptions {
   check?: boolean;
 }
 
-/** As commander returns them. */
+/** The options as Commander returns them. */
 export interface ParsedClusterOptions
   extends Pick<ClusterRequest, 'brokerOffset' | 'wipe'>, ParsedSecurityOptions, BrokerConfigOptions {
   strict?: boolean;

@@ -1,6 +1,6 @@
 /**
- * Gathers Kafka's settings for the brokers of `up`. `--set` counts before the environment, and that before the files.
- * The library checks their values.
+ * Gathers Kafka's settings for the brokers of `up`. `--set` overrides the environment, which overrides the files. The
+ * library checks their values.
  */
 import { isBrokerSetting } from '../../index.js';
 import type { BrokerConfigOptions, NamedTopic } from './broker-config-options.js';
@@ -12,7 +12,9 @@ import { readBytes } from '../input/text-file.js';
 export interface UpConfig {
   /** For `brokers.config`: one for each file, and at least one. */
   readonly settings: readonly Readonly<Record<string, string>>[];
-  /** The ids of the brokers that the settings describe. Empty: they only change those of the command. */
+  /**
+   * The ids of the brokers that the settings describe. Empty if the settings only modify the command's default brokers.
+   */
   readonly ids: readonly number[];
   readonly namesPorts: boolean;
   /** The first folder of `log.dirs`. */
@@ -72,7 +74,10 @@ async function gather(
   return all;
 }
 
-/** The library takes the files from those that are kept. It reports one that cannot be read, if a listener needs it. */
+/**
+ * Reads keystores ahead into the file cache that the library uses. The library reports an unreadable one if a listener
+ * needs it.
+ */
 async function keepStores(settings: Properties): Promise<void> {
   const paths = [...settings].flatMap(([name, path]) => (/ssl.(key|trust)store.location$/.test(name) ? path : []));
   await Promise.allSettled(paths.map(readBytes));
@@ -92,7 +97,10 @@ function remove(all: readonly Map<string, string>[], isRemoved: (name: string) =
   return names;
 }
 
-/** What does not look like a name may be a part of a key or a password, from a line that was meant to continue. */
+/**
+ * Lists setting names. What does not look like a name is hidden: it may be part of a key or password from a broken
+ * line.
+ */
 function namesText(names: readonly string[]): string {
   const shown = names.filter((name) => /^[a-z][a-z\d._-]{0,79}$/.test(name)).slice(0, MAX_NAMED);
   return [...shown, ...(shown.length < names.length ? [`${names.length - shown.length} not shown`] : [])].join(', ');

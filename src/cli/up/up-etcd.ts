@@ -34,7 +34,7 @@ import { readEtcdInput } from './up-input.js';
 import { TimeLimit } from '../time-limit.js';
 import { packageVersion } from '../version.js';
 
-/** A reachable etcd answers sooner, or has no majority. */
+/** A reachable etcd responds sooner, or has no majority. */
 const LONGEST_CONNECT_MS = 10_000;
 
 interface Run {

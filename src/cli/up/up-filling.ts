@@ -15,7 +15,7 @@ const SAMPLE_TOPICS = fileURLToPath(new URL('../../../../src/cli/sample-topics.y
 const DEFAULT_REPLICAS = 3;
 
 export interface UpFilling extends Filling {
-  /** Nobody has asked for the topics. */
+  /** Whether the topics are the built-in sample, which nobody requested. */
   readonly isSample: boolean;
   /** A file or the settings have chosen the ids of the brokers. */
   readonly hasGivenIds: boolean;

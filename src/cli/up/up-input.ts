@@ -22,7 +22,7 @@ export async function readClusterInput(
   return { config, requested, security: request.security === null ? {} : await readSecurity(request.security, warn) };
 }
 
-/** Whoever brings Kafka's own file or variables expects Kafka's default. */
+/** Users who bring Kafka's own file or variables expect Kafka's default replication factor. */
 function warnOfReplicas({ kafka }: ClusterRequest, { settings }: UpConfig, { brokers }: UpFilling, warn: Warn): void {
   const name = 'default.replication.factor';
   const isOfKafka = kafka.config !== undefined || kafka.configFromEnv === true;

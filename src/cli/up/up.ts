@@ -214,7 +214,10 @@ async function start<Result>(
   }
 }
 
-/** A wrong setting is a fault of the command line. `isFolderFromSettings`: `log.dirs` has named the data folder. */
+/**
+ * Turns a library error into a command error; a wrong setting is a usage error. `isFolderFromSettings` says that
+ * `log.dirs` named the data folder.
+ */
 function inWordsOfCommand(error: unknown, isFolderFromSettings: boolean): unknown {
   if (!(error instanceof ClusterError)) return error;
   if (isFolderFromSettings && ['StorageFailed', 'DataDirInUse'].includes(error.code)) {
@@ -247,7 +250,9 @@ function brokerOptions(
   return { firstId, ...modes, ...release, ...security, config: settings };
 }
 
-/** The plain brokers of a test's cluster start beside its nodes. Others may depend on what those have stored. */
+/**
+ * The brokers to start together with the nodes: only a test cluster's plain ones. Others may depend on stored metadata.
+ */
 function initialBrokers(run: Run, requested: UpFilling): { count: number; racks?: string[] } {
   const isPlain =
     run.options.data === null && !run.isCheck && !requested.hasGivenIds && portsOf(run, requested) === 'free';
@@ -277,7 +282,7 @@ function clusterOptions(
   };
 }
 
-/** The likely cause. All problems together would be too long for a line. */
+/** Returns the likely cause of a timeout. All problems together would be too long for a line. */
 async function troubleOf(cluster: Cluster | undefined): Promise<string[]> {
   const problems = (await cluster?.status().catch(() => undefined))?.problems ?? [];
   return problems.filter((problem) => problem.startsWith('node ')).slice(0, 1);
@@ -315,7 +320,7 @@ async function prepare(run: Run, cluster: Cluster, requested: UpFilling, startMs
 
   const missing = missingFrom(found, filling);
   const brokers = recovered.brokers + missing.brokers.length;
-  // A test's cluster in memory ends with a refusal and leaves nothing, so it need not load the code for a rehearsal.
+  // An in-memory test cluster leaves nothing behind after a refusal, so it need not load the code for a dry run.
   const isForTests = run.defaults.hasFreePorts && !run.isCheck;
   if (options.data !== null || !isForTests) await checkFilling(found, missing, wait);
   const partitions = missing.topics.reduce((sum, topic) => sum + topic.partitions, recovered.partitions);

@@ -1,4 +1,4 @@
-/** Copies single entries out of the log, for people who look at it. */
+/** Copies single entries out of the log, for inspection. */
 import { payloadAt } from './entries.js';
 import { firstLogIndex, lastLogIndex, sliceLog, type LogPosition, type RaftLog } from './log.js';
 

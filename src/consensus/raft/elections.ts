@@ -104,7 +104,7 @@ export function campaignSoon(state: RaftState): void {
   startTimer(state, 'electionSoon');
 }
 
-/** The vote was refused: another node has not learned of the leader's death yet, or the votes were split. */
+/** Retries after a refused vote: another node has not noticed the leader's death yet, or the votes were split. */
 function tryAgainSoon(state: RaftState): void {
   const soon = state.electionSoon;
   if (soon === null || soon.armed) return;
@@ -134,7 +134,8 @@ export function endElectionSoon(state: RaftState): void {
 // voter may not have received its own promotion yet.
 
 /**
- * This node has heard from a live leader. It helps no candidate to depose that leader, unless the leader ordered it.
+ * Whether this node has recently heard from a live leader. If so, it grants no votes unless that leader ordered the
+ * election.
  */
 export function isWithinLease(state: RaftState): boolean {
   return state.role === 'leader' || state.leaseHeld;
@@ -158,7 +159,7 @@ export function receivePreVote(state: RaftState, request: VoteRequest): void {
   });
 }
 
-/** The request is of the current term. */
+/** Handles a vote request of the current term. */
 export function receiveVote(state: RaftState, request: VoteRequest): void {
   const free = state.vote === null ? state.leader === null : sameMember(state.vote, request.from);
   const granted = free && isUpToDate(state, request);
@@ -272,7 +273,7 @@ export function orderElection(state: RaftState, target: Progress): void {
   send(state, { kind: 'timeoutNow', to: target.member, from: state.self, term: state.term });
 }
 
-/** The transfer timed out, its target is gone, or this node became leader again. */
+/** Called when the transfer timed out, its target is gone, or this node became leader again. */
 export function abortTransfer(state: RaftState): void {
   if (state.transfer === null) return;
   answerRequest(state, state.transfer.id, 'timeout');
@@ -281,14 +282,14 @@ export function abortTransfer(state: RaftState): void {
   if (state.role === 'leader') openAdmission(state);
 }
 
-/** Another node leads, as `transferLeadership` asked. */
+/** Called when another node leads, as `transferLeadership` requested. */
 function endTransfer(state: RaftState): void {
   if (state.transfer !== null) answerRequest(state, state.transfer.id, null);
   state.transfer = null;
   stopTimer(state, 'transfer');
 }
 
-/** Proposals made for an earlier admission are refused under this one. */
+/** Starts accepting proposals under a new admission number. Proposals made for an earlier one are refused. */
 function openAdmission(state: RaftState): void {
   state.admissions += 1;
   state.admission = state.admissions;

@@ -15,7 +15,7 @@ export type EntryKind = (typeof EntryKind)[keyof typeof EntryKind];
 
 const BYTES_PER_END = Uint32Array.BYTES_PER_ELEMENT;
 
-/** Payloads that have no place in the log yet, as a client proposes them. */
+/** Payloads that have no log index yet, as a client proposes them. */
 export interface PackedPayloads {
   readonly count: number;
   /** Owns its whole buffer; never changed once posted or appended. */

@@ -44,7 +44,7 @@ export function receiveAppend(state: RaftState, append: AppendEntries): void {
   );
 }
 
-/** The state machine no longer asks for entries, and those waiting for it have reached the limit. */
+/** Whether the state machine has stopped requesting entries, and the unapplied ones have reached the limit. */
 function isOverfull({ applying, log, limits }: RaftState): boolean {
   if (applying.creditBytes > 0) return false;
   let bytes = 0;
@@ -88,7 +88,7 @@ export function receiveHeartbeat(state: RaftState, heartbeat: Heartbeat): void {
 }
 
 /**
- * A node whose storage was reset to an earlier state may not notice. The leader still remembers what the node
+ * Detects storage that was reset to an earlier state. The node may not notice, but the leader remembers what it
  * acknowledged.
  */
 function checkKept({ log }: RaftState, acknowledged: number): void {
@@ -98,7 +98,7 @@ function checkKept({ log }: RaftState, acknowledged: number): void {
   throw new ClusterError('CorruptLog', `${found}: its storage is an older copy.`, { last, acknowledged });
 }
 
-/** The answer also shows a leader of an older term that a newer term exists. */
+/** The response also shows a leader of an older term that a newer term exists. */
 export function answerHeartbeat(state: RaftState, leader: Member, round: number): void {
   send(state, { kind: 'heartbeatResponse', to: leader, from: state.self, term: state.term, round });
 }

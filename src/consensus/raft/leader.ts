@@ -81,7 +81,7 @@ function advanceCommit(state: RaftState): void {
 }
 
 /**
- * The removal of this leader is committed (thesis 4.2.2). It hands over to the most up-to-date of the remaining voters.
+ * Called once this leader's removal is committed (thesis 4.2.2). It hands over to the most up-to-date remaining voter.
  */
 function leaveCluster(state: RaftState): void {
   let successor: Progress | undefined;

@@ -14,7 +14,7 @@ export interface RaftLog {
 }
 
 /**
- * The place of an entry. If two logs have the same place, all entries before it are the same too (log matching, paper
+ * An entry's index and term. If two logs share a position, all entries before it are the same too (log matching, paper
  * 5.3).
  */
 export interface LogPosition {
@@ -78,7 +78,8 @@ export function firstConflict(log: RaftLog, run: EntryRun): number | null {
 }
 
 /**
- * The last place at or before `index` whose term is at most `term`. A conflict moves back by one such step (paper 5.3).
+ * The last position at or before `index` whose term is at most `term`. A conflict moves back by one such step (paper
+ * 5.3).
  */
 export function lastPositionNotAbove(log: RaftLog, index: number, term: number): LogPosition {
   const last = Math.min(index, lastLogIndex(log));

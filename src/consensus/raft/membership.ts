@@ -79,7 +79,7 @@ function withRemoved(state: RaftState, member: Member): Configuration | RefusalR
   return present.length >= majorityOf(remaining.length) ? { voters: remaining, learners } : 'noQuorum';
 }
 
-/** The change's entry is committed. */
+/** Called once the change's entry is committed. */
 export function completeChange(state: RaftState): void {
   if (state.change === null || state.change.index > state.commitIndex) return;
   answerRequest(state, state.change.id, null);

@@ -55,13 +55,15 @@ export interface AppendResponse extends Envelope {
   /** On success: the last index known to match and synced. On refusal: the `previousIndex` refused. */
   readonly index: number;
   /**
-   * On refusal: where the leader may continue. This is the follower's last place whose index and term are not above the
+   * On refusal, where the leader may continue: the follower's last position whose index and term are not above the
    * refused one.
    */
   readonly hintIndex: number;
   readonly hintTerm: number;
 }
-/** Also carries a read round. An answer shows that the sender still led when the round began (thesis 6.4). */
+/**
+ * A heartbeat also carries a read round. A response shows that the sender still led when the round began (thesis 6.4).
+ */
 export interface Heartbeat extends Envelope {
   readonly kind: 'heartbeat';
   /** Never higher than what the receiver is known to hold. */
@@ -173,7 +175,7 @@ export type Input =
 
 /** The data that must be on stable storage before `sendAfterPersist` may be sent (thesis 3.8). */
 export interface Persist {
-  /** Only grows within a life, so that a late completion cannot be mistaken for that of a newer write. */
+  /** Only grows while the node runs, so that a late completion cannot be mistaken for that of a newer write. */
   readonly sequence: number;
   readonly term: number;
   readonly vote: Member | null;
@@ -260,7 +262,7 @@ export interface SnapshotWrite {
   readonly done: boolean;
 }
 
-/** The shell performs its members in the order in which `performTurn` yields them. */
+/** The output of a turn. The shell performs its fields in the order in which `performTurn` yields them. */
 export interface Ready {
   /** Contains nothing that needs a sync first, except a leader's entries, whose term is already synced. */
   readonly sendNow: readonly RaftMessage[];

@@ -1,7 +1,7 @@
 /**
- * A cluster in which nothing happens sends fewer heartbeats, since each one wakes a thread of every node and link. The
- * nodes agree on that without a message of its own: followers wait longer for their leader after some quiet heartbeats,
- * and the leader sends fewer only after twice as many.
+ * Quiescence: an idle cluster sends fewer heartbeats, since each one wakes a thread of every node and link. The nodes
+ * agree on that without a dedicated message: followers wait longer for their leader after some idle heartbeats, and the
+ * leader slows down only after twice as many.
  */
 import type { Random } from '../../random/random.js';
 import { sameMember } from './configuration.js';
@@ -12,7 +12,7 @@ const AT_REST: TimerDurations = { electionTimeoutMs: 2_400, heartbeatIntervalMs:
 const FOLLOWER_RESTS_AFTER = 10;
 const LEADER_RESTS_AFTER = 2 * FOLLOWER_RESTS_AFTER;
 
-/** Reads end no rest, since their rounds need no timer. */
+/** Messages that do not end quiescence. Reads are among them, since their rounds need no timer. */
 const QUIET: ReadonlySet<RaftMessage['kind']> = new Set(['heartbeatResponse', 'readIndexRequest', 'readIndexResponse']);
 
 type StartTimer = Extract<TimerCommand, { action: 'start' }>;
@@ -25,7 +25,7 @@ export class Pace {
   #quietBeats = 0;
   /** Null: this node leads, or knows no leader yet. */
   #leader: Member | null = null;
-  /** The running timers that were started at rest. */
+  /** The running timers that were started while quiesced. */
   readonly #slow = new Map<TimerName, StartTimer>();
 
   constructor(defaults: TimerDurations, random: Random) {
@@ -37,7 +37,7 @@ export class Pace {
     this.#random = random;
   }
 
-  /** Returns the timers to start again, since the rest has ended. Call it before the core takes the inputs. */
+  /** Returns the timers to restart if the inputs end quiescence. Call it before the core processes the inputs. */
   onInputs(inputs: readonly Input[]): readonly StartTimer[] {
     let ends = false;
     for (const input of inputs) {
@@ -49,15 +49,15 @@ export class Pace {
   }
 
   /**
-   * Returns the timers to start again. Every node counts its quiet heartbeats from zero, since one that was paused or
-   * cut off has missed some.
+   * Enables or disables quiescence, and returns the timers to restart. Every node counts its idle heartbeats from zero,
+   * since a node that was paused or cut off has missed some.
    */
   allowRest(isAllowed: boolean): readonly StartTimer[] {
     this.#isAllowed = isAllowed;
     return this.#endRest();
   }
 
-  /** Null: the timer must be stopped. */
+  /** Returns the timer's duration, or null if it must be stopped. */
   delayMs(command: TimerCommand): number | null {
     this.#slow.delete(command.timer);
     if (command.action === 'stop') return null;
@@ -82,8 +82,9 @@ export class Pace {
   }
 
   /**
-   * What the leader does not notice must not end the rest of a follower, which would take the leader's pace for its
-   * silence. So requests for pre-votes, which a member repeats that is cut off, concern only the leader.
+   * Whether the input ends quiescence. An input that the leader does not see must not wake a follower, which would
+   * mistake the slow heartbeats for silence. So pre-vote requests, which a cut-off member repeats, wake only the
+   * leader.
    */
   #endsRest(input: Input): boolean {
     const leads = this.#leader === null;

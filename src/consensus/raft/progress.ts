@@ -17,7 +17,7 @@ export interface SnapshotTransfer {
   readonly snapshot: SnapshotDescription;
   /** The offset that the follower asked for. */
   offset: number;
-  /** What the leader waits for: the follower's offset, the shell's bytes, or the follower's answer to a chunk. */
+  /** What the leader waits for: the follower's offset, the shell's bytes, or the follower's response to a chunk. */
   phase: 'polling' | 'reading' | 'sent';
 }
 
@@ -26,9 +26,11 @@ export interface Progress {
   voter: boolean;
   /** False between `peerDown` and `peerUp`. Nothing is sent meanwhile. */
   connected: boolean;
-  /** Its answer in the running (pre-)election. */
+  /** The member's vote in the current election or pre-vote. */
   vote: boolean | null;
-  /** Whether it was heard from since `checkQuorum` last fired, and in the period before that. */
+  /**
+   * Whether the member has sent a message since `checkQuorum` last fired; the next field covers the period before that.
+   */
   active: boolean;
   activeBefore: boolean;
   /**
@@ -44,9 +46,9 @@ export interface Progress {
   probeSent: boolean;
   inflight: Inflight[];
   inflightBytes: number;
-  /** It has acknowledged something since its previous heartbeat response. */
+  /** Whether the member has acknowledged entries since its previous heartbeat response. */
   progressed: boolean;
-  /** The latest read round that it has answered. */
+  /** The latest read round that the member has acknowledged. */
   ackedRound: number;
   /** Set in state snapshot only. */
   transfer: SnapshotTransfer | null;
@@ -93,7 +95,8 @@ export function resetProgress(progress: Progress, nextIndex: number): void {
 }
 
 /**
- * As far as this node knows, the member's threads run, and it was heard from within the last two `checkQuorum` periods.
+ * Whether the member's threads run, as far as this node knows, and it sent a message within the last two `checkQuorum`
+ * periods.
  */
 export function isReachable(progress: Progress): boolean {
   return progress.connected && (progress.active || progress.activeBefore);
@@ -147,7 +150,7 @@ export function noteMatch(progress: Progress, index: number, baseIndex: number):
   }
 }
 
-/** Whether this refusal of `previousIndex` is new, and not an answer that later ones have overtaken. */
+/** Whether this refusal of `previousIndex` is new, and not a stale response that later ones have overtaken. */
 export function isFreshRefusal(progress: Progress, previousIndex: number): boolean {
   if (progress.state === 'replicate') return previousIndex > progress.matchIndex;
   return progress.state === 'probe' && previousIndex === progress.nextIndex - 1;

@@ -14,12 +14,12 @@ import { sendHeartbeat } from './replication.js';
 import type { RaftState, WaitingRead } from './state.js';
 
 /**
- * A follower repeats an unanswered question after this many heartbeats, since the read's own round and its neighbours
- * send three.
+ * A follower resends an unanswered ReadIndex request after this many heartbeats, since the read's own round and its
+ * neighbours send three.
  */
 const HEARTBEATS_BEFORE_ASKING_AGAIN = 4;
 
-/** The leader has committed an entry of its own term. Only then is its commit index known to be the newest. */
+/** Whether the leader has committed an entry of its own term. Only then is its commit index known to be the newest. */
 export function hasCommittedInTerm(state: RaftState): boolean {
   return state.leader !== null && termAt(state.log, state.commitIndex) === state.term;
 }
@@ -38,7 +38,7 @@ export function receiveReadIndexRequest(state: RaftState, request: ReadIndexRequ
   else if (!isKnown(state, read)) addWaitingRead(state, read);
 }
 
-/** The follower asked again, and the read is already waiting. */
+/** Whether this read is already waiting, because the follower has resent its request. */
 function isKnown(state: RaftState, read: WaitingRead): boolean {
   const same = (each: WaitingRead): boolean => each.id === read.id && sameMember(each.from, read.from);
   return state.reads.waiting.some(same) || (state.reads.running?.reads.some(same) ?? false);
@@ -77,7 +77,7 @@ function answerRead(state: RaftState, read: WaitingRead, index: number | null): 
   send(state, index === null ? answer : { ...answer, index });
 }
 
-/** This node no longer leads, so it cannot confirm its reads. */
+/** Refuses the waiting reads, since this node no longer leads and cannot confirm them. */
 export function refuseLeaderReads(state: RaftState): void {
   const { running, waiting } = state.reads;
   for (const read of [...(running?.reads ?? []), ...waiting]) answerRead(state, read, null);
@@ -86,7 +86,7 @@ export function refuseLeaderReads(state: RaftState): void {
 
 // ------------------------------------------------------------ the follower's side
 
-/** Sends the leader one question for all reads that have arrived since the last one. */
+/** Sends the leader one ReadIndex request for all reads that have arrived since the last one. */
 export function askReadIndex(state: RaftState): void {
   const ids = state.forwarded.waiting;
   if (ids.length === 0 || state.forwarded.asked.length >= state.limits.maxForwardedReadGroups) return;
@@ -95,7 +95,7 @@ export function askReadIndex(state: RaftState): void {
   sendReadIndexRequest(state, ids);
 }
 
-/** A question that the leader has not answered for this long was probably lost. */
+/** Resends ReadIndex requests that have timed out, since they were probably lost. */
 export function askAgain(state: RaftState): void {
   for (const group of state.forwarded.asked) {
     group.heartbeats += 1;
@@ -118,7 +118,7 @@ export function receiveReadIndexResponse(state: RaftState, response: ReadIndexRe
   for (const id of group.ids) state.outputs.readAnswers.push({ id, index: response.index ?? null });
 }
 
-/** The leader that was asked is gone. */
+/** Refuses the reads that were forwarded to a leader that is now gone. */
 export function refuseForwardedReads(state: RaftState): void {
   const { waiting, asked } = state.forwarded;
   refuse(state, [...asked.flatMap(({ ids }) => ids), ...waiting]);

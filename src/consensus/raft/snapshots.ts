@@ -15,7 +15,7 @@ import type { RaftState, ReceivingSnapshot } from './state.js';
 
 // ------------------------------------------------------------ own snapshots and log compaction
 
-/** The shell's state machine has stored a snapshot at `index`. */
+/** Called when the shell's state machine has stored a snapshot at `index`. */
 export function snapshotDurable(state: RaftState, index: number): void {
   if (index <= state.snapshot.index) return;
   assert(index <= state.applying.handedIndex, `snapshot ${index} beyond what was handed over`);
@@ -69,7 +69,8 @@ function firstWithin({ log, snapshot }: RaftState, bytes: number): number {
 // resumes an interrupted transfer.
 
 /**
- * Sends an empty chunk to ask for the next offset. Does nothing while the shell reads, since its answer cannot be lost.
+ * Sends an empty chunk to request the next offset. Does nothing while the shell reads, since the shell's result cannot
+ * be lost.
  */
 export function pollTransfer(state: RaftState, peer: Progress): void {
   const { transfer } = peer;
@@ -97,7 +98,7 @@ export function receiveInstallResponse(state: RaftState, peer: Progress, respons
   }
   const { transfer } = peer;
   if (transfer === null || response.snapshotIndex !== transfer.snapshot.index || transfer.phase === 'reading') return;
-  // A repeated answer: it was sent before the chunk that is now in flight.
+  // A duplicate response: it was sent before the chunk that is now in flight.
   if (transfer.phase === 'sent' && response.offset === transfer.offset) return;
   peer.progressed = true;
   transfer.offset = response.offset;
@@ -119,7 +120,7 @@ export function receiveSnapshotChunk(state: RaftState, chunk: Extract<Input, { k
   const transfer = peer?.transfer ?? null;
   if (peer === undefined || transfer?.phase !== 'reading') return;
   if (chunk.index !== transfer.snapshot.index) {
-    // The shell only has a newer snapshot. The transfer restarts with it, at the next heartbeat's answer at the latest.
+    // The shell only has a newer snapshot. The transfer restarts with it, at the next heartbeat response at the latest.
     startSnapshot(peer, state.snapshot);
     if (chunk.index === state.snapshot.index) pollTransfer(state, peer);
   } else if (chunk.offset !== transfer.offset) {
@@ -192,7 +193,7 @@ function install(state: RaftState, snapshot: SnapshotDescription): void {
   takeSnapshot(state, snapshot);
 }
 
-/** The log does not continue from the snapshot, so none of its entries are valid. */
+/** Replaces a log that does not continue from the snapshot, so that none of its entries are valid. */
 function replaceLog(state: RaftState, snapshot: SnapshotDescription): void {
   assert(snapshot.index > state.commitIndex, 'a committed entry differs from the snapshot');
   voidPersisted(state, snapshot.index + 1, state.commitIndex);

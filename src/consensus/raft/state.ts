@@ -39,7 +39,7 @@ export interface Persistence {
   pending: { readonly sequence: number; readonly term: number; readonly vote: Member | null; index: number } | null;
 }
 
-/** How far the state machine is. */
+/** The state machine's progress. */
 export interface Applying {
   /** Bytes that the state machine still accepts. Below 0 after an entry larger than the credit. */
   creditBytes: number;
@@ -90,7 +90,7 @@ export interface Outputs {
   timers: TimerCommand[];
   snapshotReads: SnapshotRead[];
   snapshotWrites: SnapshotWrite[];
-  /** As last announced. */
+  /** The leadership that was last announced. */
   leadership: Leadership | null;
   configuration: Configuration | null;
 }
@@ -112,7 +112,7 @@ export interface RaftState {
   commitIndex: number;
   persistence: Persistence;
   applying: Applying;
-  /** A leader was heard from within `leaderLease`. */
+  /** Whether a leader's message arrived within `leaderLease`. */
   leaseHeld: boolean;
   /** Set after the leader's death: how many early elections have been refused. */
   electionSoon: { attempt: number; armed: boolean } | null;
@@ -203,7 +203,7 @@ export function createRaft({ self, stored, limits }: RaftOptions): RaftState {
   };
 }
 
-/** The trailing entries too. */
+/** Rebuilds the log from storage, including the trailing entries before the snapshot's index. */
 function recoverLog({ snapshot, base, entries }: StoredState): RaftLog {
   const log = createLog(base);
   for (const run of entries) appendRun(log, run);

@@ -9,7 +9,9 @@ import { leadershipOf } from './turn.js';
 export interface FollowerStatus {
   readonly member: Member;
   readonly matchIndex: number;
-  /** As far as this node knows, the member's threads run, and it was heard from within the last two time-outs. */
+  /**
+   * Whether the member's threads run, as far as this node knows, and it sent a message within the last two timeouts.
+   */
   readonly connected: boolean;
 }
 

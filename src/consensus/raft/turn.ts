@@ -59,7 +59,7 @@ export function* performTurn(state: RaftState, inputs: readonly Input[]): Genera
   }
 }
 
-/** 4. */
+/** Step 4 of the turn: the effects within this node. */
 function ownEffects(ready: Ready): TurnEffect[] {
   const effects: TurnEffect[] = [];
   if (ready.apply.length > 0) effects.push({ kind: 'apply', runs: ready.apply });

@@ -28,7 +28,7 @@ export function isWellPacked(packed: PackedPayloads): boolean {
   return head + start === data.length;
 }
 
-/** Whether the runs continue a log after this place, with terms that never fall and do not exceed `term`. */
+/** Whether the runs continue a log after the position `after`, with terms that never fall and do not exceed `term`. */
 export function areWellFormed(runs: readonly EntryRun[], after: LogPosition, term: number): boolean {
   let last = after;
   for (const run of runs) {
@@ -78,7 +78,7 @@ export function isSnapshotDescription(value: unknown): value is SnapshotDescript
   return isLogPosition(value) && isConfiguration(membersOf<SnapshotDescription>(value).configuration);
 }
 
-/** Empty for a value that is not an object. */
+/** Returns the value's fields, or an empty object if it is not an object. */
 function membersOf<T>(value: unknown): Partial<Record<keyof T, unknown>> {
   return typeof value === 'object' && value !== null ? value : {};
 }

@@ -1,17 +1,17 @@
 /**
- * Answers on their way to the host. Answers with consecutive places in the session and the log share one object, since
+ * Results on their way to the host. Results with consecutive sequence numbers and log indexes share one object, since
  * cloning each alone would cost more than everything else.
  */
 import type { Answer } from './envelope.js';
 
-/** Consecutive sequence numbers of one session, answered at consecutive indexes. */
+/** The results for consecutive sequence numbers of one session, applied at consecutive indexes. */
 export interface AnswerRun {
   readonly session: string;
   readonly firstSequence: number;
   readonly firstIndex: number;
-  /** One result for each answer. Undefined: no result. */
+  /** One item for each sequence number. Undefined if the command returned nothing. */
   readonly results: readonly unknown[];
-  /** Applies to all of them. */
+  /** A refusal applies to all commands of the run. */
   readonly refusal: Answer['refusal'] | null;
 }
 

@@ -1,7 +1,7 @@
 /**
- * JSON with exactly one spelling for each value: members in code-unit order (also integer-like names, which
- * JSON.stringify puts first), no spaces, no -0. Equal values are equal bytes on every node. Large texts are written and
- * read in parts, since a string is limited to 512 MiB and the thread has other work in between.
+ * JSON with exactly one spelling for each value: fields in code-unit order (also integer-like names, which
+ * JSON.stringify puts first), no spaces, no -0. Equal values are equal bytes on every node. Large documents are written
+ * and read in parts, since a string is limited to 512 MiB and the thread has other work in between.
  */
 import { assert } from '../../errors/assert.js';
 
@@ -23,7 +23,7 @@ export function canonicalJson(value: unknown): string {
   return `{${members}}`;
 }
 
-/** Encodes texts as UTF-8 in slices of about 64 KiB, made on demand. Each takes about a millisecond. */
+/** Encodes strings as UTF-8 in slices of about 64 KiB, made on demand. Each takes about a millisecond. */
 export function* encodeInSlices(texts: Iterable<string>): Generator<Uint8Array, void, void> {
   const encoder = new TextEncoder();
   let pending = '';

@@ -1,6 +1,6 @@
 /**
- * The seat of a controller on a node that leads from time to time. The controller acts only while its node leads. Its
- * proposals name the open admission, so that nothing from an earlier leadership enters the log during a later one.
+ * Holds a node's controller, which acts only while the node leads. Its proposals name the open admission, so that
+ * nothing from an earlier leadership enters the log during a later one.
  */
 import { packPayloads, type PackedPayloads } from '../raft/entries.js';
 import type { Leadership } from '../raft/messages.js';
@@ -16,21 +16,21 @@ export interface ControllerProposal {
 
 export class ControllerSeat {
   readonly #controller: HostedController;
-  /** The term in which its node leads. Null: it does not lead. */
+  /** The term in which this node leads, or null if it does not. */
   #term: number | null = null;
   #admission: number | null = null;
   readonly #pendingRules: () => number | null;
   /** The admission under which new rules were last proposed. If a proposal is dropped, that admission closes. */
   #rulesProposedUnder: number | null = null;
 
-  /** `pendingRules`: the version of the rules that a new leader must put in force. Null: none. */
+  /** `pendingRules` is the rules version that a new leader must activate, or null if there is none. */
   constructor(controller: HostedController, pendingRules: () => number | null = () => null) {
     this.#controller = controller;
     this.#pendingRules = pendingRules;
   }
 
   /**
-   * Takes in the node's current role, in order with the node's other messages. Returns true if the node has started or
+   * Applies the node's current role, in order with the node's other messages. Returns true if the node has started or
    * stopped leading.
    */
   learn({ role, term, admission, committedInTerm }: Leadership, moment: Moment): boolean {
@@ -58,8 +58,8 @@ export class ControllerSeat {
   }
 
   /**
-   * `appliedTerm`: the term of the last entry in the state. In an earlier term, the state may lack the entry that put
-   * the pending rules in force.
+   * `appliedTerm` is the term of the last applied entry. In an earlier term, the state may lack the entry that
+   * activated the pending rules.
    */
   takeProposal(moment: Moment, appliedTerm: number): ControllerProposal | null {
     if (this.#admission === null) return null;

@@ -11,9 +11,9 @@ import { EntryKind } from '../raft/entries.js';
 
 const FLAG_REQUEST_ID = 1;
 const FLAG_OPEN_SESSION = 2;
-/** Set only on its own. */
+/** This flag is never combined with others. */
 const FLAG_UNADDRESSED = 4;
-/** Set only on its own. */
+/** This flag is never combined with others. */
 const FLAG_RULES = 8;
 const UNADDRESSED_HEADER_BYTES = 2;
 const RULES_BYTES = 6;
@@ -30,7 +30,7 @@ export interface Envelope {
   readonly session: string;
   /** Numbers the writes of a session from 1. 0 opens the session. */
   readonly sequence: number;
-  /** The client no longer needs the answers to sequences below this one. */
+  /** The client no longer needs the results of sequences below this one. */
   readonly lowestUnanswered: number;
   /** Distinguishes operations sent under the same id. The client computes it from what the user passed in. */
   readonly fingerprint: number;
@@ -76,7 +76,7 @@ export function sealOpening(session: string, knownIndex: number): Uint8Array {
 }
 
 /**
- * For commands of the cluster itself. Nobody waits for their answers, and every copy in the log is executed. Raft
+ * Seals a command of the cluster itself. Nobody waits for its result, and every copy in the log is executed. Raft
  * duplicates no entry, but the proposer may repeat a command, so a repeat must do no harm.
  */
 export function sealUnaddressed(command: Uint8Array): Uint8Array {
@@ -192,9 +192,11 @@ export interface Answer {
   /** Absent when refused. */
   readonly result?: unknown;
   /**
-   * unknownSession: the session was never opened, or may have been evicted, so this entry had no effect. forgotten: the
-   * answer to this sequence is no longer kept. This entry had no effect, but an earlier one may have had.
-   * differentOperation: the id belongs to another operation.
+   * Why the entry had no effect:
+   *
+   * - `unknownSession`: the session was never opened, or may have been evicted.
+   * - `forgotten`: the result for this sequence is no longer kept. An earlier entry may have had an effect.
+   * - `differentOperation`: the id belongs to another operation.
    */
   readonly refusal?: 'unknownSession' | 'forgotten' | 'differentOperation';
 }

@@ -49,10 +49,7 @@ export interface ReplicatedState {
   digest(): string;
 }
 
-/**
- * `bootstrap`: the configuration in force before the first entry. Only tests use smaller limits for sessions and
- * answers.
- */
+/** `bootstrap` is the configuration before the first entry. Only tests use smaller limits for sessions and results. */
 export function createReplicatedState(
   machine: HostedStateMachine,
   bootstrap: Configuration,

@@ -15,15 +15,15 @@ export interface Moment {
 }
 
 export interface HostedController {
-  /** This node leads in a new term. The controller knows only what the state contains. */
+  /** Called when this node leads in a new term. The controller knows only what the state contains. */
   lead(moment: Moment): void;
-  /** The node no longer leads. */
+  /** Called when the node no longer leads. */
   resign(): void;
-  /** Requests have arrived. They are answered once the state contains everything committed before. */
+  /** Called when requests arrive. They are answered once the state contains everything committed before. */
   onRequests(requests: readonly unknown[], moment: Moment): void;
   /**
-   * Undefined: the request is not for the controller. Otherwise the answer, or a `NotYet`, after which the request is
-   * repeated.
+   * Returns the result, or a `NotYet`, after which the request is repeated. Undefined if the request is not for the
+   * controller.
    */
   answer(request: unknown, moment: Moment): unknown;
   /** Returns the commands to propose now. The caller must propose them. */

@@ -12,7 +12,7 @@ export type ReadonlyAnswers = Pick<KeptAnswers, 'size' | 'get'> & Iterable<[numb
 export class KeptAnswers {
   #sequences: number[] = [];
   #outcomes: (Outcome | undefined)[] = [];
-  /** The positions before this one are dropped. */
+  /** The array index of the first kept outcome. Earlier ones are dropped. */
   #first = 0;
 
   constructor(answers: Iterable<readonly [number, Outcome]> = []) {
@@ -23,7 +23,7 @@ export class KeptAnswers {
     return this.#sequences.length - this.#first;
   }
 
-  /** 0 if there is none. */
+  /** The highest sequence number kept, or 0 if there is none. */
   get highest(): number {
     return this.size === 0 ? 0 : must(this.#sequences[this.#sequences.length - 1], 'a sequence');
   }
@@ -62,7 +62,7 @@ export class KeptAnswers {
     }
   }
 
-  /** Of the first answer that does not come before this sequence number. */
+  /** The array index of the first outcome at or after this sequence number. */
   #positionOf(sequence: number): number {
     let low = this.#first;
     let high = this.#sequences.length;

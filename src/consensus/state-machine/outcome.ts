@@ -32,7 +32,7 @@ export function outcomeToDigest(outcome: Outcome): unknown {
   return withoutMessages(outcomeToJson(outcome));
 }
 
-/** Errors are found in the member `error` of an answer or of one of its items. */
+/** Removes error messages. Errors are found in the `error` field of a result or of one of its items. */
 function withoutMessages(json: unknown, isError = false): unknown {
   if (typeof json !== 'object' || json === null) return json;
   if (Array.isArray(json)) return json.map((item) => withoutMessages(item));

@@ -1,8 +1,8 @@
 /**
- * Converts answers of state machines to JSON and back. Structured clone supports a few values that JSON lacks, and
- * these get a tagged form, `{"$": kind, "value": …}`. An object that has a member "$" itself is tagged as well. All
- * other values (functions, class instances, maps, dates) are refused, since an answer must be the same before and after
- * a snapshot. Values nested deeper than every thread's stack allows are refused too.
+ * Converts state machine results to JSON and back. Structured clone supports a few values that JSON lacks, and these
+ * get a tagged form, `{"$": kind, "value": …}`. An object that has a field "$" itself is tagged as well. All other
+ * values (functions, class instances, maps, dates) are refused, since a result must be the same before and after a
+ * snapshot. Values nested deeper than every thread's stack allows are refused too.
  */
 import { assert } from '../../errors/assert.js';
 
@@ -64,7 +64,7 @@ function objectToJson(value: unknown, depth: number): unknown {
   return Object.hasOwn(value, TAG) ? tagged('object', members) : members;
 }
 
-/** Does not ask the value itself, since its `toString` may do anything. */
+/** Names a value's type without calling into it, since its `toString` may do anything. */
 function kindOf(value: unknown): string {
   return typeof value === 'object' ? Object.prototype.toString.call(value) : typeof value;
 }
@@ -79,7 +79,7 @@ function isPlainObject(value: unknown): value is Record<string, unknown> {
   return prototype === Object.prototype || prototype === null;
 }
 
-/** Defines members rather than assigning them, so that '__proto__' is a name like any other. */
+/** Defines properties rather than assigning them, so that '__proto__' is a name like any other. */
 function mapMembers(members: Record<string, unknown>, map: (value: unknown) => unknown): Record<string, unknown> {
   return Object.fromEntries(Object.entries(members).map(([name, value]) => [name, map(value)]));
 }

@@ -1,7 +1,7 @@
 /**
- * The reads of one metadata-store. A read whose index is not applied yet waits. A read without an answer yet is parked
- * until the record that it needs has changed. There is no clock here: callers enforce their own deadlines, and say when
- * they stop waiting. So the number of parked reads is limited by the reads that callers may have pending.
+ * The read queue of one metadata-store. A read whose index is not applied yet waits. A read without a result yet is
+ * parked until the record that it needs has changed. There is no clock here: callers enforce their own deadlines, and
+ * say when they stop waiting. So the number of parked reads is limited by the reads that callers may have pending.
  */
 import type { ErrorValue } from '../../errors/errors.js';
 import {
@@ -21,7 +21,7 @@ interface Parked extends ParkedRead {
   readonly waitsFor: NotYet;
 }
 
-/** An answer that the host has requested only in part so far. */
+/** A result that the host has fetched only in part so far. */
 interface Unfinished extends ParkedRead {
   readonly index: number;
   readonly pieces: Iterator<unknown, unknown>;
@@ -31,11 +31,11 @@ type Answered = { readonly value: unknown } | { readonly error: ErrorValue } | N
 
 export interface ReadDeskOptions {
   readonly machine: Pick<HostedStateMachine, 'query' | 'changedKeys'>;
-  /** Asks the controller. Only for confirmed reads. Undefined: the request is not for the controller. */
+  /** Passes a confirmed read to the controller. Returns undefined if the request is not for the controller. */
   readonly answerControl: (request: unknown) => unknown;
   appliedIndex(): number;
   post(message: AnsweredReads): void;
-  /** Absent: callers receive every answer as a whole. */
+  /** If absent, callers receive every result in one piece. */
   readonly inPieces?: {
     answer(request: unknown): Iterator<unknown, unknown> | null;
     post(message: PostedPiece): void;
@@ -45,18 +45,18 @@ export interface ReadDeskOptions {
 export class ReadDesk {
   readonly #options: ReadDeskOptions;
   #waiting: { readonly index: number; readonly batch: ReadBatch }[] = [];
-  /** Keyed by name. */
+  /** Keyed by `nameOfParked`. */
   readonly #parked = new Map<string, Parked>();
   /** The same reads, by the keys that they wait for. */
   readonly #waitingFor = new Map<string, Set<Parked>>();
-  /** Keyed by name. */
+  /** Keyed by `nameOfParked`. */
   readonly #unfinished = new Map<string, Unfinished>();
 
   constructor(options: ReadDeskOptions) {
     this.#options = options;
   }
 
-  /** For confirmed reads, which are answered once `index` is applied. */
+  /** Queues confirmed reads, which are answered once `index` is applied. */
   wait(index: number, batch: ReadBatch): void {
     this.#waiting.push({ index, batch });
     this.#answerWaiting();
@@ -67,7 +67,7 @@ export class ReadDesk {
     this.#answer(batch, false);
   }
 
-  /** Nobody waits for these reads any more. */
+  /** Drops reads that nobody waits for any more. */
   forget(reads: readonly ParkedRead[]): void {
     for (const read of reads) {
       const parked = this.#parked.get(nameOfParked(read));
@@ -76,7 +76,7 @@ export class ReadDesk {
     }
   }
 
-  /** Sends the next piece of an answer. */
+  /** Sends the next piece of a result. */
   continue(read: ParkedRead): void {
     const unfinished = this.#unfinished.get(nameOfParked(read));
     // Undefined: the read was forgotten while this request was in flight.
@@ -87,7 +87,7 @@ export class ReadDesk {
     this.#options.inPieces?.post({ kind: 'answerPiece', batch, position, index, piece, last });
   }
 
-  /** A batch of entries was applied. */
+  /** Called after a batch of entries was applied. */
   applied(): void {
     if (this.#parked.size > 0 && this.#options.machine.changedKeys !== undefined) {
       const changed = [...this.#options.machine.changedKeys()];
@@ -96,7 +96,7 @@ export class ReadDesk {
     this.#answerWaiting();
   }
 
-  /** The whole state, or the role of the node, has changed. */
+  /** Retries the parked reads, after the whole state or the node's role has changed. */
   askAgain(): void {
     this.#answerParked([...this.#parked.values()]);
     this.#answerWaiting();
@@ -164,7 +164,7 @@ export class ReadDesk {
     const answers: ParkedAnswer[] = [];
     for (const read of reads) {
       const answered = this.#ask(read.request, read.confirmed);
-      // It comes from the same request, so it has the same key.
+      // The new `NotYet` comes from the same request, so it has the same key.
       if (answered instanceof NotYet) continue;
       this.#unpark(read);
       answers.push({ batch: read.batch, position: read.position, ...answered });

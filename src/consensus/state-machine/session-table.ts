@@ -1,7 +1,7 @@
 /**
- * Client sessions (thesis 6.3): which writes of each were answered, and how. The number of sessions is limited, and so
- * is the total number of answers. Those whose session was used least recently, by log index, are evicted first, so
- * every node evicts the same ones. An evicted session is never opened again by a copy of its opening entry, since the
+ * Client sessions (thesis 6.3): which writes of each were applied, and their outcomes. The number of sessions is
+ * limited, and so is the total number of outcomes. The least recently used, by log index, are evicted first, so every
+ * node evicts the same ones. An evicted session is never opened again by a copy of its opening entry, since the
  * outcomes of its writes are no longer known. Captures are frozen: data that they share is copied before it changes.
  */
 import { assert, must } from '../../errors/assert.js';
@@ -12,7 +12,7 @@ import { outcomeFromJson, outcomeToJson } from './outcome.js';
 import { KeptAnswers, type ReadonlyAnswers } from './kept-answers.js';
 
 export const MAX_SESSIONS = 10_000;
-/** Over all sessions. */
+/** Counted over all sessions together. */
 export const MAX_ANSWERS = 100_000;
 /** The fraction of the limit that is kept after it was exceeded. */
 const KEPT_SHARE = 0.9;
@@ -23,7 +23,7 @@ export interface Session {
   readonly openedIndex: number;
   /** Log index of its latest entry. */
   readonly usedIndex: number;
-  /** Answers to lower sequences are dropped, and writes with lower sequences are never executed. */
+  /** Outcomes of lower sequences are dropped, and writes with lower sequences are never executed. */
   readonly lowestUnanswered: number;
   readonly answers: ReadonlyAnswers;
 }
@@ -52,7 +52,7 @@ export class SessionTable {
   /** The last one in `#sessions`. Most entries belong to it. */
   #latest: KeptSession | undefined;
   #horizon = 0;
-  /** Over all sessions. */
+  /** Counted over all sessions together. */
   #answersKept = 0;
   /** The number of captures so far. Objects of an earlier generation may be shared with one. */
   #generation = 0;
@@ -134,8 +134,8 @@ export class SessionTable {
   }
 
   /**
-   * Drops more answers than necessary, so that few writes pay for it. Skips the session in use, which comes last and is
-   * limited by its client. The sessions themselves stay open, since writes above their answers were never executed.
+   * Drops more outcomes than necessary, so that few writes pay for it. Skips the session in use, which comes last and
+   * is limited by its client. The sessions themselves stay open, since writes above their outcomes were never executed.
    */
   #dropOldestAnswers(): void {
     const inUse = must(this.#latest, 'the session in use');
@@ -150,7 +150,10 @@ export class SessionTable {
     }
   }
 
-  /** A copy that no capture shares. All have one shape, since V8 discards the code of every write at a new one. */
+  /**
+   * Makes a copy that no capture shares. All copies have one object shape, since a new shape would deoptimize the write
+   * path in V8.
+   */
   #own(session: Omit<Session, 'answers'> & { readonly answers: Iterable<[number, Outcome]> }): KeptSession {
     const { id, openedIndex, usedIndex, lowestUnanswered } = session;
     const answers = new KeptAnswers(session.answers);

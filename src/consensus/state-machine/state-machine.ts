@@ -6,8 +6,8 @@
 /** A user's own state machine. Every node applies the same entries in the same order, and must reach the same state. */
 export interface StateMachine {
   /**
-   * Must be deterministic, and answer every entry without throwing. A throw ends the node. `entry` is valid only during
-   * the call.
+   * Applies one entry and returns its result. Must be deterministic, and must not throw: a throw ends the node. `entry`
+   * is valid only during the call.
    */
   apply(entry: Uint8Array, context: ApplyContext): unknown;
   query?(request: Uint8Array): unknown;
@@ -31,7 +31,7 @@ export interface CapturedState {
 }
 
 /**
- * Returned instead of an answer if a query must wait until the record with this key has changed. It is then repeated.
+ * Returned instead of a result if a query must wait until the record with this key has changed. It is then repeated.
  */
 export class NotYet {
   readonly key: string;
@@ -47,7 +47,7 @@ export class NotYet {
  */
 export interface HostedStateMachine {
   begin(): void;
-  /** Call it between `begin` and `end`. The answer is plain data, safe to post and to keep. */
+  /** Call it between `begin` and `end`. The result is plain data, safe to post and to keep. */
   apply(command: Uint8Array, context: ApplyContext): unknown;
   end(): void;
   /**
@@ -60,17 +60,17 @@ export interface HostedStateMachine {
    * returns one.
    */
   readonly changedKeys?: () => ReadonlySet<string>;
-  /** Do not call it between `begin` and `end`. The answer may be a `NotYet`. */
+  /** Do not call it between `begin` and `end`. The result may be a `NotYet`. */
   query(request: unknown): unknown;
   /**
-   * Answers requests whose answers grow with the state, piece by piece. Entries applied in between do not change the
-   * answer. Null: `query` answers this request. The iterator returns the last piece.
+   * Returns a result that grows with the state piece by piece, or null if `query` handles this request. Entries applied
+   * in between do not change the result. The iterator's return value is the last piece.
    */
   queryInPieces?(request: unknown): Iterator<unknown, unknown> | null;
   capture(): CapturedState;
   restore(snapshot: Uint8Array): void;
   /** The whole state as plain data in canonical order. */
   dump(): unknown;
-  /** The same for equal states, in every process. */
+  /** A hash that is the same for equal states, in every process. */
   digest(): string;
 }

@@ -1,5 +1,5 @@
 /**
- * Hosts a user's own `StateMachine` in place of the metadata machine. Its answers are copied, since a machine may later
+ * Hosts a user's own `StateMachine` in place of the metadata machine. Its results are copied, since a machine may later
  * change what it returned, and must be plain data (`plain-data.ts`). A throw in `apply` is not caught, and ends the
  * node.
  */

@@ -69,7 +69,7 @@ function isMadeFor(disk: Disk, made: string, clusterId: string): boolean {
   return readJsonFile(disk, made, IDENTITY_FILE)?.['clusterId'] === clusterId;
 }
 
-/** Must run before a program writes entries there that follow its own rules. */
+/** Marks the folder as using the newest rules. Must run before this program writes entries that follow them. */
 export function allowNewestRules(disk: Disk, dataDir: string, file: ClusterFile): ClusterFile {
   const rules = newestRulesOf(file.stateMachine);
   if (file.rules === rules) return file;

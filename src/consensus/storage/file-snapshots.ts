@@ -23,7 +23,7 @@ export interface OpenedSnapshots {
   } | null;
 }
 
-/** Throws `CorruptLog` and `StorageFailed`, and so do all calls of the returned shelf. */
+/** Throws `CorruptLog` and `StorageFailed`, and so do all methods of the returned store. */
 export function openFileSnapshots(disk: Disk, folder: string, identity: StorageIdentity): OpenedSnapshots {
   const newest = newestSnapshot(disk, folder, identity);
   const shelf = createShelf(disk, folder, identity, newest);

@@ -1,8 +1,8 @@
 /**
  * Ensures that each data folder has one owner, even among processes that cannot see each other: on one machine, in
  * several containers with a shared volume, or on several machines with a shared disk. If the owner's process can be
- * looked up, the answer is immediate. Otherwise the lock is watched for a few seconds on the watcher's own clock,
- * because a running owner renews its beat (`lock-file.ts`).
+ * looked up, the check is immediate. Otherwise the lock is watched for a few seconds on the watcher's own clock,
+ * because a running owner renews its heartbeat (`lock-file.ts`).
  *
  * An owner that is suspended for longer loses the folder, and notices this before its next write. One case remains: a
  * thread that is suspended between checking the lock and writing still performs that one write.
@@ -21,7 +21,7 @@ export interface FolderLock extends HeldLock {
 }
 
 const BEAT_MS = 500;
-/** Together they last as long as six beats, since a busy machine delays some. */
+/** All polls together last as long as six heartbeats, since a busy machine delays some. */
 const POLLS = 60;
 const POLL_INTERVAL_MS = 50;
 
@@ -77,7 +77,7 @@ async function vacancy(folder: string, checkWait: () => void): Promise<string | 
   }
 }
 
-/** Counts looks rather than time, since a paused machine stops both the owner and its watcher. */
+/** Counts polls rather than time, since a paused machine stops both the owner and its watcher. */
 async function staysSame(read: () => unknown, checkWait: () => void): Promise<boolean> {
   const first = read();
   for (let count = 0; count < POLLS; count += 1) {
@@ -89,8 +89,8 @@ async function staysSame(read: () => unknown, checkWait: () => void): Promise<bo
 }
 
 /**
- * A text that changes as long as the owner runs. Earlier releases have no beat, but they write to the files of their
- * nodes.
+ * A string that changes as long as the owner runs. Earlier releases have no heartbeat, but they write to their nodes'
+ * files.
  */
 function signsOfLife(folder: string): string {
   const nodes = fs.readdirSync(folder).filter((name) => /^node-\d+$/.test(name));
@@ -127,7 +127,7 @@ function tryLock(path: string, written: string, vacant: string | null): boolean 
   }
 }
 
-/** A turn takes a moment, unless its process died during it. */
+/** Waits until another process has finished taking the lock. That is quick, unless the process died meanwhile. */
 async function waitForTurn(path: string, checkWait: () => void): Promise<void> {
   const turn = turnPath(path);
   const read = (): number | null => fs.statSync(turn, { throwIfNoEntry: false })?.ctimeMs ?? null;

@@ -1,7 +1,7 @@
 /**
- * The file `lock` of a data folder: the process that owns the folder, and a beat. Every thread that works with the
- * folder renews the beat, so that a process that cannot look the owner up still sees that it runs. At the same time
- * each thread checks whether another process has taken over the folder.
+ * The file `lock` of a data folder: the process that owns the folder, and a heartbeat. Every thread that works with the
+ * folder renews the heartbeat, so that a process that cannot look the owner up still sees that it runs. At the same
+ * time each thread checks whether another process has taken over the folder.
  */
 import fs from 'node:fs';
 import { hostname } from 'node:os';
@@ -18,7 +18,7 @@ export interface HeldLock {
   readonly token: string;
 }
 
-/** The maximum age of a thread's last look at its lock when it writes. */
+/** The maximum time since a thread last checked its lock when it writes. */
 const POLL_INTERVAL_MS = 250;
 const BEAT_OFFSET = '{"beat":"'.length;
 const BEAT_DIGITS = 15;
@@ -85,7 +85,7 @@ export function ownerName(text: string): string {
  */
 export function keepLock({ path, token }: HeldLock): string {
   try {
-    // A lock that another process wrote is a different file, so this beat cannot end up in it.
+    // A lock that another process wrote is a different file, so this heartbeat cannot end up in it.
     const file = openFile(path, 'r+');
     try {
       const text = fs.readFileSync(file, 'utf8');

@@ -52,7 +52,7 @@ function segmentBytesOf({ durability, segmentBytes }: LogFilesOptions): number {
 export interface LogContent {
   readonly term: number;
   readonly vote: Member | null;
-  /** The place before the first of `entries`. */
+  /** The index and term just before the first of `entries`. */
   readonly base: LogPosition;
   readonly entries: readonly EntryRun[];
 }
@@ -135,7 +135,7 @@ function writeAgain(file: DiskFile, { segments, endPosition }: RecoveredLog, syn
   file.write([file.read(offset, endPosition - from)], offset);
 }
 
-/** Zeros from the offset to the end. */
+/** Fills the file with zeros from `offset` to its end. */
 function cut(file: DiskFile, offset: number): void {
   const size = file.size();
   file.truncate(offset);

@@ -38,7 +38,7 @@ export interface ScannedSegment {
 export interface ScannedRecord {
   readonly kind: 'record';
   readonly file: string;
-  /** In the file. */
+  /** The byte offset in the file. */
   readonly offset: number;
   /** The position in the log at which the next record begins. */
   readonly endPosition: number;
@@ -124,7 +124,7 @@ function* scanFile(
 
 const GONE = 'records that were here are gone';
 
-/** Up to where the last segment was provably stored, and why it may still end earlier. */
+/** The position up to which the last segment was provably stored, and the reason to report if it ends earlier. */
 function provenEnd(disk: Disk, folder: string, scan: SegmentScan): { position: number; reason: string } {
   const inside = Math.max(scan.provenPosition, readSyncedMark(disk, folder, scan.seed)?.position ?? 0);
   const beside = readMarkBeside(disk, folder, scan.seed);
@@ -136,7 +136,7 @@ function provenEnd(disk: Disk, folder: string, scan: SegmentScan): { position: n
 /** Splits the bytes of one segment into records, from front to end. */
 class SegmentScan {
   readonly items: SegmentItem[] = [];
-  /** After the last intact record. */
+  /** The position after the last intact record. */
   endPosition: number;
   /** The highest position that any record reports as synced before it. */
   provenPosition = 0;

@@ -25,7 +25,7 @@ export interface SegmentHeader {
   readonly number: number;
   /** The position of its first record. */
   readonly startPosition: number;
-  /** The place of the log's last entry when the segment was created. */
+  /** The index and term of the log's last entry when the segment was created. */
   readonly base: LogPosition;
   readonly term: number;
   readonly vote: Member | null;
@@ -74,7 +74,7 @@ export function createSegment(
   const file = disk.open(path + TEMPORARY, 'create');
   try {
     file.write([block.bytes], 0);
-    // With a fixed size, later syncs need not write a new one.
+    // Preallocate the file, so that later syncs need not update its size.
     file.truncate(SEGMENT_HEADER_BYTES + bytes);
     file.sync();
     disk.rename(path + TEMPORARY, path);
@@ -96,7 +96,7 @@ function encodeHeader(header: SegmentHeader): { bytes: Uint8Array; checksum: num
   return { bytes, checksum: sum };
 }
 
-/** Returns a reason in words if the block is not the header of a segment. */
+/** Decodes a segment's header. Returns the reason as a string if the block is not one. */
 export function decodeHeader(bytes: Uint8Array): DecodedHeader | string {
   if (bytes.length < SEGMENT_HEADER_BYTES) return 'the file ends within its header';
   const sum = new DataView(bytes.buffer, bytes.byteOffset).getUint32(HEADER_CONTENT_BYTES, true);

@@ -1,4 +1,4 @@
-/** The term of each place in the log, without the entries: one row for each change of term. */
+/** The term at each index of the log, without the entries: one row for each change of term. */
 import { must } from '../../errors/assert.js';
 import { lastIndexOf } from '../raft/entries.js';
 import type { LogPosition } from '../raft/log.js';

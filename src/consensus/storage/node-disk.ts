@@ -111,7 +111,7 @@ class NodeDiskFile implements DiskFile {
     this.#synced?.(performance.now() - startedAt);
   }
 
-  /** Also closes after the lock is lost. */
+  /** Works even after the lock is lost. */
   close(): void {
     attemptFreely('close', this.path, () => fs.closeSync(this.#descriptor));
   }
@@ -133,7 +133,7 @@ function attemptFreely<T>(operation: string, path: string, call: () => T): T {
   }
 }
 
-/** Of the disk that has this path. Null: it cannot be read. */
+/** The size and free space of the disk that holds `path`, or null if they cannot be read. */
 export function spaceOfDisk(path: string): { readonly totalBytes: number; readonly usableBytes: number } | null {
   try {
     const { bsize, blocks, bavail } = fs.statfsSync(path);

@@ -16,8 +16,8 @@ const BLOCK_BYTES = 32 * 1024;
 /** Reserved address space, not memory: blocks that are never written use none. V8 allows no more than this. */
 const MAX_BYTES = 4 * 1024 ** 3;
 /**
- * At the start: how often the current table has changed places, whose last bit selects it, and then the length of each
- * table.
+ * The memory starts with counters: the number of table switches, whose last bit selects the current table, then each
+ * table's length.
  */
 const COUNTERS_BYTES = 16;
 /** Each file with content has a block of its own. */
@@ -35,14 +35,14 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
 interface FileRecord {
-  /** Null: it was removed. */
+  /** Null if the file was removed. */
   path: string | null;
   /** The index of its size in the list of sizes. */
   readonly slot: number;
   blocks: number[];
 }
 
-/** One file in the table, as JSON. Later lines replace earlier ones of the same place. */
+/** One file in the table, as JSON. Later lines replace earlier ones with the same slot. */
 type Line = readonly [
   slot: number,
   path: string | null,
@@ -70,14 +70,14 @@ class SharedDisk implements Disk {
   readonly #counters: Int32Array;
   readonly #sizes: BigInt64Array;
   #bytes: Buffer;
-  /** Up to where `#files` and `#freshBlock` follow the table: its counter, and a length. */
+  /** How much of the table `#files` and `#freshBlock` reflect: the switch counter, and a length. */
   #known = { turn: 0, length: 0 };
   readonly #files = new Map<string, FileRecord>();
   /** The names in each folder that contains a file. The top folder is ''. */
   readonly #folders = new Map<string, Set<string>>();
   #fullTableBytes = SPARE_TABLE_BYTES;
   readonly #slots = new Map<number, FileRecord>();
-  /** Some of the places that no file has. */
+  /** Some of the slots that no file uses. */
   #freeSlots: number[] = [];
   #freshBlock = FIRST_BLOCK;
   /** Blocks that were used before and belong to no file now. Null: not searched for yet. */
@@ -310,7 +310,7 @@ class SharedDisk implements Disk {
     record.path = null;
   }
 
-  /** Of fixed length, since a view that follows the length of the memory is slower to write to. */
+  /** Creates fixed-length views, since a length-tracking view of the memory is slower to write to. */
   #view(): void {
     const { byteLength } = this.#memory;
     if (this.#bytes.length < byteLength) this.#bytes = Buffer.from(this.#memory, 0, byteLength);
@@ -337,7 +337,7 @@ class SharedDisk implements Disk {
     }
   }
 
-  /** Returns the place that the line is about. */
+  /** Applies one line of the table, and returns its slot. */
   #learn([slot, path, blocks, freshBlock]: Line): number {
     this.#freshBlock = freshBlock;
     const record = this.#slots.get(slot) ?? { path, slot, blocks: [] };

@@ -1,6 +1,6 @@
 /**
- * Decides when a node writes a snapshot of its state, and at what pace: one slice at a time between the messages of its
- * thread, with pauses. The shelf stores the snapshot, and the state machine defines its content.
+ * Decides when a node writes a snapshot of its state, and how fast: one slice at a time between the messages of its
+ * thread, with pauses. The snapshot store keeps it, and the state machine defines its content.
  */
 import type { NewSnapshot, SnapshotShelf } from './snapshot-shelf.js';
 
@@ -21,7 +21,7 @@ export interface SnapshotKeepingOptions {
   readonly capture: () => NewSnapshot;
   /** Runs the work and handles its errors. */
   readonly perform: (work: () => void) => void;
-  /** A snapshot is durable. `tookMs`: the time spent on it. */
+  /** Called when a snapshot is durable. `tookMs` is the time spent on it. */
   readonly kept: (index: number, tookMs: number) => void;
 }
 
@@ -39,7 +39,7 @@ export class SnapshotKeeping {
     this.#options = options;
   }
 
-  /** This many more bytes were applied. */
+  /** Records that this many more bytes were applied. */
   applied(bytes: number): void {
     this.#bytesSince += bytes;
     this.#beginIfDue();

@@ -7,7 +7,7 @@ import type { SnapshotDescription, SnapshotRead } from '../raft/messages.js';
 /** A captured state, or the chunks of a received one. */
 export interface NewSnapshot {
   readonly description: SnapshotDescription;
-  /** It came from a leader, and the log stored here does not lead up to it. */
+  /** Set if the snapshot came from a leader, and the local log does not lead up to it. */
   readonly received?: true;
   /** The slices are made on demand. */
   serialize(): Iterable<Uint8Array>;

@@ -1,4 +1,4 @@
-/** Types for where a node's term, vote and log are kept between its lives, and for the identity of their owner. */
+/** Types for the storage that keeps a node's term, vote and log across restarts, and for the identity of its owner. */
 import type { Member, Persist } from '../raft/messages.js';
 import type { StoredState } from '../raft/state.js';
 import { isMember } from '../raft/well-formed.js';

@@ -17,7 +17,7 @@ import { getUint64, setUint64 } from './uint64.js';
 const MAGIC = 0x4b52414d;
 /** A sector, which a disk writes as a whole. */
 const SLOT_BYTES = 512;
-/** Marks of synced places use the first two slots in turn, so that a torn write leaves the other one intact. */
+/** Marks of synced positions use the first two slots in turn, so that a torn write leaves the other one intact. */
 const SYNCED_SLOTS = 2;
 /** In the file beside the folder, a third slot marks what was written but not synced. */
 const WRITTEN_SLOT = 2;
@@ -33,9 +33,9 @@ export interface SyncedPosition {
 }
 
 export interface SyncedMark {
-  /** The log is synced up to this place. */
+  /** Records that the log is synced up to this position. */
   advance(mark: SyncedPosition): void;
-  /** The log is written up to this place, which is safe until the machine fails. */
+  /** Records that the log is written up to this position, which is safe until the machine fails. */
   noteWritten(mark: SyncedPosition): void;
   close(): void;
 }
@@ -48,7 +48,7 @@ function markBeside(folder: string): string {
   return `${parentOf(folder)}/synced-${nameOf(folder)}`;
 }
 
-/** `seed`: the seed of the node's identity. */
+/** Creates the mark's file in a node's folder. */
 export function createSyncedMark(disk: Disk, folder: string): void {
   createMarkFile(disk, markInside(folder), SYNCED_SLOTS);
 }
@@ -58,14 +58,14 @@ export function removeMarkBeside(disk: Disk, folder: string): void {
   disk.remove(markBeside(folder));
 }
 
-/** The synced place according to the folder itself. Null if the file does not exist or has no intact slot. */
+/** The synced position according to the folder itself. Null if the file does not exist or has no intact slot. */
 export function readSyncedMark(disk: Disk, folder: string, seed: number): SyncedPosition | null {
   return readMarkFile(disk, markInside(folder), [seed]);
 }
 
 /**
- * The stored place, synced or not, according to the file beside the folder. An older copy of the folder does not bring
- * that file with it.
+ * The stored position, synced or not, according to the file beside the folder. An older copy of the folder does not
+ * bring that file with it.
  */
 export function readMarkBeside(disk: Disk, folder: string, seed: number): SyncedPosition | null {
   return readMarkFile(disk, markBeside(folder), Object.values(seedsBeside(disk, folder, seed)));

@@ -19,7 +19,7 @@ export function dial(link: Link, now: number): void {
   }
 }
 
-/** A hello in the current attempt. */
+/** Handles a hello in the current attempt. */
 export function receiveHello(link: Link, end: End, hello: Hello, now: number): void {
   const { attached, outgoing } = end;
   if (attached === null) return;

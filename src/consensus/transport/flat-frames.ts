@@ -1,6 +1,6 @@
 /**
- * The most frequent frames cross threads as flat lists. Cloning the names of an object's members takes three times as
- * long as cloning their values, and each frame is cloned twice.
+ * The most frequent frames cross threads as flat arrays. Cloning an object's field names takes three times as long as
+ * cloning their values, and each frame is cloned twice.
  */
 import type { EntryRun } from '../raft/entries.js';
 import type { RaftMessage } from '../raft/messages.js';
@@ -38,7 +38,7 @@ function flatFrameOf(message: RaftMessage, life: number): FlatFrame | null {
   return flat as FlatFrame;
 }
 
-/** A flat frame names one life, which is the receiver's on the way to the link and the sender's after it. */
+/** A flat frame names one run of a node (`life`): the receiver's on the way to the link, and the sender's after it. */
 export function unflatten<Posted extends NodeToLink | LinkToNode>(posted: Posted | FlatFrame): Posted | Frame {
   if (!Array.isArray(posted)) return posted;
   return { kind: 'frame', toLife: posted[1], fromLife: posted[1], messages: [messageIn(posted)] };

@@ -30,13 +30,13 @@ export interface End {
   readonly id: number;
   /** The hello expected from the attached node. Null while none is attached. */
   attached: Hello | null;
-  /** It has sent the expected hello in the current attempt. */
+  /** Whether this end has sent the expected hello in the current attempt. */
   saidHello: boolean;
   /** The peer that was last reported as connected. Null once it was reported as dead. */
   knownPeer: Hello | null;
-  /** Frames taken from it, for which it has not received credit yet. */
+  /** Frames taken from this end, for which it has not received credit yet. */
   framesTaken: number;
-  /** Towards the other end. */
+  /** The direction from this end to the other. */
   readonly outgoing: Direction;
 }
 

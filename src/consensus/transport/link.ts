@@ -1,7 +1,7 @@
 /**
  * The policy of one link between two nodes. It is pure: inputs carry the time, and messages to the ends accumulate
- * until `takePosts`. Every input from a node names the node's life, since the last messages of a port and its close may
- * arrive after the next life was attached.
+ * until `takePosts`. Every input names the run of the node that sent it, since a port's last messages and its close may
+ * arrive after the restarted node was attached.
  */
 import { assert, unreachable } from '../../errors/assert.js';
 import type { RaftMessage } from '../raft/messages.js';
@@ -18,8 +18,7 @@ export interface Sender {
 }
 
 /**
- * A new life of the node at one end, whose earlier life has ended even if it is still attached. Or a new port of the
- * same life.
+ * Attaches a restarted node, whose previous run has ended even if it is still attached, or a new port of the same run.
  */
 export function attach(link: Link, expected: Hello, now: number): void {
   const end = endOf(link, expected.member.id);
@@ -31,7 +30,7 @@ export function attach(link: Link, expected: Hello, now: number): void {
   dial(link, now);
 }
 
-/** The port of that life has closed, since its threads have ended. */
+/** Called when the port of that run of the node has closed, because its threads have ended. */
 export function detached(link: Link, { end: id, life }: Sender): void {
   const end = endOf(link, id);
   if (end.attached?.life !== life) return;
@@ -43,7 +42,7 @@ export function detached(link: Link, { end: id, life }: Sender): void {
   reportDeaths(link);
 }
 
-/** A message from a node's port. Messages of a life that is no longer attached are dropped. */
+/** Handles a message from a node's port. Messages from a run that is no longer attached are dropped. */
 export function receive(link: Link, sender: Sender, message: NodeToLink, now: number): void {
   const end = endOf(link, sender.end);
   if (end.attached?.life !== sender.life) {
@@ -128,7 +127,7 @@ function creditFrame(link: Link, end: End): void {
 
 /**
  * Frames pass at once if no fault or backlog applies, and otherwise through the queue of their direction. Credit limits
- * both ways. While the connection is broken, frames for the attached life wait for the next one.
+ * both ways. While the connection is broken, frames for the attached node wait for the next connection.
  */
 function receiveFrame(link: Link, end: End, frame: Frame, now: number): void {
   const { outgoing } = end;

@@ -12,7 +12,7 @@ import { labellerFor, type Namings } from '../plan/plan.js';
 import { committedRequests, deliveredBy, isDiscarded, isTransactional, writesOf } from '../recording.js';
 import type { Hit, Recording, Write } from '../recording.js';
 
-/** Where a message is. `log` stands for one life of one partition. */
+/** A message's position. `log` identifies one incarnation of one partition. */
 export interface Position {
   readonly log: string;
   readonly offset: number;
@@ -27,14 +27,14 @@ export interface Message extends Position {
   readonly write?: Write;
 }
 
-/** A message in a write, whether or not that was stored. */
+/** A message in a Produce request, whether or not it was stored. */
 export interface Sent {
-  /** Empty: it is outside of tests. */
+  /** The test's label, or empty if the message was sent outside any test. */
   readonly test: string;
   readonly topic: string;
   readonly digest: string;
   readonly write: Write;
-  /** Its place in the batch. */
+  /** The message's index in its batch. */
   readonly index: number;
 }
 
@@ -51,18 +51,18 @@ export class Account {
   readonly recording: Recording;
   /** What consumers with `read_committed` can get, in the order of each log. */
   readonly stored: readonly Stored[];
-  /** The other attempts, in the order of their arrival. */
+  /** Write attempts that are not in `stored`, in arrival order. */
   readonly failed: readonly Sent[];
-  /** The leader took these for repetitions of other messages, whose sequence numbers they had. */
+  /** Writes that the leader mistook for duplicates, because they reused the sequence numbers of other messages. */
   readonly mistaken: ReadonlySet<Write>;
   readonly deliveries: readonly Delivery[];
   readonly topicLabel: (name: string) => string;
   readonly groupLabel: (name: string) => string;
   readonly testAt: (at: number) => string;
   readonly #namings: Namings;
-  /** When a reset or a clear ended, with a name that fits every run. */
+  /** The end time of each reset or clear, with a name that is the same in every run. */
   readonly #wipes: { readonly at: number; readonly name: string }[];
-  /** By partition: its writes at offset 0. */
+  /** For each partition, the writes at offset 0, each of which begins a log. */
   readonly #births: ReadonlyMap<string, readonly Write[]>;
 
   constructor(recording: Recording & { readonly hit?: Hit }, namings: Namings) {
@@ -106,13 +106,13 @@ export class Account {
     );
   }
 
-  /** Such as "client billing". */
+  /** Names a request's client for the report, such as "client billing". */
   nameOf({ clientId }: Pick<ClientRequest, 'clientId'>): string {
     const label = labelOf(this.#namings.client, clientId ?? '');
     return label === '' ? 'a client without an id' : `client ${label}`;
   }
 
-  /** A reset, a clear, or a topic that is created again begins another log. */
+  /** Identifies the partition's log at time `at`. A reset, a clear or re-creating the topic begins a new log. */
   logOf({ topic, partition }: NamedPartition, at: number): string {
     const wipe = this.#wipeAt(at);
     const births = this.#births.get(`${topic} ${partition}`) ?? [];
@@ -146,7 +146,7 @@ export class Account {
     );
   }
 
-  /** In topics `withMarkers`, an offset need not be a message. */
+  /** In the topics `withMarkers`, an offset may hold a transaction marker instead of a message. */
   #deliveriesOf(withMarkers: ReadonlySet<string>): Delivery[] {
     const known = new Map<string, Message>(this.stored.map((each) => [`${each.offset} ${each.log}`, each]));
     const deliveryOf = (request: ClientRequest, range: DeliveredRange): Delivery => {
@@ -167,12 +167,12 @@ export class Account {
   }
 }
 
-/** Equal for equal messages of one test and topic. */
+/** Returns a key that is equal for equal messages of one test and topic. */
 export function contentOf({ test, topic, digest }: Sent): string {
   return `${digest} ${topic} ${test}`;
 }
 
-/** The returned function adds to a text how often it has got it. */
+/** Returns a function that appends to a string the number of times it has been called with that string. */
 function createCounter(): (text: string) => string {
   const counts = new Map<string, number>();
   return (text) => `${text} #${add(counts, text, 1)}`;

@@ -1,24 +1,24 @@
-/** A run with a fault beside the quiet runs, and what a piece of evidence is. */
+/** Types for comparing a run with a fault against the quiet runs, and for the resulting evidence. */
 import type { Hit } from '../recording.js';
 import { seconds } from '../words.js';
 import type { Message, Sent } from './account.js';
 import type { Run } from './groups.js';
 
 /**
- * The weightiest comes first. With one of the first three, nothing is permitted.
+ * Kinds of evidence, most severe first. Any of the first three rules out a permitted failure.
  *
- * - `lost`: a message that can be named is gone. Only this fails a test that has passed.
- * - `changed`: the clients did something else than in the quiet runs.
- * - `unproven`: they did less, as also in a test that fails by itself, or the runs cannot be compared.
+ * - `lost`: an identifiable message is gone. Only this kind fails a test that has passed.
+ * - `changed`: the clients behaved differently than in the quiet runs.
+ * - `unproven`: they did less, as they also would in a test that fails by itself, or the runs cannot be compared.
  */
 export const KINDS = ['lost', 'changed', 'unproven', 'duplicates', 'delay', 'note'] as const;
 
 export interface Evidence {
   readonly kind: (typeof KINDS)[number];
   readonly text: string;
-  /** Only if the record shows the setting that it names. */
+  /** A suggested fix. Present only if the recorded requests show the setting that it names. */
   readonly remedy?: string | undefined;
-  /** It is worth knowing even if the test has passed. */
+  /** Whether to report this evidence even if the test has passed. */
   readonly isNotable?: boolean;
 }
 
@@ -26,7 +26,9 @@ export interface Comparison {
   readonly run: Run;
   readonly quiet: readonly [Run, Run];
   readonly hit: Hit;
-  /** How much longer than the quiet runs it went on after the fault, and after the last new message or commit. */
+  /**
+   * How much longer than the quiet runs this run continued after the fault and after its last new message or commit.
+   */
   readonly idleMs: number;
 }
 
@@ -34,7 +36,7 @@ export interface Comparison {
 export const SILENCE_MS = 6_000;
 export const NOTICEABLE_MS = 1_000;
 
-/** Such as "2 s after the fault began, and 12 s before the run ended". */
+/** Describes a point in time, such as "2 s after the fault began, and 12 s before the run ended". */
 export function timeOf({ run, hit }: Comparison, at: number): string {
   const since = at < hit.at ? 'before the fault' : `${seconds(at - hit.at)} after the fault began`;
   return `${since}, and ${seconds(Math.max(0, run.account.recording.endedAt - at))} before the run ended`;

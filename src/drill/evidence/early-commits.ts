@@ -12,7 +12,9 @@ export function earlyCommits(quiet: readonly [Run, Run]): Finding[] {
   return earlyCommitsIn(quiet[1]).filter(({ message }) => before.has(message));
 }
 
-/** With two groups of one id at work, the record does not show whose message a write comes from. */
+/**
+ * Skips a client id that is active in two groups, since the recorded requests do not show which input led to a write.
+ */
 function earlyCommitsIn({ account, groups }: Run): Finding[] {
   const outputs = groupBy(
     account.stored.filter(({ write, index }) => index === 0 && !isTransactional(write)),
@@ -38,7 +40,7 @@ function earlyCommitsIn({ account, groups }: Run): Finding[] {
   });
 }
 
-/** From its first delivery until shortly after its last commit. */
+/** Whether `at` lies between the group's first delivery and shortly after its last commit. */
 function isAtWork({ requests, possible }: Group, at: number): boolean {
   const committedAt = requests.findLast(isCommit)?.at ?? -Infinity;
   const leftAt = requests.find((request) => isLeave(request) && request.at >= committedAt)?.at ?? Infinity;
@@ -46,7 +48,7 @@ function isAtWork({ requests, possible }: Group, at: number): boolean {
   return from <= at && at <= Math.max(committedAt, Math.min(leftAt - 1, committedAt + NOTICEABLE_MS));
 }
 
-/** Whether every message that was delivered is committed at one of the times, which are in order. */
+/** Whether, at any of the sorted `times`, the group had committed every message delivered to it. */
 function hasIdleTime({ receipts, requests, possible, deliveries }: Group, times: readonly number[]): boolean {
   if (possible.length > deliveries.length || requests.some(({ api }) => api === 'TxnOffsetCommit')) return false;
   const waiting = [...receipts.values()].reverse();

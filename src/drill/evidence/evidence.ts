@@ -1,6 +1,6 @@
 /**
- * Brokers cannot know what a service means, so the judge states only what the record proves: where a run with a fault
- * equals the two quiet runs, where it differs, and which messages can be named as lost.
+ * Collects the evidence about a run with a fault. Brokers cannot know a service's intent, so it states only what the
+ * recorded requests prove: where the run equals the two quiet runs, where it differs, and which messages are lost.
  */
 import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
 import { groupBy } from '../../collections/group-by.js';
@@ -17,7 +17,7 @@ import { ofUnwritten } from './unwritten.js';
 /** A test may have hundreds of topics. */
 const MAX_OF_KIND = 5;
 
-/** The weightiest comes first. */
+/** Returns all evidence, most severe first. */
 export function evidenceIn(comparison: Comparison): Evidence[] {
   if ([comparison.run, ...comparison.quiet].some(isPartial))
     return [
@@ -41,7 +41,7 @@ function isPartial({ account: { recording } }: Run): boolean {
   return recording.isCut === true || writesOf(recording).some(({ digests, count }) => digests.length < count);
 }
 
-/** The record has only the number of their messages. */
+/** Compares what the test's helpers sent. Only the number of their messages is recorded. */
 function ofHelpers({ run, quiet }: Comparison): Evidence[] {
   const [count = 0, ...usual] = [run, ...quiet].map(({ account: { recording } }) =>
     sum((recording.calls ?? []).map((call) => (call.name === 'send' ? (call.count ?? 0) : 0))),
@@ -50,7 +50,7 @@ function ofHelpers({ run, quiet }: Comparison): Evidence[] {
   return usual.every((each) => each === count) ? [] : [{ kind: 'unproven', text }];
 }
 
-/** The message that the fault struck was stored late. That explains no test that went on for long afterwards. */
+/** Reports that the message hit by the fault was stored late, unless the test went on for long afterwards. */
 function ofLateWrite({ run: { account }, hit, idleMs }: Comparison): Evidence[] {
   const struck = account.failed.find(({ write }) => write.request.fault === hit.faultId);
   const stored =
@@ -61,7 +61,7 @@ function ofLateWrite({ run: { account }, hit, idleMs }: Comparison): Evidence[] 
   return [{ kind: idleMs > SILENCE_MS ? 'note' : 'delay', text }];
 }
 
-/** Those that no quiet run has. A real fault also reaches the clients of the test. */
+/** Reports errors that occur in no quiet run. A real fault also reaches the test's own clients. */
 function ofErrors({ run, quiet, hit }: Comparison): Evidence[] {
   const errorsIn = ({ account }: Run): Map<string, ClientRequest[]> =>
     groupBy(

@@ -1,4 +1,4 @@
-/** What each group of one run got and committed. A Fetch names no group, so many deliveries belong to none. */
+/** What each group received and committed in one run. A Fetch names no group, so many deliveries belong to none. */
 import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
 import { groupBy } from '../../collections/group-by.js';
 import { MEMBER_APIS } from '../../kafka/protocol/member-apis.js';
@@ -7,32 +7,32 @@ import { committedRequests, endsFetchedFrom, finishedBy, isJoin, isLeave, succee
 import { SERVICE_LISTENER } from '../service/service.js';
 import type { Account, Delivery, Message, Position } from './account.js';
 
-/** A group has come to an offset at this time. */
+/** An offset that a group reached, and when. */
 export interface Mark extends Position {
   readonly at: number;
 }
 
 export interface Receipt {
   readonly message: Message;
-  /** One of the deliveries is certainly the group's. */
+  /** Whether at least one of the deliveries certainly went to this group. */
   readonly isProven: boolean;
-  /** Of each delivery that may be. */
+  /** The time of each delivery that may have gone to this group. */
   readonly times: [number, ...number[]];
-  /** Infinity: never. */
+  /** Infinity if the message was never committed. */
   readonly committedAt: number;
 }
 
 export interface Group {
   readonly name: string;
-  /** Those of its members, and not those of a test that asks for its offsets. */
+  /** The requests of the group's members, without those of a test that only fetches the group's offsets. */
   readonly requests: readonly ClientRequest[];
-  /** Those that may have gone to it, and those of them that have. */
+  /** Deliveries that may have gone to this group. `deliveries` holds those that certainly did. */
   readonly possible: readonly Delivery[];
   readonly deliveries: readonly Delivery[];
   /** By the id of the message, in the order of their first deliveries. */
   readonly receipts: ReadonlyMap<string, Receipt>;
   readonly commits: readonly Mark[];
-  /** A member has asked for the end of a log, and has fetched from there. */
+  /** Positions at which a member looked up the log end offset and then fetched from there. */
   readonly jumps: readonly Mark[];
 }
 
@@ -40,7 +40,7 @@ export interface Group {
 export interface Run {
   readonly account: Account;
   readonly groups: ReadonlyMap<string, Group>;
-  /** Such as "group billing", for each delivery whose group is proven. */
+  /** The reader's name, such as "group billing", for each delivery whose group is certain. */
   readonly readers: ReadonlyMap<Delivery, string>;
 }
 
@@ -98,21 +98,26 @@ function partyOf({ listener, clientId }: ClientRequest): string {
   return `${listener} ${clientId ?? ''}`;
 }
 
-/** A member may have sent a request if it has its id and listener, reads that topic, and has not left. */
+/**
+ * A member may have sent a request if it has the request's client id and listener, reads that topic, and has not left.
+ */
 function createMemberCheck(
   own: readonly ClientRequest[],
   subscribed: ReadonlySet<string>,
 ): (request: ClientRequest, topic: string) => boolean {
   const parties = new Set(own.map(partyOf));
   const [first, last] = [own[0], own.at(-1)] as [ClientRequest, ClientRequest];
-  // A client that assigns its own partitions only commits.
+  // A client that assigns its own partitions never joins; it only commits.
   const from = first.commits.length > 0 ? 0 : first.at;
   const to = isLeave(last) ? last.at : Infinity;
   return (request, topic) =>
     subscribed.has(topic) && parties.has(partyOf(request)) && from <= request.answeredAt && request.answeredAt <= to;
 }
 
-/** Between two joins, one member has a partition. If two connections get one message, either may be a stranger. */
+/**
+ * Drops deliveries of one message to two connections between two joins. Only one member owns a partition at a time, so
+ * either connection may be outside the group.
+ */
 function withoutRivals(deliveries: readonly Delivery[], joins: readonly ClientRequest[]): Delivery[] {
   const terms = groupBy(
     deliveries,
@@ -154,7 +159,7 @@ function receiptsOf(
   return receipts;
 }
 
-/** A share group accepts or rejects each message by itself. */
+/** Returns a function that finds when a message was committed. A share group acknowledges each message individually. */
 function createCommitFinder(
   account: Account,
   commits: readonly Mark[],
@@ -167,7 +172,7 @@ function createCommitFinder(
     );
   const ranges = [...commits.map(({ log, offset, at }) => ({ log, from: 0, to: offset, at })), ...accepted];
   const byLog = groupBy(ranges, ({ log }) => log);
-  // Messages are asked for in order, and a range that ends before one has none of the later ones.
+  // Messages are looked up in order, so a range that ends before one message contains none of the later ones.
   const lasts = new Map<string, { offset: number; start: number }>();
   return ({ log, offset }) => {
     const all = byLog.get(log) ?? [];

@@ -1,4 +1,4 @@
-/** Sets what each group and connection got against the quiet runs: again, not yet, or never. */
+/** Compares what each group and connection received with the quiet runs: messages received again, not yet, or never. */
 import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
 import { groupBy } from '../../collections/group-by.js';
 import { counted } from '../../text/words.js';
@@ -13,12 +13,12 @@ const HEARTBEAT_MS = 3_000;
 const NO_GROUP = { commits: [], jumps: [], deliveries: [], requests: [] };
 
 /**
- * Whether a group's open input may still lead to a message: the group is at work, the first quiet run wrote the message
- * while it worked on that input, and nothing was committed since the message was first refused.
+ * Whether a group's uncommitted input may still produce a message: the group is active, the first quiet run wrote the
+ * message while processing that input, and nothing was committed since the message was first refused.
  */
 export type Backlog = (message: Stored, refusedAt: number) => boolean;
 
-/** A message of this run that a group has not got or not committed, with its receipt in the first quiet run. */
+/** A message of this run that a group has not received or not committed, with its receipt in the first quiet run. */
 interface Due extends Message {
   readonly usual: Receipt;
   /** Undefined: it was not delivered. */
@@ -55,7 +55,8 @@ function ofGroup(comparison: Comparison, usual: Group, due: Due[]): { evidence: 
   const skipped = due.filter(
     (each) => !each.receipt && each.usual.isProven && !compacted.includes(each.topic) && isPast(each),
   );
-  // Clients also ask for the end to report their lag, but have then got all before it since they joined.
+  // Clients also look up the log end offset to report lag, but then they have received everything before it since
+  // joining.
   const joinedAt = requests.findLast(isJoin)?.at ?? Infinity;
   const isJumped = createPastCheck(jumps.filter(({ at }) => at >= hit.at));
   const jumped = due.filter((each) => isJumped(each) && (each.receipt?.times.at(-1) ?? 0) < joinedAt);
@@ -92,7 +93,7 @@ function createPastCheck(marks: readonly Omit<Mark, 'at'>[]): (message: Message)
 const isActive = (request: ClientRequest): boolean =>
   isSignOfLife(request) || ((isCommit(request) || request.api === 'ShareFetch') && succeeded(request));
 
-/** Open input is late only if a member is still there. */
+/** Describes the group's state. Uncommitted input counts as merely late only if the group still has a member. */
 function stateOf(
   comparison: Comparison,
   name: string,
@@ -122,7 +123,10 @@ function stateOf(
   return { kind: isClosed && ungot === 0 ? 'note' : refused ? 'changed' : 'unproven', text };
 }
 
-/** `isClosed`: the test may have closed its own consumer. It cannot close that of a service. */
+/**
+ * Describes the group's members. `isClosed` means that the test may have closed its own consumer; it cannot close a
+ * service's.
+ */
 function membersOf(
   comparison: Comparison,
   name: string,
@@ -151,7 +155,9 @@ export function ofRedeliveries({ run, quiet }: Comparison): Evidence[] {
   });
 }
 
-/** By words such as "from orders to group billing". A reader is a group, or else one connection. */
+/**
+ * Counts redeliveries, keyed by a phrase such as "from orders to group billing". A reader is a group or one connection.
+ */
 function redeliveriesIn({ account, readers }: Run): Map<string, number> {
   const counts = new Map<string, number>();
   const byReader = groupBy(

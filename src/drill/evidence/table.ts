@@ -1,4 +1,4 @@
-/** The accounts as a small table: what each party wrote, got and committed in each test. */
+/** Builds the report's accounts: a small table of what each party wrote, received and committed in each test. */
 import { groupBy } from '../../collections/group-by.js';
 import { sum } from '../recording.js';
 import type { DrillAccount } from '../report.js';
@@ -7,7 +7,7 @@ import type { Comparison } from './comparison.js';
 import type { Run } from './groups.js';
 
 const MAX_ROWS = 12;
-/** By the name of their calls. */
+/** How the table names senders that are not Kafka clients, by the name of their call. */
 const SENDERS: Readonly<Record<string, string>> = { send: 'the helpers', plant: 'the drill' };
 
 type Entry = Pick<DrillAccount, 'test' | 'topic' | 'step' | 'party'> & {
@@ -15,9 +15,11 @@ type Entry = Pick<DrillAccount, 'test' | 'topic' | 'step' | 'party'> & {
   readonly connection?: string;
 };
 
-/** The rows of the test that was struck, and all that differ from a quiet run. Those are kept first. */
+/**
+ * Returns the rows of the test that the fault hit, and all rows that differ from a quiet run. The latter have priority.
+ */
 export function tableOf({ run, quiet, hit }: Comparison): DrillAccount[] {
-  // Where one run leaves the group of a delivery open, all name the client, so that the columns can be compared.
+  // If a delivery's group is unknown in one run, all runs name the client instead, so that the columns can be compared.
   const doubtful = new Set(
     [run, ...quiet].flatMap(({ groups, readers }) =>
       [...groups.values()].flatMap(({ possible }) => possible.flatMap((each) => (readers.has(each) ? [] : each.topic))),

@@ -1,4 +1,4 @@
-/** Sets the messages of each test and topic against those of the quiet runs, key by key. */
+/** Compares the messages of each test and topic with the quiet runs, key by key. */
 import { groupBy } from '../../collections/group-by.js';
 import { counted } from '../../text/words.js';
 import { isTransactional, textIn } from '../recording.js';
@@ -19,12 +19,12 @@ export interface Balance {
   readonly quiet: readonly [readonly Stored[], readonly Stored[]];
   /** The quiet runs have the same messages, in the same order for each key. */
   readonly isComparable: boolean;
-  /** Those of the first quiet run that both have, and this run does not. */
+  /** Messages that both quiet runs have and this run lacks, as the first quiet run stored them. */
   readonly missing: readonly Stored[];
-  /** Those that no quiet run has. */
+  /** Messages that no quiet run has. */
   readonly others: readonly Stored[];
   readonly repeats: readonly { readonly original: Stored; readonly copy: Stored }[];
-  /** Those that are there before an earlier message of their key, or without it. */
+  /** Messages stored before an earlier message with the same key, or without that earlier message. */
   readonly early: readonly Stored[];
 }
 
@@ -66,7 +66,10 @@ function balanceOf(stored: Stored[], one: Stored[], other: Stored[]): Omit<Balan
   };
 }
 
-/** A message is in order if it is the next that its lane expects, or repeats one that was. */
+/**
+ * Finds out-of-order messages. A message is in order if it is the next for its key or partition, or repeats one that
+ * was.
+ */
 function earlyIn(
   messages: readonly Stored[],
   expected: readonly Stored[],
@@ -81,7 +84,7 @@ function earlyIn(
     seen.add(message.digest);
     return false;
   });
-  // Among equal messages, one that came too early passes for a repeat, and its lane then stops at it.
+  // Among equal messages, one that came too early looks like a duplicate, and the sequence of its key then stops there.
   const stuck = new Set([...lanes.values()].flatMap((lane) => lane.at(-1)?.id ?? []));
   return early.length > 0 ? early : messages.filter(({ id }) => stuck.has(id));
 }
@@ -91,7 +94,7 @@ export function numbersOf({ subject, stored, repeats, quiet }: Balance): string 
   return `Topic ${subject} has ${size}, and ${[...new Set(quiet.map(({ length }) => length))].join(' or ')} without the fault.`;
 }
 
-/** Says where the topic is not even a beginning of that in the quiet runs. */
+/** Reports where the topic's messages are not even a prefix of those in the quiet runs. */
 export function ofTopic(comparison: Comparison, balance: Balance): Evidence[] {
   const { subject, stored, quiet, others, missing, early } = balance;
   const numbers = numbersOf(balance);
@@ -110,7 +113,7 @@ export function ofTopic(comparison: Comparison, balance: Balance): Evidence[] {
   return changed(`${text} ${naming([first])}`, remedyForOrder(comparison, first));
 }
 
-/** A write without idempotence was in flight together with a refused one. */
+/** Suggests a fix for reordering if a non-idempotent write was in flight together with a refused one. */
 function remedyForOrder({ run }: Comparison, first: Stored): string | undefined {
   const { request, producerId, partition } = first.write;
   const wasInFlight = run.account.failed.some(

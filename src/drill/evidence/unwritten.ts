@@ -1,4 +1,4 @@
-/** The fate of each message that a topic does not have: lost, still under way, or unknown. */
+/** Classifies each message that is missing from a topic: lost, still in flight, or unknown. */
 import { groupBy } from '../../collections/group-by.js';
 import { counted } from '../../text/words.js';
 import { isDiscarded, isTransactional, type Write } from '../recording.js';
@@ -10,10 +10,10 @@ import type { Backlog } from './reading.js';
 import { numbersOf, type Balance } from './topics.js';
 
 const USE_ACKS = 'Write with acks=all, and let the producer retry each write that fails.';
-/** No client repeats a write after this. */
+/** No client retries a write after this error. */
 const FINAL_ERROR = 'TOPIC_AUTHORIZATION_FAILED';
 
-/** Following a refused message to its input takes a pass over the run, so only this many of a topic are followed. */
+/** Tracing a refused message to its input takes a pass over the run, so only this many per topic are traced. */
 const MAX_FOLLOWED = 1_000;
 
 /** A missing message as the first quiet run has it, with its attempts in this run. */
@@ -53,7 +53,7 @@ export function ofUnwritten(
     const numbers = new Map(tried.map((each, number) => [each, number]));
     const fates = groupBy(tried, (each) => fateOf(each, numbers.get(each) ?? 0));
     const unsent = absences.filter(({ attempts }) => attempts.length === 0);
-    // A test that fails by itself leaves input undone as well.
+    // A test that fails by itself also leaves input unprocessed.
     const isChanged = backlogs.length === 0 && comparison.quiet[0].groups.size > 0;
     const kind = isChanged ? 'changed' : unsent.every((each) => fateOf(each, 0) === 'delay') ? 'delay' : 'unproven';
     // In the other cases, the balance itself gives the numbers.
@@ -78,7 +78,10 @@ function acksOf({ request }: Write): unknown {
   return request.request['acks'];
 }
 
-/** The client took these for done. Of a dead leader's writes, all but the one that the fault held may have a copy. */
+/**
+ * Returns lost messages that the client considered written. Of a dead leader's writes, all but the one that the fault
+ * held may have been replicated.
+ */
 function lostByLeader({ run: { account }, hit }: Comparison, balances: readonly Balance[]): Sent[] {
   const missing = new Set(balances.flatMap((each) => each.missing.map(contentOf)));
   const stored = new Set(account.stored.map(({ topic, digest }) => `${topic} ${digest}`));
@@ -122,7 +125,9 @@ function ofFailed(
   return { kind, text, remedy: acksOf(write) === 0 && kind !== 'delay' ? USE_ACKS : undefined, isNotable: true };
 }
 
-/** The run ended during the fault, within two of the client's pauses after an attempt. */
+/**
+ * Whether the client may still have been retrying: the run ended during the fault, within two backoffs of an attempt.
+ */
 function isStillTried({ run, hit }: Comparison, attempts: readonly Sent[]): boolean {
   if (hit.overAt !== null || attempts.some(({ write }) => write.error === null || write.error === FINAL_ERROR))
     return false;
@@ -131,7 +136,7 @@ function isStillTried({ run, hit }: Comparison, attempts: readonly Sent[]): bool
   return run.account.recording.endedAt - (times.at(-1) ?? 0) < 2 * longest;
 }
 
-/** A test that begins to read has stopped waiting for its producer, which may have given up. */
+/** Whether the test has begun to read. It has then stopped waiting for its producer, which may have given up. */
 function hasComeToRead({ run: { account } }: Comparison): boolean {
   const { requests, calls = [] } = account.recording;
   const lastAt = account.failed.at(-1)?.write.request.at ?? 0;
@@ -144,8 +149,8 @@ function hasComeToRead({ run: { account } }: Comparison): boolean {
 }
 
 /**
- * Each group that was at work when the first quiet run wrote the message has committed all that it had got before the
- * first attempt, and got none of that again after the last.
+ * Whether the input of a missing message is finished: each group that was active when the first quiet run wrote the
+ * message has committed all that it received before the first attempt, and received none of it again after the last.
  */
 function isInputDone({ run, quiet }: Comparison, { usual, attempts }: Absence): boolean {
   const first = (attempts[0] as Sent).write.request;
@@ -159,7 +164,7 @@ function isInputDone({ run, quiet }: Comparison, { usual, attempts }: Absence): 
     [...quiet[0].groups.values()].filter((group) =>
       inputOf(group, request.at).some(({ committedAt }) => committedAt >= request.at - slackMs),
     );
-  // The group may be a stranger, whose commits say nothing about a writer that is still waiting.
+  // The group may be unrelated to the writer, and then its commits say nothing about a writer that is still waiting.
   const hasGoneOn = run.account.stored.some(
     ({ write }) => write.request.clientId === last.clientId && write.request.at > last.answeredAt,
   );

@@ -1,5 +1,6 @@
 /**
- * A member of a share group has done its work, but its acceptance does not count. They expose work that is done twice.
+ * Faults in which a share group member has done its work, but its acknowledgement has no effect. They expose duplicate
+ * work.
  */
 import type { Fault } from './fault.js';
 import { hasAcceptedAgain } from './recovery.js';

@@ -1,6 +1,4 @@
-/**
- * What the faults of the service share: the moment in which it is at work on a delivery, and the wait for a successor.
- */
+/** Shared by the service faults: catching the service while it processes a delivery, and waiting for a successor. */
 import { hasSettled } from '../../cluster/faults/group-faults.js';
 import { Date } from '../../time/real-time.js';
 import type { FaultContext } from './fault.js';
@@ -12,13 +10,13 @@ import { COMMIT_APIS, sum, textIn } from '../recording.js';
 import { groupsOf } from './delivery.js';
 
 export const POLL_INTERVAL_MS = 20;
-/** In this time the service notices SIGTERM. Then the request that was held goes on. */
+/** Time for the service to notice SIGTERM before the held request continues. */
 export const NOTICE_MS = 100;
 
 export interface Work {
   /** The Fetch with which the work began, or with which it reached the moment. */
   readonly delivery: Occurrence;
-  /** The id of the fault that holds a request of the service. 0: none is held. */
+  /** The id of the fault that holds a request of the service, or 0 if none is held. */
   readonly faultId: number;
 }
 
@@ -81,7 +79,7 @@ export async function atWork<Result>(
   }
 }
 
-/** Makes the work the hit, and resolves with the group. */
+/** Records this work as the fault's hit, and resolves with the group's id. */
 export async function markWork(
   context: FaultContext,
   { delivery: { request, subject }, faultId }: Work,
@@ -93,8 +91,8 @@ export async function markWork(
 }
 
 /**
- * Call this before a new instance starts. The returned function resolves once that has joined the group, the group is
- * stable, and its partitions have readers again. Its result is the last time at which that was not yet so.
+ * Call this before a new instance starts. The returned function resolves once the instance has joined the group, the
+ * group is stable, and its partitions are being read again. It returns the last time at which that was not yet true.
  */
 export async function expectMember(context: FaultContext, groupId: string): Promise<() => Promise<number>> {
   const { groups } = context.store;
@@ -115,7 +113,9 @@ export async function expectMember(context: FaultContext, groupId: string): Prom
   };
 }
 
-/** Starts a successor once the instance has ended. The fault is over when that has joined the group of the hit. */
+/**
+ * Starts a successor once the instance has ended. The fault is over when the successor has joined the affected group.
+ */
 export async function restart(
   context: FaultContext,
   group: string,

@@ -67,7 +67,8 @@ async function killAtWrite(context: FaultContext, afterEffect: boolean): Promise
 }
 
 /**
- * The fault is over once the successor has sent a request. One that connects only on demand passes its readiness check.
+ * Starts a successor. The fault is over once that has sent a request or, if it connects on demand, passed its readiness
+ * check.
  */
 async function succeed(context: FaultContext, instance: Instance): Promise<void> {
   const { supervisor } = context;

@@ -6,13 +6,13 @@ import { COMMITS } from '../places/request-kinds.js';
 import { EPOCH_HEARTBEATS } from '../../kafka/protocol/member-apis.js';
 
 const LOADING_MS = 500;
-/** In this time a client that has just found the coordinator sends its request there. */
+/** Time for a client that has just found the coordinator to send its request there. */
 const UNDER_WAY_MS = 100;
 /** Kafka lets heartbeats of the classic protocol pass while it loads. */
 const REFUSED = [...COMMITS.api, ...EPOCH_HEARTBEATS];
 /**
- * A coordinator that loads would refuse these too, so they reach it only afterwards. After a refused JoinGroup, kafkajs
- * does not repeat its commit, and even the test of a correct service would wait for that in vain.
+ * A loading coordinator would refuse these too, so they are held until it has loaded. After a refused JoinGroup,
+ * kafkajs does not retry its commit, and even a correct service's test would wait for it in vain.
  */
 const LATE = ['JoinGroup', 'OffsetFetch'];
 
@@ -35,7 +35,10 @@ export const coordinatorMoved: Fault = {
   hasRecovered: hasReadOn,
 };
 
-/** A test that asks for the group's offsets again and again would otherwise get NOT_COORDINATOR now and then. */
+/**
+ * Moves the coordinator between two requests. Otherwise a test that polls the group's offsets would sometimes get
+ * NOT_COORDINATOR.
+ */
 async function moveBetweenRequests(context: FaultContext, group: string): Promise<number> {
   const { cluster } = context;
   const moved = context.sleep(UNDER_WAY_MS).then(() => cluster.moveCoordinator({ group }));
@@ -45,7 +48,9 @@ async function moveBetweenRequests(context: FaultContext, group: string): Promis
   return broker;
 }
 
-/** The time counts from the client's first request, so that a slow client meets the loading too. */
+/**
+ * Simulates the loading of the group. It is timed from the client's first request, so that a slow client also sees it.
+ */
 async function beginLoading(context: FaultContext, requests: RequestFault): Promise<void> {
   const { cluster, wait } = context;
   const error = 'COORDINATOR_LOAD_IN_PROGRESS';

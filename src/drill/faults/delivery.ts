@@ -6,7 +6,7 @@ import { LATER_MOMENTS, type Moment } from '../places/moments.js';
 import type { PlaceRequests } from '../places/request-kinds.js';
 import { isSignOfLife, textIn } from '../recording.js';
 
-/** In this time the consumer passes the first message on to the service. */
+/** Time for the consumer to pass the first message on to the service. */
 const HANDING_MS = 50;
 
 export function momentsOfPause(placeRequests: PlaceRequests): Moment[] {
@@ -15,7 +15,7 @@ export function momentsOfPause(placeRequests: PlaceRequests): Moment[] {
   );
 }
 
-/** The pause is the hit, and lasts until `act` has settled. That gets the groups of the client. */
+/** Pauses delivery, which counts as the hit, until `act` has settled. `act` receives the client's groups. */
 export async function whilePaused(context: FaultContext, act: (groups: string[]) => Promise<unknown>): Promise<void> {
   let pausing: Promise<FiredFault['handle']> | undefined;
   const { request, handle } = await context.watch({
@@ -64,7 +64,8 @@ function pauseAfterFirst(
 }
 
 /**
- * A Fetch names no group. These are the groups that read the topic and have a member with its client id and listener.
+ * A Fetch names no group, so this returns the groups that read the topic and have a member with its client id and
+ * listener.
  */
 export async function groupsOf({ store: { groups }, record }: FaultContext, fetch: Caught): Promise<string[]> {
   const joined = (await record.requests())

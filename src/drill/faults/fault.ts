@@ -12,27 +12,29 @@ import type { Aftermath, Hit } from '../recording.js';
 export interface Fault {
   readonly name: string;
   readonly requestKind: RequestKind;
-  /** It runs only with `all`, or if `only` names it. */
+  /** The fault runs only with the option `all`, or if `only` names it. */
   readonly isOptional?: true;
-  /** It strikes the partition with the most messages, if that is the same in each run. */
+  /** The fault hits the partition with the most messages, if that is the same in each run. */
   readonly choosesPartition?: true;
-  /** It gives no cause for duplicates or a delay, so they come from a crash. */
+  /** The fault does not justify duplicates or a delay, so any that occur come from a crash. */
   readonly permitsNothing?: true;
-  /** It needs a second broker. */
+  /** The fault needs a second broker. */
   readonly needsBrokers?: true;
-  /** It strikes the service, which the drill must have started. */
+  /** The fault hits the service, which the drill must have started. */
   readonly needsService?: true;
-  /** About how much longer it makes a run, with the defaults of clients. */
+  /** Roughly how much longer the fault makes a run, with default client settings. */
   readonly takesMs?: number | 'outage';
-  /** It chooses its moment within a request. Default: those moments that fall on requests of their own. */
+  /** Lets the fault choose moments within a request. Default: only moments that fall on separate requests. */
   moments?(placeRequests: PlaceRequests): Moment[];
-  /** Why Kafka could not bring this fault here. Null: it could. */
+  /** Why this fault could not occur here with Kafka, or null if it could. */
   obstacle?(placeRequests: PlaceRequests): string | null;
-  /** One sentence. The words come with their nouns, as in "client billing" and "topic bills". */
+  /**
+   * Describes the fault in one sentence. The arguments include their nouns, as in "client billing" and "topic bills".
+   */
   describe(words: { client: string; subject: string; outage: string }): string;
   /** Runs beside the test, which starts once the first disturbance is in force. Resolves when the fault is over. */
   inject(context: FaultContext): Promise<void>;
-  /** Whether the test lasted long enough to show how the client goes on. */
+  /** Whether the test lasted long enough to show how the client recovers. */
   hasRecovered(aftermath: Aftermath): boolean;
 }
 
@@ -69,11 +71,11 @@ export interface FaultContext extends RecordedCluster {
   readonly planted: Hit['planted'][number][];
   /** For calls that wait. They reject once the test has ended. */
   readonly wait: { readonly signal: AbortSignal; readonly timeoutMs: number };
-  /** Null: the drill has no service. */
+  /** Tells whether a request comes from the service. Null if the drill has no service. */
   readonly owns: Owns | null;
   /** Only for faults with `needsService`. */
   readonly supervisor: Supervisor;
-  /** While it has a reason, the fault counts as not reached, whatever becomes of the test. */
+  /** While this holds a reason, the fault counts as not reached, whatever the test's outcome. */
   unmet: string | null;
   /** What has happened at the place in this run so far. */
   occurrences(): Promise<Occurrence[]>;
@@ -86,7 +88,7 @@ export interface FaultContext extends RecordedCluster {
   /** Records the hit, for a fault that does not begin with its disturbance. */
   mark(fired: { request: Caught; handle: { id: number } }, group: Hit['group']): void;
   markKilled(): void;
-  /** For a fault that notices only afterwards that it is over. */
+  /** Records when the fault ended, for a fault that notices this only afterwards. */
   markOver(at: number): void;
   /** Calls back whenever the topic of the place is created, or at once if it exists. */
   onTopic(act: (name: string, partitions: number) => Promise<void>): void;

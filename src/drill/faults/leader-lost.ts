@@ -4,7 +4,7 @@ import { hasWrittenAgain } from './recovery.js';
 import { WRITES } from '../places/request-kinds.js';
 import { withFollowers } from './replicas.js';
 
-/** Some clients repeat an acknowledged write if the connection closes right after it, which would hide the loss. */
+/** Some clients retry an acknowledged write if the connection closes right after it, which would hide the loss. */
 const LAST_RESPONSE_MS = 150;
 
 export const leaderLost: Fault = {

@@ -26,7 +26,10 @@ export const leaderMoved: Fault = {
   hasRecovered: hasWrittenAgain,
 };
 
-/** A client is most likely to go wrong if the new leader has already responded to it. Undefined: none has. */
+/**
+ * Finds a follower that has already responded to the client, if any. A client is most likely to fail with such a new
+ * leader.
+ */
 async function followerThatHasResponded(
   context: FaultContext,
   { clientId }: Caught,

@@ -58,7 +58,7 @@ function topicsOf(placeRequests: PlaceRequests): string[] {
     .map(({ topic }) => topic);
 }
 
-/** The deleted message could be one that another reader still needs. */
+/** Returns topics that other readers use too, and which may still need the deleted message. */
 function readByOthers({ occurrences: [first], recording }: PlaceRequests): string[] {
   return recording.requests.flatMap((request) => {
     if (request.commits.length > 0)

@@ -1,4 +1,4 @@
-/** What the faults share that put a strange message into each partition of a topic that a client reads. */
+/** Shared by the faults that write an unexpected message into each partition of a topic that a client reads. */
 import { plantings } from '../../cluster/report/call-log.js';
 import type { Aftermath } from '../recording.js';
 import type { FaultContext } from './fault.js';
@@ -15,13 +15,13 @@ export async function plant(context: FaultContext, values: readonly (Uint8Array 
     plantings.add(messages);
     planted.push(...(await cluster.topic(topic).send(messages, wait)));
   };
-  // They precede the test's own messages. Otherwise the test could pass before the service crashes.
+  // The planted messages precede the test's own. Otherwise the test could pass before the service crashes.
   let writing: Promise<void> | undefined;
   if (context.moment === 'first') context.onTopic((topic, count) => (writing = write(topic, [...Array(count).keys()])));
   await context.strike({
     async hold({ subject, partitions }) {
       await writing;
-      // A consumer that begins at the end would miss those.
+      // A consumer that starts at the log end would miss messages planted earlier.
       const isPast = ({ topic, partition, offset }: (typeof partitions)[number]): boolean =>
         topic === subject && (offset ?? 0) > (lastIn(planted, partition) ?? -1);
       await write(

@@ -1,10 +1,16 @@
-/** Whether a client has got over a fault while the test still ran. A test that ends earlier has checked nothing. */
+/**
+ * Checks whether a client recovered from a fault while the test still ran. A test that ends earlier has checked
+ * nothing.
+ */
 import { finishedBy, isCommit, succeeded, textIn, writesOf, type Aftermath } from '../recording.js';
 
-/** In this time after its start, a successor would have taken up what was left. */
+/** Within this time after its start, a successor would have picked up the remaining work. */
 const IDLE_MS = 1_000;
 
-/** The client has written to the topic again. With `acks=0` it gets no response, so the broker's word counts. */
+/**
+ * Whether the client has written to the topic again. With `acks=0` there is no response, so the broker's record
+ * decides.
+ */
 export function hasWrittenAgain({ requests, hit }: Aftermath): boolean {
   return writesOf({ requests }).some(
     ({ request, topic, offset }) =>
@@ -19,12 +25,14 @@ export function hasWrittenSinceEnd(aftermath: Aftermath): boolean {
   return end !== undefined && hasWrittenAgain({ ...aftermath, hit: { ...hit, at: end.at + 1 } });
 }
 
-/** The write has taken effect, so a successor may have nothing to write. It has had the time to. */
+/** Whether a successor has had time to write. The write has taken effect, so it may have nothing left to write. */
 export function hasSuccessorIdled({ hit, endedAt }: Aftermath): boolean {
   return hit.overAt !== null && endedAt - hit.overAt >= IDLE_MS;
 }
 
-/** The group has committed since the fault. If it never commits, its member has got further messages. */
+/**
+ * Whether the group has committed since the fault or, if it never commits, its member has received further messages.
+ */
 export function hasReadOn({ requests, hit }: Aftermath): boolean {
   const commits = requests.filter((each) => isCommit(each) && textIn(each, 'groupId') === hit.group);
   if (hit.overAt === null) return false;
@@ -41,7 +49,7 @@ export function hasWorkedOn(aftermath: Aftermath): boolean {
   return hasReadOn({ ...aftermath, hit: { ...hit, overAt: hit.at } });
 }
 
-/** The group has committed all that its client was given, so a successor has nothing to do. */
+/** Whether the group has committed everything delivered to its client, so that a successor has nothing to do. */
 export function hasNothingLeft({ requests, hit }: Aftermath): boolean {
   const commits = requests.flatMap((each) => (textIn(each, 'groupId') === hit.group ? each.commits : []));
   return requests
@@ -51,7 +59,7 @@ export function hasNothingLeft({ requests, hit }: Aftermath): boolean {
     );
 }
 
-/** The share group has accepted or rejected messages since. */
+/** Whether the share group has accepted or rejected messages since the fault. */
 export function hasAcceptedAgain({ requests, hit }: Aftermath): boolean {
   return requests.some(
     (each) =>
@@ -59,7 +67,7 @@ export function hasAcceptedAgain({ requests, hit }: Aftermath): boolean {
   );
 }
 
-/** The producer has ended a transaction since, or has begun again with a new epoch. */
+/** Whether the producer has ended a transaction since the fault, or has restarted with a new epoch. */
 export function hasResumedTransactions({ requests, hit }: Aftermath): boolean {
   return requests.some(
     (each) =>

@@ -1,4 +1,4 @@
-/** How Kafka refuses a write for the moment. That depends on the producer's `acks`. */
+/** How Kafka temporarily refuses a write, which depends on the producer's `acks`. */
 import type { Disturbance } from './fault.js';
 import { acksAt, type PlaceRequests } from '../places/request-kinds.js';
 

@@ -5,7 +5,7 @@ import type { Caught, FaultContext } from './fault.js';
 const REPLICAS = 3;
 const POLL_INTERVAL_MS = 10;
 
-/** Resolves with the partition of the caught write, once it has a follower in sync. */
+/** Resolves with the partition of the caught write, once it has an in-sync follower. */
 export async function withFollowers(context: FaultContext, { partitions, subject }: Caught): Promise<PartitionInfo> {
   const { cluster, store, wait } = context;
   const partition = partitions.find(({ topic }) => topic === subject)?.partition ?? 0;

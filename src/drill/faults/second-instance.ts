@@ -1,4 +1,6 @@
-/** Starts a second instance of the service beside the first. One that cannot run twice makes the fault void. */
+/**
+ * Starts a second instance of the service beside the first. If the service cannot run twice, the fault does not count.
+ */
 import type { CaughtRequest } from '../../broker/faults/fault-messages.js';
 import { Date } from '../../time/real-time.js';
 import type { FaultContext } from './fault.js';
@@ -8,20 +10,24 @@ import { textIn } from '../recording.js';
 import { seconds } from '../words.js';
 import { expectMember } from './at-work.js';
 
-/** A second instance may take this long to ask to join, and twice what the first one took. */
+/** Time for a second instance to send its join request, in addition to twice the first instance's start time. */
 const JOINING_MS = 5_000;
 /** Some services open their port only after they have joined. */
 const PORT_IN_USE = /already in use|EADDRINUSE|only one usage of each socket address/i;
 
 export interface Arrival {
-  /** The requests that may come before its first one to the group, and that `admit` must see too. */
+  /** APIs that the instance may call before its first group request, and that `admit` must see too. */
   readonly api?: readonly string[];
-  /** Is called while such a request, or its first one to the group, waits. Resolves with why it must not come in. */
+  /**
+   * Called while such a request, or the first group request, is held. Resolves with a reason to refuse the instance, or
+   * null.
+   */
   admit(request: CaughtRequest): string | null | Promise<null>;
 }
 
 /**
- * Resolves with the time at which it had joined the group or crashed in the attempt, or with null if the fault is void.
+ * Resolves with the time at which the second instance joined the group or crashed trying, or with null if it cannot
+ * run.
  */
 export async function joinSecond(context: FaultContext, group: string, arrival: Arrival): Promise<number | null> {
   const { service } = context.supervisor;
@@ -66,7 +72,7 @@ export async function joinSecond(context: FaultContext, group: string, arrival: 
   return joinedAt;
 }
 
-/** A member or producer that is there already names its id or epoch. */
+/** Whether this is a new client's first request. An existing member or producer sends its id or epoch. */
 function isFirstOfClient({ api, request }: CaughtRequest): boolean {
   if (api === 'JoinGroup') return request['memberId'] === '';
   return EPOCH_HEARTBEATS.includes(api) ? request['memberEpoch'] === 0 : Number(request['producerId'] ?? -1) < 0;

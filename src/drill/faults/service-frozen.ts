@@ -8,9 +8,9 @@ import { GROUP_READS } from '../places/request-kinds.js';
 import { atWork, markWork, momentsOfWork } from './at-work.js';
 import { joinSecond } from './second-instance.js';
 
-/** The second instance may find nothing to do. */
+/** How long to wait for work from the second instance, which may find nothing to do. */
 const IDLE_MS = 1_500;
-/** The second instance waits for this time, so that the test cannot end before the zombie has acted. */
+/** The second instance is held for this time, so that the test cannot end before the zombie has acted. */
 const ZOMBIE_MS = 500;
 
 export const serviceFrozen: Fault = {
@@ -28,7 +28,7 @@ export const serviceFrozen: Fault = {
       zombie: supervisor.freeze(),
       group: await markWork(context, work),
     }));
-    // It keeps its partitions until it is clear that a second instance can run.
+    // The zombie keeps its partitions until it is clear that a second instance can run.
     const joining = joinSecond(context, group, { admit: () => supervisor.evict(zombie).then(() => null) });
     let waking: Promise<void> | undefined;
     const wake = (): Promise<void> => (waking ??= joining.then((joinedAt) => thaw(context, zombie, joinedAt)));
@@ -40,7 +40,9 @@ export const serviceFrozen: Fault = {
   hasRecovered: hasWorkedOn,
 };
 
-/** `joinedAt`: null if no second instance runs. Otherwise a zombie that ends needs no successor. */
+/**
+ * Resumes the zombie. `joinedAt` is null if no second instance runs; otherwise a zombie that exits needs no successor.
+ */
 async function thaw(context: FaultContext, zombie: Instance, joinedAt: number | null): Promise<void> {
   if (zombie.state !== 'frozen') return;
   zombie.state = joinedAt === null ? 'needed' : 'spare';

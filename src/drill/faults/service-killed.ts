@@ -98,7 +98,7 @@ async function killAt(
   await restart(context, fired.request.subject, await killed);
 }
 
-/** Its work is then outside Kafka. */
+/** Whether the service writes nothing, which means that its work happens outside Kafka. */
 function writesNothing({ own }: PlaceRequests): boolean {
   return writesOf({ requests: own }).length === 0;
 }

@@ -5,7 +5,7 @@ import { hasComePastPlanted, plant } from './planting.js';
 
 /** This is neither UTF-8 nor JSON, and names no schema. */
 const GARBLED = Uint8Array.of(0xff, 0xfe, 0x80, 0x7b);
-/** It names the highest id, which a registry gives out last. */
+/** This value names the highest schema id, which a registry assigns last. */
 const OF_UNKNOWN_SCHEMA = Uint8Array.of(0, 0x7f, 0xff, 0xff, 0xff, 0x80);
 /** Only Kafka Streams itself writes to these. */
 const INTERNAL = /-(changelog|repartition)$/;

@@ -1,10 +1,13 @@
 /** Keys for planted messages. A service may parse its keys, so a new one should look like those that the topic has. */
 
 const ALPHABETS = ['9876543210', 'fedcba', 'zyxwvutsrqponmlkjihg', 'FEDCBA', 'ZYXWVUTSRQPONMLKJIHG'];
-/** Digits can be read as text, as a number and as JSON, and eight bytes also as a long. */
+/**
+ * The key to use if the topic has none to imitate. Digits parse as a string, a number and JSON; eight bytes also as a
+ * long.
+ */
 const WITHOUT_MODEL = '90000000';
 
-/** Yields keys without end that are not among the `used` ones. All keys are bytes as Latin-1 text. */
+/** Yields an endless series of keys that are not in `used`. All keys are bytes as Latin-1 strings. */
 export function* unusedKeys(used: readonly string[]): Generator<string, never> {
   const taken = new Set(used);
   const model = used[0] ?? WITHOUT_MODEL;

@@ -4,7 +4,7 @@ import { hasWrittenAgain } from './recovery.js';
 import { WRITES } from '../places/request-kinds.js';
 import { refusalAt } from './refusal.js';
 
-/** In this time the client can send its next writes, which then overtake the refused one. */
+/** Time for the client to send its next writes, which then overtake the refused one. */
 const DELAY_MS = 150;
 
 export const writeRefused: Fault = {

@@ -4,7 +4,7 @@ import { stripVTControlCharacters } from 'node:util';
 const MAX_LINES = 25;
 const MAX_LINE_LENGTH = 400;
 
-/** `side`: an error says most at its start, and a program at its end. */
+/** `side` is the end to keep: an error is most informative at its start, and a program's output at its end. */
 export function excerptOf(text: string, side: 'start' | 'end'): string {
   const lines = stripVTControlCharacters(text)
     .split('\n')
@@ -16,7 +16,7 @@ export function excerptOf(text: string, side: 'start' | 'end'): string {
     .join('\n');
 }
 
-/** Whether an excerpt shows all of it. */
+/** Whether an excerpt would show all of `text`. */
 export function isWhole(text: string): boolean {
   const lines = text.split('\n').filter((line) => line.trim() !== '');
   return lines.length <= MAX_LINES && lines.every(({ length }) => length <= MAX_LINE_LENGTH);

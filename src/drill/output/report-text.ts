@@ -52,7 +52,7 @@ export function reportText(report: DrillReport, paint = PLAIN): string {
   ]);
 }
 
-/** For a drill that has only made its plan. */
+/** The report of a drill that has only made its plan. */
 export function planText(report: DrillReport, paint = PLAIN): string {
   const lines = report.plan.map(({ id, estimateMs }) => `${seconds(estimateMs).padStart(8)}  ${printable(id)}`);
   return paragraphs([lines, gapLines(report.results, paint), [estimateLine(report)], untriedLines(report, paint)]);
@@ -110,7 +110,10 @@ function entry(label: string, lines: readonly string[]): string[] {
   return lines.map((line, at) => `  ${(at === 0 ? label : '').padEnd(LABEL_WIDTH)}${printable(line)}`.trimEnd());
 }
 
-/** The JSON and the files of `--report` have the rest of it. */
+/**
+ * The short form of a failure with the same cause as an earlier one. The JSON and the files of `--report` have the
+ * rest.
+ */
 function relatedLines({ id, test, evidence, traceFile, replay }: DrillResult): string[] {
   return [
     id,

@@ -14,9 +14,7 @@ interface Part {
   readonly count: number;
 }
 
-/**
- * The returned function takes the requests of one place in their order, and says how far the client has come with each.
- */
+/** Returns a function that takes the requests of one place in order, and returns the client's progress after each. */
 export function createMeter({ progress }: RequestKind): (parts: readonly Part[]) => number {
   const offsets = new Map<string, number>();
   let count = 0;
@@ -27,7 +25,7 @@ export function createMeter({ progress }: RequestKind): (parts: readonly Part[])
   };
 }
 
-/** How far the client had come with each of its requests in the quiet run. */
+/** The client's progress after each of its requests in the quiet run. */
 function courseOf(requestKind: RequestKind, { occurrences }: PlaceRequests): number[] {
   const byRequest = new Map<object, Part[]>();
   for (const { request, subject, messages } of occurrences) {
@@ -44,7 +42,7 @@ function courseOf(requestKind: RequestKind, { occurrences }: PlaceRequests): num
   return [...byRequest.values()].map(createMeter(requestKind));
 }
 
-/** A fault strikes the first request with which the client has come this far. */
+/** The progress at which a fault strikes: it hits the first request that reaches this value. */
 export function thresholdOf(requestKind: RequestKind, placeRequests: PlaceRequests, moment: Moment): number {
   const course = moment === 'first' ? [] : courseOf(requestKind, placeRequests);
   const end = course.at(-1) ?? 0;
@@ -65,7 +63,7 @@ export function requestAt(
   return requests[courseOf(requestKind, placeRequests).findIndex((reached) => reached >= threshold)];
 }
 
-/** Those that fall on a request of their own. With all messages in one batch there is none. */
+/** The later moments that fall on separate requests. There are none if all messages are in one batch. */
 export function laterMomentsAt(requestKind: RequestKind, placeRequests: PlaceRequests): Moment[] {
   const course = courseOf(requestKind, placeRequests);
   const [middle = 0, last = 0] = LATER_MOMENTS.map((moment) => {

@@ -12,7 +12,7 @@ const MAX_COMPARED = 200;
 
 export interface Naming {
   readonly stable: ReadonlySet<string>;
-  /** Each has one `*`. The longest comes first. */
+  /** Patterns with one `*` each, longest first. */
   readonly patterns: readonly string[];
 }
 
@@ -49,7 +49,7 @@ export function labelOf({ stable, patterns }: Naming, name: string): string {
   return stable.has(name) ? name : (patterns.find((pattern) => fits(pattern, name)) ?? name);
 }
 
-/** Labels the names of one run. Those of one pattern are numbered in the order in which it gets them: `orders-*#2`. */
+/** Labels the names of one run. Names of one pattern are numbered in order of appearance: `orders-*#2`. */
 export function createLabeller(naming: Naming): (name: string) => string {
   const labels = new Map<string, string>();
   const counts = new Map<string, number>();

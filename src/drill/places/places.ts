@@ -12,7 +12,7 @@ export interface Place {
   readonly client: string;
   /** A topic, a group or a transactional id. */
   readonly subject: string;
-  /** The key of the only test that is struck. Absent: the first that has the place. */
+  /** The key of the only test to hit. If absent, the first test that has the place is hit. */
   readonly test?: string;
   /** Null: whichever comes first. */
   readonly partition: number | null;
@@ -47,7 +47,7 @@ export function readChoice(text: string, known: readonly string[]): Choice {
       `${JSON.stringify(text)} must be FAULT[:CLIENT[:TOPIC[:TEST][/PARTITION[@OFFSET]]]], such as ack-lost:billing:bills.`,
     );
   if (named === undefined) throw wrongForm();
-  // The fault has several moments, each with a name of its own.
+  // `service-killed` stands for several faults, one for each moment of the kill.
   const fault = named === 'service-killed' ? `${named}-*` : named;
   if (!known.some((name) => fits(fault, name))) throw invalid(unknownName(fault, known, 'fault'));
   const number = (digits?: string): number | null => (digits === undefined ? null : Number(digits));

@@ -29,11 +29,11 @@ export interface PlaceRequests {
   readonly test?: string;
   /** The whole quiet run. */
   readonly recording: Recording;
-  /** Its requests of the service, or all of them if the drill has no service. */
+  /** The service's requests in that run, or all requests if the drill has no service. */
   readonly own: readonly ClientRequest[];
   /** Undefined: the subject is not a topic. */
   readonly topic: TopicInfo | undefined;
-  /** Some of its keys, if it is compacted. */
+  /** Some of the topic's keys, if it is compacted. */
   readonly keys: readonly string[];
   /** How many messages each partition had. */
   readonly messages: ReadonlyMap<number | null, number>;
@@ -42,16 +42,16 @@ export interface PlaceRequests {
 /** The requests at which a fault can strike, such as writes or commits. */
 export interface RequestKind {
   readonly api: readonly string[];
-  /** The member of `RequestFault` that selects the subject. */
+  /** The field of `RequestFault` that selects the subject. */
   readonly subject: 'topic' | 'group' | 'transactionalId';
-  /** What shows how far a client has come. */
+  /** The unit in which a client's progress is measured. */
   readonly progress: 'messages' | 'offsets' | 'requests';
   /** Why a fault has no place if the test sends no such request. */
   readonly absence: string;
-  /** Few tests have it, so a report does not mention that it is absent. */
+  /** Few tests send such requests, so a report does not mention their absence. */
   readonly isRare?: true;
   occurrences(recording: Recording): Occurrence[];
-  /** The subjects of a request that waits at a broker. Empty: it is not of this kind. */
+  /** The subjects of a request that is held at a broker. Empty if the request is not of this kind. */
   subjectsOf(request: Pick<ClientRequest, 'request'> & { readonly partitions: readonly NamedOffset[] }): string[];
 }
 
@@ -104,7 +104,7 @@ export const READS_WITH_LOOKUPS: RequestKind = {
   },
 };
 
-/** Reads of clients as members of a group. One with the same id may read other topics by assignment. */
+/** Fetches by group members. A client with the same id may read other topics by manual assignment. */
 export const GROUP_READS: RequestKind = {
   ...READS,
   absence: 'no member of a group reads messages',
@@ -131,7 +131,7 @@ interface AskedGroup {
   readonly subscribedTopicNames?: readonly string[] | null;
 }
 
-/** The record lacks the subscription in JoinGroup, but a member asks for the offsets of its topics. */
+/** The subscription in JoinGroup is not recorded, but a member fetches the offsets of its topics. */
 export function topicsByGroup({ api, request, commits }: ClientRequest): (readonly [group: string, topic: string])[] {
   const asked = request as AskedGroup;
   return [asked, ...(api === 'OffsetFetch' ? (asked.groups ?? []) : [])].flatMap(({ groupId = '', topics }) => {

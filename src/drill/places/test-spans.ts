@@ -6,27 +6,27 @@ import type { TestSpan, Recording } from '../recording.js';
 
 const MAX_KEY_LENGTH = 100;
 
-/** Leaves out the tests around a subtest, whose name continues theirs. */
+/** Drops the parents of a running subtest, whose names are prefixes of its name. */
 export function innermostOf<Test extends { readonly name: string }>(running: readonly Test[]): Test[] {
   const isAround = (outer: Test, { name }: Test): boolean =>
     name.startsWith(outer.name) && /^[/(]|^ > /.test(name.slice(outer.name.length));
   return running.filter((test) => !running.some((other) => isAround(test, other)));
 }
 
-/** Several only if they ran side by side. */
+/** The tests running at time `at`. There are several only if they ran concurrently. */
 function testsAt({ tests = [] }: Pick<Recording, 'tests'>, at: number): TestSpan[] {
   return innermostOf(tests.filter(({ startedAt, endedAt }) => startedAt <= at && at <= endedAt));
 }
 
-/** Null: it is a time of set-up, or no launcher has marked the tests. */
+/** The name of the test running at time `at`. Null during set-up, or if no launcher has marked the tests. */
 export function testNameAt(recording: Pick<Recording, 'tests'>, at: number): string | null {
   const names = testsAt(recording, at).map(({ name }) => name);
   return names.length === 0 ? null : names.join(' or ');
 }
 
 /**
- * The returned function gives the label of the test that began last, since its work may go on after its end. It gives
- * an empty text before the first test, and if tests ran side by side.
+ * Returns a function that gives the label of the test that began last, since a test's work may continue after its end.
+ * The label is empty before the first test, and if tests ran concurrently.
  */
 export function createTestFinder({ tests = [] }: Pick<Recording, 'tests'>, naming: Naming): (at: number) => string {
   const label = createLabeller(naming);
@@ -38,12 +38,15 @@ export function createTestFinder({ tests = [] }: Pick<Recording, 'tests'>, namin
   return (at) => (isParallel ? '' : (labels[tests.findLastIndex(({ startedAt }) => startedAt <= at)] ?? ''));
 }
 
-/** A Fetch may wait from one test into the next. */
+/**
+ * The time that assigns a request to a test. A Fetch may wait from one test into the next, so a delivery counts at its
+ * response.
+ */
 export function timeOfWork({ at, answeredAt, delivered }: ClientRequest): number {
   return delivered.length > 0 ? answeredAt : at;
 }
 
-/** By the name of the test. What happened between the tests is left out. */
+/** Groups items by test name. Items between tests are dropped. */
 export function byTest<Item>(
   items: readonly Item[],
   recording: Pick<Recording, 'tests'>,
@@ -62,8 +65,8 @@ export function byTest<Item>(
 }
 
 /**
- * By the label of each test: its letters, digits and dots, which need no quotes in a shell or in a file. A digest keeps
- * apart the tests that differ only in what is left out.
+ * Maps each test's label to a key of letters, digits and dots, which needs no quotes in a shell or a file. A digest
+ * distinguishes tests that differ only in other characters.
  */
 export function keysOfTests(labels: Iterable<string>): Map<string, string> {
   const wordsOf = (label: string): string => label.replace(/[^\p{L}\p{N}_.]+/gu, '-').replace(/^-|-$/g, '');

@@ -1,4 +1,4 @@
-/** What a drill leaves untried, so that nobody takes a green one for more than it is. */
+/** Lists what a drill did not try, so that nobody overrates a pass. */
 import { counted } from '../../text/words.js';
 import type { Options } from '../options.js';
 import { testOfStep, type Plan, type Step } from './plan.js';
@@ -6,7 +6,7 @@ import { byTest } from '../places/test-spans.js';
 
 const OF_SERVICE = 'service-killed, service-stopped, service-doubled and service-frozen';
 
-/** One sentence each. `own`: how many places of the plan belong to this shard. */
+/** Returns one sentence per gap. `own` is the number of the plan's places in this shard. */
 export function notTried({ steps, unchosen }: Plan, own: number, { selection, shard }: Options): string[] {
   const namesOf = (isOptional: boolean): string =>
     [
@@ -35,7 +35,7 @@ export function notTried({ steps, unchosen }: Plan, own: number, { selection, sh
   return selection.isEachTest === true ? general : [...laterTests(steps), ...general];
 }
 
-/** A place without a test strikes only the first that has it. */
+/** Describes the tests that were not hit. A place that names no test hits only the first test that has it. */
 function laterTests(steps: readonly Step[]): string[] {
   const places = [
     ...new Set(steps.filter(({ place }) => place.test === undefined).map(({ placeRequests }) => placeRequests)),

@@ -17,11 +17,11 @@ export interface Selection {
   readonly clients: readonly string[];
   readonly only: readonly Choice[];
   readonly skip: readonly Choice[];
-  /** Also optional faults, and later moments. */
+  /** Whether to include optional faults and later moments. */
   readonly isAll: boolean;
   /** Each test has places of its own. */
   readonly isEachTest?: boolean;
-  /** Only its requests are places. Absent: the drill has no service. */
+  /** Restricts places to the service's requests. Absent if the drill has no service. */
   readonly owns?: Owns | undefined;
 }
 
@@ -29,7 +29,7 @@ export interface Step {
   readonly fault: Fault;
   readonly place: Place;
   readonly placeRequests: PlaceRequests;
-  /** The user has named this very place. */
+  /** Whether the user named exactly this place. */
   readonly isReplay: boolean;
 }
 
@@ -100,7 +100,10 @@ export function planDrill(all: readonly Fault[], quiet: QuietRuns, selection: Se
   return { namings, steps, gaps, unchosen, places: everywhere.map(openId) };
 }
 
-/** The name of the test that the step would have struck in a quiet run. Null: none, or no launcher has marked it. */
+/**
+ * The name of the test that the step would have hit in a quiet run. Null if there is none, or no launcher has marked
+ * it.
+ */
 export function testOfStep({ fault, place, placeRequests }: Step): string | null {
   const request = requestAt(fault.requestKind, placeRequests, fault.moments === undefined ? place.moment : 'first');
   return request === undefined ? null : testNameAt(placeRequests.recording, timeOfWork(request));
@@ -243,7 +246,7 @@ function placeFault(
   return { fault, steps, reason: steps.some((step) => isInScope(step, selection)) ? null : reason };
 }
 
-/** Null: there is only one, or the messages go elsewhere in each run. */
+/** The partition with the most messages. Null if there is only one, or if it differs between the quiet runs. */
 function busiestPartition([one, other]: Found['inQuietRuns']): number | null {
   const counts = [...one.messages].sort(([a, ofA], [b, ofB]) => ofB - ofA || (a ?? 0) - (b ?? 0));
   const isStable = other?.messages.size === counts.length && counts.every(([at, n]) => other.messages.get(at) === n);
@@ -269,9 +272,7 @@ function chosen(all: readonly Step[], selection: Selection): Step[] {
   return [...new Map(ordered.map((step) => [idOf(step.fault.name, step.place), step])).values()];
 }
 
-/**
- * Where each test has its own places, one without a test remains only if it strikes between the tests, as in a set-up.
- */
+/** With `isEachTest`, a place without a test is kept only if it lies between tests, as in a set-up. */
 function isInScope(step: Step, { isEachTest = false }: Selection): boolean {
   if (step.place.test !== undefined) return isEachTest;
   return !isEachTest || testOfStep(step) === null;

@@ -5,7 +5,7 @@ import type { Options } from '../options.js';
 import { idOf } from '../places/places.js';
 import type { Plan, Step } from './plan.js';
 
-/** A reset, the collection of the record, and a client's first retry. */
+/** Time for a reset, for collecting the recorded requests, and for a client's first retry. */
 const RUN_OVERHEAD_MS = 500;
 
 /**
@@ -59,12 +59,12 @@ export function inRounds(steps: readonly Step[]): [first: Step[], rest: Step[]] 
   return [ordered.filter(isFirst), ordered.filter((step, at) => !isFirst(step, at))];
 }
 
-/** What must be left of a budget for a run to begin. A guess at the time of a restart must not keep a crash out. */
+/** The budget that must remain for a run to begin. Restart times are a guess, and must not exclude a crash fault. */
 export function neededFor(step: Step, quietMs: number, outageMs: number): number {
   return step.fault.needsService === true ? quietMs : estimateOf(step, quietMs, outageMs);
 }
 
-/** For a run that passes. */
+/** Estimates the duration of a run that passes. */
 export function estimateOf({ fault }: Step, quietMs: number, outageMs: number): number {
   const { takesMs = 0 } = fault;
   return Math.round(quietMs + RUN_OVERHEAD_MS + (takesMs === 'outage' ? outageMs : takesMs));

@@ -20,13 +20,13 @@ export class WakingClock {
     tick();
   }
 
-  /** Since its start. */
+  /** Time since the clock was created. */
   get elapsedMs(): number {
     this.#read();
     return this.#elapsedMs;
   }
 
-  /** How often it has stood still. */
+  /** How often the clock has stood still. */
   get sleeps(): number {
     this.#read();
     return this.#sleeps;

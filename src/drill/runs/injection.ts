@@ -1,4 +1,4 @@
-/** One fault at work in one run: it disturbs the requests at the fault's place, and notes when it struck. */
+/** Injects one fault in one run: disturbs the requests at the fault's place, and records when it struck. */
 import { must } from '../../errors/assert.js';
 import type { CaughtRequest } from '../../broker/faults/fault-messages.js';
 import type { Cluster } from '../../cluster/cluster.js';
@@ -53,7 +53,7 @@ export class Injection implements FaultContext {
   readonly #handles: FiredFault['handle'][] = [];
   #onNewTopic: (name: string, partitions: number) => void = () => undefined;
   #onArmed: () => void = () => undefined;
-  /** These two limit a place to its test. */
+  /** This field and the next restrict a place to its test. */
   #isInTest: () => boolean = () => true;
   #since = 0;
 
@@ -92,7 +92,7 @@ export class Injection implements FaultContext {
     return must(this.#supervisor ?? undefined, 'a service');
   }
 
-  /** What has come of the fault so far. */
+  /** The fault's outcome so far. */
   outcome(): { hit: Hit | null; trouble: string | null; remarks: string[] } {
     const { ended = [], remarks = [] } = this.#supervisor ?? {};
     const hit = this.unmet === null && this.hit !== null ? { ...this.hit, ended: [...ended] } : null;
@@ -174,7 +174,7 @@ export class Injection implements FaultContext {
     const { hold } = disturbance;
     let done: (held: Promise<unknown>) => void = () => undefined;
     const held = new Promise((resolve) => (done = resolve));
-    // The news of a hit takes a moment. Until then the request waits, or the test could fail before the fault counts.
+    // Reporting a hit takes a moment. The request is held until then, or the test could fail before the fault counts.
     let onMarked: () => void = () => undefined;
     const marked = new Promise<void>((resolve) => (onMarked = resolve));
     const fired = await this.watch({
@@ -229,7 +229,7 @@ export class Injection implements FaultContext {
     const isDue = this.#timer();
     return {
       api: requestKind.api,
-      // Known names spare the other requests the way through this thread.
+      // Selecting by known names keeps other requests from being routed through this thread.
       ...(client !== '' && namings.client.stable.has(client) && { clientId: client }),
       ...(namings[requestKind.subject].stable.has(subject) && { [requestKind.subject]: subject }),
       ...(partition !== null && { partition }),
@@ -243,7 +243,7 @@ export class Injection implements FaultContext {
     };
   }
 
-  /** The returned function takes each request at the place, and says whether the moment has come. */
+  /** Returns a function that takes each request at the place, and says whether the fault's moment has come. */
   #timer(): (request: Caught) => boolean {
     const { fault, placeRequests } = this.#assignment.step;
     const threshold = fault.moments === undefined ? thresholdOf(fault.requestKind, placeRequests, this.moment) : 0;

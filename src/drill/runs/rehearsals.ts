@@ -1,4 +1,4 @@
-/** Runs the user's test once, with or without a fault, on a cluster that is as it was at its start. */
+/** Runs the user's test once, with or without a fault, on a cluster in its initial state. */
 import type { Finding } from '../../broker/findings/findings.js';
 import type { Baseline, Cluster } from '../../cluster/cluster.js';
 import { ownRegistries } from '../../cluster/own-registry.js';
@@ -21,7 +21,7 @@ export interface Rig {
   readonly cluster: Cluster;
   /** Absent: no launcher can reach the cluster. */
   readonly tests?: TestMarks;
-  /** `id`: that of the place, or `quiet`. */
+  /** `id` is the place's id, or `quiet`. */
   prepare(id: string): Run;
   stop(): Promise<void>;
 }
@@ -29,7 +29,7 @@ export interface Rig {
 /** One run of the test, of which nothing has started yet. */
 export interface Run {
   readonly service: Service | null;
-  /** Begins with the start of the service. Once the signal is aborted, it ends the test and resolves soon. */
+  /** Starts the service, then runs the test. Once the signal is aborted, it ends the test and resolves soon. */
   test(signal: AbortSignal): Promise<TestEnd>;
 }
 
@@ -42,7 +42,7 @@ export interface Rehearsed extends Trial {
 export interface TestEnd {
   readonly hasPassed: boolean;
   readonly output: string;
-  /** Has all of the output. */
+  /** The file with the full output. */
   readonly outputFile?: string | undefined;
   readonly hasOwnCluster?: boolean;
   /** When the test itself ended, before the clean-up after it. */
@@ -79,7 +79,8 @@ export class Rehearsals {
   }
 
   /**
-   * A run through which the machine slept proves nothing. Rejects with `Aborted` once the drill's signal is aborted.
+   * Repeats a run during which the machine slept, since it proves nothing. Rejects with `Aborted` once the drill is
+   * aborted.
    */
   async run(limits: Limits, assignment: Assignment | null): Promise<Rehearsed> {
     for (let left = WAKINGS; ; left -= 1) {
@@ -189,7 +190,10 @@ export class Rehearsals {
     return rig;
   }
 
-  /** Each test begins without a baseline, so its own reset deletes all topics. False: the cluster is unusable. */
+  /**
+   * Resets the cluster, and returns false if it is unusable. Each test begins without a baseline, so its own reset
+   * deletes all topics.
+   */
   async #reset(cluster: Cluster): Promise<boolean> {
     try {
       await cluster.setBaseline(this.#baseline);

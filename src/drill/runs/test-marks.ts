@@ -1,4 +1,4 @@
-/** Notes when the tests on one cluster begin and end, as their launchers tell it. */
+/** Records when the tests on one cluster begin and end, as their launchers report it. */
 import { printable } from '../../text/printable.js';
 import { Date } from '../../time/real-time.js';
 import { innermostOf } from '../places/test-spans.js';
@@ -19,7 +19,7 @@ export class TestMarks {
   onBegin: (name: string) => Promise<void> = () => Promise.resolve();
   readonly #hide: (text: string) => string;
   #tests: Marked[] = [];
-  /** By the name that the launcher has given. */
+  /** Running tests, by the name that the launcher gave. */
   readonly #running = new Map<string, Marked>();
   readonly #uses = new Map<string, number>();
 
@@ -59,7 +59,7 @@ export class TestMarks {
       .map((test) => ({ ...test, endedAt: Math.min(test.endedAt ?? end, end) }));
   }
 
-  /** For the next run. */
+  /** Forgets all tests before the next run. */
   clear(): void {
     this.onBegin = () => Promise.resolve();
     this.#tests = [];
@@ -67,7 +67,7 @@ export class TestMarks {
     this.#uses.clear();
   }
 
-  /** A name that comes again gets a number. */
+  /** Makes a name unique by numbering repeats. */
   #nameFor(given: string): string {
     const hidden = this.#hide(given);
     const name = printable(hidden.length > MAX_NAME_LENGTH ? `${hidden.slice(0, MAX_NAME_LENGTH)}…` : hidden);

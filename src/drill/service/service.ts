@@ -9,18 +9,18 @@ export const SERVICE_LISTENER = 'CONCLAVE_SERVICE';
 const POLL_INTERVAL_MS = 25;
 /** A service is ready once it has sent no new kind of request for this time. Without a Fetch, one may still come. */
 const SETTLING_MS = { fetching: 100, other: 1_000 };
-/** Between SIGTERM and SIGKILL, when the service is no longer needed. */
+/** Time between SIGTERM and SIGKILL, when the service is no longer needed. */
 const LAST_GRACE_MS = 2_000;
 /** The port of an instance that has ended may stay open for a moment, as that of a container does. */
 const CLOSING_MS = 2_000;
 const ASKING_INTERVAL_MS = 100;
 
-/** Whether a request is one of the service. */
+/** Whether a request comes from the service. */
 export type Owns = (sender: Pick<ArrivedRequest, 'listener' | 'clientId'>) => boolean;
 
 /** One run of the service's command, with all processes that it starts. */
 export interface ServiceProcess {
-  /** Resolves with words such as "exited with 1" once all are gone. */
+  /** Resolves with a phrase such as "exited with 1" once all of its processes are gone. */
   readonly ended: Promise<string>;
   /** The last line of its output that names an error, or else the last of all. */
   lastError(): string;
@@ -30,7 +30,7 @@ export interface ServiceProcess {
 }
 
 export interface Instance {
-  /** 1, or 2 for one beside it. A successor has the same number. */
+  /** 1, or 2 for a second, concurrent instance. A successor has the same number. */
   readonly number: number;
   readonly process: ServiceProcess;
   readonly startedAt: number;
@@ -41,11 +41,13 @@ export interface Instance {
 /** A port or URL of the service. */
 export interface ReadyCheck {
   readonly name: string;
-  /** Resolves with words such as "it answered with 503", or with null if it is ready. Rejects if it is aborted. */
+  /**
+   * Resolves with a phrase such as "it responded with 503", or with null if the service is ready. Rejects if aborted.
+   */
   ask(signal: AbortSignal): Promise<string | null>;
 }
 
-/** Watches the cluster from each start of the service. Its promises never reject. */
+/** Tracks whether the cluster has changed since the service last started. Its promises never reject. */
 export interface Freshness {
   noteStart(): Promise<void>;
   noteReady(): Promise<void>;
@@ -57,13 +59,13 @@ export interface ServiceSetting {
   readonly cluster: Cluster;
   readonly launch: (number: number) => ServiceProcess;
   readonly owns: Owns;
-  /** False: it shares the listener with the test. */
+  /** Whether the service has its own listener, instead of sharing the test's. */
   readonly hasListener: boolean;
-  /** Null: it is ready once it has connected. */
+  /** Null if the service counts as ready once it has connected. */
   readonly readyCheck: ReadyCheck | null;
   readonly freshness: Freshness;
   readonly connectTimeoutMs: number;
-  /** How to lead a client to the brokers. */
+  /** Advice on how to point a client at the brokers. */
   readonly addressAdvice: string;
 }
 
@@ -77,7 +79,7 @@ export class Service {
         ? `The service ${how} before it ${this.#setting.readyCheck === null ? 'had connected' : 'was ready'}. It must stay in the foreground, and run until it is stopped.`
         : `The service ${how} while the test ran. It must run until it is stopped.`,
     );
-  /** How long it took to be ready. Null: it is not yet. */
+  /** How long the service took to become ready. Null until then. */
   connectMs: number | null = null;
   readonly #setting: ServiceSetting;
   readonly #failure = new AbortController();
@@ -103,7 +105,7 @@ export class Service {
     return this.#failure.signal;
   }
 
-  /** Throws if it has failed. */
+  /** Throws if the service has failed. */
   check(errorOf: (problem: string) => Error): void {
     if (this.failure.aborted) throw errorOf(String(this.failure.reason));
   }
@@ -127,7 +129,7 @@ export class Service {
     return isReady;
   }
 
-  /** Whether it has a readiness check, and passes it. */
+  /** Whether the service has a readiness check, and passes it. */
   async answers(signal: AbortSignal): Promise<boolean> {
     return (await this.#setting.readyCheck?.ask(signal)) === null;
   }
@@ -153,8 +155,8 @@ export class Service {
   }
 
   /**
-   * A reset takes the topics, offsets and members from under a running service. So it starts afresh after one. If
-   * nothing has happened since its start, both are left out, unless the reset `addsParts`.
+   * Restarts the service around a reset, which deletes its topics, offsets and members. If nothing has happened since
+   * its start, both reset and restart are skipped, unless `addsParts` is set.
    */
   around(reset: () => Promise<void>, addsParts = false): Promise<void> {
     const done = this.#lastTurn.then(async () => {
@@ -198,7 +200,7 @@ export class Service {
     return `The service was not ready at ${readyCheck.name} ${within}: ${refusal}. Check --ready, or raise --timeout.`;
   }
 
-  /** The test would otherwise talk to another program, such as an instance that the user has left running. */
+  /** Fails if something already responds at the service's address, such as an instance that the user left running. */
   async #checkVacancy(signal: AbortSignal): Promise<void> {
     const deadline = Date.now() + CLOSING_MS;
     while (this.instances.every(({ state }) => state === 'dismissed') && (await this.answers(signal))) {
@@ -212,7 +214,7 @@ export class Service {
     }
   }
 
-  /** Resolves with the last refusal, or with null once there is none. */
+  /** Polls the readiness check. Resolves with null once it passes, or with the last failure at the deadline. */
   async #untilAnswering(deadline: number, signal: AbortSignal): Promise<string | null> {
     const { readyCheck } = this.#setting;
     if (readyCheck === null) return null;
@@ -227,8 +229,9 @@ export class Service {
   }
 
   /**
-   * A consumer that begins at the end would miss what is written before it fetches. But one without a topic never
-   * fetches. A service that has passed its readiness check gets the same time to connect, and need not do so.
+   * Waits until the service fetches, since a consumer that starts at the log end would miss earlier writes. But a
+   * consumer without a topic never fetches. A service that has passed its readiness check gets the same time to
+   * connect, and need not do so.
    */
   async #untilSettled(deadline: number, signal: AbortSignal): Promise<boolean> {
     const { cluster, hasListener, readyCheck } = this.#setting;

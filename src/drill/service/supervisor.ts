@@ -1,7 +1,4 @@
-/**
- * Does to the service, in a run with a fault, what an orchestrator does in production: ends instances, and replaces
- * them.
- */
+/** Ends and replaces instances of the service in a run with a fault, as an orchestrator does in production. */
 import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { RequestRecord } from '../../cluster/faults/disturbed-requests.js';
@@ -38,7 +35,7 @@ export class Supervisor {
         ? `The service ${how} by itself, and ${then}.`
         : `One of the two instances ${how} by itself.`;
       if (!this.remarks.includes(remark)) this.remarks.push(remark);
-      // They reject when the run has ended.
+      // Both calls reject when the run has ended.
       (isRestarted ? this.replace(instance) : this.bury(instance)).catch(() => undefined);
     };
   }
@@ -76,9 +73,7 @@ export class Supervisor {
     this.service.start(instance.number);
   }
 
-  /**
-   * Waits for the end of the instance, and does what its timeouts would do: to its members, and to its transactions.
-   */
+  /** Waits for the instance to end, then evicts its members and expires its transactions, as their timeouts would. */
   async bury(instance: Instance): Promise<void> {
     await instance.process.ended;
     await this.evict(instance);
@@ -89,14 +84,16 @@ export class Supervisor {
     await Promise.allSettled(ids.map(([id]) => this.#cluster.expireTransaction(id)));
   }
 
-  /** Removes the members that it was the first to name from their groups. Some have left already. */
+  /**
+   * Removes the instance's members from their groups: those whose id it was the first to use. Some have left already.
+   */
   async evict(instance: Instance): Promise<void> {
     const first = new Map((await this.#attributed()).reverse().map((each) => [memberOf(each.request), each]));
     const own = [...first].filter(([id, { owner }]) => id !== '' && owner === instance);
     await Promise.allSettled(own.map(([id, { request }]) => this.#cluster.evictMember(textIn(request, 'groupId'), id)));
   }
 
-  /** Those of all instances. */
+  /** The requests of all instances. */
   async requests(): Promise<ClientRequest[]> {
     return (await this.#record.requests()).filter(this.owns);
   }
@@ -117,7 +114,7 @@ export class Supervisor {
   }
 }
 
-/** A new member learns its id from the response. '': the request is not one of a member. */
+/** The request's member id, or '' if it has none. A new member gets its id from the response. */
 export function memberOf(request: ClientRequest): string {
   return textIn({ request: request.answer ?? {} }, 'memberId') || textIn(request, 'memberId');
 }

@@ -1,6 +1,6 @@
 /**
- * Finds the first thing after the fault that the quiet run did not have. It counts messages for each topic, and never
- * requests, partitions or times, since those differ by chance. So does the share of each member of a group.
+ * Finds the first event after the fault that the quiet run did not have. It counts messages per topic, and never
+ * requests, partitions, times or each group member's share, since those differ by chance.
  */
 import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
 import { counted } from '../../text/words.js';
@@ -24,11 +24,11 @@ export interface Difference {
   readonly text: string;
   /** The request that shows it. If the run lacks something, this is a request of the quiet run. */
   readonly request: ClientRequest;
-  /** In the run with the fault. */
+  /** The time in the run with the fault. */
   readonly at: number;
 }
 
-/** What is counted, in the words for a client that does it. `what` is a number of messages. */
+/** The counted actions, each with its phrase for the report. `what` is a number of messages. */
 const ACTIONS = {
   doubled: (what: string, name: string) => `wrote ${what} to topic ${name} once too often`,
   resent: (what: string, name: string) => `sent ${what} to topic ${name} again`,
@@ -54,7 +54,7 @@ type Action = keyof typeof ACTIONS;
 
 interface Run {
   readonly recording: Recording & { readonly hit?: Hit };
-  /** Of topics. */
+  /** Maps a topic name to its label. */
   readonly label: (name: string) => string;
   readonly writes: readonly Write[];
   /** How often each message was sent, by the label of its topic and its digest. */
@@ -71,7 +71,7 @@ interface Count {
 interface Tally extends Count {
   /** The same in all runs. */
   readonly key: string;
-  /** Up to and with this one. */
+  /** The running total, including this tally. */
   readonly total: number;
   /** The total depends on timing or batching, so it only matters whether there is any. */
   readonly isRough: boolean;
@@ -188,7 +188,7 @@ function* readsIn({ requests }: Recording): Generator<Count> {
   }
 }
 
-/** The errors that the fault has injected are the fault, and no difference. */
+/** Yields the errors of a run, except those that the fault itself injected. */
 function* troublesIn({ requests }: Recording): Generator<Count> {
   for (const request of requests) {
     const { api, fault, closed } = request;

@@ -1,4 +1,4 @@
-/** Says what one request is for a trace: its kind, its line of text, and whether its bodies may be shown. */
+/** Describes one request for a trace: its kind, its line of text, and whether its bodies may be shown. */
 import type { ClientRequest, DeliveredRange } from '../../broker/faults/recorded-requests.js';
 import { counted } from '../../text/words.js';
 import { isLeave, textIn, writesOf, type Recording } from '../recording.js';
@@ -6,10 +6,12 @@ import type { EventKind, TraceEvent } from './model.js';
 
 export type Hide = (text: string) => string;
 
-/** Kafka leads the members through a rebalance with these. */
+/** Errors that are normal steps of a rebalance. */
 const STEPS_OF_REBALANCE = ['MEMBER_ID_REQUIRED', 'REBALANCE_IN_PROGRESS'];
 const GROUP_API = /^(?:(?:Join|Sync|Leave)Group|\w*Heartbeat)$/;
-/** Others can carry passwords: those of SASL, credentials, tokens and settings, and any that Kafka will add. */
+/**
+ * APIs whose bodies may be shown. Others can carry passwords: SASL, credentials, tokens, configs, and any future API.
+ */
 const HARMLESS_API =
   /^(?:Produce|Fetch|ShareFetch|ShareAcknowledge|Metadata|ListOffsets|FindCoordinator|InitProducerId|\w*Offset(?:Commit|Fetch)|\w+Txn|\w+Group|\w*Heartbeat)$/;
 const MAX_PARTS = 6;
@@ -47,7 +49,7 @@ export function kindOf(request: ClientRequest): EventKind {
 /** Finds the keys that the record has of some messages of a partition. `at`: when they were delivered. */
 export type FindKeys = (range: DeliveredRange, at: number) => (string | null)[];
 
-/** Such as ", keys a, b". `count`: how many messages there are, with or without a recorded key. */
+/** Formats keys as in ", keys a, b". `count` is the number of messages, with or without a recorded key. */
 export function keysText(keys: readonly (string | null)[], count: number, hide: Hide): string {
   const distinct = [...new Set(keys.filter((key) => key !== null))];
   const shown = distinct.slice(0, MAX_KEYS).map(hide);
@@ -57,7 +59,7 @@ export function keysText(keys: readonly (string | null)[], count: number, hide: 
     : ` (${distinct.length === 1 && more === '' ? 'key' : 'keys'} ${shown.join(', ')}${more})`;
 }
 
-/** A reset lets later messages have the same offsets. */
+/** Builds the key lookup. It takes the time into account, since offsets are reused after a reset. */
 export function createKeyFinder({ requests, calls = [] }: Pick<Recording, 'requests' | 'calls'>): FindKeys {
   const written = new Map<string, { at: number; key: string | null }[]>();
   for (const { topic, partition, offset, keys = [], request } of writesOf({ requests })) {

@@ -1,10 +1,12 @@
-/** What a trace file has for its viewer. Types only. Times are milliseconds since the first request of their run. */
+/**
+ * The data that a trace file holds for its viewer. Types only. Times are milliseconds since the run's first request.
+ */
 
 export type EventKind = 'delivery' | 'write' | 'commit' | 'rebalance' | 'test' | 'error' | 'other';
 
 /** One request, or something that the test itself did. */
 export interface TraceEvent {
-  /** Its arrival. For a delivery it is the response, since a fetch waits for messages. */
+  /** When the request arrived. For a delivery it is the time of the response, since a fetch waits for messages. */
   readonly at: number;
   /** From the arrival to the response. */
   readonly ms: number;
@@ -12,7 +14,7 @@ export interface TraceEvent {
   readonly lane: number;
   readonly kind: EventKind;
   readonly api: string;
-  /** Only a request has these two. */
+  /** This field and the next are set only for requests. */
   readonly broker?: number;
   readonly connection?: string;
   readonly text: string;
@@ -25,13 +27,13 @@ export interface TraceEvent {
 /** One client in one run, or the test itself. */
 export interface Lane {
   readonly client: string;
-  /** Its listener and its cluster, where the trace has several. The listener of `--service` is `service`. */
+  /** The client's listener and cluster, if the trace has several. The listener of `--service` is `service`. */
   readonly place: string;
   readonly isQuiet: boolean;
-  /** Its first request and its last response. */
+  /** `from` and `to` are the times of the client's first request and last response. */
   readonly from: number;
   readonly to: number;
-  /** The empty fetches and heartbeats, which are no events. */
+  /** The number of empty fetches and heartbeats, which are not shown as events. */
   readonly idle: number;
 }
 
@@ -40,7 +42,7 @@ export interface Mark {
   readonly text: string;
   readonly from: number;
   readonly to: number;
-  /** Null: it is about no single client. */
+  /** Null if no single client is concerned. */
   readonly lane: number | null;
 }
 
@@ -58,13 +60,15 @@ export interface Trace extends Heading {
   /** Milliseconds since 1970. */
   readonly startedAt: number;
   readonly durationMs: number;
-  /** A record has lost requests. */
+  /** Whether a recording has dropped requests. */
   readonly isCut: boolean;
-  /** The lane of a client in the quiet run follows its other one. */
+  /** A client's lane in the quiet run follows its lane in the run with the fault. */
   readonly lanes: readonly Lane[];
-  /** Those of both runs, sorted by time. */
+  /** The events of both runs, sorted by time. */
   readonly events: readonly TraceEvent[];
   readonly marks: readonly Mark[];
-  /** Null: there is no quiet run. `event` is the index of the one that shows it, or -1. */
+  /**
+   * The first difference from the quiet run, or null without one to compare. `event` is its index in `events`, or -1.
+   */
   readonly difference: { readonly text: string; readonly event: number } | null;
 }

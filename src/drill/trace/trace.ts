@@ -1,4 +1,4 @@
-/** Turns records of requests into a trace. Every text that a user has chosen passes through `hide`. */
+/** Turns recorded requests into a trace. Every string that a user has chosen passes through `hide`. */
 import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
 import { createLabeller } from '../places/names.js';
 import type { DrillResult } from '../report.js';
@@ -17,7 +17,7 @@ interface Source extends TracedRun {
   /** The first request or call of its run. Programs take different times to start, which would shift two runs apart. */
   readonly startedAt: number;
   readonly isQuiet: boolean;
-  /** Empty if there is only one. */
+  /** The cluster's name. Empty if there is only one cluster. */
   readonly cluster: string;
   /** Gives a client the same name in both runs. */
   readonly label: (clientId: string) => string;
@@ -25,7 +25,7 @@ interface Source extends TracedRun {
 
 type Sender = Pick<ClientRequest, 'clientId' | 'listener'>;
 
-/** Of JSON. Errors and the requests around the first difference come first. */
+/** Limit for the JSON of all bodies. Errors and the requests around the first difference have priority. */
 const MAX_BODY_CHARACTERS = 3_000_000;
 const NO_DIFFERENCE =
   'None was found in the numbers of messages, in the joins or in the errors, but for the fault itself.';
@@ -161,7 +161,7 @@ interface Shown {
   event: TraceEvent;
 }
 
-/** Adds none if the test has used no helper, launcher or service. */
+/** Adds a lane for the test itself, unless it used no helper, launcher or service. */
 function addLaneOfTest(source: Source, { lanes, shown }: { lanes: Lane[]; shown: Shown[] }, hide: Hide): void {
   const { startedAt, endedAt, isQuiet, cluster } = source;
   const events = testEventsOf(source, hide);

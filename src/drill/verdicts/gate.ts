@@ -1,4 +1,4 @@
-/** Which results fail a drill: flaky tests, known failures and what at-least-once delivery permits need not. */
+/** Decides which results fail a drill. Flaky tests, known failures and what at-least-once delivery permits need not. */
 import type { KnownFailures } from './known.js';
 import type { Options } from '../options.js';
 import type { DrillReport, DrillResult } from '../report.js';
@@ -9,12 +9,14 @@ interface Rules {
   readonly known: Pick<KnownFailures, 'has'>;
 }
 
-/** The test broke once, and the brokers saw no cause. Only further runs can tell whether the fault was one. */
+/**
+ * Whether the test broke once without a cause that the brokers saw. Only further runs can tell if the fault caused it.
+ */
 export function isUnproven(result: DrillResult): boolean {
   return isBroken(result) && result.failures === 1 && !result.hasEvidence;
 }
 
-/** `results`: after all runs of each place. */
+/** Decides which failures count. `results` must include all runs of each place. */
 export function gated(results: readonly DrillResult[], { failOn, known }: Rules): DrillResult[] {
   const all = results.map((judged): DrillResult => {
     const isUnnoticed = failOn === 'harm' && judged.hasLoss && !isBroken(judged);
@@ -38,8 +40,8 @@ export function hasStruck({ results }: Pick<DrillReport, 'results'>): boolean {
 }
 
 /**
- * Gives each failure the id of the first one with the same cause: the same remedy for the same client, or else the
- * same weightiest evidence apart from its numbers.
+ * Gives each failure the id of the first failure with the same cause: the same remedy for the same client, or else the
+ * same most severe evidence apart from its numbers.
  */
 function withCauses(results: readonly DrillResult[]): DrillResult[] {
   const firsts = new Map<string, string>();

@@ -1,6 +1,4 @@
-/**
- * Which places the lines of known failures stand for. A line must fit on every machine, and after a library's upgrade.
- */
+/** Matches the lines of known failures to places. A line must match on every machine, and after a library upgrade. */
 import { FAULTS } from '../faults/list.js';
 import { fits } from '../../text/wildcards.js';
 import { covers, isExactly, readChoice, type Choice } from '../places/places.js';
@@ -10,10 +8,10 @@ const NAMES = FAULTS.map(({ name }) => name);
 /** An id may have a `#` too, as in `orders-*#2`, but rarely after a blank. */
 const REMARK = /\s+#.*/;
 const MAX_ID_LENGTH = 1_000;
-/** Also an IP address. */
+/** Matches a version number, and also an IP address. */
 const VERSION = /(?<![\d.])\d+(?:\.\d+)+(?:[-+.]?(?:rc|a|b|alpha|beta|dev|post|SNAPSHOT)\.?\d*)*/g;
 
-/** Throws `InvalidArgument` if the line is no id, with or without a remark. */
+/** Throws `InvalidArgument` unless the line is an id, optionally followed by a comment. */
 export function checkKnown(line: string): void {
   if (choicesIn(line).length + shortenings(line).length === 0) readChoice(line.replace(REMARK, ''), NAMES);
 }
@@ -30,7 +28,7 @@ export class KnownFailures {
   readonly #choices: ReadonlyMap<string, readonly Choice[]>;
   readonly #places: readonly Choice[];
 
-  /** `places`: the ids of all that the test has. */
+  /** `places` holds the ids of all places in the test. */
   constructor(lines: readonly string[], places: readonly string[], host: string) {
     this.#places = places.flatMap(choiceOf);
     const meaningOf = (choice: Choice): ((place: Choice) => boolean) => {
@@ -95,7 +93,7 @@ function choicesIn(line: string): Choice[] {
 /** The ids with a subject that the line begins with, before a blank or a `#`. The longest comes first. */
 function shortenings(line: string): Choice[] {
   const ids = Array.from(line.slice(0, MAX_ID_LENGTH).matchAll(/(?<!\s)\s|#/g), ({ index }) => line.slice(0, index));
-  // The number of a random name is no remark.
+  // The `#2` that numbers a random name is not a comment.
   const isNumbered = (id: string): boolean => id.includes('*') && /^#\d+(?![^\s#:/@])/.test(line.slice(id.length));
   return ids.reverse().flatMap((id) => (id.split(':').length > 2 && !isNumbered(id) ? choiceOf(id) : []));
 }

@@ -5,7 +5,7 @@ import { seconds } from '../words.js';
 
 /** What differs between the command and the library. */
 export interface Advice {
-  /** How to lead a client to the brokers. */
+  /** Advice on how to point a client at the brokers. */
   readonly addressAdvice: string;
   /** How to give topics one partition. Null: the user has chosen their number. */
   readonly onePartition: string | null;
@@ -15,7 +15,7 @@ const DRILL_PARTITIONS = 3;
 const OWN_CLUSTER =
   'The test started its own cluster with startCluster(), and no client connected to the brokers of the drill. Take the cluster from testCluster() of conclave/vitest, conclave/jest or conclave/node-test, which borrows the cluster of the drill, or pass the test to drill().';
 
-/** Null: it can be drilled. `step`: 1 or 2. */
+/** Returns why the test cannot be drilled, or null if it can. `step` is the number of the quiet run, 1 or 2. */
 export function problemOf(
   { end, recording, hasOwnCluster = false }: Trial,
   step: number,

@@ -16,7 +16,7 @@ export interface Trial {
   readonly end: 'passed' | 'failed' | 'timed-out';
   readonly output: string;
   readonly outputFile?: string | undefined;
-  /** The test has called `startCluster`. Only known of a quiet run. */
+  /** Whether the test called `startCluster`. Known only for a quiet run. */
   readonly hasOwnCluster?: boolean | undefined;
   readonly recording: Recording;
   /** Null: the fault did not strike. */
@@ -26,7 +26,7 @@ export interface Trial {
 }
 
 export interface Background {
-  /** The second quiet run, and the first. */
+  /** `quiet` is the second quiet run; the next field is the first. */
   readonly quiet: Recording;
   readonly earlier: Recording;
   readonly namings: Namings;
@@ -34,7 +34,7 @@ export interface Background {
   readonly replayOf: (id: string, isUnnoticedLoss: boolean) => string;
 }
 
-/** The quiet runs are sorted once for a whole drill. */
+/** Caches the analysis of the quiet runs for the whole drill. */
 const quietRuns = new WeakMap<Background, [Run, Run]>();
 const NOUNS = { topic: 'topic', group: 'group', transactionalId: 'transactional id' } as const;
 
@@ -95,12 +95,12 @@ function outcomeOf({ fault }: Step, { end, hit, trouble, recording }: Trial): Dr
   return fault.hasRecovered({ ...recording, hit }) ? 'passed' : 'ended-before-recovery';
 }
 
-/** A difference is worth knowing even if the test does not check for it, unless the test has only ended early. */
+/** The differences that the test accepted. They are worth reporting unless the test merely ended early. */
 function acceptedIn(seen: readonly Evidence[], outcome: DrillOutcome): Evidence[] {
   return seen.filter(({ kind, isNotable = false }) => kind === 'lost' || (isNotable && outcome === 'passed'));
 }
 
-/** That of the weightiest evidence. A remedy for duplicates would mislead where messages may be lost. */
+/** The remedy of the most severe evidence. A remedy for duplicates would mislead where messages may be lost. */
 function remedyIn(evidence: readonly Evidence[]): string | null {
   return evidence.find(({ kind, remedy }) => kind === evidence[0]?.kind && remedy !== undefined)?.remedy ?? null;
 }
@@ -153,7 +153,7 @@ function countTests({ tests = [] }: Recording): number {
 function permittedBy(evidence: readonly Evidence[], outcome: DrillOutcome): DrillResult['permitted'] {
   const kinds = new Set(evidence.map(({ kind }) => kind));
   if (!isBroken({ outcome }) || (['lost', 'changed', 'unproven'] as const).some((kind) => kinds.has(kind))) return null;
-  // A notable delay is one of messages that a topic does not have yet.
+  // A delay is notable if a topic still lacks messages.
   if (evidence.some(({ kind, isNotable }) => kind === 'delay' && isNotable === true)) return 'delay';
   if (kinds.has('duplicates')) return outcome === 'failed' ? 'duplicates' : null;
   return kinds.has('delay') ? 'delay' : null;
@@ -166,7 +166,7 @@ export function resultOfGap({ fault, reason }: Gap): DrillResult {
   return { fault, id: fault, description: reason, test: null, ...ran, ...seen, accounts: [], ...left };
 }
 
-/** Adds a later run. The one that shows most is described, so that a permitted failure never stands for another. */
+/** Merges in a later run. The most revealing run is described, so that a permitted failure never hides another. */
 export function withRun(earlier: DrillResult, later: DrillResult): DrillResult {
   const rank = (result: DrillResult): number => {
     if (isBroken(result))
