@@ -77,7 +77,7 @@ class BrokerActor implements BrokerControl {
     });
   });
   readonly #thread = new ThreadMeter();
-  /** Begins with the clients that wait until this broker knows its topics and users. */
+  /** Callbacks that start serving the clients that are waiting for this broker to load its topics and users. */
   readonly #beginnings: (() => void)[] = [];
   #isServing = false;
   #isFlushing = false;
@@ -229,7 +229,7 @@ class BrokerActor implements BrokerControl {
     this.#broker.close();
   }
 
-  /** Nothing runs afterwards, and no response leaves. */
+  /** Disconnects the broker. No code runs afterwards, and no response is sent. */
   #disconnect(): void {
     this.#guard.close();
     this.#deadlines.close();
@@ -295,7 +295,10 @@ class BrokerActor implements BrokerControl {
 
   // ------------------------------------------------------------ turns
 
-  /** For work that someone waits for. But before any timer is handled, the other ports must be read. */
+  /**
+   * Runs work that a caller is waiting for in a turn of its own. The other ports must still be read before any timer is
+   * handled.
+   */
   #inOwnTurn(work: () => void): void {
     const isScheduled = this.#isFlushing;
     this.#isFlushing = true;
@@ -337,14 +340,14 @@ class BrokerActor implements BrokerControl {
 }
 
 /**
- * A socket for IPv6 shows an IPv4 address in a form of its own. A listener on 127.0.0.1 also takes clients at ::1, and
- * ACLs and limits for 127.0.0.1 apply to them.
+ * Normalises a client's address. An IPv6 socket reports IPv4 addresses in mapped form. A listener on 127.0.0.1 also
+ * accepts clients at ::1, and the ACLs and limits for 127.0.0.1 apply to them.
  */
 function hostOf(address: string | undefined, bound: Endpoint['bound']): string {
   return address === '::1' && bound.host === '127.0.0.1' ? bound.host : (address?.replace(/^::ffff:/, '') ?? '');
 }
 
-/** They belong to the message alone, since a log reads into new memory each time. */
+/** The record buffers in a message. Nothing else refers to them, since a log reads into new memory each time. */
 function recordsIn(message: PeerMessage): Uint8Array[] {
   return message.kind === 'fetched' ? message.partitions.map(({ records }) => records) : [];
 }

@@ -31,8 +31,8 @@ class EtcdLogShell implements EtcdLogControl {
   readonly #host: MessagePort;
   readonly #store: MessagePort;
   /**
-   * Messages that have arrived are handled first, so that a stall of this thread is never mistaken for silence of
-   * others.
+   * Messages that have arrived are handled before timers, so that a stall of this thread is never mistaken for silence
+   * of its peers.
    */
   readonly #deadlines = createDeadlines<'wake'>(() => {
     setImmediate(() => {
@@ -149,7 +149,7 @@ class EtcdLogShell implements EtcdLogControl {
       },
       (error: unknown) => {
         const failure = error as KvFailure;
-        // Some users may never compact: their log says so once.
+        // Some etcd users are not permitted to compact, so each distinct failure is logged only once.
         if (failure.message !== this.#compaction?.message) {
           this.#context.log('warn', 'compaction failed', { ...failure });
         }

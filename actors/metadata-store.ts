@@ -67,7 +67,7 @@ interface Client {
 class StateStore implements StateStoreControl {
   readonly #context: ActorContext<StateStoreConfig>;
   readonly #host: Client;
-  /** By the life of their threads. */
+  /** Keyed by the incarnation of the broker's thread. */
   readonly #brokers = new Map<number, Client>();
   /** The sessions of brokers. All others belong to the host. */
   readonly #sessions = new Map<string, Client>();
@@ -77,23 +77,23 @@ class StateStore implements StateStoreControl {
   readonly #shelf: SnapshotShelf;
   readonly #snapshots: SnapshotKeeping;
   readonly #meters: MetadataStoreMeters;
-  /** Null: a user's own machine has no controller. */
+  /** Null for a custom state machine, which has no controller. */
   readonly #seat: ControllerSeat | null;
   /**
-   * Messages that have arrived are handled first, so that a stall of this thread is never mistaken for silence of
-   * others.
+   * Messages that have arrived are handled before timers, so that a stall of this thread is never mistaken for silence
+   * of its peers.
    */
   readonly #deadlines = createDeadlines<'controller'>(() => {
     setImmediate(() => {
       if (this.#deadlines.takeDue() !== null) this.#control();
     });
   });
-  /** Null: a user's own state machine cannot be watched. */
+  /** Null for a custom state machine, which cannot be watched. */
   readonly #publisher: Publisher | null;
   /** Chunks of the snapshot being received. */
   #received: Uint8Array[] = [];
   readonly #desks = new Set<ReadDesk>();
-  /** Answers reads from other processes for the controller here. */
+  /** Serves the reads that other processes forward to the controller on this node. */
   readonly #forwarded: ReadDesk;
   /** The size of applied entries that were not requested again yet. */
   #consumedBytes = 0;
@@ -200,7 +200,7 @@ class StateStore implements StateStoreControl {
 
   #apply({ runs, answer }: Extract<EngineToStore, { kind: 'committed' }>): void {
     const answers = this.#state.applyRuns(runs);
-    // Must come before the answers, so that views have reached their index when they arrive.
+    // Publish before responding, so that views have reached a response's index by the time it arrives.
     this.#publisher?.applied(this.#state.appliedIndex);
     if (answer && answers.length > 0) this.#postAnswers(toAnswerRuns(answers));
     const bytes = runs.reduce((sum, run) => sum + payloadBytes(run), 0);
@@ -244,7 +244,7 @@ class StateStore implements StateStoreControl {
     broker.port.close();
   }
 
-  /** `desk` undefined: the broker has ended, and its last heartbeat must not unfence it. */
+  /** `desk` is undefined if the broker has ended. Its last heartbeat must then not unfence it. */
   #read(desk: ReadDesk | undefined, { index, batch }: { readonly index: number; readonly batch: ReadBatch }): void {
     if (desk === undefined) return;
     this.#seat?.onRequests(batch.requests, this.#moment());
@@ -317,7 +317,7 @@ class StateStore implements StateStoreControl {
     return desk;
   }
 
-  /** Storage that has failed once cannot be trusted. */
+  /** Runs `work`, and ends the store on a storage error: storage that has failed once cannot be trusted. */
   #orEnd(work: () => void): void {
     try {
       work();
@@ -348,7 +348,7 @@ function openShelf({ files }: StateStoreConfig, state: ReplicatedState): Snapsho
   });
 }
 
-/** The numbers are packed into new memory for each message, so it can be moved. */
+/** The packed number arrays in a message. They are allocated for each message, so they can be transferred. */
 function packedIn(message: StoreToHost): Float64Array[] {
   if (message.kind === 'packedAnswers') return [message.records.numbers];
   if (message.kind === 'image') return [message.steps.numbers];
@@ -358,7 +358,7 @@ function packedIn(message: StoreToHost): Float64Array[] {
 interface Hosted {
   readonly machine: HostedStateMachine;
   readonly controller: HostedController | null;
-  /** The version of the rules that this store must put in force. Null: none. */
+  /** The rules version that this store must activate, or null if there is none. */
   readonly pendingRules: () => number | null;
   readonly publish: (appliedIndex: number, post: (message: StoreToHost) => void) => Publisher | null;
 }

@@ -57,7 +57,7 @@ export default function raftNode(task: ActorTask): Promise<ActorOutcome> {
  */
 const COLLECT_MS = 10;
 
-/** One entry can have more. */
+/** Size limit of a log excerpt. A single entry may exceed it. */
 const MAX_EXCERPT_BYTES = 4 * 1024 * 1024;
 
 interface PeerLink {
@@ -68,7 +68,7 @@ interface PeerLink {
 interface AttachedBroker {
   readonly life: number;
   readonly port: MessagePort;
-  /** The session of its latest write. */
+  /** The session of the broker's latest write. */
   session: string;
 }
 
@@ -86,9 +86,9 @@ class RaftNode implements RaftNodeControl {
   readonly #links = new Map<number, PeerLink>();
   readonly #spare = new SpareFollowers();
   #spareTimer: NodeJS.Timeout | undefined;
-  /** By life. */
+  /** Keyed by the incarnation of the broker's thread. */
   readonly #brokers = new Map<number, AttachedBroker>();
-  /** The latest report, for brokers that are attached later. */
+  /** The latest leadership report, kept for brokers that attach later. */
   #leadership: NodeToHost | null = null;
   /**
    * The requests that the core is working on, by the id that the core knows. It sees a whole batch of reads as one
@@ -97,9 +97,9 @@ class RaftNode implements RaftNodeControl {
   readonly #reads = new Map<number, { readonly batch: ReadBatch; readonly broker: AttachedBroker | null }>();
   readonly #requests = new Map<number, (refused: RefusalReason | null) => void>();
   #lastId = 0;
-  /** The last term in which this life led. Its store posts the results of that term's entries. */
+  /** The last term in which this incarnation was the leader. Its store posts the results of that term's entries. */
   #ledTerm = 0;
-  /** Entries for the store that it need not answer. */
+  /** Committed entries, batched for the store, for which no response is needed. */
   #collected: EntryRun[] = [];
   #inputs: Input[] = [];
   #turnScheduled = false;

@@ -29,7 +29,7 @@ class TransportLink implements TransportLinkControl {
   readonly #link;
   readonly #log;
   readonly #thread = new ThreadMeter();
-  /** The port of the attached life at each end, by node id. */
+  /** The port of the node incarnation attached at each end, by node id. */
   readonly #ports = new Map<number, MessagePort>();
   #timer: NodeJS.Timeout | null = null;
   #wakeUp: number | null = null;
@@ -48,7 +48,7 @@ class TransportLink implements TransportLinkControl {
       receive(this.#link, sender, unflatten(message), performance.now());
       this.#perform();
     });
-    // The close of a replaced port says nothing about the life attached after it.
+    // Ignore the close of a replaced port: it says nothing about the incarnation that attached later.
     port.on('close', () => {
       if (this.#ports.get(sender.end) !== port) return;
       this.#ports.delete(sender.end);

@@ -1,6 +1,6 @@
 /**
- * Judges the brokers by the status of a cluster, whose own `healthy` is about the Raft nodes alone. The library, the
- * HTTP service and the command share these rules.
+ * Evaluates broker health from a cluster's status, whose `healthy` covers only the Raft nodes. The library, the HTTP
+ * service and the CLI share these rules.
  */
 
 interface Problem {

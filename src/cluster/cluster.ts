@@ -33,35 +33,37 @@ import type {
 import type { ClusterStatus, LinkStatus, NodeStatus } from './status.js';
 
 export interface ResetOptions {
-  /**
-   * How long to wait at most until the groups that were reading have joined again and have their positions. Default: 0.
-   */
+  /** The longest time to wait for the groups that were consuming to rejoin and find their positions. Default: 0. */
   rejoinTimeoutMs?: number;
 }
 
 export interface TestOptions {
-  /** How long nothing may be written. Default: 100. */
+  /** How long there must be no writes for the cluster to count as idle. Default: 100. */
   quietMs?: number;
-  /** Topics whose messages a clear keeps, and for which nothing waits. In a name, `*` stands for any text. */
+  /** Topics whose messages `clear()` keeps, and that the waits ignore. In a name, `*` matches any characters. */
   keptTopics?: readonly string[];
 }
 
 export interface IdleWait extends Wait, TestOptions {}
 
 export interface ClearOptions extends IdleWait {
-  /** How long to wait at most for work in flight first, as `waitForIdle()` does. Default: 0. */
+  /** The longest time to wait for work in flight before clearing, as `waitForIdle()` does. Default: 0. */
   idleTimeoutMs?: number;
 }
 
 export interface TestWatch {
-  /** At most 14 lines on what the brokers have seen since: where its messages went, and what clients did. */
+  /**
+   * At most 14 lines on what the brokers have seen since the test began: where its messages went, and what clients did.
+   */
   report(): Promise<string[]>;
-  /** The same lines, and whether all they say is that nothing was written and no client was connected. */
+  /**
+   * The lines of `report()`. `isUnused` is true if they say only that nothing was written and no client was connected.
+   */
   review(): Promise<{ lines: string[]; isUnused: boolean }>;
 }
 
 export interface Cleared {
-  /** Who was still busy when `idleTimeoutMs` had passed, in sentences. */
+  /** Describes the clients and groups that were still busy when `idleTimeoutMs` expired. */
   busy: string[];
 }
 
@@ -70,8 +72,8 @@ export interface KafkaHelpers {
   /** Writes and reads messages of a topic without a Kafka client. */
   topic(name: string): TopicHelpers;
   /**
-   * Resolves once the group has read every message of its topics and committed that. Messages that are written
-   * meanwhile count too.
+   * Resolves once the group has consumed and committed every message in its topics, including messages written during
+   * the wait.
    */
   waitForGroup(groupId: string, options?: GroupWait): Promise<void>;
   /**
@@ -84,7 +86,7 @@ export interface KafkaHelpers {
 export interface Cluster extends KafkaHelpers, AsyncDisposable {
   /** The ids of the current members. Changes with the membership. */
   readonly nodeIds: readonly number[];
-  /** Unknown id: throws `NodeNotFound`. */
+  /** Throws `NodeNotFound` for an unknown id. */
   node(id: number): NodeHandle;
   link(a: number, b: number): LinkHandle;
   /** The ids of the brokers in this process. Empty unless the option `brokers` asked for some. */
@@ -92,23 +94,26 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
   /** The list of addresses to configure in a Kafka client. */
   readonly bootstrapServers: string[];
   /**
-   * What Kafka clients must trust if the brokers have the option `tls: true`, as PEM. Undefined without it, and with a
-   * certificate of your own.
+   * The PEM CA certificate that Kafka clients must trust if the brokers have `tls: true`. Undefined without TLS, or
+   * with a certificate of your own.
    */
   readonly caCertificate: string | undefined;
-  /** What the options and settings of the brokers say about topics. See `effectiveSettingsOf`. */
+  /** The topic defaults from the brokers' options and settings. See `effectiveSettingsOf`. */
   readonly topicDefaults: TopicDefaults;
   /** The address of the schema registry, such as `http://127.0.0.1:8081`. Undefined without one. */
   readonly schemaRegistryUrl: string | undefined;
-  /** For a cluster that was started without the option `schemaRegistry`. Resolves with `schemaRegistryUrl`. */
+  /**
+   * Starts a schema registry in a cluster that was started without the `schemaRegistry` option. Resolves with
+   * `schemaRegistryUrl`.
+   */
   startSchemaRegistry(options?: SchemaRegistryOptions): Promise<string>;
   /** Throws `BrokerNotFound` if no broker with this id runs here. */
   broker(id: number): BrokerHandle;
-  /** The link through which one broker follows the other. Throws `BrokerNotFound`. */
+  /** The replication link between two brokers. Throws `BrokerNotFound`. */
   brokerLink(a: number, b: number): BrokerLinkHandle;
   /**
-   * Starts another broker in this process, with the next free id unless you pass one. If the cluster only has a record
-   * of that broker, it now runs. Rejects with `BrokerExists`.
+   * Starts another broker in this process, with the next free id unless you pass one. If that id exists only as a
+   * metadata record, the new broker takes it over. Rejects with `BrokerExists`.
    */
   addBroker(options?: AddedBroker): Promise<BrokerHandle>;
   /**
@@ -116,7 +121,7 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
    * the node leads, while linearizable reads also work on followers.
    */
   store(options?: { node?: number }): MetadataStore;
-  /** For your own state machine. Follows the leader and retries. */
+  /** Proposes an entry to a custom state machine. Follows the leader and retries. */
   propose(entry: Uint8Array, options?: CallOptions): Promise<{ index: number; result: unknown }>;
   /** `StateMachine.query`, linearizable by default. */
   query(request: Uint8Array, options?: ReadOptions): Promise<unknown>;
@@ -125,20 +130,21 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
   waitForHealthy(options?: Wait & { brokers?: boolean }): Promise<ClusterStatus>;
   status(): Promise<ClusterStatus>;
   /**
-   * What the threads have counted since they started. Gathering it costs them nothing until you call this. A dead,
-   * paused or silent thread contributes nothing, and delays the result by a second at most. `metadata: false` leaves
-   * out the health of the metadata, whose cost grows with the changes since the last call.
+   * The counters of all threads since they started. Collecting them costs nothing until you call this. A dead, paused
+   * or unresponsive thread is left out, and delays the result by at most a second. `metadata: false` skips the metadata
+   * health check, whose cost grows with the changes since the last call.
    */
   metrics(options?: { metadata?: boolean }): Promise<ClusterMetrics>;
   /** Writes and reads messages of a topic without a Kafka client. */
   topic(name: string): TopicHandle;
   /**
-   * For each of at most 1,000 topics, the sum of end minus start offset over its partitions. So it includes compacted
-   * messages and the outcomes of transactions. Null: there is no such topic, or a partition has no running leader.
+   * For each of at most 1,000 topics, the sum of end offset minus start offset over its partitions. That includes
+   * messages removed by compaction, and transaction markers. Null if the topic does not exist, or a partition has no
+   * running leader.
    */
   countMessages(topics: readonly string[]): Promise<(number | null)[]>;
   /**
-   * Commits other offsets for a group without members, and resolves with them. Rejects with `GroupNotEmpty`,
+   * Commits new offsets for a group without members, and resolves with them. Rejects with `GroupNotEmpty`,
    * `GroupNotFound` or `TopicNotFound`.
    */
   resetOffsets(groupId: string, options: OffsetReset): Promise<MovedOffset[]>;
@@ -156,12 +162,12 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
   disturbRegistry(fault: RegistryFault): Promise<DisturbedRegistry>;
   /** The faults of `disturbRegistry` that have not ended, the oldest first. */
   registryDisturbances(): DisturbedRegistry[];
-  /** The access control lists, and what applies besides them. With authorization, a broker must be serving. */
+  /** The ACLs, and the rules that apply besides them. With authorization enabled, a broker must be serving. */
   acls(): Promise<AccessControl>;
   /**
    * What clients have done since the last reset that Apache Kafka would have refused, once for each rule and client.
    * With `brokers: { strict: true }` it is refused here too, and not listed. With `brokers: { advice: true }` the list
-   * also has habits of clients that harm in production.
+   * also has client behaviour that is harmful in production.
    */
   findings(): Finding[];
   /**
@@ -194,11 +200,11 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
    */
   rebalanceGroup(groupId: string, options?: Wait): Promise<void>;
   /**
-   * Aborts the open transaction and fences its producer, as `transaction.timeout.ms` would. Resolves once its
-   * partitions have the outcome. Rejects with `InvalidArgument` if none is open.
+   * Aborts the open transaction and fences its producer, as `transaction.timeout.ms` would. Resolves once the abort
+   * markers are written. Rejects with `InvalidArgument` if no transaction is open.
    */
   expireTransaction(transactionalId: string): Promise<void>;
-  /** Keeps a record of what Kafka clients ask, and of the answers. */
+  /** Starts recording the requests of Kafka clients, and the responses. */
   recordRequests(): Promise<RequestRecord>;
   /** The consumer groups, sorted by id, with their number of unread messages. */
   consumerGroups(options?: GroupOptions): Promise<ConsumerGroup[]>;
@@ -218,19 +224,19 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
   reset(options?: ResetOptions): Promise<void>;
   /**
    * For use between tests whose service stays connected: ends all faults and deletes all messages, without clients
-   * noticing. The topics of the baseline and those that connected clients use keep their ids, and their offsets go on.
-   * Groups keep their connected members, and producers their ids. The rest returns to the baseline, as in `reset()`.
+   * noticing. Baseline topics and topics that connected clients use keep their ids, and their offsets continue. Groups
+   * keep their connected members, and producers their ids. Everything else returns to the baseline, as in `reset()`.
    */
   clear(options?: ClearOptions): Promise<Cleared>;
   /**
-   * Resolves once all connected consumers have taken every message, no transaction or rebalance is open, and nothing
-   * was written for `quietMs`. A group that commits as it works must also have committed. No broker sees what another
-   * service still does with messages that it has fetched.
+   * Resolves once all connected consumers have fetched every message, no transaction or rebalance is open, and nothing
+   * was written for `quietMs`. A group that commits after processing must also have committed. For other groups, the
+   * brokers cannot see whether fetched messages are still being processed.
    */
   waitForIdle(options?: IdleWait): Promise<void>;
-  /** Replaces the defaults of `clear()` and `waitForIdle()`. An absent option returns to its first default. */
+  /** Replaces the defaults of `clear()` and `waitForIdle()`. An omitted option returns to its built-in default. */
   setTestOptions(options: TestOptions): void;
-  /** Marks the beginning of a test, and costs next to nothing. Ask the result for a report if the test fails. */
+  /** Marks the beginning of a test, at almost no cost. If the test fails, call `report()` on the result. */
   watchTest(): TestWatch;
   /**
    * Makes the present topics, schemas, users, ACLs, quotas and settings the state to which `reset()` returns. Messages,
@@ -240,8 +246,8 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
   setBaseline(earlier?: Baseline): Promise<Baseline>;
   setBaseline(earlier: Baseline | null): Promise<Baseline | null>;
   /**
-   * Makes what exists now older, and resolves after the clean-up: segments, tombstones, committed offsets, transactions
-   * and SASL logins. Sessions of groups go on, stored timestamps stay, and later messages are young.
+   * Ages the existing segments, tombstones, committed offsets, transactions and SASL logins by `ms`, and resolves after
+   * the resulting cleanup. Group sessions, stored timestamps and later messages are not affected.
    */
   age(ms: number, options?: Wait): Promise<void>;
   /** Adds a node as a learner, and resolves once it is promoted to a voter. */
@@ -249,8 +255,8 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
   removeNode(id: number, options?: Wait): Promise<void>;
   transferLeadership(to: number, options?: Wait): Promise<void>;
   /**
-   * A running cluster keeps its process alive. Call this to end that, so that a test without its `stop()` still ends.
-   * Calls in progress are waited for.
+   * Stops the cluster from keeping the process alive, so that a test that omits `stop()` still exits. Calls in progress
+   * are still awaited.
    */
   unref(): void;
   /** May be called more than once. Afterwards no thread, port, timer or file handle is left. */
@@ -268,11 +274,13 @@ export interface ConsumersWait extends Wait {
 export interface OffsetReset extends Wait {
   /** The start of each partition, its end, or an offset between the two. */
   to?: 'earliest' | 'latest' | number;
-  /** To the first message from this time on: milliseconds since 1970, or a date. */
+  /** Moves to the first message at or after this time: milliseconds since 1970, or a date. */
   time?: number | Date;
   /** Moves each committed offset by this much, but not beyond the start or the end. */
   shiftBy?: number;
-  /** Default: the topics in which the group has offsets. With them, a group that does not exist is created. */
+  /**
+   * Default: the topics in which the group has offsets. If topics are given, a group that does not exist is created.
+   */
   topics?: readonly string[];
   /** Default: all partitions. */
   partition?: number;
@@ -283,7 +291,7 @@ export interface OffsetReset extends Wait {
 export interface MovedOffset {
   topic: string;
   partition: number;
-  /** Null: the group had not committed one. */
+  /** Null if the group had no committed offset. */
   previous: number | null;
   offset: number;
 }
@@ -300,11 +308,13 @@ export interface BrokerHandle {
   readonly id: number;
   /** `host:port`. A restart keeps it. */
   readonly address: string;
-  /** All its listeners for clients. `address` is that of the one which suits clients on this machine best. */
+  /** All of the broker's client listeners. `address` belongs to the one that suits local clients best. */
   readonly listeners: readonly BrokerListener[];
   /** Whether the broker runs, and its counters. Never hangs. */
   metrics(): Promise<BrokerMetrics>;
-  /** What DescribeConfigs shows, sorted by key. There is no secret among them. Any broker must be serving. */
+  /**
+   * The settings as DescribeConfigs shows them, sorted by key and without secrets. At least one broker must be serving.
+   */
   settings(): Promise<BrokerSetting[]>;
   /** Like `kill -9`: the broker's connections close, and its log remains. */
   kill(): Promise<void>;
@@ -312,7 +322,7 @@ export interface BrokerHandle {
   stop(): Promise<void>;
   /** With `wipe` it starts without its messages, and copies them from the other brokers. */
   restart(options?: Wait & { wipe?: boolean }): Promise<void>;
-  /** Its connections stay open, but it answers nothing. */
+  /** Freezes the broker: its connections stay open, but it does not respond. */
   pause(): Promise<void>;
   resume(): Promise<void>;
 }
@@ -321,23 +331,24 @@ export interface BrokerHandle {
 export interface TopicHelpers {
   readonly name: string;
   /**
-   * Writes messages in their order, and resolves with their places once every in-sync replica has them. A topic that
-   * does not exist is created with the defaults of the brokers. A text or bytes are a message without a key.
+   * Writes messages in order, and resolves with their partitions and offsets once every in-sync replica has them. A
+   * topic that does not exist is created with the brokers' defaults. A string or bytes are sent as a message without a
+   * key.
    */
   send(
     messages: string | Uint8Array | NewMessage | readonly (string | Uint8Array | NewMessage)[],
     options?: SendOptions,
   ): Promise<{ partition: number; offset: number }[]>;
-  /** With `keySubject`, a key is whatever its schema takes. */
+  /** With `keySubject`, a key can be any value that its schema accepts. */
   send(
     messages: NewMessage<unknown> | readonly NewMessage<unknown>[],
     options: SendOptions & { keySubject: string },
   ): Promise<{ partition: number; offset: number }[]>;
   /** The messages that consumers can read, sorted by partition and offset, with their values as bytes. */
   messages(options: MessageOptions & { as: 'bytes' }): Promise<TopicMessage<Uint8Array | null>[]>;
-  /** The same with parsed or decoded values, whose type you can name. */
+  /** The messages that consumers can read, with parsed or decoded values whose type you can specify. */
   messages<Value = unknown>(options: MessageOptions & { as: 'json' | 'schema' }): Promise<TopicMessage<Value>[]>;
-  /** The same with texts as values. Without options these are all messages. */
+  /** The messages that consumers can read, with their values as strings. Without options, returns all of them. */
   messages<Value = string | null>(options?: MessageOptions): Promise<TopicMessage<Value>[]>;
   /** Where the messages of each partition begin and end. */
   offsets(options?: Wait): Promise<PartitionOffsets[]>;
@@ -345,20 +356,23 @@ export interface TopicHelpers {
 
 /** The messages of a topic on brokers in this process. */
 export interface TopicHandle extends TopicHelpers {
-  /** Reads as `messages()` does, and also says whether `limit` or `last` has left messages out, and how to go on. */
+  /**
+   * Reads like `messages()`, and also reports whether `limit` or `last` left messages out, with a cursor for the next
+   * page.
+   */
   page(options: PageOptions & { as: 'bytes' }): Promise<MessagePage<Uint8Array | null>>;
   page<Value = string | null>(options?: PageOptions): Promise<MessagePage<Value>>;
   /** Returns the `offsets()` with the id of the topic that they belong to. */
   describeOffsets(options?: Wait & Pick<PageOptions, 'partial'>): Promise<TopicOffsets>;
   /**
-   * Writes one message, and resolves with its place and its way there: which broker led the partition, when each
+   * Writes one message, and resolves with its partition, offset and timeline: which broker led the partition, when each
    * replica had the message, and when it was committed.
    */
   trace(message: string | Uint8Array | NewMessage, options?: SendOptions): Promise<TracedMessage>;
   /**
-   * Deletes all messages, also those of a compacted topic. The topic, its settings and the offsets of groups stay, and
-   * the next message of each partition gets the next offset. With `partition` it deletes only those of that one, and
-   * with `before` only those before this offset, as retention does. Rejects with `TopicNotFound`.
+   * Deletes all messages, even in a compacted topic. The topic, its settings and committed offsets remain, and each
+   * partition continues at its next offset. `partition` limits this to one partition, and `before` to the messages
+   * before that offset, as retention does. Rejects with `TopicNotFound`.
    */
   empty(options?: Wait & { partition?: number; before?: number }): Promise<void>;
   /**
@@ -389,7 +403,7 @@ export interface BrokerLinkStatus {
 export interface LogEntry {
   index: number;
   term: number;
-  /** As far as this node knows. Another leader can still replace an entry that is not committed. */
+  /** Whether this node knows the entry to be committed. Another leader can still replace an uncommitted entry. */
   committed: boolean;
   kind: 'noOp' | 'configuration' | 'rules' | 'openSession' | 'write';
   /** For a write to the metadata: its name, such as `create_topic`. */
@@ -399,7 +413,8 @@ export interface LogEntry {
 export interface NodeHandle {
   readonly id: number;
   /**
-   * Also answers for a dead node (role 'stopped') and for a paused one (its last known status, `paused`). Never hangs.
+   * The node's status. Never hangs: a dead node has the role 'stopped', and a paused one reports its last known status
+   * with `paused`.
    */
   status(): Promise<NodeStatus>;
   /** Ends the node's threads at once, like `kill -9`. Nothing is flushed. */
@@ -422,11 +437,11 @@ export interface NodeHandle {
    */
   takeSnapshot(options?: Wait): Promise<{ index: number }>;
   /**
-   * Entries of its log, at most `limit` (default: 20), beginning with index `from`. Without `from` these are the last
-   * ones. Those that a snapshot has replaced are missing.
+   * At most `limit` log entries (default: 20), starting at index `from`, or the last entries without `from`. Entries
+   * that a snapshot has replaced are left out.
    */
   entries(options?: Wait & { from?: number; limit?: number }): Promise<LogEntry[]>;
-  /** In canonical form, so that nodes with equal states give equal dumps. `state: false` leaves the state out. */
+  /** The node's state in canonical form, so that equal states give equal dumps. `state: false` leaves the state out. */
   dump(options?: Wait & { state?: boolean }): Promise<{ appliedIndex: number; stateHash: string; state: unknown }>;
 }
 
@@ -440,7 +455,7 @@ export interface LinkHandle {
   status(): Promise<LinkStatus>;
 }
 
-/** A state to which resets can return. It is only good for `setBaseline`. */
+/** An opaque state to which resets can return. Its only use is to be passed to `setBaseline`. */
 export interface Baseline {
   readonly [Symbol.toStringTag]: 'Baseline';
 }

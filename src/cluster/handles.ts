@@ -97,8 +97,8 @@ function describeEntry(
 }
 
 /**
- * Extends an error about a node's files with the way to restore them. Only a majority of other nodes can fill a wiped
- * one.
+ * Adds recovery advice to an error about a node's files. A wiped node can be refilled only by a majority of the other
+ * nodes.
  */
 function withWayBack(error: unknown, id: number, majorityLost: boolean): unknown {
   if (!(error instanceof ClusterError) || error.code !== 'CorruptLog') return error;

@@ -1,19 +1,18 @@
 /**
- * Sends events when the health of the cluster changes. Listeners get an event only when the status differs from the
- * last one sent. While anyone listens, the monitor also requests a status itself: shortly after every change that the
- * host learns of, and at regular intervals, since nothing reports lag or metadata problems. `status.ts` makes the
- * judgement.
+ * Emits an event when the cluster's health differs from the last one emitted. While there are listeners, the monitor
+ * also polls the status: shortly after every change that the host learns of, and at regular intervals, since nothing
+ * reports lag or metadata problems. `status.ts` decides what is healthy.
  */
 import type { EventFeed } from './events.js';
 import type { HealthProblem, MetadataHealth } from '../metadata/queries/health.js';
 import { clearTimeout, performance, setTimeout } from '../time/real-time.js';
 
-/** The shortest time between two looks, so that a burst of changes causes a single one. */
+/** The shortest time between two polls, so that a burst of changes causes only one. */
 const MIN_INTERVAL_MS = 100;
-/** The time between two looks if nothing changes. */
+/** The time between two polls if nothing changes. */
 const INTERVAL_MS = 250;
 
-/** The judgement of a cluster, or of a store in etcd. */
+/** The health of a cluster, or of a store in etcd. */
 interface Judged {
   readonly healthy: boolean;
   readonly reasons: readonly HealthProblem[];
@@ -22,7 +21,7 @@ interface Judged {
 
 export class HealthMonitor {
   readonly #events: EventFeed;
-  /** Gathers and judges a status, and reports it through `begin`. */
+  /** Gathers and evaluates a status, and reports it through `begin`. */
   readonly #check: () => Promise<unknown>;
   #timer: NodeJS.Timeout | undefined;
   #checkedAt = Number.NEGATIVE_INFINITY;
@@ -38,8 +37,8 @@ export class HealthMonitor {
   }
 
   /**
-   * Call it when a status begins to be gathered, and the returned function with the result. A result that a newer one
-   * has overtaken is ignored.
+   * Call this before gathering a status, and pass the result to the returned function. A result is ignored if a newer
+   * one has already arrived.
    */
   begin(): (status: Judged) => void {
     this.#begun += 1;
@@ -51,7 +50,7 @@ export class HealthMonitor {
     };
   }
 
-  /** Something has changed, or there is a new listener. */
+  /** Call this when something has changed, or a listener was added. */
   wake(): void {
     this.#changedAt = performance.now();
     if (!this.#isChecking) this.#arm(this.#checkedAt + MIN_INTERVAL_MS - performance.now());

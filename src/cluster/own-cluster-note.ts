@@ -1,6 +1,6 @@
 /**
- * A drill sees only its own cluster. So that it can say why a test has passed it by, it asks for a note of other
- * starts.
+ * Leaves a marker file when a cluster starts under a drill. A drill sees only its own cluster, and uses the marker to
+ * explain why a test did not use it.
  */
 import { writeFileSync } from 'node:fs';
 

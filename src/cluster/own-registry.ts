@@ -2,7 +2,7 @@
 import type { SendToRegistry } from '../registry/host-messages.js';
 import type { Cluster } from './cluster.js';
 
-/** Each running cluster enters itself. */
+/** Each running cluster adds itself. */
 export const ownRegistries = new WeakMap<
   Cluster,
   { readonly send: SendToRegistry; lookupsSince(at: number): number[] }

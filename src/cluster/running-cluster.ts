@@ -1,6 +1,6 @@
 /**
- * The `Cluster` object of users. It checks arguments and enforces deadlines, and leaves the work to `ClusterHost` and
- * the router.
+ * Implements the public `Cluster` object. It checks arguments and enforces deadlines, and leaves the work to
+ * `ClusterHost` and the router.
  */
 import type { ClientInfo } from '../broker/clients/client-info.js';
 import type { Finding } from '../broker/findings/findings.js';
@@ -96,7 +96,7 @@ export class RunningCluster implements Cluster {
   node(id: number): NodeHandle {
     const node = this.#host.nodes.get(id);
     if (node === undefined) {
-      // The value may be anything, and converting a deeply nested list to text would fail.
+      // The id may be any value, and converting a deeply nested array to a string would throw.
       const name = Number.isInteger(id) ? String(id) : 'with that id';
       throw new ClusterError('NodeNotFound', `Node ${name} does not exist.`);
     }
@@ -191,7 +191,7 @@ export class RunningCluster implements Cluster {
       this.#reports.restart();
       return { busy };
     });
-    // Its own errors say more, so they get a moment to arrive.
+    // The clear's own timeout errors are more specific, so they get a moment to arrive.
     const ended = endsBy(cleared, { ...deadline, at: deadline.at + ERROR_GRACE_MS });
     return this.#calls.note({ name: 'clear', subject: '' }, ended);
   }
@@ -475,7 +475,7 @@ export class RunningCluster implements Cluster {
       const leader = this.#host.leader();
       if (leader === null || remainingMs(deadline) === 0) return null;
       const transferred = leader.call('transferLeadership', [to], remainingMs(deadline));
-      // The old leader may end or step down before it answers. The next look shows who leads.
+      // The old leader may end or step down before it responds. The next poll shows who leads.
       const refused = await transferred.catch(() => null);
       if (refused === 'unknownMember') throw invalid(`Node ${to} is not a voter.`);
       return null;

@@ -25,7 +25,7 @@ export async function startCluster(options?: ClusterOptions): Promise<Cluster> {
   return new RunningCluster(await startHost(options));
 }
 
-/** The same, but returns the host instead of the public object. */
+/** Like `startCluster`, but returns the host instead of the public object. */
 export async function startHost(options?: ClusterOptions): Promise<ClusterHost> {
   const resolved = resolveOptions(options);
   const { startTimeoutMs, signal, files } = resolved;
@@ -54,7 +54,7 @@ async function begin(host: ClusterHost, deadline: StartDeadline): Promise<void> 
   const listening = host.brokers.start();
   listening.catch(() => undefined); // awaited below, if the start gets that far
   const { schemaRegistry } = host.options;
-  // Its thread loads the libraries of the formats meanwhile.
+  // Spawned early, so that its thread loads the schema format libraries in the meantime.
   const openRegistry = schemaRegistry === null ? null : host.registry.spawn(schemaRegistry);
   const candidates = isNew ? [...host.nodes.values()] : await bestNodes(host, deadline);
   deadline.advance('a majority of the nodes to connect');

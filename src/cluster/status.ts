@@ -1,4 +1,4 @@
-/** The status of a cluster, and the judgement whether it is healthy. Pure: it uses only what the host has gathered. */
+/** Builds a cluster's status, and decides whether it is healthy. Pure: it uses only what the host has gathered. */
 import type { ErrorCode } from '../errors/errors.js';
 import type { HealthProblem, MetadataHealth } from '../metadata/queries/health.js';
 

@@ -1,4 +1,4 @@
-/** The errors of the operating system and of Node in the words of users. Programs find the code in `details`. */
+/** Describes operating system and Node errors in plain words. Programs find the code in `details`. */
 import { messageOf } from './errors.js';
 
 const CAUSES: readonly (readonly [codes: RegExp, cause: string])[] = [

@@ -1,6 +1,6 @@
 /**
- * Checks names that a caller passes in, such as options and members of a request. An unknown one is refused, since
- * ignoring it would not do what the caller asked for.
+ * Checks names that a caller passes in, such as options and request fields. An unknown name is refused, since ignoring
+ * it would not do what the caller asked for.
  */
 import { invalid } from '../errors/errors.js';
 
@@ -11,8 +11,8 @@ const MAX_SHOWN = 40;
 const MAX_LISTED = 7;
 
 /**
- * Throws `InvalidArgument` for a member of `given` that is not among the `known` ones. Members that are undefined count
- * as absent. `kind`: what the caller calls such a member, for instance 'option'.
+ * Throws `InvalidArgument` for a field of `given` that is not in `known`. Undefined fields count as absent. `kind`:
+ * what the message calls such a field, for instance 'option'.
  */
 export function refuseUnknown(given: object, known: readonly string[], kind: string): void {
   for (const name of Object.keys(given)) {

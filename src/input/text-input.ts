@@ -9,7 +9,8 @@ export function decodeText(bytes: Uint8Array): string {
 }
 
 /**
- * Recognises UTF-16 without a mark: all texts read here begin with an ASCII character, so one of its two bytes is zero.
+ * Recognises UTF-16 without a byte-order mark: all input read here begins with an ASCII character, so one of its two
+ * bytes is zero.
  */
 function encodingOf([first, second]: Uint8Array): string {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
@@ -34,7 +35,7 @@ export function originOf(url: string): string {
   return port === undefined || origin.endsWith(`:${port}`) ? origin : `${origin}:${port}`;
 }
 
-/** For a file whose lines end only with CR. A comment of Protobuf would otherwise last to its end. */
+/** Converts a file whose lines end only with CR. A Protobuf line comment would otherwise run to the end of the file. */
 export function withLineFeeds(text: string): string {
   return text.includes('\n') ? text : text.replaceAll('\r', '\n');
 }

@@ -1,6 +1,6 @@
 /**
- * Signals a command, and ends all that it has started. A guard process does that also if this process is killed. It
- * starts before the command, which would otherwise run unguarded for a moment.
+ * Signals a command, and ends all processes that it has started. A guard process does so even if this process is
+ * killed. The guard starts before the command, which would otherwise run unguarded for a moment.
  */
 import { spawn, type ChildProcess, type SpawnOptions } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
@@ -13,7 +13,7 @@ interface GuardOptions {
   readonly environment: NodeJS.ProcessEnv;
   /** See `Guard.endAll`. */
   readonly hasOwnGroup: boolean;
-  /** The command writes where this process does. */
+  /** Whether the command shares this process's output. */
   readonly sharesOutput: boolean;
 }
 
@@ -23,12 +23,15 @@ export interface Guard {
   watch(command: ChildProcess): void;
   /** Windows has no signals, so there each one ends all processes at once. */
   signal(signal: NodeJS.Signals): void;
-  /** SIGTERM, and SIGKILL after this time. On Linux and macOS, only for a command in a process group of its own. */
+  /** Sends SIGTERM, and SIGKILL after `graceMs`. On Linux and macOS, only for a command in its own process group. */
   endAll(graceMs: number): Promise<void>;
   dismiss(): void;
 }
 
-/** A process whose parent has ended is found only if a listing has seen that parent. Each takes up to a second. */
+/**
+ * A process whose parent has ended is found only if a process listing has seen that parent. Each listing takes up to a
+ * second.
+ */
 const LISTING_INTERVAL_MS = { first: 500, longest: 15_000 };
 
 export function startGuard(options: GuardOptions): Guard {
@@ -72,7 +75,7 @@ function guardGroup({ environment, hasOwnGroup }: GuardOptions): Guard {
   };
 }
 
-/** The guard reads the family after each listing, and ends the last one when its input ends. */
+/** The guard receives the process tree after each listing, and ends the latest tree when its input closes. */
 function guardFamily({ environment, sharesOutput }: GuardOptions): Guard {
   const ending = [
     "let family = '[]'",
@@ -104,7 +107,7 @@ function guardFamily({ environment, sharesOutput }: GuardOptions): Guard {
     watch(command) {
       if (command.pid === undefined) return;
       note([founderOf(command.pid, startedAt)]);
-      // Its id is free for another process from then on.
+      // Once the command has exited, another process may reuse its id.
       command.on('exit', () =>
         note(family.map((member, index) => (index === 0 ? { ...member, goneAt: Date.now() } : member))),
       );

@@ -11,7 +11,7 @@ export interface CoreTimes {
   readonly waitedMs: number;
 }
 
-/** Totals since any earlier moment: of this process, and of all cores of the machine. */
+/** Totals since an arbitrary earlier moment, for this process and for all cores of the machine. */
 export interface Usage {
   readonly ownMs: number;
   readonly idleMs: number;
@@ -29,8 +29,8 @@ export function meterCoreTimes(): () => CoreTimes {
 }
 
 /**
- * On a machine without a spare core, a process is taken to have waited in proportion to its work. So one that only
- * waits for a response gains next to nothing.
+ * On a machine without a spare core, a process is assumed to have waited in proportion to its work. A process that only
+ * waits for a response therefore gains almost no time.
  */
 export function estimateCoreTimes(before: Usage, now: Usage): CoreTimes {
   const ranMs = now.ownMs - before.ownMs;

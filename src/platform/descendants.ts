@@ -7,7 +7,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { onLinux } from './system.js';
 
-/** Has a mark for each `run` or `drill` above a process. A process that must outlive them starts without it. */
+/**
+ * Holds a mark for each `run` or `drill` among a process's ancestors. A process that must outlive them starts without
+ * it.
+ */
 export const MARKS_VARIABLE = 'CONCLAVE_STARTED_BY';
 const POLL_INTERVAL_MS = 20;
 

@@ -7,7 +7,7 @@ import { dirname, join, toNamespacedPath } from 'node:path';
 import { codeOf } from '../errors/system-errors.js';
 import { onWindows } from './system.js';
 
-/** Windows reports a file in use like one that is forbidden, so a real refusal takes all these pauses too. */
+/** Windows reports a file in use like a forbidden one, so a real permission error also goes through all retries. */
 const IN_USE = ['EBUSY', 'EPERM', 'EACCES', 'ENOTEMPTY'];
 const PAUSES_MS = [1, 2, 5, 10, 20, 50, 100, 200, 300, 500, 800, 1_000];
 /** How Windows and its file systems refuse to open or to sync a folder. */
@@ -30,7 +30,7 @@ export function openFile(path: string, flags: string): number {
   return whenNotInUse(() => fs.openSync(path, flags));
 }
 
-/** Replaces a file of the new name. The caller must have closed that one, or Windows refuses. */
+/** Replaces an existing file at `to`. The caller must have closed that file, or Windows refuses. */
 export function renamePath(from: string, to: string): void {
   whenNotInUse(() => fs.renameSync(from, to));
 }
@@ -47,7 +47,7 @@ export function removeAll(path: string): void {
   else fs.rmSync(path, { recursive: true, force: true });
 }
 
-/** Each entry may be in use, and gets its own time. */
+/** Each entry may be in use, so each gets its own retries. */
 function removeOneByOne(path: string): void {
   const isFolder = whenNotInUse(() => fs.lstatSync(path, { throwIfNoEntry: false }))?.isDirectory() === true;
   if (isFolder) for (const name of fs.readdirSync(path)) removeOneByOne(join(path, name));
@@ -63,8 +63,8 @@ function removeWith(remove: (path: string) => void, path: string): void {
 }
 
 /**
- * Puts the names in a folder on the disk. Windows syncs only what is open for writing, and does not promise to do that
- * for a folder. Where it refuses, the names are left to the journal of the file system.
+ * Flushes a folder's entries to disk. Windows syncs only what is open for writing, and does not promise to do that for
+ * a folder. Where it refuses, the entries are left to the file system's journal.
  */
 export function syncFolder(path: string): void {
   try {
@@ -79,7 +79,7 @@ export function syncFolder(path: string): void {
   }
 }
 
-/** Creates the folder and its parents, and puts their names on the disk. */
+/** Creates the folder and its parents, and flushes their entries to disk. */
 export function makeSyncedFolder(folder: string): void {
   const first = fs.mkdirSync(folder, { recursive: true });
   if (first === undefined) return;

@@ -14,7 +14,7 @@ interface Request {
   readonly body?: string | undefined;
 }
 
-/** As those of Node's global agent. An agent of our own has no proxy. */
+/** The same options as Node's global agent. An agent of our own uses no proxy. */
 const AGENT_OPTIONS = { keepAlive: true, timeout: 5_000 };
 const directAgents = new Map<string, Agent>();
 

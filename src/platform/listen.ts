@@ -8,7 +8,7 @@ import { codeOf } from '../errors/system-errors.js';
 
 interface Place {
   readonly host: string;
-  /** 0: any free one. */
+  /** 0 means any free port. */
   readonly port: number;
   /** Leaves IPv6 to other listeners. */
   readonly isExact?: boolean;
@@ -21,7 +21,7 @@ export interface Listening {
   close(): Promise<unknown>;
 }
 
-/** The addresses that a host stands for: that of the server itself, and its twin in IPv6. */
+/** The addresses that a host stands for: the server's own, and its IPv6 counterpart. */
 const FAMILIES: ReadonlyMap<string, readonly [string, string]> = new Map([
   ['127.0.0.1', ['127.0.0.1', '::1']],
   ['localhost', ['127.0.0.1', '::1']],
@@ -35,7 +35,7 @@ const REACHED_AT: Readonly<Record<string, readonly string[]>> = {
   '::': ['::1'],
   '': ['127.0.0.1', '::1'],
 };
-/** A free port of IPv4 is rarely taken in IPv6. */
+/** A free IPv4 port is rarely taken in IPv6. */
 const MAX_TRIES = 10;
 /** Older versions of Windows take two seconds to refuse a connection. */
 const PROBE_TIMEOUT_MS = 250;
@@ -71,7 +71,10 @@ export function isPortTaken(code: unknown): boolean {
   return code === 'EADDRINUSE' || code === 'EACCES';
 }
 
-/** Hands its connections to `server`. Null: the machine has no IPv6, which each system reports with another code. */
+/**
+ * Listens on the IPv6 counterpart, and passes its connections to `server`. Null if the machine has no IPv6, which each
+ * system reports with a different code.
+ */
 async function listenBeside(server: Server, host: string, port: number): Promise<Server | null> {
   const twin = createServer({ noDelay: true }, (socket) => server.emit('connection', socket));
   twin.maxConnections = server.maxConnections;

@@ -1,4 +1,4 @@
-/** Paths of storage, which joins names with slashes. On Windows the path that it starts from has backslashes. */
+/** Splits storage paths. Storage joins names with slashes, but on Windows the base path has backslashes. */
 import { onWindows } from './system.js';
 
 /** `folder` is empty for a bare name. */

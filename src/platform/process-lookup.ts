@@ -34,7 +34,7 @@ export function isRunning(other: ProcessIdentity): boolean | null {
   return other.pidNamespace === null && running === true ? true : null;
 }
 
-/** Whether its process id is one that the user of this process can look up. */
+/** Whether the user of this process can look up the other process's id. */
 export function isNearby(other: ProcessIdentity): boolean {
   return onLinux ? isRunning(other) !== null : other.boot === place().boot;
 }

@@ -1,7 +1,7 @@
 /**
  * Finds and ends the processes that a command has started on Windows, which has no process groups. There a process
- * keeps the id of its parent after the parent has ended, and Windows soon gives that id to another process. So a family
- * is followed from one listing to the next, and the times of creation tell its members from strangers.
+ * keeps its parent's id after the parent has ended, and Windows soon reuses that id. So the process tree ("family") is
+ * tracked from one listing to the next, and creation times distinguish its members from unrelated processes.
  */
 import { execFile, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -18,9 +18,9 @@ export interface ListedProcess {
 /** A process of the family, which may have ended. */
 export interface Relative {
   readonly pid: number;
-  /** It was created between these two times, in Unix milliseconds. */
+  /** The process was created between these two times, in Unix milliseconds. */
   readonly created: readonly [number, number];
-  /** It had ended by then. Null: it still ran in the last listing. */
+  /** The time by which the process had ended. Null if it was still running in the last listing. */
   readonly goneAt: number | null;
 }
 
@@ -36,7 +36,9 @@ export function founderOf(pid: number, startedAt: number): Relative {
   return { pid, created: [startedAt - CLOCK_MS, Date.now() + CLOCK_MS], goneAt: null };
 }
 
-/** Notes who has ended, and adds the children of all members. `listedAt`: when the listing was complete. */
+/**
+ * Records which processes have ended, and adds the children of all members. `listedAt`: when the listing was complete.
+ */
 export function followFamily(family: readonly Relative[], all: readonly ListedProcess[], listedAt: number): Relative[] {
   const byId = new Map(all.map((listed) => [listed.pid, listed]));
   const followed = family.map((member): Relative => {
@@ -80,19 +82,22 @@ export function endFamily(family: readonly Relative[]): void {
   }
 }
 
-/** It needs no listing, but misses the children of a process that has ended. */
+/** `taskkill` needs no process listing, but misses the children of a process that has ended. */
 function endByTaskkill([command]: readonly Relative[]): void {
   if (command?.goneAt === null) spawnSync(inSystem('taskkill.exe'), ['/F', '/T', '/PID', String(command.pid)], RUNNING);
 }
 
-/** Without blocking this thread. Empty: the processes cannot be listed, as where a policy forbids PowerShell. */
+/**
+ * Lists processes without blocking this thread. Empty if they cannot be listed, for instance because a policy forbids
+ * PowerShell.
+ */
 export function listProcesses(): Promise<ListedProcess[]> {
   return new Promise((resolve) => {
     execFile(...lister(), RUNNING, (_, stdout) => resolve(parseListing(stdout))).stdin?.end();
   });
 }
 
-/** wmic is quicker than PowerShell, but new versions of Windows lack it. That of Wine has no times. */
+/** wmic is faster than PowerShell, but new versions of Windows lack it. Wine's wmic reports no creation times. */
 function lister(): [program: string, words: string[]] {
   const wmic = inSystem('wbem/wmic.exe');
   if (!existsSync(wmic))
@@ -112,7 +117,9 @@ export function parseListing(output: string): ListedProcess[] {
   });
 }
 
-/** A program of that name in the current folder must not be taken for it. */
+/**
+ * The program's path in the system folder, so that a program of the same name in the current folder is not run instead.
+ */
 function inSystem(program: string): string {
   return join(process.env['SystemRoot'] ?? 'C:/Windows', 'System32', program);
 }

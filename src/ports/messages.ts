@@ -1,7 +1,8 @@
 /**
- * The messages between the host, a Raft node and its metadata store, one section for each port, and the rule for moving
- * bytes. All messages survive structured clone, and every typed array owns its buffer. Each life of an actor gets new
- * ports, so a port identifies the lives at both its ends, and messages for a life that has ended are discarded.
+ * The messages between the host, a Raft node and its metadata store, one section for each port, and the rule for
+ * transferring bytes. All messages survive structured clone, and every typed array owns its buffer. Each incarnation of
+ * an actor gets new ports, so a port identifies the incarnations at both ends, and messages for one that has ended are
+ * discarded.
  */
 import type { MessagePort } from 'node:worker_threads';
 import type {
@@ -46,7 +47,7 @@ export function buffersToMove(bytes: readonly ArrayBufferView[]): ArrayBuffer[] 
 /** A client of a node is the host or a broker. Each has its own ports, which carry the same messages. */
 export type ClientToNode = HostToEngine | { readonly kind: 'status' };
 
-/** `broker`: the life of a broker's thread. */
+/** `broker`: the incarnation of a broker's thread. */
 export type HostToNode =
   | ClientToNode
   | {
@@ -93,7 +94,7 @@ export type ListedAnswers =
   | { readonly kind: 'answers'; readonly runs: readonly AnswerRun[] }
   | Exclude<AnsweredReads, ParkedAnswers>;
 
-/** See `store/packed-answers.ts`. `frame`: the message with empty lists. */
+/** See `store/packed-answers.ts`. `frame`: the message with its arrays emptied. */
 export interface PackedAnswers {
   readonly kind: 'packedAnswers';
   readonly frame: ListedAnswers;
@@ -136,7 +137,10 @@ export interface StateStoreConfig {
 export interface RaftNodeControl extends EngineControl<RaftStatus> {
   metrics(): RaftNodeMetrics;
   campaign(): void;
-  /** Whether an idle leader may send fewer heartbeats, and a busy one let spare followers wait. Begins with true. */
+  /**
+   * Whether an idle leader may quiesce (send fewer heartbeats), and a busy one may let followers that the quorum does
+   * not need wait. Initially true.
+   */
   allowRest(isAllowed: boolean): void;
   /** Entries `from` to `to` of the log in memory, as far as they exist. */
   entries(from: number, to: number): LogExcerpt;
@@ -165,7 +169,7 @@ export interface StateStoreControl {
 }
 
 export interface TransportLinkControl {
-  /** A new life of the node at one end: its port, and the hello that it must send. */
+  /** Attaches a new incarnation of the node at one end: its port, and the hello that it must send. */
   attach(expected: Hello, port: MessagePort): void;
   /** `from`: limits the cut to the direction that starts at this node. */
   cut(from: number | null): void;

@@ -1,6 +1,6 @@
 /**
- * The host's side of every actor: starts it in its own thread and calls its control plane. A call never hangs. It ends
- * with its answer, with the end of the actor, or at its deadline. Apart from `serve.ts`, only this file uses comlink.
+ * The host's side of every actor: starts it in its own thread and calls its control plane. A call never hangs: it ends
+ * with its result, with the end of the actor, or at its deadline. Apart from `serve.ts`, only this file uses comlink.
  */
 import { MessageChannel, type MessagePort, type Transferable } from 'node:worker_threads';
 import { transfer, wrap, type Remote } from 'comlink';
@@ -28,10 +28,13 @@ type Methods<Control> = {
 type Parameters_<Method> = Method extends (...parameters: infer P) => unknown ? P : never;
 type Result<Method> = Method extends (...parameters: never) => infer R ? Awaited<R> : never;
 
-/** One life of one actor. */
+/** One incarnation of an actor. */
 export interface Actor<Control> {
   readonly life: number;
-  /** Settles once the thread has released everything. Only then may another life own the same files. Never rejects. */
+  /**
+   * Settles once the thread has released everything. Only then may another incarnation own the same files. Never
+   * rejects.
+   */
   readonly ended: Promise<ActorEnd>;
   /**
    * Rejects with `Stopped` if the actor ends first, and with `Timeout` at the deadline. Ports among the arguments are
@@ -108,7 +111,7 @@ export function nextLife(): number {
   return lastLife;
 }
 
-/** Ends all of these threads as soon as one has ended, since a part of them is useless. */
+/** Ends all of these threads as soon as one has ended, since they are useless without each other. */
 export async function oneFate(actors: readonly Pick<Actor<unknown>, 'ended' | 'kill'>[]): Promise<ActorEnd> {
   const first = await Promise.race(actors.map(({ ended }) => ended));
   await Promise.all(actors.map((actor) => actor.kill()));
@@ -174,7 +177,7 @@ function createActor<Control>(
     call: call as Actor<Control>['call'],
     async stop(timeoutMs) {
       resume();
-      // The actor may end before its answer arrives, which counts as the answer. If it does not end in time, it is
+      // The actor may end before its response arrives, which counts as success. If it does not end in time, it is
       // killed.
       const asked = remote.stop().then(() => ended);
       await unlessGone(() => asked, 'stop', timeoutMs).catch(abort);

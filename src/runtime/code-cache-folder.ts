@@ -8,7 +8,7 @@ export function findCodeCacheFolder(): string | null {
   const { CONCLAVE_CODE_CACHE: named = '', NODE_V8_COVERAGE: coverage = '' } = process.env;
   // Node reads source maps only for the modules that it has loaded itself.
   if (named === 'off' || coverage !== '' || process.sourceMapsEnabled) return null;
-  // It lies in the package, so it is as trustworthy as the program, and is removed with it.
+  // The default folder is inside the package, so it is as trustworthy as the program, and is removed with it.
   const folder = named === '' ? fileURLToPath(new URL('../../code-cache', import.meta.url)) : resolve(named);
   return join(folder, `${process.version}-${process.arch}-${cachedDataVersionTag().toString(16)}`);
 }

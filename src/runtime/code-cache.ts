@@ -96,7 +96,7 @@ function compile(path: string, folder: string): Script {
   return script;
 }
 
-/** Joining the parts as text would put a second copy of the source on the heap. */
+/** Joining the parts as strings would put a second copy of the source on the heap. */
 function readAsFunction(path: string): Buffer {
   const descriptor = openSync(path, 'r');
   try {

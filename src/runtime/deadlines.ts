@@ -10,8 +10,8 @@ export interface Deadlines<Name extends string> {
   start(name: Name, delayMs: number): void;
   stop(name: Name): void;
   /**
-   * Returns one timer that was due when `onWake` was called, and stops it. Null: there are no more. Timers that became
-   * due later wait for the next wake, so that a stall in between is never mistaken for silence of others.
+   * Returns one timer that was due when `onWake` was called, and stops it. Null if there are no more. Timers that
+   * became due later wait for the next wake, so that a stall in between is never mistaken for silence of peers.
    */
   takeDue(): Name | null;
   close(): void;

@@ -5,7 +5,7 @@ import { clearTimeout, setTimeout } from '../time/real-time.js';
 /** `frame` null: the broker could not handle the request. */
 type Framed = readonly [id: number, frame: Uint8Array | null];
 
-/** A broker may be paused. The client then asks again, perhaps another one. */
+/** A broker may be paused. The client then retries, possibly at another broker. */
 const RESPONSE_TIMEOUT_MS = 2_000;
 
 export function serveExchanges(port: MessagePort, exchange: (frame: Uint8Array) => Promise<Uint8Array>): void {
@@ -16,7 +16,7 @@ export function serveExchanges(port: MessagePort, exchange: (frame: Uint8Array) 
 }
 
 export class ExchangePorts {
-  /** By broker. One that has not responded is last. */
+  /** Keyed by broker id. A broker that failed to respond moves to the end. */
   readonly #ports = new Map<number, MessagePort>();
   readonly #waiting = new Map<number, { readonly port: MessagePort; end(frame: Uint8Array | null): void }>();
   #requests = 0;
@@ -47,7 +47,7 @@ export class ExchangePorts {
       };
       const timer = setTimeout(() => end(null), RESPONSE_TIMEOUT_MS);
       this.#waiting.set(id, { port, end });
-      // A view would take the whole pool of buffers with it.
+      // Copied, since posting a view would clone the whole buffer pool behind it.
       port.postMessage([id, new Uint8Array(request)] satisfies Framed);
     });
   }

@@ -32,7 +32,7 @@ export async function openHostLogger(option: HostLogger | LogLevel | LogSink): P
   const level = typeof option === 'object' ? option.level : option;
   if (level === 'silent') return null;
   const { pino } = await import('pino');
-  // JSON escapes only some of the characters that control a terminal, and lines contain texts of clients.
+  // JSON escapes only some terminal control characters, and log lines contain strings that clients chose.
   const hooks = { streamWrite: (line: string) => `${escapeJson(line.trimEnd())}\n` };
   const settings = { level, messageKey: 'message', hooks };
   return typeof option === 'object' ? pino(settings, option) : pino(settings);

@@ -60,7 +60,7 @@ function serveControl(port: MessagePort, control: Control, stopped: () => void):
   let isStopped = false;
   const served: ActorControl = {
     call: (method, parameters) => {
-      // Its files are closed. The host rejects the call once the thread has ended.
+      // The actor's files are closed. The host rejects the call once the thread has ended.
       if (isStopped) return new Promise(() => undefined);
       const methods = control as unknown as Record<string, (...parameters: readonly unknown[]) => unknown>;
       return must(methods[method], method).apply(control, [...parameters]);
@@ -69,7 +69,7 @@ function serveControl(port: MessagePort, control: Control, stopped: () => void):
       if (isStopped) return;
       isStopped = true;
       control.stop();
-      // Lets the answer to this call leave before its port closes.
+      // Lets the response to this call leave before its port closes.
       setImmediate(stopped);
     },
     pause,

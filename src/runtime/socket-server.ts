@@ -11,16 +11,19 @@ const MAX_JOINED_BYTES = 4_096;
 
 export interface SocketServerOptions {
   readonly host: string;
-  /** 0: any free one. */
+  /** 0 means any free port. */
   readonly port: number;
   /** Leaves IPv6 to other listeners. */
   readonly isExact: boolean;
   /** Null: without TLS. */
   readonly tls: TlsOptions | null;
   readonly serve: (socket: Socket) => void;
-  /** A TLS handshake has failed. The client is disconnected. */
+  /** Called when a TLS handshake has failed. The client is disconnected. */
   readonly refused: (socket: Socket, reason: string) => void;
-  /** A connection could not be accepted, for instance for lack of file descriptors. The server goes on. */
+  /**
+   * Called when a connection could not be accepted, for instance for lack of file descriptors. The server keeps
+   * running.
+   */
   readonly acceptFailed: (error: Error) => void;
 }
 
@@ -69,7 +72,7 @@ export class SocketServer {
       socket.destroy();
     };
     const server = createTlsServer(options, (socket) => {
-      // Node lets a client with a wrong certificate in wherever it lets in one without any.
+      // Wherever Node admits a client without a certificate, it also admits one with an invalid certificate.
       const isWrong = tls.requestCert === true && !socket.authorized && socket.getPeerX509Certificate() !== undefined;
       if (isWrong) refuse(socket, 'the certificate of the client is not trusted');
       else this.#options.serve(socket);

@@ -1,6 +1,6 @@
 /**
- * What the host passes to a thread when it starts an actor. Types only. One task is one life of one actor, and its
- * thread ends with it.
+ * What the host passes to a thread when it starts an actor. Types only. One task is one incarnation of an actor, and
+ * its thread ends with it.
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { ErrorValue } from '../errors/errors.js';

@@ -5,7 +5,7 @@
 
 const INSPECTS = /(^|[\s"])--inspect\b/;
 const WAITS = /(?<=^|\s)("?)--inspect[-_](brk|wait)\S*\1/g;
-/** A user's state machine may need these. A thread refuses many others, such as those of V8, if it is given them. */
+/** Flags that a custom state machine may need. A thread refuses many other flags, such as V8's. */
 const LOADING =
   /^(-r|-C|--(require|import|loader|experimental-loader|conditions))(=|$)|^--(no-)?(experimental-(strip|transform)-types|strip-types|enable-source-maps|preserve-symlinks|warnings|deprecation)$/;
 const TAKES_VALUE = /^(-r|-C|--(require|import|loader|experimental-loader|conditions))$/;

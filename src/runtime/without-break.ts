@@ -1,6 +1,6 @@
 /**
- * A thread preloads this under a debugger. One that follows threads stops at the first line of each main module, so
- * this loads that module as an ordinary one.
+ * A thread preloads this under a debugger. A debugger that follows threads stops at the first line of each main module,
+ * so this loads that module as an ordinary one.
  */
 const Module = process.getBuiltinModule('node:module');
 

@@ -85,7 +85,10 @@ export function changesOf(baseline: Parts, before: Parts, after: Parts, created:
   return changes;
 }
 
-/** `baseline`, in which these parts are as in `source`. A schema brings along those that it refers to. */
+/**
+ * Returns `baseline` with these parts replaced by those of `source`. A schema brings along the schemas that it
+ * references.
+ */
 export function takingOver(baseline: Parts, keys: Iterable<string>, source: Parts): Parts {
   const parts = new Map(baseline);
   for (const key of keys) {

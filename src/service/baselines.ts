@@ -1,6 +1,6 @@
 /**
- * What launchers do to the baseline of a served cluster. A set-up adds its changes, and a scope around a class, a
- * module or a fixture takes them back.
+ * How launchers change the baseline of a served cluster. A set-up adds its changes, and a scope around a class, a
+ * module or a fixture reverts them when it ends.
  */
 import { baselineInForce, contentOf, makeBaseline } from '../cluster/isolation/baseline.js';
 import type { Baseline, Cluster, MetadataStore } from '../index.js';
@@ -9,7 +9,7 @@ import { invalid, Refusal } from './error-response.js';
 import { serviceLimits } from './limits.js';
 import { SetUpMessages, type MessageCounts } from './set-up-messages.js';
 
-/** It belongs to the registry, and to no scope. */
+/** This topic belongs to the registry, and to no scope. */
 export const SCHEMAS_TOPIC = '_schemas';
 
 interface Scope {
@@ -36,7 +36,7 @@ export function baselinesOf(cluster: Cluster): Baselines {
 class Baselines {
   readonly messages: SetUpMessages;
   readonly #cluster: Cluster;
-  /** It ends with the cluster. */
+  /** Closed together with the cluster. */
   readonly #store: MetadataStore;
   /** The oldest is first. */
   #scopes: Scope[] = [];
@@ -63,7 +63,7 @@ class Baselines {
     await this.#cluster.setBaseline();
   }
 
-  /** For the next user of the cluster, who inherits no scope and no set-up. */
+  /** Replaces the baseline for the cluster's next user, who inherits no scope and no set-up. */
   async replace(baseline: Baseline | null): Promise<void> {
     this.#scopes = [];
     this.#setUps.clear();
@@ -83,7 +83,8 @@ class Baselines {
 
   async beginSetUp(): Promise<number> {
     const state = await this.#state();
-    // A launcher cannot end a set-up while the cluster is broken, so a refusal would punish a later one.
+    // Drops the oldest set-up instead of refusing: a launcher cannot end a set-up while the cluster is broken, so a
+    // refusal would hit a later, innocent one.
     const [oldest = 0] = this.#setUps.keys();
     if (this.#setUps.size >= serviceLimits.setUps) this.#setUps.delete(oldest);
     this.#original ??= partsIn(this.baseline);

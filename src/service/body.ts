@@ -15,7 +15,7 @@ export function checkLength(path: string, limits: ServiceLimits, bytes: number):
   if (bytes > most) throw new Refusal('TooLarge', `The request body exceeds the limit of ${most} bytes.`);
 }
 
-/** The cluster checks the types of the members. The numbers in the values of messages keep their digits. */
+/** The cluster checks the field types. Numbers in message values keep their exact digits. */
 export function parseBody(path: string, bytes: Buffer): Readonly<Record<string, unknown>> {
   const body = parse(bytes, hasMessages(path));
   if (typeof body === 'object' && body !== null && !Array.isArray(body)) return body as Record<string, unknown>;
@@ -31,13 +31,13 @@ function parse(bytes: Buffer, keepsDigits: boolean): unknown {
   }
 }
 
-/** The time that the client allows for the answer. Without the header, a call has the cluster's default deadline. */
+/** The time that the client allows for the response. Without the header, a call has the cluster's default deadline. */
 export function waitOf(context: Context): { timeoutMs?: number } {
   const text = context.req.header('conclave-timeout-ms');
   return text === undefined ? {} : { timeoutMs: readWhole(text, 'Conclave-Timeout-Ms') };
 }
 
-/** For a read that may do without a leader. The cluster checks the word. */
+/** Options for a read that may work without a leader. The cluster validates `consistency`. */
 export function readOf(context: Context): ReadOptions {
   const consistency = context.req.query('consistency') as ReadOptions['consistency'];
   return { ...waitOf(context), ...(consistency !== undefined && { consistency }) };

@@ -4,7 +4,7 @@ import { ClusterError, type BrokerCounts, type BrokerInfo, type BrokerMetrics, t
 export interface DescribedBroker extends BrokerInfo {
   /** `record`: the broker exists only in the metadata, so no Kafka client can connect to it. */
   state: BrokerMetrics['state'] | 'record';
-  /** Null: the broker is only a record, or does not answer. */
+  /** Null if the broker exists only in the metadata, or does not respond. */
   counts: BrokerCounts | null;
 }
 

@@ -1,4 +1,4 @@
-/** Pages of brokers, topics, partitions and groups, as the answering node has applied them. Works without a leader. */
+/** Pages of brokers, topics, partitions and groups, as the responding node has applied them. Works without a leader. */
 import type { BrowsedTopic, BrowsePage, ConsumerGroup, GroupListing } from '../index.js';
 import { readFlag, readWhole } from './body.js';
 import { invalid } from './error-response.js';

@@ -1,6 +1,6 @@
 /**
- * Serves the routes to a launcher in the same process, without HTTP. Bodies and answers are JSON here too, so a test
- * gets the same results from its own cluster as from a borrowed one.
+ * Serves the routes to a launcher in the same process, without HTTP. Requests and responses are JSON here too, so a
+ * test gets the same results from its own cluster as from a borrowed one.
  */
 import { ClusterError } from '../errors/errors.js';
 import { clearTimeout, setImmediate, setTimeout } from '../time/real-time.js';
@@ -12,13 +12,13 @@ import type { Context, Route } from './route-table.js';
 
 export interface ServiceRequest {
   readonly method: string;
-  /** With its query. */
+  /** Includes the query string. */
   readonly path: string;
   /** Their names are in lower case. */
   readonly headers: Readonly<Record<string, string>>;
-  /** Empty: there is none. */
+  /** Empty if there is no body. */
   readonly body: string;
-  /** Further members of the body, which only a direct call can have. */
+  /** Additional body fields that are functions, which only a direct call can pass. */
   readonly callbacks?: Readonly<Record<string, unknown>>;
 }
 

@@ -1,7 +1,7 @@
 /**
- * All open streams of server-sent events: changes of the cluster, changes of the metadata, the status, and the picture.
- * Status and picture are computed once an interval for all streams. Each stream advances at the pace of its own socket,
- * and nothing is buffered for a client that does not read.
+ * All open streams of server-sent events: cluster changes, metadata changes, the status, and the dashboard state
+ * (`picture`). Status and dashboard state are computed once per interval for all streams. Each stream advances at the
+ * pace of its own socket, and nothing is buffered for a client that does not read.
  */
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
@@ -37,7 +37,7 @@ export class EventStreams {
   readonly #work = new Set<Promise<void>>();
   /** Null: no stream needs the status. */
   #statusLoop: Promise<void> | null = null;
-  /** Null: no stream needs the picture. */
+  /** Null if no stream needs the dashboard state. */
   #pictureLoop: Promise<void> | null = null;
   readonly #closing = new AbortController();
   /** The text of each change, shared by all streams that send it. */
@@ -57,7 +57,7 @@ export class EventStreams {
       });
     }
     const stream = new EventStream(response, performance.now());
-    // Only now, since the last texts may still be waiting in the socket.
+    // Removed only on close, since the last events may still be buffered in the socket.
     response.on('close', () => this.#streams.delete(stream));
     this.#streams.set(stream, request.topics);
     this.#statusLoop ??= this.#track(this.#sendStatus());
@@ -96,7 +96,7 @@ export class EventStreams {
     this.#statusLoop = null;
   }
 
-  /** Computes one picture an interval for all streams, and none if nobody is watching. */
+  /** Computes the dashboard state once per interval for all streams, and not at all if nobody is watching. */
   async #sendPicture(): Promise<void> {
     const { signal } = this.#closing;
     const { pictureMs, pictureTimes, pictureMostMs } = this.#limits;
@@ -135,7 +135,7 @@ export class EventStreams {
     }
   }
 
-  /** Null: no node answers. */
+  /** Null if no node responds. */
   async #currentIndex(): Promise<number | null> {
     const options = { consistency: 'local', timeoutMs: 1_000 } as const;
     const answer = await this.#served.store.query({ type: 'health' }, options).catch(() => null);

@@ -85,7 +85,7 @@ function addDisturbanceRoutes(app: RouteTable, { served: { cluster }, limits }: 
     return context.noContent();
   });
   app.delete(`${path}/:id`, (context) => {
-    // It may be one that a drill has begun through the library.
+    // The fault may have been started by a drill, through the library.
     const inForce = (cluster === null ? [] : kind.inForce(cluster)).find(
       ({ id }) => String(id) === context.req.param('id'),
     );

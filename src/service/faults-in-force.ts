@@ -1,4 +1,4 @@
-/** The faults in force of whatever is served. A store in etcd has none. */
+/** The active faults of the served cluster. A store in etcd has none. */
 import { listFaults, type FaultInForce } from '../cluster/faults/faults-in-force.js';
 import type { ClusterMetrics } from '../index.js';
 import { isEtcd, type Served, type ServedStatus } from './served.js';

@@ -1,4 +1,4 @@
-/** The routes of the test helpers, besides those for messages. Each is a call of the library with the same options. */
+/** The routes of the test helpers, besides those for messages. Each calls the library with the same options. */
 import type { BrokerLinkHandle } from '../index.js';
 import { longWaitOf, readOf, readWhole, waitOf } from './body.js';
 import { linksOf } from '../cluster/faults/faults-in-force.js';
@@ -76,7 +76,7 @@ function addWaitRoutes(app: RouteTable, { served: { cluster } }: Parts): void {
   });
 }
 
-/** The service keeps one record, so its memory is limited. */
+/** The service keeps only one recording, which bounds its memory. */
 function addRecordRoutes(app: RouteTable, { served: { cluster, begun } }: Parts): void {
   const replace = async (record: typeof begun.record): Promise<void> => {
     const former = begun.record;

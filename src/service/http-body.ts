@@ -4,7 +4,7 @@ import { checkLength, parseBody } from './body.js';
 import type { ServiceLimits } from './limits.js';
 import type { Context } from './web.js';
 
-/** Judges by the headers, since the length of a chunked body is unknown. */
+/** Decides by the headers, since the length of a chunked body is unknown. */
 export function hasBody({ headers }: IncomingMessage): boolean {
   return headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0;
 }

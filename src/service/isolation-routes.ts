@@ -11,7 +11,10 @@ import type { RouteTable } from './route-table.js';
 
 type Body = Readonly<Record<string, unknown>>;
 
-/** Before a test, work in flight gets this long, plus a chosen quiet time. A service that is never idle costs that. */
+/**
+ * How long work in flight may take before a test, plus any configured quiet period. A service that is never idle delays
+ * each test by this much.
+ */
 const IDLE_TIMEOUT_MS = 3_000;
 /** Consumers notice a reset at their next heartbeat, which is due after 3 to 5 s by default. */
 const REJOIN_TIMEOUT_MS = 15_000;
@@ -108,7 +111,10 @@ function addMarkRoutes(app: RouteTable, { options: { markTest } }: Parts): void 
   });
 }
 
-/** Any file system takes it. The digest keeps apart tests whose names differ only in what is left out. */
+/**
+ * A file name that is valid on any file system. The digest distinguishes tests whose names differ only in characters
+ * that are left out.
+ */
 function fileNameOf(test: string): string {
   const words = test.replace(/\W+/g, '-').slice(-MAX_NAME_LENGTH);
   const digest = createHash('sha256').update(test).digest('hex').slice(0, 8);

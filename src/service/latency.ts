@@ -1,4 +1,4 @@
-/** Quantiles of the values that were counted between two looks at a histogram. */
+/** Quantiles of the values that were recorded between two snapshots of a histogram. */
 import type { HistogramCounts } from '../index.js';
 import type { LatencyPicture } from './picture.js';
 

@@ -16,37 +16,37 @@ export const serviceLimits = {
    * after work of its own, and proxies close theirs first.
    */
   idleMs: 65_000,
-  /** Large answers that are written at the same time. Further ones wait. */
+  /** Large responses that are written at the same time. Further ones wait. */
   longAnswers: 4,
-  /** Messages in one answer, and the bytes that they share. A message that is asked for alone is complete. */
+  /** Messages in one response, and the bytes that they share. A message that is requested alone is never truncated. */
   messages: 1_000,
   messagesBytes: 1024 * 1024,
   /** Disturbances of requests. Those that have ended make room for new ones. */
   disturbances: 1_000,
   /** Open scopes of the baseline. */
   scopes: 1_000,
-  /** Set-ups that have begun and not ended. The oldest gives way. */
+  /** Set-ups that have begun and not ended. Beyond this, the oldest is dropped. */
   setUps: 100,
   /** Open event streams. */
   subscribers: 64,
-  /** A stream or large answer ends if its socket accepts nothing for this long. */
+  /** A stream or large response ends if its socket accepts nothing for this long. */
   drainMs: 5_000,
   /** A silent stream sends a comment this often, so that proxies keep it open. */
   commentMs: 15_000,
   /** The interval at which event streams check the status. */
   statusMs: 50,
   /**
-   * The interval between pictures for live pages. If making one takes long, because the threads are busy, the interval
-   * is this many times that duration, up to the maximum.
+   * The interval between dashboard updates. If computing one takes long because the threads are busy, the interval
+   * becomes a multiple of that duration, up to the maximum.
    */
   pictureMs: 200,
   pictureTimes: 30,
   pictureMostMs: 1_000,
-  /** The interval at which pictures update the health if nothing else changes. */
+  /** The interval at which dashboard updates refresh the health if nothing else changes. */
   pictureHealthMs: 1_000,
-  /** The faults that a picture names. */
+  /** The number of faults that a dashboard update lists. */
   pictureFaults: 4,
-  /** How long the log entries of a silent node are waited for. */
+  /** How long to wait for the log entries of an unresponsive node. */
   silenceMs: 1_000,
   /** The deadline for membership changes, which wait for a new node to catch up. */
   membershipMs: 30_000,

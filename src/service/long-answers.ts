@@ -1,7 +1,7 @@
 /**
- * Answers that grow with the cluster. They are written piece by piece, as fast as the client reads, so that other
- * requests continue in between. Each one holds much memory, so only a few are written at once, and a client that reads
- * nothing loses its answer.
+ * Responses that grow with the cluster. They are written in chunks, as fast as the client reads, so that other requests
+ * are served in between. Each holds much memory, so only a few are written at once, and a client that reads nothing
+ * loses its response.
  */
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
@@ -22,7 +22,7 @@ export class LongAnswers {
     this.#limits = limits;
   }
 
-  /** `read` is called when this answer may begin. */
+  /** `read` is called when this response may begin. */
   async send(context: Context, read: () => Promise<object>): Promise<Response> {
     if (this.#held === this.#limits.longAnswers) await new Promise<void>((begin) => this.#waiting.push(begin));
     else this.#held += 1;
@@ -62,7 +62,7 @@ export class LongAnswers {
 }
 
 /**
- * Returns the same text as `JSON.stringify`, for a list or for an object whose members are lists, records or values.
+ * Yields the same text as `JSON.stringify`, for an array or for an object whose fields are arrays, records or values.
  */
 export function* jsonPieces(value: object): Generator<string, void, void> {
   if (Array.isArray(value)) {

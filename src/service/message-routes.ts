@@ -14,7 +14,7 @@ import { wholeMessage } from './whole-messages.js';
 import type { Context, RouteTable } from './route-table.js';
 
 const DEFAULT_COUNT = 50;
-/** Partitions in a header, whose size clients limit. */
+/** The most partitions to list in a header, since clients limit header size. */
 const MAX_NAMED = 500;
 
 export function addMessageRoutes(app: RouteTable, { served: { cluster }, limits }: Parts): void {
@@ -91,7 +91,9 @@ function readSelection(context: Context): PageOptions {
   return selection;
 }
 
-/** Without a count: as many as allowed after a wait, the first ones from an offset or a time on, or else the newest. */
+/**
+ * Applies the default count: the maximum after a wait, the first messages from an offset or a time, or else the newest.
+ */
 function withCount(selection: PageOptions, { messages: most }: ServiceLimits): PageOptions {
   const { limit, last, atLeast, offset, time } = selection;
   if (Math.max(limit ?? 0, last ?? 0, atLeast ?? 0) > most)
@@ -101,10 +103,13 @@ function withCount(selection: PageOptions, { messages: most }: ServiceLimits): P
   return { ...selection, [offset === undefined && time === undefined ? 'last' : 'limit']: DEFAULT_COUNT };
 }
 
-/** A message that was read has these beside its bytes. */
+/** Derived fields that a message has when it was read. */
 const DERIVED = ['valueBytes', 'decoded', 'decodedKey', 'undecodable', 'undecodableKey'];
 
-/** Takes messages in the form of the responses too. What gets a schema is JSON. The cluster checks all members. */
+/**
+ * Also accepts messages in the form of the responses. A key or value that gets a schema is JSON. The cluster checks all
+ * fields.
+ */
 function readPosted(given: unknown, { subject, keySubject }: Readonly<Record<string, unknown>>): NewMessage {
   const message = withBytes(typeof given === 'string' ? { value: given } : given);
   if (!isObject(message)) return message as NewMessage;
@@ -113,7 +118,7 @@ function readPosted(given: unknown, { subject, keySubject }: Readonly<Record<str
   return message as unknown as NewMessage;
 }
 
-/** A text that is not JSON is a string. */
+/** Text that is not JSON is taken as a string. */
 function readData(field: unknown): unknown {
   const text = Buffer.isBuffer(field) && isUtf8(field) ? field.toString() : field;
   try {
@@ -123,7 +128,7 @@ function readData(field: unknown): unknown {
   }
 }
 
-/** Decodes the members in Base64. */
+/** Decodes the Base64 fields. */
 function withBytes(given: unknown): unknown {
   if (!isObject(given)) return given;
   const { base64, keyBase64, headersBase64, cut, ...rest } = given;
@@ -136,7 +141,7 @@ function withBytes(given: unknown): unknown {
   return message;
 }
 
-/** Many languages write null for a member that was not set. */
+/** Many languages write null for a field that was not set. */
 function isGiven(value: unknown): boolean {
   return value !== undefined && value !== null;
 }
@@ -153,7 +158,7 @@ function readHeaders(encoded: unknown, headers: unknown): object {
   return Object.fromEntries(all);
 }
 
-/** `text`: may stand beside the bytes, as in a message that was read, but must not say anything else. */
+/** `text` may accompany the bytes, as in a message that was read, but must match them. */
 function readBytes(encoded: unknown, text: unknown, [name, textName]: readonly [string, string]): Buffer {
   const bytes = readBase64(encoded, name);
   if (isGiven(text) && text !== bytes.toString())
@@ -161,7 +166,7 @@ function readBytes(encoded: unknown, text: unknown, [name, textName]: readonly [
   return bytes;
 }
 
-/** Also takes the alphabet for URLs, and no padding. `Buffer.from` alone would skip whatever it does not know. */
+/** Also accepts the URL alphabet, and missing padding. `Buffer.from` alone would skip invalid characters. */
 function readBase64(encoded: unknown, name: string): Buffer {
   if (typeof encoded === 'string') {
     const bytes = Buffer.from(encoded, 'base64');

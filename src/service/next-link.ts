@@ -1,10 +1,10 @@
-/** Marks a response whose list is not complete. Released responses are bare lists, so headers carry this. */
+/** Marks a response whose list is incomplete. Released responses are bare arrays, so headers carry this. */
 import type { Context } from './route-table.js';
 
 /** Clients refuse a response whose headers have more than about 16 KiB. */
 const MAX_LINK_LENGTH = 12_000;
 
-/** `changes`: what the query of the next request has instead. Null removes a parameter. */
+/** `changes`: the query parameters that differ in the next request. Null removes a parameter. */
 export function linkNext(context: Context, changes: Readonly<Record<string, string | null>>): void {
   const { pathname, searchParams } = new URL(context.req.url);
   for (const [name, value] of Object.entries(changes)) {

@@ -1,6 +1,6 @@
 /**
- * Refuses by name the query parameters and body members that a route does not take, before the route does anything:
- * if a `dryRun` were ignored, the request would make the change that it should only check.
+ * Refuses query parameters and body fields that a route does not take, before the route does anything: if a `dryRun`
+ * were ignored, the request would make the change that it should only check.
  */
 import { refuseUnknown } from '../input/known-names.js';
 import { OPERATIONS } from './api/operations.js';

@@ -10,21 +10,21 @@ type Lend = (
 ) => Promise<object>;
 
 /**
- * It may leave out a reset that would change nothing, unless `addsParts` says that the function does more than that.
+ * Wraps a reset. It may skip a reset that would change nothing, unless `addsParts` says that `reset` also does more.
  */
 export type AroundReset = (reset: () => Promise<void>, addsParts?: boolean) => Promise<void>;
 
-/** What the commands that serve launchers add. */
+/** Additional options from the commands that serve launchers. */
 export interface Lending {
   /** Resolves with the addresses of a cluster that is the caller's until `returned`. Only `run` and `drill` lend. */
   lend?: Lend;
-  /** Gets the beginning and the end of each test. Only `run` and `drill` keep them. */
+  /** Called at the beginning and the end of each test. Only `run` and `drill` track tests. */
   markTest?: (name: string, hasEnded: boolean) => Promise<void>;
-  /** Gets each reset that a client asks for, and performs it. */
+  /** Called for each reset that a client requests, and performs it. */
   aroundReset?: AroundReset;
   /** The service does not keep its process alive. */
   isUnrefed?: boolean;
-  /** The command knows the secrets that a trace must hide. */
+  /** Supplied by the command, which knows the secrets that a trace must hide. */
   traceTest: (cluster: Cluster) => Promise<TestTrace>;
 }
 

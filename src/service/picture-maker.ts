@@ -1,6 +1,6 @@
 /**
- * Makes the pictures of the live page. Counters are read from the threads each time. Health is judged less often, since
- * that costs more when much changes. `event-streams.ts` sends the pictures.
+ * Builds the dashboard state for the live page. Counters are read from the threads each time. Health is evaluated less
+ * often, since that costs more when much changes. `event-streams.ts` sends the result.
  */
 import type {
   BrokerMetrics,
@@ -31,7 +31,7 @@ export class PictureMaker {
   #judgedStates = '';
   #writeSeconds: HistogramCounts | null = null;
   #readSeconds: HistogramCounts | null = null;
-  /** The last known state of nodes that do not answer now. */
+  /** The last known state of nodes that are not responding. */
   readonly #lastKnown = new Map<number, NodePicture>();
 
   constructor(sources: Sources) {
@@ -72,7 +72,7 @@ export class PictureMaker {
     };
   }
 
-  /** Returns the last judgement, unless it is old or nodes and links have changed since. */
+  /** Returns the cached status, unless it is old or nodes and links have changed since. */
   async #judgement(metrics: ClusterMetrics): Promise<ServedStatus> {
     const now = performance.now();
     const states = statesOf(metrics);
@@ -104,7 +104,7 @@ export class PictureMaker {
 
 type Members = Pick<Picture, 'engine' | 'leader' | 'term' | 'nodes' | 'links'>;
 
-/** Leaves out what the picture counts each time anyway. */
+/** Leaves out what each dashboard update counts anyway. */
 function withoutNodes(status: EtcdStatus, { nodes: [counted] }: ClusterMetrics): Members {
   const appliedIndex = counted?.store?.appliedIndex ?? status.appliedIndex;
   return { engine: { ...status, appliedIndex }, leader: null, term: status.head.term, nodes: [], links: [] };
@@ -170,7 +170,7 @@ function brokerPicture({ broker: id, state, counts }: BrokerMetrics): BrokerPict
   return { id, state, counts: { messagesInPerSecond, messagesOutPerSecond, partitionsLed } };
 }
 
-/** If the link's thread does not answer, the last judged state is shown. */
+/** If the link's thread does not respond, the state from the last status is shown. */
 function linkPicture(judged: ClusterStatus['links'][number], { links }: ClusterMetrics): LinkPicture {
   const { ends, state, reconnects, lastError } = judged;
   const [a, b] = ends;

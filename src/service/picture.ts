@@ -38,12 +38,12 @@ export interface Picture {
   readonly links: readonly LinkPicture[];
   /** The brokers that run in this process or can be restarted. */
   readonly brokers: readonly BrokerPicture[];
-  /** The number of faults in force, and the texts of the first few. */
+  /** The number of active faults, and the descriptions of the first few. */
   readonly faults: { readonly total: number; readonly texts: readonly string[] };
   readonly client: ClientPicture;
 }
 
-/** For a dead, paused or silent node, the counters are the last known ones. */
+/** For a dead, paused or unresponsive node, the counters are the last known ones. */
 export interface NodePicture extends Omit<NodeStatus, 'leader' | 'firstLogIndex'> {
   /** Whether the node has just reported its counters. */
   readonly answers: boolean;
@@ -51,7 +51,7 @@ export interface NodePicture extends Omit<NodeStatus, 'leader' | 'firstLogIndex'
 
 export interface BrokerPicture extends Pick<BrokerMetrics, 'state'> {
   readonly id: number;
-  /** Null: the broker does not answer. */
+  /** Null if the broker does not respond. */
   readonly counts: Pick<BrokerCounts, 'messagesInPerSecond' | 'messagesOutPerSecond' | 'partitionsLed'> | null;
 }
 
@@ -64,7 +64,7 @@ export interface ClientPicture {
   readonly readsPending: number;
   readonly writesAnswered: number;
   readonly readsAnswered: number;
-  /** Since the previous picture. Null: there were no writes. */
+  /** Since the previous update. Null if there were no writes. */
   readonly writeLatency: LatencyPicture | null;
   readonly readLatency: LatencyPicture | null;
 }

@@ -4,7 +4,7 @@
  */
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 
-/** A request, and the ways to answer it. The names are those of Hono. */
+/** A request, and the ways to respond to it. The names are Hono's. */
 export interface Context<Answer = unknown> {
   readonly req: {
     readonly url: string;
@@ -19,7 +19,7 @@ export interface Context<Answer = unknown> {
   signal(): AbortSignal;
   header(name: string, value: string): void;
   json(value: object, status?: 201): Answer;
-  /** For an answer that grows with the cluster. `read` is called when it may begin. */
+  /** For a response that grows with the cluster. `read` is called when it may begin. */
   longJson(read: () => Promise<object>): Promise<Answer>;
   text(text: string, status?: ContentfulStatusCode, headers?: Record<string, string>): Answer;
   noContent(): Answer;

@@ -231,7 +231,7 @@ async function knownBroker(store: MetadataStore, id: number): Promise<BrokerInfo
 
 // ------------------------------------------------------------ groups
 
-/** In the description of a group. All of them have a path of their own. */
+/** The number of rebalances in a group's description. A separate route lists them all. */
 const SHOWN_REBALANCES = 5;
 
 function addGroupRoutes(app: RouteTable, { served, store: { groups } }: Parts): void {
@@ -327,7 +327,7 @@ function addNodeRoutes(app: RouteTable, cluster: Cluster, limits: ServiceLimits)
 
 const DEFAULT_ENTRIES = 20;
 
-/** The same part of the log on every node. Null: the node does not answer. */
+/** The same part of the log on every node. Null for a node that does not respond. */
 async function lastEntries(
   cluster: Cluster,
   { silenceMs: timeoutMs }: ServiceLimits,

@@ -34,9 +34,9 @@ export interface ServedSubject {
   readonly subject: string;
   readonly compatibility: string;
   readonly mode: string;
-  /** The numbers of those that are not deleted. */
+  /** The version numbers that are not deleted. */
   readonly versions: readonly number[];
-  /** The one that `?version=` names, or the latest. */
+  /** The version that `?version=` names, or the latest. */
   readonly shown: SchemaVersion;
 }
 
@@ -70,7 +70,7 @@ function addReading(app: RouteTable, send: SendToRegistry): void {
       .filter((name) => topic === undefined || name === `${topic}-key` || name === `${topic}-value`);
     const rows: SubjectRow[] = [];
     for (const name of found.slice(first, first + count)) {
-      // One that is deleted meanwhile is left out.
+      // A subject that is deleted in the meantime is left out.
       const latest = await ask<SchemaVersion>(`${subjectPath(name)}/versions/latest`).catch(() => null);
       if (latest !== null)
         rows.push({ subject: name, version: latest.version, id: latest.id, schemaType: latest.schemaType });
@@ -116,7 +116,7 @@ function addChanging(app: RouteTable, send: SendToRegistry): void {
     const version = context.req.query('version');
     const path = subjectPath(subject) + (version === undefined ? '' : `/versions/${readWhole(version, 'version')}`);
     const isPermanent = readFlag(context, 'permanent') === true;
-    // The registry deletes for good only what is soft-deleted, which an earlier call may have done.
+    // The registry permanently deletes only what is soft-deleted, which an earlier call may already have done.
     const soft = await send('DELETE', path);
     const isSoftDeleted = soft.status < 400 || soft.status === 404;
     const deleted = answerOf(isPermanent && isSoftDeleted ? await send('DELETE', `${path}?permanent=true`) : soft);

@@ -1,4 +1,4 @@
-/** Messages in the form in which the service answers them. Long ones are cut, so that an answer has a limited size. */
+/** Messages as the service returns them. Long ones are truncated, which bounds the size of a response. */
 import { isUtf8 } from 'node:buffer';
 import { decodedJson } from '../text/exact-json.js';
 import type { TopicMessage, UsedSchema } from '../index.js';
@@ -6,7 +6,7 @@ import type { TopicMessage, UsedSchema } from '../index.js';
 export interface ServedDecoded {
   readonly schemaId: number;
   readonly schemaType: UsedSchema['type'];
-  /** A text, so that long numbers keep their digits. */
+  /** A string, so that long numbers keep their digits. */
   readonly json: string;
 }
 
@@ -46,7 +46,10 @@ export function withJson(message: TopicMessage<unknown>): Found {
   return { ...message, value: rawValue, decodings };
 }
 
-/** If the messages have more than `bytes` together, the longest ones are cut to one length. One alone is never cut. */
+/**
+ * If the messages exceed `bytes` together, the longest ones are truncated to the same length. A single message is never
+ * truncated.
+ */
 export function serveMessages(messages: readonly Found[], bytes: number): ServedMessage[] {
   const sizes = messages.map(sizeOf).sort((a, b) => a - b);
   let mostBytes = Infinity;
@@ -59,7 +62,7 @@ export function serveMessages(messages: readonly Found[], bytes: number): Served
   return messages.map((message) => serveMessage(message, mostBytes));
 }
 
-/** As `Room` counts. */
+/** The message's size, counted as `Room` does. */
 function sizeOf({ key, rawKey, value, headers, rawHeaders, decodings }: Found): number {
   const { decoded, decodedKey } = decodings ?? {};
   const values = Object.values({ ...headers, ...rawHeaders }).flat();
@@ -154,7 +157,7 @@ class Room {
     return text.slice(0, this.#take(text.length));
   }
 
-  /** Does not cut a character of a text in two. */
+  /** Never splits a UTF-8 character. */
   bytes(bytes: Uint8Array, isText: boolean): Buffer {
     let end = this.#take(bytes.length);
     while (isText && isInsideCharacter(bytes[end])) end -= 1;

@@ -2,12 +2,12 @@
 import { effectiveSettingsOf, type EffectiveSetting, type TopicDefaults, type TopicInfo } from '../index.js';
 
 export interface ServedTopic extends TopicInfo {
-  /** Those that the topic or the brokers set. All others have Kafka's defaults. */
+  /** The settings that the topic or the brokers set. All others have Kafka's defaults. */
   settings: EffectiveSetting[];
 }
 
 export interface ServedSetting extends EffectiveSetting {
-  /** The topic itself sets it. */
+  /** Whether the topic itself sets it. */
   isSet: boolean;
 }
 

@@ -25,7 +25,7 @@ export interface Served {
   metrics(options?: { metadata?: boolean }): Promise<ClusterMetrics>;
   consumerGroups(options?: GroupOptions): Promise<ConsumerGroup[]>;
   events(options: { signal: AbortSignal }): AsyncIterable<ClusterEvent>;
-  /** What clients of the service have begun, and what ends with it. */
+  /** Faults and recordings that clients of the service have started, and that end with the service. */
   readonly begun: Begun;
   /** Releases what was created for the service. The served cluster continues. */
   close(): Promise<void>;
@@ -40,7 +40,7 @@ export interface TestTrace {
 interface Begun {
   record: RequestRecord | null;
   trace: TestTrace | null;
-  /** These two are by id. */
+  /** This map and the next are keyed by id. */
   readonly disturbances: Map<number, BegunDisturbance>;
   readonly registryDisturbances: Map<number, BegunDisturbance>;
 }
@@ -75,7 +75,7 @@ export function servedOf(given: Cluster | ConnectedStore): Served {
   };
 }
 
-/** Judges by the status itself. */
+/** Decides from the status alone. */
 export function isEtcd(status: ServedStatus): status is EtcdStatus {
   return 'engine' in status;
 }

@@ -17,7 +17,7 @@ import { servedOf } from './served.js';
 
 export interface Service {
   readonly url: string;
-  /** Calls a route from this process. It passes no guard. */
+  /** Calls a route from this process, bypassing the guards. */
   readonly send: SendToService;
   /** Whether a request has ever come over HTTP. */
   readonly hasServedHttp: () => boolean;

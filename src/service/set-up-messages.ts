@@ -1,10 +1,10 @@
 /**
- * Messages never join a baseline. This notes where a set-up has written some, so that a failed test can say they are
- * gone.
+ * Messages never become part of a baseline. This records the topics to which a set-up wrote, so that a failed test's
+ * report can say that those messages are gone.
  */
 import type { Cluster } from '../index.js';
 
-/** As many as one call counts. */
+/** The limit of one `countMessages()` call. */
 const MAX_TOPICS = 1_000;
 const MAX_NAMED = 4;
 

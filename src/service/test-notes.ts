@@ -8,7 +8,7 @@ interface Casualty {
   readonly fate: string;
 }
 
-/** The clients that a reset cannot carry over. A client is named for the first kind that fits. */
+/** The kinds of clients that do not survive a reset. A client is reported under the first kind that matches. */
 const CASUALTIES: readonly Casualty[] = [
   {
     is: ({ roles, software }) => software?.name === 'kgo' && roles.length > 0,
@@ -53,7 +53,7 @@ export class TestNotes {
   }
 }
 
-/** A launcher spells these as it spells the option that chooses a clear. */
+/** Spells the two option names in the same style as the launcher's option that selects a clear. */
 export function optionNames(clearOption: string): readonly [kept: string, quiet: string] {
   if (clearOption.includes('between_tests')) return ['kept_topics', 'quiet_ms'];
   return clearOption.includes('BetweenTests') ? ['KeptTopics', 'QuietMs'] : ['keptTopics', 'quietMs'];

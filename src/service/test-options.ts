@@ -1,4 +1,4 @@
-/** The defaults of a served cluster's clear and its wait for idleness. A cluster does not say which it has. */
+/** Remembers a served cluster's defaults for `clear()` and `waitForIdle()`, since a cluster does not expose them. */
 import type { Cluster, TestOptions } from '../index.js';
 
 const known = new WeakMap<Cluster, TestOptions>();

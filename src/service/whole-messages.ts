@@ -2,7 +2,7 @@
 import { decodedJson } from '../text/exact-json.js';
 import type { TopicMessage } from '../index.js';
 
-/** The raw members are in Base64. */
+/** The raw fields are in Base64. */
 export interface WholeMessage extends Pick<TopicMessage, 'partition' | 'offset' | 'timestamp' | 'key' | 'value'> {
   readonly headers: Readonly<Record<string, string>>;
   readonly rawKey: string | null;

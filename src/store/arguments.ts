@@ -1,5 +1,5 @@
 /**
- * Copies the arguments of a call: their known members, as plain JSON data. Each member is read only once, so that the
+ * Copies the arguments of a call: their known fields, as plain JSON data. Each field is read only once, so that the
  * checked values are the ones sent.
  */
 import { ClusterError, invalid } from '../errors/errors.js';
@@ -10,7 +10,7 @@ import { clientLimits } from './limits.js';
 /** Types of values that JSON omits. */
 const LEFT_OUT: ReadonlySet<string> = new Set(['undefined', 'function', 'symbol']);
 
-/** Returns the known members of an argument, each read once. Throws `InvalidArgument` for an unknown one. */
+/** Returns the known fields of an argument, each read once. Throws `InvalidArgument` for an unknown one. */
 export function pick(given: unknown, shape: Shape): Record<string, unknown> {
   const members = checkNames(given, shape);
   return Object.fromEntries(shape.names.map((name) => [name, members[name]]));
@@ -28,9 +28,9 @@ function checkNames(given: unknown, { members, names, returned }: Shape): Readon
 }
 
 /**
- * Refuses values that JSON would change (NaN, BigInt, cycles) and, before any text is built, values that would be too
- * large as JSON. Functions and symbols are omitted, as in JSON. Throws `InvalidArgument`, `TooLarge`, or whatever a
- * getter of the caller throws. With a `shape`, unknown members are refused too.
+ * Refuses values that JSON would change (NaN, BigInt, cycles) and, before serializing anything, values that would be
+ * too large as JSON. Functions and symbols are omitted, as in JSON. Throws `InvalidArgument`, `TooLarge`, or whatever a
+ * getter of the caller throws. With a `shape`, unknown fields are refused too.
  */
 export function plainCopy(value: unknown, shape: Shape | null = null): unknown {
   return new Copier().copy(value, 0, shape);

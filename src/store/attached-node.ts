@@ -95,7 +95,7 @@ export class AttachedNode implements ReadLink, SubscriptionLink {
     this.#storePort.postMessage(message);
   }
 
-  /** Answers that have arrived but are not handled yet. Closing the port would lose them. */
+  /** Responses that have arrived but are not handled yet. Closing the port would lose them. */
   *takeRemainingAnswers(): Generator<StoreToHost> {
     for (;;) {
       const received = receiveMessageOnPort(this.#storePort);

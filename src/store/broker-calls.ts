@@ -51,7 +51,7 @@ export type CallStore = <Method extends StoreMethod>(
   done: (answer: StoreAnswer<StoreValue<Method>>) => void,
 ) => void;
 
-/** The same for the methods of `store.groups`. */
+/** Like `CallStore`, for the methods of `store.groups`. */
 export type CallGroups = <Method extends GroupMethod>(
   method: Method,
   parameters: Parameters<GroupApi[Method]>,

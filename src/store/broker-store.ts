@@ -45,7 +45,7 @@ export class BrokerStore {
     this.#store = Object.assign(createMetadataStore(this.#router), { describeQuorum: () => this.#describeQuorum() });
     this.#feed = this.#router.views.join({ close: () => undefined }, null);
     this.#feed.onImage = onImage;
-    // Otherwise each offset commit would wake every broker.
+    // Follow only changes to the image. Otherwise each offset commit would wake every broker.
     this.#feed.want(0);
     this.#router.news.on('status', (id, { status }) => {
       for (const resolve of this.#quorumWaits) resolve(quorumOf(id, status));

@@ -1,16 +1,16 @@
 /**
  * The common part of pending writes and reads: a promise that a deadline, an AbortSignal or a stop may end before its
- * answer arrives.
+ * response arrives.
  */
 import { clientLimits } from './limits.js';
 import type { ClusterError } from '../errors/errors.js';
 import { clearImmediate, clearTimeout, performance, setImmediate, setTimeout } from '../time/real-time.js';
 
-/** The reasons for ending a call without its answer. */
+/** The reasons for ending a call without its response. */
 export type Interruption = 'Timeout' | 'Aborted' | 'Stopped';
 
 /**
- * Turns an answer into the caller's value, or a promise of it. An instance of ClusterError rejects the call. There is
+ * Turns a response into the caller's value, or a promise of it. An instance of ClusterError rejects the call. There is
  * one function for each kind of call and store.
  */
 export type AnswerForm<Asked extends Call = Call> = (index: number, result: unknown, call: Asked) => unknown;
@@ -121,7 +121,7 @@ export class DeadlineWatch {
   }
 
   /**
-   * An answer that arrived before its deadline, while this thread was blocked, must win. So the ports are polled once
+   * A response that arrived before its deadline, while this thread was blocked, must win. So the ports are polled once
    * more first.
    */
   readonly #wake = (): void => {

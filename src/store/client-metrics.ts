@@ -1,20 +1,20 @@
-/** The counters of a host's calls: pending ones, and writes that ended without an answer. */
+/** The counters of a host's calls: pending ones, and writes that ended without a response. */
 import type { ClusterError, ErrorCode } from '../errors/errors.js';
 import { Histogram, type HistogramCounts } from '../metrics/histogram.js';
 import { performance } from '../time/real-time.js';
 
 /** Counts the calls of all stores in this process. */
 export interface ClientMetrics {
-  /** Calls that are waiting for their answers now. */
+  /** Calls that are currently waiting for a response. */
   readonly writesPending: number;
   readonly readsPending: number;
-  /** Answers since the cluster was started, including refusals by the state machine. */
+  /** Responses since the cluster was started, including refusals by the state machine. */
   readonly writesAnswered: number;
   readonly readsAnswered: number;
-  /** The time from call to answer, sampled once for each message with answers. */
+  /** The time from call to response, sampled once for each batch of responses. */
   readonly writeSeconds: HistogramCounts;
   readonly readSeconds: HistogramCounts;
-  /** Writes that ended without an answer, by error code. A refusal by the state machine counts as an answer. */
+  /** Writes that ended without a response, by error code. A refusal by the state machine counts as a response. */
   readonly writesFailed: Readonly<Record<string, number>>;
 }
 
@@ -41,15 +41,15 @@ const FIRST_BOUND_SECONDS = 0.000_016;
 const BUCKETS = 81;
 const GROWTH = 2 ** 0.25;
 
-/** Counts answered calls, and measures a sample of them. */
+/** Counts completed calls, and measures the latency of a sample. */
 export class AnswerMeter {
   readonly #seconds = new Histogram(FIRST_BOUND_SECONDS, BUCKETS, GROWTH);
   #answered = 0;
   #samples = 0;
 
   /**
-   * Counts this many answers, and returns the place of the one to measure. The places take turns, since calls at the
-   * front have waited longest.
+   * Counts this many responses, and returns the position of the one to measure. The position rotates, since calls at
+   * the front have waited longest.
    */
   answer(calls: number): number {
     this.#answered += calls;

@@ -22,7 +22,10 @@ export interface ConsumerGroup extends GroupListing {
   waiting: number | null;
   /** Partitions with a committed offset, sorted by topic and number. */
   offsets: GroupOffset[];
-  /** All partitions of the topics that it reads, also those without a committed offset. Sorted by topic and number. */
+  /**
+   * All partitions of the topics that the group reads, including those without a committed offset. Sorted by topic and
+   * number.
+   */
   partitions: GroupPartition[];
 }
 
@@ -39,7 +42,7 @@ export interface GroupOffset extends Omit<CommittedOffset, 'committedAt'> {
 }
 
 export interface GroupPartition extends Omit<GroupOffset, 'offset' | 'lag'> {
-  /** Null: the group has not committed one, and `metadata` is empty. */
+  /** Null if the group has no committed offset. `metadata` is then empty. */
   offset: number | null;
   /** Messages after the committed offset. Without one, these are all messages of the partition. */
   unread: number | null;
@@ -51,7 +54,7 @@ export interface GroupOptions extends ReadOptions {
 }
 
 /**
- * Returns one offset for each place, in the same order: that of the oldest message for the side `start`, and otherwise
+ * Returns one offset for each partition, in the same order: the log start offset for the side `start`, and otherwise
  * the end of the committed messages.
  */
 export type FindEnds = (
@@ -87,7 +90,7 @@ type ReadableGroups = Pick<GroupApi, 'list' | 'describe' | 'fetchOffsets' | 'lis
 interface FoundGroup {
   readonly group: GroupDescription;
   readonly committed: readonly Offset[];
-  /** The other partitions of its topics. */
+  /** The partitions of the group's topics that have no committed offset. */
   readonly uncommitted: readonly TopicPartition[];
 }
 

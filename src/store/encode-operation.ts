@@ -20,8 +20,8 @@ export interface Encoding {
   /** Draws the seed of a placement if the caller gave none. */
   readonly random: Random;
   /**
-   * That of `metadata/apply.ts`. Brokers have none, and get the same refusals from the log. The check would make each
-   * of them load and run the code of all operations.
+   * The check from `metadata/apply.ts`. Null in brokers, which get the same refusals from the log: the check would make
+   * each of them load and run the code of all operations.
    */
   readonly refuseMalformed: ((operation: unknown) => ErrorValue | null) | null;
 }

@@ -1,7 +1,7 @@
 /**
  * Consumer groups as applications use them: Kafka's classic protocol, with one method for each request. A call that
- * waits for other members consists of a write and a read, which the store answers once they have joined. Both have the
- * caller's deadline.
+ * waits for other members consists of a write and a read, which completes once they have joined. Both have the caller's
+ * deadline.
  */
 import { ClusterError } from '../errors/errors.js';
 import type {
@@ -30,42 +30,43 @@ import type { CallOptions, ReadOptions } from './options.js';
 export interface GroupApi {
   /**
    * Resolves once all members have joined the generation. The leader receives the list of members and assigns
-   * partitions with `sync`. The others call `sync` to receive their assignment. UnknownMember, Overloaded.
-   * InvalidArgument for protocols that the other members do not support. RebalanceInProgress: not all members joined
-   * before the deadline, or another rebalance has begun, so join again. If the member was already added, the error has
-   * `details.memberId`.
+   * partitions with `sync`. The others call `sync` to receive their assignment. Rejects with `UnknownMember`,
+   * `Overloaded`, or `InvalidArgument` for protocols that the other members do not support. `RebalanceInProgress` means
+   * that not all members joined before the deadline, or that another rebalance has begun: join again. If the member was
+   * already added, the error has `details.memberId`.
    */
   join(request: JoinGroup, o?: CallOptions): Promise<JoinedGroup>;
   /**
    * Resolves once the leader has assigned. If the leader omits `assignments`, the server assigns: with the protocols
    * 'range' and 'uniform' and the metadata `{"topics":["orders"]}`, members receive `{"partitions":{"orders":[0,1]}}`.
-   * UnknownMember, IllegalGeneration. RebalanceInProgress: join again.
+   * Rejects with `UnknownMember`, `IllegalGeneration`, or `RebalanceInProgress`, after which you must join again.
    */
   sync(request: SyncGroup, o?: CallOptions): Promise<{ assignment: string }>;
   /**
-   * Call it several times within `sessionTimeoutMs`: a member that is silent for that long is removed. UnknownMember,
-   * IllegalGeneration. RebalanceInProgress: join again.
+   * Call it several times within `sessionTimeoutMs`: a member that is silent for that long is removed. Rejects with
+   * `UnknownMember`, `IllegalGeneration`, or `RebalanceInProgress`, after which you must join again.
    */
   heartbeat(request: GroupHeartbeat, o?: CallOptions): Promise<void>;
   /**
-   * A heartbeat of the consumer protocol (KIP-848), by which a member joins, changes, tells what it reads, and leaves.
-   * Only one that changes the group is written. GroupNotFound, UnknownMember, StaleMemberEpoch, MemberExists,
-   * Overloaded.
+   * A heartbeat of the consumer protocol (KIP-848), with which a member joins, changes its subscription, reports its
+   * partitions, and leaves. Only heartbeats that change the group are written to the log. Rejects with `GroupNotFound`,
+   * `UnknownMember`, `StaleMemberEpoch`, `MemberExists` or `Overloaded`.
    */
   consumerHeartbeat(request: ConsumerHeartbeat, o?: CallOptions): Promise<ConsumerHeartbeatAnswer>;
-  /** The same for a member of a streams group (KIP-1071), which gets tasks. */
+  /** Like `consumerHeartbeat`, for a member of a streams group (KIP-1071), which is assigned tasks. */
   streamsHeartbeat(request: StreamsHeartbeat, o?: CallOptions): Promise<StreamsHeartbeatAnswer>;
-  /** UnknownMember. */
+  /** Rejects with `UnknownMember`. */
   leave(request: LeaveGroup, o?: CallOptions): Promise<void>;
   /**
    * Works without a member only while the group has none, and creates the group if necessary. Returns the offsets that
-   * were refused while the others were committed. If none was committed, rejects with TopicNotFound or
-   * PartitionNotFound. GroupNotFound, UnknownMember, IllegalGeneration, RebalanceInProgress.
+   * were refused while the others were committed. If none was committed, rejects with `TopicNotFound` or
+   * `PartitionNotFound`. Also rejects with `GroupNotFound`, `UnknownMember`, `IllegalGeneration` or
+   * `RebalanceInProgress`.
    */
   commitOffsets(request: CommitOffsets, o?: CallOptions): Promise<RefusedOffset[]>;
   /**
-   * Deletes all of them or none. Offsets that do not exist cause no error. GroupNotFound. GroupNotEmpty for a topic
-   * that members are reading.
+   * Deletes all of the offsets or none. Offsets that do not exist cause no error. Rejects with `GroupNotFound`, or with
+   * `GroupNotEmpty` for a topic that members are reading.
    */
   deleteOffsets(request: DeleteOffsets, o?: CallOptions): Promise<void>;
   /** Sorted by topic and partition. Empty for an unknown group. */
@@ -78,7 +79,7 @@ export interface GroupApi {
   /** Sorted by id. */
   list(o?: ReadOptions): Promise<GroupListing[]>;
   describe(groupId: string, o?: ReadOptions): Promise<GroupDescription | undefined>;
-  /** Also deletes its offsets. GroupNotFound, GroupNotEmpty. */
+  /** Deletes the group and its offsets. Rejects with `GroupNotFound` or `GroupNotEmpty`. */
   delete(groupId: string, o?: CallOptions): Promise<void>;
 }
 

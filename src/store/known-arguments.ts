@@ -1,6 +1,6 @@
 /**
- * The members that each operation and query accepts. A misspelt one is refused before the operation is encoded. Entries
- * of the log are applied as they are. The types ensure that these lists are complete.
+ * The fields that each operation and query accepts. A misspelt one is refused before the operation is encoded. Log
+ * entries are applied as they are. The types ensure that these lists are complete.
  */
 import { invalid } from '../errors/errors.js';
 import { unknownName } from '../input/known-names.js';
@@ -25,13 +25,13 @@ import type { ControllerRequestMembers, QueryMembers } from '../metadata/queries
 import { TOPIC_SETTINGS, TYPED_FIELDS } from '../metadata/settings/topic-settings.js';
 import type { ProducerEpoch } from '../metadata/transactions/transaction.js';
 
-/** Null: any value. A shape also applies to each object in a list. A function returns the value to send. */
+/** Null accepts any value. A shape also applies to each object in an array. A function returns the value to send. */
 type Taken = Shape | null | ((value: unknown) => unknown);
 
 export interface Shape {
   readonly members: Readonly<Record<string, Taken>>;
   readonly names: readonly string[];
-  /** Members of returned records. They are accepted, since callers pass these records back, and then omitted. */
+  /** Fields of returned records. They are accepted, since callers pass these records back, and then omitted. */
   readonly returned: ReadonlySet<string>;
 }
 
@@ -42,7 +42,7 @@ function shape<Given extends object>(
   return { members, names: Object.keys(members), returned: new Set(returned) };
 }
 
-/** The members of a broker, topic, partition and group in any answer. */
+/** The fields of a broker, topic, partition and group in any result. */
 const BROKER_RECORD: readonly (keyof BrokerInfo | 'state' | 'counts')[] = [
   'id',
   'addr',
@@ -437,7 +437,7 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
   }),
 };
 
-/** The members of an operation itself. Its type determines those of `data`. */
+/** The fields of an operation itself. Its type determines the fields of `data`. */
 export const OPERATION = shape<Operation>({ type: null, data: null, timestamp: null, placementSeed: null });
 
 type Asked = QueryMembers & ControllerRequestMembers;
@@ -535,7 +535,7 @@ function readConfig(given: unknown): unknown {
   return config;
 }
 
-/** Converts a text to the type of our own field. */
+/** Converts a string to the type of our own field. */
 function typedSetting(name: string, field: string, value: unknown): Record<string, unknown> {
   if (field === name) return { [field]: value };
   const text = textOf(value);
@@ -546,7 +546,7 @@ function typedSetting(name: string, field: string, value: unknown): Record<strin
   }
 }
 
-/** Converts numbers and flags to Kafka's text, and lists to a text with commas. */
+/** Converts numbers and booleans to Kafka's string form, and arrays to a comma-separated string. */
 function textOf(value: unknown): unknown {
   if (Array.isArray(value)) return value.join(',');
   return typeof value === 'number' || typeof value === 'boolean' || typeof value === 'bigint' ? String(value) : value;

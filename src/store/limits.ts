@@ -24,7 +24,7 @@ export const clientLimits = {
   /** Waiting reads, sent or not. */
   maxPendingReads: 65_536,
   /**
-   * How many writes of a session that ended as `OutcomeUnknown` keep their answers, and for how many later sequence
+   * How many writes of a session that ended as `OutcomeUnknown` keep their results, and for how many later sequence
    * numbers.
    */
   maxUnknownWrites: 1024,

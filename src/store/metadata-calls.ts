@@ -58,7 +58,7 @@ export interface Sequel {
   readonly failed: (error: ClusterError) => ClusterError;
 }
 
-/** Repeats the request for the answer if the wait is interrupted. */
+/** If the wait is interrupted, the caller must repeat the request to get its result. */
 const holdingWrites: Holding<Write> = {
   held({ session, sequence }) {
     session.addUnknown(sequence);
@@ -122,7 +122,7 @@ export class MetadataCalls {
 
   /**
    * Writes, and then reads the eventual result, with one deadline and one signal. `sequel` receives the written data
-   * and the answer.
+   * and the write's result.
    */
   writeThenRead<Value>(
     type: OperationType,
@@ -178,7 +178,7 @@ export class MetadataCalls {
 
   /**
    * A call with `validateOnly` becomes a linearizable read of the state that the write would change. Sent as an
-   * operation, it would give the same answer, but every node would store and sync a useless log entry.
+   * operation, it would give the same result, but every node would store and sync a useless log entry.
    */
   #writeOrValidate<Value>(
     type: OperationType,

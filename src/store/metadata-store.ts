@@ -29,20 +29,22 @@ import type { MetadataView } from './metadata-view.js';
 import type { CallOptions, ReadOptions, ValidateOptions, Wait, WatchOptions } from './options.js';
 
 export interface MetadataStore extends AsyncDisposable {
-  /** BrokerExists. */
+  /** Rejects with `BrokerExists`. */
   registerBroker(broker: NewBroker, o?: CallOptions): Promise<BrokerInfo>;
-  /** BrokerNotFound. The replicas of the broker stay, offline. */
+  /** The broker's replicas remain, offline. Rejects with `BrokerNotFound`. */
   unregisterBroker(id: number, o?: CallOptions): Promise<void>;
-  /** BrokerNotFound. */
+  /** Rejects with `BrokerNotFound`. */
   updateBroker(id: number, change: BrokerChange, o?: CallOptions): Promise<BrokerInfo>;
   /**
-   * Goes to the leader's controller. Call it several times within `brokerSessionTimeoutMs`. After its first heartbeat,
-   * a broker that is silent for that long is fenced ('unreachable'), until its next one. BrokerNotFound, StaleEpoch.
+   * Sends a heartbeat to the leader's controller. Call it several times within `brokerSessionTimeoutMs`. After its
+   * first heartbeat, a broker that is silent for that long is fenced ('unreachable') until its next one. Rejects with
+   * `BrokerNotFound` or `StaleEpoch`.
    */
   heartbeat(beat: BrokerHeartbeat, o?: CallOptions): Promise<HeartbeatAnswer>;
 
   /**
-   * Also creates its partitions by default, in one atomic operation. TopicExists, NotEnoughBrokers, InvalidAssignment.
+   * Creates the topic and, by default, its partitions, in one atomic operation. Rejects with `TopicExists`,
+   * `NotEnoughBrokers` or `InvalidAssignment`.
    */
   createTopic(name: string, spec: NewTopic, o?: CallOptions): Promise<TopicInfo>;
   /**
@@ -50,14 +52,15 @@ export interface MetadataStore extends AsyncDisposable {
    * does not stop the others. A name that occurs more than once is refused each time.
    */
   createTopics(topics: readonly ({ name: string } & NewTopic)[], o?: ValidateOptions): Promise<TopicResult[]>;
-  /** Also deletes its partitions. TopicNotFound. */
+  /** Deletes the topic and its partitions. Rejects with `TopicNotFound`. */
   deleteTopic(name: string, o?: CallOptions): Promise<void>;
-  /** Merges the change into the topic's settings. TopicNotFound. */
+  /** Merges the change into the topic's settings. Rejects with `TopicNotFound`. */
   updateTopic(name: string, change: { config: Partial<TopicConfig> }, o?: CallOptions): Promise<TopicInfo>;
 
   /**
    * Applies all changes or none (KIP-339). The keys are Kafka's names, even for the typed fields, and each may occur
-   * once. TopicNotFound. InvalidArgument for names, values or combinations that Kafka does not allow.
+   * once. Rejects with `TopicNotFound`, or with `InvalidArgument` for names, values or combinations that Kafka does not
+   * allow.
    */
   alterTopicConfigs(name: string, changes: readonly ConfigChange[], o?: ValidateOptions): Promise<TopicInfo>;
 
@@ -71,11 +74,11 @@ export interface MetadataStore extends AsyncDisposable {
     replicationFactor: number,
     o?: ReadOptions & { strategy?: Strategy; placementSeed?: number },
   ): Promise<PartitionInfo[]>;
-  /** TopicNotFound, PartitionExists, InvalidAssignment. */
+  /** Rejects with `TopicNotFound`, `PartitionExists` or `InvalidAssignment`. */
   createPartition(partition: NewPartition, o?: CallOptions): Promise<PartitionInfo>;
   /** Creates all of them or none. */
   createPartitions(partitions: readonly NewPartition[], o?: CallOptions): Promise<PartitionInfo[]>;
-  /** PartitionNotFound, InvalidAssignment, StaleEpoch. The next three methods have the same errors. */
+  /** Rejects with `PartitionNotFound`, `InvalidAssignment` or `StaleEpoch`, as do the next three methods. */
   updatePartition(topic: string, partition: number, change: PartitionChange, o?: CallOptions): Promise<PartitionInfo>;
   /** The epoch must be higher than the current one. */
   updateLeader(
@@ -98,20 +101,20 @@ export interface MetadataStore extends AsyncDisposable {
   ): Promise<PartitionInfo>;
 
   /**
-   * The topic then has `total` partitions. Returns the new ones. TopicNotFound, NotEnoughBrokers. InvalidArgument
-   * unless `total` is higher than before.
+   * Adds partitions until the topic has `total`, and returns the new ones. Rejects with `TopicNotFound`,
+   * `NotEnoughBrokers`, or `InvalidArgument` unless `total` is higher than before.
    */
   addPartitions(topic: string, total: number, o?: CallOptions): Promise<PartitionInfo[]>;
   /**
-   * A leader's report of the replicas in sync, checked as in KRaft. StaleEpoch unless all three epochs are current.
-   * InvalidArgument unless the broker leads, and if the ISR contains other brokers than replicas or lacks the leader.
-   * IneligibleReplica for a fenced or draining member. BrokerNotFound, PartitionNotFound.
+   * A leader's report of its ISR, checked as in KRaft. Rejects with `StaleEpoch` unless all three epochs are current;
+   * with `InvalidArgument` if the broker is not the leader, or the ISR contains non-replicas or lacks the leader; with
+   * `IneligibleReplica` for a fenced or draining member; and with `BrokerNotFound` or `PartitionNotFound`.
    */
   alterIsr(change: AlterIsr, o?: CallOptions): Promise<PartitionInfo>;
   /**
    * Returns the changed partitions. 'preferred': the first replica becomes leader if it is in sync and alive.
    * 'unclean': partitions without a leader get one, even if it is not in sync. Default: all partitions, at most 10,000
-   * in one call. PartitionNotFound.
+   * in one call. Rejects with `PartitionNotFound`.
    */
   electLeaders(
     kind: 'preferred' | 'unclean',
@@ -119,9 +122,9 @@ export interface MetadataStore extends AsyncDisposable {
     o?: CallOptions,
   ): Promise<PartitionInfo[]>;
   /**
-   * Changes all of them or none. Returns each partition as it is afterwards. The move is complete once all new replicas
-   * are in sync, and null cancels it. PartitionNotFound. InvalidAssignment for replicas that are not distinct or not
-   * registered, and if there is nothing to cancel.
+   * Changes all of the partitions or none, and returns their new state. A move is complete once all new replicas are in
+   * sync, and null cancels it. Rejects with `PartitionNotFound`, or with `InvalidAssignment` if the replicas are not
+   * distinct or not registered, or if there is nothing to cancel.
    */
   alterReassignments(
     changes: readonly { topic: string; partition: number; replicas: readonly number[] | null }[],
@@ -146,7 +149,7 @@ export interface MetadataStore extends AsyncDisposable {
   /** Consumer groups. */
   readonly groups: GroupApi;
 
-  /** The general forms of the methods above. They also return the log index at which the answer holds. */
+  /** The general forms of the methods above. They also return the log index at which the result holds. */
   propose(operation: Operation, o?: CallOptions): Promise<{ index: number; value: unknown }>;
   query(query: Query, o?: ReadOptions): Promise<{ index: number; value: unknown }>;
 

@@ -11,10 +11,10 @@ import type { Router } from './router.js';
 import type { ViewFeed } from './view-feed.js';
 
 /**
- * Never older than any answer that its store has returned. Reads are synchronous and send no message. Results are
- * frozen, and a record, a list or the image stays the same object until it changes. Once the view is closed, or its
- * store or cluster has ended, everything but `close` throws `Stopped`, so that an outdated copy is never mistaken for a
- * current one.
+ * A local copy of the metadata, never older than any result that its store has returned. Reads are synchronous and send
+ * no message. Results are frozen, and a record, an array or the image stays the same object until it changes. Once the
+ * view is closed, or its store or cluster has ended, everything but `close` throws `Stopped`, so that an outdated copy
+ * is never mistaken for a current one.
  */
 export interface MetadataView extends Disposable {
   /** The log index up to which the view is complete. */
@@ -30,7 +30,7 @@ export interface MetadataView extends Disposable {
   getPartition(topic: string, partition: number): Readonly<PartitionInfo> | undefined;
   /** Sorted by number. Empty for an unknown topic. */
   listPartitions(topic: string): readonly Readonly<PartitionInfo>[];
-  /** Resolves once the view has reached `index`. Timeout, NoLeader, Aborted, Stopped. */
+  /** Resolves once the view has reached `index`. Rejects with `Timeout`, `NoLeader`, `Aborted` or `Stopped`. */
   waitForIndex(index: number, o?: Wait): Promise<void>;
   /** May be called more than once. */
   close(): void;

@@ -1,9 +1,9 @@
-/** The errors that end a call without an answer, with the same wording for writes and reads. */
+/** The errors that end a call without a response, with the same wording for writes and reads. */
 import { ClusterError, invalid, toClusterError, type ErrorValue } from '../errors/errors.js';
 import type { Interruption } from './call.js';
 import type { Write } from './write.js';
 
-/** The write was sent, and may take effect now or later. Only a repetition under its request id tells. */
+/** The write was sent, and may take effect now or later. Only a retry with the same request id reveals which. */
 export function outcomeUnknown(write: Write, cause: Interruption): ClusterError {
   const requestId = write.options.requestId ?? write.session.requestId(write.sequence);
   return new ClusterError(

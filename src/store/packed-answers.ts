@@ -1,6 +1,6 @@
 /**
- * Packs the answers of the metadata for the way from a metadata-store's thread to a client. Most are a partition or
- * null, and travel as numbers, which is quicker than cloning an object for each.
+ * Packs metadata results for the trip from a metadata-store's thread to a client. Most are a partition or null, and
+ * travel as numbers, which is faster than cloning an object for each.
  */
 import type { OperationAnswer } from '../metadata/answer.js';
 import type { PartitionInfo } from '../metadata/model.js';
@@ -11,7 +11,7 @@ const Kind = { partition: 0, nothing: 1, other: 2 } as const;
 
 const packer = new RecordPacker();
 
-/** Other messages stay as they are, and so does one with at most one answer in each list. */
+/** Other messages stay as they are, and so does a message with at most one result in each array. */
 export function packedIfMany(message: StoreToHost): StoreToHost {
   if (message.kind !== 'answers' && message.kind !== 'readAnswers') return message;
   const lists = message.kind === 'answers' ? message.runs.map(({ results }) => results) : [message.values];

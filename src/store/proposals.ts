@@ -55,7 +55,7 @@ export class Proposals {
   /** The highest index of any answer. */
   #knownIndex = 0;
   #target: Target | null = null;
-  /** Counts the targets. 0 before the first. */
+  /** Counts the changes of target. 0 before the first target. */
   #targetNumber = 0;
 
   constructor(host: ProposalsHost) {
@@ -101,7 +101,7 @@ export class Proposals {
     }
   }
 
-  /** The leader or its admission has changed, or there is none. */
+  /** Call this when the leader or its admission has changed. `target` is null if there is no leader. */
   retarget(target: Target | null): void {
     this.#target = target;
     if (target !== null) {
@@ -119,7 +119,7 @@ export class Proposals {
     this.#host.scheduleFlush();
   }
 
-  /** The threads of a node have ended, so writes that only this node may answer will get no answer. */
+  /** Call this when a node's threads have ended. Writes that are bound to this node will get no response. */
   nodeEnded(nodeId: number): void {
     this.#list.visit((write) => {
       if (write.writer.nodeId === nodeId && write.timesSent > 0) this.interrupt(write, 'Stopped');
@@ -158,7 +158,7 @@ export class Proposals {
     return earliest;
   }
 
-  /** No answer can arrive any more. `certain`: the error for writes that were never sent. */
+  /** Ends all writes, since no response can arrive any more. `certain`: the error for writes that were never sent. */
   endAll(certain: () => ClusterError): void {
     this.#list.visit((write) => {
       if (write.opensSession) this.#settle(write);
@@ -294,7 +294,7 @@ export class Proposals {
     this.#forget(write);
   }
 
-  /** The write is no longer sent, and only its answer can still find it. */
+  /** Stops resending the write. Only its response can still find it. */
   #detach(write: Write): void {
     write.settled = true;
     this.#list.remove(write);

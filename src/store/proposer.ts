@@ -1,6 +1,6 @@
 /**
- * Writes and reads for a cluster with a user's own state machine. Entries and requests are bytes, and answers are
- * returned as the machine gave them.
+ * Writes and reads for a cluster with a custom state machine. Entries and requests are bytes, and results are returned
+ * as the machine gave them.
  */
 import { isUint8Array } from 'node:util/types';
 import { crc32 } from 'node:zlib';

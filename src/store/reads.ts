@@ -21,7 +21,7 @@ import { AnswerMeter } from './client-metrics.js';
 import { clientLimits } from './limits.js';
 import { notLeader, overloaded } from './outcomes.js';
 
-/** One life of a node as reads see it. */
+/** One incarnation of a node, as reads see it. */
 export interface ReadLink {
   /** Reads that this node will answer once something has changed. */
   readonly parked: Map<string, Read>;
@@ -29,7 +29,7 @@ export interface ReadLink {
   readonly reads: Readonly<Record<'linearizable' | 'local', Map<number, readonly Read[]>>>;
   postReads(batch: ReadBatch, lane: Pick<ReadLane, 'local' | 'toController'>): void;
   forgetReads(reads: readonly ParkedRead[]): void;
-  /** Requests the next piece of the answer. */
+  /** Requests the next chunk of the result. */
   askForMore(read: ParkedRead): void;
 }
 
@@ -64,9 +64,9 @@ export interface Read extends Call {
   readonly form: AnswerForm<Read>;
   /** The node that was asked. Null while the read waits. */
   link: ReadLink | null;
-  /** Its name at the node while it is parked there. */
+  /** The read's identifier at the node while it is parked there. */
   parked: ParkedRead | null;
-  /** The pieces of an answer that have arrived. Null: none. */
+  /** The chunks of the result that have arrived. Null if there are none. */
   collected: CollectedAnswer | null;
 }
 
@@ -180,8 +180,7 @@ export class Reads {
   }
 
   /**
-   * Handles one piece in a turn. A port delivers whatever arrives while it is being read, so everything else would
-   * wait.
+   * Handles one chunk per turn. A port delivers whatever arrives while it is being read, so everything else would wait.
    */
   receivedPiece(link: ReadLink, piece: PostedPiece): void {
     setImmediate(() => this.#takePiece(link, piece));
@@ -321,7 +320,7 @@ function takeSome({ waiting }: ReadLane, count: number): Read[] {
   return reads;
 }
 
-/** For an answer or a refusal. */
+/** Removes and returns a batch when its response or refusal arrives. */
 function takeBatch({ reads }: ReadLink, id: number): readonly Read[] {
   const batch = reads.linearizable.get(id) ?? reads.local.get(id);
   reads.linearizable.delete(id);

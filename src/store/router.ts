@@ -34,7 +34,7 @@ export interface Leader {
   readonly committedInTerm: boolean;
 }
 
-/** Only the index of its answer matters. */
+/** Only the index of this query's response matters. */
 const ANY_QUERY = { type: 'get_broker', id: 1 };
 
 export class Router {
@@ -90,7 +90,7 @@ export class Router {
     this.#deadlines.unref();
   }
 
-  /** A new life of a node has started. It replaces the previous one. */
+  /** Attaches a node's new incarnation, which replaces the previous one. */
   attachNode(id: number, life: number, nodePort: MessagePort, storePort: MessagePort): void {
     const before = this.#links.get(id);
     if (before !== undefined) this.#detach(before);
@@ -110,7 +110,7 @@ export class Router {
     this.#scheduleFlush();
   }
 
-  /** The threads of that life have ended. The answers that they sent are still handled. */
+  /** Call this when that incarnation's threads have ended. The responses that they sent are still handled. */
   detachNode(id: number, life: number): void {
     const link = this.#links.get(id);
     if (link?.life === life) this.#detach(link);
@@ -138,7 +138,7 @@ export class Router {
     return link === null ? null : { id: link.id, term: link.term, committedInTerm: link.committedInTerm };
   }
 
-  /** Settles with the value that `form` makes of the answer, or rejects with a ClusterError. */
+  /** Settles with the value that `form` makes of the response, or rejects with a ClusterError. */
   propose(writer: Writer, command: EncodedCommand, call: CallArguments, form: AnswerForm<Write>): Promise<unknown> {
     const refusal = this.#refusal(call, false);
     if (refusal !== null) return Promise.reject(refusal);

@@ -1,5 +1,5 @@
 /**
- * The views of one store. A call settles only once they have reached the index of its answer, so that a view never
+ * The views of one store. A call settles only once they have reached the index of its result, so that a view never
  * shows older data than an earlier call.
  */
 import { ClusterError } from '../errors/errors.js';
@@ -12,7 +12,7 @@ import { stopped } from './outcomes.js';
 import type { Router } from './router.js';
 import type { ViewFeed } from './view-feed.js';
 
-/** A call whose answer has arrived. */
+/** A call whose response has arrived. */
 export interface Answered<Asked extends Call> {
   readonly index: number;
   readonly call: Asked;
@@ -20,7 +20,7 @@ export interface Answered<Asked extends Call> {
   readonly value: unknown;
 }
 
-/** What a kind of call must do when its answer is held back. */
+/** What a kind of call must do when its result is held back. */
 export interface Holding<Asked extends Call> {
   held(call: Asked): void;
   released(call: Asked): void;
@@ -31,7 +31,7 @@ export interface Holding<Asked extends Call> {
 export class StoreViews {
   readonly #router: Router;
   readonly #nodeId: number | null;
-  /** Views being opened, and open ones. Answers are held back only for open ones. */
+  /** Views being opened, and open ones. Results are held back only for open ones. */
   readonly #views = new Set<OpenView>();
   readonly #open = new Set<OpenView>();
   /** The feed that all open views share. */
@@ -90,7 +90,7 @@ export class StoreViews {
     }
   }
 
-  /** Answers are no longer held back for a closed view. */
+  /** Results are no longer held back for a closed view. */
   #forget(view: OpenView, feed: ViewFeed): void {
     this.#views.delete(view);
     this.#open.delete(view);

@@ -7,7 +7,7 @@ import { toClusterError, type ClusterError, type ErrorValue } from '../errors/er
 import type { StoreToSubscriber, SubscriberToStore } from '../metadata/watching/messages.js';
 import { setImmediate } from '../time/real-time.js';
 
-/** One life of a node as subscriptions see it. */
+/** One incarnation of a node, as subscriptions see it. */
 export interface SubscriptionLink {
   readonly id: number;
   readonly attached: boolean;
@@ -31,10 +31,10 @@ export interface SubscriptionOwner {
   readonly wantedIndex?: number;
   /** The index to continue from. Null: start without any data. */
   position(): number | null;
-  /** Another node is asked from now on, and a partly received message will not be completed. */
+  /** Called when the subscription moves to another node. A partly received message will not be completed. */
   moved(): void;
   received(message: StoreToSubscriber): void;
-  /** No node can continue from its position. The subscription is closed. */
+  /** Called when no node can continue from the position. The subscription is closed. */
   failed(error: ClusterError): void;
 }
 
@@ -88,7 +88,7 @@ export class Subscriptions {
     this.#leave(subscription);
   }
 
-  /** The leader has changed, or a node has started or ended. */
+  /** Call this when the leader has changed, or a node has started or ended. */
   reroute(): void {
     for (const subscription of this.#open) this.#direct(subscription);
   }

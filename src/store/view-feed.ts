@@ -65,7 +65,9 @@ export class ViewFeed implements SubscriptionOwner {
     return this.#wantedIndex;
   }
 
-  /** From the first call on, the index follows entries that leave the image as it is only as far as it is wanted. */
+  /**
+   * After the first call, entries that leave the image unchanged advance the index only up to the highest wanted one.
+   */
   want(index: number): void {
     if (index <= this.#wantedIndex && this.#wantedIndex < Infinity) return;
     this.#wantedIndex = index;

@@ -21,7 +21,7 @@ export interface Deadline {
   readonly limit: string;
   /** A sentence that ends the timeout message. */
   readonly advice?: string;
-  /** That of `at`. Default: the real one. */
+  /** The clock that `at` refers to. Default: the real clock. */
   readonly clock?: Clock;
 }
 
@@ -32,7 +32,7 @@ const RESTORED_BYTES_A_MS = 5_000;
 const LATE: readonly ErrorCode[] = ['Timeout', 'NoLeader'];
 const SHORTEST_ATTEMPT_MS = 100;
 
-/** How long a start may take for one step. A thread answers only after it has read all its files. */
+/** How long a start may take for one step. A thread responds only after it has read all its files. */
 export function patienceMs(storedBytes: number): number {
   return Math.max(PATIENCE_MS, storedBytes / RESTORED_BYTES_A_MS);
 }

@@ -12,7 +12,9 @@ interface Waiting {
 }
 
 export interface WatchOwner {
-  /** The watch is about to wait in a feed that is catching up. Another feed may already have what it needs. */
+  /**
+   * Called when the watch is about to wait in a feed that is catching up. Another feed may already have what it needs.
+   */
   readOn(watch: Watch): void;
   ended(watch: Watch): void;
 }

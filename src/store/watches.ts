@@ -62,18 +62,18 @@ export class Watches implements WatchOwner {
     return watch;
   }
 
-  /** Ends them without an error. */
+  /** Ends a store's watches without an error. */
   endAllOf(store: object): void {
     for (const watch of this.#watches) if (watch.store === store) watch.end(null);
   }
 
-  /** Ends all of them without an error, and refuses new ones. */
+  /** Ends all watches without an error, and refuses new ones. */
   stop(): void {
     this.#stopped = true;
     for (const watch of this.#watches) watch.end(null);
   }
 
-  /** Ends all of them with an error, after the changes that have arrived. */
+  /** Ends all watches with an error, after the changes that have arrived. */
   failAll(error: ClusterError): void {
     for (const watch of this.#watches) watch.fail(error);
   }

@@ -52,7 +52,7 @@ export class Write implements Call {
   /** The batch in which it was last sent. Null: it was not sent. */
   batch: Batch | null = null;
   timesSent = 0;
-  /** It has already moved to a new session once. */
+  /** Whether the write has already moved to a new session once. */
   moved = false;
   readonly writer: Writer;
   readonly session: StoreSession<Write>;
@@ -86,7 +86,7 @@ export class Write implements Call {
     return this.sequence === 0;
   }
 
-  /** `value`: the result of the answer form. */
+  /** `value`: what the call's `AnswerForm` returned. */
   conclude(value: unknown): void {
     if (value instanceof ClusterError) this.reject(value);
     else this.resolve(value);
@@ -285,17 +285,17 @@ export class SendWindow {
 }
 
 /**
- * One client session (thesis 6.3). It numbers a store's writes, and knows the lowest one whose answer is still needed.
- * The state machine can drop all answers below it. Sequence number 0 opens the session.
+ * One client session (thesis 6.3). It numbers a store's writes, and knows the lowest one whose result is still needed.
+ * The state machine can drop all results below it. Sequence number 0 opens the session.
  */
 export class StoreSession<Pending> {
   /** In the form that envelopes use. */
   readonly id: string;
-  /** Writes whose answer has not arrived, settled or not. */
+  /** Writes whose response has not arrived, settled or not. */
   readonly pending = new PendingWindow<Pending>();
   /**
-   * Sequence numbers that ended as `OutcomeUnknown`, oldest first, with the next number at that time. A repetition
-   * under their request id returns the first answer.
+   * Sequence numbers that ended as `OutcomeUnknown`, oldest first, with the next number at that time. A retry with
+   * their request id returns the first result.
    */
   readonly #unknown = new Map<number, number>();
   #nextSequence = 0;

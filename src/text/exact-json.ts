@@ -1,6 +1,6 @@
 /**
- * JSON for the values of messages. `JSON.parse` rounds whole numbers of 64 bits, and `JSON.stringify` writes `{}` or
- * `null` for what it cannot express. A test must not send or see anything but the real value.
+ * JSON for message values. `JSON.parse` rounds 64-bit integers, and `JSON.stringify` writes `{}` or `null` for what it
+ * cannot express. A test must not send or see anything but the real value.
  */
 import { types } from 'node:util';
 import { ClusterError, invalid } from '../errors/errors.js';
@@ -11,7 +11,7 @@ import { JSON_TOKEN } from './json-token.js';
 const MARK = randomUuid();
 const MARKED = new RegExp(`"${MARK}(-?\\d+)"`, 'g');
 
-/** As `JSON.parse`, but a whole number whose digits would change becomes a `bigint`. */
+/** Like `JSON.parse`, but an integer whose digits would change becomes a `bigint`. */
 export function parseJson(text: string): unknown {
   const parsed: unknown = JSON.parse(text);
   if (!/\d{16}/.test(text)) return parsed;
@@ -47,7 +47,7 @@ export function decodedJson(value: unknown): string {
 function checkMember(this: Readonly<Record<string, unknown>>, name: string, value: unknown): unknown {
   if (typeof value === 'bigint') return `${MARK}${value}`;
   const isOmitted = ['undefined', 'function', 'symbol'].includes(typeof value);
-  // An object leaves such a member out, as everyone expects. A list would get `null` instead.
+  // An object omits such a field, as everyone expects. An array would get `null` instead.
   const lost = isOmitted && (name === '' || Array.isArray(this)) ? typeof value : findLost(value, this[name]);
   if (lost === null) return value;
   const place = name === '' ? '' : ` at ${JSON.stringify(name)}`;

@@ -10,7 +10,7 @@ export interface Shown {
 /** Deeper parts are not indented further. */
 const MAX_LEVELS = 40;
 
-/** Keeps every character but the spaces: a parsed number may have lost digits, and a parsed object repeated members. */
+/** Keeps every character but the spaces, since parsing could lose a number's digits or an object's repeated fields. */
 export function indentJson(text: string, most: number, visible: (token: string) => string): Shown {
   let shown = '';
   let level = 0;

@@ -1,2 +1,2 @@
-/** In valid JSON: a text, a bracket, a comma, a colon, or a number or word. */
+/** Matches one token of valid JSON: a string, a bracket, a comma, a colon, a number or a literal. */
 export const JSON_TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]|[^\s"{}[\],:]+/g;

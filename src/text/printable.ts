@@ -10,8 +10,8 @@ export function printable(text: string): string {
 }
 
 /**
- * Whether bytes that are valid UTF-8 are still no text, such as a small number from Java's LongSerializer. Texts have
- * no control characters but tabs, line ends and the escape sequences of coloured logs.
+ * Whether valid UTF-8 is binary data all the same, such as a small number from Java's LongSerializer. Text has no
+ * control characters but tabs, line ends and the escape sequences of coloured logs.
  */
 export function isBinary(text: string): boolean {
   return /\p{Cc}/u.test(text.replace(TEXT_CONTROLS, ''));

@@ -1,6 +1,6 @@
 /** Patterns of names. */
 
-/** In the pattern, `*` stands for any text. */
+/** In the pattern, `*` matches any characters. */
 export function fits(pattern: string, name: string): boolean {
   const [head = '', ...parts] = pattern.split('*');
   const tail = parts.pop();

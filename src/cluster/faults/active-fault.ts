@@ -1,4 +1,4 @@
-/** One fault of requests in the host's thread: it runs the test's callbacks, and knows which request was hit first. */
+/** The host's side of one request fault: runs the test's callbacks, and remembers the first request that was hit. */
 import { endCounts, hitsOf, leftOf } from '../../collections/fault-counts.js';
 import type { CaughtRequest, Disturbance, FaultNotice } from '../../broker/faults/fault-messages.js';
 import { ClusterError } from '../../errors/errors.js';
@@ -18,7 +18,10 @@ export class ActiveFault {
   readonly #checked: CheckedFault;
   #first: CaughtRequest | null = null;
   #isAnswered = false;
-  /** The hits of which the brokers have told. They tell of all if the fault has a `hold`, otherwise of the first. */
+  /**
+   * The number of hits that the brokers have reported. They report every hit if the fault has a `hold`, otherwise only
+   * the first.
+   */
   #noticeCount = 0;
   /** The first exception of a callback. */
   #failure: { readonly thrown: unknown } | null = null;
@@ -33,7 +36,7 @@ export class ActiveFault {
     return leftOf(this.disturbance.counts, Date.now());
   }
 
-  /** The brokers have nothing more to tell about it. */
+  /** Whether the brokers will send no more notices about this fault. */
   get isOver(): boolean {
     if (this.left > 0) return false;
     const hits = hitsOf(this.disturbance.counts);
@@ -44,7 +47,7 @@ export class ActiveFault {
     endCounts(this.disturbance.counts);
   }
 
-  /** Resolves when the request may go on, with whether the fault wants it. */
+  /** Resolves when the request may continue, with whether the fault applies to it. */
   async onNotice(notice: FaultNotice): Promise<boolean> {
     if (notice.kind === 'answered') {
       this.#isAnswered = true;
@@ -63,7 +66,7 @@ export class ActiveFault {
     }
   }
 
-  /** The connections of this broker are closed. */
+  /** Call this when a broker's connections have closed. */
   loseBroker(id: number): void {
     if (this.#first?.broker === id) this.#isAnswered = true;
   }

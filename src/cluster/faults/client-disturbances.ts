@@ -12,7 +12,7 @@ interface DisturbedBroker {
   takeRecord(isLast: boolean): Promise<readonly ClientRequest[]>;
 }
 
-/** Beyond this, a record forgets its oldest requests. */
+/** Beyond this limit, a recording drops its oldest requests. */
 const MAX_RECORDED = 100_000;
 
 export class ClientDisturbances {
@@ -22,7 +22,7 @@ export class ClientDisturbances {
   #lastId = 0;
   /** Counts the calls of `end`, which also apply to faults that are still being read. */
   #ends = 0;
-  /** What each running record has collected. */
+  /** The requests that each active recording has collected. */
   readonly #records = new Set<ClientRequest[]>();
   readonly #cutRecords = new WeakSet<ClientRequest[]>();
 
@@ -59,14 +59,14 @@ export class ClientDisturbances {
     });
   }
 
-  /** The thread of this broker has ended. */
+  /** Call this when a broker's thread has ended. */
   loseBroker(id: number): void {
     for (const fault of this.#faults) fault.loseBroker(id);
   }
 
   async record(): Promise<Omit<RequestRecord, 'calls'>> {
     const own: ClientRequest[] = [];
-    // What the brokers have recorded so far belongs to earlier records only.
+    // What the brokers have recorded so far belongs only to earlier recordings.
     await Promise.all(this.#brokers().map((broker) => this.collect(broker, false)));
     this.#records.add(own);
     await this.#applyAll();
@@ -88,7 +88,10 @@ export class ClientDisturbances {
     };
   }
 
-  /** Must run with `isLast` before a broker is ended, since its record ends with its thread. */
+  /**
+   * Collects a broker's recorded requests. Must run with `isLast` before the broker is ended, since they are lost with
+   * its thread.
+   */
   async collect(broker: DisturbedBroker, isLast: boolean): Promise<void> {
     if (this.#records.size === 0) return;
     const taken = await broker.takeRecord(isLast);
@@ -99,7 +102,7 @@ export class ClientDisturbances {
     }
   }
 
-  /** For a broker that has just started, and knows of nothing. */
+  /** Sends the active faults and recordings to a broker that has just started. */
   async restore(broker: DisturbedBroker): Promise<void> {
     if (this.#faults.length > 0 || this.#records.size > 0) await this.#apply(broker);
   }
@@ -112,7 +115,7 @@ export class ClientDisturbances {
     );
   }
 
-  /** Ends all faults. Records go on. */
+  /** Ends all faults. Recordings continue. */
   end(): void {
     this.#ends += 1;
     for (const fault of this.#faults) fault.end();

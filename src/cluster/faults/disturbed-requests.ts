@@ -9,32 +9,34 @@ export interface RequestFault {
   api?: string | readonly string[];
   broker?: number;
   clientId?: string;
-  /** Only requests that name this group. A Fetch names none. FindCoordinator counts only if `api` names it. */
+  /** Only requests for this group. A Fetch names no group. FindCoordinator matches only if `api` lists it. */
   group?: string;
-  /** The same for a transactional id, which a Produce names too. */
+  /**
+   * Only requests for this transactional id, which includes Produce. FindCoordinator matches only if `api` lists it.
+   */
   transactionalId?: string;
   topic?: string;
   partition?: number;
   /** Only requests that write, ask for or commit the message at this offset, or a later one. */
   offset?: number;
-  /** Decides about each request that the other members select. The request waits for it. */
+  /** Decides whether the fault applies to a request that the other fields select. The request waits for the result. */
   when?: (request: CaughtRequest) => boolean | Promise<boolean>;
   /** The request waits until this has run, and its promise has settled. */
   hold?: (request: CaughtRequest) => unknown;
   /** The request waits for this time, after `hold`. */
   delayMs?: number;
-  /** Kafka's name of an error, such as 'NOT_ENOUGH_REPLICAS', or its number. Default: the request is answered. */
+  /** Kafka's name of an error, such as 'NOT_ENOUGH_REPLICAS', or its code. Default: the normal response. */
   error?: string | number;
-  /** Closes the connection instead of answering. */
+  /** Closes the connection instead of responding. */
   disconnect?: boolean;
   /**
-   * The request takes effect first, and only its response is disturbed. Default: only for errors with which Kafka
-   * answers a write that is in the log, such as NOT_ENOUGH_REPLICAS_AFTER_APPEND.
+   * The request takes effect first, and only its response is disturbed. Default: true only for errors that Kafka
+   * returns after appending a write, such as NOT_ENOUGH_REPLICAS_AFTER_APPEND.
    */
   afterEffect?: boolean;
   /** Fetches deliver only the messages before this offset. Consumers that are past it are not disturbed. */
   endFetchAt?: number;
-  /** How many requests. Default: 1, or `Infinity` with `durationMs`. `Infinity`: all until `end()`. */
+  /** How many requests to disturb. Default: 1, or `Infinity` with `durationMs`. `Infinity` means all until `end()`. */
   count?: number;
   /** The fault ends this long after it has first fired. */
   durationMs?: number;
@@ -43,7 +45,7 @@ export interface RequestFault {
 export interface DisturbedRequests {
   /** Recorded requests name it as their `fault`. */
   readonly id: number;
-  /** The members with which it was begun. */
+  /** The options with which the fault was created. */
   readonly fault: Readonly<RequestFault>;
   /** How many requests are still to be disturbed. */
   readonly left: number;
@@ -55,9 +57,9 @@ export interface DisturbedRequests {
    * threw.
    */
   fired(options?: Wait): Promise<CaughtRequest>;
-  /** The same, but only once that request has been answered, or its connection is closed. */
+  /** Like `fired()`, but resolves only once that request has its response, or its connection is closed. */
   answered(options?: Wait): Promise<CaughtRequest>;
-  /** The brokers answer as usual again. Requests that are already held or delayed go on waiting. */
+  /** Ends the fault. Requests that are already held or delayed keep waiting. */
   end(): void;
 }
 
@@ -66,9 +68,9 @@ export interface RequestRecord {
    * The requests that were answered or lost their connection since the recording began, in the order of their arrival.
    */
   requests(api?: string): Promise<ClientRequest[]>;
-  /** The calls of the helpers since then: sends, reads, waits, resets and clears. */
+  /** The helper calls since the recording began: sends, reads, waits, resets and clears. */
   calls(): HelperCall[];
-  /** True once `requests()` has found the record at its limit, so that it lacks older requests. */
+  /** True once `requests()` has found the recording at its size limit, which means that older requests were dropped. */
   readonly isCut: boolean;
   stop(): Promise<void>;
 }

@@ -1,4 +1,4 @@
-/** Names every fault that is in force, for the page, the command and the report of a test. */
+/** Lists the active faults, for the live page, the CLI and test reports. */
 import { faultText } from './link-fault-text.js';
 import type { BrokerLinkHandle, BrokerLinkStatus, Cluster } from '../cluster.js';
 import type { BrokerMetrics, ClusterMetrics, LinkMetrics } from '../metrics/metrics.js';
@@ -7,11 +7,11 @@ import type { DisturbedRequests, RequestFault } from './disturbed-requests.js';
 import type { DisturbedRegistry } from './registry-disturbances.js';
 
 export interface FaultInForce {
-  /** One line for people. */
+  /** A one-line description for display. */
   readonly text: string;
-  /** What has the fault, such as `/v1/brokers/2` or `/v1/disturbances/1`. */
+  /** The HTTP path of the affected resource, such as `/v1/brokers/2` or `/v1/disturbances/1`. */
   readonly path: string;
-  /** `end` is a DELETE of the path. The others are a POST below it. */
+  /** How to remove the fault. `end` is a DELETE of `path`; the others are a POST to that subpath. */
   readonly remedy: 'end' | 'heal' | 'restart' | 'resume';
   /** For a fault of requests: how many it has hit. */
   readonly hits?: number;
@@ -26,7 +26,7 @@ export function listFaults(cluster: Cluster, status: ClusterStatus, metrics: Clu
   ];
 }
 
-/** The faults of requests and of links between brokers, under which a cluster counts as healthy. */
+/** Request faults and broker link faults, which do not make the cluster unhealthy. */
 export function faultsBesideHealth(cluster: Cluster, status: ClusterStatus): FaultInForce[] {
   const links = linksOf(cluster).map((link) => link.status());
   return [
@@ -90,7 +90,7 @@ const SELECTORS = [
   ['partition', 'in partition'],
   ['offset', 'from offset'],
 ] as const;
-/** Each picture repeats the text, so a name that a client chose must not make it long. */
+/** Every dashboard update repeats the description, so client-chosen names are truncated. */
 const MAX_NAME_LENGTH = 250;
 
 function ofRequests({ id, fault, left, hits }: DisturbedRequests): FaultInForce {

@@ -15,7 +15,7 @@ import { checkGroupId } from '../waits/group-waits.js';
 import type { ReachedCluster } from '../helpers/helper-client.js';
 import { CLIENT_WAIT_TIMEOUT_MS } from '../../time/default-timeouts.js';
 
-/** If the process ends in between, the guests expire after this time. */
+/** Session timeout of the temporary members, so that they expire if the process ends before they leave. */
 const GUEST_SESSION_MS = 60_000;
 const GUEST = { id: GUEST_CLIENT_ID, host: '' };
 const MAX_GUESTS = 100;
@@ -46,7 +46,10 @@ interface Rebalance {
   readonly deadline: Deadline;
 }
 
-/** Guests join the group and leave it again, as other instances of a service would. */
+/**
+ * Forces a rebalance: temporary members ("guests") join the group and leave again, as other instances of a service
+ * would.
+ */
 export async function rebalanceGroup(
   cluster: ReachedCluster,
   store: MetadataStore,
@@ -76,7 +79,10 @@ function visitorOf({ type }: GroupDescription): typeof visitClassicGroup {
   return type === 'consumer' ? visitConsumerGroup : visitClassicGroup;
 }
 
-/** Under an eager assignor, one join makes all members give up everything. A cooperative one must also assign. */
+/**
+ * With an eager assignor, one join makes all members revoke everything. With a cooperative assignor, an assignment must
+ * follow too.
+ */
 async function visitClassicGroup(rebalance: Rebalance, group: GroupDescription, guests: string[]): Promise<void> {
   const { groupId, protocolType, protocol, members } = group;
   const isCooperative = protocol.includes('cooperative');
@@ -97,8 +103,8 @@ async function visitClassicGroup(rebalance: Rebalance, group: GroupDescription, 
 }
 
 /**
- * Members of the consumer protocol give up only what others shall get. The assignor `range` serves static members
- * first, in the order of their instance ids. So enough static guests that vote for it get all partitions.
+ * In the consumer protocol, members revoke only the partitions that move to others. The `range` assignor serves static
+ * members first, in instance id order, so enough static guests that vote for it get all partitions.
  */
 async function visitConsumerGroup(rebalance: Rebalance, group: GroupDescription, guests: string[]): Promise<void> {
   const { groupId, members, subscribed = [] } = group;
@@ -147,7 +153,7 @@ async function visitShareGroup(rebalance: Rebalance, group: GroupDescription): P
       isSettled({ ...now, members: now.members.filter(({ memberId }) => memberId !== guest.memberId) }),
     );
   } finally {
-    // A reset may have removed it.
+    // A reset may already have removed the guest.
     await store.groups.leave(guest).catch(() => undefined);
   }
   await waitFor(rebalance, isSettled);
@@ -164,7 +170,7 @@ export function hasSettled(group: GroupDescription, earlier: GroupDescription | 
   return isSettled(group) && readersOf(group).size >= (earlier === undefined ? 0 : readersOf(earlier).size);
 }
 
-/** Null: the group has lost all its members. */
+/** Resolves with null if the group has lost all its members. */
 async function waitFor(
   { cluster, store, groupId, deadline }: Rebalance,
   isSo: (group: GroupDescription) => boolean,

@@ -1,4 +1,4 @@
-/** The faults of one direction of a link between nodes, in the words that the page and the service share. */
+/** Describes the faults on one direction of a node link, for both the live page and the service. */
 
 interface Faults {
   readonly delayMs?: number | readonly [number, number];

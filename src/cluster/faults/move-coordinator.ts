@@ -21,7 +21,7 @@ export interface Move {
 
 export function moveCoordinator(cluster: ReachedCluster, store: MetadataStore, move: Move): Promise<number> {
   const [kind, key] = readTarget(move.target);
-  /** Null: that broker does not respond. */
+  /** Null if that broker does not respond. */
   const findAt = (client: KafkaClient, id: number | null): Promise<number | null> =>
     client.findCoordinator(key, COORDINATOR_KINDS.indexOf(kind), id).then(
       ({ nodeId }) => nodeId,

@@ -18,13 +18,13 @@ export interface RegistryFault extends Pick<RequestFault, 'delayMs' | 'disconnec
   method?: string;
   /** Without the query, such as '/schemas/ids/*', where `*` stands for any text. Default: any. */
   path?: string;
-  /** From 400 to 599. The request has no effect. Default: the request is answered. */
+  /** An HTTP status from 400 to 599. The request then has no effect. Default: the normal response. */
   status?: number;
 }
 
 export interface DisturbedRegistry {
   readonly id: number;
-  /** The members with which it was begun. */
+  /** The options with which the fault was created. */
   readonly fault: Readonly<RegistryFault>;
   /** How many requests are still to be disturbed. */
   readonly left: number;
@@ -32,7 +32,7 @@ export interface DisturbedRegistry {
   readonly hits: number;
   /** Resolves with the first request that it hits, within 30 s by default. Rejects with `Aborted` if it ends before. */
   fired(options?: Wait): Promise<RegistryCall>;
-  /** The registry answers as usual again. Requests that are already delayed go on waiting. */
+  /** Ends the fault. Requests that are already delayed keep waiting. */
   end(): void;
 }
 
@@ -57,7 +57,7 @@ export class RegistryDisturbances {
   #begun: readonly Begun[] = [];
   #lastId = 0;
 
-  /** For the registry's thread. */
+  /** The active faults, in the form that the registry's thread takes. */
   get inForce(): RegistryDisturbance[] {
     return this.#begun.filter(isInForce).map(({ disturbance }) => disturbance);
   }

@@ -10,7 +10,7 @@ import type { RequestFault } from './disturbed-requests.js';
 export interface CheckedFault {
   /** A copy of what the caller passed. */
   readonly given: Readonly<RequestFault>;
-  /** Null: all. */
+  /** Null means all brokers. */
   readonly broker: number | null;
   /** What the brokers get. */
   readonly disturbance: Omit<Disturbance, 'id'>;
@@ -76,7 +76,7 @@ function checkActions(fault: RequestFault): void {
   }
 }
 
-/** Null: any. */
+/** Null means any API. */
 function readApis({ api, endFetchAt }: RequestFault): readonly unknown[] | null {
   const apis = api === undefined ? null : [api].flat();
   if (apis?.length === 0) throw invalid('api must name at least one API.');

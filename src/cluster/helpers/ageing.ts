@@ -32,11 +32,11 @@ export async function age(cluster: AgedCluster, ms: number): Promise<void> {
   const topics = await until(() => endsOf(cluster));
   const { index } = await store.propose({ type: 'age_messages', data: { ms, topics } });
   await brokers.cleanUp(index, null, deadline);
-  // What happens within the same millisecond would be older too.
+  // Wait for the next millisecond. Otherwise, later events within the same one would be aged too.
   await until(() => cluster.clock.unixMs() >= before || null);
 }
 
-/** Null: a leader has not answered. */
+/** Null if a leader has not responded. */
 async function endsOf({ store, brokers }: AgedCluster): Promise<AgeMessages['topics'] | null> {
   const { topics, partitions } = await store.metadata();
   const stored = Object.values(partitions).filter(({ replicas }) => replicas.some((id) => brokers.ids.includes(id)));

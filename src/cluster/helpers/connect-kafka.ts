@@ -13,20 +13,20 @@ import { readRegistryUrl } from './other-registry.js';
 import { createTopic } from './topic-handle.js';
 
 export interface KafkaOptions extends Wait {
-  /** `host:port` of some brokers: a list, or a text with commas. */
+  /** `host:port` of some brokers, as an array or a comma-separated string. */
   bootstrapServers: string | readonly string[];
   /** `true`: trusts the authorities that Node trusts. Default: false. */
   tls?: boolean | KafkaTlsOptions;
   sasl?: KafkaSaslOptions;
   /** For messages with schemas. It may contain a user and a password. */
   schemaRegistryUrl?: string | undefined;
-  /** The time to connect, and the default of all later calls. Default: 30 s. */
+  /** The connection timeout, and the default timeout of all later calls. Default: 30 s. */
   timeoutMs?: number;
 }
 
 /** Certificates and keys are PEM. */
 export interface KafkaTlsOptions {
-  /** The certificates of the brokers, or of any authorities above them. */
+  /** The brokers' certificates, or those of any CA in their chain. */
   ca?: string | Uint8Array | readonly (string | Uint8Array)[] | undefined;
   /** For brokers that ask clients for a certificate. */
   cert?: string | Uint8Array;
@@ -44,7 +44,7 @@ export interface KafkaSaslOptions {
 }
 
 export interface ConnectedKafka extends KafkaHelpers, AsyncDisposable {
-  /** The addresses that were given, as a list. */
+  /** The addresses that were given, as an array. */
   readonly bootstrapServers: string[];
   /** Calls in progress reject with `Stopped`. Without calls, the connections do not keep the process alive. */
   close(): Promise<void>;
@@ -55,8 +55,8 @@ const OPTIONS = ['bootstrapServers', 'tls', 'sasl', 'schemaRegistryUrl'];
 const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 
 /**
- * Resolves once the cluster has answered. Rejects at once with `BrokerNotFound` if it cannot be reached, and with
- * `InvalidArgument` if it refuses the user.
+ * Resolves once the cluster has responded. Rejects at once with `BrokerNotFound` if it cannot be reached, and with
+ * `InvalidArgument` if authentication fails.
  */
 export async function connectKafka(options: KafkaOptions): Promise<ConnectedKafka> {
   const given = readOptions(options, OPTIONS);

@@ -10,9 +10,9 @@ export interface TopicDefaults {
   readonly partitions?: number;
   /** `default.replication.factor`, limited by the number of brokers that serve. */
   readonly replicationFactor?: number;
-  /** Under the names that topics have for them, such as `retention.ms`. */
+  /** Keyed by topic-level setting name, such as `retention.ms`. */
   readonly settings: Readonly<Record<string, string>>;
-  /** The names of those that a client has set for all brokers while the cluster runs. Absent: there are none. */
+  /** The names of the settings that a client has changed for all brokers at runtime. Absent if there are none. */
   readonly changed?: readonly string[];
 }
 

@@ -1,6 +1,6 @@
 /**
- * What the test helpers need of a cluster, be it in this process or elsewhere, and a Kafka client for it that keeps the
- * deadline of a call.
+ * The interface that the test helpers need from a cluster, in this process or elsewhere, and a Kafka client for it that
+ * respects a call's deadline.
  */
 import { ClusterError, invalid } from '../../errors/errors.js';
 import {
@@ -24,22 +24,26 @@ export type WaitedFor =
   | { readonly kind: 'commits' | 'consumers'; readonly groupId: string };
 
 export interface ReachedCluster extends Pick<Transport, 'exchange' | 'learn'> {
-  /** For calls without the option. */
+  /** The default for calls without a `timeoutMs` option. */
   readonly timeoutMs: number;
-  /** The result waits before each further attempt of one call. It rejects if no attempt can succeed any more. */
+  /** Returns a function that waits before each retry of one call. It rejects once no retry can succeed. */
   createRest(deadline: Deadline): () => Promise<void>;
   /** Throws if there is no schema registry. */
   reachRegistry(deadline: Deadline): AskRegistry;
-  /** Null: there is no such group. */
+  /** Null if the group does not exist. */
   describeGroup(client: KafkaClient, groupId: string): Promise<GroupFacts | null>;
   readOffsets(client: KafkaClient, groupId: string): Promise<readonly (TopicPartition & { readonly offset: number })[]>;
   /**
-   * Settles as `waiting` does, and adds to a timeout what the brokers saw. Only those of this process can tell that.
+   * Settles like `waiting`, but adds to a timeout error what the brokers saw. Available only for brokers in this
+   * process.
    */
   explain?<Result>(awaited: WaitedFor, waiting: Promise<Result>): Promise<Result>;
-  /** Only a cluster of this process keeps a record. */
+  /** Records a helper call. Available only for a cluster in this process. */
   readonly note?: NoteCall;
-  /** For one call of `waitForConsumers`. The result begins a proof that the consumers have their positions. */
+  /**
+   * Used once per `waitForConsumers` call. The returned function starts checking that the consumers have their
+   * positions.
+   */
   watchPositions(groupId: string): Promise<() => PositionWatch>;
 }
 
@@ -47,13 +51,16 @@ export interface GroupFacts {
   readonly isStable: boolean;
   /** Sorted ids. */
   readonly members: readonly string[];
-  /** Those to which any member subscribes. They need not exist. */
+  /** The topics to which any member subscribes. They need not exist. */
   readonly topics: ReadonlySet<string>;
-  /** Member ids by the ids of partitions. */
+  /** Member ids, by partition id. */
   readonly readers: ReadonlyMap<string, string>;
 }
 
-/** Is called for a stable group, with the ids of partitions. Returns what is missing. Null: nothing. */
+/**
+ * Is called with a stable group and its partition ids. Returns what is still missing, or null if all positions are
+ * known.
+ */
 export type PositionWatch = (
   client: KafkaClient,
   group: GroupFacts,
@@ -88,7 +95,10 @@ export async function withClient<Result>(
   const rest = cluster.createRest(deadline);
   let found: string[] = [];
   let isOver = false;
-  /** Such as a wrong password. The client would try again, as after any failure to reach a broker. */
+  /**
+   * A permanent refusal, such as a wrong password. The client would otherwise retry, as after any failure to reach a
+   * broker.
+   */
   let refusal: KafkaError | null = null;
   // A call that has ended must not write later, perhaps during the next test.
   const checkGoesOn = (): void => {

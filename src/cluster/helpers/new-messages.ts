@@ -14,11 +14,11 @@ import { isField, PARTITIONS, readTime, textOf, type NewMessage, type TopicMessa
 type Raw = Pick<TopicMessage, 'rawKey' | 'rawValue' | 'rawHeaders'>;
 
 const MESSAGE: readonly (keyof NewMessage)[] = ['key', 'value', 'headers', 'partition', 'timestamp'];
-/** A message that was read has more, and may be sent again. */
+/** Additional fields of a message that was read. They are accepted so that it can be sent again. */
 const DECODED = ['schema', 'undecodable', 'decodedKey', 'keySchema', 'undecodableKey'];
 const MEMBERS = [...MESSAGE, 'offset', 'rawKey', 'rawValue', 'rawHeaders', ...DECODED];
 
-/** The parts that get a schema. */
+/** Which of key and value are encoded with a schema. */
 type Encoded = Readonly<Record<'key' | 'value', object | null>>;
 
 export interface PlainMessage extends SentMessage {
@@ -26,7 +26,7 @@ export interface PlainMessage extends SentMessage {
   readonly plain?: Readonly<Record<'key' | 'value', unknown>>;
 }
 
-/** `given`: one message, or a list. */
+/** `given`: one message, or an array. */
 export function readMessages(given: unknown, encoded: Encoded): PlainMessage[] {
   if (!Array.isArray(given)) return [readMessage(given, encoded)];
   return Array.from(given, (message: unknown, at) => {
@@ -104,14 +104,14 @@ function readHeaders(headers: unknown, rawHeaders: unknown = {}): [string, Uint8
     const bytes = [raw.get(name)].flat();
     return [values].flat().map((value, at): [string, Uint8Array | null] => {
       if (value !== null && !isField(value)) throw invalid(`The value of ${what} must be a string or bytes.`);
-      // A header without a value is read as an empty text.
+      // A header without a value is read as an empty string.
       if (bytes[at] === null) return [name, value === '' ? null : bytesOf(value, what)];
       return [name, bytesOf(unlessChanged(bytes[at], value, 'rawHeaders'), what)];
     });
   });
 }
 
-/** The bytes that were read, unless the caller has replaced the text that was read with them. */
+/** The raw bytes that were read, unless the caller has since replaced the string that was decoded from them. */
 function unlessChanged(bytes: unknown, value: Field, member: string): Field {
   if (bytes === undefined) return value;
   if (!types.isUint8Array(bytes)) throw invalid(`${member} must be bytes.`);

@@ -1,4 +1,4 @@
-/** A cluster outside this process as the test helpers reach it: with nothing but Kafka's protocol. */
+/** Connects the test helpers to a cluster outside this process, using only the Kafka protocol. */
 import { ClusterError, invalid } from '../../errors/errors.js';
 import { KafkaError, type KafkaClient } from '../../kafka/client/client.js';
 import { ConnectionLost } from '../../kafka/client/connection.js';
@@ -23,7 +23,7 @@ import { askOtherRegistry } from './other-registry.js';
 import { asSentence } from '../../text/words.js';
 
 const BETWEEN_ATTEMPTS_MS = 50;
-/** The time that a consumer gets between its assignment and the lookup of its offsets, which no broker reports. */
+/** The time allowed for a consumer to look up its offsets after its assignment. No broker reports that step. */
 const POSITION_MS = 2_000;
 
 type Options = Omit<NetworkOptions, 'signal'> & { readonly registryUrl: URL | null };
@@ -38,7 +38,7 @@ export async function reachOtherCluster(
     network.close();
     throw explained(error, options);
   });
-  /** Those that were share groups when they were last described. */
+  /** The groups that were share groups when last described. */
   const shareGroups = new Set<string>();
   return {
     timeoutMs,
@@ -86,11 +86,11 @@ function adviceFor({ failure, cause }: ConnectionLost, hasTls: boolean): string 
 interface Member {
   readonly memberId: string;
   readonly topics: readonly string[];
-  /** Ids. */
+  /** Partition ids. */
   readonly partitions: readonly string[];
 }
 
-/** Each type of group has a request of its own. */
+/** Each group type has its own describe request. */
 async function describeGroup(
   client: KafkaClient,
   groupId: string,

@@ -1,4 +1,4 @@
-/** The cluster of this process as the test helpers reach it: without sockets, and with a view into its brokers. */
+/** Connects the test helpers to the cluster in this process: without sockets, and with direct access to its brokers. */
 import { ClusterError } from '../../errors/errors.js';
 import { isSettled, readersOf, subscriptionOf } from '../../metadata/groups/readers.js';
 import type { GroupApi } from '../../store/group-calls.js';

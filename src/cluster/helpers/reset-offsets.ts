@@ -1,4 +1,4 @@
-/** `cluster.resetOffsets()`: commits other offsets for a group without members, as `kafka-consumer-groups` does. */
+/** `cluster.resetOffsets()`: commits new offsets for a group without members, as `kafka-consumer-groups` does. */
 import { ClusterError, invalid } from '../../errors/errors.js';
 import type { KafkaClient } from '../../kafka/client/client.js';
 import { findOffset } from '../../kafka/client/reading.js';

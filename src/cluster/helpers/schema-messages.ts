@@ -11,7 +11,7 @@ import type { ReachedCluster } from './helper-client.js';
 import type { PlainMessage } from './new-messages.js';
 import { shownMessage, type TopicMessage } from './topic-messages.js';
 
-/** For the messages of one call together. A few bytes can stand for a long list. */
+/** The limit on decoded values across all messages of one call. A few bytes can decode to a long array. */
 const MAX_VALUES = 20_000_000;
 
 export class SchemaMessages {

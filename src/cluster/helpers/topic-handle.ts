@@ -85,7 +85,7 @@ function noteOf({ note = (_, work) => work }: ReachedCluster): NoteCall {
   return note;
 }
 
-/** Adds what only brokers in this process can tell. */
+/** Adds the methods that need brokers in this process. */
 export function withTrace(
   topic: TopicHelpers,
   cluster: ReachedCluster,

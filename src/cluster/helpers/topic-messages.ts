@@ -14,7 +14,7 @@ import { integer } from '../../store/start-options.js';
 export interface NewMessage<Key = string | Uint8Array> {
   /** Messages with the same key go to the same partition, as with Kafka's producers. */
   key?: Key | null;
-  /** Texts and bytes are written as they are, everything else as JSON. Null deletes the key in a compacted topic. */
+  /** Strings and bytes are written as they are, everything else as JSON. Null deletes the key in a compacted topic. */
   value: unknown;
   headers?: Readonly<Record<string, string | Uint8Array | null | readonly (string | Uint8Array | null)[]>>;
   partition?: number;
@@ -24,8 +24,8 @@ export interface NewMessage<Key = string | Uint8Array> {
 
 export interface SendOptions extends Wait {
   /**
-   * Which clients' default chooses the partition of a key: 'java' (the default; also kafkajs, kafka-python, franz-go),
-   * or 'librdkafka' (also confluent-kafka, node-rdkafka, kcat).
+   * Which client family's default partitioner maps keys to partitions: 'java' (the default; also kafkajs, kafka-python,
+   * franz-go), or 'librdkafka' (also confluent-kafka, node-rdkafka, kcat).
    */
   partitioner?: 'java' | 'librdkafka';
   /** Encodes the values with a schema of this subject in the registry, such as 'orders-value'. Null stays null. */
@@ -53,7 +53,7 @@ export interface TopicMessage<Value = string | null> {
   timestamp: number;
   key: string | null;
   value: Value;
-  /** A header that occurs more than once has a list of values. */
+  /** A header that occurs more than once has an array of values. */
   headers: Record<string, string | string[]>;
   /** The bytes of the key, if they are not text in UTF-8. */
   rawKey?: Uint8Array;
@@ -65,7 +65,7 @@ export interface TopicMessage<Value = string | null> {
   schema?: UsedSchema;
   /** With `as: 'schema'`: why the value was not decoded. It is then bytes. */
   undecodable?: string;
-  /** These are only there for a key that names a schema. */
+  /** This and the next fields are present only for a key that carries a schema id. */
   decodedKey?: unknown;
   keySchema?: UsedSchema;
   undecodableKey?: string;
@@ -74,7 +74,7 @@ export interface TopicMessage<Value = string | null> {
 export interface TracedMessage {
   partition: number;
   offset: number;
-  /** Null: the leader has changed meanwhile. */
+  /** Null if the leader changed during the call. */
   copies: CopiedMessage | null;
 }
 
@@ -87,7 +87,10 @@ export interface MessageOptions extends Wait {
   time?: number | Date;
   /** Only messages with this key. */
   key?: string | Uint8Array;
-  /** Only messages with this text in their key, value or headers, whatever its case. Decoded values count as JSON. */
+  /**
+   * Only messages that contain this string in their key, value or headers, ignoring case. Decoded values are searched
+   * as JSON.
+   */
   contains?: string;
   /** Only the oldest ones that match, at most this many. */
   limit?: number;
@@ -96,7 +99,7 @@ export interface MessageOptions extends Wait {
   /** Waits until there are this many. Default: 0. */
   atLeast?: number;
   /**
-   * The form of the values: 'text' (the default), 'json' (parsed; a whole number that would be rounded is a `bigint`),
+   * The form of the values: 'text' (the default), 'json' (parsed; an integer that would be rounded becomes a `bigint`),
    * 'bytes' (a `Uint8Array`), or 'schema' (decoded with the schema registry).
    */
   as?: 'text' | 'json' | 'bytes' | 'schema';
@@ -200,7 +203,7 @@ export function isField(value: unknown): value is string | Uint8Array {
   return typeof value === 'string' || types.isUint8Array(value);
 }
 
-/** Returns milliseconds since 1970. They may also be given as digits, as kafkajs has them. */
+/** Returns milliseconds since 1970. Also accepts a string of digits, as kafkajs uses. */
 export function readTime(time: unknown, name: string): number {
   const isDigits = typeof time === 'bigint' || (typeof time === 'string' && /^\d+$/.test(time));
   const ms = types.isDate(time) || isDigits ? Number(time) : time;

@@ -36,7 +36,7 @@ import type { BrokerMetrics } from '../metrics/metrics.js';
 import type { NodeHost } from './node-host.js';
 import { randomUuid } from '../../random/random-uuid.js';
 
-/** The longest delay that a silent broker can cause. */
+/** The longest delay that an unresponsive broker can cause. */
 const ANSWER_TIMEOUT_MS = 1_000;
 /** Longer than any request of the host waits at a broker. */
 const EXCHANGE_TIMEOUT_MS = 35_000;
@@ -53,7 +53,7 @@ export interface BrokerHostOptions {
   readonly config: HostedBrokerConfig;
   readonly rack: string;
   readonly callTimeoutMs: number;
-  /** The brokers to which a new life must be connected. */
+  /** The brokers to which a new incarnation must be connected. */
   readonly others: () => Iterable<BrokerHost>;
   /** Returns the broker's end of a new channel to the schema registry. Undefined: there is no registry. */
   readonly connectRegistry: (id: number) => MessagePort | undefined;
@@ -61,7 +61,7 @@ export interface BrokerHostOptions {
   readonly disturbances: Pick<ClientDisturbances, 'restore' | 'collect' | 'loseBroker'>;
   /** What the last `cluster.clear()` has deleted. */
   readonly cleared: () => ClearedOffsets;
-  /** A life has ended, and its connections with it. */
+  /** Called when an incarnation has ended, and its connections with it. */
   readonly lost: () => void;
   /** `reply` continues a request that a fault holds. */
   readonly onNotice: (notice: BrokerNotice, reply: (reply: FaultReply) => void) => void;
@@ -73,31 +73,31 @@ export class BrokerHost {
   #actor: Actor<BrokerControl> | null = null;
   /** Carries the ports of nodes, the notices, and the replies about faults. It closes with the thread. */
   #channel: MessagePort | null = null;
-  /** From the first life on, they have the ports that it has got. */
+  /** Once the broker has first started, these hold the ports that it actually bound. */
   #listeners: readonly Listener[];
   #endpoints: readonly Endpoint[] = [];
   #incarnationId = '';
   #logsId = '';
   #state: BrokerMetrics['state'] = 'stopped';
-  /** It accepts connections, and can be linked to other brokers. */
+  /** Whether the broker accepts connections, and can be linked to other brokers. */
   #isReady = false;
   #isRegistered = false;
-  /** 0: the registration of this life has not succeeded yet. */
+  /** 0 until this incarnation has registered. */
   #brokerEpoch = 0;
   #isLaunching = false;
-  /** Since its registration was last restored. */
+  /** Whether the broker was paused since its registration was last restored. */
   #wasPaused = false;
-  /** It knows the metadata, and responds to clients. */
+  /** Whether the broker knows the metadata, and responds to clients. */
   #hasJoined = false;
-  /** What it last reported, or why it has ended. */
+  /** The problems that the broker last reported, or why it ended. */
   #problems: readonly string[] = [];
-  /** Each rejects a request of the host that has no response yet. */
+  /** Reject callbacks of the host's requests that have no response yet. */
   readonly #exchanges = new Set<(error: ClusterError) => void>();
   /** Another broker tried to connect while this one was paused. */
   #hasMissedLinks = false;
-  /** What `disturb` got while the broker was paused. */
+  /** The arguments that `disturb` received while the broker was paused. */
   #missedFaults: Parameters<BrokerQuestions['disturb']> | null = null;
-  /** Settles once the cluster knows that the previous life has ended. */
+  /** Settles once the cluster knows that the previous incarnation has ended. */
   #fenced: Promise<void> = Promise.resolve();
 
   constructor(options: BrokerHostOptions) {
@@ -192,7 +192,7 @@ export class BrokerHost {
     this.#connectAll();
   }
 
-  /** Gives the thread its own ports to the current life of this node. */
+  /** Gives the thread its own ports to this node's current incarnation. */
   attachNode(node: NodeHost): void {
     if (this.#actor === null || this.#channel === null) return;
     const ports = node.attachBroker(this.#actor.life);
@@ -217,7 +217,7 @@ export class BrokerHost {
     const broker = { id, addr, rack, incarnationId, logsId, takesOver: true };
     const { brokerEpoch } = await patiently(limitMs, (timeoutMs) => store.registerBroker(broker, { timeoutMs }));
     this.#brokerEpoch = brokerEpoch;
-    // It first reads its messages, which can take minutes after a crash. The start has a deadline of its own.
+    // The broker first reads its messages, which can take minutes after a crash. The start has its own deadline.
     await actor.call('register', [brokerEpoch], MAX_DELAY_MS).catch(ended);
     this.#hasJoined = this.#isReady;
     this.attachRegistry();
@@ -229,14 +229,14 @@ export class BrokerHost {
     if (port !== undefined) this.#actor?.call('attachRegistry', [port], MAX_DELAY_MS).catch(() => port.close());
   }
 
-  /** Deletes the messages, so that the next life begins without any. */
+  /** Deletes the messages, so that the next incarnation starts empty. */
   wipe(): void {
     const { memory, lock, options } = this.#options.config;
     const disk = memory === null ? createNodeDisk({ lock: must(lock, 'a lock') }) : createSharedDisk(memory);
     wipeLogs(disk, options.folder);
   }
 
-  /** Undoes what was done to its record in the metadata. Returns false if the broker needs a new life for that. */
+  /** Undoes changes to the broker's metadata record. Returns false if that requires a restart. */
   async restoreRegistration(record: BrokerInfo | undefined): Promise<boolean> {
     if (!this.isServing) return false;
     const { store, rack } = this.#options;
@@ -264,8 +264,8 @@ export class BrokerHost {
   }
 
   /**
-   * Resolves with `fallback` if the broker does not serve clients, or does not answer in time. It learns what it has
-   * missed when it comes back.
+   * Calls the broker. Resolves with `fallback` if it is not serving clients, or does not respond in time. The broker
+   * catches up on missed changes when it comes back.
    */
   async ask<Asked extends Question, Fallback>(
     question: Asked,
@@ -276,7 +276,7 @@ export class BrokerHost {
     return this.isServing ? this.demand(question, parameters, timeoutMs).catch(() => fallback) : fallback;
   }
 
-  /** Rejects if the broker does not answer. A paused one does so when it resumes. */
+  /** Calls the broker, and rejects if it does not respond. A paused broker responds when it resumes. */
   async demand<Asked extends Question>(
     question: Asked,
     parameters: Parameters<BrokerQuestions[Asked]>,
@@ -297,7 +297,7 @@ export class BrokerHost {
     return this.#problems.map((problem) => `broker ${this.id}: ${problem}`);
   }
 
-  /** Takes the notices that are still on their way. */
+  /** Handles the notices that are still queued on the port. */
   drainNotices(): void {
     while (this.#channel !== null) {
       const received = receiveMessageOnPort(this.#channel);
@@ -327,9 +327,9 @@ export class BrokerHost {
   }
 
   /**
-   * Fences the broker once its port has closed, for whatever reason. Other brokers take over only then, since the
-   * thread could acknowledge writes until then. It runs no code while it releases its memory, which takes longer. If
-   * the whole cluster ends, the call fails and is ignored.
+   * Fences the broker once its port has closed, for whatever reason. Other brokers must not take over earlier, since
+   * the thread could still acknowledge writes. There is no need to wait for the thread's exit: it runs no code while it
+   * releases its memory. If the whole cluster is ending, the call fails and is ignored.
    */
   async #fence(life: number): Promise<void> {
     const { nodes, store } = this.#options;
@@ -338,7 +338,7 @@ export class BrokerHost {
     this.#hasJoined = false;
     this.#options.disturbances.loseBroker(this.id);
     this.#options.lost();
-    // A heartbeat that is answered after the fence would end it.
+    // A heartbeat that is handled after the fencing would unfence the broker.
     for (const node of nodes.values()) node.detachBroker(life);
     // A thread that never registered must not remove the broker from its ISRs.
     if (!this.#isRegistered) return;
@@ -404,7 +404,7 @@ export class BrokerHost {
     return this.ask('takeRecord', [isLast], [], this.#options.callTimeoutMs);
   }
 
-  /** Null while the broker cannot answer calls. */
+  /** The broker's actor, or null while it cannot respond to calls. */
   #answering(): Actor<BrokerControl> | null {
     return this.#state === 'running' ? this.#actor : null;
   }

@@ -1,6 +1,4 @@
-/**
- * The links between the brokers in this process, and the faults set on each. A restarted broker finds the same faults.
- */
+/** The links between the brokers in this process, and the faults set on each. Faults survive a broker restart. */
 import { invalid } from '../../errors/errors.js';
 import { refuseUnknown } from '../../input/known-names.js';
 import { integer } from '../../store/start-options.js';

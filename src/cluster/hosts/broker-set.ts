@@ -1,6 +1,6 @@
 /**
- * The brokers of a cluster as one: it merges their answers, takes their notices, and orders the steps of a reset and a
- * clear. It knows no thread, so simulated brokers run it too.
+ * Operates on all brokers of a cluster: merges their responses, handles their notices, and orders the steps of a reset
+ * or clear. It does not depend on threads, so it also runs with simulated brokers.
  */
 import { NOTHING_CLEARED, type ClearedOffsets } from '../../broker/shortcuts/cleared-offsets.js';
 import { listClients, type ClientInfo } from '../../broker/clients/client-info.js';
@@ -33,7 +33,7 @@ import { learnChanges, NOTHING_KNOWN, type KnownMetadata, type KnownPartition } 
 import type { LogRange, Survey, TouchedLog } from '../../broker/control/survey.js';
 import type { ChangedSince } from '../../metadata/queries/changed-since.js';
 
-/** What the set needs of each broker. A simulated one has the same. */
+/** The interface that the set needs from each broker, real or simulated. */
 export type ReachedBroker = Pick<
   BrokerHost,
   | 'id'
@@ -52,9 +52,9 @@ export type ReachedBroker = Pick<
 >;
 
 export interface Surveyed extends Pick<Survey, 'activity' | 'stirredAt'> {
-  /** Null: it has no leader that responds. */
+  /** Null if the partition has no leader that responds. */
   readonly rangeOf: (partition: KnownPartition) => LogRange | null;
-  /** The topics with a log that is not as the last clear has left it. Null: a broker has not answered. */
+  /** The topics with a log that has changed since the last clear. Null if a broker has not responded. */
   readonly touchedTopics: ReadonlySet<string> | null;
 }
 
@@ -70,7 +70,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
   readonly habits = new CommitHabits();
   lastClear = NO_CLEAR;
   #known = NOTHING_KNOWN;
-  /** All waits share one question to each broker. */
+  /** The pending activity request to each broker, which all waits share. */
   readonly #stirs = new Map<number, Promise<void>>();
   protected cleared = NOTHING_CLEARED;
   #hasHadClients = false;
@@ -82,7 +82,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     this.#findings.onNew = found;
   }
 
-  /** Starts a new life of a broker that has ended. */
+  /** Starts a new incarnation of a broker that has ended. */
   protected abstract restart(host: Host, options: { wipe: boolean }): Promise<void>;
 
   get ids(): readonly number[] {
@@ -93,7 +93,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     return this.ids.filter((id) => this.hostOf(id).isServing);
   }
 
-  /** One of the schema registry, which reports each rule once for a subject. */
+  /** Adds a finding from the schema registry, which reports each rule once per subject. */
   addFinding({ rule, subject, message }: Omit<Finding, 'clientId'> & { readonly subject: string }): void {
     this.#findings.add(rule, null, () => message, subject);
   }
@@ -114,7 +114,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     return this.#reasons;
   }
 
-  /** Of the open connections, and on request of the closed ones too. What a silent broker knows is missing. */
+  /** The activity on open connections, and optionally on closed ones. Unresponsive brokers are left out. */
   async activity(withClosed = false): Promise<Activity> {
     return this.#merged((await Promise.all(this.each((host) => host.ask('activity', [withClosed], [])))).flat());
   }
@@ -129,7 +129,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     };
   }
 
-  /** As they were last read. */
+  /** The metadata as last read. */
   get known(): KnownMetadata {
     return this.#known;
   }
@@ -146,7 +146,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     return known;
   }
 
-  /** What the brokers have once they know the metadata up to this index. */
+  /** The state of the brokers once they have applied the metadata up to this index. */
   async survey(index: number): Promise<Surveyed> {
     const answers = await Promise.all(
       this.each(async (host) => [host.id, await host.ask('survey', [index], null)] as const),
@@ -169,7 +169,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     };
   }
 
-  /** The leader of a log that only its followers have named is asked once more. */
+  /** If only followers have reported a log, its leader is asked again. */
   async #rangesOf(logs: readonly TouchedLog[]): Promise<Map<PartitionKey, LogRange | null>> {
     const ranges = new Map<PartitionKey, LogRange | null>();
     for (const { key, range } of logs)
@@ -181,7 +181,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     return ranges;
   }
 
-  /** Resolves once something has happened on a broker from this time in Unix ms on. It may also do so without that. */
+  /** Resolves at the first activity on any broker at or after `unixMs`. May also resolve without any. */
   stirredSince(unixMs: number): Promise<void> {
     const ask = (id: number): Promise<void> => {
       const stir =
@@ -204,17 +204,17 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     return listClients((await Promise.all(this.each((host) => host.ask('clients', [], [])))).flat());
   }
 
-  /** Resolves once all that serve know the metadata up to this index. */
+  /** Resolves once all serving brokers have applied the metadata up to this index. */
   async reach(index: number): Promise<void> {
     await this.#demandOfServing('reach', [index]);
   }
 
-  /** Resolves once all that serve have cleaned their logs, with the metadata of this index. */
+  /** Resolves once all serving brokers have cleaned their logs, using the metadata at this index. */
   async cleanUp(index: number, topic: string | null, deadline: Deadline): Promise<void> {
     await endsBy(this.#demandOfServing('cleanUp', [index, topic], MAX_DELAY_MS), deadline);
   }
 
-  /** A broker that is ended or paused during the call learns what it has missed when it comes back. */
+  /** Calls all serving brokers. One that ends or pauses during the call catches up when it comes back. */
   async #demandOfServing<Asked extends Question>(
     question: Asked,
     parameters: Parameters<BrokerQuestions[Asked]>,
@@ -252,7 +252,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     });
   }
 
-  /** The highest end that any replica has. */
+  /** The highest log end offset among each partition's replicas. */
   async logEnds(): Promise<LogEnds> {
     const highest = new Map<string, number>();
     for (const ends of await Promise.all(this.each((host) => host.ask('logEnds', [], []))))
@@ -260,7 +260,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     return highest;
   }
 
-  /** For each partition, what the replica with the most messages has. */
+  /** The messages written after `ends`, taken from each partition's longest replica. */
   async writtenSince(ends: LogEnds): Promise<Written[]> {
     const all = (await Promise.all(this.each((host) => host.ask('writtenSince', [ends], [])))).flat();
     const totalOf = ({ messages, aborted, undecided }: Written): number => messages + aborted + undecided;
@@ -268,7 +268,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     return [...new Map(all.map((each) => [partitionId(each.topic, each.partition), each])).values()];
   }
 
-  /** Asks a broker as a Kafka client would. `id` null: any that serves clients. */
+  /** Sends a Kafka request to a broker. If `id` is null, any serving broker is used. */
   async exchange(id: number | null, request: Uint8Array): Promise<Uint8Array> {
     const host = id === null ? this.each((each) => each).find(({ isServing }) => isServing) : this.hosts.get(id);
     if (host === undefined) throw new ClusterError('BrokerNotFound', 'This cluster has no brokers.');
@@ -295,8 +295,8 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
   }
 
   /**
-   * Brings every broker back with its messages. Needs a quorum. `readRecords` must first wait for its argument, by
-   * which the requests that were on their way have taken effect. Returns whether a broker had to be started.
+   * Brings every broker back with its messages. Needs a quorum. `readRecords` must first await its argument, which
+   * resolves once the requests in flight have taken effect. Returns whether a broker had to be started.
    */
   async revive(readRecords: (prepared: Promise<unknown>) => Promise<readonly BrokerInfo[]>): Promise<boolean> {
     const wasDisturbed = this.disturbances.hasAny || this.servingIds.length < this.hosts.size;
@@ -325,7 +325,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     this.#forgetTest();
   }
 
-  /** Up to where the last clear has deleted. */
+  /** The offsets up to which the last clear deleted messages. */
   get clearedEnds(): ClearedOffsets['ends'] {
     return this.cleared.ends;
   }
@@ -340,7 +340,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     await Promise.allSettled(this.#transitions);
   }
 
-  /** Returns the brokers that need a new life. */
+  /** Returns the brokers that need a restart. */
   async #restoreRegistrations(registered: readonly BrokerInfo[]): Promise<Host[]> {
     const hosts = [...this.hosts.values()];
     const records = new Map(registered.map((record) => [record.id, record]));
@@ -361,8 +361,8 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
   }
 
   /**
-   * A broker that is only a record would get replicas of the next topics, which no client could reach. Where no broker
-   * runs, the records are the members of the cluster, and stay.
+   * Also unregisters brokers that exist only as metadata records: they would get replicas of new topics, which no
+   * client could reach. If no broker runs at all, the records are the cluster's members, and stay.
    */
   #resetMetadata(baseline?: MetadataBaseline): Promise<{ index: number }> {
     const data = this.hosts.size === 0 ? {} : { brokers: this.ids.map((brokerId) => ({ brokerId })) };
@@ -374,7 +374,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     return transition.finally(() => this.#transitions.delete(transition));
   }
 
-  /** The offsets of a partition may begin again, and commits below a cleared end are then right. */
+  /** After a wipe, a partition's offsets may start again from 0, so commits below a cleared end offset become valid. */
   protected wipe(host: Host): void {
     host.wipe();
     if (this.cleared.groups.size === 0) return;

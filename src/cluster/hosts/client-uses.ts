@@ -1,6 +1,7 @@
 /**
- * What the connected clients use, so that `cluster.clear()` can keep it. Kafka's protocol has no identity of a client,
- * and many clients share a default id. So a use belongs to its connection, and ends when the client closes that.
+ * Tracks the topics, groups and transactional ids that connected clients use, so that `cluster.clear()` can keep them.
+ * The Kafka protocol has no client identity, and many clients share a default id. So each use belongs to a connection,
+ * and ends when the client closes it.
  */
 import type { Disconnection, UseKind, UseNotice } from '../../broker/clients/client-notices.js';
 import type { Membership } from '../../broker/clients/activity.js';
@@ -12,11 +13,14 @@ interface OpenConnection {
   readonly broker: number;
   readonly clientId: string;
   readonly uses: Uses;
-  /** Those that it has not used since a reset. kafkajs may leave the connection to a coordinator open for ever. */
+  /**
+   * Groups that this connection has not used since a reset. kafkajs may leave a coordinator connection open
+   * indefinitely.
+   */
   formerGroups: Set<string>;
 }
 
-/** The uses of connections that have ended although their client goes on: a broker has cut them, or they were idle. */
+/** The uses of connections that closed while their client kept running: a broker cut them, or they were idle. */
 interface Dormant {
   readonly uses: Uses;
   /** The client had no connection at the last clear. */
@@ -34,7 +38,10 @@ export class ClientUses {
   /** The number of open connections of each client id. */
   readonly #counts = new Map<string, number>();
   readonly #dormant = new Map<string, Dormant>();
-  /** Those of such connections. An idle producer connects again only when it has work, however many tests later. */
+  /**
+   * The transactional ids of dormant connections. An idle producer reconnects only when it has work, possibly many
+   * tests later.
+   */
   readonly #transactionalIds = new Map<string, true>();
   /** By member id. */
   readonly #disconnected = new Map<string, Membership>();
@@ -110,7 +117,7 @@ export class ClientUses {
     for (const [clientId, dormant] of this.#dormant) {
       const isAbsent = !this.#counts.has(clientId);
       if ((isAbsent && dormant.wasAbsent) || dormant.hasOutlived === 'reset') this.#dormant.delete(clientId);
-      // A member comes back without having work, so the connection with this id belongs to another client.
+      // A group member reconnects even without work, so a connection with this id must belong to another client.
       if (dormant.hasOutlived === 'clear')
         for (const names of [dormant.uses.group, dormant.uses.membership]) names.clear();
       dormant.wasAbsent = isAbsent;
@@ -118,7 +125,10 @@ export class ClientUses {
     }
   }
 
-  /** A reset has deleted all that they used. Its wait still needs to know which members are cut off. */
+  /**
+   * Call this after a reset, which deletes everything that clients used. The wait for consumers to rejoin still needs
+   * to know which members are cut off.
+   */
   noteReset(): void {
     this.#transactionalIds.clear();
     for (const [clientId, dormant] of this.#dormant) {

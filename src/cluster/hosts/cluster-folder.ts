@@ -108,7 +108,7 @@ interface FolderParts extends FileOptions {
 }
 
 export class ClusterFolder implements ClusterStorage {
-  /** This start created the cluster. */
+  /** Whether this start created the cluster. */
   readonly isNew: boolean;
   readonly #parts: FolderParts;
   #file: ClusterFile;
@@ -156,7 +156,7 @@ export class ClusterFolder implements ClusterStorage {
     const member = readIdentity(disk, dataDir, this.clusterId, id)?.member;
     if (member === undefined) return this.makeBlank(id);
     const known = this.#incarnations.get(id) ?? member.incarnation;
-    // The node may still be a voter, and nothing shows any more what it had acknowledged.
+    // The node may still be a voter, and there is no longer any record of what it acknowledged.
     if (known !== member.incarnation) {
       throw corruptLog(nodeFolder(dataDir, id), 0, 'the folder is an older copy, from before the node was wiped');
     }

@@ -301,8 +301,8 @@ export class ClusterHost {
   }
 
   /**
-   * While a node is paused or a link disturbed, the nodes do not rest: only time-outs detect such faults, and they are
-   * longer at rest.
+   * Disables Raft quiescence while a node is paused or a link has faults: only timeouts detect such faults, and they
+   * are longer while quiesced.
    */
   judgeRest(): void {
     const nodes = [...this.nodes.values()];
@@ -318,7 +318,7 @@ export class ClusterHost {
 
   // ------------------------------------------------------------ background
 
-  /** Removes a member whose node no longer exists. */
+  /** In the background, removes a member whose node no longer exists. */
   dismissLater(id: number): void {
     void keepDismissing(this, id, () => !this.stopped);
   }

@@ -10,7 +10,7 @@ export interface ClusterStorage {
   readonly lock: HeldLock | null;
   /** Settles if another process has taken over the data folder. */
   readonly lost: Promise<ClusterError>;
-  /** This start created the cluster. */
+  /** Whether this start created the cluster. */
   readonly isNew: boolean;
   /** The configuration in force before the first entry. */
   readonly bootstrap: Configuration;

@@ -39,7 +39,7 @@ export class LinkHost {
     this.#actor = this.#spawn();
   }
 
-  /** It is cut, or has faults. */
+  /** Whether the link is cut, or has faults. */
   get isDisturbed(): boolean {
     return this.#cuts.size > 0 || [...this.#faults.values()].some((faults) => Object.keys(faults).length > 0);
   }
@@ -76,7 +76,7 @@ export class LinkHost {
     return { ends: [this.ends[0], this.ends[1]], ...report };
   }
 
-  /** Null: its thread does not answer. */
+  /** Null if the link's thread does not respond. */
   async metrics(): Promise<LinkMetrics | null> {
     const reported = await this.#actor.call('metrics', [], this.#options.callTimeoutMs).catch(() => null);
     if (reported === null) return null;

@@ -1,5 +1,6 @@
 /**
- * The links between all nodes of a cluster, one for each pair, and their attachment to the current lives of both ends.
+ * The links between all nodes of a cluster, one for each pair, and their attachment to the current incarnation of each
+ * node.
  */
 import { must } from '../../errors/assert.js';
 import type { ActorSystem } from '../../runtime/actor-system.js';
@@ -46,7 +47,7 @@ export class LinkTable {
     }
   }
 
-  /** Attaches every link of the node to its new life. */
+  /** Attaches every link of the node to its new incarnation. */
   attach(id: number, life: NodeLife): void {
     for (const link of this.of(id)) this.#attach(link, id, life);
   }
@@ -79,7 +80,7 @@ export class LinkTable {
     const peer = link.ends[0] === id ? link.ends[1] : link.ends[0];
     const port = link.attach(life.hello);
     life.raft.call('attachLink', [peer, port], this.#options.attachTimeoutMs).catch(() => {
-      // The node ended first. Its next life is attached again.
+      // The node ended first. Its next incarnation is attached again.
       port.close();
     });
   }

@@ -1,6 +1,6 @@
 /**
- * What the host knows of the members: the last reported configuration, the connected links, and whether there is a
- * majority. This file only judges. `membership.ts` makes changes.
+ * The host's view of the membership: the last reported configuration, the connected links, and whether there is a
+ * majority. This file changes nothing; `membership.ts` does.
  */
 import { sameConfiguration } from '../../consensus/raft/configuration.js';
 import type { Configuration } from '../../consensus/raft/messages.js';
@@ -53,7 +53,7 @@ export class MembershipView {
     return voters.some(({ incarnation }) => incarnation === member.incarnation);
   }
 
-  /** The node's threads have ended. */
+  /** Call this when the node's threads have ended. */
   forget(id: number): void {
     this.#reported.delete(id);
     for (const pair of this.#connected) if (pair.split('-').includes(String(id))) this.#connected.delete(pair);

@@ -76,7 +76,7 @@ async function repeat(
   }
 }
 
-/** Null: a change was committed. 'wait': nothing can be done now. */
+/** Resolves with null if a change was committed, and with 'wait' if nothing can be done yet. */
 async function takeStep(
   host: MembershipHost,
   deadline: Deadline,

@@ -21,7 +21,7 @@ import type { ResolvedOptions } from '../options/options.js';
 import type { NodeStatus } from '../status.js';
 import { randomUuid } from '../../random/random-uuid.js';
 
-/** One life of the node's threads. */
+/** One incarnation of the node's threads. */
 export interface NodeLife {
   readonly hello: Hello;
   readonly raft: Actor<RaftNodeControl>;
@@ -38,9 +38,9 @@ export interface NodeHostOptions {
   readonly system: ActorSystem;
   readonly options: ResolvedOptions;
   readonly limits: RaftLimits;
-  /** A new life runs. These are its data ports, and its links must be attached. */
+  /** Called when a new incarnation starts, with its data ports. Its links must then be attached. */
   onStart(life: NodeLife, nodePort: MessagePort, storePort: MessagePort): void;
-  /** Its threads have ended, for whatever reason. */
+  /** Called when the node's threads have ended, for whatever reason. */
   onEnd(life: NodeLife, stopReason: NonNullable<NodeStatus['stopReason']>): void;
 }
 
@@ -88,7 +88,7 @@ export class NodeHost {
     return this.#paused;
   }
 
-  /** Its threads are being ended, or were ended, on purpose. */
+  /** Whether the node's threads are being ended, or were ended, on purpose. */
   get isEnding(): boolean {
     return this.#endingAs !== null;
   }
@@ -97,7 +97,7 @@ export class NodeHost {
     return this.#stopReason;
   }
 
-  /** The error that ended the previous life. Null if it was ended on purpose. */
+  /** The error that ended the previous incarnation. Null if it was ended on purpose. */
   get crash(): string | null {
     return this.#crash;
   }
@@ -112,7 +112,7 @@ export class NodeHost {
     return this.#member.incarnation === incarnation && this.#refusal?.code !== 'CorruptLog';
   }
 
-  /** The running life. Throws `Stopped` if there is none. */
+  /** The running incarnation. Throws `Stopped` if there is none. */
   running(): NodeLife {
     if (this.#life === null) throw new ClusterError('Stopped', `Node ${this.id} is stopped (${this.#stopReason}).`);
     return this.#life;
@@ -185,7 +185,7 @@ export class NodeHost {
     }
   }
 
-  /** Returns the ports for this life of a broker. Null: the node is down. */
+  /** Returns the ports for one incarnation of a broker. Null if the node is down. */
   attachBroker(broker: number): NodePorts | null {
     if (this.#life === null) return null;
     const node = new MessageChannel();
@@ -212,7 +212,7 @@ export class NodeHost {
     this.#refusal = error;
   }
 
-  /** Ends the current life after `handOver`, unless it has ended by then. */
+  /** Ends the current incarnation after `handOver`, unless it has ended by then. */
   async stop(handOver: () => Promise<void>): Promise<void> {
     const life = this.#life;
     this.#endingAs ??= 'stopped';
@@ -243,7 +243,7 @@ export class NodeHost {
     life.store.resume();
   }
 
-  /** The node's status, or its last known one if it is dead, paused or silent. */
+  /** The node's status, or its last known status if it is dead, paused or unresponsive. */
   async status(timeoutMs: number): Promise<NodeStatus> {
     const life = this.#life;
     if (life !== null && !this.#paused) {
@@ -260,7 +260,7 @@ export class NodeHost {
     return { id: this.id, ...this.#lastKnown, paused: this.#paused };
   }
 
-  /** The counts of the current life. Those of threads that do not answer are missing. */
+  /** The counters of the current incarnation. Threads that do not respond are left out. */
   async metrics(timeoutMs: number): Promise<NodeMetrics> {
     const life = this.#life;
     const known = { node: this.id, up: life !== null, paused: this.#paused };

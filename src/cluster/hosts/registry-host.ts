@@ -18,17 +18,17 @@ import type { ResolvedOptions } from '../options/options.js';
 import type { SchemaRegistryOptions } from '../options/registry-options.js';
 import { asSentence } from '../../text/words.js';
 
-/** The brokers may still elect a leader for its topic. */
+/** Allows time for the brokers to elect a leader for the registry's topic. */
 const OPEN_TIMEOUT_MS = 30_000;
 const MAX_LOOKUPS = 10_000;
 const NAME = 'the schema registry';
 const ALL_ADDRESSES = ['0.0.0.0', '::'];
 
 interface Brokers {
-  /** Calls `connect` for those that serve. */
+  /** Calls `connect` for each serving broker. */
   attachRegistry(): void;
   addFinding(finding: RegistryFinding): void;
-  /** A fault has fired, for which a test may wait. */
+  /** Wakes tests that are waiting for a fault to fire. */
   announce(): void;
 }
 
@@ -42,7 +42,7 @@ export class RegistryHost {
   readonly #brokers: Brokers;
   #findings: MessagePort | null = null;
   #actor: Actor<RegistryControl> | null = null;
-  /** Where it listens, for a start after a crash. */
+  /** The registry's listening address, reused when it restarts after a crash. */
   #address: Required<SchemaRegistryOptions> | null = null;
   /** The records of the schemas from the option `schemas`. */
   #loaded: readonly Change[] = [];
@@ -110,7 +110,7 @@ export class RegistryHost {
     return (this.url = `http://${addressText({ host: ALL_ADDRESSES.includes(host) ? '127.0.0.1' : host, port })}`);
   }
 
-  /** Takes the findings that are still on their way. The registry posts each before it responds. */
+  /** Handles the findings that are still queued on the port. The registry posts each one before it responds. */
   drainNotices(): void {
     for (let received; (received = this.#findings && receiveMessageOnPort(this.#findings));)
       this.#onNotice(received.message as RegistryNotice);
@@ -133,7 +133,7 @@ export class RegistryHost {
     }
   }
 
-  /** When clients have asked for a schema by its id, at most for the latest 10,000 times. */
+  /** The times at which clients looked up a schema by id. Only the latest 10,000 are kept. */
   lookupsSince(since: number): number[] {
     this.drainNotices();
     return this.#lookups.filter((at) => at >= since);
@@ -158,7 +158,7 @@ export class RegistryHost {
     await this.#actor?.call('dropDelayed', [], MAX_DELAY_MS).catch(() => undefined);
   }
 
-  /** Whether a request has changed it since its last reset, or its thread has ended. */
+  /** Whether a request has changed the registry since its last reset, or its thread has ended. */
   needsReset(): boolean {
     this.drainNotices();
     return this.#hasChanged || this.#actor === null;
@@ -173,7 +173,8 @@ export class RegistryHost {
   }
 
   /**
-   * `deleteTopics` also deletes its topic. It gets the baseline first, so that no client misses one of those schemas.
+   * Resets the registry around `deleteTopics`, which also deletes its topic. The registry gets the baseline first, so
+   * that no client misses a baseline schema.
    */
   async resetWith(deleteTopics: () => Promise<void>, given: readonly Change[]): Promise<void> {
     // A baseline with schemas was taken after the folder was loaded.
@@ -193,12 +194,12 @@ export class RegistryHost {
     await listen();
   }
 
-  /** Those that it owns. None if there is no registry. */
+  /** The topics that the registry owns. Empty if there is no registry. */
   async topics(): Promise<string[]> {
     return this.#address === null ? [] : [(await import('../../registry/records.js')).SCHEMAS_TOPIC];
   }
 
-  /** The records that make its present subjects and settings. */
+  /** The records that would recreate the registry's current subjects and settings. */
   async describe(): Promise<readonly Change[]> {
     if (this.#address === null) return [];
     if (this.#actor === null) throw invalid(this.problems[0] ?? 'The schema registry has stopped.');
@@ -210,7 +211,7 @@ export class RegistryHost {
     return this.#actor.call('send', request, MAX_DELAY_MS);
   };
 
-  /** Without sockets, so that a test's mock of `fetch` does not get in the way. */
+  /** Calls the registry without sockets, so that a test's mock of `fetch` does not interfere. */
   reach(): AskRegistry {
     const actor = this.#running();
     return (path) => actor.call('get', [path], MAX_DELAY_MS);

@@ -42,7 +42,7 @@ export interface RunningBrokersOptions extends Pick<BrokerHostOptions, 'connectR
 }
 
 export class RunningBrokers extends BrokerSet<BrokerHost> {
-  /** By the id of each broker, its index among the plans. */
+  /** Each broker's plan and its index, by broker id. */
   readonly #plans = new Map<number, { readonly index: number; readonly plan: BrokerPlan }>();
   readonly #links = new BrokerLinks();
   readonly #options: RunningBrokersOptions;
@@ -81,12 +81,12 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
     await Promise.all(this.each((host) => host.register(MAX_DELAY_MS)));
   }
 
-  /** A new life of this node has started. */
+  /** Call this when a new incarnation of the node has started. */
   attachNode(node: NodeHost): void {
     for (const host of this.hosts.values()) host.attachNode(node);
   }
 
-  /** A schema registry has started. */
+  /** Call this when a schema registry has started. */
   attachRegistry(): void {
     for (const host of this.hosts.values()) host.attachRegistry();
   }
@@ -159,12 +159,12 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
     return all.sort((one, other) => one.broker - other.broker);
   }
 
-  /** The leader records when the replicas of the partition receive new messages. */
+  /** Makes the partition's leader record when its replicas receive new messages. */
   async recordCopies(topicPartition: NamedPartition): Promise<void> {
     await Promise.all(this.each((host) => host.ask('recordCopies', [topicPartition], null)));
   }
 
-  /** Null: the leader has changed meanwhile. */
+  /** Null if the leader has changed in the meantime. */
   async describeCopies(topicPartition: NamedPartition, offset: number): Promise<CopiedMessage | null> {
     const reported = await Promise.all(this.each((host) => host.ask('describeCopies', [topicPartition, offset], null)));
     return reported.find((copies) => copies !== null) ?? null;
@@ -205,7 +205,7 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
     };
   }
 
-  /** Any broker knows those of the others. */
+  /** Any broker can report the settings of the others. */
   async #settingsOf(host: BrokerHost): Promise<BrokerSetting[]> {
     const settings = await (host.isServing ? host : this.#anyServing()).demand('settings', [host.id]);
     if (settings === null) throw new ClusterError('BrokerNotFound', `Broker ${host.id} is not registered.`);

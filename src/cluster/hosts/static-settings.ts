@@ -1,4 +1,4 @@
-/** Puts those settings of the brokers into the metadata on which it depends, in place of those of the last start. */
+/** Stores the static broker settings on which the metadata depends, replacing those of the previous start. */
 import type { ResourceSettings } from '../../metadata/model.js';
 import { STATIC_SETTINGS } from '../../metadata/settings/resource-settings.js';
 import { createHostStore } from '../../store/routed-store.js';
@@ -8,13 +8,16 @@ import type { ClusterHost } from './cluster-host.js';
 /** The start of the cluster has a deadline of its own. */
 const WAIT = { timeoutMs: MAX_DELAY_MS };
 
-/** Writes nothing unless they differ. Call it before a broker registers, since that can cause elections. */
+/**
+ * Writes only if the settings differ from the stored ones. Call it before a broker registers, since registration can
+ * cause elections.
+ */
 export async function storeStaticSettings({ options, router }: ClusterHost, isNew: boolean): Promise<void> {
   const wanted = options.brokers.forMetadata;
   if (options.stateMachine !== null || (isNew && Object.keys(wanted).length === 0)) return;
   const store = createHostStore(router);
   try {
-    // An empty change is answered with the stored settings.
+    // An empty change returns the stored settings.
     const operation = { type: 'alter_settings', data: { ...STATIC_SETTINGS, changes: [] } } as const;
     const { values } = (await store.query({ type: 'validate', operation }, WAIT)).value as ResourceSettings;
     const changes = Object.keys({ ...values, ...wanted })

@@ -13,7 +13,7 @@ export interface BaselineContent {
   readonly schemas: readonly Change[];
 }
 
-/** The rest of the operation names the brokers. */
+/** Leaves room in the operation for the list of brokers. */
 const MAX_BYTES = clientLimits.maxOperationBytes - 8 * 1024;
 
 const contents = new WeakMap<Baseline, BaselineContent>();
@@ -46,7 +46,10 @@ export function contentOf(baseline: Baseline): BaselineContent {
   return content;
 }
 
-/** A reset is one entry of the log. The places of replicas are the only part that it can do without. */
+/**
+ * Shrinks a baseline to fit into one log entry, which is what a reset is. Replica assignments are the only part that
+ * can be dropped.
+ */
 function fitted(whole: MetadataBaseline): MetadataBaseline {
   const fits = (baseline: MetadataBaseline): boolean => Buffer.byteLength(JSON.stringify(baseline)) <= MAX_BYTES;
   if (fits(whole)) return whole;

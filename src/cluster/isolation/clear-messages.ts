@@ -1,4 +1,6 @@
-/** The last step of a clear: it deletes the messages, moves the groups to the ends, and notes what it leaves behind. */
+/**
+ * The last step of a clear: deletes the messages, moves the groups to the end offsets, and records the resulting state.
+ */
 import type { LogRange } from '../../broker/control/survey.js';
 import type { PartitionKey } from '../../broker/log/partition-state.js';
 import { partitionId } from '../../metadata/model.js';
@@ -10,11 +12,11 @@ import { describeUncommitted, findUncommitted } from '../waits/uncommitted.js';
 import { inParts, late, type Clearing } from './clearing.js';
 import type { Restored } from './clear-metadata.js';
 
-/** Those of the partitions whose messages a clear deletes. It lacks the ends at 0. */
+/** The end offsets of the partitions that a clear empties. Partitions that end at 0 are left out. */
 type Ends = ReadonlyMap<PartitionKey, number>;
 type IsCleared = (partition: KnownPartition) => boolean;
 
-/** `busy`: who was still busy after the wait. */
+/** `busy`: descriptions of the work that was still in flight after the wait. */
 export async function deleteMessages(clearing: Clearing, busy: readonly string[], restored: Restored): Promise<void> {
   const { brokers, baseline, clock } = clearing;
   const look = await lookAt(clearing);
@@ -42,7 +44,7 @@ export async function deleteMessages(clearing: Clearing, busy: readonly string[]
   };
 }
 
-/** Resolves once the messages that the leaders have now are committed, since no others may be deleted. */
+/** Resolves once the leaders' current messages are committed, since uncommitted messages must not be deleted. */
 async function readEnds(clearing: Clearing, first: Look, isCleared: IsCleared): Promise<Ends> {
   const { brokers, deadline } = clearing;
   const { touchedTopics, known } = first;
@@ -51,7 +53,7 @@ async function readEnds(clearing: Clearing, first: Look, isCleared: IsCleared): 
   );
   const ends = new Map(touchedTopics === null ? [] : brokers.clearedEnds);
   for (const each of touched) {
-    // The brokers compare each log with its end here, so a partition that this clear leaves alone keeps that.
+    // The brokers compare each log with this offset, so a partition that this clear skips keeps its previous one.
     const kept = isCleared(each) ? undefined : brokers.clearedEnds.get(each.key);
     if (kept === undefined) ends.delete(each.key);
     else ends.set(each.key, kept);
@@ -78,7 +80,7 @@ async function readEnds(clearing: Clearing, first: Look, isCleared: IsCleared): 
   );
 }
 
-/** The others have stayed at the ends to which the last clear moved them. */
+/** The groups whose offsets must move. The others are still at the end offsets to which the last clear moved them. */
 function findMoving({ brokers }: Clearing, { known, touchedTopics }: Look): KnownGroup[] {
   const groups = [...known.groups.values()];
   if (touchedTopics === null || known.transactions.some(({ offsets }) => offsets.length > 0)) return groups;
@@ -112,7 +114,10 @@ async function moveToEnds(
     });
 }
 
-/** A share group stores what it has had after its offsets, and a transaction may hold further ones. */
+/**
+ * Whether moving offsets is not enough: a share group stores delivery state beyond its offsets, and a transaction may
+ * hold pending offsets.
+ */
 function hasMoreThanOffsets({ brokers }: Clearing, { transactions }: KnownMetadata, moving: KnownGroup): boolean {
   const { groupId, type } = moving.group;
   if (type === 'share') return moving !== brokers.lastClear.known.groups.get(groupId);

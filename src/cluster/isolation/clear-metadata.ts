@@ -1,4 +1,7 @@
-/** The step of a clear that restores topics and settings, and removes what no client uses. It skips the untouched. */
+/**
+ * The step of a clear that restores topics and settings, and removes what no client uses. It skips whatever is
+ * unchanged.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { MetadataBaseline } from '../../metadata/baseline.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
@@ -20,7 +23,7 @@ export async function clearMetadata(clearing: Clearing): Promise<Restored> {
   const { store, brokers, registry } = clearing;
   const look = await lookAt(clearing);
   const { known, consumers } = look;
-  // No client could reach the replicas of a broker that is only a record.
+  // No client could reach replicas on a broker that exists only as a metadata record.
   for (const { id } of brokers.ids.length === 0 ? [] : known.brokers)
     if (!brokers.ids.includes(id)) await store.unregisterBroker(id);
   await createMemberSweep(clearing)(consumers);
@@ -85,7 +88,7 @@ function keepsGroups(
   );
 }
 
-/** `name`: of a topic of the registry. Clients can write to it too. */
+/** `name` is one of the schema registry's topics. Clients can write to it too. */
 function needsRenewal(clearing: Clearing, { known, consumers }: Look, name: string): boolean {
   const topic = known.topics.get(name);
   const isSame = topic !== undefined && topic === clearing.brokers.lastClear.known.topics.get(name);

@@ -16,8 +16,8 @@ import { createMemberSweep } from './vanished-members.js';
 const SETTLE_MS = 15_000;
 
 /**
- * The nodes must run. Every step can be repeated, and all share one look unless they change something. Returns who
- * was still busy.
+ * The nodes must be running. Every step can be repeated, and the steps share one cluster snapshot until one of them
+ * changes something. Returns the work that was still in flight.
  */
 export async function clearCluster(clearing: Clearing): Promise<string[]> {
   const { brokers } = clearing;
@@ -41,7 +41,7 @@ function awaitWork(clearing: Clearing): Promise<string[]> {
 }
 
 /**
- * The next test may kill any broker, so it needs the replicas and leaders of the first. Returns whether any had moved.
+ * Restores the original replicas and leaders, since the next test may kill any broker. Returns whether any had moved.
  */
 async function restorePlacement(clearing: Clearing): Promise<boolean> {
   const { store, brokers, baseline, deadline } = clearing;
@@ -70,8 +70,8 @@ async function restorePlacement(clearing: Clearing): Promise<boolean> {
 }
 
 /**
- * A member that joins again during the next test would get some of its messages twice, and one that still looks for a
- * leader or a position would get them late, or never. Returns whether there was any.
+ * Waits for group members to settle. One that rejoins during the next test would get some messages twice, and one that
+ * is still looking for a leader or a position would get them late, or never. Returns whether any had to be waited for.
  */
 async function awaitMembers(clearing: Clearing, former: KnownMetadata, haveLeadersMoved: boolean): Promise<boolean> {
   const { brokers, stuckGroups, deadline } = clearing;
@@ -102,7 +102,7 @@ async function awaitMembers(clearing: Clearing, former: KnownMetadata, haveLeade
   return hasWaited;
 }
 
-/** Since the last clear: the topics with another id or other partitions, and those with other leader epochs. */
+/** The topics whose id or partitions changed since the last clear, and those whose leader epochs changed. */
 async function findChanged(
   clearing: Clearing,
   former: KnownMetadata,
@@ -122,7 +122,10 @@ async function findChanged(
   return changed;
 }
 
-/** A group learns of other partitions only minutes later, unless it is made to. Returns whether any had to. */
+/**
+ * Makes groups pick up changed partitions, which they would otherwise notice only minutes later. Returns whether any
+ * group had to.
+ */
 async function awaitAssignments(
   clearing: Clearing,
   reshaped: ReadonlySet<string>,

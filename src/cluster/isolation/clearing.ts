@@ -1,4 +1,4 @@
-/** What the steps of one clear share. */
+/** The context that the steps of one clear share. */
 import { ClusterError } from '../../errors/errors.js';
 import type { TopicInfo } from '../../metadata/model.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
@@ -17,7 +17,7 @@ export interface Clearing extends WatchedCluster {
   readonly idleTimeoutMs: number;
   readonly quietMs: number;
   readonly deadline: Deadline;
-  /** The groups for which an earlier call has waited in vain, and which have not settled since. */
+  /** The groups for which an earlier wait timed out, and that have not settled since. */
   readonly stuckGroups: Set<string>;
 }
 
@@ -41,7 +41,7 @@ export function shapeOf(info: TopicInfo): string {
   return `${topicIdOf(info)} ${info.numPartitions}`;
 }
 
-/** Whether the last clear says nothing about any topic. */
+/** Whether every topic may have changed since the last clear. */
 export function isAllTouched({ baseline, brokers: { lastClear } }: Clearing, known: KnownMetadata): boolean {
   return baseline !== lastClear.baseline || known.othersChangedAt > lastClear.restoredAt;
 }
@@ -51,7 +51,7 @@ export function isAsLeft({ baseline, brokers: { lastClear } }: Clearing, known: 
   return baseline === lastClear.baseline && known.changedAt <= lastClear.restoredAt;
 }
 
-/** Whether its settings or partitions may differ from those that the last clear has restored. */
+/** Whether the topic's settings or partitions may have changed since the last clear. */
 export function isTouched(clearing: Clearing, known: KnownMetadata, { changedAt }: KnownTopic): boolean {
   return changedAt > clearing.brokers.lastClear.restoredAt || isAllTouched(clearing, known);
 }

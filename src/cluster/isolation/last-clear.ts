@@ -1,12 +1,12 @@
-/** What one clear has left for the test after it, and for the next clear. */
+/** The state that one clear leaves for the next test and the next clear. */
 import { NOTHING_KNOWN, type KnownMetadata } from '../waits/known-metadata.js';
 
 export interface LastClear {
-  /** As they were at its end. */
+  /** The metadata at the end of the clear. */
   readonly known: KnownMetadata;
   /** The topics and settings were as in `baseline` at this index. */
   readonly restoredAt: number;
-  /** It is only compared with the next one. */
+  /** Used only for comparison with the next clear's baseline. */
   readonly baseline: object | null;
   /** The topics that stayed only because they were in use or kept. */
   readonly extraTopics: readonly string[];
@@ -14,7 +14,7 @@ export interface LastClear {
   readonly endedAt: number;
   /** The numbers of the transactions that stayed open, by their ids. */
   readonly openTransactions: ReadonlyMap<string, number>;
-  /** Sentences about the work whose results may reach the next test. */
+  /** Descriptions of the work whose results may reach the next test. */
   readonly possibleWork: readonly string[];
 }
 

@@ -1,4 +1,6 @@
-/** What brings partitions back to the replicas of the baseline, all in sync, and to their preferred leaders. Pure. */
+/**
+ * Plans the steps that return partitions to the baseline's replicas, all in sync, and to their preferred leaders. Pure.
+ */
 import type { NamedPartition } from '../../broker/log/partition-state.js';
 import type { MetadataBaseline } from '../../metadata/baseline.js';
 import type { PartitionInfo } from '../../metadata/model.js';
@@ -7,11 +9,11 @@ export interface PlacementPlan {
   readonly leaderless: NamedPartition[];
   readonly reassignments: (NamedPartition & { readonly replicas: readonly number[] })[];
   readonly ledByOthers: NamedPartition[];
-  /** These three, and those whose replicas are still copying. */
+  /** The partitions in the three lists above, and those whose replicas are still catching up. */
   readonly unfinished: NamedPartition[];
 }
 
-/** `running`: the ids of brokers. Replicas on any other are not waited for. */
+/** `running`: the ids of the running brokers. Replicas on other brokers are not waited for. */
 export function planPlacement(
   partitions: readonly PartitionInfo[],
   baseline: MetadataBaseline | undefined,

@@ -13,7 +13,9 @@ import type { Consumers } from '../waits/consumers.js';
 import { lookAtConsumers, repeatUntil, type WatchedCluster } from '../waits/looks.js';
 import { createMemberSweep } from './vanished-members.js';
 
-/** Without a quorum the groups cannot be read, and the reset must bring that back. */
+/**
+ * Time limit for reading the groups. Without a quorum they cannot be read, and the reset must go ahead to restore it.
+ */
 const LOOK_MS = 500;
 /** A member that was cut off has this long to connect again. It may have ended while its broker was down. */
 export const RECONNECT_MS = 5_000;
@@ -23,7 +25,7 @@ export async function resetAndRejoin(
   reset: () => Promise<void>,
   timeoutMs: number,
 ): Promise<void> {
-  // A paused broker would not tell who reads from it.
+  // A paused broker could not report its consumers.
   cluster.brokers.resume();
   const reading = await findReadingGroups(cluster);
   await reset();
@@ -32,11 +34,14 @@ export async function resetAndRejoin(
 
 export interface ReadingGroup {
   readonly groupId: string;
-  /** No connection speaks for one of its members. Another client with the same id may hide that it was cut off. */
+  /**
+   * Whether one of the group's members has no known connection. Another client with the same id may hide that it was
+   * cut off.
+   */
   readonly hasUnheard: boolean;
 }
 
-/** Also those that are about to read. */
+/** The groups that are consuming, or are about to. */
 export async function findReadingGroups(
   cluster: WatchedCluster,
   isWanted?: (group: GroupDescription) => boolean,
@@ -81,7 +86,10 @@ export function findCutOffGroups({ brokers }: WatchedCluster, consumers: Consume
   return cutOff.filter((id) => !ids.has(id));
 }
 
-/** Waits for their positions. It creates no topic, and waits for no client that disconnects or does not react. */
+/**
+ * Waits until the consumers have their positions again. Creates no topics, and does not wait for a client that
+ * disconnects or does not react.
+ */
 export async function waitForRejoin(
   cluster: WatchedCluster,
   reading: readonly ReadingGroup[],
@@ -114,7 +122,9 @@ export async function waitForRejoin(
   });
 }
 
-/** A share group's fetches name it too, so a client may use its group again before it has found the coordinator. */
+/**
+ * A share group's fetches also name the group, so a client may use its group again before it has found the coordinator.
+ */
 function seeksCoordinator({ brokers }: WatchedCluster, { facts }: Consumers, groupId: string): boolean {
   const uses = brokers.clientUses();
   const memberships = facts.activity.connections.flatMap((each) => each.memberships);

@@ -1,6 +1,6 @@
 /**
- * `cluster.reset()`: brings back links, nodes and brokers, in this order, and empties the cluster. `clear()` begins
- * alike.
+ * `cluster.reset()`: brings back links, nodes and brokers, in this order, and empties the cluster. `clear()` begins the
+ * same way.
  */
 import { deadlineIn, remainingMs, type Deadline } from '../../store/waiting.js';
 import { ClusterError } from '../../errors/errors.js';
@@ -40,7 +40,7 @@ export async function onRevivedNodes<Result>(
         if (refusal?.code === 'CorruptLog') await cluster.node(id).restart({ wipe: true });
       }
       const result = await work();
-      // The work has shown that a single node is healthy.
+      // With a single node, the successful work already proves that it is healthy.
       if (host.nodes.size > 1 && !(await host.status(false)).healthy) await cluster.waitForHealthy();
       return result;
     } catch (error) {

@@ -3,13 +3,13 @@ import { ClusterError } from '../../errors/errors.js';
 import type { Consumers } from '../waits/consumers.js';
 import type { WatchedCluster } from '../waits/looks.js';
 
-/** Longer than the usual interval of heartbeats, and than the pause of a client before it connects again. */
+/** Longer than the usual heartbeat interval, and than a client's reconnect backoff. */
 const SILENCE_MS = 6_000;
 
 /**
- * Call the result with each look of one wait. It removes a member at once if its client has closed the connection, or
- * has joined on it as another member. If no broker saw that, and another client has its id, only silence shows that it
- * is gone.
+ * Call the returned function with each snapshot of one wait. It removes a member at once if its client has closed the
+ * connection, or has rejoined on it as another member. If no broker saw that, and another client has the same id, the
+ * member is removed only after a period of silence.
  */
 export function createMemberSweep({ store, clock }: WatchedCluster): (consumers: Consumers) => Promise<void> {
   let silentSince = new Map<string, number>();

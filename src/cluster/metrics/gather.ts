@@ -1,5 +1,5 @@
 /**
- * Asks all threads at the same time for the status or the metrics of a cluster. A silent thread delays the result by a
+ * Asks all threads concurrently for the cluster's status or metrics. An unresponsive thread delays the result by a
  * limited time.
  */
 import type { MetadataCalls } from '../../store/metadata-calls.js';
@@ -12,7 +12,7 @@ import { processMetrics } from './process-metrics.js';
 import { judge, type ClusterStatus } from '../status.js';
 import type { MetadataHealth } from '../../metadata/queries/health.js';
 
-/** How long the host waits for the answer of an actor. */
+/** How long the host waits for an actor's response. */
 export const STATUS_TIMEOUT_MS = 1_000;
 
 export interface StatusSources {
@@ -21,7 +21,7 @@ export interface StatusSources {
   readonly links: LinkTable;
   readonly brokers: RunningBrokers;
   readonly registry: { readonly problems: readonly string[] };
-  /** Null: the state machine is the user's own. */
+  /** Null for a custom state machine. */
   readonly metadata: MetadataCalls | null;
   /** The `min.insync.replicas` of the brokers. */
   readonly defaultMinIsr: () => number;
@@ -59,7 +59,7 @@ function metadataHealth(sources: StatusSources): Promise<MetadataHealth | null> 
   return askLeader(sources, 'health', { defaultMinIsr: sources.defaultMinIsr() });
 }
 
-/** Asks the leader, unless it is known not to answer. If it ends in the meantime, any other node is asked. */
+/** Asks the leader, unless it is known to be unresponsive. If it ends in the meantime, any other node is asked. */
 async function askLeader<Value>(
   { router, nodes, metadata }: StatusSources,
   type: 'health' | 'list_brokers',

@@ -13,7 +13,7 @@ export interface NodeMetrics {
   /** Whether its threads run. */
   readonly up: boolean;
   readonly paused: boolean;
-  /** Null: it is dead, paused, or did not answer. Each life of the node resets the counts. */
+  /** Null if the node is dead or paused, or did not respond. Each restart resets the counters. */
   readonly raft: RaftNodeMetrics | null;
   readonly store: MetadataStoreMetrics | null;
 }
@@ -24,7 +24,7 @@ export interface BrokerMetrics {
   readonly address: string;
   /** `failed`: its thread ended by itself. */
   readonly state: 'running' | 'paused' | 'stopped' | 'killed' | 'failed';
-  /** Null if the broker is dead or paused, or did not answer. Each start of the broker resets the counts. */
+  /** Null if the broker is dead or paused, or did not respond. Each restart resets the counters. */
   readonly counts: BrokerCounts | null;
 }
 
@@ -51,7 +51,7 @@ export interface ClusterMetrics {
   readonly nodes: readonly NodeMetrics[];
   /** The brokers of this process. Brokers that exist only as metadata records are not included. */
   readonly brokers: readonly BrokerMetrics[];
-  /** Links whose threads answered. */
+  /** The links whose threads responded. */
   readonly links: readonly LinkMetrics[];
   /** As in `ClusterStatus`. Also null if it was not asked for. */
   readonly metadata: MetadataHealth | null;

@@ -42,8 +42,8 @@ export interface BrokerOptions {
   /** Up to 9. Default: 3, or the brokers to which `config` gives an id or listeners. */
   count?: number;
   /**
-   * The id under which Kafka's clients see broker 1. With 0, they see every id lower by 1, and `node.id` is meant as
-   * they see it. Everything else keeps the ids from 1. Default: 1.
+   * The id under which Kafka clients see broker 1. With 0, clients see every id lowered by 1, and `node.id` uses the
+   * clients' numbering. Everywhere else, ids still start at 1. Default: 1.
    */
   firstId?: 0 | 1;
   /** One port for each broker, beginning with the first. 0 or missing: any free port. */
@@ -61,17 +61,18 @@ export interface BrokerOptions {
   /** The users that may connect. Default: clients need no password. */
   sasl?: BrokerSaslOptions;
   /**
-   * Whether clients need permission from access control lists, which Kafka's tools change. `true`: only for what a list
-   * mentions. With `superUsers`: for everything, except for these users. Default: all clients may do everything.
+   * Whether clients need permission from ACLs, which Kafka's tools manage. With `true`, only resources that have an ACL
+   * are restricted. With `superUsers`, everything is restricted, except for those users. Default: all clients may do
+   * everything.
    */
   authorization?: boolean | BrokerAuthorizationOptions;
   /** One rack for each broker, beginning with the first. */
   racks?: readonly string[];
   /** Creates a topic when a client asks for it. Default: true. */
   autoCreateTopics?: boolean;
-  /** The number of partitions of such a topic. Default: 1. */
+  /** The number of partitions of an auto-created topic. Default: 1. */
   defaultPartitions?: number;
-  /** The replication factor of such a topic. Default: 3, or the number of brokers if there are fewer. */
+  /** The replication factor of an auto-created topic. Default: 3, or the number of brokers if there are fewer. */
   defaultReplicationFactor?: number;
   /**
    * How long the first members of a consumer group wait for others, so that the very first does not receive all
@@ -84,8 +85,8 @@ export interface BrokerOptions {
    */
   strict?: boolean;
   /**
-   * Spares clients the waits from which a test gains nothing: empty fetches end early, a first group forms at once, and
-   * members hear of changes sooner. Default: false.
+   * Skips waits that only slow a test down: empty fetches end early, a new group forms at once, and members learn of
+   * changes sooner. Default: false.
    */
   eager?: boolean;
   /**
@@ -94,14 +95,14 @@ export interface BrokerOptions {
    */
   kafkaVersion?: string;
   /**
-   * `cluster.findings()` also lists what Kafka allows, but what harms in production: one key in several partitions,
+   * Makes `cluster.findings()` also list what Kafka allows but is harmful in production: one key in several partitions,
    * mixed subscriptions in a group, a producer for each message, repeated rebalances, and weak acknowledgements.
    * Default: false.
    */
   advice?: boolean;
   /**
-   * Settings of Kafka's brokers under their own names, such as `{ 'log.retention.hours': 1 }`, or a list with those of
-   * each broker. Each takes effect, is named in a warning, or is refused. A limit that is given here is
+   * Kafka broker settings under their own names, such as `{ 'log.retention.hours': 1 }`, or an array with the settings
+   * of each broker. Each setting takes effect, is named in a warning, or is refused. A limit that is given here is
    * enforced even without `strict`.
    */
   config?: KafkaSettings | readonly KafkaSettings[];
@@ -118,20 +119,20 @@ export interface ResolvedBrokerOptions {
   readonly plans: BrokerPlans;
   /** Every broker receives them unchanged. */
   readonly settings: Omit<RunningOptions, OwnToBroker> & { readonly clusterId?: string };
-  /** Only the counts for new topics that the user has set. */
+  /** The default partition count and replication factor, only where the user has set them. */
   readonly givenCounts: { readonly partitions?: number; readonly replicationFactor?: number };
   /** The given settings on which the metadata depends. */
   readonly forMetadata: Readonly<Record<string, string>>;
   /** The defaults that Kafka's settings give to these options of the cluster. */
   readonly dataDir: string | undefined;
   readonly sessionTimeoutMs: number | undefined;
-  /** Passes the warnings on. */
+  /** Emits the collected warnings. */
   readonly warn: () => void;
   readonly onWarning: (message: string) => void;
 }
 
 const MIN_SESSION_MS = 50;
-/** Settings with one of these describe a single broker. */
+/** A set of settings that contains one of these names describes a single broker. */
 const OWN_SETTINGS = /^(node\.id|broker\.id|(advertised\.)?(listeners|host\.name|port))$/;
 const RACK_AWARE_SELECTOR = 'org.apache.kafka.common.replica.RackAwareReplicaSelector';
 const NAMES = Object.keys({
@@ -204,7 +205,7 @@ function givenCountsOf(
   };
 }
 
-/** DescribeConfigs shows these also if they come from options. */
+/** The security settings for DescribeConfigs, which shows them even if they come from options. */
 function securityTexts(hasAuthorizer: boolean, { listeners }: BrokerPlan): Record<string, string> {
   const mechanisms = new Set(listeners.flatMap(({ sasl }) => sasl?.mechanisms ?? []));
   return {
@@ -298,7 +299,10 @@ function sharedOptions(
   };
 }
 
-/** Another class is left unread, so that a warning names it. Consumers then get the same messages from the leader. */
+/**
+ * Any other selector class is left unread, so that a warning names it. Consumers then get the same messages from the
+ * leader.
+ */
 function selectsByRack(given: SettingReader): boolean {
   const name = 'replica.selector.class';
   if (given.texts.get(name) !== RACK_AWARE_SELECTOR) return false;

@@ -25,7 +25,7 @@ export interface BrokerPlan {
   readonly id: number;
   readonly rack: string;
   readonly listeners: readonly (Listener & PlannedEndpoint)[];
-  /** The settings that it was given, for DescribeConfigs. */
+  /** The settings that the broker was given, for DescribeConfigs. */
   readonly texts: Readonly<Record<string, string>>;
 }
 
@@ -37,7 +37,7 @@ interface ListenerOptions {
 }
 
 export class BrokerPlans {
-  /** The authority of a certificate that was made for this cluster. */
+  /** The CA certificate, if a certificate was generated for this cluster. */
   readonly madeCa: string | undefined;
   readonly warnings: string[] = [];
   readonly #configs: readonly SettingReader[];
@@ -113,7 +113,7 @@ export class BrokerPlans {
 
   #readIds(idShift: number): number[] {
     const given = this.#configs.map((settings, index) => {
-      // With ZooKeeper, -1 asks for any id.
+      // With ZooKeeper, -1 requests a generated id.
       const ids = ['node.id', 'broker.id'].flatMap((name) => settings.integer(name, [-1, MAX_BROKER_ID - 1]) ?? []);
       const named = ids.find((id) => id !== -1);
       return named === undefined ? index + 1 : named + idShift;
@@ -149,7 +149,7 @@ function checkLogins({ listeners }: BrokerPlan, given: GivenSecurity): void {
   }
   const admits = ({ sasl }: Listener): boolean =>
     sasl === null || sasl.passwords.size > 0 || hasTokens(sasl.mechanisms);
-  // A tool can create the users of SCRAM through another listener.
+  // A tool can create SCRAM users through another listener.
   const mayAdmit = ({ sasl }: Listener): boolean =>
     sasl?.mechanisms.some((each) => each !== 'PLAIN') === true && listeners.some(admits);
   const closed = listeners.find((listener) => !admits(listener) && !mayAdmit(listener));

@@ -18,11 +18,11 @@ import { causeOf } from '../../errors/system-errors.js';
 import { makeCertificate } from './own-certificate.js';
 
 export interface BrokerTlsOptions {
-  /** The certificate of the brokers, as PEM. Certificates between it and its authority may follow. */
+  /** The brokers' certificate, as PEM. Intermediate certificates may follow. */
   cert: string | Uint8Array;
   /** The key of `cert`, as PEM without a password. */
   key: string | Uint8Array;
-  /** The authorities that sign the certificates of clients, as PEM. */
+  /** The CA certificates that sign client certificates, as PEM. */
   ca?: string | Uint8Array;
   /** Only clients with a certificate that `ca` signed may connect. Default: false. */
   requestCert?: boolean;
@@ -47,11 +47,11 @@ export interface BrokerAuthorizationOptions {
 }
 
 interface ResolvedTls extends BrokerTls {
-  /** The authority of a certificate that was made for this cluster. Null: the user's own certificate. */
+  /** The CA certificate, if a certificate was generated for this cluster. Null with the user's own certificate. */
   readonly madeCa: string | null;
 }
 
-/** `hosts`: the names for a certificate that is made. */
+/** `hosts`: the host names for a generated certificate. */
 export function tlsOption(given: unknown, hosts: () => readonly string[]): ResolvedTls | null {
   if (given === undefined || given === false) return null;
   if (given === true) {
@@ -114,7 +114,7 @@ function mechanismsOf(given: unknown): readonly SaslMechanism[] {
   throw invalid(`brokers.sasl.mechanisms must be an array with one or more of ${SASL_MECHANISMS.join(', ')}.`);
 }
 
-/** With super users, nothing is open to the others by itself, so that a test finds every permission that is missing. */
+/** With super users, other users are denied by default, so that a test finds every missing permission. */
 export function authorizationOption(given: unknown): AuthorizationConfig | null {
   if (given === undefined || given === false) return null;
   if (given === true) return { superUsers: [], isOpen: true };

@@ -4,7 +4,7 @@ import { createSecureContext } from 'node:tls';
 const OF_TLS_1_3 = /^TLS_(AES_128_GCM_SHA256|AES_256_GCM_SHA384|CHACHA20_POLY1305_SHA256)$/;
 const OF_TLS_1_2 =
   /^TLS_(?:(ECDHE_ECDSA|ECDHE_RSA|DHE_RSA)|RSA)_WITH_(AES_(?:128|256)_(?:CBC_SHA\d*|GCM_SHA\d+)|CHACHA20_POLY1305_SHA256)$/;
-/** Java takes these names too, but its defaults or the usual keys keep it from using them. */
+/** Java accepts these names too, but never uses them with its defaults or the usual key types. */
 const UNUSED =
   /^(TLS|SSL)_(RSA|DHE?_(RSA|DSS|anon)|ECDHE?_(RSA|ECDSA|anon)|KRB5)(_EXPORT)?_WITH_(NULL|RC4_(40|128)|DES(40)?_CBC|3DES_EDE_CBC|AES_(128|256)_(CBC|GCM)|CHACHA20_POLY1305)_(MD5|SHA|SHA256|SHA384)$|^TLS_EMPTY_RENEGOTIATION_INFO_SCSV$/;
 

@@ -15,13 +15,13 @@ const MAX_LISTENERS = 16;
 const LISTENER = /^([\w.-]+):\/\/(?:\[([\da-f:.]+)\]|([\da-f:]*:[\da-f:]*|\w[\w.-]{0,252}|)):(\d{1,5})$/i;
 const PROTOCOL_MAP = 'listener.security.protocol.map';
 
-/** What the options of the library say about a broker without `listeners`. */
+/** The listener that the library's options define for a broker without `listeners`. */
 interface DefaultListener {
   readonly host: string | undefined;
   readonly protocol: SecurityProtocol;
 }
 
-/** `followsPort`: another port for the listener is also advertised. */
+/** `followsPort`: if the listener's port changes, its advertised port changes with it. */
 export type PlannedEndpoint = Endpoint & { readonly followsPort: boolean };
 
 /** The listeners for clients. Those of controllers are left out. */

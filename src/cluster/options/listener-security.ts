@@ -17,10 +17,10 @@ import { findCipherSuite } from './cipher-suites.js';
 import { listIn, wrongSetting, type SettingReader } from './setting-reader.js';
 import { readTokenRules } from './token-rules.js';
 
-/** From the options `tls` and `sasl`. They serve the listeners whose settings lack a certificate, and add users. */
+/** From the `tls` and `sasl` options. They supply a certificate to listeners whose settings lack one, and add users. */
 export type GivenSecurity = Pick<Listener, 'tls' | 'sasl'>;
 
-/** With each, the only value that it can have. */
+/** Maps each setting to the only value that it may have. */
 const FIXED_FOR_TLS = { 'ssl.engine.factory.class': null };
 const HANDLER = 'sasl.server.callback.handler.class';
 
@@ -32,7 +32,7 @@ export function readSecurity(settings: SettingReader, endpoint: Endpoint, given:
   };
 }
 
-/** A setting with the prefix of the listener counts before that for all listeners. */
+/** A setting with the listener's prefix takes precedence over the setting for all listeners. */
 class ListenerSettings {
   readonly all: SettingReader;
   readonly endpoint: Endpoint;
@@ -111,7 +111,7 @@ function readAuthorities(own: ListenerSettings, neededBy: string, { ca }: Broker
   );
 }
 
-/** The broker reads the rules again, from the texts of its settings. */
+/** Only validates the rules. The broker parses them again from its settings. */
 function checkNameRules(own: ListenerSettings): void {
   try {
     readNameRules(own.text(NAME_RULES) ?? 'DEFAULT');

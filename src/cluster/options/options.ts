@@ -76,7 +76,7 @@ export interface ResolvedOptions {
   readonly files: FileOptions | null;
   readonly electionTimeoutMs: number;
   readonly heartbeatIntervalMs: number;
-  /** Null: none. */
+  /** Null if not set. */
   readonly startTimeoutMs: number | null;
   readonly proposalTimeoutMs: number;
   readonly brokerSessionTimeoutMs: number;
@@ -84,7 +84,7 @@ export interface ResolvedOptions {
   readonly trailingEntries: number;
   readonly stateMachine: string | null;
   readonly brokers: ResolvedBrokerOptions;
-  /** Null: none. */
+  /** Null if not set. */
   readonly schemaRegistry: Required<SchemaRegistryOptions> | null;
   readonly seed: number;
   readonly logger: HostLogger | LogLevel | LogSink;

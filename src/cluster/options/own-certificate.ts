@@ -1,6 +1,6 @@
 /**
- * Makes a certificate for the brokers of one cluster, signed by an authority that exists only for it. Node can sign,
- * but cannot write certificates. So this file writes the few fields of X.509 (RFC 5280) that clients check.
+ * Generates a certificate for the brokers of one cluster, signed by a throwaway CA. Node can sign, but cannot write
+ * certificates, so this file writes the few X.509 fields (RFC 5280) that clients check.
  */
 import { createHash, generateKeyPairSync, randomBytes, sign, type KeyObject } from 'node:crypto';
 import { isIP, isIPv6 } from 'node:net';
@@ -12,11 +12,11 @@ export interface MadeCertificate {
   readonly ca: string;
 }
 
-/** As long as the format can express, since the authority is gone when the cluster ends. */
+/** The longest validity that the format can express, since the CA is discarded when the cluster ends. */
 const VALID_FROM = '000101000000Z';
 const VALID_UNTIL = '491231235959Z';
 
-/** Clients can connect to these hosts and to this machine. */
+/** The certificate is valid for these hosts and for this machine. */
 export function makeCertificate(hosts: readonly string[]): MadeCertificate {
   const authority = makeKeys();
   const own = makeKeys();

@@ -11,12 +11,15 @@ export interface SchemaRegistryOptions {
   /** Default: any free port. */
   port?: number;
   /**
-   * A folder whose .avsc, .proto and JSON Schema files are registered at the start, and are there after each reset.
-   * `orders-value.avsc` becomes the subject `orders-value`. Without `-value` or `-key`, it is the Avro name or the
-   * path.
+   * A folder whose .avsc, .proto and JSON Schema files are registered at the start, and restored by each reset.
+   * `orders-value.avsc` becomes the subject `orders-value`. Without `-value` or `-key`, the subject is the Avro name or
+   * the path.
    */
   schemas?: string | undefined;
-  /** False: it takes what older registries took, such as an Avro default of the wrong type. Default: true. */
+  /**
+   * With false, the registry accepts what older registries did, such as an Avro default of the wrong type. Default:
+   * true.
+   */
   validateNewSchemas?: boolean;
 }
 

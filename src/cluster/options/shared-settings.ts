@@ -1,4 +1,4 @@
-/** Reads those of Kafka's settings that all brokers of a cluster have in common. */
+/** Reads the Kafka settings that all brokers of a cluster share. */
 import { must } from '../../errors/assert.js';
 import type { AuthorizationConfig } from '../../broker/security/access-rules.js';
 import {
@@ -22,7 +22,7 @@ import { TOPIC_SETTINGS } from '../../metadata/settings/topic-settings.js';
 import { listIn, wrongSetting, type SettingReader } from './setting-reader.js';
 
 export const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
-/** Those of clusters with ZooKeeper have the same rules. */
+/** The authorizers of ZooKeeper clusters follow the same rules. */
 const AUTHORIZERS = [
   STANDARD_AUTHORIZER,
   'kafka.security.authorizer.AclAuthorizer',
@@ -42,7 +42,7 @@ export function readLimits(settings: SettingReader): GivenLimits {
   return { ...limits, ...(lagMs !== undefined && { 'replica.lag.time.max.ms': Math.max(MIN_LAG_MS, lagMs) }) };
 }
 
-/** Checks the settings that brokers take from the texts. */
+/** Validates the settings that brokers parse from their raw strings. */
 export function checkTexts(settings: SettingReader): void {
   for (const name of settings.left) {
     const limit = /^listener\.name\..+\.(max\.connections|max\.connection\.creation\.rate)$/.exec(name)?.[1];

@@ -5,7 +5,10 @@ import { listIn, wrongSetting, type SettingReader } from './setting-reader.js';
 
 const PACKAGE = 'org.apache.kafka.common.security.oauthbearer';
 const KEYS = 'sasl.oauthbearer.jwks.endpoint.url';
-/** With each, the classes whose work the brokers do. Kafka 3 also has the handler in `secured`. */
+/**
+ * Maps each setting to the Java classes whose behaviour the brokers implement. Kafka 3 also has the handler in
+ * `secured`.
+ */
 const CLASSES = {
   'sasl.server.callback.handler.class': [
     'OAuthBearerValidatorCallbackHandler',
@@ -55,7 +58,9 @@ export function readTokenRules(all: SettingReader, nameOf: (name: string) => str
   };
 }
 
-/** A server is first asked at a login, since a test may start it after the cluster. */
+/**
+ * Does not contact the server. That happens at the first login, since a test may start the server after the cluster.
+ */
 function checkUrl(name: string, text: string): void {
   const url = URL.canParse(text) ? new URL(text) : null;
   if (url === null || !['file:', 'http:', 'https:'].includes(url.protocol))

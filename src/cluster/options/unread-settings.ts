@@ -18,7 +18,7 @@ export function warningsOfUnread(configs: readonly SettingReader[]): string[] {
   ];
 }
 
-/** Undefined: no client could tell that this value is ignored. */
+/** How ignoring this setting differs from Kafka. Undefined if no client could tell. */
 function differenceOf(name: string, text: string | undefined): string | undefined {
   const setting = findBaseSetting(name);
   const difference = findDifference(setting?.name ?? name);

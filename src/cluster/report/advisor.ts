@@ -1,4 +1,7 @@
-/** Turns the sightings of all brokers into findings about habits that Kafka allows, but that harm in production. */
+/**
+ * Turns the observations of all brokers into findings about client behaviour that Kafka allows, but that is harmful in
+ * production.
+ */
 import { nameClient, type Findings } from '../../broker/findings/findings.js';
 import {
   FEW_MESSAGES,
@@ -11,7 +14,7 @@ import {
 import type { DisturbedRequests } from '../faults/disturbed-requests.js';
 
 const MANY_PRODUCERS = 10;
-/** Producers that start together have all written only one message for a moment. */
+/** Grace period: producers that start together have, for a moment, each written only one message. */
 const SILENCE_MS = 2_000;
 const MANY_REBALANCES = 5;
 const REBALANCE_WINDOW_MS = 60_000;
@@ -27,7 +30,7 @@ type Producers = Map<string, Pick<SeenWrite, 'messages' | 'unixMs'>>;
 interface GroupHistory {
   readonly last: SeenGeneration;
   readonly mostMembers: number;
-  /** When the last rebalances happened that neither growth nor a fault explains. */
+  /** The times of recent rebalances that neither group growth nor a fault explains. */
   readonly times: readonly number[];
   /** Changes with each injected fault. */
   readonly faults: string;
@@ -45,7 +48,9 @@ export class Advisor {
     this.#findings = findings;
   }
 
-  /** The test injects a fault, which explains the next rebalances. A fault of requests does so with each hit. */
+  /**
+   * Call this when the test injects a fault, which explains the next rebalances. A request fault does so with each hit.
+   */
   noteFault(disturbed?: Pick<DisturbedRequests, 'hits'>): void {
     this.#injected += 1;
     if (disturbed !== undefined) this.#disturbed = [...this.#disturbed, disturbed].slice(-MAX_FAULTS);
@@ -60,7 +65,7 @@ export class Advisor {
     }
   }
 
-  /** Judges also the producers that have only just written. */
+  /** Also evaluates the producers that have only just written. */
   conclude(): void {
     for (const [clientId, producers] of this.#clients) this.#judgeProducers(clientId, producers, Infinity);
   }
@@ -73,7 +78,7 @@ export class Advisor {
   #seeKeys({ topic, topicId, partitions, partition, clientId, keys }: SeenKeys): void {
     const place = { partition, clientId };
     for (const key of keys) {
-      // With more partitions, keys move although all producers agree.
+      // The partition count is part of the id: adding partitions moves keys even if all producers agree.
       const id = `${topicId} ${partitions} ${key}`;
       const first = this.#keys.get(id) ?? keep(this.#keys, id, place, MAX_KEYS);
       if (first.partition === partition) continue;
@@ -145,7 +150,7 @@ function keep<Key, Value>(map: Map<Key, Value>, key: Key, value: Value, limit: n
 function showKey(key: string): string {
   const bytes = Buffer.from(key.slice(0, MAX_KEY_BYTES), 'latin1');
   const isCut = key.length > MAX_KEY_BYTES;
-  // As a stream, the decoder leaves out a character that the cut has split.
+  // In stream mode, the decoder drops a character that the truncation has split.
   const text = new TextDecoder().decode(bytes, { stream: isCut });
   return `${/[\p{C}\uFFFD]/u.test(text) ? `0x${bytes.toString('hex')}` : JSON.stringify(text)}${isCut ? '…' : ''}`;
 }

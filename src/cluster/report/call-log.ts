@@ -1,22 +1,20 @@
-/**
- * Notes the calls of the test helpers while a test is watched or requests are recorded, for its report and its trace.
- */
+/** Records the test helper calls while a test is watched or requests are recorded, for the test's report and trace. */
 import { messageOf } from '../../errors/errors.js';
 import { Date } from '../../time/real-time.js';
 
 export interface HelperCall {
-  /** Such as `send`, `waitForGroup` or `reset`. `plant` is a drill's own sending. */
+  /** Such as `send`, `waitForGroup` or `reset`. `plant` is a message that a drill sent. */
   readonly name: string;
-  /** Its topic or group. Empty: it has none. */
+  /** The call's topic or group. Empty if it has none. */
   readonly subject: string;
   /** Milliseconds since 1970. */
   readonly at: number;
-  /** Null: it has not ended. */
+  /** Null while the call is running. */
   endedAt: number | null;
   error: string | null;
   /** How many messages it has sent or read. */
   count?: number;
-  /** The first of those that it has sent. */
+  /** The first few messages that the call sent. */
   sent?: readonly { readonly partition: number; readonly offset: number; readonly key: string | null }[];
 }
 
@@ -27,14 +25,14 @@ export type NoteCall = <Result>(
   outcome?: (result: Result) => Pick<HelperCall, 'count' | 'sent'>,
 ) => Promise<Result>;
 
-/** The lists of messages that a drill sends as its fault, so that no report takes them for the test's. */
+/** The message arrays that a drill sends as a fault, so that reports do not attribute them to the test. */
 export const plantings = new WeakSet<object>();
 
 /** Later calls are left out. */
 const MAX_CALLS = 100_000;
 
 export class CallLog {
-  /** The list of each open record. */
+  /** The call list of each active recording. */
   readonly lists = new Set<HelperCall[]>();
 
   readonly note: NoteCall = async (begun, work, outcome) => {

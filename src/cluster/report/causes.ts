@@ -1,4 +1,6 @@
-/** Why a wait has run out, where the record proves that. The rest of a report draws no conclusion. Pure. */
+/**
+ * Finds why a wait timed out, where the recorded activity proves it. The rest of a report draws no conclusions. Pure.
+ */
 import { counted } from '../../text/words.js';
 import type { WaitedFor } from '../helpers/helper-client.js';
 import type { Journey } from './journeys.js';
@@ -7,7 +9,7 @@ import { listed, refusalTexts, timeOf } from './words.js';
 
 export interface UnmetWait {
   readonly awaited: WaitedFor;
-  /** In Unix ms. Null: it is still open. */
+  /** In Unix ms. Null while the wait is pending. */
   readonly endedAt: number | null;
 }
 
@@ -33,7 +35,7 @@ function findMissingGroup({ groups }: Seen, groupId: string): string | null {
   return `group "${groupId}" does not exist${others.length === 0 ? '' : ` (existing groups: ${listed(others)})`}`;
 }
 
-/** Nothing was written to the topic. */
+/** Looks for a refused write, when nothing was written to the topic. */
 function findRefusal({ clients, isComplete }: Seen, topic: string): string | null {
   const refusals = clients.flatMap((client) =>
     refusalTexts(

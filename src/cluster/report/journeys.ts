@@ -23,9 +23,15 @@ export interface Journey {
   readonly aborted: number;
   readonly undecided: number;
   readonly writes: readonly Step[];
-  /** `count`: how many different messages. Clients with one id count as one, since no Fetch says more. */
+  /**
+   * `count`: the number of distinct messages. Clients with the same id count as one, since a Fetch does not tell them
+   * apart.
+   */
   readonly deliveries: readonly (Step & { readonly count: number })[];
-  /** Of the groups that read the topic. `at`: when the last commit for these messages came, if the record has it. */
+  /**
+   * The commits of the groups that read the topic. `at`: when the last commit for these messages arrived, if that was
+   * recorded.
+   */
   readonly commits: readonly {
     readonly groupId: string;
     readonly share: 'all' | 'some' | 'none';
@@ -33,7 +39,7 @@ export interface Journey {
   }[];
 }
 
-/** In the order of their first writes. */
+/** One timeline per topic, in the order of their first writes. */
 export function followMessages(seen: Seen): Journey[] {
   const passages = groupBy(seen.connections.flatMap(passagesOf), ({ topic }) => topic);
   const journeys = Array.from(
@@ -99,7 +105,7 @@ function follow(seen: Seen, partitions: readonly Written[], topic: string, passa
   };
 }
 
-/** None without any time. */
+/** Returns no step if `times` is empty. */
 function stepOf(who: string, times: readonly Pick<Span, 'firstAt' | 'lastAt'>[]): Step[] {
   const firstAt = times.reduce((first, each) => Math.min(first, each.firstAt), Infinity);
   const lastAt = times.reduce((last, each) => Math.max(last, each.lastAt), 0);

@@ -7,15 +7,15 @@ import { followMessages, type Journey, type Step } from './journeys.js';
 import type { Seen, SeenGroup } from './seen.js';
 import { listed, nameOf, refusalTexts, timeOf } from './words.js';
 
-/** A launcher may add one for a set-up, and one for a trace. */
+/** A launcher may add one more line for a set-up, and one for a trace. */
 const MAX_LINES = 14;
 const MAX_LINE_LENGTH = 300;
-/** How many lines of each section the error of a wait quotes, if it has no cause. */
+/** How many lines of each section a timeout error quotes if no cause was found. */
 const QUOTED = { Fault: 1, Refused: 1, Written: 2, Client: 2 };
 
 type Sections = Record<string, readonly string[]>;
 
-/** `wait`: the last one that is still open, or has run out. */
+/** `wait`: the last wait that is still pending, or has timed out. */
 export function reportLines(seen: Seen, wait: UnmetWait | null): string[] {
   const sections = Object.entries(sectionsOf(seen, wait));
   const lengths = shareLines(
@@ -35,7 +35,7 @@ export function isUnused(seen: Seen, wait: UnmetWait | null): boolean {
   return Object.values(others).every((lines) => lines.length === 0);
 }
 
-/** A sentence for the error of a wait that has run out. */
+/** The explanation that is appended to a wait's timeout error. */
 export function explainWait(seen: Seen, wait: UnmetWait): string {
   const sections = sectionsOf(seen, wait);
   const [cause] = firstOf(sections['Cause'] ?? [], 1);
@@ -62,7 +62,7 @@ function sectionsOf(seen: Seen, wait: UnmetWait | null): Sections {
   };
 }
 
-/** The sections take turns, so the longest ones are shortened first. */
+/** Distributes the lines among the sections in turn, so the longest sections are shortened first. */
 function shareLines(wanted: readonly number[], maxLines: number): number[] {
   const given = wanted.map(() => 0);
   for (let round = 0, left = maxLines; round < maxLines; round += 1) {
@@ -75,7 +75,7 @@ function shareLines(wanted: readonly number[], maxLines: number): number[] {
   return given;
 }
 
-/** The last one counts what is missing. */
+/** Truncates to `most` lines. The last line then counts the omitted ones. */
 function firstOf(lines: readonly string[], most: number): string[] {
   const more = lines.length > most ? ` (and ${lines.length - most} more)` : '';
   const shortened = (line: string): string =>
@@ -155,7 +155,7 @@ function clientLines(seen: Seen): string[] {
   return [...new Set([...lateLines, ...clients.flatMap((client) => clientText(seen, client))])];
 }
 
-/** Its writes are in the lines of the messages. */
+/** Describes a client. Its writes are reported with the messages instead. */
 function clientText(seen: Seen, client: ClientInfo): string[] {
   const { clientId, leftAt } = client;
   // A fetch that still waits has no response, so the client's list may lack its topics.

@@ -16,7 +16,7 @@ import type { HelperCall } from './call-log.js';
 export interface Beginning {
   readonly unixMs: number;
   readonly ends: Promise<LogEnds>;
-  /** Those that have followed. */
+  /** The helper calls since then. */
   readonly calls: HelperCall[];
 }
 
@@ -30,12 +30,12 @@ export interface Seen {
   readonly calls: readonly HelperCall[];
   /** One entry for each partition with new messages. */
   readonly written: readonly Written[];
-  /** Those that have been connected since, with the errors that they have got since. */
+  /** The clients that were connected during the test, with the errors that they received during it. */
   readonly clients: readonly ClientInfo[];
   readonly connections: readonly ConnectionRecord[];
-  /** Every broker has answered, and has its whole record of this test. */
+  /** Whether every broker has responded, and has its complete record of this test. */
   readonly isComplete: boolean;
-  /** Null: they could not be read. */
+  /** Null if the groups could not be read. */
   readonly groups: readonly SeenGroup[] | null;
   readonly openTransactions: readonly string[];
   readonly lateStarts: readonly LateStart[];
@@ -66,7 +66,7 @@ export async function gatherSeen(reported: ReportedCluster, since: Beginning, li
     orNull(brokers.clients()),
     orNull(listGroups(reported)),
     orNull(brokers.readMetadata().then((known) => known.transactions)),
-    // After the logs, so that it has the writer of each message.
+    // Read after the logs, so that the activity includes the writer of each message.
     orNull(writing.then(() => brokers.activity(true))),
     orNull(readFaults(cluster)),
   ]);

@@ -10,7 +10,7 @@ import type { UnmetWait } from './causes.js';
 import type { Beginning, ReportedCluster } from './seen.js';
 import type { CallLog } from './call-log.js';
 
-/** A wait must end soon after its deadline. */
+/** Time limit for finding the cause, since a wait must end soon after its deadline. */
 const CAUSE_LIMIT_MS = 500;
 const REPORT_LIMIT_MS = 3_000;
 
@@ -26,7 +26,7 @@ export class TestReports {
     this.#reach = reach;
   }
 
-  /** The cluster has been emptied. */
+  /** Call this when the cluster has been emptied. */
   restart(): void {
     this.#begin(emptyBeginning());
   }
@@ -48,7 +48,7 @@ export class TestReports {
     return { review, report: async () => (await review()).lines };
   }
 
-  /** Settles as `waiting` does, but adds its cause to a timeout, or else what the brokers saw. */
+  /** Settles like `waiting`, but adds to a timeout error its cause, or else what the brokers saw. */
   async explain<Result>(awaited: WaitedFor, waiting: Promise<Result>): Promise<Result> {
     const wait = { awaited, endedAt: null };
     const waits = this.#waits;

@@ -13,7 +13,7 @@ export function nameOf({ clientId }: Pick<ClientInfo, 'clientId'>): string {
   return clientId === null || clientId === '' ? 'a client without an id' : `client ${clientId}`;
 }
 
-/** The brokers count an error for each partition, and these counts share a sentence. */
+/** The brokers count errors per partition. This merges those counts into one sentence. */
 export function refusalTexts(client: ClientInfo, errors = client.errors): string[] {
   const alike = groupBy(errors, ({ kind, api, error, topic, group, message }) =>
     JSON.stringify([kind, api, error, topic, group, kind === 'refused' || message]),
@@ -32,7 +32,7 @@ function refusalText(client: ClientInfo, refusals: readonly ClientError[]): stri
   return `${what} of ${nameOf(client)} was refused with ${error ?? ''}${times}${message ? `: ${message}` : ''}`;
 }
 
-/** Counted from the beginning of the test. */
+/** Formats a time relative to the beginning of the test. */
 export function timeOf({ beganAt }: { readonly beganAt: number }, unixMs: number): string {
   return `${Math.max(0, unixMs - beganAt).toLocaleString('en-US')} ms`;
 }

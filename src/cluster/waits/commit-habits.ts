@@ -1,13 +1,14 @@
 /**
- * Which groups commit as they work. Their lag shows work in flight, while that of a group with a timer shows nothing.
- * No request says which kind a group is, so this goes by when its commits have come. Pure.
+ * Infers which groups commit as they process messages. Their lag shows work in flight, whereas the lag of a group that
+ * commits on a timer shows nothing. No request says which kind a group is, so this goes by the timing of its commits.
+ * Pure.
  */
 import type { Activity, Commit, PartitionRecord, Span } from '../../broker/clients/activity.js';
 import { groupBy } from '../../collections/group-by.js';
 import { partitionId } from '../../metadata/model.js';
 import type { Consumers } from './consumers.js';
 
-/** A commit that comes this soon after a sign of work is taken for the end of that work. */
+/** A commit this soon after a delivery or a write counts as prompt: it is taken to mark the end of that work. */
 const PROMPT_MS = 75;
 /** A timer is prompt now and then by chance, so a late commit weighs more than a prompt one. */
 const LATE_WEIGHT = 2;
@@ -15,20 +16,23 @@ const LOWEST_SCORE = -2;
 const HIGHEST_SCORE = 4;
 
 interface Habit {
-  /** Above 0: the group commits as it works. */
+  /** Above 0 if the group commits as it processes messages. */
   score: number;
-  /** The time of the last commit that was judged. */
+  /** The time of the last commit that was evaluated. */
   judgedAt: number;
-  /** Some programs commit the offset of the last message instead of the next, and never catch up. */
+  /**
+   * Whether the group has ever committed all it received. Some programs commit the last message's offset instead of the
+   * next, and never catch up.
+   */
   hasCaughtUp: boolean;
-  /** It has left messages uncommitted for good, as some programs do with one that fails. */
+  /** Whether the group has left messages uncommitted permanently, as some programs do when processing fails. */
   skipsCommits: boolean;
 }
 
 interface SeenCommit extends Commit {
-  /** The offset of the commit before it, if the record has that. */
+  /** The previous commit, if it was recorded. */
   readonly former: Commit | undefined;
-  /** To the client id of the commit, before it. */
+  /** The earlier deliveries to the committing client id. */
   readonly deliveries: readonly Span[];
 }
 
@@ -42,7 +46,7 @@ export class CommitHabits {
     return habit.hasCaughtUp ? 1 : 2;
   }
 
-  /** Judges the commits that are new. `counts`: whether a write to this topic can be a sign of work. */
+  /** Evaluates new commits. `counts`: whether a write to this topic can be a sign of work. */
   learn({ facts: { groups, activity } }: Consumers, counts: (topic: string) => boolean): void {
     const present = new Set(groups.map(({ groupId }) => groupId));
     for (const groupId of this.#habits.keys()) if (!present.has(groupId)) this.#habits.delete(groupId);
@@ -65,12 +69,12 @@ export class CommitHabits {
     }
   }
 
-  /** A test has ended before the group had committed its messages. */
+  /** Call this when a test has ended before the group committed its messages. */
   missed(groupId: string): void {
     addScore(this.#habitOf(groupId), -1);
   }
 
-  /** The group has let its lag stand for too long. */
+  /** Call this when the group's lag has lasted too long. */
   distrust(groupId: string): void {
     this.#habitOf(groupId).skipsCommits = true;
   }
@@ -106,7 +110,7 @@ function coveredBy({ offset, former, deliveries }: SeenCommit): Span[] {
   return deliveries.filter(({ from, to }) => from < offset && to > (former?.offset ?? -1));
 }
 
-/** It covers one message of several that the consumer held, however long that has taken. */
+/** Whether the commit covers just one of several messages that the consumer held, however long that took. */
 function isStep(commit: SeenCommit): boolean {
   const { offset, former } = commit;
   const covered = coveredBy(commit);

@@ -16,7 +16,7 @@ import { Readers } from './readers.js';
 /** How long the leader of a group has to notice new partitions by itself. */
 const ASSIGNMENT_TIMEOUT_MS = 1_000;
 
-/** The result takes the number of members and the ids of partitions, and returns what is missing. Null: nothing. */
+/** The returned function takes the member count and the partition ids, and returns what is still missing, or null. */
 export function watchFetches(
   { brokers, groups, clock }: { brokers: BrokerSet; groups: GroupApi; clock: Clock },
   groupId: string,
@@ -58,8 +58,9 @@ function whyMissing(id: string, readers: ReadonlyMap<string, string>): string {
 }
 
 /**
- * A leader that joined while a topic was missing may look for it only minutes later. The returned function removes the
- * leader, so that it joins and assigns again. It acts once, since an assignor may leave partitions out on purpose.
+ * A group leader that joined while a topic was missing may notice it only minutes later. The returned function removes
+ * the leader, so that it rejoins and assigns again. It acts only once, since an assignor may leave partitions out on
+ * purpose.
  */
 export function createRebalancer(groups: GroupApi): (group: GroupDescription) => Promise<void> {
   let isUsed = false;
@@ -77,7 +78,7 @@ class Positions {
   readonly #group: GroupDescription;
   /** The members had their assignments by this time at the latest. */
   readonly #seenAt: number;
-  /** The ids of partitions. A single Fetch need not name all partitions of its consumer. */
+  /** The ids of the partitions that were fetched. A single Fetch need not name all partitions of its consumer. */
   readonly #taken = new Set<string>();
 
   constructor(group: GroupDescription, seenAt: number) {
@@ -98,7 +99,7 @@ class Positions {
     return unixMs - this.#seenAt > ASSIGNMENT_TIMEOUT_MS && partitions.some((id) => !readers.has(id));
   }
 
-  /** Null: all positions are taken. */
+  /** Null once every partition has a position. */
   findMissing(partitions: readonly string[], consumers: Consumers): string | null {
     const { groups, activity } = consumers.facts;
     if (!groups.some((group) => this.holdFor(group))) return 'the group is rebalancing';

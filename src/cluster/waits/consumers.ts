@@ -6,12 +6,12 @@ import { isSettled } from '../../metadata/groups/readers.js';
 
 /** A member that was removed learns of that at its next heartbeat, and may pause before it joins. */
 const RETURN_MS = 15_000;
-/** A consumer that is polled joins at once after a refusal. */
+/** A consumer that is being polled rejoins at once after an error. */
 const REACTION_MS = 1_500;
 
 export interface ConsumerFacts {
   readonly unixMs: number;
-  /** Those with members. */
+  /** The groups that have members. */
   readonly groups: readonly GroupDescription[];
   readonly activity: Activity;
   /** The members whose client has closed its connection, or has abandoned them, without leaving. */
@@ -21,9 +21,9 @@ export interface ConsumerFacts {
 
 export class Consumers {
   readonly facts: ConsumerFacts;
-  /** The latest news of each member, by `keyOf`. */
+  /** The latest known state of each member, by `keyOf`. */
   readonly #latest = new Map<string, Membership>();
-  /** The groups that are not settled, or have a member that no connection shows as accepted. Most groups are sound. */
+  /** The groups that are not settled, or have a member that no connection shows as accepted. Usually few. */
   readonly doubtful: readonly GroupDescription[];
   /** By client id. */
   readonly #fetchedAt = new Map<string, number>();
@@ -63,7 +63,7 @@ export class Consumers {
     return group.members.filter((member) => isKafkaClient(member) && this.#isGone(group, member));
   }
 
-  /** The present members for which no open connection has spoken. */
+  /** The present members that have sent no request on any open connection. */
   unheardIn(group: GroupDescription): GroupMemberDescription[] {
     return this.presentIn(group).filter(({ memberId }) => !this.#latest.has(keyOf(group.groupId, memberId)));
   }
@@ -91,7 +91,7 @@ export class Consumers {
     return found;
   }
 
-  /** The same for the connected clients that their group does not have, and that are expected to join it. */
+  /** Like `findUnsettled`, for connected clients that are not in their group but are expected to join it. */
   findReturning(): Map<string, string> {
     const { groups, unixMs } = this.facts;
     const count = groups.reduce((sum, { members }) => sum + members.length, 0);
@@ -106,7 +106,7 @@ export class Consumers {
       // The requests of an abandoned member are refused, and its client then gives up the next id too.
       const reacts = state === 'refused' || state === 'abandoned';
       const isExpected = state !== 'disconnected' && unixMs - at < (reacts ? REACTION_MS : RETURN_MS);
-      // It has gone on at the new coordinator, under another member id.
+      // The client has continued at the new coordinator, under another member id.
       const hasMovedOn = state === 'misplaced' && accepted.has(keyOf(groupId, clientId));
       if (isExpected && !hasMovedOn && (state === 'abandoned' || !known.has(key)))
         found.set(groupId, `client ${clientId} is about to join group ${groupId}`);
@@ -120,7 +120,7 @@ export class Consumers {
   }
 }
 
-/** Others have joined through the store. */
+/** Members without a client have joined through the store API. */
 function isKafkaClient({ client }: GroupMemberDescription): boolean {
   return client !== undefined && client.host !== '';
 }

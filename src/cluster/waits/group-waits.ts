@@ -18,7 +18,7 @@ import type { GroupWait } from '../helpers/topic-messages.js';
 /** How long a stable group has to subscribe to a topic that did not exist. A pattern may match it only now. */
 const SUBSCRIPTION_TIMEOUT_MS = 5_000;
 
-/** Resolves once the group has committed offsets behind all messages of its topics. */
+/** Resolves once the group has committed offsets past all messages of its topics. */
 export async function waitForGroup(
   cluster: ReachedCluster,
   groupId: string,
@@ -61,7 +61,7 @@ async function findUnread(
   for (const partition of leaders.keys()) {
     const topicPartition = { topic, partition, topicId };
     const from = Math.max(committed.get(partitionId(topic, partition)) ?? 0, await findStart(client, topicPartition));
-    // The outcomes of transactions have offsets too, which not every client commits.
+    // Transaction markers have offsets too, and not every client commits past them.
     for await (const messages of readPartition(client, topicPartition, from, await findEnd(client, topicPartition))) {
       if (messages.length > 0)
         return `partition ${partition} of topic "${topic}" has uncommitted messages from offset ${from}`;
@@ -107,7 +107,10 @@ export async function waitForConsumers(
   await (cluster.explain?.({ kind: 'consumers', groupId }, waiting) ?? waiting);
 }
 
-/** Other topic ids get a new watch, since a position in a deleted topic says nothing about a new one of that name. */
+/**
+ * Starts a new watch when the topic ids change, since a position in a deleted topic says nothing about a new topic of
+ * that name.
+ */
 function watchByTopics(cluster: ReachedCluster, groupId: string): (topicIds: string) => Promise<PositionWatch> {
   let begin: (() => PositionWatch) | undefined;
   let known: { readonly topicIds: string; readonly watch: PositionWatch } | undefined;
@@ -118,7 +121,10 @@ function watchByTopics(cluster: ReachedCluster, groupId: string): (topicIds: str
   };
 }
 
-/** A name is misspelt if its topic did not exist, and the complete group keeps reading only others. */
+/**
+ * Detects a misspelt topic name: the topic did not exist, and the complete group keeps subscribing only to other
+ * topics.
+ */
 function watchSubscription(
   groupId: string,
   members: number,
@@ -138,7 +144,10 @@ function watchSubscription(
   };
 }
 
-/** Returns their ids, and creates the topics that do not exist. A text says which one the brokers do not create. */
+/**
+ * Returns the partition ids, and creates the topics that do not exist. Returns a message instead if the brokers do not
+ * create one.
+ */
 async function listPartitions(
   client: KafkaClient,
   topics: Iterable<string>,

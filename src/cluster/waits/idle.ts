@@ -1,6 +1,4 @@
-/**
- * `cluster.waitForIdle()`: looks at consumers, groups and transactions until all are quiet. Loaded by the first call.
- */
+/** `cluster.waitForIdle()`: polls consumers, groups and transactions until all are quiet. Loaded by the first call. */
 import { ClusterError } from '../../errors/errors.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
 import { isEnding } from '../../metadata/transactions/transaction.js';
@@ -14,7 +12,7 @@ import { BACK_OFF_MS, type LookUp } from '../../broker/clients/activity.js';
 import { timeoutMessage } from '../../store/waiting.js';
 
 const MAX_NAMED = 5;
-/** A group whose lag stands for longer is taken to skip commits. */
+/** A group whose lag lasts longer than this is assumed to skip commits. */
 const LONGEST_WORK_MS = 10_000;
 /** What Kafka Streams puts into the client id of each consumer, and the default `linger.ms` of its producers. */
 const STREAMS = { mark: '-StreamThread-', lingerMs: 100 };
@@ -23,7 +21,7 @@ export interface Idleness {
   readonly quietMs: number;
   /** Members that have not fetched since this time in Unix ms are not waited for. */
   readonly activeSince: number;
-  /** The quiet time begins no earlier, by `clock.now()`. */
+  /** The earliest start of the quiet period, by `clock.now()`. */
   readonly notBeforeMs: number;
 }
 
@@ -33,14 +31,16 @@ export async function waitForIdle(cluster: WatchedCluster, quietMs: number, dead
   if (busy.length > 0) throw new ClusterError('Timeout', timeoutMessage(deadline, busy));
 }
 
-/** Resolves with nothing once the cluster is idle, and otherwise at the deadline with who is busy. */
+/**
+ * Resolves with an empty array once the cluster is idle, or at the deadline with descriptions of what is still busy.
+ */
 export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, deadline: Deadline): Promise<string[]> {
   const { clock } = cluster;
   const { quietMs } = idleness;
   let { notBeforeMs } = idleness;
   let busy = [`the quiet period of ${quietMs} ms (quietMs) has not passed`];
   let quiet: { readonly endsMs: number; readonly written: number } | null = null;
-  // A commit that comes within the quiet time costs nothing more.
+  // Lag matters only once it outlasts the quiet period, so a commit within that period adds no delay.
   let hasLagOutlasted = false;
   const isQuiet = async (): Promise<boolean> => {
     const look = await lookAt(cluster);
@@ -74,13 +74,13 @@ function countWritten(cluster: WatchedCluster, { consumers }: Look): number {
 }
 
 /**
- * By `clock.now()`. What the last clear has changed in the metadata does not count. It lies ahead while Kafka Streams
- * may still hold results.
+ * The time of the last activity, by `clock.now()`. Metadata changes made by the last clear do not count. The time is in
+ * the future while Kafka Streams may still be buffering results.
  */
 function lastActivityMs(cluster: WatchedCluster, { known, stirredAt, consumers }: Look): number {
   const { brokers, clock } = cluster;
   const modifiedAt = known.lastModified > brokers.lastClear.endedAt ? known.lastModified : 0;
-  // A time in whole ms may be up to one too early.
+  // A time truncated to milliseconds may be up to 1 ms too early.
   const timeOf = (at: number): number => clock.now() - Math.max(0, clock.unixMs() - at - 1);
   const lingersUntil = timeOf(lastDeliveryToStreams(cluster, consumers.facts)) + STREAMS.lingerMs;
   return Math.max(timeOf(Math.max(stirredAt, modifiedAt)), lingersUntil);
@@ -94,16 +94,16 @@ function lastDeliveryToStreams(cluster: WatchedCluster, { activity }: ConsumerFa
     .reduce((latest, { delivered }) => Math.max(latest, delivered.at(-1)?.lastAt ?? 0), 0);
 }
 
-/** Clients choose their own names, which must not steer a terminal. */
+/** Clients choose their own names, so control characters must not reach a terminal. */
 export function firstOf(sentences: readonly string[]): string[] {
   const first = sentences.slice(0, MAX_NAMED).map(printable);
   return sentences.length > MAX_NAMED ? [...first, `and ${sentences.length - MAX_NAMED} more`] : first;
 }
 
-/** Both in sentences. */
+/** Descriptions of what keeps the cluster from being idle. */
 interface Busy {
   readonly waiting: string[];
-  /** The groups that commit as they work, and whose commits lag. */
+  /** The groups that commit as they process messages, and whose commits lag. */
   readonly working: string[];
 }
 
@@ -127,7 +127,7 @@ export function isOpen(transaction: DescribedTransaction): boolean {
   return transaction.state === 'Ongoing' || isEnding(transaction);
 }
 
-/** One that an earlier test has left open counts again once it writes. */
+/** Whether an open transaction counts as work. One that an earlier test left open counts again once it writes. */
 function isAtWork(cluster: WatchedCluster, { activity }: ConsumerFacts, transaction: DescribedTransaction): boolean {
   const { transactionalId, number, partitions } = transaction;
   if (partitions.length > 0 && !partitions.some(({ topic }) => counts(cluster, topic))) return false;

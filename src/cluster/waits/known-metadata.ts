@@ -1,4 +1,4 @@
-/** The metadata as the clear and the waits have last read them. Each reading brings only what has changed. Pure. */
+/** A cache of the metadata for clears and waits, updated incrementally. Pure. */
 import { partitionKey, type NamedPartition, type PartitionKey } from '../../broker/log/partition-state.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import {
@@ -13,7 +13,10 @@ import { topicIdOf } from '../../metadata/topic-id.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
 import { subscriptionOf } from '../../metadata/groups/readers.js';
 
-/** What has not changed is the same object in the next one. Each `changedAt` is an index at or after the change. */
+/**
+ * Unchanged parts keep their identity from one version to the next. Each `changedAt` is a log index at or after the
+ * change.
+ */
 export interface KnownMetadata {
   readonly index: number;
   readonly lastModified: number;
@@ -21,9 +24,9 @@ export interface KnownMetadata {
   readonly topics: ReadonlyMap<string, KnownTopic>;
   readonly groups: ReadonlyMap<string, KnownGroup>;
   readonly transactions: readonly DescribedTransaction[];
-  /** Of any broker, topic or setting. */
+  /** The last change to any broker, topic or setting. */
   readonly changedAt: number;
-  /** Of the brokers, and of the settings outside topics. */
+  /** The last change to the brokers, or to settings outside topics. */
   readonly othersChangedAt: number;
 }
 
@@ -41,9 +44,9 @@ export interface KnownPartition extends PartitionInfo {
 
 export interface KnownGroup {
   readonly group: GroupDescription;
-  /** Those that it subscribes to, or has offsets of. */
+  /** The topics that the group subscribes to, or has offsets in. */
   readonly topics: ReadonlySet<string>;
-  /** By the ids of partitions. */
+  /** Keyed by partition id. */
   readonly offsets: ReadonlyMap<string, NamedPartition & { readonly offset: number }>;
 }
 

@@ -1,4 +1,4 @@
-/** Gathers what the metadata and the brokers know, and repeats that until a wait is over. */
+/** Takes snapshots of the metadata and the brokers' state, repeatedly until a wait is over. */
 import type { Activity } from '../../broker/clients/activity.js';
 import type { LogRange } from '../../broker/control/survey.js';
 import { ClusterError } from '../../errors/errors.js';
@@ -11,35 +11,38 @@ import type { KnownMetadata, KnownPartition } from './known-metadata.js';
 import { createRest } from './rests.js';
 import type { NamedPartition } from '../../broker/log/partition-state.js';
 
-/** As one call sees it. */
+/** The cluster as one clear or wait sees it. */
 export interface WatchedCluster {
   readonly store: MetadataStore;
   readonly brokers: BrokerSet;
   readonly clock: Clock;
   /** Whether a clear and the waits leave this topic alone. */
   readonly isKept?: (topic: string) => boolean;
-  /** It may end earlier, and does so at the deadline. Rejects once the cluster has stopped. */
+  /** May end early, and always ends at the deadline. Rejects once the cluster has stopped. */
   readonly sleep: (ms: number, deadline: Deadline) => Promise<void>;
-  /** The steps of a call share it. Whoever waits or changes something sets it to null. */
+  /** Snapshot cached for one call. Set it to null after every wait or write. */
   look: Promise<Look> | null;
 }
 
 export interface Look {
-  /** When it began, by `clock.now()`. */
+  /** When the snapshot was started, by `clock.now()`. */
   readonly beganMs: number;
-  /** The brokers knew their topics. An offset lies beyond the end of its log only if that has lost messages. */
+  /**
+   * The brokers had applied this metadata. A committed offset lies beyond its log's end only if the log has lost
+   * messages.
+   */
   readonly known: KnownMetadata;
-  /** Without the fetches that only wait at the end of logs that are as the last clear has left them. */
+  /** Leaves out fetches that only wait at the end of a log that is unchanged since the last clear. */
   readonly consumers: Consumers;
-  /** Null: it has no leader that responds. */
+  /** Null if the partition has no leader that responds. */
   readonly rangeOf: (partition: KnownPartition) => LogRange | null;
-  /** All other topics are as the last clear has left them. Null: that is not known of any. */
+  /** The topics that may have changed since the last clear. Null if any topic may have. */
   readonly touchedTopics: ReadonlySet<string> | null;
   /** The last activity on any broker, in Unix ms. */
   readonly stirredAt: number;
 }
 
-/** `written`: the metadata are read only after it. */
+/** Returns the cached snapshot, or takes one. The metadata is read only after `written` settles. */
 export function lookAt(cluster: WatchedCluster, written?: Promise<unknown>): Promise<Look> {
   return (cluster.look ??= takeLook(cluster, written));
 }
@@ -60,7 +63,7 @@ async function takeLook(cluster: WatchedCluster, written?: Promise<unknown>): Pr
   return { beganMs, known, consumers, rangeOf, touchedTopics, stirredAt };
 }
 
-/** Whether a group has committed messages that were written after the survey. */
+/** Whether a group has committed messages that were written after the broker snapshot. */
 function isAhead({ groups, topics }: KnownMetadata, before: KnownMetadata, { rangeOf }: Surveyed): boolean {
   const isBeyond = ({ topic, partition, offset }: NamedPartition & { offset: number }): boolean => {
     const found = topics.get(topic)?.partitions[partition];
@@ -71,7 +74,7 @@ function isAhead({ groups, topics }: KnownMetadata, before: KnownMetadata, { ran
   return changed.some(([, { offsets }]) => [...offsets.values()].some(isBeyond));
 }
 
-/** With all fetches. */
+/** A snapshot of the consumers that includes all fetches. */
 export async function lookAtConsumers({ brokers, clock }: WatchedCluster): Promise<Consumers> {
   const known = await brokers.readMetadata();
   return consumersOf(brokers, known, await brokers.activity(), clock.unixMs());
@@ -89,8 +92,8 @@ export function counts({ isKept }: WatchedCluster, topic: string): boolean {
 }
 
 /**
- * Resolves with false if the time runs out first. It goes on while the metadata have no quorum. `restMs`: how long
- * nothing can change unless a broker sees it, if that is known.
+ * Repeats the check until it succeeds, even while the metadata has no quorum. Resolves with false at the deadline.
+ * `restMs`: for how long nothing can change without activity on a broker, if that is known.
  */
 export async function repeatUntil(
   cluster: WatchedCluster,

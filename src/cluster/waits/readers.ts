@@ -1,7 +1,7 @@
 /**
- * Which fetches may belong to which member. A Fetch names no group, and many clients share a default id. So a member's
- * fetch is one of those with its client id for its partition, and which one is unknown. Something is proven of the
- * member only if it holds for as many of these fetches as there are such members. Pure.
+ * Matches fetches to group members. A Fetch names no group, and many clients share a default id, so a member's fetch
+ * can be any of those with its client id and partition. A fact is proven for the member only if it holds for as many of
+ * these fetches as there are such members. Pure.
  */
 import { clientOf } from '../../broker/apis/shared/member-ids.js';
 import type { Delivery, FetchPosition } from '../../broker/clients/activity.js';
@@ -26,7 +26,7 @@ export interface MemberReader extends Reader {
 export interface Fetcher extends Reader, FetchPosition {
   /** When its last fetch arrived, if that asks for the partition at a valid offset. Otherwise -1. */
   readonly validAt: number;
-  /** The last one since a clear. */
+  /** The last delivery since a clear. */
   readonly delivery: Delivery | undefined;
 }
 
@@ -39,7 +39,7 @@ export function topicsOf(group: GroupDescription): ReadonlySet<string> {
   return topics;
 }
 
-/** And those whose subscriptions only their clients understand. */
+/** The groups that read these topics, plus those whose subscriptions cannot be decoded. */
 export function groupsReading({ facts }: Consumers, topics: readonly string[]): GroupDescription[] {
   if (topics.length === 0) return [];
   return facts.groups.filter((group) => {
@@ -51,7 +51,7 @@ export function groupsReading({ facts }: Consumers, topics: readonly string[]): 
 export class Readers {
   readonly members: readonly MemberReader[];
   readonly fetchers: readonly Fetcher[];
-  /** Both by `keyOf`. */
+  /** This map and the next are keyed by `keyOf`. */
   readonly #namesakes: ReadonlyMap<string, readonly MemberReader[]>;
   readonly #fetchers: ReadonlyMap<string, readonly Fetcher[]>;
 
@@ -91,7 +91,7 @@ export class Readers {
     return this.#namesakes.get(keyOf(reader)) ?? [];
   }
 
-  /** The value that the member's own fetch is proven to reach. -1: it may have none. */
+  /** The value that the member's own fetch is proven to reach, or -1 if the member may have no fetch. */
   provenFor(member: MemberReader, valueOf: (fetcher: Fetcher) => number): number {
     const namesakes = this.membersLike(member).length;
     const highestFirst = this.fetchersLike(member)

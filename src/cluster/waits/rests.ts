@@ -1,24 +1,27 @@
-/** The pauses between the looks of one wait. Each ends as soon as something happens on a broker. */
+/** The delays between the polls of one wait. Each ends as soon as there is activity on a broker. */
 import type { Clock } from '../../time/clock.js';
 import type { BrokerSet } from '../hosts/broker-set.js';
 
-/** Not everything shows on a broker, such as a limit that passes. The longer a wait lasts, the less often it looks. */
+/**
+ * Some changes cause no broker activity, such as an expiring time limit, so a wait polls anyway. The longer it lasts,
+ * the less often it polls.
+ */
 const SHORTEST_SILENCE_MS = 10;
 const LONGEST_SILENCE_MS = 50;
-/** Steady traffic must not keep the host looking. */
+/** Keeps steady traffic from making the host poll continuously. */
 const LONGEST_GAP_MS = 10;
 
 export interface RestingCluster {
   readonly brokers: Pick<BrokerSet, 'stirredSince'>;
   readonly clock: Clock;
-  /** It may end earlier. Rejects once the cluster has stopped. */
+  /** May end early. Rejects once the cluster has stopped. */
   readonly sleep: (ms: number) => Promise<void>;
 }
 
-/** `limitMs`: nothing can change before then without showing on a broker. */
+/** Waits until the next poll. `limitMs`: for this long, nothing can change without activity on a broker. */
 export type Rest = (limitMs?: number) => Promise<void>;
 
-/** Call this before the first look. */
+/** Call this before the first poll. */
 export function createRest({ brokers, clock, sleep }: RestingCluster): Rest {
   const beganMs = clock.now();
   let lookedAt = clock.unixMs();

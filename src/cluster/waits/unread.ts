@@ -1,6 +1,6 @@
 /**
- * Which connected consumers have not taken all messages. A fetch at the end of a partition proves that, and so does a
- * commit. Pure.
+ * Finds the connected consumers that have not fetched all messages. A fetch at the end of a partition proves that a
+ * consumer has, and so does a commit. Pure.
  */
 import type { NamedPartition } from '../../broker/log/partition-state.js';
 import { groupBy } from '../../collections/group-by.js';
@@ -13,18 +13,24 @@ import type { KnownMetadata } from './known-metadata.js';
 
 /** A consumer without a group that has not asked for a partition for this long counts as no longer reading it. */
 const LONE_READER_MS = 5_000;
-/** With the client id of a member that lacks the partition, it may be that member, which has just given it up. */
+/**
+ * A shorter limit for a fetcher with the client id of a member that lacks the partition: it may be that member, which
+ * has just revoked it.
+ */
 const NAMESAKE_MS = 500;
 
 export interface PartitionRange extends NamedPartition {
   readonly start: number;
-  /** Of the messages that the leader has written. */
+  /** The leader's log end offset. */
   readonly end: number;
 }
 
 export interface ReadFacts {
   readonly consumers: Consumers;
-  /** By topic and partition, for all topics that may have unread messages. Null: it has no leader that answers. */
+  /**
+   * By topic and partition, for all topics that may have unread messages. Null if the partition has no leader that
+   * responds.
+   */
   readonly ranges: ReadonlyMap<string, readonly (PartitionRange | null)[]>;
   readonly known: KnownMetadata;
   /** Members that have not fetched since this time in Unix ms are not waited for. */
@@ -44,7 +50,7 @@ export function topicsRead(consumers: Consumers): Set<string> {
   ]);
 }
 
-/** Returns sentences. */
+/** Returns a description of each consumer that is behind. */
 export function findUnread(facts: ReadFacts): string[] {
   const { consumers } = facts;
   const mayBeUnread = [...facts.ranges].flatMap(([topic, ranges]) =>
@@ -67,7 +73,8 @@ export function findUnread(facts: ReadFacts): string[] {
 }
 
 /**
- * The ids of the groups with a partition that its member has not asked of the right broker since this time in Unix ms.
+ * The ids of the groups with a partition that its member has not fetched from the right broker since this time in Unix
+ * ms.
  */
 export function findStrayGroups(consumers: Consumers, since: number, counts: (topic: string) => boolean): string[] {
   const readers = new Readers(consumers);

@@ -28,7 +28,7 @@ export interface Handle {
   /** The parameters in its path. */
   readonly fields: Members;
   readonly isOpened: boolean;
-  /** The launcher adds methods by hand. */
+  /** Whether the launcher adds hand-written methods. */
   readonly isExtended: boolean;
   readonly methods: readonly Method[];
 }
@@ -38,21 +38,21 @@ export interface Method {
   readonly does: string;
   /** Such as `POST /v1/groups/{}/wait`. */
   readonly route: string;
-  /** The fields and arguments that fill the gaps of the route. */
+  /** The fields and arguments that fill the route's placeholders. */
   readonly inPath: readonly string[];
   readonly inBody: readonly string[];
-  /** The body also has all members of the argument `message`. */
+  /** Whether the body also has all fields of the `message` argument. */
   readonly isSpread: boolean;
-  /** Taken by position: first those of the path, and then members of the body. */
+  /** Positional arguments: first the path parameters, then body fields. */
   readonly args: Members;
-  /** Taken by name. Null: there are none. */
+  /** Named options. Null if there are none. */
   readonly options: RecordShape | null;
   readonly sends: Readonly<Record<string, boolean>>;
-  /** Null: nothing, or the handles of `opens`. */
+  /** Null if the call returns nothing, or the handles of `opens`. */
   readonly result: Shape | null;
   readonly picks: string | null;
   readonly opens: { readonly handle: string; readonly by: 'id' | 'ids' | null } | null;
-  /** Each launcher puts a method of its own in front, which turns the language's values into bytes. */
+  /** Whether each launcher wraps the call in a hand-written method that converts the language's values to bytes. */
   readonly isWrapped: boolean;
   /** Null: the call does not wait for the tested code. */
   readonly defaultWaitMs: number | null;
@@ -166,7 +166,7 @@ export function capital(name: string): string {
   return `${name.charAt(0).toUpperCase()}${name.slice(1)}`;
 }
 
-/** The expressions for the gaps of the route, separated by commas. */
+/** The expressions for the route's placeholders, separated by commas. */
 export function pathOf({ inPath, args }: Method, field: Spelling, argument: Spelling): string {
   return inPath.map((name) => (name in args ? argument(name) : field(name))).join(', ');
 }

@@ -32,7 +32,9 @@ export function exported(name: string): string {
   return capital(local(name)).replace(/^(Id|Api|Acl|Isr)(?=s?$)/, (initials) => initials.toUpperCase());
 }
 
-/** What may be null, or left out although its zero has a meaning, is a pointer. An absent text is empty. */
+/**
+ * A value is a pointer if it may be null, or is optional and its zero value has a meaning. An absent string is empty.
+ */
 function typeOf(shape: Shape, isOptional = false): string {
   if ('of' in shape) return `${shape.kind === 'list' ? '[]' : 'map[string]'}${typeOf(shape.of)}`;
   const type = shape.kind === 'record' ? shape.name : PLAIN[shape.kind];

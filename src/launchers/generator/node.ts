@@ -12,7 +12,9 @@ const PLAIN = {
   any: 'unknown',
 };
 
-/** The parameters of the library's form, where it has another. `node/arguments.ts` translates each. */
+/**
+ * The parameters of the library's signature, where it differs from the launchers'. `node/arguments.ts` translates each.
+ */
 const LIBRARY_FORMS: Readonly<Record<string, string>> = {
   moveLeader: 'topicPartition: { topic: string; partition: number }, brokerId?: number',
   moveCoordinator: 'target: { group: string } | { transactionalId: string }, brokerId?: number',
@@ -139,14 +141,14 @@ function methodLines(method: Method): string[] {
 /** The lines that declare the method, and then the statements that check its arguments. */
 function opening(method: Method, taken: string, optionTypes: string, type: string): [head: string[], ...string[]] {
   const { name, args, options } = method;
-  // Node's messages are those of the library, so they are read by hand too.
+  // Node's launcher returns the library's message type, so reading messages is hand-written too.
   if (method.isWrapped || name === 'messages') return [[`protected async ${name}Encoded(${taken}): ${type} {`]];
   const names = [...Object.keys(args), ...(optionTypes === '' ? [] : ['options'])].join(', ');
   const waits = optionTypes.includes('WaitOptions') || options?.members['timeoutMs'] !== undefined;
   const check = (given: string): string => `checkArguments('${name}(${names})', ${given}${waits ? ", 'waits'" : ''})`;
   const form = LIBRARY_FORMS[name];
   if (form === undefined) return [[`async ${name}(${taken}): ${type} {`], check('arguments')];
-  // Types that are derived from a method take its last form.
+  // Types that are derived from a method use its last overload.
   const head = [`${name}(${form}): ${type};`, `/** ${capital(method.does)}. */`, `${name}(${taken}): ${type};`];
   return [
     [...head, `async ${name}(...given: unknown[]): ${type} {`],

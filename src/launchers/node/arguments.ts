@@ -1,4 +1,4 @@
-/** Refuses the arguments of a call that would have no effect, and turns the library's forms into the launchers'. */
+/** Refuses arguments that would have no effect, and converts the library's call signatures to the launchers'. */
 import { invalid } from '../../errors/errors.js';
 
 type Given = readonly unknown[];
@@ -16,8 +16,8 @@ export function checkArguments(form: string, given: ArrayLike<unknown>, kind?: '
 }
 
 /**
- * The calls to which the library or its store gives by position what launchers give by name. Each function returns the
- * arguments in the launchers' form, and leaves those alone that have it.
+ * The calls for which the library or its store takes by position what launchers take by name. Each function converts
+ * the arguments to the launchers' form, and leaves them alone if they already have it.
  */
 export const fromLibrary = {
   moveLeader(given: Given): Given {
@@ -62,13 +62,16 @@ function named(name: string, value: unknown): object {
   return value === undefined ? {} : { [name]: value };
 }
 
-/** Returns the first that is no object instead, so that the check refuses it. */
+/** Merges two option objects. If one is not an object, returns it instead, so that the check refuses it. */
 function joined(one: unknown, other: unknown): unknown {
   const parts = [one ?? {}, other ?? {}];
   return parts.find((part) => !isRecord(part)) ?? Object.assign({}, ...parts);
 }
 
-/** After two arguments have become one, a refusal still counts as the caller does. */
+/**
+ * Keeps surplus arguments at their original positions after two were merged, so that an error numbers them as the
+ * caller does.
+ */
 function atTheirPlaces(surplus: Given): Given {
   return [undefined, ...surplus];
 }

@@ -3,7 +3,7 @@ import { types } from 'node:util';
 
 type Callable = (...given: never[]) => unknown;
 
-/** Call it while `entry` runs. The result gives an error the stack of the caller of `entry`, and throws it. */
+/** Call this while `entry` runs. The returned function gives an error the stack of `entry`'s caller, and throws it. */
 export function blameCallerOf(entry: Callable): (error: unknown) => never {
   const site = new Error('');
   Error.captureStackTrace(site, entry);
@@ -16,7 +16,7 @@ export function blameCallerOf(entry: Callable): (error: unknown) => never {
   };
 }
 
-/** Does that for each method and getter of the class. */
+/** Applies `blameCallerOf` to each method and getter of the class. */
 export function hideOwnFrames({ prototype }: { prototype: object }): void {
   const members: Record<string, { value?: Callable; get?: Callable }> = Object.getOwnPropertyDescriptors(prototype);
   for (const [name, { value, get }] of Object.entries(members)) {

@@ -1,4 +1,4 @@
-/** Turns calls into requests to the service, and its answers into results and errors. */
+/** Turns calls into requests to the service, and its responses into results and errors. */
 import { types } from 'node:util';
 import type { Acquired } from '../../cli/launch/acquire.js';
 import { explainRefusal } from '../../cli/launch/older-command.js';
@@ -12,11 +12,11 @@ type Gaps = readonly (string | number)[];
 
 const TOO_MANY_REQUESTS = 429;
 const RETRY_MS = 100;
-/** The members of a fault that are functions. */
+/** The fault fields that are functions. */
 const CALLBACKS = ['when', 'hold'];
 
 export class Client {
-  /** Shortens the default of waits, so that they run out before their test does. */
+  /** Caps the default timeout of waits, so that they time out before their test does. */
   longestWaitMs = Infinity;
   readonly #reach: () => Promise<Reached>;
 
@@ -24,13 +24,13 @@ export class Client {
     this.#reach = reach;
   }
 
-  /** For a route that the launcher knows. `gaps` fill its `{}`. */
+  /** Calls a route that the launcher knows. `gaps` fill its `{}` placeholders. */
   call<Result>(route: string, gaps: Gaps, members: object): Promise<Result> {
-    // An empty name makes a path that no command has.
+    // An empty name gives a path that no release serves, so a missing route then does not indicate an older command.
     return this.#call(route, gaps, members, !gaps.includes(''));
   }
 
-  /** For a route that the test has written, which may not exist. */
+  /** Calls a route that the test names itself, which may not exist. */
   callAny<Result>(route: string, members: object): Promise<Result> {
     return this.#call(route, [], members, false);
   }
@@ -77,14 +77,14 @@ function refuseCallbacks({ callbacks = {} }: ServiceRequest): void {
     throw invalid(`${name} cannot be sent to the cluster of conclave run or drill, which is in another process.`);
 }
 
-/** JSON would drop or distort these values in silence. */
+/** JSON would silently drop or distort these values. */
 function plainValue(this: Record<string, unknown>, name: string, value: unknown): unknown {
   if (typeof value === 'function') throw invalid(`${name} cannot be sent to the cluster, since it is a function.`);
   if (types.isDate(this[name])) return Number(this[name]);
   return value === Infinity ? 'all' : value;
 }
 
-/** Not every route follows its signal, so an abort ends the call here. */
+/** Not every route observes its signal, so an abort ends the call here. */
 function exchange({ send }: Reached, request: ServiceRequest, signal?: AbortSignal): Promise<ServiceAnswer> {
   const gone = new AbortController();
   return new Promise((resolve, reject) => {

@@ -4,13 +4,13 @@ import type { LaunchOptions } from '../../cli/launch/launch-command.js';
 import { isBrokerSetting } from '../../index.js';
 
 const PROTOCOL_MAP = 'listener.security.protocol.map';
-/** They wire the container, and Testcontainers itself replaces most of them. */
+/** Settings for the container's networking. Testcontainers itself replaces most of them. */
 const WIRING =
   /^((advertised\.)?listeners$|listener\.security\.|listener\.name\.(broker|controller)\.|.*inter\.broker\.|controller\.|zookeeper\.|process\.roles$|(broker|node)\.id$|log\.dirs?$)/;
-/** They fit Kafka to a single broker, so a cluster of `conclave run` or `drill` need not have them. */
+/** Settings that adapt Kafka to a single broker. A cluster of `conclave run` or `drill` need not have them. */
 const FITTING = /^(offsets\.topic\.|transaction\.state\.log\.|group\.initial\.|log\.flush\.)/;
 
-/** `port`: the one that the test has fixed on this machine. */
+/** `port`: the host port that the test has fixed. */
 export function optionsOfContainer(environment: Readonly<Record<string, string>>, port: number | null): LaunchOptions {
   const given = settingsIn(environment);
   const settings: Record<string, string> = {};

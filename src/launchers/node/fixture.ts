@@ -1,4 +1,4 @@
-/** The life of a cluster among the tests of a file, whichever runner calls the hooks. */
+/** Manages a cluster's lifecycle across the tests of a file, whichever runner calls the hooks. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Acquired } from '../../cli/launch/acquire.js';
@@ -11,10 +11,10 @@ import { Isolation, type Hooks } from './isolation.js';
 import { launchHere } from './launch.js';
 import { TestCluster, type StartingCluster, type TestClusterOptions } from './test-cluster.js';
 
-/** For each of our hooks. The default of Jest is too short for a start on a busy machine. */
+/** The timeout of each of our hooks. Jest's default is too short for a start on a busy machine. */
 export const HOOK_TIMEOUT_MS = 60_000;
 const REPORT_TIMEOUT_MS = 20_000;
-/** A wait leaves this much of its test's time for the steps before it, and for finding the cause. */
+/** The share of a test's timeout that a wait leaves for the steps before it, and for finding the cause of a failure. */
 const SPARE_SHARE = 0.2;
 const NOT_STARTED =
   'The cluster has not started yet. Read its addresses in a test or a hook, or write: const cluster = await testCluster()';
@@ -34,7 +34,7 @@ export class Fixture {
   readonly #blame: (error: unknown) => never;
   #acquiring: Promise<Acquired> | null = null;
   #acquired: Acquired | null = null;
-  /** A test has made a call, or has taken `inProcess`. */
+  /** Whether a test has made a call, or has accessed `inProcess`. */
   #wasUsed = false;
   #formerVariables: NodeJS.ProcessEnv = {};
   readonly #isolation = new Isolation({
@@ -42,9 +42,9 @@ export class Fixture {
     empty: () => this.#mark(this.#isUntouched() ? 'keep' : (this.#options.betweenTests ?? 'clear')),
     watchChanges: (hooks) => this.#watchChanges(hooks),
   });
-  /** The beginning of each running test. More than one: subtests, or concurrent tests. */
+  /** The start-up promise of each running test. There are several with subtests or concurrent tests. */
   readonly #running = new Map<object, Promise<void>>();
-  /** The names of those that `conclave run` or `drill` knows to be running. */
+  /** The names of the running tests that were announced to `conclave run` or `drill`. */
   readonly #announced = new Map<object, string>();
 
   /** `entry`: the function that the test file has called. */
@@ -57,7 +57,7 @@ export class Fixture {
       return this.#acquired;
     };
     const noteUse = (): void => void (this.#wasUsed = true);
-    // A promise cannot resolve with an object that has `then`, so there are two.
+    // A promise cannot resolve with an object that has `then`, so the started cluster is a second object without it.
     const started = new TestCluster(this.#client, running, noteUse);
     const then: StartingCluster['then'] = (use, fail) =>
       this.start()
@@ -79,7 +79,7 @@ export class Fixture {
     return this.#isolation.endHooks(token);
   }
 
-  /** What changes before the next test joins the baseline, although no hooks are announced. */
+  /** Adds changes made before the next test to the baseline, even though the runner announces no hooks. */
   expectSetUp(): Promise<void> {
     return this.#isolation.expectSetUp();
   }
@@ -116,13 +116,13 @@ export class Fixture {
     await this.#isolation.emptyIfIdle();
   }
 
-  /** Takes the place of `endTest` if probably nothing follows. Call `catchUp` before any hook that does. */
+  /** Replaces `endTest` if the test is probably the last. Call `catchUp` before any hook that does follow. */
   async endLastTest(test: object): Promise<void> {
     await this.forgetTest(test);
     this.#isolation.postponeEmptying();
   }
 
-  /** Null: nothing was postponed. It never rejects. */
+  /** Performs the postponed emptying. Null if nothing was postponed. Never rejects. */
   catchUp(): Promise<void> | null {
     return this.#isolation.catchUp();
   }
@@ -148,7 +148,7 @@ export class Fixture {
     await this.#acquired?.release();
   }
 
-  /** It is still as it started, so there is nothing to keep and nothing to remove. */
+  /** Whether the cluster is still as it started, so that there is nothing to keep and nothing to remove. */
   #isUntouched(): boolean {
     return !this.#wasUsed && this.#acquired?.mayHaveClients() === false;
   }
@@ -172,7 +172,7 @@ export class Fixture {
     return acquired;
   }
 
-  /** Resolves with the function that adds to the baseline what has changed since. */
+  /** Resolves with a function that adds to the baseline whatever has changed since this call. */
   async #watchChanges(hooks: Hooks): Promise<() => Promise<void>> {
     if (this.#options.betweenTests === 'keep') return () => Promise.resolve();
     const begun = await this.#ownClient.call<{ id: number }>('POST /v1/set-ups', [], {}).catch(() => null);
@@ -193,12 +193,12 @@ export class Fixture {
     for (const note of notes) process.stderr.write(`${note}\n`);
   }
 
-  /** An older command lacks the route, and the test's own calls report a cluster that is broken. */
+  /** Errors are ignored: an older command lacks the route, and the test's own calls report a broken cluster. */
   async #announce(mark: { name: string; hasEnded?: boolean }): Promise<void> {
     await this.#ownClient.call('POST /v1/tests/marks', [], mark).catch(() => undefined);
   }
 
-  /** A cluster that stands still must not keep the runner from showing the test's own error. */
+  /** Calls with a time limit: a hung cluster must not keep the runner from showing the test's own error. */
   async #askInTime<Result>(route: string, members: object): Promise<Result> {
     const late = new AbortController();
     const timer = setTimeout(() => late.abort(), REPORT_TIMEOUT_MS);
@@ -222,7 +222,7 @@ export class Fixture {
   }
 }
 
-/** Returns the values that they had. */
+/** Sets environment variables, and returns their previous values. */
 function setVariables(variables: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const former: NodeJS.ProcessEnv = {};
   for (const [name, value] of Object.entries(variables)) {

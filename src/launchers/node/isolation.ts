@@ -11,7 +11,7 @@ export interface Steps {
   /** Resolves once the cluster runs. */
   start(): Promise<unknown>;
   empty(): Promise<void>;
-  /** Resolves with the function that adds to the baseline what has changed since. */
+  /** Resolves with a function that adds to the baseline whatever has changed since this call. */
   watchChanges(hooks: Hooks): Promise<() => Promise<void>>;
 }
 
@@ -20,7 +20,10 @@ export class Isolation {
   readonly #tests = new Set<object>();
   readonly #hooks = new Set<object>();
   #lastStep: Promise<void> = Promise.resolve();
-  /** It ends only when something else begins, so the set-ups of nested groups count as one. */
+  /**
+   * The current watch for changes. It ends only when something else begins, so the set-ups of nested groups count as
+   * one.
+   */
   #watch: { readonly hooks: Hooks; readonly keep: () => Promise<void> } | null = null;
   #content: 'nothing' | 'set-up' | 'leftovers' = 'set-up';
   #group: unknown = null;
@@ -63,7 +66,7 @@ export class Isolation {
     if (this.#isIdle) await this.#quietly(() => this.#removeLeftovers());
   }
 
-  /** Emptying waits for the quiet time, which is wasted if the cluster ends next. */
+  /** Emptying waits for the quiet period, which is wasted time if the cluster stops next. */
   postponeEmptying(): void {
     this.#isPostponed = this.#isIdle;
   }
@@ -89,7 +92,7 @@ export class Isolation {
     const wasIdle = this.#isIdle;
     this.#hooks.add(token);
     return this.#quietly(async () => {
-      // A set-up could not create what is still there.
+      // A set-up would fail to create something that is left over from an earlier test.
       if (wasIdle && hooks === 'set-up') await this.#removeLeftovers().catch(() => undefined);
       if (wasIdle || hooks === 'set-up') await this.#watchChanges(hooks);
       this.#content = hooks === 'teardown' || this.#content === 'leftovers' ? 'leftovers' : 'set-up';
@@ -97,12 +100,12 @@ export class Isolation {
   }
 
   async endHooks(token: object): Promise<void> {
-    // What the running tests do from now on is their own.
+    // From now on, changes belong to the running tests, and do not join the baseline.
     if (this.#hooks.delete(token) && this.#hooks.size === 0 && this.#tests.size > 0)
       await this.#quietly(() => this.#keepChanges().catch(warn));
   }
 
-  /** A set-up may follow whose beginning the runner does not show. */
+  /** Call this when a set-up may follow without the runner announcing it. */
   async expectSetUp(): Promise<void> {
     if (this.#isIdle && !this.#isPostponed) await this.#quietly(() => this.#watchChanges('set-up'));
   }

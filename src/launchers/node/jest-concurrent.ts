@@ -1,6 +1,7 @@
 /**
- * Jest calls no hooks for concurrent tests, so this wraps their functions. Jest 29 also starts all those of a file at
- * once, beside the other tests. Here they start after the set-up of their `describe`, and the others wait for them.
+ * Jest calls no hooks for concurrent tests, so this wraps their functions. Jest 29 also starts all concurrent tests of
+ * a file at once, alongside the other tests. Here they start after the set-up of their `describe`, and the other tests
+ * wait for them.
  */
 import { types } from 'node:util';
 import { clearTimeout, setImmediate, setTimeout } from '../../time/real-time.js';
@@ -10,7 +11,9 @@ import { blocksIn, hookOf, type Block, type CircusState, type Hook, type Test } 
 /** The timeouts of the tests limit the wait. */
 const UNLIMITED_MS = 2 ** 31 - 1;
 
-/** Call it before Jest starts those tests. Returns the hooks that must run before each other test. */
+/**
+ * Call this before Jest starts the concurrent tests. Returns the hooks that must run before each non-concurrent test.
+ */
 export function encloseConcurrentTests(
   fixture: Fixture,
   own: Block,
@@ -25,7 +28,7 @@ export function encloseConcurrentTests(
   const awaitAll = async (): Promise<void> => {
     do {
       await Promise.all(running);
-      // Jest now starts those that were over its limit.
+      // Lets Jest start the tests that exceeded its concurrency limit.
       await new Promise((resolve) => setImmediate(resolve));
     } while (running.size > 0);
   };

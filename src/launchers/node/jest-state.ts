@@ -48,7 +48,7 @@ export function hookOf(parent: Block, type: Hook['type'], fn: Work, timeout = HO
   return { type, fn, parent, timeout, asyncError: new Error() };
 }
 
-/** The block itself is first. */
+/** The block and all blocks nested in it, starting with the block itself. */
 export function blocksIn(block: Block): Block[] {
   return [block, ...block.children.flatMap((child) => (child.type === 'test' ? [] : blocksIn(child)))];
 }

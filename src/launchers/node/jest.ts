@@ -52,7 +52,10 @@ function nameOf(test = globals.expect.getState().currentTestName ?? ''): string 
   return `${relative('.', globals.expect.getState().testPath ?? '')} ${test}`;
 }
 
-/** The hooks of outer blocks belong to a test too, so ours go to the outermost. Returns a way to remove them. */
+/**
+ * The hooks of outer blocks belong to a test too, so ours go on the outermost block. Returns a function that removes
+ * them.
+ */
 function encloseTests(fixture: Fixture, state: CircusState, waits: readonly Hook[]): () => void {
   const { rootDescribeBlock: root } = state;
   let running: object | null = null;

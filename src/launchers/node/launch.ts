@@ -5,7 +5,7 @@ import { acquire, type Acquired } from '../../cli/launch/acquire.js';
 import { requestFor, type LaunchOptions } from '../../cli/launch/launch-command.js';
 import { ClusterError } from '../../errors/errors.js';
 
-/** `preferred`: for a cluster of its own. One of `conclave run` or `drill` may differ. */
+/** `preferred`: options for a newly started cluster. A cluster borrowed from `conclave run` or `drill` may differ. */
 export async function launchHere(
   options: LaunchOptions,
   preferred: { brokers?: number; strict?: boolean } = {},

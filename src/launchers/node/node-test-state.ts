@@ -35,7 +35,7 @@ export function isInside({ parent, reportedType }: Group, outer: Group): boolean
   return reportedType === 'suite' && parent !== null && (parent === outer || isInside(parent, outer));
 }
 
-/** Judges by the tests that are declared so far. */
+/** Considers only the tests that are declared so far. */
 export function hasBegunLastTest({ subtests }: Group): boolean {
   const last = subtests.at(-1);
   return last !== undefined && last.startTime !== null && (last.reportedType !== 'suite' || hasBegunLastTest(last));
@@ -56,7 +56,7 @@ function delayed(work: Work, ready: Promise<void>): Work {
   return (context, done) => void ready.then(() => work.call(context, context, done)).catch(done);
 }
 
-/** Lets the watcher run the hooks of all groups. Returns a way to end that. */
+/** Lets the watcher run the hooks of all groups. Returns a function that undoes this. */
 export function watchHooks(anyGroup: Group, watcher: Watcher): () => void {
   if (!isPatched) patch(anyGroup);
   isPatched = true;

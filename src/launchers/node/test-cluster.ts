@@ -1,5 +1,6 @@
 /**
- * What a test gets. Its calls are routes of the service, so they also reach a cluster of `conclave run` or `drill`.
+ * The cluster object that a test gets. Its methods call routes of the service, so they also work with a cluster of
+ * `conclave run` or `drill`.
  */
 import type { Cluster } from '../../cluster/cluster.js';
 import { invalid } from '../../errors/errors.js';
@@ -10,13 +11,13 @@ import type { Client } from './client.js';
 import { Topic } from './topic.js';
 
 export interface TestClusterOptions extends Omit<ClusterOptions, 'betweenTests' | 'settings'> {
-  /** Of the brokers, under Kafka's names. */
+  /** Broker settings, under Kafka's names. */
   settings?: Readonly<Record<string, string | number | boolean>>;
   /** With reset, offsets begin at 0 in each test. With keep, messages and faults stay. Default: clear. */
   betweenTests?: 'clear' | 'reset' | 'keep';
 }
 
-/** It starts before the first test. If you need its addresses earlier, await it. */
+/** A cluster that starts before the first test. If you need its addresses earlier, await it. */
 export type StartingCluster = TestCluster & PromiseLike<TestCluster>;
 
 type GroupOptions = NonNullable<Parameters<ClusterCalls['consumerGroups']>[0]>;
@@ -60,12 +61,12 @@ export class TestCluster extends ClusterCalls {
     return this.#running().launched.caCertificate ?? undefined;
   }
 
-  /** Of the HTTP service and the console. */
+  /** The URL of the HTTP service and the console. */
   get url(): string {
     return this.#running().launched.url;
   }
 
-  /** The environment that leads a program to this cluster, such as KAFKA_BOOTSTRAP_SERVERS. */
+  /** The environment variables that point a program at this cluster, such as KAFKA_BOOTSTRAP_SERVERS. */
   get variables(): NodeJS.ProcessEnv {
     return this.#running().launched.variables;
   }

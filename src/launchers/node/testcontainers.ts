@@ -8,7 +8,7 @@ import { launchHere } from './launch.js';
 import { TestCluster } from './test-cluster.js';
 
 type Port = number | string | { readonly container: number; readonly host: number };
-/** What the hooks get. */
+/** The argument of the lifecycle hooks. */
 interface Inspection {
   readonly name: string;
   readonly hostname: string;
@@ -19,7 +19,7 @@ type Refused = (...given: unknown[]) => never;
 
 const KAFKA_PORT = 9093;
 const KRAFT_CLUSTER_ID = '4L6g3nShT-eMCtK--X86sw';
-/** Of the older releases of Testcontainers, which had a default. */
+/** The default image of older Testcontainers releases. */
 const DEFAULT_IMAGE = 'confluentinc/cp-kafka:7.2.2';
 const NETWORK =
   "Replace a registry container with withSchemaRegistry(), and use Conclave's image for other containers.";
@@ -28,7 +28,7 @@ const FILES = "The broker reads this machine's files, so pass their paths to wit
 const SECURITY = 'Pass the flags for TLS and users in the arguments option of testCluster().';
 const HELPERS = 'Use the helpers of container.cluster, such as createTopic().';
 
-/** These do not change what a client sees. */
+/** Methods that are ignored, since they do not change what a client sees. */
 const IGNORED = [
   'withName',
   'withHostname',
@@ -87,7 +87,7 @@ const REFUSED_WHEN_STARTED = {
   copyArchiveFromContainer: FILES,
 };
 
-/** A subclass of the original may assign these. */
+/** Fields that a subclass of the original `KafkaContainer` may assign. */
 const DOCKER_FIELDS = [
   'createOpts',
   'hostConfig',
@@ -108,7 +108,7 @@ export class KafkaContainer extends withMembers(IGNORED, REFUSED_BEFORE_START) {
 
   static readonly fromDockerfile = refused('fromDockerfile', SETTINGS);
 
-  /** Only what the test has given. */
+  /** Only the variables that the test has set. */
   protected environment: Record<string, string> = {};
   protected exposedPorts: Port[] = [KAFKA_PORT];
   readonly #image: string;
@@ -250,7 +250,7 @@ export class StartedKafkaContainer extends withMembers([], REFUSED_WHEN_STARTED)
     return {};
   }
 
-  /** The messages and the address stay. */
+  /** Restarts the broker. Its messages and its address are kept. */
   async restart(_options?: object): Promise<void> {
     const brokers = (await this.cluster.listBrokers()).map(({ id }) => this.cluster.broker(id));
     await Promise.all(brokers.map((broker) => broker.kill()));
@@ -276,7 +276,7 @@ export class StartedKafkaContainer extends withMembers([], REFUSED_WHEN_STARTED)
   }
 }
 
-/** A base class with these methods. As fields of each object, they would hide the methods of a subclass. */
+/** Creates a base class with these methods. As instance fields, they would hide the methods of a subclass. */
 function withMembers<Ignored extends string, Name extends string>(
   ignored: readonly Ignored[],
   advice: Readonly<Record<Name, string>>,

@@ -1,4 +1,4 @@
-/** Sends and reads messages through the service, in the forms that the library takes and gives. */
+/** Sends and reads messages through the service, with the library's argument and result types. */
 import { readMessages, type PlainMessage } from '../../cluster/helpers/new-messages.js';
 import {
   readSelection,
@@ -31,7 +31,9 @@ export class Topic extends TopicCalls {
     hideOwnFrames(this);
   }
 
-  /** Writes one message or many, and resolves with their places once all in-sync replicas have them. */
+  /**
+   * Writes one or more messages, and resolves with their partitions and offsets once all in-sync replicas have them.
+   */
   async send(messages: Sendable | readonly Sendable[], options: SendOptions = {}): Promise<Written[]> {
     checkArguments('send(messages, options)', arguments, 'waits');
     const written: Written[][] = [];
@@ -48,9 +50,9 @@ export class Topic extends TopicCalls {
 
   /** The messages that consumers can read, sorted by partition and offset, with their values as bytes. */
   messages(options: MessageOptions & { as: 'bytes' }): Promise<TopicMessage<Uint8Array | null>[]>;
-  /** The same with parsed or decoded values, whose type you can name. */
+  /** The messages that consumers can read, with parsed or decoded values whose type you can specify. */
   messages<Value = unknown>(options: MessageOptions & { as: 'json' | 'schema' }): Promise<TopicMessage<Value>[]>;
-  /** The same with texts as values. Without options these are all messages. */
+  /** The messages that consumers can read, with their values as strings. Without options, returns all of them. */
   messages<Value = string | null>(options?: MessageOptions): Promise<TopicMessage<Value>[]>;
   async messages(options: MessageOptions = {}): Promise<TopicMessage<unknown>[]> {
     checkArguments('messages(options)', arguments, 'waits');
@@ -73,7 +75,7 @@ function encode(given: unknown, { subject, keySubject }: SendOptions): Record<st
       headers.set(name, [...(headers.get(name) ?? []), base64Of(bytes)]);
     return {
       keyBase64: fieldOf(message, 'key'),
-      // The bytes take its place, unless the message is a tombstone.
+      // The raw bytes replace this value, unless the message is a tombstone.
       value: null,
       base64: fieldOf(message, 'value'),
       headersBase64: Object.fromEntries(headers),

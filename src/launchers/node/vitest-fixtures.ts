@@ -11,10 +11,10 @@ interface Definition {
   value: unknown;
 }
 
-/** A list before Vitest 4.1. */
+/** An array before Vitest 4.1. */
 type Definitions = readonly Definition[] | { get(suite: unknown): ReadonlyMap<string, Definition> };
 
-/** Gathers the tests of one `describe`, after that of the `describe` around it. */
+/** Collects the tests of one `describe`. It runs after the collector of the enclosing `describe`. */
 export interface Collector {
   readonly type: string;
   readonly suite?: unknown;

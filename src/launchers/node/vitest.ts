@@ -29,9 +29,9 @@ interface Internals {
 const OWN_FRAME = /\n.*(commonjs|launchers.node).vitest-fixtures\..*/;
 
 const { prototype, getCurrentSuite, getSuiteHooks } = await loadInternals();
-/** By the hook that marks the suite of each. */
+/** Each fixture, keyed by the hook that marks its suite. */
 const declared = new WeakMap<Hook, Fixture>();
-/** By the suite that has declared them, while it runs. */
+/** The fixtures of each running suite that declared any. */
 const running = new Map<Suite, Fixture[]>();
 const heard = new WeakSet<Runner>();
 
@@ -40,7 +40,7 @@ listen(prototype, 'onBeforeRunSuite', beginSuite);
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */
 export function testCluster(options: TestClusterOptions = {}): StartingCluster {
   const fixture = new Fixture(options, testCluster);
-  // A custom runner may not extend Vitest's. These hooks then have to do.
+  // A custom runner may not extend Vitest's, and then only these hooks are available.
   const isHeard = (): boolean => allRunning().includes(fixture);
   const marker: Hook = () => undefined;
   declared.set(marker, fixture);
@@ -56,7 +56,7 @@ export function testCluster(options: TestClusterOptions = {}): StartingCluster {
   return fixture.cluster;
 }
 
-/** Vitest 4.1 has moved them, and warns about their former places. */
+/** Vitest 4.1 moved these internals, and warns about imports from their former locations. */
 async function loadInternals(): Promise<Internals> {
   const { TestRunner } = vitest as unknown as { TestRunner?: Internals };
   if (TestRunner !== undefined) return TestRunner;
@@ -151,7 +151,7 @@ async function beginTry(test: Test): Promise<void> {
   const isOver = ({ result, retry, repeats }: Test): boolean =>
     result?.pending === true || Boolean(repeats) || (result?.state === 'fail' && Boolean(retry));
   const finishAll = (): Promise<void> => forEach(fixturesAround(test), (each) => finish(each, test, isOver(test)));
-  // The first of these runs last.
+  // The first `onFinished` hook runs last.
   (test.onFinished ??= []).unshift(finishAll);
 }
 

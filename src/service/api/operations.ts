@@ -30,15 +30,15 @@ export interface Operation {
   readonly does: string;
   readonly query?: Members;
   readonly body?: Members;
-  /** The members of the query or the body that a call takes by position. */
+  /** The query or body fields that a call takes by position. */
   readonly needs?: readonly string[];
-  /** The whole body becomes the argument of a call in the library, which itself refuses unknown members. */
+  /** The whole body becomes the argument of a library call, which itself refuses unknown fields. */
   readonly isPassedOn?: boolean;
   /** Callers choose how long they wait, with the header `Conclave-Timeout-Ms`. */
   readonly waits?: boolean;
   /** Only for routes that wait for the tested code: how long they wait without that header. */
   readonly defaultWaitMs?: number;
-  /** Absent: the response has the status 204. A text: the media type of one that is not JSON. */
+  /** Absent for status 204. A string is the media type of a response that is not JSON. */
   readonly gives?: Shape | string;
   readonly status?: 201;
   /** In the launchers: a method of the cluster such as `reset`, or of a handle such as `topic.empty`. */
@@ -47,17 +47,17 @@ export interface Operation {
 
 export interface Call {
   readonly name: string;
-  /** Replaces that of the operation. */
+  /** Overrides the operation's `does`. */
   readonly does?: string;
-  /** Members of the body that the call always sends, and does not take. */
+  /** Body fields that the call always sends, and does not take as arguments. */
   readonly sends?: Readonly<Record<string, boolean>>;
-  /** Members of the body that the call neither sends nor takes. */
+  /** Body fields that the call neither sends nor takes. */
   readonly omits?: readonly string[];
-  /** The call takes these members of the body as one argument, `message`. */
+  /** The call takes these body fields as one argument, `message`. */
   readonly spreads?: Members;
-  /** Returns only this member of the response. */
+  /** Returns only this field of the response. */
   readonly picks?: string;
-  /** Returns a handle of this kind for the response, or a list of them. */
+  /** Returns a handle of this kind for the response, or an array of them. */
   readonly opens?: string;
 }
 
@@ -669,7 +669,7 @@ const ofNodes: Record<string, Operation> = {
   'POST /v1/heal': { does: 'restores every link of nodes and of brokers', gives: list, calls: ['heal'] },
 };
 
-/** By method and path, and these by subject. */
+/** The operations, grouped by subject and keyed by method and path. */
 export const SUBJECTS: Readonly<Record<string, Readonly<Record<string, Operation>>>> = {
   cluster: ofCluster,
   topics: ofTopics,
@@ -682,7 +682,7 @@ export const SUBJECTS: Readonly<Record<string, Readonly<Record<string, Operation
 
 export const OPERATIONS = new Map(Object.values(SUBJECTS).flatMap((operations) => Object.entries(operations)));
 
-/** The parameters in a path. The ids of groups and transactions are texts, and the others numbers. */
+/** The parameters in a path. Group and transactional ids are strings, and all other ids are numbers. */
 export function parametersOf(path: string): Members {
   const isNumbered = /^\/v1\/(brokers|nodes|(registry-)?disturbances|scopes|set-ups|links|broker-links)\//.test(path);
   return Object.fromEntries(Array.from(path.matchAll(/:(\w+)/g), ([, name = '']) => [name, isNumbered ? whole : text]));

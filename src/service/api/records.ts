@@ -1,4 +1,4 @@
-/** The shapes of what the routes of the test helpers take and give. Each is bound to its type in the library. */
+/** The request and response shapes of the test helpers' routes. Each is bound to its type in the library. */
 import type * as Library from '../../index.js';
 import type { WholeMessage } from '../whole-messages.js';
 import {
@@ -22,7 +22,7 @@ import {
   type MembersOf,
 } from './shape.js';
 
-/** The options without those of the wait, which a header carries. */
+/** The options without `Wait`, whose timeout is sent in a header. */
 type Options<Type> = MembersOf<Omit<Type, keyof Library.Wait>>;
 type Inside<Type> = Type extends readonly (infer Element)[] ? Element : NonNullable<Type>;
 

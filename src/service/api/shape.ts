@@ -1,10 +1,10 @@
 /** The forms of values in requests and responses. They become JSON Schema, and types in each launcher's language. */
 
 interface Marks {
-  /** The member may be absent. */
+  /** The field may be absent. */
   readonly isOptional?: boolean;
   readonly isNullable?: boolean;
-  /** 0 or false says something else than an absent member. */
+  /** 0 or false means something different from an absent field. */
   readonly isZeroMeant?: boolean;
   readonly about?: string;
 }
@@ -25,7 +25,7 @@ export type Shape =
   | RecordShape;
 
 export const text: Shape = { kind: 'text' };
-/** Fits into 32 bits. */
+/** A 32-bit integer. */
 export const whole: Shape = { kind: 'whole' };
 export const long: Shape = { kind: 'long' };
 export const number: Shape = { kind: 'number' };
@@ -43,17 +43,17 @@ export const optional = (shape: Shape): Shape => ({ ...shape, isOptional: true }
 export const orZero = (shape: Shape): Shape => ({ ...shape, isZeroMeant: true });
 export const described = (shape: Shape, about: string): Shape => ({ ...shape, about });
 
-/** An object whose members the manual describes. */
+/** An object whose fields the manual describes. */
 export const object = mapOf(any);
 
-/** The compiler then demands a shape for each member of the type. */
+/** Makes the compiler demand a shape for each field of the type. */
 export type MembersOf<Type> = Readonly<Record<keyof Type, Shape>>;
 
 export function record<Type>(name: string, members: MembersOf<Type>): RecordShape {
   return { kind: 'record', name, members };
 }
 
-/** The records that these shapes are or contain, each once, and after those that it contains. */
+/** All records in these shapes, each listed once and after the records that it contains. */
 export function recordsIn(shapes: readonly Shape[]): RecordShape[] {
   const found = shapes.flatMap((shape) => {
     if (shape.kind === 'record') return [...recordsIn(Object.values(shape.members)), shape];
