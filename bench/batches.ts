@@ -35,7 +35,7 @@ export async function measureBatches({ quick }: { readonly quick: boolean }): Pr
   return figures;
 }
 
-/** Asks the leader's thread every few milliseconds. It answers between two turns. */
+/** Samples the leader's status every few milliseconds. Its thread responds between two turns. */
 async function sampleWhile(cluster: Cluster, run: Promise<unknown>): Promise<Depths> {
   const depths: Depths = { uncommitted: [], unapplied: [] };
   let ended = false;
@@ -52,7 +52,7 @@ async function sampleWhile(cluster: Cluster, run: Promise<unknown>): Promise<Dep
   return depths;
 }
 
-/** Half of the messages that the leader's links delivered were answers. Heartbeats are few beside them. */
+/** Half of the messages that the leader's links delivered were responses. Heartbeats are few in comparison. */
 function entriesAMessage(before: ClusterStatus, after: ClusterStatus): number {
   const leader = must(after.leader, 'it has just answered');
   const delivered = ({ links }: ClusterStatus): number =>

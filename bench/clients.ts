@@ -1,6 +1,7 @@
 /**
  * How fast is replication, by the number of clients? Opaque entries of 128 bytes on a state machine that does nothing,
- * in memory, in turns with the floor under the same loop. The question `operations` measures what a state machine adds.
+ * in memory, alternating with the bare-thread baseline (`floor.ts`) under the same loop. The benchmark `operations`
+ * measures what a state machine adds.
  */
 import { runClosedLoop } from './load/closed-loop.js';
 import type { Figure } from './report/figure.js';
@@ -19,7 +20,7 @@ import {
 } from './load/in-turns.js';
 import { opaqueEntry, startOpaqueCluster } from './load/opaque-entries.js';
 
-/** Goals: the latency in multiples of the floor's, and the throughput in percent of it. */
+/** Goals: the latency as a multiple of the bare-thread baseline's, and the throughput in percent of it. */
 const goals = { latencyRatio: 1.6, throughputPercent: 40 };
 const withThroughputGoal = [256, 1024];
 

@@ -12,13 +12,12 @@ import { firstKillFigures, timeFirstKill } from './first-kill.js';
 
 const defaultWriters = 16;
 export const defaultElectionTimeoutMs = 300;
-/** The goals of this question. */
 const goals = { killedMs: 25, killedP99Ms: 150, silentMs: 1.5 * defaultElectionTimeoutMs };
 const writesBetweenLosses = 500;
 const recoveryTimeoutMs = 30_000;
 const writeTimeoutMs = 5_000;
 
-/** A way to lose the leader, and the way back. */
+/** A way to lose the leader, and how to undo it. */
 export interface Loss {
   readonly name: string;
   readonly goalMs: number;

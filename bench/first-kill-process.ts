@@ -1,6 +1,6 @@
 /**
  * A process that starts a cluster, kills one victim, and prints how many milliseconds the failover took.
- * `first-kill.ts` starts it; it is not a question itself.
+ * `first-kill.ts` starts it; it is not a benchmark itself.
  */
 import { leaderKilled, loseLeaders } from './failover.js';
 import type { Victim } from './first-kill.js';

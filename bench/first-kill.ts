@@ -17,7 +17,8 @@ export type Victim = 'leader' | { readonly partitions: number };
 export async function timeFirstKill(victim: Victim): Promise<number> {
   const program = fileURLToPath(new URL('./first-kill-process.js', import.meta.url));
   const words = [program, JSON.stringify(victim)];
-  // Saved code may contain that of a failover, but only if the first runs after the installation have killed something.
+  // Disable the code cache, which contains the failover code only if the first runs after installation have killed
+  // something.
   const env = { ...process.env, CONCLAVE_CODE_CACHE: 'off' };
   const { stdout } = await promisify(execFile)(process.execPath, words, { env, timeout: PROCESS_TIMEOUT_MS });
   return JSON.parse(stdout) as number;

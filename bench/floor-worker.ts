@@ -1,6 +1,6 @@
 /**
- * One thread of the floor: the same ports and batches as an actor of a three-node cluster, and nothing else. Without
- * terms, log, state and faults, only the cost of threads and messages is left.
+ * One thread of the bare-thread baseline: the same ports and batches as an actor of a three-node cluster, and nothing
+ * else. Without terms, log, state and faults, only the cost of threads and messages is left.
  */
 import type { MessagePort } from 'node:worker_threads';
 import { parentPort, workerData } from 'node:worker_threads';

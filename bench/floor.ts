@@ -47,7 +47,7 @@ export async function startFloor(): Promise<Floor> {
   };
 }
 
-/** Three nodes, three stores, a link for each pair; node 1 leads and its store answers the host. */
+/** Three nodes, three stores, a link for each pair; node 1 leads and its store responds to the host. */
 function roles(proposals: MessagePort, answers: MessagePort): FloorRole[] {
   const leaderLink2 = new MessageChannel();
   const leaderLink3 = new MessageChannel();

@@ -1,7 +1,7 @@
 /**
- * A process that only runs a three-node cluster, or with the word `floor` the same number of bare threads. It prints
- * its memory as JSON: before the start, once healthy, and after some writes. `start.ts` starts it; it is not a question
- * itself.
+ * A process that only runs a three-node cluster, or with the argument `floor` the same number of bare threads. It
+ * prints its memory as JSON: before the start, once healthy, and after some writes. `start.ts` starts it; it is not a
+ * benchmark itself.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startCluster } from '../src/index.js';

@@ -1,5 +1,5 @@
 /**
- * How long does a write take when load does not wait for answers? Leader changes that arrive at a fixed rate, in
+ * How long does a write take when the load does not wait for responses? Leader changes that arrive at a fixed rate, in
  * memory; each latency counts from the intended arrival.
  */
 import { startCluster } from '../src/index.js';

@@ -12,7 +12,7 @@ import { leaderChanges, registerBrokers } from './load/leader-changes.js';
 import { MIX, mixedWrites } from './load/mixed-writes.js';
 
 const size = { topics: 100, partitionsEach: 100 };
-/** Goal: in percent of the floor's rate, for 256 clients. */
+/** Goal: in percent of the bare-thread baseline's rate, for 256 clients. */
 const goals = { throughputPercent: 15 };
 const manyClients = 256;
 

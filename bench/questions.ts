@@ -1,4 +1,6 @@
-/** All questions, in the order in which they are answered, and how long each usually takes. */
+/**
+ * All benchmarks ("questions" on the command line), in the order in which they run, and how long each usually takes.
+ */
 import { measureBatches } from './batches.js';
 import { measureClients } from './clients.js';
 import { measureDurability } from './durability.js';
@@ -34,9 +36,9 @@ export interface Question {
   readonly name: string;
   readonly measure: (settings: Settings) => Promise<Figure[]>;
   readonly seconds: number;
-  /** Null where the question has no goal and is not part of a quick run. */
+  /** Null if the benchmark has no goal and is not part of a quick run. */
   readonly quickSeconds: number | null;
-  /** `--only` with the name of that question includes this one, unless the run is quick. */
+  /** The name of a benchmark that includes this one in `--only`, unless the run is quick. */
   readonly partOf?: string;
 }
 
@@ -71,7 +73,7 @@ export const questions: readonly Question[] = [
   { name: 'liferaft', measure: measureLiferaft, seconds: 17, quickSeconds: null },
 ];
 
-/** A quick run leaves out questions without a goal, unless they are named. */
+/** A quick run leaves out benchmarks without a goal, unless they are named. */
 export function questionsFor({ only, quick }: Pick<Settings, 'only' | 'quick'>): readonly Question[] {
   if (only === null) return questions.filter(({ quickSeconds }) => !quick || quickSeconds !== null);
   return questions.filter(({ name, partOf = name }) => only.includes(name) || (!quick && only.includes(partOf)));

@@ -95,7 +95,7 @@ function entriesAfter(runs: readonly EntryRun[], index: number): EntryRun[] {
     .map((run) => sliceRun(run, Math.max(run.firstIndex, index + 1), lastIndexOf(run)));
 }
 
-/** The machine's section of a snapshot's content: the metadata as one JSON text. */
+/** The state machine's section of a snapshot: the metadata as one JSON document. */
 function machineJson(content: Uint8Array): Uint8Array {
   const start = content.indexOf(0x0a) + 1;
   const last = content.lastIndexOf(0x0a, content.length - 2) + 1;

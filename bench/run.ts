@@ -1,7 +1,7 @@
 /**
- * The benchmark: `npm run bench -- [flags]` or `conclave bench [flags]`; `--help` lists the flags and exit codes. It
- * runs the questions of this folder one after another, each alone on the machine. It prints all figures with the
- * machine and the settings, and the goals at the end.
+ * The benchmark runner: `npm run bench -- [flags]` or `conclave bench [flags]`; `--help` lists the flags and exit
+ * codes. It runs the benchmarks of this folder one after another, each alone on the machine. It prints all figures with
+ * the machine and the settings, and the goals at the end.
  */
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -19,9 +19,9 @@ import { ExitCode, parseSettings, type Settings } from './settings.js';
 import { changeTable, figureTable, goalTable } from './report/tables.js';
 
 interface Run extends Circumstances {
-  /** How long each question took. */
+  /** How long each benchmark took. */
   readonly seconds: Readonly<Record<string, number>>;
-  /** Questions that ended in an error. */
+  /** Benchmarks that ended in an error. */
   readonly failed: readonly string[];
   readonly figures: readonly Answer[];
 }
@@ -105,7 +105,7 @@ async function answerAll(
         const answered = await measure(settings);
         figures.push(...answered.map((figure) => ({ question: name, ...figure })));
       } catch (error) {
-        // One failure must not cost the results of the other questions, which took minutes.
+        // One failure must not cost the results of the other benchmarks, which took minutes.
         failed.push(name);
         figures.push({ question: name, name: `${name} failed`, value: Number.NaN, unit: 'x', note: String(error) });
       }

@@ -2,7 +2,7 @@
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 
 export interface Settings {
-  /** Null for all questions, or all of a quick run. */
+  /** The benchmarks to run. Null for all, or for all of a quick run. */
   readonly only: readonly string[] | null;
   readonly quick: boolean;
   readonly json: string | null;

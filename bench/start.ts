@@ -53,7 +53,7 @@ async function startNodes(): Promise<number> {
   return readyMs;
 }
 
-/** Measured in a new process, since this one still holds garbage of earlier questions. */
+/** Measured in a new process, since this one still holds garbage from earlier benchmarks. */
 async function measureResidentMemory(): Promise<Figure[]> {
   const cluster = await weigh('cluster');
   const floor = await weigh('floor');

@@ -11,7 +11,6 @@ import { leaderChanges, registerBrokers } from './load/leader-changes.js';
 
 const size = { topics: 100, partitionsEach: 100 };
 const clients = 256;
-/** The goal of this question. */
 const goals = { readNs: 1_000 };
 const readsEach = 200_000;
 /** A prime, so that every partition is visited before the first one comes again. */

@@ -1,4 +1,4 @@
-/** A Kafka client that sends any request, in any version, and reads the answer as values. */
+/** A Kafka client that sends any request, in any version, and decodes the response. */
 import type { Api } from '../../src/kafka/protocol/api.js';
 import type { Fields } from '../../src/kafka/protocol/fields.js';
 import { Connection as BrokerConnection, ConnectionLost } from '../../src/kafka/client/connection.js';
@@ -6,7 +6,7 @@ import { Connection as BrokerConnection, ConnectionLost } from '../../src/kafka/
 const ANSWER_MS = 10_000;
 
 export type Values = Readonly<Record<string, unknown>>;
-/** A text instead of values means that there was no answer. */
+/** A string instead of values means that there was no response. */
 export type Outcome = Values | 'the connection is closed' | 'no answer';
 
 export class Connection {
@@ -34,7 +34,7 @@ export class Connection {
     }
   }
 
-  /** Rejects where there is no answer. */
+  /** Sends a request, and rejects if there is no response. */
   async mustAnswer<Answer>(api: unknown, version: number, message: Values): Promise<Answer> {
     const answer = await this.ask(api as Api, version, message);
     if (typeof answer === 'string') throw new Error(`${(api as Api).name}: ${answer}`);

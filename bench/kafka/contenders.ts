@@ -69,7 +69,7 @@ async function startApacheKafka(jars: string): Promise<Started> {
   return { ...kafka, cpuMs: () => kafka.processes.cpuMs() ?? Number.NaN };
 }
 
-/** Null where Apache Kafka cannot run. */
+/** Returns the folder of Apache Kafka's jars, or null if it cannot run here. */
 export function jarsOf({ kafkaJars }: Settings): string | null {
   return findProgram('java') === null ? null : (kafkaJars ?? installedKafkaJars());
 }

@@ -1,7 +1,7 @@
 /**
  * How long does one test take? It creates a topic, writes, reads in a new group, commits, closes and deletes the topic.
- * Three brokers of Conclave are beside one warm broker of Apache Kafka, which has no delay for a first rebalance.
- * The same brokers then run the suite with a living service.
+ * Three Conclave brokers are compared with one warm Apache Kafka broker, which has no initial rebalance delay. The same
+ * brokers then run the suite with a long-running service.
  */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -24,9 +24,9 @@ const EAGER = 'Conclave, eager';
 
 interface Client {
   readonly name: string;
-  /** Times the speed of Apache Kafka. */
+  /** The goal, as a multiple of Apache Kafka's speed. */
   readonly goal: number;
-  /** Only the last third counts. */
+  /** Only the last third of the rounds is counted. */
   readonly rounds: number;
   /** Resolves with the milliseconds at the start and after each step. */
   run(servers: readonly string[], topic: string): Promise<number[]>;
@@ -62,7 +62,7 @@ export async function measureCycle(settings: Settings): Promise<Figure[]> {
       );
     figures.push(...(await measure({ name: 'kafkajs', goal: 10, rounds: settings.quick ? 1 : 9, run }, sides)));
   }
-  // It comes last, since its service would slow the cycles.
+  // The suite comes last, since its service would slow the cycles.
   const suite = await measureSuite(jars, { kafka: kafka.addresses, conclave: eager }, settings.quick ? 1 : 18);
   return [...figures, ...suite];
 }

@@ -24,7 +24,7 @@ const LOAD_MESSAGES = 10;
 const LOAD_BYTES = 1_024;
 const BETWEEN_ATTEMPTS_MS = 5;
 const UNDER_LOAD_MS = 1_000;
-/** Always the same, since the others have served for a while when a broker fails in use. */
+/** Always the same broker is killed, since in real use the others have been serving for a while when one fails. */
 const KILLED = BROKERS;
 
 /** The partitions that each broker leads, by its id. */
@@ -117,7 +117,7 @@ async function bringBack(cluster: Cluster, partitions: number): Promise<void> {
   await cluster.store().electLeaders('preferred');
 }
 
-/** What a new process does. Returns the milliseconds of the failover. */
+/** Measures the first kill in a new process. Returns the failover time in milliseconds. */
 export async function killFirstBroker(partitions: number): Promise<number> {
   await using cluster = await startCluster({ brokers: BROKERS });
   await createTopic({ addresses: cluster.bootstrapServers }, TOPIC, partitions);

@@ -1,16 +1,16 @@
 /**
  * A process that does what a test file does first: it imports Conclave, starts a cluster and sends one message. It
- * prints what that took as JSON. `fresh-start.ts` starts it; it is not a question itself.
+ * prints what that took as JSON. `fresh-start.ts` starts it; it is not a benchmark itself.
  */
 import type * as Library from '../../src/index.js';
 
 export interface Started {
   readonly totalMs: number;
-  /** Of the whole process, at the acknowledgement. 0: the platform does not tell. */
+  /** The process's resident memory at the acknowledgement, or 0 if the platform does not report it. */
   readonly residentBytes: number;
 }
 
-/** It loads nothing, says that it runs, and then waits. */
+/** A thread that loads nothing, reports that it runs, and then waits. */
 const BARE_THREAD = `const { parentPort } = require('node:worker_threads');
 parentPort.on('message', () => {}).postMessage(null);`;
 

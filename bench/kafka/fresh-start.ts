@@ -41,7 +41,7 @@ type Goals = Readonly<Partial<Record<'time' | 'memory', number>>>;
 interface Side {
   readonly name: string;
   readonly note: string;
-  /** Conclave is also shown in times of this side, with these goals. */
+  /** If set, Conclave is also shown as a multiple of this side, with these goals. */
   readonly ratio?: Goals;
   /** `stayMs`: how long the process lives after its message. */
   start(size: number, stayMs: number): Promise<Started>;

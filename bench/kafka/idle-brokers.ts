@@ -1,6 +1,6 @@
 /**
  * A process that only runs three nodes and three brokers, and prints as JSON the memory and CPU time that they take
- * while nobody uses them. `rest.ts` starts it; it is not a question itself.
+ * while idle. `rest.ts` starts it; it is not a benchmark itself.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startCluster } from '../../src/index.js';

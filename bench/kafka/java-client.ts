@@ -15,9 +15,9 @@ export type Method = 'produce' | 'consume' | 'share' | 'sendOne' | 'passOn' | 'c
 export interface Round {
   /** Messages, commits or transactions a second. */
   readonly rate: number;
-  /** CPU time of the brokers for each of them. */
+  /** The brokers' CPU time per message, commit or transaction. */
   readonly cpuUs: number;
-  /** How often a thread of the brokers slept and was woken for each of them. NaN: they run in other processes. */
+  /** Wake-ups of broker threads per message, commit or transaction. NaN if the brokers run in other processes. */
   readonly wakeUps: number;
 }
 

@@ -17,7 +17,7 @@ export interface Run {
 export interface KcatLoad {
   readonly kcat: string;
   readonly topic: string;
-  /** Of each client. */
+  /** The number of messages for each client. */
   readonly count: number;
   readonly messageBytes: number;
   /** How many programs run side by side. */

@@ -1,4 +1,4 @@
-/** How long does a single message take, written alone with acks=all, from its request to the answer? */
+/** How long does a single message take, written alone with acks=all, from request to response? */
 import { produce } from '../../src/kafka/protocol/schemas/records.js';
 import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';
 import { batchOf } from '../../src/kafka/protocol/records.js';

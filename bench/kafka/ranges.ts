@@ -21,7 +21,7 @@ import { consume, produce, writeMessages, type KcatLoad } from './kcat.js';
 
 interface Point {
   readonly chart: ChartName;
-  /** Its place on the horizontal axis. */
+  /** The point's position on the horizontal axis. */
   readonly at: number;
   readonly messageBytes: number;
   readonly partitions: number;

@@ -32,7 +32,7 @@ export interface KafkaServersOptions {
   /** Flags of the JVM. */
   readonly flags: readonly string[];
   /**
-   * Of the topics for offsets, transactions and share groups. By default there is one, so that they are ready sooner.
+   * Partitions of the topics for offsets, transactions and share groups. Default: one, so that they are ready sooner.
    */
   readonly internalPartitions?: number;
 }
@@ -62,7 +62,7 @@ function settingsOf(id: number, folder: string, { clients, controllers }: Ports,
     'share.coordinator.state.topic.replication.factor': replicas,
     'share.coordinator.state.topic.min.isr': 1,
     'group.initial.rebalance.delay.ms': 0,
-    // By default, Kafka assigns partitions at most once per second, and its answers then depend on the time.
+    // By default, Kafka assigns partitions at most once per second, and its responses then depend on the time.
     'group.consumer.assignment.interval.ms': 0,
     'group.consumer.min.assignment.interval.ms': 0,
     'group.consumer.assignor.offload.enable': false,

@@ -19,7 +19,7 @@ export interface Load {
   readonly work: string;
   readonly method: Method;
   readonly topic: 'bulk' | 'narrow' | 'wide';
-  /** Times a warm Apache Kafka, on disk. */
+  /** The goal, as a multiple of a warm Apache Kafka on disk. */
   readonly goal: number;
 }
 
@@ -30,7 +30,7 @@ interface Side {
 
 export interface Measured {
   readonly load: Load;
-  /** They begin with Apache Kafka. */
+  /** The measured sides, Apache Kafka first. */
   readonly sides: readonly Side[];
 }
 

@@ -18,7 +18,7 @@ import { startJavaClient, type JavaClient, type Round } from './java-client.js';
 import { figuresOfLoad, isWarm, warmingFigures, type Load, type Measured } from './warm-figures.js';
 
 const FULL = { clientRounds: 2, maxRounds: 12, runMs: 1_500, messages: 100_000, settleMs: 15_000 } as const;
-/** Too short to warm anything. It shows that the loads run. */
+/** A quick run is too short to warm anything up. It only shows that the loads run. */
 const QUICK = { clientRounds: 1, maxRounds: 2, runMs: 300, messages: 10_000, settleMs: 0 } as const;
 const WIDE_PARTITIONS = 600;
 
@@ -49,7 +49,7 @@ export async function measureWarmKafka(settings: Settings): Promise<Figure[]> {
     const limit = contenders.filter(({ name }) => name === 'limit on disk');
     await untilWarm(client, limit, NARROW, size.clientRounds);
     const narrow = await untilWarm(client, contenders, NARROW, maxRounds);
-    // It comes last, since its idle partitions would slow all other loads of Apache Kafka.
+    // This load comes last, since its idle partitions would slow all other loads of Apache Kafka.
     const withAllLoads = contenders.filter(takesAllLoads);
     for (const brokers of withAllLoads) await createTopic(brokers, WIDE.topic, WIDE_PARTITIONS);
     // Apache Kafka reports the partitions as in sync before it has made their logs.
@@ -67,7 +67,7 @@ function takesAllLoads({ name }: Brokers): boolean {
   return ALL_LOADS.some((each) => each === name);
 }
 
-/** The limit knows no share groups. */
+/** The minimal cluster does not support share groups. */
 function takes(brokers: Brokers, { method }: Load): boolean {
   if (method === 'share') return KAFKA_AND_CONCLAVE.some((name) => name === brokers.name);
   return method === 'commit' || takesAllLoads(brokers);

@@ -1,5 +1,5 @@
 /**
- * An open loop: calls arrive at a fixed rate, at times that are fixed beforehand, however long the answers take. Each
+ * An open loop: calls arrive at a fixed rate, at times that are fixed beforehand, however long the responses take. Each
  * latency counts from the intended arrival, so every call that was due during a stall sees that stall. A closed loop
  * would see it only once ("coordinated omission").
  */

@@ -21,8 +21,8 @@ export async function runClosedLoop(
   durationMs: number,
   call: () => Promise<unknown>,
 ): Promise<LoopResult> {
-  // A growing list costs the host a tenth more than a histogram. But the reference floor keeps a list, and only a floor
-  // of the same cost gives valid ratios.
+  // A growing array costs the host a tenth more than a histogram. But the reference bare-thread baseline keeps an
+  // array, and only a baseline of the same cost gives valid ratios.
   const latenciesMs: number[] = [];
   const cpuBefore = process.cpuUsage();
   const startedAt = performance.now();

@@ -1,4 +1,4 @@
-/** A folder for one question, removed afterwards, and the cost of a sync on its disk. */
+/** A folder for one benchmark, removed afterwards, and the cost of a sync on its disk. */
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The write that most questions measure: a leader change. Each is valid, however many are in flight. */
+/** The write that most benchmarks measure: a leader change. Each is valid, however many are in flight. */
 import { must } from '../../src/errors/assert.js';
 import type { MetadataStore } from '../../src/index.js';
 

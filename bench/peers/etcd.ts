@@ -34,7 +34,7 @@ const state = { topics: 1, partitionsEach: 16 };
 const goals = { opaque: { [manyClients]: 15, 1: 3 } as Record<number, number>, updateLeader: 8, reads: 20, ready: 7 };
 
 interface Loads {
-  /** The most clients come first. */
+  /** The write loads, those with the most clients first. */
   readonly writes: readonly Load[];
   readonly reads: Load;
 }

@@ -9,7 +9,10 @@ const FIRST_PORT = 10_000;
 const BLOCKS = 200;
 const BLOCK_PORTS = 100;
 
-/** The rest of a block. This process listens on the block's first port, so that no other one takes the block. */
+/**
+ * The unused ports of a reserved block. This process listens on the block's first port, so that no other one takes the
+ * block.
+ */
 const reserved: number[] = [];
 
 async function tryPort(port: number, then: 'keep' | 'release'): Promise<boolean> {

@@ -1,6 +1,6 @@
 /**
  * A thread that runs three nodes of `@markwylde/liferaft` under load, one command at a time, and posts the run.
- * `liferaft.ts` starts it with the load as its data; it is not a question itself. The nodes end with the thread, since
+ * `liferaft.ts` starts it with the load as its data; it is not a benchmark itself. The nodes end with the thread, since
  * their timers do not survive an orderly end.
  */
 import LifeRaft from '@markwylde/liferaft';

@@ -14,7 +14,6 @@ import { startEtcd, type EtcdCluster } from './etcd-cluster.js';
 const manyClients = 256;
 const keyCount = 1000;
 const state = { topics: 1, partitionsEach: 16 };
-/** The goals of this question. */
 const goals = { timesPuts: 8, timesTransaction: 1.3 };
 
 export async function measureStoreInEtcd({ quick }: { readonly quick: boolean }): Promise<Figure[]> {

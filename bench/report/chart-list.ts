@@ -7,7 +7,7 @@ interface ChartText {
   readonly title: string;
   readonly horizontal: string;
   readonly vertical: string;
-  /** Otherwise both axes are logarithmic. */
+  /** Whether the axes are linear. Otherwise both are logarithmic. */
   readonly isLinear?: boolean;
 }
 
@@ -80,7 +80,7 @@ export interface ChartPoint {
 export interface ChartLine {
   readonly chart: ChartName;
   readonly series: string;
-  /** At 1, 2, 3 and so on. */
+  /** The values at x = 1, 2, 3 and so on. */
   readonly values: readonly number[];
 }
 
@@ -89,6 +89,6 @@ export interface ChartBar {
   readonly chart: keyof typeof barChartTexts;
   readonly group: string;
   readonly series: string;
-  /** Stands below the name of the group. */
+  /** Shown below the group's name. */
   readonly remark?: string;
 }

@@ -1,5 +1,5 @@
 /**
- * Decides which figures make which chart. Pure: it takes answers, and returns the SVG of each chart that shows any.
+ * Decides which figures make which chart. Pure: it takes the results, and returns the SVG of each chart that shows any.
  */
 import { barChartTexts, chartTexts, type ChartName } from './chart-list.js';
 import type { Answer } from './compare.js';

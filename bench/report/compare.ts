@@ -4,7 +4,7 @@
  */
 import type { Figure } from './figure.js';
 
-/** A figure and the question that it answers. */
+/** A figure and the benchmark that it comes from. */
 export interface Answer extends Figure {
   readonly question: string;
 }
@@ -28,7 +28,7 @@ export function compareAnswers(before: readonly Answer[], now: readonly Answer[]
   const asked = new Set(now.map(({ question }) => question));
   return [
     ...now.map((answer) => changeOf(earlier.get(keyOf(answer)), answer, thresholdPercent)),
-    // Questions that this run did not ask are not missing.
+    // Benchmarks that this run did not include do not count as missing.
     ...before.filter((answer) => asked.has(answer.question) && !here.has(keyOf(answer))).map(onlyBefore),
   ];
 }

@@ -1,5 +1,5 @@
 /**
- * A measured figure and its goal. Types and formatting only: every question of this folder answers with figures, and
+ * A measured figure and its goal. Types and formatting only: every benchmark of this folder returns figures, and
  * `run.ts` prints them as tables.
  */
 import type { ChartBar, ChartLine, ChartPoint } from './chart-list.js';
@@ -29,7 +29,7 @@ export interface Figure {
   readonly note: string;
 }
 
-/** The goal where the wanted one is beyond its limit. */
+/** If a goal exceeds what bare threads can reach, it is lowered to this percentage of that limit. */
 const PERCENT_OF_LIMIT = 80;
 
 /** `limit`: the best ratio that bare threads reached in the same run. `remark`: only if it has lowered the goal. */
@@ -79,7 +79,7 @@ export function detailText({ repeats = [], latency, unit, note }: Figure): strin
   return parts.filter((part) => part !== '').join('; ');
 }
 
-/** Three significant digits below a thousand; above, whole numbers with separators. */
+/** Three significant digits below a thousand; above, integers with separators. */
 export function quantity(value: number, unit: Unit): string {
   const digits = value >= 100 ? Math.round(value).toLocaleString('en-US') : String(Number(value.toPrecision(3)));
   return `${digits} ${unit}`;

@@ -1,6 +1,6 @@
 /**
  * A progress bar on a terminal; elsewhere nothing is printed. The progress is estimated from the time that each
- * question usually takes, since a question that reported its own progress would have to stop measuring.
+ * benchmark usually takes, since a benchmark that reported its own progress would have to stop measuring.
  */
 
 interface Screen {
@@ -29,7 +29,7 @@ export function barText(steps: readonly Step[], step: number, elapsedSeconds: nu
   const sum = (some: readonly Step[]): number => some.reduce((seconds, { seconds: each }) => seconds + each, 0);
   const { name, seconds } = steps[step] ?? { name: '', seconds: 0 };
   const total = sum(steps);
-  // A question that takes longer than usual stops the bar, so that it never goes back.
+  // A benchmark that takes longer than usual stops the bar, so that it never goes back.
   const done = sum(steps.slice(0, step)) + Math.min(elapsedSeconds, seconds);
   const share = total === 0 ? 1 : done / total;
   const filled = Math.round(share * cells);

@@ -10,7 +10,7 @@ export interface BarGroup {
   /** All values are above 0. */
   readonly bars: readonly { readonly series: string; readonly value: number }[];
   readonly goal: number | undefined;
-  /** Stands below the goal. */
+  /** Shown below the goal. */
   readonly remark: string | undefined;
 }
 
@@ -24,7 +24,7 @@ const area = { margin: 18, left: 290, right: 18, top: 92, bottom: 52 };
 const rowHeight = 16;
 const gap = 18;
 const labelWidth = 40;
-/** The name of a group, its goal and its remark. */
+/** Rows for a group's name, its goal and its remark. */
 const minRows = 3;
 /** The value of the longest bar needs room beside it. */
 const spare = 1.35;

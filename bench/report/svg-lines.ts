@@ -10,7 +10,7 @@ export interface LineChart {
   readonly title: string;
   readonly horizontal: string;
   readonly vertical: string;
-  /** Otherwise both axes are logarithmic. */
+  /** Whether the axes are linear. Otherwise both are logarithmic. */
   readonly isLinear?: boolean;
   /** At least one, each with at least one point; all numbers above 0. */
   readonly lines: readonly Line[];

@@ -13,23 +13,23 @@ export interface ConnectOptions {
    * One or more members of the same etcd cluster, as `http://HOST:PORT` or `https://HOST:PORT`. They are tried in turn.
    */
   endpoints: readonly string[];
-  /** All keys begin with it, and processes with the same prefix share one store. */
+  /** The prefix of all keys. Processes with the same prefix share one store. */
   prefix: string;
-  /** A user of etcd. Needs `password`. */
+  /** An etcd user name. Requires `password`. */
   username?: string;
   password?: string;
   /**
-   * PEM files. `caFile`: the authority that signed the server's certificate. The other two: this client's certificate
-   * and key.
+   * Paths of PEM files: `caFile` is the CA that signed the server's certificate; `certFile` and `keyFile` are this
+   * client's certificate and key.
    */
   caFile?: string;
   certFile?: string;
   keyFile?: string;
-  /** A hard limit. Default: the start fails after 10 s without progress. */
+  /** A hard time limit for the start. By default, the start fails after 10 s without progress. */
   startTimeoutMs?: number;
   /** The default deadline of every call: 5_000. */
   proposalTimeoutMs?: number;
-  /** After this much silence, another process replaces the controller. Default: 3_000. */
+  /** Another process replaces the controller after this long without a heartbeat. Default: 3_000. */
   controllerTimeoutMs?: number;
   /** A broker that has sent heartbeats is fenced after this much silence. Default: 9_000. */
   brokerSessionTimeoutMs?: number;
@@ -45,7 +45,7 @@ export interface ConnectOptions {
 
 export interface ResolvedConnectOptions {
   readonly access: EtcdAccess;
-  /** Null: no limit. */
+  /** Null if there is no limit. */
   readonly startTimeoutMs: number | null;
   readonly proposalTimeoutMs: number;
   readonly controllerTimeoutMs: number;

@@ -1,6 +1,6 @@
 /**
  * `connectStore`: the same metadata store over a log in etcd, shared by all processes with the same prefix. Each
- * process has the whole state, applies the same entries in the same order, and answers its own callers.
+ * process has the whole state, applies the same entries in the same order, and serves its own callers.
  */
 import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../store/consumer-groups.js';
 import { RoutedStore } from '../store/routed-store.js';
@@ -36,13 +36,14 @@ export interface ConnectedStore extends MetadataStore {
   consumerGroups(options?: GroupOptions): Promise<ConsumerGroup[]>;
   /** The state that this process has applied. In every process, equal indexes have equal hashes. Does not wait. */
   dump(options?: { state?: boolean }): Promise<{ appliedIndex: number; stateHash: string; state?: unknown }>;
-  /** Also ends its threads. If this process was the controller, another one replaces it at once. */
+  /** Closes the store and ends its threads. If this process was the controller, another one replaces it at once. */
   close(): Promise<void>;
 }
 
 /**
- * Resolves once the store accepts writes and has applied the existing log. Rejects with `NoLeader` if etcd does not
- * answer, with `InvalidArgument` if it refuses this user, and with `CorruptLog` if the prefix contains other data.
+ * Connects to a store in etcd, and resolves once it accepts writes and has applied the existing log. Rejects with
+ * `NoLeader` if etcd does not respond, with `InvalidArgument` if it refuses this user, and with `CorruptLog` if the
+ * prefix contains other data.
  */
 export async function connectStore(options: ConnectOptions): Promise<ConnectedStore> {
   const resolved = resolveConnectOptions(options);
@@ -119,7 +120,7 @@ class StoreInEtcd extends RoutedStore implements ConnectedStore {
     await this.#host.close();
   }
 
-  /** The health of the applied state, which is known even while etcd does not answer. */
+  /** The health of the applied state, which is known even while etcd does not respond. */
   async #metadataHealth(): Promise<MetadataHealth | null> {
     return this.health({ consistency: 'local', timeoutMs: HEALTH_TIMEOUT_MS }).catch(() => null);
   }

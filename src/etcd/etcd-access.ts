@@ -11,7 +11,7 @@ import type { GrpcTls } from './grpc-connection.js';
 export interface EtcdAccess {
   /** `http://` or `https://` with host and port. */
   readonly endpoints: readonly string[];
-  /** All keys begin with it. Ends with a slash. */
+  /** The prefix of all keys. Ends with a slash. */
   readonly prefix: string;
   readonly username: string | null;
   readonly password: string | null;

@@ -1,6 +1,6 @@
 /**
- * Performs the transactions and the watch of `etcd/kv.ts`. It uses one endpoint at a time, and moves to the next one if
- * that does not answer. A request that may have been performed is never repeated.
+ * Performs the transactions and the watch of `log/kv.ts`. It uses one endpoint at a time, and moves to the next one if
+ * that does not respond. A request that may have been performed is never retried.
  */
 import { must } from '../errors/assert.js';
 import { readCredentials, type EtcdAccess } from './etcd-access.js';
@@ -24,7 +24,7 @@ import { GrpcConnection, GrpcError, GrpcStatus, type GrpcMetadata, type GrpcTls 
 
 export interface WatchListener {
   readonly changed: (changes: readonly KeyChange[]) => void;
-  /** Ends the watch. */
+  /** Called when the watch fails, which ends it. */
   readonly failed: (failure: KvFailure) => void;
 }
 
@@ -38,7 +38,7 @@ export class EtcdClient {
   /** The position in `endpoints`. */
   #index = 0;
   #connection: GrpcConnection;
-  /** Identifies this user in each request. Null: it must be requested first. */
+  /** The auth metadata sent with each request. Null until it has been requested. */
   #identity: Promise<GrpcMetadata> | null = null;
   #watch: { cancel: () => void } | null = null;
 
@@ -179,7 +179,7 @@ export class EtcdClient {
   }
 }
 
-/** etcd has not performed the request, and this user must authenticate again. */
+/** Whether etcd refused the request because this user must authenticate again. */
 function isForgotten({ message }: Error): boolean {
   return /invalid auth token|auth store is old/.test(message);
 }

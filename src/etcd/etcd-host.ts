@@ -128,7 +128,7 @@ export class EtcdHost {
     return { endpoints, prefix, ...log, appliedIndex, answers };
   }
 
-  /** Null: its thread does not answer. */
+  /** Resolves with null if the store's thread does not respond. */
   storeMetrics(): Promise<MetadataStoreMetrics | null> {
     return this.#store.call('metrics', [], CALL_TIMEOUT_MS).catch(() => null);
   }

@@ -26,7 +26,7 @@ export interface EtcdAnswers {
   readonly member: MemberStatus | KvFailure;
   /** The alarms of all members. */
   readonly alarms: readonly string[] | KvFailure;
-  /** Why the last compaction failed. Null: it did not. */
+  /** Why the last compaction failed, or null if it did not. */
   readonly compaction: KvFailure | null;
 }
 

@@ -3,8 +3,9 @@ import type { HealthProblem, MetadataHealth } from '../metadata/queries/health.j
 import type { EtcdAnswers, EtcdLogReport } from './etcd-messages.js';
 
 /**
- * The reasons why such a store is not healthy. `noEngine`: etcd does not answer, or refuses writes. `notJoined`: this
- * process does not follow the log yet. `noController`: no process leads. `alarms`: etcd has raised the named alarms.
+ * The reasons why a store in etcd is not healthy. `noEngine`: etcd does not respond, or refuses writes. `notJoined`:
+ * this process does not follow the log yet. `noController`: no process leads. `alarms`: etcd has raised the named
+ * alarms.
  */
 export type EtcdReason = 'noEngine' | 'notJoined' | 'noController' | 'alarms';
 
@@ -38,17 +39,17 @@ interface StoreFacts extends EtcdLogReport {
 /** The status of a store in etcd, as this process sees it. */
 export interface EtcdStatus extends StoreFacts {
   readonly engine: 'etcd';
-  /** `unknown`: why etcd does not report it. */
+  /** The health of etcd itself, or in `unknown` the reason why etcd does not report it. */
   readonly etcd: EtcdHealth | { readonly unknown: string };
-  /** This process follows the log, a process leads, and etcd accepts writes and has raised no alarm. */
+  /** True if this process follows the log, a process leads, and etcd accepts writes and has raised no alarm. */
   readonly healthy: boolean;
   /** One readable line for each problem. Empty if the store is healthy. */
   readonly problems: readonly string[];
   /** The same problems grouped by reason. */
   readonly reasons: readonly HealthProblem<EtcdReason>[];
-  /** May contain entries even if the store is healthy. */
+  /** Requests that etcd refuses to this user. May contain entries even if the store is healthy. */
   readonly refused: readonly EtcdRefusal[];
-  /** The health of the metadata that this process has applied. Null: its thread does not answer. */
+  /** The health of the metadata that this process has applied. Null if the store's thread does not respond. */
   readonly metadata: MetadataHealth | null;
 }
 

@@ -1,6 +1,6 @@
 /**
- * gRPC to one server over Node's HTTP/2: calls with one answer, and calls with a stream of answers. It never repeats a
- * call or reconnects. When the connection ends, so do its calls.
+ * gRPC to one server over Node's HTTP/2: unary and server-streaming calls. It never retries a call or reconnects. When
+ * the connection ends, so do its calls.
  */
 import http2 from 'node:http2';
 import { clearTimeout, setTimeout } from '../time/real-time.js';
@@ -15,7 +15,7 @@ export const GrpcStatus = {
   unauthenticated: 16,
 };
 
-/** The server has refused a call. `unavailable`: it has not answered. */
+/** A call has failed. The status `unavailable` means that the server has not responded. */
 export class GrpcError extends Error {
   readonly status: number;
 
@@ -36,7 +36,7 @@ export type GrpcMetadata = Readonly<Record<string, string>>;
 
 export interface GrpcListener {
   readonly message: (message: Buffer) => void;
-  /** The call has ended. Null: without an error. */
+  /** Called when the call has ended, with null if there was no error. */
   readonly ended: (error: GrpcError | null) => void;
 }
 
@@ -173,7 +173,10 @@ function framed(message: Uint8Array): Buffer {
   return Buffer.concat([prefix, message]);
 }
 
-/** Null: the call has succeeded. The message contains non-ASCII bytes in the form `%E2`. */
+/**
+ * Returns the error in the trailers, or null if the call has succeeded. Non-ASCII bytes in the message are
+ * percent-encoded.
+ */
 function errorIn({ 'grpc-status': status, 'grpc-message': text }: http2.IncomingHttpHeaders): GrpcError | null {
   if (Number(status) === GrpcStatus.ok) return null;
   const bytes = String(text ?? '').replace(/%([\da-f]{2})/gi, (_, byte: string) => {

@@ -1,6 +1,6 @@
 /**
- * The part of Protocol Buffers that etcd's messages need: whole numbers as varints, and bytes, texts and messages with
- * their length. Fields of other types are skipped.
+ * The part of Protocol Buffers that etcd's messages need: integers as varints, and length-delimited bytes, strings and
+ * messages. Fields of other types are skipped.
  */
 
 type FieldValue = number | string | Uint8Array;
@@ -75,7 +75,7 @@ export class Message {
     }
   }
 
-  /** Exact up to 2 ** 53. */
+  /** Reads a varint field, exact up to 2 ** 53. */
   number(field: number): number {
     const value = this.#fields.get(field)?.at(-1);
     return typeof value === 'number' ? value : 0;
@@ -89,7 +89,7 @@ export class Message {
     return this.bytes(field).toString();
   }
 
-  /** For a repeated field. */
+  /** Reads a repeated message field. */
   messages(field: number): Message[] {
     return this.#all(field).map((bytes) => new Message(bytes));
   }

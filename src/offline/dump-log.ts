@@ -24,7 +24,7 @@ export interface DumpedEntry extends EntryContent {
   term: number;
 }
 
-/** A place where entries are missing that were once safely stored. */
+/** A damaged part of a log, where entries that were once safely stored are missing. */
 export interface DumpedDamage {
   node: number;
   kind: 'damage';

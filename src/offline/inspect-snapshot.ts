@@ -14,11 +14,11 @@ import { decodeSnapshot, type SnapshotRecords } from '../consensus/state-machine
 export interface SnapshotInspection {
   /** An absolute path. */
   file: string;
-  /** The cluster that it belongs to. */
+  /** The id of the cluster that the snapshot belongs to. */
   clusterId: string;
   node: number;
   incarnation: string;
-  /** The last entry that it covers. */
+  /** The index of the last log entry that the snapshot includes. */
   index: number;
   term: number;
   /** The members at that entry. */
@@ -29,13 +29,13 @@ export interface SnapshotInspection {
   /** The numbers of remembered client sessions and of users' own request ids. */
   sessions: number;
   requestIds: number;
-  /** Null: the state belongs to a user's own state machine. */
+  /** The metadata. Null if the snapshot belongs to a user's own state machine. */
   state: ClusterMetadata | null;
 }
 
 /**
- * Rejects with `CorruptLog` if the file is damaged or not a snapshot, with `UnsupportedVersion` if a newer program
- * wrote it, and with `StorageFailed` if it cannot be read.
+ * Reads and verifies a snapshot file. Rejects with `CorruptLog` if the file is damaged or not a snapshot, with
+ * `UnsupportedVersion` if a newer program wrote it, and with `StorageFailed` if it cannot be read.
  */
 export async function inspectSnapshot(file: string): Promise<SnapshotInspection> {
   return Promise.resolve().then(() => inspect(absolutePath(file, 'file')));

@@ -22,7 +22,7 @@ import { absolutePath } from './absolute-path.js';
 export const DEFAULT_NODES = 3;
 const MAX_NODES = 9;
 
-/** What each node begins with: a state and its place in the log. */
+/** What each node begins with: a state, and its index and term in the log. */
 export interface FirstState {
   readonly index: number;
   readonly term: number;
@@ -60,7 +60,7 @@ export async function makeCluster(
   }
 }
 
-/** A refused folder does not even get a lock file. Throws `InvalidArgument`. */
+/** Checks that the folder holds no cluster, before even a lock file is written. Throws `InvalidArgument`. */
 export function emptyFolder(dataDir: string): string {
   const folder = absolutePath(dataDir, 'dataDir');
   if (existsSync(`${folder}/cluster.json`))

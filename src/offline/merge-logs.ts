@@ -15,7 +15,7 @@ export interface Gap {
 }
 
 export interface MergedLog {
-  /** The place before the first entry. Everything up to there is in a snapshot. */
+  /** The index and term before the first entry. Everything up to there is in a snapshot. */
   readonly base: LogPosition;
   /** Consecutive, up to the end or the first gap. */
   readonly entries: readonly EntryRun[];

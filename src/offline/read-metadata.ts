@@ -6,7 +6,7 @@ import { readStoredCluster } from './stored-cluster.js';
 export interface StoredMetadata {
   /** The node whose files were read. */
   node: number;
-  /** The last entry that it covers. */
+  /** The index of the last log entry that the state includes. */
   index: number;
   state: ClusterMetadata;
 }

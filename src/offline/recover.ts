@@ -40,8 +40,9 @@ export interface RecoverReport {
 }
 
 /**
- * The old folders are kept beside the new ones as `node-<id>.old`. Rejects with `InvalidArgument`, `DataDirInUse`,
- * `CorruptLog` if that node's files are damaged, and `StorageFailed`. After an error nothing has changed.
+ * Creates a new cluster from one node's files. The old folders are kept beside the new ones as `node-<id>.old`. Rejects
+ * with `InvalidArgument`, `DataDirInUse`, `CorruptLog` if that node's files are damaged, and `StorageFailed`. After an
+ * error nothing has changed.
  */
 export async function recover(dataDir: string, options: RecoverOptions): Promise<RecoverReport> {
   const { fromNode, acceptDataLoss } = readOptions(options);

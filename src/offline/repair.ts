@@ -22,7 +22,7 @@ export interface RepairReport {
   nodes: RepairedNode[];
   /** The last index of the repaired logs, or of what could be read if entries are lost. */
   lastIndex: number;
-  /** Empty: everything acknowledged is intact. Otherwise nothing was changed. */
+  /** Lost entries. Empty if everything acknowledged is intact; otherwise nothing was changed. */
   lost: LostEntries[];
 }
 
@@ -37,11 +37,14 @@ export interface RepairedNode {
 /** Entries that may have been acknowledged and are intact on no node. */
 export interface LostEntries {
   from: number;
-  /** Null: their number is unknown. */
+  /** The last lost index, or null if it is unknown. */
   to: number | null;
 }
 
-/** Rejects with `InvalidArgument` (no cluster), `DataDirInUse`, `CorruptLog` (`cluster.json`) and `StorageFailed`. */
+/**
+ * Rebuilds damaged logs from the intact records of all nodes. Rejects with `InvalidArgument` (no cluster),
+ * `DataDirInUse`, `CorruptLog` (`cluster.json`) and `StorageFailed`.
+ */
 export async function repair(dataDir: string): Promise<RepairReport> {
   return changeStoredCluster(dataDir, repairCluster);
 }
@@ -153,7 +156,7 @@ function lostEntries(
   return lost;
 }
 
-/** Null: no file tells the node's identity. */
+/** Returns null if no file records the node's identity. */
 function identityOf(
   { id, log }: Survey,
   clusterId: string,

@@ -1,6 +1,6 @@
 /**
  * Creates a new cluster from a snapshot. It has its own cluster id, incarnations and members. From the old cluster it
- * keeps the state, the exactly-once tables and the place in the log.
+ * keeps the state, the exactly-once tables and the log position.
  */
 import { invalid } from '../errors/errors.js';
 import { refuseUnknown } from '../input/known-names.js';
@@ -22,8 +22,9 @@ export interface RestoreReport {
 }
 
 /**
- * Rejects with `InvalidArgument` (also if the folder contains a cluster, or the snapshot belongs to another state
- * machine), `CorruptLog` if the snapshot is damaged, `DataDirInUse` and `StorageFailed`.
+ * Creates a new cluster from a snapshot file. Rejects with `InvalidArgument` (also if the folder contains a cluster, or
+ * the snapshot belongs to another state machine), `CorruptLog` if the snapshot is damaged, `DataDirInUse` and
+ * `StorageFailed`.
  */
 export async function restoreSnapshot(
   file: string,

@@ -13,14 +13,14 @@ import { readStoredCluster, type StoredCluster } from './stored-cluster.js';
 export interface SaveReport {
   /** The node that took the snapshot. */
   node: number;
-  /** The last entry that it covers. */
+  /** The index of the last log entry that the snapshot includes. */
   index: number;
 }
 
 /**
- * Replaces a file of that name, completely or not at all. Rejects with `InvalidArgument` if there is no cluster, if
- * none of its nodes has taken a snapshot, or if the name belongs to something other than a file. Also with
- * `DataDirInUse`, `CorruptLog` if no snapshot is intact, and `StorageFailed`.
+ * Copies a data folder's newest snapshot to `file`, which it replaces atomically. Rejects with `InvalidArgument` if
+ * there is no cluster, if none of its nodes has taken a snapshot, or if the name belongs to something other than a
+ * file. Also with `DataDirInUse`, `CorruptLog` if no snapshot is intact, and `StorageFailed`.
  */
 export async function saveSnapshot(dataDir: string, file: string): Promise<SaveReport> {
   const target = absolutePath(file, 'file');

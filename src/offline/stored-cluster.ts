@@ -80,7 +80,7 @@ export function readStoredNode({ disk, dataDir, file }: StoredCluster, id: numbe
   return { identity, snapshot, log: recoverLog(disk, folder, identity, snapshot?.description.index ?? 0) };
 }
 
-/** What the node continues from: the place of its snapshot, the entries after it, and the last entry of both. */
+/** What the node continues from: its snapshot's log position, the entries after it, and the last entry of both. */
 export interface StoredContent {
   readonly base: LogPosition;
   readonly entries: EntryRun[];

@@ -20,7 +20,7 @@ import {
 export interface StoredState {
   /** The node whose files were read. */
   readonly node: number;
-  /** The last entry that it covers. */
+  /** The index of the last log entry that the state includes. */
   readonly index: number;
   readonly state: ReplicatedState;
 }

@@ -12,7 +12,7 @@ import type { SegmentHeader } from '../consensus/storage/log-segment.js';
 import type { StorageIdentity } from '../consensus/storage/storage.js';
 import { readMarkBeside, readSyncedMark } from '../consensus/storage/synced-mark.js';
 
-/** Consecutive entries, and the place of the entry before them. */
+/** Consecutive entries, and the index and term of the entry before them. */
 export interface Stretch {
   readonly after: LogPosition;
   readonly runs: readonly EntryRun[];
@@ -27,7 +27,7 @@ export interface SurvivingLog {
   readonly stretches: readonly Stretch[];
   /** The last entry when the log was last synced. Null if unknown. */
   readonly end: LogPosition | null;
-  /** Damaged places that were once safe. */
+  /** Damaged parts that were once safely stored. */
   readonly damages: readonly ScannedDamage[];
 }
 
@@ -106,7 +106,7 @@ function follow(stretches: GrowingStretch[], { after, reset, entries }: LogRecor
   return [...(last.after.index < after.index ? kept : kept.slice(0, -1)), next];
 }
 
-/** Each entry of a stretch with its own place and that of the entry before it. */
+/** Yields each entry of a stretch with its own log position and that of the entry before it. */
 export function* entriesOf(stretch: Stretch): Generator<{ position: LogPosition; before: LogPosition; run: EntryRun }> {
   let before = stretch.after;
   for (const run of stretch.runs) {

@@ -1,4 +1,7 @@
-/** What the service allows and has. It rarely changes, so views that need no more are not drawn with each picture. */
+/**
+ * What the service allows and offers. It rarely changes, so views that need nothing else are not redrawn on each state
+ * update.
+ */
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
 

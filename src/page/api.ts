@@ -18,7 +18,7 @@ export function asFailure(error: unknown): ApiFailure {
   return new ApiFailure('Unreachable', 'The service does not respond.');
 }
 
-/** Where the service has one topic, group or subject. */
+/** The service's path for one topic, group or subject. */
 export function pathOf(kind: 'topics' | 'groups' | 'schemas', name: string): string {
   return `/v1/${kind}/${encode(name)}`;
 }
@@ -40,7 +40,7 @@ export interface Reading {
   readonly body?: object;
   /** How long the service may take. Default: its own limit of a few seconds. */
   readonly timeoutMs?: number;
-  /** True: the result is a `WithHeaders`. */
+  /** Makes the result a `WithHeaders`. */
   readonly withHeaders?: boolean;
 }
 
@@ -49,7 +49,7 @@ export interface WithHeaders<Body> {
   readonly headers: Headers;
 }
 
-/** Resolves with what the service answers. */
+/** Resolves with the service's response. */
 export async function read<Value>(
   path: string,
   { body, timeoutMs, withHeaders = false }: Reading,
@@ -67,7 +67,7 @@ function withBody(method: string, body: object): RequestInit {
   return { method, headers: { ...authorization(), 'Content-Type': 'application/json' }, body: JSON.stringify(body) };
 }
 
-/** Rejects with an `ApiFailure` if the request is refused, and with the browser's error if there is no answer. */
+/** Rejects with an `ApiFailure` if the request is refused, and with the browser's error if there is no response. */
 export async function ask(path: string, init: RequestInit): Promise<Response> {
   const answer = await fetch(path, { ...init, cache: 'no-store' });
   if (answer.ok) return answer;

@@ -1,5 +1,5 @@
 /**
- * Reads the stream of pictures and events with `fetch`, since an EventSource cannot send a token. Reconnects
+ * Reads the stream of dashboard states and events with `fetch`, since an EventSource cannot send a token. Reconnects
  * automatically, and pauses while the page is hidden.
  */
 import type { ClusterEvent } from '../index.js';
@@ -10,7 +10,7 @@ import { createEventReader } from './state/sse.js';
 import { authorization, readToken } from './token.js';
 
 const PATH = '/v1/events?include=picture,cluster';
-/** Pictures arrive five times a second, so the connection counts as lost after this much silence. */
+/** States arrive five times a second, so the connection counts as lost after this much silence. */
 const SILENCE_MS = 4_000;
 const FIRST_WAIT_MS = 250;
 const LONGEST_WAIT_MS = 2_000;

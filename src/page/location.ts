@@ -21,13 +21,13 @@ export function go(route: Route): void {
   location.hash = hashOf(route);
 }
 
-/** The present route with other terms. An empty text removes a term. */
+/** The current route with other query parameters. An empty string removes a parameter. */
 export function withQuery(query: Query): Route {
   const route = readRoute(location.hash);
   return { ...route, query: { ...route.query, ...query } };
 }
 
-/** Changes terms without a new entry in the history, so that going back does not undo a search letter by letter. */
+/** Changes query parameters without a new history entry, so that going back does not undo a search letter by letter. */
 export function changeQuery(query: Query): void {
   location.replace(hashOf(withQuery(query)));
 }

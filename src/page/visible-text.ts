@@ -1,6 +1,6 @@
 /**
- * Names, racks, messages and the errors that quote them come from strangers. So that no component can forget it, every
- * text that the page renders passes through `visible` here.
+ * Names, racks, messages and the errors that quote them are untrusted. So that no component can forget it, every string
+ * that the page renders passes through `visible` here.
  */
 import { options } from 'preact';
 import { visible } from './state/message-text.js';

@@ -10,7 +10,7 @@ import { schedule } from './event-queue.js';
 import type { Stage } from './world.js';
 
 const ACTORS = ['nemesis', 'writer', 'reader', 'administrator', 'lastWriter'] as const;
-/** These exist only in some seeds. They are numbered separately, after all others. */
+/** Actors that exist only in seeds with brokers. They are numbered separately, after all others. */
 const BROKER_ACTORS = ['brokers', 'brokerNemesis', 'producers', 'consumers', 'transactors'] as const;
 const FIRST_OF_BROKERS = 2 ** 30;
 const HELPER_ACTORS = ['helperWrites', 'helperCalls', 'helperFaults'] as const;
@@ -27,7 +27,9 @@ export interface Action {
   readonly random: Random;
 }
 
-/** Randomness for one purpose, a name or a place in a sequence, unrelated to the others of the same seed. */
+/**
+ * A random sequence for one `purpose` (a constant or an action's number), independent of the seed's other sequences.
+ */
 export function randomOf(seed: number, purpose: number): Random {
   return createRandom(extendDigest(extendDigest(seed, 0x5eed), purpose));
 }

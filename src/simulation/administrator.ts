@@ -15,7 +15,7 @@ import { happened, log, type World } from './world.js';
 interface Request {
   readonly position: number;
   readonly life: number;
-  /** Null for a transfer. */
+  /** The requested membership change, or null for a leadership transfer. */
   readonly change: MembershipChange | null;
 }
 

@@ -24,7 +24,7 @@ import { happened, log, type ProposedCommand, type World } from './world.js';
 interface SentBeat {
   readonly beat: BrokerHeartbeat;
   readonly sentMs: number;
-  /** Null: not yet. */
+  /** The controller's latest response, or null before the first. */
   heard: Heard | null;
 }
 
@@ -36,9 +36,9 @@ interface Heard {
 
 export interface Brokers {
   reads: number;
-  /** Keyed by read. */
+  /** Heartbeats that were sent, by read id. */
   readonly sent: Map<number, SentBeat>;
-  /** By broker: the latest heartbeat whose answer said that the broker is not fenced. */
+  /** For each broker, the latest heartbeat whose response said that it is not fenced. */
   readonly accepted: Map<number, SentBeat>;
   /** Keyed by broker. */
   readonly silentUntilMs: Map<number, number>;
@@ -114,7 +114,7 @@ function act(world: World, brokers: Brokers, action: Action): void {
   deliver(world, node, { kind: 'read', id });
 }
 
-/** Null: the broker knows no registration of its own. */
+/** Returns null if the broker knows no registration of its own. */
 function heartbeatOf(world: World, { leaving }: Brokers, brokerId: number, random: Random): BrokerHeartbeat | null {
   const { machine } = freshestOf(world);
   const info = findBroker(must(machine.inner.controlled, 'metadata').image(), brokerId);
@@ -132,14 +132,16 @@ function freshestOf({ nodes }: World): SimulatedNode {
   return nodes.reduce((best, node) => (node.machine.appliedIndex > best.machine.appliedIndex ? node : best));
 }
 
-/** For the time when all brokers are silent for good: whether those whose sessions can end are fenced. */
+/**
+ * Whether all brokers whose sessions can expire are fenced. Call it once all brokers have stopped sending heartbeats.
+ */
 export function areAllFenced(world: World): boolean {
   const { controlled } = freshestOf(world).machine.inner;
   if (controlled === undefined) return true;
   return listBrokers(controlled.image()).every((broker) => broker.supervised !== true || isFenced(broker));
 }
 
-/** False: the read does not belong to a broker. */
+/** Returns false if the read does not belong to a broker. */
 export function noteBeatConfirmed(world: World, brokers: Brokers, node: SimulatedNode, answer: ReadAnswer): boolean {
   const sent = brokers.sent.get(answer.id);
   if (sent === undefined) return false;

@@ -1,6 +1,6 @@
 /**
  * The simulated users: they propose operations to any node that accepts them, repeat some, read through any node, and
- * check the answers. A read must include every entry that was committed before it was issued. Its index proves that.
+ * check the results. A read must include every entry that was committed before it was issued. Its index proves that.
  */
 import { must } from '../errors/assert.js';
 import { drawChance, drawInteger, type Random } from '../random/random.js';
@@ -41,9 +41,9 @@ export interface Clients {
   readonly sessions: readonly SimulatedSession[];
   /** The latest writes, which may be repeated. */
   readonly recent: Write[];
-  /** By proposal: the place and life of the node that accepted it. */
+  /** For each open proposal, the position and incarnation of the node that accepted it. */
   readonly unanswered: Map<number, { readonly position: number; readonly life: number }>;
-  /** By read: the node's life, and the commit index when it was issued. */
+  /** For each open read, the node's incarnation and the commit index when it was issued. */
   readonly reading: Map<number, { readonly position: number; readonly life: number; readonly committed: number }>;
   readonly acknowledged: Set<number>;
   readsConfirmed: number;

@@ -1,6 +1,6 @@
 /**
- * The controller of a simulated node. It learns of leadership and applied entries, makes proposals and wakes up, all by
- * the node's own clock. Its requests wait at the same desk as in production.
+ * The controller of a simulated node. It reacts to leadership and applied entries, makes proposals and wakes up, all by
+ * the node's own clock. Its requests wait in the same read queue as in production.
  */
 import { drawFraction } from '../random/random.js';
 import { packPayloads, payloadAt } from '../consensus/raft/entries.js';
@@ -50,7 +50,7 @@ export function followApplied(world: World, node: SimulatedNode): void {
   control(world, node);
 }
 
-/** For a request whose read index was confirmed. */
+/** Passes a request to the controller once its read index was confirmed. */
 export function askController(world: World, node: SimulatedNode, batch: ReadBatch, index: number): void {
   node.machine.seat?.onRequests(batch.requests, momentOf(world, node));
   node.desk?.wait(index, batch);

@@ -1,5 +1,5 @@
 /**
- * 32-bit digests of bytes, texts (FNV-1a) and growing sequences of numbers, which identify a simulation run. Not
+ * 32-bit digests of bytes, strings (FNV-1a) and growing sequences of numbers, which identify a simulation run. Not
  * cryptographic.
  */
 
@@ -38,14 +38,14 @@ export function digestText(text: string): number {
   return digest >>> 0;
 }
 
-/** Extends the digest of a sequence by one whole number. */
+/** Extends the digest of a sequence by one integer. */
 export function extendDigest(digest: number, value: number): number {
   let mixed = Math.imul(digest ^ (value | 0), 0x85ebca6b);
   mixed = Math.imul(mixed ^ (mixed >>> 15), 0xc2b2ae35);
   return (mixed ^ (mixed >>> 13)) >>> 0;
 }
 
-/** Digests plain data. The order of an object's members does not matter. */
+/** Digests plain data. The order of an object's fields does not matter. */
 export function digestValue(value: unknown): number {
   switch (typeof value) {
     case 'number':

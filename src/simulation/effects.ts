@@ -22,7 +22,7 @@ import { happened, log, type World } from './world.js';
 
 const CALM_SYNC = 1 / 20;
 
-/** `waits`: the turn continues later, or never if the node has crashed. */
+/** Returns `waits` if the turn continues later, or never because the node has crashed. */
 export function performEffect(world: World, node: SimulatedNode, effect: TurnEffect): 'done' | 'waits' {
   if (crashesAt(world, node, effect)) return 'waits';
   switch (effect.kind) {

@@ -36,7 +36,7 @@ export class FencedMembers {
     }
   }
 
-  /** A snapshot has replaced the state. */
+  /** Called when a snapshot has replaced the state. */
   forget(): void {
     this.#gone.clear();
   }

@@ -1,10 +1,10 @@
-/** Delivers inputs to a simulated node's inbox, now or later, as long as its current life lasts. */
+/** Delivers inputs to a simulated node's inbox, now or later, as long as its current incarnation lasts. */
 import type { Input } from '../consensus/raft/messages.js';
 import { schedule } from './event-queue.js';
 import type { SimulatedNode } from './simulated-node.js';
 import type { World } from './world.js';
 
-/** Runs `happen` later, unless this life of the node has ended by then. */
+/** Runs `happen` later, unless this incarnation of the node has ended by then. */
 export function later(world: World, node: SimulatedNode, delayMs: number, happen: () => void): void {
   const { life } = node;
   schedule(world.queue, delayMs, () => {

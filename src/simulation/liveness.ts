@@ -117,7 +117,7 @@ export function runUntil(world: World, condition: () => boolean, aim: string): v
   }
 }
 
-/** The leader has committed its whole log, and every member of its configuration has applied it. */
+/** Whether the leader has committed its whole log, and every member of its configuration has applied it. */
 export function isAtRest(world: World): boolean {
   const { history } = world;
   const end = history.committed.length;
@@ -125,7 +125,7 @@ export function isAtRest(world: World): boolean {
   return members.length > 0 && members.every(({ machine }) => machine.appliedIndex === end);
 }
 
-/** Call it at rest. */
+/** Compares the states of all nodes. Call it once `isAtRest` is true. */
 export function compareAllStates(world: World): void {
   for (const { machine } of membersInForce(world)) compareStates(machine, world.history.outcomes);
 }

@@ -22,16 +22,16 @@ export interface Machine {
   readonly replicated: ReplicatedState;
   readonly inner: WorkloadMachine;
   readonly seat: ControllerSeat | null;
-  /** The keys that recent batches have changed, for which answers may wait. The reader empties the set. */
+  /** The keys that recent batches have changed, for which parked reads may wait. The reader empties the set. */
   readonly changedKeys: Set<string>;
   appliedIndex: number;
 }
 
-/** The results that all machines must agree on. Collected for the whole cluster, over all lives. */
+/** The results that all machines must agree on. Collected for the whole cluster, across restarts. */
 export interface Outcomes {
   /** By operation: the index at which it ran. */
   readonly executions: Map<number, number>;
-  /** By index: a digest of the answer. */
+  /** A digest of each entry's result, by index. */
   readonly answers: Map<number, number>;
   /** By index, for some indexes: the digest of the whole state and of its snapshot. */
   readonly states: Map<number, string>;

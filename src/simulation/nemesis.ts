@@ -143,7 +143,7 @@ function armCrash(node: SimulatedNode, random: Random): void {
   }
 }
 
-/** The node may still be up at first, since a prepared crash can happen later. So this looks a second time. */
+/** Restarts a crashed node later. A prepared crash may not have happened by then, so this checks a second time. */
 function restartLater(world: World, node: SimulatedNode, random: Random): void {
   afterFault(world, random, () => {
     if (node.state === null) startNode(world, node);
@@ -216,7 +216,7 @@ function jump(world: World, node: SimulatedNode, random: Random): void {
   jumpClock(world, node, byMs);
 }
 
-/** At any time and in any role. */
+/** Makes the node take a snapshot, at any time and in any role. */
 function snapshotNow(world: World, node: SimulatedNode): void {
   if (node.state === null || node.machine.appliedIndex <= node.disk.snapshot.description.index) return;
   countFault(world.faults, 'forcedSnapshot');
@@ -252,8 +252,8 @@ function backUpOrRestore(world: World, node: SimulatedNode): void {
 }
 
 /**
- * Requires that no membership change is uncommitted or requested, that no member is gone yet, and that enough voters
- * remain.
+ * Whether the cluster can lose this node: no membership change is uncommitted or requested, no member is gone yet, and
+ * enough voters remain.
  */
 function canDoWithout({ nodes, history }: World, node: SimulatedNode): boolean {
   if (node.state === null) return false;

@@ -21,7 +21,7 @@ export interface Network {
   /** From now on no loss, duplication or reordering: everywhere, or in one direction. */
   calm: boolean;
   readonly calmDirections: boolean[];
-  /** Some of the latest messages, which are delivered again after their lives have ended. */
+  /** Some of the latest messages, which are delivered again after their nodes have restarted. */
   readonly old: (() => void)[];
   sent: number;
 }
@@ -76,7 +76,7 @@ export function healDirection(network: Network, { from, to }: Direction): void {
   network.cuts[from * STRIDE + to] = 0;
 }
 
-/** Keeps one message in several. */
+/** Keeps a sample of the messages, to be delivered again later. */
 function remember(network: Network, arrive: () => void): void {
   network.sent += 1;
   if (network.sent % REMEMBERED_ONE_IN === 0) network.old[(network.sent / REMEMBERED_ONE_IN) % REMEMBERED] = arrive;

@@ -1,12 +1,12 @@
 /**
- * The time during which a node's store was awake, by the node's own clock. If two looks are further apart than the
- * longest normal step, only that step counts. The checks look at least as often as the tested code, so they never count
- * less time.
+ * The time during which a node's store was awake, by the node's own clock. If two clock readings are further apart than
+ * the longest normal step, only that step counts. The checks read the clock at least as often as the tested code, so
+ * they never count less time.
  */
 import type { SimulatedNode } from './simulated-node.js';
 import type { World } from './world.js';
 
-/** In broker sessions: the longest gap between two looks in which the thread was certainly awake. */
+/** The longest gap between two clock readings in which the thread was certainly awake, in broker sessions. */
 const LONGEST_STEP_SESSIONS = 1 / 8;
 
 export function ownClockMs({ queue }: World, { clockRate }: SimulatedNode): number {

@@ -43,7 +43,7 @@ export interface Plan {
   readonly adminIntervalMs: number;
   readonly transferRate: number;
   readonly snapshotEntries: number;
-  /** For brokers, if there are any. */
+  /** The session timeout of brokers, if there are any. */
   readonly brokerSessionTimeoutMs: number;
   readonly pullBytes: number;
   readonly limits: RaftLimits;

@@ -25,7 +25,7 @@ export function writeProposal(envelope: Envelope, command: Command): Uint8Array 
   return sealEnvelope(envelope, writeCommand(command));
 }
 
-/** For commands of a controller. */
+/** Encodes a controller's command. */
 export function writeUnaddressed(command: Command): Uint8Array {
   return sealUnaddressed(writeCommand(command));
 }

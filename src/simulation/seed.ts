@@ -19,7 +19,7 @@ const SHARES_PURPOSE = -5;
 /** A run with metadata takes several times as long as one of the core alone, so it is less frequent. */
 const METADATA_RATE = 0.2;
 const BROKERS_RATE = 0.25;
-/** Of the seeds with brokers. */
+/** The fraction of the seeds with brokers that also have a share group. */
 const SHARES_RATE = 0.3;
 /** Long enough for rare events: logs compacted many times, members replaced one after another. */
 const MEAN_EVENTS = 30_000;

@@ -15,7 +15,7 @@ import { emptySnapshot, type Machine } from './machine.js';
 import { createFiles, type NodeFiles } from './disk/node-files.js';
 import type { Plan } from './plan.js';
 
-/** What the checks remember of a node's current life. */
+/** What the checks remember of a node's current incarnation. */
 export interface Watch {
   term: number;
   commitIndex: number;
@@ -26,7 +26,7 @@ export interface Watch {
   /** The configurations on disk, synced or not. */
   configurations: PlacedConfiguration[];
   configurationBefore: Configuration;
-  /** The pair that was last found equal. */
+  /** The configuration in force and the written one that were last found equal. */
   checked: { readonly inForce?: Configuration | undefined; readonly written?: Configuration | undefined };
   /** For a leader, by peer: the last acknowledged index in its term. */
   matches: Map<Progress, number>;
@@ -63,9 +63,9 @@ export interface SimulatedNode {
   snapshotPending: boolean;
   /** Faults prepared for the next opportunity. */
   crashAt: FaultKind | null;
-  /** Strikes at its next write. */
+  /** A storage failure that strikes at the node's next write. */
   storageFails: 'failedSync' | 'diskFull' | null;
-  /** Its files lack data that was safe, or contain a flipped bit. */
+  /** Whether the node's files lack data that was safe, or contain a flipped bit. */
   rotten: boolean;
   restoreFails: boolean;
   slowFactor: number;
@@ -79,7 +79,7 @@ export interface NewNode {
   readonly position: number;
   readonly configuration: Configuration;
   readonly clockRate: number;
-  /** An empty one. */
+  /** An empty state machine. */
   readonly machine: Machine;
   readonly plan: Plan;
 }

@@ -47,7 +47,7 @@ import type { World } from './world.js';
 
 export interface SimulationOptions {
   readonly seed: number;
-  /** 1 to 7, or the range from which the number is drawn. */
+  /** The number of nodes, 1 to 7, or the range from which it is drawn. */
   readonly nodes?: number | NodeRange;
   /** Default: the plain digest. */
   readonly workload?: Workload;
@@ -76,7 +76,7 @@ export interface SimulationResult {
   readonly checks: Readonly<CheckCounts>;
   /** Null: the run ended earlier, or no majority was possible. */
   readonly majority: MajorityReport | null;
-  /** The same for identical runs. */
+  /** A hash of the trace, which is the same for identical runs. */
   readonly traceHash: string;
   readonly failure?: SimulationFailure;
 }

@@ -21,13 +21,15 @@ export interface SimulateOptions<Machine extends StateMachine = StateMachine> ex
   readonly stateMachine: () => Machine;
   /** Returns the next operation of a client, as the bytes that `apply` receives. */
   readonly operations: (random: Draw) => Uint8Array;
-  /** By name. Checked after operations are applied and after a snapshot is restored. */
+  /**
+   * Conditions that must always hold, by name. Checked after operations are applied and after a snapshot is restored.
+   */
   readonly invariants?: Readonly<Record<string, (machine: Machine) => boolean>>;
   /** The number of seeds. Default: 100. The run stops at the first failure. */
   readonly seeds?: number;
   /** The first seed. Default: 1. */
   readonly from?: number;
-  /** 1 to 7. Default: random. */
+  /** The number of nodes, 1 to 7. Default: random. */
   readonly nodes?: number;
   /** For a replay: only the actions with these numbers happen. */
   readonly only?: string;
@@ -37,7 +39,7 @@ export interface SimulateOptions<Machine extends StateMachine = StateMachine> ex
 
 export interface SimulateReport {
   readonly seeds: number;
-  /** Deliveries, timers, completed writes and actions from outside. */
+  /** The number of simulated events: deliveries, timers, completed writes and actions from outside. */
   readonly events: number;
   /** The number of committed entries. */
   readonly commits: number;

@@ -45,7 +45,7 @@ function takeInputs(world: World, node: SimulatedNode): Input[] | null {
   return [{ kind: 'timer', timer }];
 }
 
-/** The write is synced, and the turn continues. */
+/** Continues the turn once its write is synced. */
 export function resume(world: World, node: SimulatedNode): void {
   proceed(world, node);
   advance(world, node);

@@ -17,16 +17,16 @@ export interface ProposedCommand {
   readonly bytes: Uint8Array;
 }
 
-/** The users of the nodes, who receive their answers. */
+/** The users of the nodes, who receive their responses. */
 export interface Client {
   applied(node: SimulatedNode, proposal: number, index: number): void;
   readAnswered(node: SimulatedNode, answer: ReadAnswer): void;
   requestAnswered(node: SimulatedNode, answer: RequestAnswer): void;
-  /** Called by the desk of a node's store. */
+  /** Called by the read queue of a node's store. */
   controllerAnswered(node: SimulatedNode, message: StoreToHost): void;
-  /** The controller of a node has started or stopped leading. */
+  /** Called when a node's controller has started or stopped leading. */
   controllerChanged(node: SimulatedNode): void;
-  /** The controller proposes a command. */
+  /** Called when the controller proposes a command. */
   commandProposed(node: SimulatedNode, command: ProposedCommand): void;
   /** The numbers for one more proposal. */
   nextNumbers(): { readonly attempt: number; readonly operation: number };
@@ -92,7 +92,7 @@ export function happened(stage: Stage, what: string, node: number, detail: numbe
   stage.traceDigest = extendDigest(extendDigest(timed, node), detail);
 }
 
-/** For people who read a replay. Costs nothing otherwise. */
+/** Logs a line during a replay. Costs nothing otherwise. */
 export function log(stage: Stage, line: () => string): void {
   if (stage.log !== null) stage.log(`${stage.queue.nowMs.toFixed(2).padStart(10)}  ${line()}`);
 }

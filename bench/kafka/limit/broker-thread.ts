@@ -1,6 +1,7 @@
 /**
- * A broker of the limit. It sends each batch to both followers, which write it and acknowledge, and then sends a
- * prepared response. Conclave's codecs read the requests, and put the header before the batches of a Fetch.
+ * A broker of the minimal cluster that gives the upper limit (`start.ts`). It sends each batch to both followers, which
+ * write it and acknowledge, and then sends a prepared response. Conclave's codecs read the requests, and put the header
+ * before the batches of a Fetch.
  */
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
@@ -25,7 +26,7 @@ export interface BrokerRole {
   readonly store: MessagePort;
 }
 
-/** The frequent ones are numbers and lists, which cross threads faster than objects. */
+/** Frequent messages are numbers and arrays, which cross threads faster than objects. */
 type PeerMessage =
   | readonly [topicId: string, partition: number, batches: Uint8Array]
   | typeof ACKNOWLEDGED

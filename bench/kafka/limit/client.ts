@@ -1,4 +1,4 @@
-/** One connection to a broker of the limit. It sends the responses in the order of their requests. */
+/** One connection to a minimal broker (see `start.ts`). It sends the responses in the order of their requests. */
 import type { Socket } from 'node:net';
 import { writeResponse, type Request } from '../../../src/kafka/protocol/frames.js';
 

@@ -1,4 +1,4 @@
-/** The Fetch requests of one connection to the limit. They look only at partitions that may have news. */
+/** The Fetch requests of one connection to a minimal broker. They check only partitions that may have new data. */
 import type { RequestOf, ResponseOf } from '../../../src/kafka/protocol/api.js';
 import type { fetch } from '../../../src/kafka/protocol/schemas/records.js';
 import type { Log, Logs } from './logs.js';
@@ -36,7 +36,7 @@ export class FetchSession {
     else this.#waiting = { respond, timer: setTimeout(() => this.#stopWaiting(), maxWaitMs) };
   }
 
-  /** The high watermark of this log has risen. */
+  /** Called when this log's high watermark has risen. */
   wake(log: Log): void {
     if (!this.#wanted.has(log)) return;
     this.#awake.add(log);

@@ -1,4 +1,7 @@
-/** The partitions of one broker of the limit. Each is one file, and none is synced, as in Conclave and in Kafka. */
+/**
+ * The partitions of one minimal broker (see `start.ts`). Each is one file, and none is synced, as in Conclave and in
+ * Kafka.
+ */
 import { closeSync, mkdirSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { countBefore } from '../../../src/broker/log/binary-search.js';

@@ -1,5 +1,5 @@
 /**
- * A thread of the limit on the way of a write to the metadata: from a broker to the leader, over the links to both
+ * A thread of the minimal cluster on the path of a metadata write: from a broker to the leader, over the links to both
  * followers and back, and through the leader's store to the broker. The loads have one such write at a time.
  */
 import { fdatasyncSync, ftruncateSync, openSync, writeSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** What the limit responds while clients connect and topics are made. None of this is measured. */
+/** The minimal broker's responses while clients connect and topics are created. None of this is measured. */
 import { createHash } from 'node:crypto';
 import type { Api, RequestOf, ResponseOf } from '../../../src/kafka/protocol/api.js';
 import type { Request } from '../../../src/kafka/protocol/frames.js';
@@ -19,7 +19,7 @@ const EARLIEST = -2;
 const TRANSACTIONS = { name: 'transaction.version', minVersionLevel: 2, maxVersionLevel: 2 };
 
 export interface Setup {
-  /** Of all brokers, in the order of their ids. */
+  /** The ports of all brokers, in the order of their ids. */
   readonly ports: readonly number[];
   readonly logs: Logs;
   /** The number of partitions, by name. */

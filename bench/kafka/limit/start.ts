@@ -1,6 +1,7 @@
 /**
- * The limit of the warm loads: the threads of a cluster on disk, with the same hops, writes and syncs, and nothing
- * else. They check no request, keep no metadata and survive no fault. They serve only the loads of `Loads.java`.
+ * A minimal cluster that gives the upper limit for the warm loads: the threads of a cluster on disk, with the same
+ * hops, writes and syncs, and nothing else. They check no request, keep no metadata and survive no fault. They serve
+ * only the loads of `Loads.java`.
  */
 import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';

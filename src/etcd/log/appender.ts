@@ -2,9 +2,9 @@
  * Appends to the log in batches, in call order and one at a time. Each append depends on the known head of the log.
  * Other processes append too, so the head may have changed: the append then has no effect, the missed entries are read,
  * and the batch is sent again after them. Several appends in flight would each depend on the previous one, and etcd
- * does not process requests in the order of their arrival: with two or four, a third fewer entries were written. If
- * etcd does not answer, the outcome is unknown, and the log is joined again. Waiting clients then repeat their writes,
- * and those that were appended after all are recognised by their session (thesis 6.3).
+ * does not process requests in arrival order: with two or four, a third fewer entries were written. If etcd does not
+ * respond, the outcome is unknown, and the log is joined again. Waiting clients then retry their writes, and those that
+ * were appended after all are recognised by their session (thesis 6.3).
  */
 import { must } from '../../errors/assert.js';
 import { EntryKind, packPayloads, payloadAt, type PackedPayloads } from '../../consensus/raft/entries.js';
@@ -25,7 +25,10 @@ const MAX_BATCH_ENTRIES = 1_000;
 const MAX_BATCH_BYTES = 1024 * 1024;
 /** How many missed batches a refused transaction returns. */
 const MISSED_BATCHES = 16;
-/** The pause grows with each consecutive refusal, so that others get their turn. It is drawn from [0, this). */
+/**
+ * The back-off unit. The pause is random, and grows with each consecutive refusal, so that other processes get their
+ * turn.
+ */
 const BACK_OFF_MS = 2;
 const MAX_BACK_OFF_MS = 32;
 
@@ -237,7 +240,7 @@ function isClaim(batch: LogBatch): boolean {
   return payloadAt(batch, 0)[0] === EntryKind.noOp;
 }
 
-/** The append was refused, but the log contains it, so etcd has performed it. */
+/** Whether the log contains the batch, which means that etcd performed the append although it reported a refusal. */
 function isAmong(batches: readonly LogBatch[], { batch: sent }: InFlight): boolean {
   return batches.some(({ batch }) => batch === sent.batch);
 }

@@ -1,7 +1,7 @@
 /**
- * Requests to a controller in another process. Each batch is written under its own key. The controller sees it in its
- * watch, and writes the answers. It was still the controller when the call was written, since a claim would have come
- * first. Each call names the end of the log, since a watch may miss earlier changes.
+ * Forwards requests to a controller in another process. Each batch is written under its own key. The controller sees it
+ * in its watch, and writes the responses. It was still the controller when the call was written, since a claim would
+ * have come first. Each call names the end of the log, since a watch may miss earlier changes.
  */
 import { nameOfParked, type AnsweredReads, type ParkedRead, type ReadBatch } from '../../consensus/engine.js';
 import { isIndexOrTerm } from '../../consensus/raft/well-formed.js';
@@ -12,7 +12,7 @@ import type { Outbox } from './outbox.js';
 
 export interface TakenCall {
   readonly batch: ReadBatch;
-  /** The answers must hold at this index or later. */
+  /** The results must hold at this index or later. */
   readonly index: number;
 }
 
@@ -43,7 +43,7 @@ export class CallForwarding {
 
   // ------------------------------------------------------------ outgoing calls
 
-  /** `index`: the end of the log. */
+  /** Forwards a batch to the controller. `index` is the end of the log. */
   ask({ id, requests }: ReadBatch, index: number): void {
     const { writer, outbox, failed } = this.#options;
     this.#asked.add(id);
@@ -52,7 +52,7 @@ export class CallForwarding {
   }
 
   /**
-   * The controller has answered a call of this process. If the call was refused in the meantime, it is repeated
+   * Handles the controller's response to a call of this process. If the call was refused in the meantime, it is retried
    * elsewhere.
    */
   takeAnswer(stored: KeyValue): void {
@@ -67,7 +67,7 @@ export class CallForwarding {
     this.#options.outbox.toHost(answer);
   }
 
-  /** A former controller will not answer any more, so its calls must be repeated. */
+  /** Refuses all open calls, which must be retried since a former controller will not respond any more. */
   refuseAll(): void {
     const { outbox } = this.#options;
     if (this.#asked.size > 0) outbox.toHost({ kind: 'readsRefused', batches: [...this.#asked] });
@@ -92,7 +92,7 @@ export class CallForwarding {
     return { batch, index: isIndexOrTerm(index) ? index : 0 };
   }
 
-  /** Sends the store's answers to the process that asked. */
+  /** Sends the store's results to the calling process. */
   answer(answers: AnsweredReads): void {
     if (answers.kind === 'parkedAnswers') {
       for (const answer of answers.answers) {

@@ -1,8 +1,8 @@
 /**
  * Determines which process is the controller. The log decides: a claim is an entry that begins a new term. Every append
  * names the head of the log and so the term, and nothing from an earlier controller can enter the log in a later term.
- * The controller also writes signs of life beside the log. They only tell other processes when to claim: simultaneous
- * or early claims do no harm.
+ * The controller also writes heartbeats beside the log. They only tell other processes when to claim: simultaneous or
+ * early claims do no harm.
  */
 import type { KeyValue, KvFailure } from './kv.js';
 import { put, unconditional } from './kv.js';
@@ -53,7 +53,10 @@ export class ControllerTerm {
     return !this.#resigned && this.#record?.term === term && this.#record.writer === this.#options.writer;
   }
 
-  /** The log was joined. The controller may have been heard in the meantime, so its time-out starts again. */
+  /**
+   * Called when the log was joined. A heartbeat may have been missed in the meantime, so the controller's timeout
+   * restarts.
+   */
   joined(found: KeyValue | undefined): void {
     this.#beating = false;
     this.#beatAt = 0;
@@ -62,7 +65,7 @@ export class ControllerTerm {
     else this.onRecord(found);
   }
 
-  /** Takes in a sign of life, or the controller's resignation. Outdated ones are ignored. */
+  /** Handles a heartbeat, or the controller's resignation. Outdated ones are ignored. */
   onRecord(stored: KeyValue): void {
     const record = decodeController(stored);
     if (this.#record !== null && isEarlier(record, this.#record)) return;
@@ -81,14 +84,15 @@ export class ControllerTerm {
     return !this.#resigned && !this.leads(head) && now >= this.#claimAt;
   }
 
-  /** A claim was sent, so the next one is not due immediately. */
+  /** Records that a claim was sent, so that the next one is not due immediately. */
   claimed(): void {
     const { controllerTimeoutMs, now } = this.#options;
     this.#claimAt = now() + controllerTimeoutMs;
   }
 
   /**
-   * Depends on the previous sign of life, so that a controller that was replaced while it was blocked writes nothing.
+   * Writes a heartbeat conditional on the previous one, so that a controller that was replaced while blocked writes
+   * nothing.
    */
   beatIfDue(head: Head): void {
     const { controllerTimeoutMs, outbox, now, failed } = this.#options;
@@ -114,7 +118,7 @@ export class ControllerTerm {
     );
   }
 
-  /** This process ends, so that the others need not wait for its silence. */
+  /** Announces that this process ends, so that the others need not wait for the timeout. */
   resign(head: Head): void {
     const leads = this.leads(head);
     this.#resigned = true;

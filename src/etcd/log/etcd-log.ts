@@ -4,8 +4,8 @@
  * parts, each of which has a file of its own.
  *
  * It has two states. While it is joining, it reads what it does not know yet and accepts no writes. Once it has joined,
- * it follows a watch, appends entries and confirms reads. After any problem (no answer, a gap in the watch, a compacted
- * history) it joins again, and so reads the current state.
+ * it follows a watch, appends entries and confirms reads. After any problem (no response, a gap in the watch, a
+ * compacted history) it joins again, and so reads the current state.
  */
 import { ClusterError, toErrorValue } from '../../errors/errors.js';
 import { packPayloads } from '../../consensus/raft/entries.js';
@@ -236,7 +236,7 @@ export class EtcdLog {
   }
 
   #perform(head: Head): void {
-    // Even while writes pause, since a full etcd needs it.
+    // Compact even while writes are paused, since a full etcd needs it.
     this.#upkeep.compactIfDue();
     this.#barrier.flush(this.#trouble.pausesWrites);
     if (this.#trouble.pausesWrites) {
@@ -252,7 +252,7 @@ export class EtcdLog {
     this.#appender.flush();
   }
 
-  // ------------------------------------------------------------ trouble
+  // ------------------------------------------------------------ failures
 
   #fail(failure: KvFailure): void {
     this.#trouble.report(failure);
@@ -260,7 +260,7 @@ export class EtcdLog {
     else this.#rejoin(failure.message);
   }
 
-  /** Reads continue. */
+  /** Pauses writes. Reads continue. */
   #pauseWrites(reason: string): void {
     this.#outbox.add({ kind: 'log', level: 'warn', text: 'etcd refuses writes', fields: { reason } });
     this.#trouble.pauseWrites();
@@ -269,7 +269,7 @@ export class EtcdLog {
     this.#saving.learn(this.#saving.record);
   }
 
-  /** Abandons everything in progress. The log shows what came of it. */
+  /** Abandons everything in progress and joins again. The log shows what took effect. */
   #rejoin(reason: string): void {
     if (this.#joined) this.#outbox.add({ kind: 'log', level: 'warn', text: 'rejoining the log', fields: { reason } });
     this.#joined = false;

@@ -54,7 +54,8 @@ export class Following {
   }
 
   /**
-   * Returns false if an earlier batch is missing. Most batches are known already, from the answer to their own append.
+   * Returns false if an earlier batch is missing. Most batches are known already, from the response to their own
+   * append.
    */
   #takeBatch(stored: KeyValue): boolean {
     const { tail } = this.#options;

@@ -1,7 +1,7 @@
 /**
  * Catches up with the log: reads the missing entries from etcd until there are none, or first loads the newest snapshot
  * if they were trimmed. This runs again after every interruption, so it always finds what happened in between. Each
- * look is one transaction, so that head, log and snapshot match.
+ * read is one transaction, so that head, log and snapshot match.
  */
 import type { SnapshotWrite } from '../../consensus/raft/messages.js';
 import type { KeyValue, KvFailure, TxnResult } from './kv.js';
@@ -21,14 +21,14 @@ import {
 import type { LogTail } from './log-tail.js';
 import type { Outbox } from './outbox.js';
 
-/** The number of batches in one look is chosen to give about this many bytes, judging by the previous look. */
+/** The number of batches in one read is chosen to give about this many bytes, judging by the previous read. */
 const BYTES_PER_READ = 4 * 1024 * 1024;
 const MAX_BATCHES_PER_READ = 1_024;
 const FIRST_BATCHES_PER_READ = 8;
 /** Further calls wait until their senders repeat them. */
 const CALLS_PER_READ = 256;
 
-/** What the last look found when nothing was missing any more. */
+/** What the last read found when nothing was missing any more. */
 export interface JoinedLog {
   /** Later changes arrive in a watch that begins with the next revision. */
   readonly revision: number;
@@ -53,7 +53,7 @@ export class Joining {
   readonly #options: JoiningOptions;
   #batches = FIRST_BATCHES_PER_READ;
   #isReading = false;
-  /** The next look is due as soon as there is space. */
+  /** Whether the next read is due as soon as the backlog has space. */
   #due = false;
   /** A snapshot must be loaded, after the store has taken all earlier entries. */
   #needsSnapshot = false;
@@ -164,7 +164,7 @@ export class Joining {
     else this.#loadChunk(snapshot, chunk + 1, end);
   }
 
-  /** The store has restored the snapshot, or has failed to. */
+  /** Called when the store has restored the snapshot, or has failed to. */
   restored(index: number, ok: boolean): void {
     const snapshot = this.#restoring;
     if (snapshot?.index !== index) return;

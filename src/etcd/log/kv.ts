@@ -1,6 +1,6 @@
 /**
- * The requests of the log to etcd as plain data: transactions and one watch, on the keys below the prefix of one log.
- * `etcd-client.ts` performs them. Values are bytes, and keys are text that sorts in byte order.
+ * The log's requests to etcd as plain data: transactions and one watch, on the keys below the prefix of one log.
+ * `etcd-client.ts` performs them. Values are bytes, and keys are strings that sort in byte order.
  */
 
 export interface KeyValue {
@@ -31,10 +31,12 @@ export interface TxnResult {
 }
 
 /**
- * unavailable: there was no answer, so the transaction may have been performed, or may still be. noSpace: etcd has
- * raised its quota alarm. While others were filling it, a transaction may still have been performed, but no longer can
- * be. The other failures were not performed. refused: etcd will never accept this request from this user. compacted:
- * the watch begins before the history that etcd keeps.
+ * Why a request failed, by kind:
+ *
+ * - `unavailable`: there was no response, so the transaction may have been performed, or may still be.
+ * - `noSpace`: etcd has raised its quota alarm. The transaction may have been performed, but no longer can be.
+ * - `refused`: etcd will never accept this request from this user. It was not performed.
+ * - `compacted`: the watch begins before the history that etcd keeps. It was not started.
  */
 export interface KvFailure {
   readonly kind: 'unavailable' | 'noSpace' | 'refused' | 'compacted';

@@ -4,7 +4,7 @@
  *
  * | key                            | value                                                                       |
  * |--------------------------------|-----------------------------------------------------------------------------|
- * | `answers/<writer>`             | the last answer to a call; the caller watches this key                      |
+ * | `answers/<writer>`             | the last response to a call; the caller watches this key                    |
  * | `calls/<writer>/<n>`           | requests of a process to the controller in another one                      |
  * | `controller`                   | the controller of the current term, which renews this value while it runs   |
  * | `entries/<first index>`        | a batch: a line of JSON, then the packed entries as in any `EntryRun`       |
@@ -18,7 +18,7 @@
  * The line of a batch that changes the rules (`src/versions/rules.ts`) has another form. Programs that know no versions
  * of rules would skip such an entry, but they refuse this form and stop.
  *
- * Lines and values are JSON with a fixed order of members, since etcd compares values as bytes. Integers in keys have
+ * Lines and values are JSON with a fixed order of fields, since etcd compares values as bytes. Integers in keys have
  * sixteen digits, so that keys sort in numerical order.
  */
 import type { PackedPayloads } from '../../consensus/raft/entries.js';
@@ -69,7 +69,7 @@ export interface ControllerRecord {
   readonly writer: string;
   /** The controller has resigned, and need not be waited for. */
   readonly resigned: boolean;
-  /** Changes with each sign of life. */
+  /** Changes with each heartbeat. */
   readonly beat: number;
 }
 

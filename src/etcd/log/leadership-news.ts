@@ -1,7 +1,7 @@
 /**
- * Announces the leadership to the two neighbours. For the host, every process that can append counts as leading. For
- * the store, only the controller does. Each time that appending becomes possible again, a new admission opens, and
- * waiting clients send their writes again.
+ * Announces the leadership to the host and the metadata-store. For the host, every process that can append counts as
+ * leading. For the store, only the controller does. Each time that appending becomes possible again, a new admission
+ * opens, and waiting clients send their writes again.
  */
 import type { Leadership } from '../../consensus/raft/messages.js';
 import type { Outbox } from './outbox.js';
@@ -32,7 +32,7 @@ export class LeadershipNews {
     return this.#open && admission === this.#controllerAdmission;
   }
 
-  /** Returns false if it was open already. */
+  /** Opens a new admission. Returns false if one was open already. */
   open(): boolean {
     if (this.#open) return false;
     this.#open = true;
@@ -44,7 +44,7 @@ export class LeadershipNews {
     this.#open = false;
   }
 
-  /** `answers`: reads can be confirmed. `leads`: this process is the controller in `term`. */
+  /** `answers` says whether reads can be confirmed, and `leads` whether this process is the controller in `term`. */
   send({ answers, leads, term }: { answers: boolean; leads: boolean; term: number }): void {
     // The host need not learn of a new term, since its writes stay in flight.
     const forHost = this.#leadership(answers, { admission: this.#admission, term: this.#admission });

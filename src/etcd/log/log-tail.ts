@@ -1,8 +1,8 @@
 /**
- * The part of the log that this process has taken in: each batch once, in order. Batches come from own appends, from
- * refused ones, from the watch and from reads, so that one may arrive twice or too early. Each names the previous one.
- * If etcd was reset to an earlier state, or the prefix was deleted, and other processes have continued from there, this
- * store contains entries that are no longer in the log, and must end.
+ * The part of the log that this process has accepted: each batch once, in order. Batches come from its own appends,
+ * from refused ones, from the watch and from reads, so that one may arrive twice or too early. Each names the previous
+ * one. If etcd was reset to an earlier state, or the prefix was deleted, and other processes have continued from there,
+ * this store contains entries that are no longer in the log, and must end.
  */
 import { UnreadableLog, emptyHead, headAfter, type Head, type LogBatch } from './layout.js';
 
@@ -12,7 +12,7 @@ const OF_SNAPSHOT = 'snapshot';
 export interface LogTailOptions {
   /** Called for each batch, in the order of the log. */
   readonly taken: (batch: LogBatch) => void;
-  /** The next batch begins a new term. */
+  /** Called before a batch that begins a new term. */
   readonly newTerm: () => void;
 }
 
@@ -48,14 +48,14 @@ export class LogTail {
     return batch.firstIndex <= this.#head.index;
   }
 
-  /** A snapshot with this end has replaced everything before it. */
+  /** Called when a snapshot with this last entry has replaced everything before it. */
   restored({ index, term }: Pick<Head, 'index' | 'term'>): void {
     this.#head = { index, term, batch: OF_SNAPSHOT };
     this.#terms.add({ firstIndex: index, term });
     this.#ahead.clear();
   }
 
-  /** The log has the same last index, so its last batch must be the same. */
+  /** Checks that a log with the same last index also has the same last batch. */
   confirmEnd(head: Head): void {
     this.#demandEnd(head.batch);
     this.#head = head;

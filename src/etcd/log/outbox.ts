@@ -1,6 +1,6 @@
 /**
- * Collects the effects of one step of the log in etcd, in order, and knows who waits for etcd's answers. When the log
- * is joined again, earlier requests are forgotten, since the log itself shows their results.
+ * Collects the effects of one step of the log in etcd, in order, and tracks who waits for etcd's responses. When the
+ * log is joined again, earlier requests are forgotten, since the log itself shows their results.
  */
 import type { ErrorValue } from '../../errors/errors.js';
 import type { EngineToHost, EngineToStore } from '../../consensus/engine.js';
@@ -59,7 +59,7 @@ export class Outbox {
     this.add({ kind: 'request', id: this.#lastId, txn });
   }
 
-  /** Undefined: no one waits for the answer any more. */
+  /** Returns undefined if nothing waits for this response any more. */
   takeWaiting(id: number): Waiting | undefined {
     const waiting = this.#waiting.get(id);
     this.#waiting.delete(id);

@@ -1,6 +1,6 @@
 /**
  * Linearizable reads. After they arrive, the head of the log is read from etcd. The state must have applied that index
- * before it answers them (Raft's ReadIndex). One look serves all reads that are waiting when it begins.
+ * before it answers them (Raft's ReadIndex). One request to etcd serves all reads that are waiting when it begins.
  */
 import type { ReadBatch } from '../../consensus/engine.js';
 import type { KvFailure } from './kv.js';
@@ -10,7 +10,7 @@ import type { Outbox } from './outbox.js';
 
 export interface ReadBarrierOptions {
   readonly outbox: Outbox;
-  /** The answers to these reads must hold at `head`. */
+  /** Called with reads whose results must hold at `head`. */
   readonly confirmed: (batches: readonly BarredBatch[], head: Head) => void;
   readonly failed: (failure: KvFailure) => void;
 }
@@ -24,7 +24,7 @@ export class ReadBarrier {
   readonly #options: ReadBarrierOptions;
   #waiting: BarredBatch[] = [];
   #asked: readonly BarredBatch[] = [];
-  /** Whether the last look was refused. */
+  /** Whether etcd refused the last request for the head. */
   #refused = false;
 
   constructor(options: ReadBarrierOptions) {
@@ -35,7 +35,7 @@ export class ReadBarrier {
     this.#waiting.push(batch);
   }
 
-  /** `patiently`: does not repeat a refused look yet. */
+  /** Requests the head for the waiting reads. With `patiently`, a refused request is not retried yet. */
   flush(patiently: boolean): void {
     if (this.#asked.length > 0 || this.#waiting.length === 0 || (this.#refused && patiently)) return;
     const { outbox, confirmed, failed } = this.#options;
@@ -57,7 +57,7 @@ export class ReadBarrier {
     });
   }
 
-  /** The open look may never be answered, so all waiting reads must be repeated. */
+  /** Refuses all waiting reads, which must be retried since the open request may never get a response. */
   refuseAll(): void {
     const batches = [...this.#asked, ...this.#waiting].map(({ batch }) => batch.id);
     if (batches.length > 0) this.#options.outbox.toHost({ kind: 'readsRefused', batches });

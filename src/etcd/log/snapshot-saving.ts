@@ -60,12 +60,12 @@ export class SnapshotSaving {
     this.#saving = null;
   }
 
-  /** The store here has taken a snapshot at `index`. */
+  /** Called when the local store has taken a snapshot at `index`. */
   offer(index: number): void {
     this.#durable = index;
   }
 
-  /** Only for the controller. Includes snapshots from before it led, and interrupted ones. */
+  /** Called only on the controller. Also saves snapshots from before it led, and interrupted ones. */
   saveIfDue(): void {
     const index = this.#durable;
     if (this.#saving !== null || index <= (this.#record?.index ?? 0)) return;
@@ -77,7 +77,7 @@ export class SnapshotSaving {
     // The chunk belongs to an earlier attempt that was abandoned.
     if (this.#saving === null || index < this.#saving.index) return;
     const isLater = index > this.#saving.index;
-    // A new attempt, so that answers about the previous one do not count.
+    // Begin a new attempt, so that responses about the previous one do not count.
     const saving = isLater ? this.#begin(index) : this.#saving;
     if (offset !== saving.bytes) {
       if (isLater) this.#readNext(saving);

@@ -5,7 +5,7 @@ import type { KvFailure } from './kv.js';
 import type { Outbox } from './outbox.js';
 
 /**
- * The first attempt follows almost at once, since another endpoint may answer. Later ones follow at growing intervals.
+ * The first retry follows almost at once, since another endpoint may respond. Later ones follow at growing intervals.
  */
 const FIRST_RETRY_MS = 10;
 const LONGEST_RETRY_MS = 1_000;
@@ -52,7 +52,7 @@ export class Trouble {
     this.#pausedUntil = this.#options.now() + REFUSED_PAUSE_MS;
   }
 
-  /** etcd has refused these proposals, and they are not repeated. */
+  /** Reports proposals that etcd has refused, which are not retried. */
   refuse(payloads: PackedPayloads): void {
     const error = this.#problem;
     if (payloads.count > 0 && error !== null) {
@@ -60,7 +60,7 @@ export class Trouble {
     }
   }
 
-  /** The log must be joined again after a pause. */
+  /** Schedules joining the log again after a pause. */
   retryLater(): void {
     const { now, random } = this.#options;
     const longestMs = Math.min(FIRST_RETRY_MS * 2 ** this.#attempts, LONGEST_RETRY_MS);
@@ -75,7 +75,7 @@ export class Trouble {
     return true;
   }
 
-  /** etcd answers again. */
+  /** Clears the failure, since etcd responds again. */
   over(): void {
     this.#attempts = 0;
     if (!this.pausesWrites) this.#set(null);

@@ -1,9 +1,9 @@
 /**
- * What keeps the log in etcd going as time passes: the history of keys that changed is compacted, as etcd does not by
- * itself, and a watch that fell silent while the log goes on is found out (3.4 loses events around compactions:
- * etcd-io/etcd 17529, 18089).
+ * Periodic maintenance of the log in etcd. It compacts the history of changed keys, which etcd does not do by itself,
+ * and detects a watch that went silent while the log grows (3.4 loses events around compactions: etcd-io/etcd 17529,
+ * 18089).
  *
- * Every process compacts, because one of them may have the right to and another not.
+ * Every process compacts, because one of them may have the permission and another not.
  */
 import type { Head } from './layout.js';
 import type { Outbox } from './outbox.js';
@@ -41,7 +41,7 @@ export class Upkeep {
     this.#revision = Math.max(this.#revision, revision);
   }
 
-  /** The history has grown by this many bytes. */
+  /** Records that the history has grown by this many bytes. */
   grew(bytes: number): void {
     this.#grownBytes += bytes;
   }
@@ -51,7 +51,7 @@ export class Upkeep {
     if (known > taken.index) this.#behind ??= { index: known, since: this.#options.now() };
   }
 
-  /** Entries that etcd has reported have been missing for too long. */
+  /** Whether entries that etcd has reported have been missing for too long. */
   isBehind(taken: Head): boolean {
     if (this.#behind === null) return false;
     if (taken.index >= this.#behind.index) this.#behind = null;

@@ -1,6 +1,6 @@
 /**
- * Transactions for the tools. Each one is tried at every endpoint before it fails, so it may be performed twice. Errors
- * have the form of the public API.
+ * Transactions for the migration and upgrade tools. Each one is tried at every endpoint before it fails, so it may be
+ * performed twice. Errors have the form of the public API.
  */
 import type { ClusterError } from '../../errors/errors.js';
 import type { EtcdAccess } from '../etcd-access.js';
@@ -14,7 +14,7 @@ export interface EtcdKeys {
   txn(txn: Txn): Promise<TxnResult>;
 }
 
-/** Rejects with `NoLeader` if etcd does not answer. */
+/** Rejects with `NoLeader` if etcd does not respond. */
 export async function withEtcdKeys<T>(access: EtcdAccess, work: (keys: EtcdKeys) => Promise<T>): Promise<T> {
   const client = await EtcdClient.open(access);
   const attempts = access.endpoints.length + 1;

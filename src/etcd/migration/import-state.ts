@@ -79,7 +79,7 @@ async function putWhole(
     else: [get(keys.head)],
   });
   const there = found[0]?.[0]?.value;
-  // The transaction may have been performed, and its answer lost.
+  // The transaction may have been performed, and its response lost.
   if (!succeeded && (there === undefined || Buffer.compare(there, head) !== 0)) throw taken(etcd);
 }
 

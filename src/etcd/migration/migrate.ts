@@ -23,11 +23,11 @@ export type EtcdPlace = Pick<
   'endpoints' | 'prefix' | 'username' | 'password' | 'caFile' | 'certFile' | 'keyFile'
 >;
 
-/** The content of one side. */
+/** A summary of the state in the source or the target. */
 export interface MigratedState {
-  /** The last entry that it covers. */
+  /** The index of the last log entry that the state includes. */
   index: number;
-  /** Covers the metadata, the sessions and the request ids, like `dump`. */
+  /** A hash over the metadata, the sessions and the request ids, as in `dump`. */
   stateHash: string;
   brokers: number;
   topics: number;
@@ -39,7 +39,7 @@ export interface MigratedState {
 
 export interface MigrateReport {
   source: MigratedState;
-  /** As read back from the target. */
+  /** The state as read back from the target. */
   target: MigratedState;
   /** Whether index and hash are equal on both sides. */
   equal: boolean;
@@ -48,8 +48,9 @@ export interface MigrateReport {
 }
 
 /**
- * Rejects with `InvalidArgument` (no cluster, an empty one, one with a state machine of your own, or a prefix that is
- * not empty), `DataDirInUse`, `CorruptLog` and `StorageFailed`. With `NoLeader` if etcd does not answer.
+ * Copies the state of a stopped cluster to an empty etcd prefix. Rejects with `InvalidArgument` (no cluster, an empty
+ * one, one with a state machine of your own, or a prefix that is not empty), `DataDirInUse`, `CorruptLog` and
+ * `StorageFailed`, and with `NoLeader` if etcd does not respond.
  */
 export async function migrateToEtcd(dataDir: string, to: EtcdPlace): Promise<MigrateReport> {
   const access = resolveAccess(to);
@@ -95,7 +96,7 @@ export async function migrateFromEtcd(
 
 interface Held {
   readonly position: { readonly index: number; readonly term: number };
-  /** In the form of a snapshot. */
+  /** The state, encoded as a snapshot. */
   readonly content: Uint8Array;
   readonly summary: MigratedState;
 }

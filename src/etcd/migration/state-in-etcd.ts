@@ -37,7 +37,7 @@ const BATCHES_PER_READ = 32;
 /** The log may be trimmed during each attempt. */
 const ATTEMPTS = 5;
 
-/** Rejects with `NoLeader` if etcd does not answer, and with `CorruptLog` if the prefix contains other data. */
+/** Rejects with `NoLeader` if etcd does not respond, and with `CorruptLog` if the prefix contains other data. */
 export async function readStateInEtcd(etcd: EtcdKeys): Promise<StateInEtcd> {
   try {
     for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {

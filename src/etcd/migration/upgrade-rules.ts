@@ -27,9 +27,9 @@ export interface UpgradeReport {
 }
 
 /**
- * Processes of an older program that use the prefix stop with `CorruptLog`, and cannot use it again. Rejects with
- * `InvalidArgument` if there is no log, since a new one begins with the newest rules anyway, with `UnsupportedVersion`
- * if the rules are newer than this program, and with `CorruptLog` and `NoLeader`.
+ * Activates the newest metadata rules on an etcd prefix. Older programs that use the prefix stop with `CorruptLog`, and
+ * cannot use it again. Rejects with `InvalidArgument` if there is no log, since a new one begins with the newest rules
+ * anyway, with `UnsupportedVersion` if the rules are newer than this program, and with `CorruptLog` and `NoLeader`.
  */
 export async function upgradeRules(location: EtcdPlace): Promise<UpgradeReport> {
   return withEtcdKeys(resolveAccess(location), async (etcd) => {
@@ -58,7 +58,7 @@ async function append(etcd: EtcdKeys, end: Head): Promise<void> {
       else: [get(keys.head)],
     });
     head = decodeHead(found[0]);
-    // The transaction may have been performed, and its answer lost.
+    // The transaction may have been performed, and its response lost.
     if (succeeded || head.batch === batch.batch) return;
   }
   throw new ClusterError('Timeout', 'Other processes kept writing to the log in etcd. Try again.');

@@ -4,7 +4,7 @@ import type { Action } from './action.js';
 
 interface ActionButtonProps {
   readonly text: string;
-  /** For screen readers. It differs between the buttons of a panel. */
+  /** The label for screen readers. It is unique among the buttons of a panel. */
   readonly label: string;
   readonly isDanger?: boolean;
   readonly action: Action;

@@ -1,10 +1,10 @@
-/** A button that asks once more, since what it does cannot easily be undone. */
+/** A button that asks for confirmation, since its action cannot easily be undone. */
 import type { JSX } from 'preact';
 import { Dialog, DialogButton } from './dialog.js';
 
 interface ConfirmedButtonProps {
   readonly verb: string;
-  /** Such as `topic orders`. */
+  /** What the action applies to, such as `topic orders`. */
   readonly object: string;
   /** What will be lost. */
   readonly risk: string;

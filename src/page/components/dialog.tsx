@@ -8,7 +8,7 @@ interface DialogProps {
   readonly title: string;
   /** The text of the button that submits. */
   readonly verb: string;
-  /** True: it cannot be undone, so the keyboard starts on Cancel. */
+  /** Whether the action cannot be undone, in which case the focus starts on Cancel. */
   readonly isRisky?: boolean;
   readonly isDisabled?: boolean;
   readonly onSubmit: () => Promise<void>;
@@ -58,7 +58,7 @@ export function Dialog({ title, verb, isRisky = false, onSubmit, onClose, ...mor
 
 interface DialogButtonProps {
   readonly text: string;
-  /** For screen readers, if the text does not say of what. */
+  /** A label for screen readers, if the button's text does not name its object. */
   readonly label?: string;
   readonly look?: 'primary' | 'danger';
   /** Called only while the dialog is open, so its fields are new each time. */

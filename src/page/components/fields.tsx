@@ -9,10 +9,10 @@ interface FieldProps {
 }
 
 interface TextFieldProps extends FieldProps {
-  /** Default: a line. */
+  /** The kind of input. Default: a single line. */
   readonly kind?: 'line' | 'lines' | 'time';
   readonly example?: string;
-  /** Texts that the browser offers while one types. */
+  /** Autocomplete suggestions. */
   readonly offers?: readonly string[];
   readonly isRequired?: boolean;
   readonly isDisabled?: boolean;
@@ -49,9 +49,9 @@ export function TextField({ name, kind = 'line', value, offers, onValue, ...more
 interface NumberFieldProps extends FieldProps {
   readonly least?: number;
   readonly most?: number;
-  /** Whole numbers if absent. */
+  /** Allows fractions. Without it, only integers are accepted. */
   readonly step?: 'any';
-  /** What an empty field means. Absent: it must be filled. */
+  /** What an empty field means. If absent, the field is required. */
   readonly ifEmpty?: string;
 }
 

@@ -1,4 +1,4 @@
-/** One page of a list as a table, the way to the other pages, and why there are no rows. */
+/** One page of a list as a table, with paging buttons and an empty state. */
 import type { ComponentChildren, JSX } from 'preact';
 import { go, withQuery } from '../location.js';
 import { whole } from '../state/numbers.js';

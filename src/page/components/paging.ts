@@ -1,4 +1,4 @@
-/** One page of a long list. The number of the page is a term of the URL. */
+/** One page of a long list. The page number is a query parameter of the URL. */
 import type { BrowsePage } from '../../index.js';
 import type { ApiFailure } from '../api.js';
 import { useQuery } from '../location.js';
@@ -6,7 +6,7 @@ import { readCount, searchOf, type Query } from '../state/route.js';
 import { usePolled, type Polled } from './polling.js';
 
 export interface Paging {
-  /** The name of the term, which differs between the lists of one view. */
+  /** The name of the query parameter, which differs between the lists of one view. */
   readonly term: string;
   readonly size: number;
 }
@@ -17,12 +17,12 @@ const WHOLE_VIEW: Paging = { term: 'page', size: 50 };
 export interface Paged<Row> extends Paging {
   /** Counts from 1. */
   readonly number: number;
-  /** Null before the first answer. */
+  /** Null before the first response. */
   readonly page: BrowsePage<Row> | null;
   readonly failure: ApiFailure | null;
 }
 
-/** The service searches, and sends only the page. */
+/** Fetches one page of a list that the service filters and pages. */
 export function useServedPage<Row>(path: string, wanted: Query, paging = WHOLE_VIEW): Paged<Row> {
   const number = readCount(useQuery()[paging.term], 1);
   const part = { offset: String((number - 1) * paging.size), limit: String(paging.size) };

@@ -1,4 +1,4 @@
-/** What all panels look like: a heading, something beside it, a body, and the refusal of what was asked for in it. */
+/** The layout of all panels: a heading, something beside it, a body, and the error of its last request. */
 import type { ComponentChildren, JSX } from 'preact';
 import { useId } from 'preact/hooks';
 import type { ApiFailure } from '../api.js';
@@ -24,7 +24,7 @@ export function Panel({ title, aside, children }: PanelProps): JSX.Element {
 }
 
 interface FailureNoteProps {
-  /** Null: there was none. */
+  /** Null if there was no error. */
   readonly failure: ApiFailure | null;
   /** Absent: the note goes away by itself, once a repeated request succeeds. */
   readonly onDismiss?: () => void;

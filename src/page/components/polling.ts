@@ -1,10 +1,11 @@
-/** Keeps what a view shows up to date: requests it again one second after each answer, while the page is visible. */
+/** Keeps a view's data up to date: requests it again one second after each response, while the page is visible. */
 import { useEffect, useState } from 'preact/hooks';
 import { asFailure, read, type ApiFailure, type Reading } from '../api.js';
 
 const AGAIN_MS = 1_000;
 /**
- * The least pause after an answer, as a multiple of the time that it took. So a search does not keep the cluster busy.
+ * The minimum pause after a response, as a multiple of the time that it took, so that a search does not keep the
+ * cluster busy.
  */
 const REST = 4;
 /** Most failures that take long are timeouts, whose cause may soon be gone. */
@@ -12,7 +13,8 @@ const LONGEST_AFTER_FAILURE_MS = 5_000;
 
 export interface Polled<Value> {
   /**
-   * Null before the first answer. After a change of the request, the former answer stays until the next one is there.
+   * Null before the first response. After the request changes, the previous value stays until the next response
+   * arrives.
    */
   readonly value: Value | null;
   /** The error of the last request. */
@@ -23,7 +25,7 @@ export interface Polled<Value> {
 
 /** A POST must change nothing, since it is repeated. */
 interface Polling extends Reading {
-  /** True: once there is an answer, it is requested again only after a change that was made on this page. */
+  /** If true, a value is requested again only after a change that was made on this page. */
   readonly isPaused?: boolean;
 }
 
@@ -34,7 +36,7 @@ export function askAllAgain(): void {
   for (const askAgain of pollers) askAgain();
 }
 
-/** `path` null: nothing is requested. */
+/** Polls `path`, or nothing if it is null. */
 export function usePolled<Value>(path: string | null, { isPaused = false, ...reading }: Polling = {}): Polled<Value> {
   const request = JSON.stringify([path, reading]);
   const [last, setLast] = useState({ request: '', value: null as Value | null, failure: null as ApiFailure | null });
@@ -59,7 +61,7 @@ export function usePolled<Value>(path: string | null, { isPaused = false, ...rea
 }
 
 /**
- * Returns a function that ends the repetition. `isResting`: only `askAllAgain` causes a request. `ask` resolves to
+ * Polls until the returned function is called. With `isResting`, only `askAllAgain` causes a request. `ask` resolves to
  * whether it has succeeded.
  */
 function repeat(isResting: boolean, ask: (signal: AbortSignal) => Promise<boolean>): () => void {

@@ -1,10 +1,10 @@
-/** Fields whose values are terms of the URL. */
+/** Input fields whose values are query parameters of the URL. */
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { changeQuery, useQuery } from '../location.js';
 import { Checkbox } from './fields.js';
 
-/** So a word that is typed quickly is one search. */
+/** The debounce time, so that a quickly typed word is one search. */
 const TYPING_MS = 150;
 
 /** Each new search begins on the first page, with nothing open. */
@@ -31,7 +31,7 @@ export function useTerm(term: string): { readonly value: string; readonly onValu
   };
 }
 
-/** The key `/` leads to it from anywhere in the view. */
+/** The search field. The key `/` focuses it from anywhere in the view. */
 export function SearchField({ name, term = 'find' }: { readonly name: string; readonly term?: string }): JSX.Element {
   const { value, onValue } = useTerm(term);
   const input = useRef<HTMLInputElement>(null);

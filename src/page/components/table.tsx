@@ -1,4 +1,4 @@
-/** A table whose columns keep their room, however long the texts are that others have chosen. */
+/** A table whose columns keep their width, however long the user-supplied strings are. */
 import { Fragment, type ComponentChildren, type JSX } from 'preact';
 
 export interface Column<Row> {
@@ -17,7 +17,7 @@ export interface TableShape<Row> {
   readonly columns: readonly (Column<Row> | false)[];
   readonly keyOf: (row: Row) => string | number;
   readonly toneOf?: (row: Row) => '' | 'warn' | 'bad' | 'open';
-  /** What stands below a row, over the whole width. Null: nothing. */
+  /** Renders a full-width detail below a row, or returns null for none. */
   readonly detailOf?: (row: Row) => JSX.Element | null;
 }
 

@@ -9,7 +9,7 @@ type Fact = readonly [name: string, value: ComponentChildren];
 
 interface ViewHeadProps {
   readonly title: string;
-  /** The list that the shown thing is from. */
+  /** The list that the shown item belongs to. */
   readonly parent?: readonly [name: string, route: Route];
   /** False stands for a fact that is left out. */
   readonly facts?: readonly (Fact | false)[];

@@ -7,7 +7,7 @@ export interface BrokerState {
   readonly tone: '' | 'warn' | 'bad';
 }
 
-/** `running`: undefined if the broker exists only in the metadata, so that no Kafka client can connect to it. */
+/** `running` is undefined if the broker exists only in the metadata, so that no Kafka client can connect to it. */
 export function brokerState(status: BrowsedBroker['status'], running: BrokerPicture | undefined): BrokerState {
   const state = running?.state ?? 'record';
   const tone = TONES[state];

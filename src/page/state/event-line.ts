@@ -1,4 +1,4 @@
-/** The text for an event of the cluster: one line, made from plain data whose members depend on the kind. */
+/** The text for a cluster event: one line, made from plain data whose fields depend on the kind. */
 import type { ClusterEvent, HealthProblem } from '../../index.js';
 import { reasonText } from './reason-text.js';
 

@@ -1,6 +1,6 @@
 /** The form that starts a fault of requests: what it begins with, and the body that it sends. */
 
-/** Each member but `effect` is the member of the body with that name, as it was typed. Empty ones are left out. */
+/** Each field but `effect` is the request body's field of that name, as it was typed. Empty ones are left out. */
 export const FIRST_FORM = {
   effect: 'error',
   error: 'NOT_ENOUGH_REPLICAS',

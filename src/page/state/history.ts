@@ -18,7 +18,7 @@ export interface Step {
 
 export interface History {
   readonly steps: readonly Step[];
-  /** The counters at the start of the current step. Null before the first picture. */
+  /** The counters at the start of the current step. Null before the first dashboard state. */
   readonly began: Counters | null;
   readonly writes: readonly LatencyPicture[];
 }

@@ -8,7 +8,9 @@ export interface Line {
   readonly text: string;
 }
 
-/** With more changed lines, all lines count as replaced. The time grows with the square of this. */
+/**
+ * With more changed lines than this, all lines count as replaced, since the time grows with the square of their number.
+ */
 const MAX_CHANGES = 2_000;
 const CONTEXT_LINES = 8;
 

@@ -15,7 +15,7 @@ export interface Load {
 export interface LoadProgress {
   readonly atMs: number;
   readonly sent: number;
-  /** The part of a message that was due before. */
+  /** The fraction of a message that is left over from the previous step. */
   readonly due: number;
 }
 

@@ -2,7 +2,7 @@
 import { readCount, searchOf, type Query } from './route.js';
 
 const DEFAULT_COUNT = 50;
-/** The service sends no more. */
+/** The most messages that the service sends in one response. */
 export const MAX_COUNT = 1_000;
 
 /** A search for a text or a key may read the whole topic. */
@@ -16,7 +16,7 @@ export const STARTS = [
 ] as const;
 
 export interface MessageQuery {
-  /** For the service, from the `?` on. */
+  /** The request's query string, including the `?`. */
   readonly search: string;
   readonly timeoutMs: number;
   readonly count: number;
@@ -48,7 +48,7 @@ export function messageQuery(query: Query): MessageQuery {
 /** What the headers of the response say about the list. */
 export interface ListEnd {
   readonly hasMore: boolean;
-  /** For the term `page`. */
+  /** The value for the query parameter `page`. */
   readonly cursor: string | undefined;
   readonly withoutLeader: readonly string[];
 }

@@ -1,6 +1,6 @@
 /**
- * Shows what strangers have written as text that cannot deceive the reader: characters that are invisible, or that
- * change the reading direction, are shown by their numbers.
+ * Shows untrusted strings as text that cannot deceive the reader: characters that are invisible, or that change the
+ * reading direction, are shown as their code points.
  */
 import { indentJson, type Shown } from '../../text/indented-json.js';
 import { isBinary } from '../../text/printable.js';
@@ -30,10 +30,10 @@ export function preview(text: string, length: number): string {
 /** The key or the value of a message, as it is best read. */
 export interface Field {
   readonly text: string | null;
-  /** Undefined: the text is to be shown. */
+  /** The bytes to show as hex. Undefined if the text is shown instead. */
   readonly base64: string | undefined;
   readonly isEmpty: boolean;
-  /** True: its end may be missing. */
+  /** Whether the end may be missing. */
   readonly isCut: boolean;
 }
 
@@ -56,7 +56,10 @@ export function valueOf({ value, base64, decoded, valueBytes, cut }: ServedMessa
 /** Whether the keys and the values of a topic should have a schema. */
 export type Expected = Readonly<Record<'key' | 'value', boolean>>;
 
-/** Such a part must not look like a decoded one. Bytes that name an unknown schema are shown as hex instead. */
+/**
+ * Whether a key or value lacks its expected schema, and so must not look decoded. Bytes that name an unknown schema are
+ * shown as hex instead.
+ */
 export function lacksSchema(message: ServedMessage, part: keyof Expected, expected: Expected): boolean {
   const decoded = part === 'key' ? message.decodedKey : message.decoded;
   return expected[part] && decoded === undefined && message[part]?.startsWith('\0') === false;
@@ -100,7 +103,8 @@ function bytesOf({ value, base64 }: Value): Uint8Array {
 }
 
 /**
- * At most `most` bytes. The middle of more is left out, since keys often differ in their ends, unless that is missing.
+ * Shows at most `most` bytes as hex. Longer values lose their middle, since keys often differ in their ends, unless the
+ * end is missing.
  */
 export function hexOf(base64: string, most: number, isCut = false): string {
   const bytes = bytesOf({ value: null, base64 });
@@ -117,7 +121,7 @@ const BYTES_PER_LINE = 16;
 /** The length of a whole line of the dump. */
 const LINE_LENGTH = 76;
 
-/** Lines of 16 bytes: their place, their values, and those that are printable in ASCII. */
+/** Lines of 16 bytes: their offset, their hex values, and those that are printable in ASCII. */
 function hexDump(bytes: Uint8Array, most: number): Shown {
   const end = Math.min(bytes.length, Math.ceil(most / LINE_LENGTH) * BYTES_PER_LINE);
   const lines: string[] = [];

@@ -1,4 +1,4 @@
-/** The complete state of the page, and how news changes it. Pure: `feed.ts` delivers the news. */
+/** The complete state of the page, and how each update changes it. Pure: `feed.ts` delivers the updates. */
 import type { ClusterEvent } from '../../index.js';
 import type { Picture } from '../../service/picture.js';
 import { eventLine, MAX_LINES, type EventLine } from './event-line.js';
@@ -15,13 +15,13 @@ export type Connection =
 
 export interface PageState {
   readonly connection: Connection;
-  /** The latest picture. Null before the first. */
+  /** The latest dashboard state from the service. Null before the first. */
   readonly picture: Picture | null;
   /** Keyed by direction. */
   readonly traffic: ReadonlyMap<string, DirectionTraffic>;
-  /** The messages to draw now, for the traffic between the last two pictures. */
+  /** The messages to draw now, for the traffic between the last two dashboard states. */
   readonly drawn: readonly DrawnMessage[];
-  /** The time over which they start. */
+  /** The time over which those messages start. */
   readonly drawnOverMs: number;
   readonly history: History;
   /** The newest comes first. */
@@ -43,7 +43,7 @@ export const initialState: PageState = {
   events: [],
 };
 
-/** The maximum for each direction between two pictures. */
+/** The most messages to draw for each direction between two dashboard states. */
 const DRAWN_EACH = 3;
 const LONGEST_DRAWN_MS = 1_000;
 
@@ -59,7 +59,7 @@ export function withNews(state: PageState, news: News): PageState {
   }
 }
 
-/** A repeated or late picture changes nothing. */
+/** A repeated or late dashboard state changes nothing. */
 function withPicture(state: PageState, picture: Picture): PageState {
   const earlier = state.picture;
   if (earlier !== null && picture.at <= earlier.at && picture.upMs >= earlier.upMs) return state;

@@ -15,7 +15,7 @@ export interface Route {
   readonly query?: Query;
 }
 
-/** Takes any text, since users edit URLs. An unknown view is the overview. */
+/** Accepts any string, since users edit URLs. An unknown view is the overview. */
 export function readRoute(hash: string): Route {
   const mark = hash.includes('?') ? hash.indexOf('?') : hash.length;
   const [, first, name, tab] = hash.slice(0, mark).split('/').map(decode);
@@ -43,13 +43,13 @@ export function encode(name: string): string {
   return encodeURIComponent(name.replace(/\p{Surrogate}/gu, '\uFFFD'));
 }
 
-/** The end of a URL from its `?` on. Empty terms are left out. */
+/** Builds a query string, including the `?`. Empty parameters are left out. */
 export function searchOf(query: Query): string {
   const text = new URLSearchParams(Object.entries(query).filter(([, value]) => value !== '')).toString();
   return text === '' ? '' : `?${text}`;
 }
 
-/** Reads a term that counts from 1, such as the number of a page. */
+/** Reads a query parameter that counts from 1, such as a page number. */
 export function readCount(text: string | undefined, defaultValue: number): number {
   return /^[1-9]\d{0,8}$/.test(text ?? '') ? Number(text) : defaultValue;
 }

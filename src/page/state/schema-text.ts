@@ -13,7 +13,7 @@ export function schemaText({ schema }: Pick<SchemaVersion, 'schema'>): string {
   return showValue({ value: schema }, 'json', Infinity)?.text ?? schema.replaceAll('\r\n', '\n');
 }
 
-/** A reference that names no context, such as `:.team:`, means that of the subject which has it. */
+/** Resolves a reference. One that names no context, such as `:.team:`, is in the context of the referring subject. */
 export function inContextOf(subject: string, referred: string): string {
   return referred.startsWith(':.') ? referred : (/^:\.[^:]*:/.exec(subject)?.[0] ?? '') + referred;
 }

@@ -1,4 +1,4 @@
-/** The part of a trace's time that is in view, in milliseconds. It never leaves the whole. */
+/** The visible part of a trace's time, in milliseconds. It always stays within the trace. */
 import { niceCeiling } from './numbers.js';
 
 export interface Span {
@@ -13,7 +13,7 @@ export function moved({ from, to }: Span, byMs: number, whole: Span): Span {
   return { from: start, to: Math.min(whole.to, start + to - from) };
 }
 
-/** The time `at` keeps its place. A factor below 1 zooms in. */
+/** Zooms around the time `at`, which keeps its position. A factor below 1 zooms in. */
 export function zoomed({ from, to }: Span, factor: number, at: number, whole: Span): Span {
   const scale = Math.max(factor, MIN_MS / (to - from));
   return moved({ from: at - (at - from) * scale, to: at + (to - at) * scale }, 0, whole);

@@ -1,6 +1,6 @@
 /**
- * The traffic on the links: rates between two pictures, and a few messages to draw for the many that were counted. Only
- * counted messages are drawn.
+ * The traffic on the links: rates between two dashboard states, and a few messages to draw for the many that were
+ * counted. Only counted messages are drawn.
  */
 import type { DirectionReport } from '../../index.js';
 import type { Picture } from '../../service/picture.js';
@@ -40,7 +40,7 @@ export interface DirectionTraffic {
   readonly report: DirectionReport;
   readonly deliveredPerSecond: number;
   readonly droppedPerSecond: number;
-  /** By shape, since the previous picture. */
+  /** Message counts by shape, since the previous dashboard state. */
   readonly counts: ReadonlyMap<Shape, number>;
 }
 
@@ -96,7 +96,7 @@ function reportsOf(picture: Picture | null): DirectionReport[] {
   return picture === null ? [] : picture.links.flatMap(({ directions }) => directions);
 }
 
-/** In the first picture nothing counts as new. */
+/** In the first dashboard state, nothing counts as new. */
 function countsBetween(base: DirectionReport | null, report: DirectionReport, isFirst: boolean): Map<Shape, number> {
   const counts = new Map<Shape, number>();
   if (isFirst) return counts;

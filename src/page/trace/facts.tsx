@@ -1,4 +1,4 @@
-/** The texts of a trace: what went wrong, and all about one request. */
+/** The text parts of a trace: what went wrong, and the details of one request. */
 import type { ComponentChildren, JSX } from 'preact';
 import type { Lane, Trace, TraceEvent } from '../../drill/trace/model.js';
 import { CopyButton } from '../components/copy-button.js';

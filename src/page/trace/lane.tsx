@@ -82,7 +82,8 @@ function draw(
 }
 
 /**
- * `edges` has the left and the right one of each bar. Bars that touch become one, so there are never more than pixels.
+ * Adds a bar to `edges`, which holds each bar's left and right edge. Touching bars merge, so there are never more bars
+ * than pixels.
  */
 function cover(edges: number[], left: number, right: number): void {
   const last = edges[edges.length - 1] ?? -Infinity;

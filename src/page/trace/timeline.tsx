@@ -9,7 +9,7 @@ import { Rows } from './rows.js';
 
 interface TimelineProps {
   readonly trace: Trace;
-  /** Those that pass the filter. */
+  /** The events that pass the filter. */
   readonly events: readonly TraceEvent[];
   readonly hasQuiet: boolean;
   readonly selected: TraceEvent | undefined;
@@ -19,7 +19,7 @@ interface TimelineProps {
   readonly onSelect: (event: TraceEvent | undefined) => void;
 }
 
-/** A pointer that has moved less has clicked. */
+/** A pointer movement below this distance counts as a click. */
 const DRAG_PIXELS = 4;
 
 function clientOf({ client }: Lane): string {

@@ -115,7 +115,7 @@ function firstOf({ events, lanes, difference }: Trace): TraceEvent | undefined {
   return struck ?? last(({ kind }) => kind === 'error') ?? last(({ kind }) => kind !== 'other') ?? own.at(-1);
 }
 
-/** Returns the events that have all words, and a wanted kind or a fault, and the controls for that. */
+/** Returns the filter's controls, and the events that contain all search words and have a selected kind or a fault. */
 function useFilter(
   { events: all, lanes }: Trace,
   first: TraceEvent | undefined,

@@ -50,7 +50,7 @@ function Connected({ picture: { readOnly, brokers, schemaRegistryUrl } }: { read
   );
 }
 
-/** It is not drawn again with each picture. The parts that show the picture watch it themselves. */
+/** Not redrawn on each dashboard state. The parts that show that state subscribe to it themselves. */
 const RoutedView = memo(function RoutedView(): JSX.Element {
   const { view, name, tab } = useRoute();
   switch (view) {

@@ -74,7 +74,7 @@ function connectionText(connection: Connection): string {
 /** The list of faults names these nodes, and says how they ended. */
 const NAMED_AS_FAULTS = ['stoppedNodes', 'pausedNodes'];
 
-/** What is wrong, a line each. Nothing where nothing is. */
+/** Shows one line for each problem, and nothing if there is none. */
 export function Banner({ state: { picture, connection } }: { readonly state: PageState }): JSX.Element {
   const reasons =
     picture === null || picture.healthy

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
 interface TokenFormProps {
-  /** One was given, and is not the one. */
+  /** Whether a token was given and was wrong. */
   readonly refused: boolean;
   readonly onToken: (token: string) => void;
 }

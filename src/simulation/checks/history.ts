@@ -109,7 +109,10 @@ export function recordEntry(
   return { record, isNew: true };
 }
 
-/** A crash erased the term itself. A single-node cluster that led it without anyone knowing did not lead it. */
+/**
+ * Forgets a term that a crash erased. A single-node cluster that led it without anyone knowing does not count as its
+ * leader.
+ */
 export function forgetTerm(history: History, term: number, member: Member): void {
   if (!sameMember(history.leaders.get(term) ?? null, member)) return;
   history.leaders.delete(term);

@@ -1,8 +1,8 @@
 /**
  * Checks how a leader's controller handles heartbeats (KIP-631). No broker is fenced for silence before it was silent
  * for a whole session, counted while that leader was awake and leading. A broker that asks to shut down is fenced once
- * it leads nothing. A decision holds until the metadata shows it, whatever is heard in the meantime. Only heartbeats
- * that were heard are recorded.
+ * it leads nothing. A decision holds until the metadata shows it, whatever arrives in the meantime. Only heartbeats
+ * that arrived are recorded.
  */
 import { isFenced } from '../../metadata/broker-states.js';
 import { eachTopicRecord, findBroker, listPartitionsOf, type Image } from '../../metadata/image.js';
@@ -20,26 +20,26 @@ interface Contact {
   isWrittenDown: boolean;
 }
 
-/** What a node has heard during its current or last leadership. */
+/** The heartbeats that a node has received during its current or last leadership. */
 interface Leadership {
   readonly sinceMs: number;
   /** Keyed by registration. */
   readonly contacts: Map<string, Contact>;
-  /** Registrations for which a fence was proposed, until a fenced one is heard from. */
+  /** Registrations for which a fence was proposed, until a heartbeat of the fenced broker arrives. */
   readonly fenced: Set<string>;
 }
 
-/** A request that was heard and not answered yet. */
+/** A shutdown request that has arrived and has no response yet. */
 interface ShutdownRequest {
   /**
-   * The admission that was open when it was heard. A later one may carry out an earlier decision, made in another
-   * state.
+   * The admission that was open when the request arrived. A later one may carry out an earlier decision, made in
+   * another state.
    */
   readonly admission: number | null;
 }
 
 export interface SessionWatch {
-  /** Keyed by the node's place. */
+  /** Keyed by the node's position in the simulation. */
   readonly leaderships: Map<number, Leadership>;
   /** The requests of this registration to this node. */
   readonly shutdownRequests: (node: SimulatedNode, registration: FenceBroker) => readonly ShutdownRequest[];
@@ -61,7 +61,7 @@ export function noteHeartbeat(world: World, watch: SessionWatch, node: Simulated
   if (info !== undefined && isFenced(info)) leadership.fenced.delete(keyOf(beat));
 }
 
-/** Returns a fence for silence. Null: the command is something else. */
+/** Checks a command. Returns it if it fences a silent broker, and otherwise null. */
 export function checkCommand(
   world: World,
   watch: SessionWatch,

@@ -23,7 +23,7 @@ export const INVARIANTS = [
   'one membership change',
   'configuration of the log',
   'recovery',
-  // Answers to clients.
+  // Responses to clients.
   'linearizable read',
   'exactly once',
   'acknowledged is committed',

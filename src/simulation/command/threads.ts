@@ -18,12 +18,12 @@ export interface SwarmOptions {
   readonly threads: number;
   /** One in this many seeds runs twice. */
   readonly repeatOneIn: number;
-  /** Called before each seed. False: no further seeds begin, and those in progress are finished. */
+  /** Called before each seed. If it returns false, no further seeds begin, and those in progress are finished. */
   readonly goesOn: (totals: Totals) => boolean;
   readonly onResult?: (totals: Totals) => void;
 }
 
-/** Given to a thread in advance, so that it never waits for the next one. */
+/** Seeds that a thread gets in advance, so that it never waits for the next one. */
 const SEEDS_IN_ADVANCE = 2;
 /** Nearly everything that a seed allocates soon becomes garbage, so rarer collections cost less. */
 const YOUNG_GENERATION = { maxYoungGenerationSizeMb: 192 };
@@ -55,7 +55,7 @@ class Swarm {
 
   async run(): Promise<void> {
     await Promise.all(this.#threads.flatMap((_, at) => Array.from({ length: SEEDS_IN_ADVANCE }, () => this.#work(at))));
-    // Repeats what the last seeds have left.
+    // Run the repetitions that are still pending from the last seeds.
     for (const [at, thread] of this.#threads.entries()) await this.#repeatAll(at, thread);
   }
 

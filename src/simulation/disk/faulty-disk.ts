@@ -26,7 +26,10 @@ export interface DiskCall {
 
 const READING: ReadonlySet<DiskCall['operation']> = new Set(['open', 'read', 'list']);
 
-/** A crash at any other call leaves the same as a crash at the next one of these. */
+/**
+ * Whether a call changes the disk. A crash at any other call leaves the same state as a crash at the next call that
+ * does.
+ */
 export function changesDisk({ operation }: DiskCall): boolean {
   return !READING.has(operation);
 }
@@ -53,7 +56,7 @@ export class FaultyDisk implements Disk {
     return this.#openFiles.size;
   }
 
-  /** The node crashed during a call, and `crash` must be called next. */
+  /** Whether the node crashed during a call, in which case `crash` must be called next. */
   get hasCrashed(): boolean {
     return this.#crashed;
   }
@@ -141,7 +144,7 @@ export class FaultyDisk implements Disk {
 
   // ------------------------------------------------------------ faults
 
-  /** Also closes the node's open files. The node may start again afterwards. */
+  /** Simulates a power failure, and closes the node's open files. The node may start again afterwards. */
   crash(survival: Survival): void {
     this.#crashes += 1;
     const survives = this.#choose(survival);
@@ -149,7 +152,7 @@ export class FaultyDisk implements Disk {
     this.endProcess();
   }
 
-  /** All written data still exists, synced or not. */
+  /** Simulates the end of the process only. All written data still exists, synced or not. */
   endProcess(): void {
     this.#crashed = false;
     this.#openFiles = new Set();
@@ -178,7 +181,7 @@ export class FaultyDisk implements Disk {
     folder.sync();
   }
 
-  /** Shares everything that is synced. The copy has no open files. */
+  /** Copies the disk, sharing everything that is synced. The copy has no open files. */
   copy(): FaultyDisk {
     const disk = new FaultyDisk();
     disk.#root = copyTree(this.#root);

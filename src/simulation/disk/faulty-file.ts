@@ -21,7 +21,7 @@ export class FaultyFile {
   /** May be the same object as the platter while everything is synced. */
   #cache: Content = { bytes: new Uint8Array(0), size: 0 };
   #platter: Content = this.#cache;
-  /** A copy of the file uses the same object, so it must be replaced instead of changed. */
+  /** Whether a copy of the file shares the platter object, which must then be replaced instead of changed. */
   #platterShared = true;
   /**
    * The order of each sector's change among all changes on the disk. A sector is written with its content in the cache
@@ -72,7 +72,9 @@ export class FaultyFile {
     this.#forgetUnsynced();
   }
 
-  /** The data is not written, but counts as clean from now on. The next sync succeeds and writes nothing. */
+  /**
+   * Simulates a failed sync: the data is not written, but counts as clean. The next sync succeeds and writes nothing.
+   */
   failSync(): void {
     this.#apart = true;
     this.#forgetUnsynced();

@@ -9,7 +9,7 @@ type Names = readonly (readonly [string, Inode | null])[];
 interface NameChange {
   /** The order among all changes on the disk. */
   readonly order: number;
-  /** They change together. */
+  /** The names that change together, atomically. */
   readonly names: Names;
 }
 

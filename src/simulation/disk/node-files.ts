@@ -34,7 +34,7 @@ export interface NodeFiles {
 
 export interface FoundInFiles {
   readonly stored: StoredState;
-  /** The unsynced write is lost. */
+  /** Whether the unsynced write was lost. */
   readonly lost: boolean;
 }
 
@@ -138,7 +138,7 @@ export function hasOlderBackup(files: NodeFiles, ledger: Disk): boolean {
   return false;
 }
 
-/** Replaces everything that the node has written since. */
+/** Restores the backup, which replaces everything that the node has written since. */
 export function putBackupBack(files: NodeFiles): void {
   files.disk.putBack(FOLDER, must(files.backup, 'a backup').folder);
   files.backup = null;

@@ -3,7 +3,10 @@
  */
 import { drawChance, drawFraction, drawInteger, type Random } from '../../random/random.js';
 
-/** `position`: of the change among all `count` unsynced ones, in the order in which they were made. */
+/**
+ * Whether a change survives. `position` is its position among all `count` unsynced changes, in the order in which they
+ * were made.
+ */
 export type Survival = (position: number, count: number) => boolean;
 
 export const nothingSurvives: Survival = () => false;

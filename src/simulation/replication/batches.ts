@@ -12,7 +12,7 @@ const decoder = new TextDecoder();
 
 export interface Message {
   readonly key: string | null;
-  /** Null: it deletes the key. */
+  /** Null for a tombstone. */
   readonly value: string | null;
   readonly offset: number;
   readonly timestamp: number;
@@ -39,7 +39,9 @@ export function messagesIn(batch: Uint8Array): Message[] {
   });
 }
 
-/** `batch`: as it was written. Compaction may have removed the first message of others. */
+/**
+ * The value that identifies a batch. `batch` must be as it was written, since compaction may remove the first message.
+ */
 export function contentOf(batch: Uint8Array): string {
   return messagesIn(batch)[0]?.value ?? '';
 }

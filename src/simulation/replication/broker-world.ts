@@ -11,7 +11,10 @@ import type { Ledger } from './ledger.js';
 import type { ReplicationPlan } from './plan.js';
 import { SimulatedMetadata } from './simulated-metadata.js';
 
-/** The connection between two lives. If it breaks, messages in flight are lost, and a new link replaces it. */
+/**
+ * The connection between two broker incarnations. If it breaks, messages in flight are lost, and a new link replaces
+ * it.
+ */
 export interface Link {
   /** Higher than the number of any earlier link. */
   readonly number: number;
@@ -42,11 +45,11 @@ export interface Seat {
   readonly highWatermarks: Map<PartitionKey, number>;
   /** Older copies of its partitions' folders, by path. */
   readonly backups: Map<string, ReturnType<FaultyDisk['copyFolder']>>;
-  /** Null: the broker is not running. */
+  /** The running incarnation, or null if the broker is down. */
   life: Life | null;
-  /** The cluster has not learned yet that the last life has ended. */
+  /** Whether the last incarnation has ended and the cluster has not noticed yet. */
   isEnding: boolean;
-  /** Messages to and from it take this many times as long. */
+  /** Messages to and from this broker take this many times as long. */
   slowFactor: number;
   metadataFactor: number;
 }

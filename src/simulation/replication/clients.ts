@@ -61,7 +61,7 @@ export function connectToAny({ seats }: BrokerWorld, random: Random): Connection
   return life === null ? null : { life, topicId: '', leaderEpoch: 0, lastArrivalMs: 0, lastResponseMs: 0 };
 }
 
-/** The connection broke, or has been silent for too long. */
+/** Whether the connection broke, or has been silent for too long. */
 export function isOver({ queue }: BrokerWorld, { life }: Connection, askedAtMs: number): boolean {
   return life.seat.life !== life || queue.nowMs - askedAtMs > REQUEST_TIMEOUT_MS;
 }

@@ -16,15 +16,15 @@ import { ledgerOf } from './watch.js';
 
 export interface Consumer {
   readonly target: Target;
-  /** What it has seen, if it reads only committed transactions. */
+  /** The messages that a `read_committed` consumer has seen. Null for other consumers. */
   readonly visible: Set<string> | null;
   connection: Connection | null;
   offset: number;
   /** The leader epoch of the last batch that it has read. -1: there was none. */
   epoch: number;
-  /** Null: no request is pending. */
+  /** When the pending request was sent, or null if there is none. */
   askedAtMs: number | null;
-  /** The end that was last reported to it. */
+  /** The end offset that was last reported to this consumer. */
   latest: number;
 }
 

@@ -214,7 +214,7 @@ function askLeaders(world: BrokerWorld, asked: readonly LogEnd[], done: (answers
   );
 }
 
-/** Each broker first learns the present metadata. One that ends meanwhile is not waited for. */
+/** Runs `work` on every broker once it has the current metadata. A broker that ends meanwhile is not waited for. */
 function onAllBrokers(world: BrokerWorld, work: (life: Life, done: () => void) => void, done: () => void): void {
   const { index } = world.metadata;
   const open = new Set(world.seats.flatMap(({ life }) => life ?? []));

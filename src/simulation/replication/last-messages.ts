@@ -46,7 +46,7 @@ export class LastMessages {
     }
   }
 
-  /** Those in [from, to). */
+  /** The last messages whose offsets are in [from, to). */
   within(from: number, to: number): LastMessage[] {
     return [...this.#last.values()].filter(({ offset }) => from <= offset && offset < to);
   }

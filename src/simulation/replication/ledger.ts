@@ -18,12 +18,12 @@ export class Ledger {
     this.#name = name;
   }
 
-  /** No reader of committed transactions may get anything from here on. It never goes back. */
+  /** The last stable offset: no `read_committed` consumer may get anything from here on. It never goes back. */
   get stableEnd(): number {
     return Math.min(this.endOffset, this.lastMessages.firstOpenOffset);
   }
 
-  /** `life`: the life of the broker that appends under this leader epoch. */
+  /** `life` identifies the broker incarnation that appends under this leader epoch. */
   noteWriter(epoch: number, life: number): void {
     const known = this.#writers.get(epoch) ?? life;
     demand(known === life, 'one writer a leader epoch', () => `${this.#name}: two brokers write under epoch ${epoch}`);

@@ -1,4 +1,4 @@
-/** How the life of a simulated broker begins, how it receives the metadata, and what happens to its reports. */
+/** How a simulated broker starts, how it receives the metadata, and what happens to its reports. */
 import { ExceptionGuard } from '../../broker/connection/exception-guard.js';
 import { ControlledBroker } from '../../broker/control/controlled-broker.js';
 import type { BrokerOptions } from '../../broker/shell.js';
@@ -102,7 +102,7 @@ interface Call {
 }
 
 /**
- * The broker may never receive the answer to a report or an operation, which may take effect before or after that, or
+ * The broker may never receive the response to a report or an operation, which may take effect before or after that, or
  * not at all.
  */
 function callStore(world: BrokerWorld, life: Life, call: Call, done: (answer: StoreAnswer) => void): void {

@@ -7,15 +7,15 @@ import { demand } from '../checks/violation.js';
 import { batchesOf } from './batches.js';
 import type { Life } from './broker-world.js';
 
-/** Of messages and of tombstones. It is far longer than a run. */
+/** The retention time of messages and of tombstones. It is far longer than a run. */
 export const RETENTION_MS = 1_000_000_000;
 
 export interface Fate {
-  /** Also its timestamp, since a tombstone has no value that could identify it. */
+  /** The message's number is also its timestamp, since a tombstone has no value that could identify it. */
   readonly number: number;
-  /** The sum of the calls of `age()` that had not ended when it was sent. */
+  /** The most that the message may have aged: the sum of the `age()` calls that had not ended when it was sent. */
   mostMs: number;
-  /** A call of `clear()` had not ended when it was sent. */
+  /** Whether a call of `clear()` had not ended when the message was sent. */
   mayBeCleared: boolean;
   isAcknowledged: boolean;
 }
@@ -28,7 +28,7 @@ interface Stored {
 }
 
 interface Seen {
-  /** The log has not changed as long as this is the same. */
+  /** A fingerprint that stays the same as long as the log has not changed. */
   readonly shape: string;
   readonly messages: readonly Stored[];
 }
@@ -49,7 +49,7 @@ export class MessageFates {
   readonly #seen = new WeakMap<Leadership, Seen>();
   #leaderships = new Set<Leadership>();
   #running = { ms: 0, clears: false };
-  /** Null: there was none, or a clear has removed its marks. */
+  /** Null if no `age()` has ended, or a clear has removed its marks. */
   #lastAge: EndedAge | null = null;
 
   create(): Fate {
@@ -64,7 +64,7 @@ export class MessageFates {
     this.acknowledged += 1;
   }
 
-  /** Call the result at the end, with an index of the metadata that has the marks. */
+  /** Records the start of `age()`. Call the returned function at its end, with a metadata index that has the marks. */
   beginAge(ms: number): (index: number) => void {
     for (const fate of this.#all) fate.mostMs += ms;
     this.#running = { ms, clears: false };

@@ -112,8 +112,8 @@ function strike(world: BrokerWorld, fault: BrokerFault, seat: Seat, random: Rand
 }
 
 /**
- * Starts the next life once the cluster can no longer confuse its end with that of the previous one. A prepared kill
- * may happen late, or never.
+ * Restarts the broker once the cluster can no longer confuse the new incarnation's end with the previous one's. A
+ * prepared kill may happen late, or never.
  */
 function startLater(world: BrokerWorld, seat: Seat, random: Random, isWiped: boolean): void {
   afterFault(world, seat, random, () => {
@@ -128,7 +128,7 @@ function startLater(world: BrokerWorld, seat: Seat, random: Random, isWiped: boo
   });
 }
 
-/** As when the process ends, no broker is fenced, and each leader leads again. */
+/** Restarts all brokers as when the process ends: no broker is fenced, and each leader leads again. */
 function restartAll(world: BrokerWorld, damaged: Seat, random: Random): void {
   countFault(world.faults, 'allBrokersRestarted');
   const running = world.seats.filter(({ life }) => life !== null);
@@ -144,7 +144,9 @@ function isFenced({ metadata }: BrokerWorld, id: number): boolean {
   return metadata.image.brokers.get(id)?.status === 'unreachable';
 }
 
-/** Messages that only this broker has would be lost for good, correctly. */
+/**
+ * Whether the broker is a partition's last in-sync replica. Messages that only it has would rightly be lost for good.
+ */
 function isLastInSync({ metadata }: BrokerWorld, { id }: Seat): boolean {
   return metadata.partitions().some(({ isr }) => isr.length === 1 && isr.includes(id));
 }
@@ -251,7 +253,7 @@ function backUpFiles({ disk, backups }: Seat): void {
   }
 }
 
-/** The broker is down. Only partitions that another replica in sync has too are damaged. */
+/** Damages the files of a broker that is down, but only for partitions that another in-sync replica has too. */
 function damageFiles(world: BrokerWorld, seat: Seat, random: Random): void {
   if ((world.victim ?? seat) !== seat) return;
   for (const { topic, partition, isr } of world.metadata.partitions()) {

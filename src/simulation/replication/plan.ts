@@ -51,7 +51,7 @@ export interface ReplicationPlan {
   readonly durationMs: number;
   /** A time without clients or new faults, longer than a follower may lag. Null: there is none. */
   readonly quiet: { readonly fromMs: number; readonly toMs: number } | null;
-  /** Links are slow, but nothing fails, so every follower must stay in sync. */
+  /** In a calm run links are slow, but nothing fails, so every follower must stay in sync. */
   readonly isCalm: boolean;
 }
 

@@ -36,8 +36,8 @@ export interface Producer {
   /** The producer must find the leader, and then repeat the waiting batches. */
   isLost: boolean;
   /**
-   * The leader has accepted a batch. Until then only the first one is sent: a leader that does not know the producer
-   * accepts any sequence, even that of the second batch.
+   * Whether the leader has accepted a batch. Until then only the first one is sent: a leader that does not know the
+   * producer accepts any sequence, even that of the second batch.
    */
   isKnown: boolean;
   batches: number;

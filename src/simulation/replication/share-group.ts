@@ -26,13 +26,13 @@ const OUTCOMES = [accept, accept, accept, accept, accept, reject, release, null]
 const CLOSING_RATE = 0.05;
 const SEPARATE_RATE = 0.3;
 
-/** Each has a member id of its own, so that a request which was abandoned does not disturb the next one. */
+/** Each session has its own member id, so that a request which was abandoned does not disturb the next one. */
 interface Session {
   readonly memberId: string;
   readonly connection: Connection;
   readonly held: Range[];
   epoch: number;
-  /** Null: no request is pending. */
+  /** When the pending request was sent, or null if there is none. */
   askedAtMs: number | null;
 }
 
@@ -189,7 +189,7 @@ export class ShareGroup {
   }
 }
 
-/** As in Kafka, a leader that has not heard of the group's settings yet would skip the messages that it has. */
+/** As in Kafka, a leader that has not received the group's settings yet would skip the messages that it has. */
 function leadsWithoutSettings({ broker, seat }: Connection['life'], { topic, partition }: Target): boolean {
   const leads = broker.image.findPartition(topic, partition)?.leader === seat.id;
   return leads && ownText(broker, GROUP_ID, 'share.auto.offset.reset') === undefined;

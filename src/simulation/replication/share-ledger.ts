@@ -25,7 +25,7 @@ export class ShareLedger {
   /** By offset. */
   readonly #locks = new Map<number, Lock[]>();
   readonly #confirmed = new Map<number, Exchange>();
-  /** A member has sent an acceptance or a rejection, whatever became of it. */
+  /** Offsets for which a member has sent an acceptance or a rejection, whatever became of it. */
   readonly #finished = new Set<number>();
 
   constructor(name: string, lockMs: number) {
@@ -37,7 +37,7 @@ export class ShareLedger {
     const lock = { memberId, epoch: firstEpoch, untilMs: sentAtMs + this.#lockMs };
     for (const offset of offsetsIn(range)) {
       const confirmed = this.#confirmed.get(offset);
-      // A leader that has not heard of its successor yet cannot know what that one has confirmed.
+      // A leader that does not know of its successor yet cannot know what that one has confirmed.
       demand(
         confirmed === undefined || sentAtMs <= confirmed.arrivedAtMs || firstEpoch < confirmed.lastEpoch,
         'accepted message stays accepted',
@@ -55,7 +55,7 @@ export class ShareLedger {
     }
   }
 
-  /** The member sends what may end its locks. */
+  /** Records that the member has sent an acknowledgement that may end its locks. */
   giveUp(memberId: string, range: Range, isFinished: boolean): void {
     for (const offset of offsetsIn(range)) {
       const others = this.#locks.get(offset)?.filter((lock) => lock.memberId !== memberId);

@@ -72,7 +72,7 @@ export class SimulatedMetadata {
     return record && findOffset(record.offsets, partition)?.offset;
   }
 
-  /** As the state machine has it. */
+  /** The metadata image as the state machine holds it. */
   get stored(): Image {
     return this.machine.image();
   }

@@ -1,7 +1,7 @@
 /**
  * Simulated transactional producers. Each transaction writes one batch to each of some partitions, and is then
  * committed or aborted. Two of them may share a transactional id, and fence each other. Readers of committed messages
- * must see a transaction whole or not at all, in agreement with the answer to its producer.
+ * must see a transaction whole or not at all, in agreement with the response to its producer.
  */
 import { must } from '../../errors/assert.js';
 import type { Api } from '../../kafka/protocol/api.js';
@@ -35,14 +35,14 @@ interface SimulatedTransaction {
   readonly writes: readonly Write[];
   readonly commits: boolean;
   outcome: Outcome;
-  /** The request for its end was sent, so it may take effect. */
+  /** Whether EndTxn was sent, so that it may take effect. */
   isEnding: boolean;
 }
 
 export interface Transactor {
   readonly id: number;
   readonly transactionalId: string;
-  /** Names the partitions before it writes, as producers before KIP-890 do, and keeps its epoch. */
+  /** Whether the producer adds its partitions before it writes and keeps its epoch, as before KIP-890. */
   readonly isOld: boolean;
   readonly transactions: SimulatedTransaction[];
   identity: ProducerEpoch | null;
@@ -54,7 +54,7 @@ export interface Transactor {
 
 const MAX_WRITES = 3;
 const COMMIT_RATE = 0.7;
-/** How often a producer ends without a word, and its successor begins. */
+/** How often a producer ends abruptly, and its successor begins. */
 const RESTART_RATE = 0.02;
 const TIMEOUT_MS = 20_000;
 
@@ -104,7 +104,7 @@ function openOf({ transactions }: Transactor): SimulatedTransaction | undefined 
   return last?.outcome === 'open' ? last : undefined;
 }
 
-/** What was open is aborted, unless its end was already requested. */
+/** Restarts the producer. Its open transaction is aborted, unless EndTxn was already sent. */
 function restart(transactor: Transactor): void {
   const open = openOf(transactor);
   if (open !== undefined) open.outcome = open.isEnding ? 'unknown' : 'aborted';

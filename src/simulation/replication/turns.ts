@@ -1,6 +1,6 @@
 /**
  * The turns of a simulated broker, as in its thread: it processes everything that has arrived, and then sends its
- * messages. A crash during a disk call ends the life in the middle of a turn.
+ * messages. A crash during a disk call ends the broker in the middle of a turn.
  */
 import { drawChance } from '../../random/random.js';
 import { schedule } from '../event-queue.js';
@@ -10,7 +10,7 @@ import { happened, log } from '../world.js';
 import type { BrokerWorld, Life, Seat } from './broker-world.js';
 import { drawDelayMs } from './plan.js';
 
-/** Delivers an input to this life, after all earlier ones. Does nothing once the life has ended. */
+/** Delivers an input to this broker incarnation, after all earlier ones. Does nothing once it has ended. */
 export function deliver(world: BrokerWorld, life: Life, input: () => void): void {
   if (life.seat.life !== life) return;
   if (life.waiting === null) {
@@ -59,8 +59,8 @@ export function resumeLife(world: BrokerWorld, life: Life): void {
 }
 
 /**
- * Like the end of the broker's thread: written data survives. Other brokers take over its partitions once the cluster
- * learns of it. If it never does, the next life takes over the registration.
+ * Ends a broker like the end of its thread: written data survives. Other brokers take over its partitions once the
+ * cluster notices. If it never does, the next incarnation takes over the registration.
  */
 export function endLife(world: BrokerWorld, seat: Seat): void {
   if (seat.life === null) return;

@@ -17,7 +17,7 @@ function operation(random: Random): Uint8Array {
 
 function createMachine(): WorkloadMachine {
   let digest = EMPTY_DIGEST;
-  /** Long enough for several chunks. */
+  /** The snapshot is long enough for several chunks. */
   const snapshot = (): Uint8Array => {
     const bytes = new Uint8Array(SNAPSHOT_BYTES).fill(digest & 0xff);
     new DataView(bytes.buffer).setUint32(0, digest);

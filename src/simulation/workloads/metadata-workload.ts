@@ -82,7 +82,7 @@ const broker = (random: Random): number => drawInteger(random, 1, BROKERS + 1);
 const topic = (random: Random): string => pick(random, TOPICS);
 const partition = (random: Random): number => drawInteger(random, 0, MAX_PARTITIONS);
 
-/** Usually distinct. */
+/** Draws broker ids, which are usually distinct. */
 function brokers(random: Random, most: number): number[] {
   const drawn = Array.from({ length: drawInteger(random, 1, most + 1) }, () => broker(random));
   return drawChance(random, 0.95) ? [...new Set(drawn)] : drawn;

@@ -8,9 +8,9 @@ import type { Workload } from './workload.js';
 
 /** Random choices that depend only on the seed, and so are the same in every run. */
 export interface Draw {
-  /** In [0, 1). */
+  /** Returns a number in [0, 1). */
   fraction(): number;
-  /** A whole number in [from, to). */
+  /** Returns an integer in [from, to). */
   integer(from: number, to: number): number;
   /** True with this probability, 0 to 1. */
   chance(rate: number): boolean;

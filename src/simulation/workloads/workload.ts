@@ -9,7 +9,7 @@ import type { HostedStateMachine } from '../../consensus/state-machine/state-mac
 import type { Plan } from '../plan.js';
 
 export interface Workload {
-  /** Creates an empty one for one life of a node. */
+  /** Creates an empty state machine for one incarnation of a node. */
   createMachine(plan: Plan): WorkloadMachine;
   /** Draws the next operation of a client. */
   operation(random: Random): Uint8Array;

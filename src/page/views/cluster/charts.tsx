@@ -62,7 +62,7 @@ interface ChartProps {
 
 function Chart({ title, series, steps, format }: ChartProps): JSX.Element {
   const values = steps.flatMap((step) => series.map(({ valueOf }) => valueOf(step) ?? 0));
-  // Rates are shown as whole numbers, so their axis must not have fractions.
+  // Rates are shown as integers, so their axis must not have fractions.
   const isWhole = format === compact;
   const top = niceCeiling(Math.max(isWhole ? 2 : 0, ...values));
   const last = steps.at(-1);

@@ -17,7 +17,7 @@ const MOMENTS = [
   ['false', 'Before the request takes effect'],
   ['true', 'After it has taken effect'],
 ] as const;
-/** The fields offer these, and take every other name of Kafka too. */
+/** Suggestions for the fields, which also accept every other Kafka name. */
 const APIS = 'Produce Fetch Metadata ListOffsets OffsetCommit OffsetFetch JoinGroup Heartbeat EndTxn'.split(' ');
 const ERRORS = `NOT_ENOUGH_REPLICAS NOT_LEADER_OR_FOLLOWER REQUEST_TIMED_OUT MESSAGE_TOO_LARGE OFFSET_OUT_OF_RANGE
   TOPIC_AUTHORIZATION_FAILED NOT_COORDINATOR REBALANCE_IN_PROGRESS UNKNOWN_SERVER_ERROR`.split(/\s+/);

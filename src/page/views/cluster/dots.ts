@@ -49,7 +49,7 @@ export function drawMessages(canvas: HTMLCanvasElement): () => void {
 
 let lastDrawn: PageState['drawn'] = [];
 
-/** The messages of the last picture that have not started yet. */
+/** The messages of the last dashboard state that have not started yet. */
 function setOut({ drawn, drawnOverMs, picture }: PageState, nowMs: number): Dot[] {
   if (drawn === lastDrawn || picture === null) return [];
   lastDrawn = drawn;

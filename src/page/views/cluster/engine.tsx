@@ -1,4 +1,4 @@
-/** Where the log is when etcd orders the entries: there is no ring to draw then, and nothing here can be killed. */
+/** The panel for a log in etcd, which has no ring to draw and nothing that can be killed. */
 import type { JSX } from 'preact';
 import type { EtcdStatus } from '../../../index.js';
 import { whole } from '../../state/numbers.js';

@@ -44,7 +44,7 @@ function trafficText(traffic: DirectionTraffic | undefined, reconnects: number):
   return `${compact(deliveredPerSecond)} messages/s, ${counts}, connected again ${again}`;
 }
 
-/** What a direction has now is what the fields begin with. */
+/** The fields start with the direction's current faults. */
 function FaultForm({ selection: { from, to }, traffic }: Pick<LinkEditorProps, 'selection' | 'traffic'>): JSX.Element {
   const action = useAction();
   const { delayMs = 0, dropRate = 0 } = traffic?.report.faults ?? {};

@@ -110,7 +110,7 @@ function Cell({ direction, picture, traffic, selected, onSelect }: CellProps): J
   );
 }
 
-/** In words; '' where all is well. */
+/** Describes a direction's faults, or returns '' if it has none. */
 function stateOf(
   { from, to }: Selection,
   { links }: Picture,

@@ -9,7 +9,7 @@ import { usePolled } from '../../components/polling.js';
 
 interface NodeLog {
   readonly node: number;
-  /** Null: the node does not answer. */
+  /** Null if the node does not respond. */
   readonly entries: readonly LogEntry[] | null;
 }
 

@@ -1,4 +1,4 @@
-/** A row a node: what it is, where it stands in the log, and what can be done to it. */
+/** One row per Raft node: its role, its position in the log, and its actions. */
 import type { JSX } from 'preact';
 import { post } from '../../api.js';
 import type { NodePicture, Picture } from '../../../service/picture.js';

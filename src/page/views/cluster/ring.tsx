@@ -141,7 +141,7 @@ interface NodeMarkProps {
   readonly node: NodePicture;
   readonly place: Point;
   readonly leads: boolean;
-  /** Null: all are in one. */
+  /** The node's network partition group. Null if all nodes are in one. */
   readonly group: string | null;
 }
 

@@ -16,7 +16,7 @@ const PREVIEW_ROWS = 200;
 
 interface ResetOffsetsProps {
   readonly groupId: string;
-  /** Those that the group reads. */
+  /** The topics that the group reads. */
   readonly topics: readonly string[];
   readonly members: number;
   readonly onClose: () => void;

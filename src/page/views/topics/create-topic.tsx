@@ -9,7 +9,7 @@ import { Checkbox, NumberField, TextField } from '../../components/fields.js';
 import { usePolled } from '../../components/polling.js';
 import { go } from '../../location.js';
 
-/** Unless the user has set others on the brokers. */
+/** The default unless the user has set another on the brokers. */
 const DEFAULT_PARTITIONS = 3;
 const DEFAULT_REPLICAS = 3;
 const DEFAULTS_PATH = '/v1/topic-defaults';

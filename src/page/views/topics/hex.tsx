@@ -1,11 +1,11 @@
-/** Bytes that are no text. It says that they are bytes, since a text may look the same. */
+/** Shows binary data as hex. It is labelled as bytes, since a string may look the same. */
 import type { JSX } from 'preact';
 import { hexOf } from '../../state/message-text.js';
 
 interface HexProps {
   readonly base64: string;
   readonly most: number;
-  /** True: the end of the bytes may be missing. */
+  /** Whether the end of the bytes may be missing. */
   readonly isCut?: boolean;
 }
 

@@ -94,7 +94,7 @@ function inOrder(messages: readonly ServedMessage[], { isNewestFirst }: MessageQ
   return messages.toSorted((one, other) => direction * (one.timestamp - other.timestamp || one.offset - other.offset));
 }
 
-/** As the URL names a message. */
+/** Identifies a message in the URL. */
 function placeOf({ partition, offset }: ServedMessage): string {
   return `${partition}-${offset}`;
 }
@@ -123,7 +123,7 @@ function columnsOf(
   ];
 }
 
-/** A click anywhere in its row reaches it. */
+/** The control that opens a message. A click anywhere in its row activates it. */
 function Opener({ message, isOpen }: { readonly message: ServedMessage; readonly isOpen: boolean }): JSX.Element {
   return (
     <button

@@ -1,4 +1,4 @@
-/** Draws the way of a message that was just written: to the leader, and from there to each follower. */
+/** Draws the path of a message that was just written: to the leader, and from there to each follower. */
 import type { JSX } from 'preact';
 import type { CopiedMessage } from '../../../index.js';
 import { duration } from '../../state/numbers.js';

@@ -35,7 +35,7 @@ const FORMS: readonly (readonly [form: Form, name: string])[] = [
 ];
 
 interface MessageViewProps {
-  /** Where the service has the messages of the topic. */
+  /** The service's path for the topic's messages. */
   readonly path: string;
   /** The partition and the offset, such as `2-17`. */
   readonly place: string;

@@ -13,7 +13,7 @@ import { known } from '../../state/numbers.js';
 import { PARTITION_PROBLEMS } from '../../state/reason-text.js';
 
 interface PartitionsProps {
-  /** Null: those of all topics, without their offsets. */
+  /** The topic. If null, the partitions of all topics are shown, without their offsets. */
   readonly topic: string | null;
   readonly size: number;
 }
@@ -57,7 +57,7 @@ export function Partitions({ topic, size }: PartitionsProps): JSX.Element {
   );
 }
 
-/** Those that are not in sync are struck out. */
+/** Lists a partition's replicas. Those that are not in sync are struck out. */
 function replicasOf({ replicas, isr }: BrowsedPartition): (JSX.Element | string)[] {
   return replicas.flatMap((id, index) => [
     index === 0 ? '' : ', ',

@@ -64,7 +64,7 @@ export function Settings({ topic }: { readonly topic: string }): JSX.Element {
   );
 }
 
-/** Those of the topic come first, then those of the brokers, and then the usual ones. */
+/** Sorts the topic's own settings first, then those from the brokers, then the commonly changed ones. */
 function byUse(one: Setting, other: Setting): number {
   const rank = ({ key, isSet, source }: Setting): number =>
     isSet ? 0 : source === 'STATIC_BROKER_CONFIG' ? 1 : DEFAULT_SETTINGS.has(key) ? 2 : 3;

@@ -61,7 +61,7 @@ export function TopicView({ topic, tab }: TopicProps & { readonly tab: string | 
   );
 }
 
-/** Says that a new topic has the name. Offsets in the URL would hide its first messages, so they are removed. */
+/** Reports that the topic was re-created. Offsets in the URL would hide its first messages, so they are removed. */
 function Replacement({ row }: { readonly row: TopicRow | undefined }): JSX.Element | null {
   const id = row?.id;
   const known = useRef(id);

@@ -36,7 +36,7 @@ export function TopicsView(): JSX.Element {
 interface TopicListProps {
   readonly list: Paged<TopicRow>;
   readonly isSearch?: boolean;
-  /** True: with fewer columns. */
+  /** Shows fewer columns. */
   readonly isBrief?: boolean;
 }
 
