@@ -231,7 +231,12 @@ test('an unknown noun or verb is answered with the nearest one, and a noun alone
       new RegExp(`unknown command '${noun}x' \\(Did you mean .*\\b${noun}\\b`),
     );
     if (inner.length === 0) continue;
-    assertTold(noun, await run(noun), 2, new RegExp(`^conclave: ${noun}: a command is missing; try --help$`, 'm'));
+    assertTold(
+      noun,
+      await run(noun),
+      2,
+      new RegExp(`^conclave: "${noun}" needs a subcommand\\. Use --help to list them\\.$`, 'm'),
+    );
     for (const verb of inner) {
       const told = new RegExp(`unknown command '${verb}x' \\(Did you mean .*\\b${verb}\\b`);
       assertTold(verb, await run(`${noun} ${verb}x`), 2, told);
@@ -246,7 +251,7 @@ for (const [name, enough] of Object.entries(REMOTE)) {
       'nobody',
       await run(`${words} --url 127.0.0.1:0`),
       1,
-      /^conclave: no cluster at http:\/\/127\.0\.0\.1:0; start one with: conclave up$/m,
+      /^conclave: No cluster is running at http:\/\/127\.0\.0\.1:0\. Start one with: conclave up$/m,
     );
     for (const url of ['ftp://x', 'http://', 'http://a b', '::', 'http://u@h']) {
       assertTold(url, await run(`${words} --url ${url.replace(' ', '%%')}`), 2, /--url/);
@@ -258,17 +263,23 @@ for (const [name, enough] of Object.entries(REMOTE)) {
       response.writeHead(404, { 'content-type': 'text/html' }).end('<html>');
       return true;
     });
-    const strange = /^conclave: \S+ answers, but it is not a Conclave cluster: status 404$/m;
+    const strange = /^conclave: \S+ responds, but it is not a Conclave cluster\. It returned status 404\.$/m;
     assertTold('a page', await run(`${words} --url ${page.url}`), 1, strange);
     await using newer = await fakeService(cannedAnswers, (_call, response) => {
       response.setHeader('Conclave-Version', nextMinor());
       return false;
     });
-    const told = /^conclave: \S+ is conclave \d+\.\d+\.7, this command is [\d.]+; use the command of that version$/m;
+    const told =
+      /^conclave: \S+ is conclave \d+\.\d+\.7, but this command is [\d.]+\. Use a command of the cluster's version\.$/m;
     assertTold('newer', await run(`${words} --url ${newer.url}`), 1, told);
     await using silent = await fakeService({}, () => true);
     const late = await run(`${words} --url ${silent.url} --timeout 50ms`);
-    assertTold('silent', late, 124, /^conclave: timed out after 50ms: (GET|POST|DELETE|PATCH) \//m);
+    assertTold(
+      'silent',
+      late,
+      124,
+      /^conclave: Timed out after 50ms waiting for a response to (GET|POST|DELETE|PATCH) \//m,
+    );
   });
 }
 
@@ -292,7 +303,7 @@ test('a server that does not speak HTTP is reported as such', async () => {
   await once(server, 'listening');
   const { port } = server.address() as { port: number };
   const told =
-    /^conclave: http:\S+ answers, but it is not a Conclave cluster: it does not speak HTTP; --url takes .* Kafka broker$/m;
+    /^conclave: http:\S+ responds, but it is not a Conclave cluster\. It does not speak HTTP\. --url takes .* Kafka broker\.$/m;
   assertTold('SSH', await run(`status --url 127.0.0.1:${port}`), 1, told);
   server.close();
 });

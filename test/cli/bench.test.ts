@@ -37,7 +37,7 @@ test('a wrong flag is one line on stderr and exit 2, before anything is measured
 test('an invalid file to compare with is refused before anything is measured', async () => {
   const { exitCode, stderr } = await runCommand(['bench', '--compare', 'package.json']);
   assert.is(exitCode, 2);
-  assert.match(stderr, /^bench: package\.json is not what --json writes\n$/);
+  assert.match(stderr, /^bench: package\.json is not a file written by --json\.\n$/);
 });
 
 test('a run prints its figures, the changes, and last the goals, and writes all of it to a file', async () => {

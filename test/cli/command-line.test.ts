@@ -103,12 +103,12 @@ test('the address of the service, and when it requires a token', () => {
     assert.is(complaint(`up --listen ${address}`), 'accepted');
   }
   for (const address of ['0.0.0.0:1', '[::]:1', '10.0.0.1:1', 'my-machine:1', '127.example.org:1']) {
-    assert.match(complaint(`up --listen ${address}`), /so add --token$/);
+    assert.match(complaint(`up --listen ${address}`), /so --token is required\.$/);
   }
   assert.is(up('up --read-only').readOnly, true);
-  assert.is(complaint('up --token='), 'the token is empty');
-  assert.match(complaint('up --check --listen localhost:0'), /^--check serves no HTTP/);
-  assert.match(complaint('up --check --read-only'), /^--check serves no HTTP/);
+  assert.is(complaint('up --token='), 'The token is empty.');
+  assert.match(complaint('up --check --listen localhost:0'), /^--check does not serve HTTP/);
+  assert.match(complaint('up --check --read-only'), /^--check does not serve HTTP/);
 });
 
 test('the files that protect the brokers', () => {
@@ -120,7 +120,10 @@ test('the files that protect the brokers', () => {
     superUsers: ['a', 'b'],
   });
   assert.match(complaint('up --super-users a'), /^--super-users requires --sasl-users/);
-  assert.is(complaint('up --sasl-users u --super-users a,,b'), '--super-users takes names, separated by commas');
+  assert.is(
+    complaint('up --sasl-users u --super-users a,,b'),
+    '--super-users must be a comma-separated list of names.',
+  );
   for (const words of ['--tls-cert c', '--tls-key k']) {
     assert.is(complaint(`up ${words}`), '--tls-cert and --tls-key must be used together');
   }
@@ -169,7 +172,7 @@ test('the endpoints and the user of etcd', () => {
 test('options of one engine are refused with the other', () => {
   for (const words of ['--nodes 3', '--data d', '--durability os', '--wipe 1', '--check']) {
     const [flag = ''] = words.split(' ');
-    const message = `${flag} is for Raft nodes in this process: remove it, or --engine etcd`;
+    const message = `${flag} applies to Raft nodes in this process. Remove either it or --engine etcd.`;
     assert.is(complaint(`up --engine etcd ${words}`), message);
   }
   const flags = ['--endpoints a:1', '--prefix p', '--user u', '--password-file p', '--cacert c', '--cert d', '--key k'];
@@ -183,7 +186,7 @@ test('options of one engine are refused with the other', () => {
 
 test('migrate needs exactly one direction', () => {
   for (const words of ['', '--to etcd --from etcd']) {
-    const message = 'name the direction: --to kafka, --to etcd or --from etcd';
+    const message = 'Specify the direction: --to kafka, --to etcd or --from etcd.';
     assert.is(complaint(`migrate --data d ${words}`.trim()), message);
   }
   assert.is(complaint('migrate --data d --to etcd --nodes 3'), '--nodes requires --from');
@@ -194,9 +197,9 @@ test('migrate needs exactly one direction', () => {
 test('migrate to Kafka needs its address, and takes no option of etcd', () => {
   const toKafka = 'migrate --to kafka --bootstrap kafka:9092';
   assert.is(complaint('migrate --to kafka'), '--to kafka requires --bootstrap HOST:PORT, a broker of that cluster');
-  assert.is(complaint(`${toKafka} --prefix /p`), '--prefix is for etcd, not for --to kafka');
-  assert.is(complaint(`${toKafka} --data d --source-config f`), '--source-config is for a running cluster');
-  assert.match(complaint(`${toKafka} --data d --url a:1`), /^use either a folder or --url/);
+  assert.is(complaint(`${toKafka} --prefix /p`), '--prefix applies to etcd, not to --to kafka.');
+  assert.is(complaint(`${toKafka} --data d --source-config f`), '--source-config applies only to a running cluster.');
+  assert.match(complaint(`${toKafka} --data d --url a:1`), /^Use either a folder or --url/);
   for (const words of ['--bootstrap kafka:9092', '--topic t', '--dry-run', '--command-config f', '--url a:1']) {
     const [flag = ''] = words.split(' ');
     assert.is(complaint(`migrate --data d --to etcd ${words}`), `${flag} requires --to kafka`);
@@ -222,7 +225,7 @@ test('durations: seconds, or with a unit', () => {
 
 test('counts outside their range name the option and the range', () => {
   for (const text of ['0', '10', '1.5', 'three', '0x3', '-1', 'NaN']) {
-    assert.match(complaint(`up --nodes=${text}`), /--nodes <count>.*'.*It must be a whole number from 1 to 9\.$/);
+    assert.match(complaint(`up --nodes=${text}`), /--nodes <count>.*'.*It must be an integer from 1 to 9\.$/);
   }
   assert.match(complaint('up --brokers 1001'), /from 1 to 1000/);
 });
@@ -234,10 +237,10 @@ test('an unknown option or command proposes the nearest', () => {
   assert.match(complaint('up --log-level loud'), /'loud' is invalid\. Allowed choices are trace, debug,/);
   assert.match(complaint('up extra'), /too many arguments/);
   assert.match(complaint('up --topics'), /argument missing/);
-  assert.is(complaint(''), 'a command is missing; try: conclave up');
+  assert.is(complaint(''), 'A command is missing. Try: conclave up');
   assert.is(
     complaint('--url http://127.0.0.1:7400 status'),
-    "unknown option '--url'; it must follow the command: conclave COMMAND --url …",
+    "Unknown option '--url'. It must follow the command: conclave COMMAND --url …",
   );
 });
 
@@ -322,16 +325,16 @@ test('everything after bench is passed to the benchmark in its order', () => {
 });
 
 test('a command for a folder names the argument that is missing', () => {
-  assert.match(complaint('snapshot'), /a command is missing/);
+  assert.match(complaint('snapshot'), /needs a subcommand/);
   assert.match(complaint('log dmp d'), /unknown command 'dmp'.*dump/);
-  assert.match(complaint('snapshot restore f'), /required option '--data <folder>' not specified/);
+  assert.match(complaint('snapshot restore f'), /Required option '--data <folder>' not specified/);
   assert.match(complaint('recover --data d'), /required option '--from-node <id>' not specified/);
   assert.match(complaint('recover --data d --from-node 2'), /loses all entries that node 2 lacks.*--accept-data-loss/);
   assert.match(complaint('repair'), /missing required argument 'folder'/);
   assert.match(complaint('import'), /missing required argument 'file'/);
-  assert.match(complaint('import d f g'), /too many arguments: import takes a file/);
-  assert.match(complaint('export d --format kcat --url other:1'), /use either a folder or --url/);
-  assert.match(complaint('import d f --broker-offset one'), /It must be a whole number\.$/);
+  assert.match(complaint('import d f g'), /Too many arguments: import takes a file/);
+  assert.match(complaint('export d --format kcat --url other:1'), /Use either a folder or --url/);
+  assert.match(complaint('import d f --broker-offset one'), /It must be an integer\.$/);
   assert.match(complaint('export d'), /required option '--format <format>' not specified/);
   assert.match(complaint('export d --format csv'), /Allowed choices are kcat, strimzi, reassignment/);
 });

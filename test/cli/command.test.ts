@@ -25,14 +25,14 @@ test('an unknown flag, no command: one line on stderr, exit 2', async () => {
     2,
     /^conclave: unknown option '--nodez' \(Did you mean --nodes\?\)$/m,
   );
-  assertFailure(await runCommand([]), 2, /^conclave: a command is missing/);
+  assertFailure(await runCommand([]), 2, /^conclave: A command is missing/);
 });
 
 test('a file that cannot be read or parsed: one line that names it, exit 2', async () => {
   assertFailure(
     await runCommand(['up', '--topics', 'no-such.yaml']),
     2,
-    /^conclave: cannot read no-such.yaml: no such file$/m,
+    /^conclave: Cannot read no-such.yaml: no such file\.$/m,
   );
   const broken = await writeTopics(folder, 'broken', 'kind: KafkaTopic', 'metadata: {name: a');
   assertFailure(await runCommand(['up', '--topics', broken]), 2, /^conclave: .*broken.yaml:\d+: not valid YAML: /);
@@ -76,7 +76,7 @@ test('a time-out: one line, exit 124', async () => {
   assertFailure(
     await runCommand(['up', '--check', '--timeout', '5ms']),
     124,
-    /^conclave: timed out after 5ms: Starting 3 nodes; a longer --timeout allows more$/m,
+    /^conclave: Timed out after 5ms: Starting 3 nodes\. Raise --timeout to allow more time\.$/m,
   );
 });
 

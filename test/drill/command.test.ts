@@ -138,14 +138,14 @@ test('after SIGTERM the results so far are printed and kept', async () => {
 
 test('a drill that cannot be run has another exit code than 0 and 1', async () => {
   const cases: [string[], number, RegExp][] = [
-    [['--only', 'outages', '--', 'true'], 2, /the nearest is outage/],
+    [['--only', 'outages', '--', 'true'], 2, /Did you mean "outage"/],
     [['--data', 'folder', '--', 'true'], 2, /remove --data/],
     [[], 2, /drill needs a command/],
     [['--shard', '3/2', '--', 'true'], 2, /like 2\/4/],
     [['--jobs', '2', '--port', '9092', '--', 'true'], 2, /cannot share a port/],
-    [['--known', 'no-such-file', '--', 'true'], 2, /--update-known writes it/],
+    [['--known', 'no-such-file', '--', 'true'], 2, /--update-known to write it/],
     [['--brokers', '1', '--', 'sh', '-c', 'echo broken; exit 1'], 3, /\| broken\n.*failed without any fault/],
-    [['--brokers', '1', '--', 'true'], 3, /no Kafka client connected.*--env.*--port/],
+    [['--brokers', '1', '--', 'true'], 3, /No Kafka client connected.*--env.*--port/],
     [['--brokers', '1', '--', 'no-such-program'], 127, /command not found/],
   ];
   for (const [words, code, message] of cases) {

@@ -162,12 +162,12 @@ test('a budget leaves out what does not fit, and names it', async () => {
     [true, ['ack-lost:shop-*:orders passed'], ['outage:shop-*:orders']],
   );
   assert.match(report.text, /Not tried\n {2}outage:shop-\*:orders \(beyond the budget\)[^]*--all tries them/);
-  assert.match(await refusalOf(() => new Promise(() => undefined), { budgetMs: 1 }), 'the budget was spent');
+  assert.match(await refusalOf(() => new Promise(() => undefined), { budgetMs: 1 }), 'The budget was spent');
 });
 
 test('a drill that cannot be run says why', async () => {
   const onlyHelpers: DrilledTest = (cluster) => cluster.topic('orders').send('first', PATIENT);
-  assert.match(await refusalOf(onlyHelpers), /^InvalidArgument: no Kafka client connected/);
+  assert.match(await refusalOf(onlyHelpers), /^InvalidArgument: No Kafka client connected/);
   const needsOnePartition: DrilledTest = async (cluster) => {
     await send(cluster, 'orders');
     const { length } = await cluster.store().listPartitions('orders');
@@ -184,7 +184,7 @@ test('a drill that cannot be run says why', async () => {
   };
   assert.match(await refusalOf(choosesItself), /without any fault\n.*no database/);
   assert.match(await refusalOf(() => new Promise(() => undefined), { timeoutMs: 1 }), /did not end within/);
-  assert.match(await refusalOf(onlyHelpers, { clients: [] } as DrillOptions), /the nearest is client/);
+  assert.match(await refusalOf(onlyHelpers, { clients: [] } as DrillOptions), /Did you mean "client"/);
   const stop = new AbortController();
   assert.match(await refusalOf(() => new Promise(() => stop.abort()), { signal: stop.signal }), /^Aborted/);
 });

@@ -89,9 +89,9 @@ test('a check that cannot work says what to do', async () => {
   await using other = await fakeService({});
   const idle = ['--service', 'sleep 600'];
   const cases: [string[], number, RegExp][] = [
-    [['run', ...idle, '--ready', new URL(other.url).host], 1, /something answers at 127\S+ before the service has/],
-    [['drill', ...idle, '--timeout', '2s', '--ready', other.url], 3, /not ready at .*: it answered with 404; check/],
-    [['run', '--ready', '8080'], 2, /--ready needs the command/],
+    [['run', ...idle, '--ready', new URL(other.url).host], 1, /Something responds at 127\S+ before the service has/],
+    [['drill', ...idle, '--timeout', '2s', '--ready', other.url], 3, /not ready at .*: it responded with 404\. Check/],
+    [['run', '--ready', '8080'], 2, /--ready needs a service/],
     [['drill', ...idle, '--jobs', '2', '--ready', '8080'], 2, /cannot share a port.*808\{job\}/],
   ];
   for (const [words, code, message] of cases) {

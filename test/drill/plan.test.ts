@@ -101,11 +101,11 @@ test('a service that only writes is crashed with all, or if nothing else is name
 test('a drill that would check nothing is refused', () => {
   assert.throws(
     () => plan(twice(QUIET), { clients: ['biling'] }),
-    /no client has the id "biling"; the test has "billing"/,
+    /No client has the id "biling"\. The test has "billing"/,
   );
   assert.throws(() => plan(twice(QUIET), { only: ['outage:billing:bils'] }), /it has outage:billing:bills/);
-  assert.throws(() => plan(twice(QUIET), { only: ['ack-lsot'] }), /the nearest is ack-lost/);
-  assert.throws(() => plan(twice(QUIET), { skip: ['*'] }), /every fault is skipped/);
+  assert.throws(() => plan(twice(QUIET), { only: ['ack-lsot'] }), /Did you mean "ack-lost"/);
+  assert.throws(() => plan(twice(QUIET), { skip: ['*'] }), /Every fault is skipped/);
   assert.throws(() => plan(twice(recordingOf([request(1, 'Metadata')]))), /neither write nor read/);
 });
 

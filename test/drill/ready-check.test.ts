@@ -35,7 +35,7 @@ test('localhost is either family, and a URL must not give an error', async () =>
     const urls = [200, 302, 503].map((status) => `http://localhost:${port}/${status}`);
     const answers = await Promise.all([`${port}`, ...urls].map(ask));
     await once(server.close(), 'close');
-    assert.equal(answers, [null, null, null, 'it answered with 503']);
+    assert.equal(answers, [null, null, null, 'it responded with 503']);
   }
 });
 

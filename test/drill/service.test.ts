@@ -178,7 +178,7 @@ test('with listeners of the user, a test with a client of its own needs --client
   const words = ['drill', ...CLUSTER, '--set', 'listeners=PLAINTEXT://127.0.0.1:0', ...service(), '--plan'];
   const unclear = await runCommand([...words, ...TEST], { TEST_ID: 'checker' });
   assert.is(unclear.exitCode, 3);
-  assert.match(unclear.stderr, /only --client can tell .*"shared", and then came "checker"/);
+  assert.match(unclear.stderr, /only --client can tell .*"shared"\. New clients: "checker"/);
   const named = await runCommand([...words, '--client', 'shared', ...TEST], { TEST_ID: 'checker' });
   assert.match(named.stdout, 'service-killed-before-commit:shared:relay');
   assert.not.match(named.stdout, 'checker');

@@ -81,7 +81,7 @@ onEtcd('TLS: a store needs a certificate of the authority, and the error names t
   assert.is(foreign.code, 'NoLeader');
   const absent = await refusalOf({ ...secured(certificates), keyFile: `${certificates.keyFile}.absent` });
   assert.is(absent.code, 'InvalidArgument');
-  assert.match(absent.message, '.absent cannot be read');
+  assert.match(absent.message, /^Cannot read \S+\.absent: /);
 });
 
 const user = { name: 'conclave', password: 'secret', prefix: '/mine/' };

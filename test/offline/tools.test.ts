@@ -191,7 +191,7 @@ test('an invalid path is InvalidArgument', async () => {
 
 test('a log is dumped by node, even while it is in use, with its damage at the end', () =>
   withDataDir(async (dataDir) => {
-    assert.throws(() => [...dumpLog(dataDir)], /holds no log/);
+    assert.throws(() => [...dumpLog(dataDir)], /contains no log/);
     await filled(dataDir);
     const lines = [...dumpLog(dataDir)];
     assert.equal([...new Set(lines.map(({ node }) => node))], [1, 2, 3]);

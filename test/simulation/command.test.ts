@@ -46,7 +46,7 @@ test('help is not an error, and invalid arguments are explained with the usage',
   assert.match(stdout, /^Usage: conclave simulate/);
   const refused = run('--seeds', '0');
   assert.is(refused.status, 2);
-  assert.match(refused.stderr, /--seeds takes a whole number from 1 to 4294967295, not 0\n\nUsage:/);
+  assert.match(refused.stderr, /--seeds must be an integer from 1 to 4294967295, but got "0"\.\n\nUsage:/);
 });
 
 test('each argument is read, and refused by name', () => {

@@ -81,7 +81,7 @@ test('after a snapshot, the next batch is accepted with any name, and then names
   const end = headAfter(log[5] as LogBatch);
   assert.throws(() => {
     tail.confirmEnd({ ...end, batch: 'other/1' });
-  }, /another batch than before ends at \d+: it was replaced/);
+  }, /a different batch now ends at \d+, so the log was replaced/);
   tail.confirmEnd(end);
   assert.equal(tail.head, end);
 });

@@ -63,7 +63,7 @@ test('--wipe: a node that refuses its files is reported, and filled again from t
   summaryOf(await runCommand(['up', '--data', data, '--check', '-o', 'json', ...(await smallCluster(folder))]));
   await writeFile(join(data, 'node-2', 'identity.json'), 'nothing');
   const told =
-    /^conclave: node 2 is stopped: .*identity.json is damaged.*; --wipe 2 restores it from the other nodes$/m;
+    /^conclave: Node 2 is stopped: .*identity.json is damaged.*\. Use --wipe 2 to restore it from the other nodes\.$/m;
   assertFailure(await runCommand(['up', '--data', data, '--check', '-o', 'json']), 1, told);
   const summary = summaryOf(await runCommand(['up', '--data', data, '--wipe', '2', '--check', '-o', 'json']));
   assert.is(summary.equal, true);
@@ -119,7 +119,7 @@ test('folders: dump, save, inspect, restore, recover, repair', async () => {
   assert.match(lost.stdout, /^node 1 missing\nnode 2 missing\nnode 3 intact$/m);
   assert.match(
     lost.stderr,
-    /^conclave: lost: all entries after \d+; nothing was changed; to keep the log of one node, use conclave recover/,
+    /^conclave: Lost: all entries after \d+\. Nothing was changed\. To keep the log of one node, run: conclave recover/,
   );
   const words = ['recover', '--data', data, '--from-node', '3'];
   assertFailure(await runCommand(words), 2, /--accept-data-loss$/m);

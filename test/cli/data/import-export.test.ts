@@ -79,7 +79,7 @@ test('a topic whose name collides with an existing one is found before anything 
   assert.match(await printed('import', data, await file('dot.yaml', topic('a.b', '{}'))), /^1 topic created$/m);
   const { exitCode, stderr } = await runCommand(['import', data, await file('line.yaml', topic('a_b', '{}'))]);
   assert.is(exitCode, 1);
-  assert.match(stderr, /^conclave: topic "a_b" refused: InvalidArgument: .*a\.b.*; nothing was changed\n$/);
+  assert.match(stderr, /^conclave: topic "a_b" refused: InvalidArgument: .*a\.b.*\. Nothing was changed\.\n$/);
 });
 
 test('if one topic would be refused, nothing is done, and all refusals are reported', async () => {
@@ -93,7 +93,7 @@ test('if one topic would be refused, nothing is done, and all refusals are repor
     assert.is(stdout, '');
     const [greedy, collision, ...others] = stderr.split('\n');
     assert.match(greedy ?? '', /^conclave: topic "greedy" refused: NotEnoughBrokers: /);
-    assert.match(collision ?? '', /^conclave: topic "a\.b" refused: InvalidArgument: .*; nothing was changed$/);
+    assert.match(collision ?? '', /^conclave: topic "a\.b" refused: InvalidArgument: .*\. Nothing was changed\.$/);
     assert.equal(others, ['']);
   }
   assert.equal(await readMetadata(data), before);
@@ -105,7 +105,10 @@ test('kcat metadata: brokers and partitions are imported unchanged, and a broker
   const path = await file('kcat.json', KCAT);
   const { exitCode, stderr } = await runCommand(['import', data, path]);
   assert.is(exitCode, 2);
-  assert.match(stderr, /kcat\.json: broker 0: ids begin at 1 here; --broker-offset 1 makes it broker 1\n$/);
+  assert.match(
+    stderr,
+    /kcat\.json: Broker id 0 is invalid\. Broker ids start at 1 in Conclave\. Use --broker-offset 1 to make it broker 1\.\n$/,
+  );
   assert.is(
     await printed('import', data, path, '--broker-offset', '1'),
     '3 brokers registered, 1 fenced\n1 topic created\n',
@@ -126,7 +129,7 @@ test('kcat metadata: brokers and partitions are imported unchanged, and a broker
   assert.equal(readKcatMetadata(exported), readKcatMetadata(KCAT), 'and out again');
   assert.match(
     (await runCommand(['export', data, '--format', 'kcat', '--broker-offset', '-2'])).stderr,
-    /^conclave: --broker-offset: broker 1 would be -1\n$/,
+    /^conclave: --broker-offset would give broker 1 the invalid id -1\.\n$/,
   );
   assert.is(
     await printed('import', data, path, '--broker-offset', '1'),
@@ -153,7 +156,7 @@ test('a topic with partitions that were not created yet is exported as kcat meta
   assert.equal(Object.keys(partitions), ['kept:0', 'kept:1', 'sparse:1']);
   assert.is(await printed('export', copy, '--format', 'kcat'), exported);
   const beyond = await runCommand(['export', data, '--format', 'kcat', '--broker-offset', '1']);
-  assert.match(beyond.stderr, /^conclave: --broker-offset: broker 2147483647 would be 2147483648\n$/);
+  assert.match(beyond.stderr, /^conclave: --broker-offset would give broker 2147483647 the invalid id 2147483648\.\n$/);
 });
 
 test('a reassignment is completed if all replicas are in sync, else started; bad ones are refused first', async () => {
@@ -196,9 +199,9 @@ test('a reassignment is completed if all replicas are in sync, else started; bad
     stderr,
     [
       'conclave: partition kept:1 refused: InvalidAssignment: broker 9 is not registered',
-      'conclave: partition kept:2 refused: PartitionNotFound: topic kept has no partition 2',
-      'conclave: partition none:0 refused: TopicNotFound: topic none does not exist',
-      'conclave: partition kept:7 refused: PartitionNotFound: topic kept has no partition 7; nothing was changed',
+      'conclave: partition kept:2 refused: PartitionNotFound: Topic "kept" has no partition 2.',
+      'conclave: partition none:0 refused: TopicNotFound: Topic "none" does not exist.',
+      'conclave: partition kept:7 refused: PartitionNotFound: Topic "kept" has no partition 7. Nothing was changed.',
       '',
     ].join('\n'),
   );
@@ -259,7 +262,7 @@ test('up starts the brokers of a kcat file, and starts others only on request', 
   assert.is(refused.exitCode, 2);
   assert.match(
     refused.stderr,
-    /moves-only\.json: a reassignment file contains no topics; use it with conclave import\n$/,
+    /moves-only\.json: A reassignment file contains no topics\. Use it with conclave import\.\n$/,
   );
 });
 
@@ -269,11 +272,11 @@ test('an unreadable file is refused with its reason', async () => {
       () => '',
       (error: unknown) => String(error),
     );
-  assert.is(await reasonOf('/no/such/file.yaml'), 'CommandError: cannot read /no/such/file.yaml: no such file');
-  assert.is(await reasonOf('/'), 'CommandError: cannot read /: it is a folder');
+  assert.is(await reasonOf('/no/such/file.yaml'), 'CommandError: Cannot read /no/such/file.yaml: no such file.');
+  assert.is(await reasonOf('/'), 'CommandError: Cannot read /: it is a folder.');
   assert.is(
     await reasonOf(process.execPath),
-    `CommandError: cannot read ${process.execPath}: not text in UTF-8 or UTF-16`,
+    `CommandError: Cannot read ${process.execPath}: it is not UTF-8 or UTF-16 text.`,
   );
 });
 

@@ -41,16 +41,16 @@ async function inAndOut(cluster: Cluster, url: string, folder: string): Promise<
 
   const greedy = await runCommand(['import', await file('greedy.yaml', topic('g', '{replicas: 7}')), ...there]);
   assert.is(greedy.exitCode, 1);
-  assert.match(greedy.stderr, /^conclave: topic "g" refused: NotEnoughBrokers: .*; nothing was changed\n$/);
+  assert.match(greedy.stderr, /^conclave: topic "g" refused: NotEnoughBrokers: .*\. Nothing was changed\.\n$/);
   const stranger = await runCommand(['export', '--format', 'kcat'], { CONCLAVE_URL: url });
   assert.equal([stranger.exitCode, stranger.stdout], [1, '']);
   assert.match(stranger.stderr, /^conclave: Unauthorized: .* --token or CONCLAVE_TOKEN\n$/);
   const nobody = await runCommand(['import', yaml, '--url', '127.0.0.1:0']);
   assert.equal([nobody.exitCode, nobody.stdout], [1, '']);
-  assert.is(nobody.stderr, 'conclave: no cluster at http://127.0.0.1:0; start one with: conclave up\n');
+  assert.is(nobody.stderr, 'conclave: No cluster is running at http://127.0.0.1:0. Start one with: conclave up\n');
   const both = await runCommand(['import', folder, yaml, '--url', url]);
   assert.is(both.exitCode, 2);
-  assert.match(both.stderr, /^conclave: use either a folder or --url: .*\n$/);
+  assert.match(both.stderr, /^conclave: Use either a folder or --url\. .*\n$/);
 }
 
 /**

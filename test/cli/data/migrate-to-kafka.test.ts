@@ -47,12 +47,12 @@ test('a target that cannot be used is named with what to do', () =>
       await new Promise((resolve) => web.once('listening', resolve));
       const { port } = web.address() as AddressInfo;
       const message = await refusal(to(`127.0.0.1:${port}`));
-      assert.match(message, /does not answer as a Kafka broker; check the port in --bootstrap/);
+      assert.match(message, /does not respond as a Kafka broker\. Check the port in --bootstrap/);
     } finally {
       web.close();
     }
     const missing = await refusal([...to('127.0.0.1:1'), '--command-config', join(folder, 'none')], 2);
-    assert.match(missing, /^conclave: cannot read .*none: no such file\n$/);
+    assert.match(missing, /^conclave: Cannot read .*none: no such file\.\n$/);
   }));
 
 test('a share group moves with its start offsets, or is named if the target has no share groups', () =>
@@ -119,7 +119,7 @@ test('a cluster before Kafka 2.8 is refused at once', () => {
     const message = await refusal(['migrate', '--to', 'kafka', '--data', 'none', '--bootstrap', address]);
     assert.match(
       message,
-      /does not know Produce in version 9; the cluster must speak the protocol of Kafka 2.8 or later/,
+      /does not know Produce in version 9\. The cluster must support the protocol of Kafka 2.8 or later/,
     );
   });
 });
@@ -151,7 +151,7 @@ async function movesWithPassword(target: Cluster, data: string, folder: string):
   ];
   writeFileSync(join(folder, 'ca.pem'), must(target.caCertificate, 'a certificate'));
   const tls = ['security.protocol=SASL_SSL', `ssl.truststore.location=${join(folder, 'ca.pem')}`];
-  assert.match(await refusal(words), /it may require TLS or a password: see --command-config\n$/);
+  assert.match(await refusal(words), /It may require TLS or a password: see --command-config\.\n$/);
   assert.match(
     await refusal(configured('no-ca', 'security.protocol=SSL')),
     /unable to verify the first certificate.*; check .*TLS in --command-config/,
@@ -204,7 +204,7 @@ test('a target that allows only smaller messages is named with what to do', () =
         await using source = await startCluster({ ...TERMS, dataDir: data, brokers: 1 });
         await source.topic('orders').send({ value: 'x'.repeat(1_000) });
       }
-      const advice = 'raise max.message.bytes of this topic in the target, and repeat the command';
+      const advice = 'Raise max.message.bytes for this topic in the target, and repeat the command.';
       const reason = `partition 0 of topic orders: MESSAGE_TOO_LARGE; ${advice}`;
       const missing = ['offsets 1 to 1 of partition 0 of topic orders', 'the offsets of consumer groups'];
       const lines = [...missing.map((what) => `${what} are not copied`), reason];

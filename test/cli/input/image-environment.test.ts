@@ -117,7 +117,7 @@ test('a missing file and a user without a password get a warning', async () => {
   assert.equal(await usersOf(environment, warnings), ['user:p', 'user:p']);
   assert.match(
     warnings.join('\n'),
-    /^KAFKA_CLIENT_PASSWORDS_FILE is ignored: .*no such file\nKAFKA_INTER_BROKER_USER cannot log in.*$/,
+    /^KAFKA_CLIENT_PASSWORDS_FILE is ignored: .*no such file\.\nKAFKA_INTER_BROKER_USER cannot log in.*$/,
   );
 });
 

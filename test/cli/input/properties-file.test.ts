@@ -71,7 +71,7 @@ test('a certificate is found on one line, on continued lines and in files of any
 
 test('a protocol under a name in other letters is refused, so that nothing is sent unprotected', async () => {
   const refusal = await readClientSecurity(file('upper', 'SECURITY_PROTOCOL=SSL')).then(() => '', String);
-  assert.match(refusal, 'SECURITY_PROTOCOL must be written security.protocol');
+  assert.match(refusal, 'SECURITY_PROTOCOL must be spelled security.protocol');
 });
 
 test.run();

@@ -98,10 +98,10 @@ test('a terminal gets binary keys, values and headers as hex, and a pipe their b
 
 test('options that cannot take effect are refused', () => {
   assert.match(complaintOf('topic consume a -f %v{hex}'), /without modifiers/);
-  assert.match(complaintOf('topic consume a -J -K :'), /JSON has every part/);
+  assert.match(complaintOf('topic consume a -J -K :'), /JSON output includes every part/);
   assert.match(complaintOf('topic consume a --offset @soon'), /A time must be/);
   assert.match(complaintOf('topic produce a -f %p%v'), /must be json, or like/);
-  assert.match(complaintOf('group reset-offsets a'), /give --to or --shift-by/);
+  assert.match(complaintOf('group reset-offsets a'), /Specify --to or --shift-by/);
   assert.match(complaintOf('group reset-offsets a --to -3'), /use --shift-by/);
 });
 

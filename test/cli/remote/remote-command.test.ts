@@ -42,10 +42,10 @@ test('colours appear only on a terminal or on request', async () => {
 
 test('without a cluster: exit code 1, and a line that says how to start one', async () => {
   for (const words of ['status', 'health', 'topic create orders', 'watch']) {
-    const told = /^conclave: no cluster at http:\/\/127\.0\.0\.1:0; start one with: conclave up$/m;
+    const told = /^conclave: No cluster is running at http:\/\/127\.0\.0\.1:0\. Start one with: conclave up$/m;
     assertFailure(await runCommand(words.split(' '), NOBODY), 1, told);
   }
-  assertFailure(await runCommand(['status', '--url', 'no.such.host.invalid']), 1, /no cluster at .*invalid/);
+  assertFailure(await runCommand(['status', '--url', 'no.such.host.invalid']), 1, /No cluster is running at .*invalid/);
 });
 
 test('errors of the cluster are printed with their code, including time-outs', async () => {
@@ -92,7 +92,8 @@ test('the token is sent unchanged', async () => {
 test('another version and another program each cause a single line', async () => {
   const newer = { ...cannedAnswers, 'GET /status': { version: '9.1.0', status: {} }, 'GET /topics': { items: [] } };
   await using service = await fakeService(newer);
-  const told = /^conclave: http:\S+ is conclave 9\.1\.0, this command is \S+; use the command of that version$/m;
+  const told =
+    /^conclave: http:\S+ is conclave 9\.1\.0, but this command is \S+\. Use a command of the cluster's version\.$/m;
   for (const words of ['status', 'topic list', 'group describe none']) {
     assertFailure(await runCommand(words.split(' '), at(service)), 1, told);
   }
@@ -106,7 +107,7 @@ test('another version and another program each cause a single line', async () =>
     return true;
   });
   for (const words of ['status', 'topic list', 'node kill 2', 'watch']) {
-    const strange = /^conclave: http:\S+ answers, but it is not a Conclave cluster: status 200$/m;
+    const strange = /^conclave: http:\S+ responds, but it is not a Conclave cluster\. It returned status 200\.$/m;
     assertFailure(await runCommand(words.split(' '), at(other)), 1, strange);
   }
 });
@@ -114,7 +115,11 @@ test('another version and another program each cause a single line', async () =>
 test('an answer that does not come: 124 with --timeout, and 130 with Ctrl-C', async () => {
   await using service = await fakeService({}, () => true);
   const words = ['topic', 'list', '--timeout', '100ms'];
-  assertFailure(await runCommand(words, at(service)), 124, /^conclave: timed out after 100ms: GET \/topics$/m);
+  assertFailure(
+    await runCommand(words, at(service)),
+    124,
+    /^conclave: Timed out after 100ms waiting for a response to GET \/topics\.$/m,
+  );
   const before = service.asked.length;
   const command = startCommand(['topic', 'list'], at(service));
   await eventually(() => service.asked.length > before, 'the request');
@@ -128,7 +133,7 @@ test('if the connection breaks during a change, the outcome is reported as unkno
     response.destroy();
     return true;
   });
-  const told = /did not answer: the other side closed the connection; the change may have taken effect; --url/;
+  const told = /did not respond: the other side closed the connection\. The change may have taken effect\. --url/;
   assertFailure(await runCommand(['node', 'add'], at(service)), 1, told);
 });
 
@@ -169,7 +174,7 @@ test('watch: events as lines, to the end of the stream', async () => {
   });
   const text = await runCommand(['watch', '--from-index', '6'], at(service));
   assert.is(text.exitCode, 1);
-  assert.match(text.stderr, /^conclave: the cluster at \S+ closed the stream\n$/);
+  assert.match(text.stderr, /^conclave: The cluster at \S+ closed the event stream\.\n$/);
   assert.match(
     text.stdout,
     /^[\d:.]+ {2}leader {6}node 2 leads term 3\n[\d:.]+ {2}metadata {4}#8 topic orders created\n$/,

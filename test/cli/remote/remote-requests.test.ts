@@ -145,7 +145,7 @@ test('the flags of faults become the members of their bodies', async () => {
     'partition move-leader orders:0 2': '["POST /leaders",{"topic":"orders","partition":0,"broker":2}]',
   };
   for (const [words, sent] of Object.entries(expected)) assert.is(JSON.stringify((await runVerb(words)).sent), sent);
-  assert.match(complaintOf('request disturb --after-effect'), /give --error or --delay/);
+  assert.match(complaintOf('request disturb --after-effect'), /Specify --error, --delay/);
 });
 
 for (const [words, ...sent] of asked) {
@@ -177,7 +177,7 @@ test('a verb with a missing or wrong argument names it', () => {
     ['topic create orders --partition 3', /unknown option '--partition' \(Did you mean --partitions\?\)/],
     ['topic create', /missing required argument 'name'/],
     ['topic create a b', /too many arguments/],
-    ['topic', /a command is missing/],
+    ['topic', /needs a subcommand/],
     ['topic create orders --partitions 0', /from 1 to/],
     ['topic create orders --config retention.ms', /--config 'retention\.ms' must be KEY=VALUE/],
     ['topic create orders --config retention.msx=5', /--config: .*retention\.msx.*nearest is retention\.ms/],
@@ -187,21 +187,21 @@ test('a verb with a missing or wrong argument names it', () => {
     ['topic describe ..', /"\.\." is not a valid name/],
     ['topic list -o yaml', /Allowed choices are table, wide, json/],
     ['partition reassign', /name a partition/],
-    ['partition reassign orders:0', /name the new brokers/],
+    ['partition reassign orders:0', /Specify the new brokers/],
     ['partition reassign orders', /It must be like orders:0/],
     ['partition reassign orders:0 a,b', /It must be like 1,2,3/],
     ['partition reassign orders:0 1,2 --cancel', /without brokers/],
-    ['partition reassign --file /nowhere/moves.json', /moves\.json: cannot be read/],
-    ['partition elect --unclean', /name the partitions/],
+    ['partition reassign --file /nowhere/moves.json', /Cannot read \S+moves\.json/],
+    ['partition elect --unclean', /the partitions must be named/],
     ['broker register x y', /number/],
     ['node kill', /missing required argument 'id'/],
     ['node kill two', /number of a node, or: leader|It must be/],
     ['link cut 1', /missing required argument 'b'/],
-    ['link cut 1 2 --from 3', /--from 3: the ends of this link are 1 and 2/],
-    ['link drop 1 2 110%', /a share such as 0\.1 or 10%/],
+    ['link cut 1 2 --from 3', /--from must be an end of this link \(1 or 2\), but got 3/],
+    ['link drop 1 2 110%', /a fraction such as 0\.1 or 10%/],
     ['link delay 1 2 soon', /It must be a time such as/],
     ['link partition 1,2', /at least two groups/],
-    ['link heal 1', /name both ends/],
+    ['link heal 1', /Specify both ends/],
     ['watch --include everything', /cluster,metadata,status/],
     ['watch --from-index -1', /argument missing|whole number/],
   ];

@@ -130,7 +130,7 @@ test('the verbs register, check, list, show and delete', async () => {
     assert.match(await schema('show orders-value'), /^1 NotFound: .* conclave schema list$/);
     assert.match(await schema(`register offers @next.avsc --reference anything=money`), /^0 /);
     assert.match(await schema(`register offers @avro/orders-value.avsc`), /^0 .* version 2/);
-    assert.match(await schema('check a @absent'), /^2 cannot read /);
+    assert.match(await schema('check a @absent'), /^2 Cannot read /);
   } finally {
     up.child.kill();
     await up.ended;

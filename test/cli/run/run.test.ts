@@ -209,7 +209,7 @@ test('a command that cannot be started has the exit code of a shell', async () =
       return `${exitCodeOf(error)} ${describeError(error)}`;
     }
   };
-  assert.match(await failure('npm test'), /^127 command not found: npm test; .* sh -c/);
+  assert.match(await failure('npm test'), /^127 Command not found: npm test\. .* sh -c/);
   assert.match(await failure(`${mainFile}/below`), /^127 command not found/);
   assert.match(await failure('/'), /^126 cannot run \/: it is not executable/);
 });

@@ -28,11 +28,11 @@ test('a file of users has a name and a password on each line', async () => {
   const users = { alice: 'a:b = c', bob: ' x' };
   assert.equal(JSON.parse(await read('\ufeffalice:a:b = c\r\n\r\nbob: x\n')), { sasl: { users } });
   assert.match(await read('alice:one\nhidden\n'), `${usersFile}:2: must be NAME:PASSWORD"`);
-  assert.match(await read('alice:one\nalice:hidden'), `${usersFile}:2: the user alice has two lines"`);
-  assert.match(await read(''), 'it must name a user');
-  assert.match(await read(Uint8Array.of(0xff, 0xff)), `cannot read ${usersFile}: it is not a text`);
+  assert.match(await read('alice:one\nalice:hidden'), `${usersFile}:2: User \\"alice\\" appears twice."`);
+  assert.match(await read(''), 'must name at least one user');
+  assert.match(await read(Uint8Array.of(0xff, 0xff)), `Cannot read ${usersFile}: it is not a text file`);
   const missing = readSecurity({ tls: null, saslUsers: join(folder, 'none'), superUsers: null }, ignore);
-  assert.match(await missing.then(() => '', String), /cannot read .*none: no such file/);
+  assert.match(await missing.then(() => '', String), /Cannot read .*none: no such file\./);
 });
 
 test('a certificate may be indented, and have any line ends', async () => {

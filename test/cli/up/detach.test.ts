@@ -63,7 +63,7 @@ test('down does not guess between two clusters, needs no token, and forgets one 
   assert.is((await conclave(`down --url ${first.replace('127.0.0.1', 'localhost')}`)).exitCode, 0);
   assert.equal([await isReady(first), await isReady(second)], [false, true]);
   const foreign = await runCommand(['down', '--url', second], { TMPDIR: join(folder, 'other') });
-  assert.equal([foreign.exitCode, /you did not start/.test(foreign.stderr)], [1, true]);
+  assert.equal([foreign.exitCode, /You did not start/.test(foreign.stderr)], [1, true]);
   const [description = ''] = readdirSync(records).filter((name) => name.endsWith('.json'));
   process.kill((JSON.parse(readFileSync(join(records, description), 'utf8')) as { pid: number }).pid, 'SIGKILL');
   await eventually(async () => !(await isReady(second)), 'the end of the cluster');
@@ -104,7 +104,7 @@ test('the background process gets what pipes gave, and has no secret in its argu
 
 test('a start that fails has the message and the exit code of up', async () => {
   const { exitCode, stderr } = await conclave(`up --detach --topics ${folder}/absent`);
-  assert.match(stderr, /^conclave: cannot read .*absent: no such file\n$/);
+  assert.match(stderr, /^conclave: Cannot read .*absent: no such file\.\n$/);
   assert.equal([exitCode, readdirSync(records)], [2, []]);
 });
 

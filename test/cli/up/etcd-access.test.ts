@@ -76,7 +76,7 @@ async function askedAs(etcd: EtcdCluster, { caFile, certFile, keyFile }: Certifi
   for (const words of [up, ['migrate', '--from', 'etcd', ...place, '--data', `${folder}/none`]]) {
     const unknown = await runCommand([...words, ...known]);
     assert.equal([unknown.exitCode, unknown.stdout], [1, '']);
-    assert.match(unknown.stderr, /^conclave: NoLeader: [^\n]*certificate[^\n]*; see --cacert, --cert and --key\n$/);
+    assert.match(unknown.stderr, /^conclave: NoLeader: [^\n]*certificate[^\n]*\. See --cacert, --cert and --key\.\n$/);
   }
 }
 

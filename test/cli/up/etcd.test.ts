@@ -169,11 +169,11 @@ withEtcd('a killed etcd is reported, and the report ends once etcd runs again', 
     const ready = (): Promise<Answer> => ask(one, 'GET /readyz');
     await must(etcd.members[0], 'the only one').kill();
     await eventually(async () => (await ready()).status === 503, 'it is not ready');
-    assert.match((await ready()).text, /^etcd does not answer: /);
+    assert.match((await ready()).text, /^etcd does not respond: /);
     const health = await on(one, 'health');
     assert.is(health.exitCode, 10);
-    assert.match(health.stdout, /^! etcd does not answer: /m);
-    await one.command.waitForOutput('a line of it', (_, stderr) => /unhealthy; etcd does not answer/.test(stderr));
+    assert.match(health.stdout, /^! etcd does not respond: /m);
+    await one.command.waitForOutput('a line of it', (_, stderr) => /unhealthy; etcd does not respond/.test(stderr));
     await must(etcd.members[0], 'the only one').start();
     await eventually(async () => (await ready()).status === 200, 'it is ready again', 30_000);
     await eventually(async () => (await on(other, 'topic create again')).exitCode === 0, 'a write', 30_000);
@@ -212,7 +212,7 @@ withEtcd('without an etcd there is one line of error and exit code 1', async () 
     'up --engine etcd --endpoints 127.0.0.1:1 --timeout 10s'.split(' '),
   );
   assert.equal([exitCode, stdout], [1, '']);
-  assert.match(stderr, /^conclave: NoLeader: etcd does not answer: [^\n]*; asked at http:\/\/127\.0\.0\.1:1\n$/);
+  assert.match(stderr, /^conclave: NoLeader: etcd does not respond: [^\n]*\. Tried http:\/\/127\.0\.0\.1:1\.\n$/);
 });
 
 async function moved(words: readonly string[]): Promise<MigrateReport> {

@@ -202,8 +202,8 @@ test('a port that is in use and a wrong setting end the start with the reason', 
       1,
       /^conclave: the port is in use, so broker 1 cannot listen/,
     ],
-    [['--set', 'num.partition=3'], 2, /the nearest is num\.partitions/],
-    [['--config', file('topics.yaml', 'kind: KafkaTopic')], 2, /has no setting of Kafka's brokers/],
+    [['--set', 'num.partition=3'], 2, /Did you mean "num\.partitions"/],
+    [['--config', file('topics.yaml', 'kind: KafkaTopic')], 2, /contains no Kafka broker setting/],
     [['--topic', 'orders:many'], 2, /must be NAME\[:PARTITIONS\[:REPLICAS\]\]/],
   ] as const;
   for (const [words, code, reason] of cases) {

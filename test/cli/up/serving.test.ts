@@ -59,7 +59,7 @@ test('if the requested address is taken: one line, exit 1, and nothing is starte
   assert.equal([exitCode, stdout], [1, '']);
   assert.is(
     stderr,
-    `conclave: cannot listen on ${address}: the port is in use; --listen 127.0.0.1:0 selects a free one\n`,
+    `conclave: Cannot listen on ${address}: the port is in use. Use --listen 127.0.0.1:0 to select a free port.\n`,
   );
 });
 

@@ -117,7 +117,7 @@ test('a query that throws fails without the others', () => {
   const { desk, posted, set } = createScene();
   set('a', '1');
   desk.answerLocal({ id: 7, requests: ['bad', 'a'] });
-  const error = { code: 'InvalidArgument', message: 'the query failed: Error: no such thing' };
+  const error = { code: 'InvalidArgument', message: 'The query failed: Error: no such thing' };
   assert.equal(posted, [{ ...answered(7, 0, [undefined, '1']), errors: [{ position: 0, error }] }]);
 });
 

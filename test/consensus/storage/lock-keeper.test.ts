@@ -26,7 +26,7 @@ test('without descriptors it accepts its own lock, and still notices a takeover'
     try {
       await eventually(() => hasChecked(1), 'a check');
       fs.renameSync(`${path}.next`, path);
-      assert.match(await eventually(() => hasChecked(2), 'another check').then(String, String), 'could not renew');
+      assert.match(await eventually(() => hasChecked(2), 'another check').then(String, String), 'Could not renew');
     } finally {
       opening.restore();
     }

@@ -160,7 +160,7 @@ test('a missing segment is refused, first, middle or last', () => {
     assert.equal(log.disk.list('n').slice(0, 3), ['log-00000001', 'log-00000002', 'log-00000003']);
     log.disk.files.delete(`n/${name}`);
     const { reason } = refusal(log);
-    assert.ok(/no such file|begins behind entry|are gone/.test(reason), reason);
+    assert.ok(/the file does not exist|begins after entry|are gone/.test(reason), reason);
   }
 });
 
@@ -184,14 +184,14 @@ test('a segment that lost its end, its header or its name is refused', () => {
 test('a folder without a log is refused', () => {
   const log = tenRecords();
   log.disk.files.delete('n/log-00000001');
-  assert.is(refusal(log).reason, 'there is no such file');
+  assert.is(refusal(log).reason, 'the file does not exist');
 });
 
 test('a log that begins after its snapshot is refused', () => {
   const disk = createMemoryDisk();
   const options: LogFilesOptions = { disk, folder: 'n', identity, durability: 'fsync' };
   createLogFiles(options, { term: 3, vote: null, base: { index: 20, term: 2 }, entries: [] });
-  assert.ok(refusal({ disk, options }, snapshotAt(19, 2)).reason.includes('begins behind entry 20'));
+  assert.ok(refusal({ disk, options }, snapshotAt(19, 2)).reason.includes('begins after entry 20'));
 });
 
 test("another cluster's, node's or incarnation's files are refused", () => {

@@ -80,7 +80,7 @@ handshake('two links that failed together do not retry together', () => {
 const wrongHellos: [string, Partial<Hello>, RegExp][] = [
   ['another cluster', { clusterId: 'green' }, /belongs to cluster green, but this is cluster blue/],
   ['another protocol version', { protocolVersion: 2 }, /protocol version 2, expected 1/],
-  ['another node id', { member: { id: 7, incarnation: 'storage-2' } }, /node 7 answered where node 2/],
+  ['another node id', { member: { id: 7, incarnation: 'storage-2' } }, /node 7 responded where node 2/],
   ['a stale incarnation', { member: { id: 2, incarnation: 'lost' } }, /incarnation lost, expected storage-2/],
   ['an earlier life', { life: 19 }, /life 19, expected 20/],
 ];
