@@ -96,7 +96,7 @@ function reasonToRefuse(hello: Hello, expected: Hello): string | null {
     return `node ${node} has the storage of incarnation ${hello.member.incarnation}, expected ${incarnation}`;
   }
   if (hello.life !== expected.life)
-    return `node ${node} responded from its start number ${hello.life}, expected ${expected.life}`;
+    return `node ${node} responded from its run ${hello.life}, expected run ${expected.life}`;
   return null;
 }
 

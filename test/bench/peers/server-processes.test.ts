@@ -42,7 +42,7 @@ test('a server that ends by itself ends the wait, and the error contains its out
   startNode(processes, 'console.error("no such flag"); process.exitCode = 3;');
   const start = withDeadline('the wait', 20_000, processes.whenReady(never));
   const failure: unknown = await start.catch((error: unknown) => error);
-  assert.match(String(failure), /peer ended by itself \(3\); it said: no such flag/);
+  assert.match(String(failure), /peer ended by itself \(3\)\. Its output: no such flag/);
 });
 
 test('waiting for a server that never serves ends with an error', async () => {
@@ -50,7 +50,7 @@ test('waiting for a server that never serves ends with an error', async () => {
   startNode(processes, waiting);
   const start = withDeadline('the wait', 20_000, processes.whenReady(never, 50));
   const failure: unknown = await start.catch((error: unknown) => error);
-  assert.match(String(failure), /peer did not serve within 50 ms; it said: nothing/);
+  assert.match(String(failure), /peer did not serve within 50 ms\. Its output: none/);
 });
 
 test('a missing program is reported by name', async () => {

@@ -82,7 +82,7 @@ const wrongHellos: [string, Partial<Hello>, RegExp][] = [
   ['another protocol version', { protocolVersion: 2 }, /protocol version 2, expected 1/],
   ['another node id', { member: { id: 7, incarnation: 'storage-2' } }, /node 7 responded where node 2/],
   ['a stale incarnation', { member: { id: 2, incarnation: 'lost' } }, /incarnation lost, expected storage-2/],
-  ['an earlier life', { life: 19 }, /life 19, expected 20/],
+  ['an earlier life', { life: 19 }, /run 19, expected run 20/],
 ];
 
 for (const [what, wrong, reason] of wrongHellos) {
