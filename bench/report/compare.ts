@@ -16,7 +16,7 @@ export interface Change {
   /** Null where only the other run has the figure, or where it was not measured. */
   readonly before: number | null;
   readonly now: number | null;
-  /** In percent of the earlier value. Null: there is no earlier value. */
+  /** In percent of the earlier value. Null if there is no earlier value. */
   readonly changePercent: number | null;
   readonly verdict: 'worse' | 'better' | '';
 }

@@ -11,7 +11,7 @@ export type Interruption = 'SIGINT' | 'SIGTERM' | 'SIGHUP';
 export interface Interrupts {
   /** Aborted by the first signal. */
   readonly signal: AbortSignal;
-  /** The first signal. Undefined: none has arrived. */
+  /** The first signal. Undefined if none has arrived. */
   readonly received: Interruption | undefined;
   receive(name: Interruption): void;
   /** Later signals have no effect here, since a child process gets them. */

@@ -67,7 +67,7 @@ export function withHost(address: string): string {
 }
 
 /**
- * Reads the URL of a server. Without a scheme it is http, and a port alone is one of this machine. Null: it is not a
+ * Reads the URL of a server. Without a scheme it is http, and a port alone is one of this machine. Null if it is not a
  * valid URL.
  */
 export function withScheme(typed: string): string | null {

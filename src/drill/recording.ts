@@ -44,7 +44,7 @@ export interface Hit {
   readonly listener: string;
   /** The topic, group or transactional id under its name in this run. */
   readonly subject: string;
-  /** The group whose member was disturbed. Null: the fault was not about a member. */
+  /** The group whose member was disturbed. Null if the fault was not about a member. */
   readonly group: string | null;
   /** The messages that the fault has written. */
   readonly planted: readonly { readonly partition: number; readonly offset: number }[];
@@ -159,7 +159,7 @@ export function hasOpenTransaction(requests: readonly ClientRequest[]): boolean 
   return [...last].some(([id, api]) => id !== '' && api !== 'EndTxn' && api !== 'InitProducerId');
 }
 
-/** When a client last wrote a new message, committed a new offset, or got further in a share group. 0: none has. */
+/** When a client last wrote a new message, committed a new offset, or got further in a share group. 0 if none has. */
 export function lastProgressAt(requests: readonly ClientRequest[]): number {
   const seen = new Set<string>();
   let lastAt = 0;

@@ -104,7 +104,7 @@ export interface DrillResult {
   readonly permitted: 'duplicates' | 'delay' | null;
   /** Why a failure does not fail the drill. */
   readonly excused: 'known' | 'permitted' | null;
-  /** The id of an earlier failure with the same cause. Null: there is none. */
+  /** The id of an earlier failure with the same cause. Null if there is none. */
   readonly sameCauseAs: string | null;
   /** A suggested fix. Null unless the fault broke the test and the recorded requests show the setting that it names. */
   readonly remedy: string | null;

@@ -20,7 +20,7 @@ export interface EtcdAccess {
   readonly keyFile: string | null;
 }
 
-/** Null: no files were given. Rejects with `InvalidArgument` if one cannot be read. */
+/** Null if no files were given. Rejects with `InvalidArgument` if one cannot be read. */
 export async function readCredentials({ caFile, certFile, keyFile }: EtcdAccess): Promise<GrpcTls | null> {
   if (caFile === null) return null;
   const [ca, cert, key] = await Promise.all([caFile, certFile, keyFile].map(readPem));

@@ -20,7 +20,7 @@ const EVENT_DELETE = 1;
 const ALARMS = ['NONE', 'NOSPACE', 'CORRUPT'];
 
 export interface WatchAnswer {
-  /** Why the watch has ended. Null: it continues. */
+  /** Why the watch has ended. Null if it continues. */
   readonly cancelReason: string | null;
   /** The requested start is older than the history that etcd keeps. */
   readonly isCompacted: boolean;

@@ -124,7 +124,7 @@ export class GrpcConnection {
     this.#session.destroy();
   }
 
-  /** Null: the connection has ended, and the listener will be notified. */
+  /** Null if the connection has ended, and the listener will be notified. */
   #open(path: string, metadata: GrpcMetadata, { message, ended }: GrpcListener): http2.ClientHttp2Stream | null {
     const headers = { ':method': 'POST', ':path': path, 'content-type': 'application/grpc', te: 'trailers' };
     if (this.#session.closed || this.#session.destroyed) {

@@ -92,7 +92,7 @@ function survey(cluster: StoredCluster, id: number): Survey {
   return { id, refusal: node, log, snapshot: intactSnapshot(cluster, folder) };
 }
 
-/** Null: the node was wiped. Throws `CorruptLog` if the node could not start. */
+/** Null if the node was wiped. Throws `CorruptLog` if the node could not start. */
 function startableNode(cluster: StoredCluster, id: number): StoredNode | null {
   const node = readStoredNode(cluster, id);
   if (node !== null) startingState(cluster, node.snapshot);

@@ -71,7 +71,7 @@ export interface StoredNode {
   readonly log: RecoveredLog;
 }
 
-/** Null: the node was wiped. Throws `CorruptLog` if the node itself would refuse its files. Changes nothing. */
+/** Null if the node was wiped. Throws `CorruptLog` if the node itself would refuse its files. Changes nothing. */
 export function readStoredNode({ disk, dataDir, file }: StoredCluster, id: number): StoredNode | null {
   const identity = readIdentity(disk, dataDir, file.clusterId, id);
   if (identity === null) return null;

@@ -16,7 +16,7 @@ export function createAlarms(): Map<TimerName, Alarm> {
   return new Map();
 }
 
-/** Returns how long until the clock must check this alarm. Null: it will check in time anyway. */
+/** Returns how long until the clock must check this alarm. Null if it will check in time anyway. */
 export function setAlarm(
   alarms: Map<TimerName, Alarm>,
   timer: TimerName,

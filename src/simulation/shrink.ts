@@ -75,7 +75,7 @@ export function formatNumbers(numbers: readonly number[]): string {
   return ranges.length === 0 ? 'none' : ranges.join(',');
 }
 
-/** Undefined: the text is not such a list. */
+/** Undefined if the text is not such a list. */
 export function parseNumbers(text: string): Set<number> | undefined {
   const numbers = new Set<number>();
   if (text === 'none') return numbers;

@@ -55,7 +55,7 @@ export interface SimulatedNode {
   readonly clockRate: number;
   readonly ownTime: OwnTime;
   leadership: Leadership | null;
-  /** Requests to its controller wait here. Null: the node has no controller, or is down. */
+  /** Requests to its controller wait here. Null if the node has no controller, or is down. */
   desk: ReadDesk | null;
   /** How often the controller's wake-up was set. Only the latest one counts. */
   wakeUps: number;

@@ -120,7 +120,7 @@ inBrowser('resets the offsets of a group after a preview, and deletes the group'
     await row(page, 'orders 0 2 0').waitFor();
     await page.getByLabel('Move to').selectOption('an offset');
     await page.getByRole('spinbutton', { name: 'Offset' }).fill('1');
-    await page.getByRole('alert').filter({ hasText: 'partition 1 of topic orders has the offsets 0 to 0' }).waitFor();
+    await page.getByRole('alert').filter({ hasText: 'partition 1 of topic "orders" has offsets 0 to 0' }).waitFor();
     assert.ok(await page.getByRole('button', { name: 'Reset', exact: true }).isDisabled());
     await page.getByLabel('Topic', { exact: true }).selectOption('orders');
     await page.getByLabel('Partition').fill('0');

@@ -152,7 +152,7 @@ function messageOf({ key, value }: Parts, { tombstone }: LineForm): Posted {
   return { ...(key === null ? {} : field(key, 'key', 'keyBase64')), ...field(value, 'value', 'base64') };
 }
 
-/** Null: the line is blank. */
+/** Null if the line is blank. */
 function readJson(line: Buffer, number: number): Posted | null {
   const text = new TextDecoder().decode(line).trim();
   if (text === '') return null;

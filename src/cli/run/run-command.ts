@@ -14,7 +14,7 @@ import {
 
 export interface RunRequest extends TestCommand {
   command: 'run';
-  /** The folder for the trace. Null: nothing is recorded. */
+  /** The folder for the trace. Null if nothing is recorded. */
   report: string | null;
 }
 
@@ -35,7 +35,7 @@ export interface TestCommand {
   variables: readonly string[];
   /** The service's shell command. Null if the test starts what it needs. */
   service: string | null;
-  /** The port or URL of the service. Null: it is ready once it has connected. */
+  /** The port or URL of the service. Null if it is ready once it has connected. */
   ready: string | null;
 }
 

@@ -377,7 +377,7 @@ async function runRegistry(
   progress.end(`Schema registry at ${url}`);
 }
 
-/** `url`: the address of the service. Null: there is none. */
+/** `url`: the address of the service. Null if there is none. */
 async function printState(
   run: Run,
   { cluster, store }: Started,

@@ -179,7 +179,7 @@ export interface Persist {
   readonly sequence: number;
   readonly term: number;
   readonly vote: Member | null;
-  /** Entries from this index on are void. Null: none are. */
+  /** Entries from this index on are void. Null if none are. */
   readonly truncateFrom: number | null;
   readonly entries: readonly EntryRun[];
   /** A received snapshot replaces the log up to its index. */

@@ -79,7 +79,7 @@ export class ReadDesk {
   /** Sends the next piece of a result. */
   continue(read: ParkedRead): void {
     const unfinished = this.#unfinished.get(nameOfParked(read));
-    // Undefined: the read was forgotten while this request was in flight.
+    // Undefined if the read was forgotten while this request was in flight.
     if (unfinished === undefined) return;
     const { batch, position, index, pieces } = unfinished;
     const { value: piece, done: last = false } = pieces.next();

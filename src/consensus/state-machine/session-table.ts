@@ -63,7 +63,8 @@ export class SessionTable {
   }
 
   /**
-   * Opens a session, or returns it if it is open. Undefined: it may have been evicted. `knownIndex`: see `sealOpening`.
+   * Opens a session, or returns it if it is open. Undefined if it may have been evicted. `knownIndex`: see
+   * `sealOpening`.
    */
   open(id: string, index: number, knownIndex: number): Session | undefined {
     const known = this.use(id, index, 0);

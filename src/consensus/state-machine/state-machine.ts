@@ -52,7 +52,7 @@ export interface HostedStateMachine {
   end(): void;
   /**
    * Call it between `begin` and `end`. Later commands are applied by this version of the machine's rules, unless a
-   * newer one is already in force. Throws `UnsupportedVersion`. Absent: the machine has no versions.
+   * newer one is already in force. Throws `UnsupportedVersion`. Absent if the machine has no versions.
    */
   useRules?(version: number): void;
   /**

@@ -84,8 +84,8 @@ function newestRulesOf(stateMachine: string | null): number {
 }
 
 /**
- * Null: the file does not exist, so no cluster was ever started here. Throws `CorruptLog`, and `UnsupportedVersion` if
- * a newer program has used the folder.
+ * Null if the file does not exist, so no cluster was ever started here. Throws `CorruptLog`, and `UnsupportedVersion`
+ * if a newer program has used the folder.
  */
 export function readClusterFile(disk: Disk, dataDir: string): ClusterFile | null {
   const content = readJsonFile(disk, dataDir, CLUSTER_FILE, CLUSTER_FORMATS);
@@ -102,7 +102,7 @@ export function writeClusterFile(disk: Disk, dataDir: string, file: ClusterFile)
   writeJsonFile(disk, dataDir, CLUSTER_FILE, { clusterId, stateMachine, bootstrap, nodes, lastNodeId, ...versions });
 }
 
-/** Null: the node was wiped. Throws `CorruptLog` when the folder belongs to another cluster or node. */
+/** Null if the node was wiped. Throws `CorruptLog` when the folder belongs to another cluster or node. */
 export function readIdentity(disk: Disk, dataDir: string, clusterId: string, id: number): StorageIdentity | null {
   const folder = presentFolder(disk, dataDir, clusterId, id);
   const path = `${folder}/${IDENTITY_FILE}`;

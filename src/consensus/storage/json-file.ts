@@ -30,7 +30,7 @@ export function writeJsonFile(disk: Disk, folder: string, name: string, content:
 }
 
 /**
- * Null: the file does not exist. Throws `CorruptLog` if it has none of these formats, or was changed after it was
+ * Null if the file does not exist. Throws `CorruptLog` if it has none of these formats, or was changed after it was
  * written.
  */
 export function readJsonFile(disk: Disk, folder: string, name: string, formats = [FORMAT]): Content | null {

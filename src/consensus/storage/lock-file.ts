@@ -51,7 +51,7 @@ export function writeLockFile(path: string, token: string): void {
   }
 }
 
-/** Null: the file does not exist. */
+/** Null if the file does not exist. */
 export function readText(path: string): string | null {
   try {
     return whenNotInUse(() => fs.readFileSync(path, 'utf8'));

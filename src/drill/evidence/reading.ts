@@ -21,7 +21,7 @@ export type Backlog = (message: Stored, refusedAt: number) => boolean;
 /** A message of this run that a group has not received or not committed, with its receipt in the first quiet run. */
 interface Due extends Message {
   readonly usual: Receipt;
-  /** Undefined: it was not delivered. */
+  /** Undefined if it was not delivered. */
   readonly receipt: Receipt | undefined;
 }
 

@@ -17,7 +17,7 @@ import {
 export interface Occurrence {
   readonly request: ClientRequest;
   readonly subject: string;
-  /** Null: the subject is not a topic. */
+  /** Null if the subject is not a topic. */
   readonly partition: number | null;
   readonly messages: number;
 }
@@ -25,13 +25,13 @@ export interface Occurrence {
 /** The requests of one client about one subject in a quiet run. */
 export interface PlaceRequests {
   readonly occurrences: readonly Occurrence[];
-  /** The label of the test to which the occurrences and `own` are limited. Absent: they are those of all tests. */
+  /** The label of the test to which the occurrences and `own` are limited. Absent if they are those of all tests. */
   readonly test?: string;
   /** The whole quiet run. */
   readonly recording: Recording;
   /** The service's requests in that run, or all requests if the drill has no service. */
   readonly own: readonly ClientRequest[];
-  /** Undefined: the subject is not a topic. */
+  /** Undefined if the subject is not a topic. */
   readonly topic: TopicInfo | undefined;
   /** Some of the topic's keys, if it is compacted. */
   readonly keys: readonly string[];

@@ -252,7 +252,7 @@ export class Injection implements FaultContext {
       meter(partitions.filter(({ topic }) => fault.requestKind.subject !== 'topic' || topic === subject)) >= threshold;
   }
 
-  /** Null: the request is not at the place. */
+  /** Null if the request is not at the place. */
   #caught(request: CaughtRequest): Caught | null {
     if (this.owns?.(request) === false) return null;
     if (this.placeRequests.test !== undefined && !(this.#isInTest() && this.#isClient(request))) return null;

@@ -7,7 +7,7 @@ import { seconds } from '../words.js';
 export interface Advice {
   /** Advice on how to point a client at the brokers. */
   readonly addressAdvice: string;
-  /** How to give topics one partition. Null: the user has chosen their number. */
+  /** How to give topics one partition. Null if the user has chosen their number. */
   readonly onePartition: string | null;
 }
 

@@ -100,7 +100,7 @@ export class Appender {
     this.#waitUntil = 0;
   }
 
-  /** Infinity: nothing waits for time to pass. */
+  /** Infinity if nothing waits for time to pass. */
   nextDueAt(): number {
     return this.#hasWork() && this.#waitUntil > 0 ? this.#waitUntil : Number.POSITIVE_INFINITY;
   }

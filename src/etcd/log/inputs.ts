@@ -40,8 +40,8 @@ export interface EtcdLogStatus {
   readonly head: Head;
   /** The controller in the current term. Null: unknown. */
   readonly controller: string | null;
-  /** The index of the newest snapshot in etcd. 0: there is none. */
+  /** The index of the newest snapshot in etcd. 0 if there is none. */
   readonly snapshotIndex: number;
-  /** Why nothing can be appended or confirmed. Null: there is no problem. */
+  /** Why nothing can be appended or confirmed. Null if there is no problem. */
   readonly problem: ErrorValue | null;
 }

@@ -133,7 +133,7 @@ export function headAfter({ firstIndex, count, term, batch }: LogBatch): Head {
   return { index: firstIndex + count - 1, term, batch };
 }
 
-/** Null: the log is empty, so the key must be absent. */
+/** Null if the log is empty, so the key must be absent. */
 export function encodeHead({ index, term, batch }: Head): Uint8Array | null {
   return index === 0 ? null : encodeJson({ format: FORMAT, index, term, batch });
 }
@@ -184,7 +184,7 @@ export function encodeSnapshotRecord({ index, term, name, chunks, bytes }: Snaps
   return encodeJson({ index, term, name, chunks, bytes });
 }
 
-/** Null: there is no snapshot. */
+/** Null if there is no snapshot. */
 export function decodeSnapshotRecord(found: readonly KeyValue[] | undefined): SnapshotRecord | null {
   const [stored] = found ?? [];
   if (stored === undefined) return null;

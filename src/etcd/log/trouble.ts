@@ -38,7 +38,7 @@ export class Trouble {
     return this.#options.now() < this.#pausedUntil;
   }
 
-  /** Infinity: no attempt is planned. */
+  /** Infinity if no attempt is planned. */
   get nextDueAt(): number {
     return Math.min(this.#retryAt, this.pausesWrites ? this.#pausedUntil : Number.POSITIVE_INFINITY);
   }

@@ -26,7 +26,7 @@ import {
 export interface StateInEtcd {
   /** The end of the log. Its index is 0 if there is no log. */
   readonly head: Head;
-  /** A process that was the controller at that moment and had not resigned. Null: there was none. */
+  /** A process that was the controller at that moment and had not resigned. Null if there was none. */
   readonly controller: string | null;
   readonly state: ReplicatedState;
   /** The version of the rules in force. */
@@ -55,7 +55,7 @@ function corrupt(message: string): ClusterError {
   return new ClusterError('CorruptLog', `The log in etcd is unreadable: ${message}.`);
 }
 
-/** Null: a newer snapshot has replaced the one being read. */
+/** Null if a newer snapshot has replaced the one being read. */
 async function tryToRead(etcd: EtcdKeys): Promise<StateInEtcd | null> {
   const [heads, snapshots, controllers] = await find(etcd, get(keys.head), get(keys.snapshot), get(keys.controller));
   const head = decodeHead(heads);

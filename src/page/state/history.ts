@@ -12,7 +12,7 @@ export interface Step {
   /** Messages per second that Kafka clients write and read, at all brokers together. */
   readonly messagesIn: number;
   readonly messagesOut: number;
-  /** Null: there was no sample. */
+  /** Null if there was no sample. */
   readonly writeMs: LatencyPicture | null;
 }
 

@@ -61,7 +61,7 @@ export function listEndOf(headers: { get(name: string): string | null }): ListEn
   };
 }
 
-/** Null: the newest messages are wanted. An empty field means the beginning. */
+/** Null if the newest messages are wanted. An empty field means the beginning. */
 function startOf({ from, offset = '', time = '' }: Query): Query | null {
   if (from === 'offset') return { offset };
   if (from !== 'time') return null;

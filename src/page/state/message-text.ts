@@ -79,7 +79,7 @@ export function defaultForm({ value, base64, decoded, undecodable }: Value): For
   return /^\s*[[{]/.test(value ?? '') && isJson(value ?? '') ? 'json' : 'text';
 }
 
-/** Null: the value does not have this form. */
+/** Null if the value does not have this form. */
 export function showValue(message: Value, form: Form, most: number): Shown | null {
   const text = message.value ?? '';
   if (form === 'hex') return hexDump(bytesOf(message), most);

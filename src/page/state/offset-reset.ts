@@ -21,7 +21,7 @@ export const FIRST_RESET: ResetForm = {
   partition: '',
 };
 
-/** Null: a field is not filled in yet. */
+/** Null if a field is not filled in yet. */
 export function resetOf(form: ResetForm): OffsetReset | null {
   const { topic, partition } = form;
   const target = targetOf(form);

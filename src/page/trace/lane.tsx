@@ -98,7 +98,7 @@ function paint(pen: CanvasRenderingContext2D, edges: readonly number[], top: num
   }
 }
 
-/** The event nearest to a point of the lane. Undefined: none is within reach. */
+/** The event nearest to a point of the lane. Undefined if none is within reach. */
 export function eventAt(
   events: readonly TraceEvent[],
   span: Span,

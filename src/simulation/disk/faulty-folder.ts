@@ -3,7 +3,7 @@ import { FaultyFile } from './faulty-file.js';
 
 export type Inode = FaultyFile | FaultyFolder;
 
-/** Null: the name was removed. */
+/** Null if the name was removed. */
 type Names = readonly (readonly [string, Inode | null])[];
 
 interface NameChange {

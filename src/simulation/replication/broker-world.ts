@@ -31,7 +31,7 @@ export interface Life {
   readonly controlled: ControlledBroker;
   /** Keyed by the other broker's id. */
   readonly links: Map<number, Link>;
-  /** Inputs that arrived while the broker is paused. Null: it is not paused. */
+  /** Inputs that arrived while the broker is paused. Null if it is not paused. */
   waiting: (() => void)[] | null;
   isFlushDue: boolean;
   wakesAtMs: number;
@@ -62,7 +62,7 @@ export interface BrokerWorld extends Stage {
   /** Checks a broker after each input, and at the end of each turn. */
   readonly watch: (world: BrokerWorld, life: Life, hasFlushed: boolean) => void;
   lives: number;
-  /** The one broker whose files may be damaged in this run. Null: none has been chosen yet. */
+  /** The one broker whose files may be damaged in this run. Null if none has been chosen yet. */
   victim: Seat | null;
 }
 

@@ -55,7 +55,7 @@ export function connect(
   return life === null || isOld ? null : { life, topicId, leaderEpoch, lastArrivalMs: 0, lastResponseMs: 0 };
 }
 
-/** For requests that any broker answers. Null: the chosen one is not running. */
+/** For requests that any broker answers. Null if the chosen one is not running. */
 export function connectToAny({ seats }: BrokerWorld, random: Random): Connection | null {
   const life = seats[drawInteger(random, 0, seats.length)]?.life ?? null;
   return life === null ? null : { life, topicId: '', leaderEpoch: 0, lastArrivalMs: 0, lastResponseMs: 0 };

@@ -49,7 +49,7 @@ export interface ReplicationPlan {
   readonly faultLengthMs: number;
   readonly faultWeights: Readonly<Record<BrokerFault, number>>;
   readonly durationMs: number;
-  /** A time without clients or new faults, longer than a follower may lag. Null: there is none. */
+  /** A time without clients or new faults, longer than a follower may lag. Null if there is none. */
   readonly quiet: { readonly fromMs: number; readonly toMs: number } | null;
   /** In a calm run links are slow, but nothing fails, so every follower must stay in sync. */
   readonly isCalm: boolean;
@@ -140,7 +140,7 @@ function drawCompaction(random: Random): Readonly<Record<string, string>> {
   };
 }
 
-/** Null: the topic is not compacted. */
+/** Null if the topic is not compacted. */
 export function deleteRetentionOf({ topics }: ReplicationPlan, topic: string): number | null {
   const retention = topics.find(({ name }) => name === topic)?.config.extra[DELETE_RETENTION];
   return retention === undefined ? null : Number(retention);

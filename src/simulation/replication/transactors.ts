@@ -48,7 +48,7 @@ export interface Transactor {
   identity: ProducerEpoch | null;
   /** The next sequence number, by partition. */
   readonly sequences: Map<string, number>;
-  /** Null: no request is pending. */
+  /** Null if no request is pending. */
   pending: { readonly connection: Connection; readonly askedAtMs: number } | null;
 }
 
@@ -113,7 +113,7 @@ function restart(transactor: Transactor): void {
 }
 
 interface Request<Asked extends Fields, Answer extends Fields> {
-  /** Null: there is none, and the producer tries again. */
+  /** Null if there is none, and the producer tries again. */
   readonly connection: Connection | null;
   readonly api: Api<Asked, Answer>;
   readonly message: Draft<Asked>;

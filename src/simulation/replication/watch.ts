@@ -183,7 +183,7 @@ export function checkInSync(world: BrokerWorld): void {
   }
 }
 
-/** Undefined: the broker is not running, or has not learned of the partition. */
+/** Undefined if the broker is not running, or has not learned of the partition. */
 export function replicaOf({ seats, metadata }: BrokerWorld, id: number, info: PartitionInfo): Replica | undefined {
   return seats[id - 1]?.life?.broker.replicaOf(topicOf(metadata.image, info.topic), info.partition);
 }

@@ -21,7 +21,7 @@ export interface WorkloadMachine {
   check(): void;
   /** Called after a snapshot was restored, before any check of later operations. */
   restored(): void;
-  /** Absent: the state machine has no controller. */
+  /** Absent if the state machine has no controller. */
   readonly controlled?: ControlledMetadata;
 }
 

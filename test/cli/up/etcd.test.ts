@@ -135,7 +135,7 @@ withEtcd('status, health, metrics and readiness; nodes and links are absent', (e
       assert.is((await ask(one, call)).status, 409, call);
     }
     const refused = await on(one, 'node list');
-    const line = 'OtherEngine: this store keeps its log in etcd: manage the members with etcdctl';
+    const line = 'OtherEngine: This store keeps its log in etcd. Manage the members with etcdctl.';
     assert.equal([refused.exitCode, refused.stderr], [1, `conclave: ${line}\n`]);
   }),
 );

@@ -25,8 +25,8 @@ export const MISTAKES: Record<string, Mistake> = {
     },
   },
   'short wait': {
-    shows: /the wait ran out before client biller wrote/,
-    causes: /^the wait ran out before/,
+    shows: /the wait timed out before client biller wrote/,
+    causes: /^the wait timed out before/,
     async play(test) {
       const release = await test.startSlow();
       await test.sendAndWait().finally(release);
@@ -35,7 +35,7 @@ export const MISTAKES: Record<string, Mistake> = {
   },
   'no run': {
     shows: /biller has neither fetched nor written/,
-    causes: /^there is no group/,
+    causes: /^group "\w+" does not exist/,
     async play(test) {
       await test.start({ neverRuns: true });
       await (test.plan.isStrict ? test.sendAndWait() : test.sendAndWait(GROUP, null));
@@ -73,8 +73,8 @@ export const MISTAKES: Record<string, Mistake> = {
     },
   },
   'misspelt group': {
-    shows: /there is no group biling, but only .*billing/,
-    causes: /^there is no group/,
+    shows: /group "biling" does not exist \(existing groups: .*billing/,
+    causes: /^group "\w+" does not exist/,
     async play(test) {
       await test.start();
       await test.send(ORDERS);

@@ -132,9 +132,9 @@ function waitRules(view: View): Rule[] {
       (count, topic) => wait?.subject === topic && wait.atLeast === Number(count),
     ],
     ['Waited +for the commits of group (\\w+)', (group) => wait?.subject === group && wait.atLeast === null],
-    [`in vain until ${TIME}`, (time) => wait !== null && view.isTime(time, wait)],
+    [`timed out at ${TIME}`, (time) => wait !== null && view.isTime(time, wait)],
     [
-      `the wait ran out before ${WHO} wrote to topic (\\w+), at ${TIME}`,
+      `the wait timed out before ${WHO} wrote to topic (\\w+), at ${TIME}`,
       (client, topic, time) => {
         const [, writes] = view.writes(topic, 'any');
         const isAfter = wait !== null && topic === wait.subject && writes.every(({ ended }) => ended >= wait.began);
@@ -146,7 +146,7 @@ function waitRules(view: View): Rule[] {
       (topic, count, state) => isShort(topic) && fitsCount(count, view.messages(topic, state ? 'aborted' : 'open')),
     ],
     [
-      `there is no group (\\w+)(?:, but only ${NAMES})?`,
+      `group "(\\w+)" does not exist(?: \\(existing groups: ${NAMES}\\))?`,
       (group, others) => {
         const sure = view.bounds('syncGroup')[0].map((act) => String(act.group));
         const possible = view.bounds('joinGroup')[1].map((act) => String(act.group));

@@ -39,7 +39,7 @@ interface MessageViewProps {
   readonly path: string;
   /** The partition and the offset, such as `2-17`. */
   readonly place: string;
-  /** The list has only the beginning of long messages. Undefined: it does not have this one. */
+  /** The list has only the beginning of long messages. Undefined if it does not have this one. */
   readonly listed: ServedMessage | undefined;
   readonly expected: Expected;
 }

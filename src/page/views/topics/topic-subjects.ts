@@ -5,7 +5,7 @@ import { read } from '../../api.js';
 import { usePolled } from '../../components/polling.js';
 import { searchOf } from '../../state/route.js';
 
-/** Empty: the registry has no such subject. */
+/** Empty if the registry has no such subject. */
 export type TopicSubjects = Readonly<Record<'key' | 'value', string>>;
 
 /** `read` waits for them if they have not arrived yet. */
