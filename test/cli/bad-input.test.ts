@@ -204,16 +204,16 @@ test('each verb of the help is in a table here', () => {
 for (const { name, required, flags } of verbs.filter((verb) => !OTHER.includes(verb.name))) {
   test(`${name}: an unknown flag, a misspelt one, too many arguments, too few arguments`, async () => {
     const words = `${name} ${REMOTE[name] ?? OFFLINE[name] ?? ''}`;
-    assertTold('unknown', await run(`${words} --zzz`), 2, /unknown option '--zzz'/);
+    assertTold('unknown', await run(`${words} --zzz`), 2, /Unknown option '--zzz'/);
     for (const flag of flags) {
       const nearly = `${flag}x`;
-      const told = new RegExp(`unknown option '${nearly}' \\(Did you mean (one of .*)?${flag}[,?]`);
+      const told = new RegExp(`Unknown option '${nearly}' \\(Did you mean (one of .*)?${flag}[,?]`);
       assertTold(nearly, await run(`${words} ${nearly}`), 2, told);
     }
     if (!/\.\.\.>/.test(required.join(' ')) && name !== 'partition elect') {
-      assertTold('too many', await run(`${words} more and more and more`), 2, /too many arguments/);
+      assertTold('too many', await run(`${words} more and more and more`), 2, /Too many arguments/);
     }
-    if (required.length > 0) assertTold('too few', await run(name), 2, /missing required argument|required option/);
+    if (required.length > 0) assertTold('too few', await run(name), 2, /Missing required argument|Required option/);
   });
 }
 
@@ -228,7 +228,7 @@ test('an unknown noun or verb is answered with the nearest one, and a noun alone
       noun,
       await run(`${noun}x`),
       2,
-      new RegExp(`unknown command '${noun}x' \\(Did you mean .*\\b${noun}\\b`),
+      new RegExp(`Unknown command '${noun}x' \\(Did you mean .*\\b${noun}\\b`),
     );
     if (inner.length === 0) continue;
     assertTold(
@@ -238,7 +238,7 @@ test('an unknown noun or verb is answered with the nearest one, and a noun alone
       new RegExp(`^conclave: "${noun}" needs a subcommand\\. Use --help to list them\\.$`, 'm'),
     );
     for (const verb of inner) {
-      const told = new RegExp(`unknown command '${verb}x' \\(Did you mean .*\\b${verb}\\b`);
+      const told = new RegExp(`Unknown command '${verb}x' \\(Did you mean .*\\b${verb}\\b`);
       assertTold(verb, await run(`${noun} ${verb}x`), 2, told);
     }
   }

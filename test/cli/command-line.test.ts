@@ -97,7 +97,7 @@ test('the address of the service, and when it requires a token', () => {
   assert.equal(listen('0.0.0.0:80'), { host: '0.0.0.0', port: 80 });
   for (const port of ['80', ':80', 'http://127.0.0.1:80']) assert.equal(listen(port), { host: '127.0.0.1', port: 80 });
   for (const address of ['localhost', 'a b:1', 'localhost:65536', '[local]:1', '::1:7400', '7400:7400']) {
-    assert.match(complaint(`up --listen=${address.replace(' ', '_')}`), /^option '--listen <address>'/);
+    assert.match(complaint(`up --listen=${address.replace(' ', '_')}`), /^Option '--listen <address>'/);
   }
   for (const address of ['127.0.0.1:1', '127.9.9.9:1', 'localhost:1', '[::1]:1']) {
     assert.is(complaint(`up --listen ${address}`), 'accepted');
@@ -125,10 +125,10 @@ test('the files that protect the brokers', () => {
     '--super-users must be a comma-separated list of names.',
   );
   for (const words of ['--tls-cert c', '--tls-key k']) {
-    assert.is(complaint(`up ${words}`), '--tls-cert and --tls-key must be used together');
+    assert.is(complaint(`up ${words}`), '--tls-cert and --tls-key must be used together.');
   }
   assert.match(complaint('up --check --sasl-users u'), /^--check writes without TLS and passwords/);
-  assert.match(complaint('up --engine etcd --sasl-users u'), /none runs with --engine etcd$/);
+  assert.match(complaint('up --engine etcd --sasl-users u'), /none runs with --engine etcd\.$/);
 });
 
 const onEtcd = (words: string): unknown => {
@@ -157,16 +157,16 @@ test('the endpoints and the user of etcd', () => {
     'http://u@a:1',
     'http://a:1,https://b:2',
   ]) {
-    assert.match(complaint(`up --engine etcd --endpoints=${endpoints}`), /^option '--endpoints <urls>'/, endpoints);
+    assert.match(complaint(`up --engine etcd --endpoints=${endpoints}`), /^Option '--endpoints <urls>'/, endpoints);
   }
-  assert.match(complaint('up --engine etcd --prefix='), /^option '--prefix <prefix>'/);
+  assert.match(complaint('up --engine etcd --prefix='), /^Option '--prefix <prefix>'/);
   for (const one of ['--user u', '--password-file p']) {
-    assert.is(complaint(`up --engine etcd ${one}`), '--user and --password-file must be used together');
+    assert.is(complaint(`up --engine etcd ${one}`), '--user and --password-file must be used together.');
   }
   const secure = 'up --engine etcd --endpoints https://a:1';
-  assert.is(complaint(`${secure} --cert d --cacert c`), '--cert and --key must be used together');
-  assert.is(complaint(`${secure} --cert d --key k`), '--cert and --key require --cacert');
-  assert.is(complaint('up --engine etcd --cacert c'), '--cacert requires https:// in --endpoints');
+  assert.is(complaint(`${secure} --cert d --cacert c`), '--cert and --key must be used together.');
+  assert.is(complaint(`${secure} --cert d --key k`), '--cert and --key require --cacert.');
+  assert.is(complaint('up --engine etcd --cacert c'), '--cacert requires https:// in --endpoints.');
 });
 
 test('options of one engine are refused with the other', () => {
@@ -178,10 +178,10 @@ test('options of one engine are refused with the other', () => {
   const flags = ['--endpoints a:1', '--prefix p', '--user u', '--password-file p', '--cacert c', '--cert d', '--key k'];
   for (const words of flags) {
     const [flag = ''] = words.split(' ');
-    assert.is(complaint(`up ${words}`), `${flag} requires --engine etcd`);
-    assert.is(complaint(`up --engine embedded ${words}`), `${flag} requires --engine etcd`);
+    assert.is(complaint(`up ${words}`), `${flag} requires --engine etcd.`);
+    assert.is(complaint(`up --engine embedded ${words}`), `${flag} requires --engine etcd.`);
   }
-  assert.match(complaint('up --engine kafka'), /^option '--engine <engine>'/);
+  assert.match(complaint('up --engine kafka'), /^Option '--engine <engine>'/);
 });
 
 test('migrate needs exactly one direction', () => {
@@ -189,20 +189,20 @@ test('migrate needs exactly one direction', () => {
     const message = 'Specify the direction: --to kafka, --to etcd or --from etcd.';
     assert.is(complaint(`migrate --data d ${words}`.trim()), message);
   }
-  assert.is(complaint('migrate --data d --to etcd --nodes 3'), '--nodes requires --from');
+  assert.is(complaint('migrate --data d --to etcd --nodes 3'), '--nodes requires --from.');
   assert.match(complaint('migrate --to etcd'), /'--data <folder>'/);
   assert.is(complaint('migrate --data d --from etcd --nodes 3'), 'accepted');
 });
 
 test('migrate to Kafka needs its address, and takes no option of etcd', () => {
   const toKafka = 'migrate --to kafka --bootstrap kafka:9092';
-  assert.is(complaint('migrate --to kafka'), '--to kafka requires --bootstrap HOST:PORT, a broker of that cluster');
+  assert.is(complaint('migrate --to kafka'), '--to kafka requires --bootstrap HOST:PORT, a broker of that cluster.');
   assert.is(complaint(`${toKafka} --prefix /p`), '--prefix applies to etcd, not to --to kafka.');
   assert.is(complaint(`${toKafka} --data d --source-config f`), '--source-config applies only to a running cluster.');
   assert.match(complaint(`${toKafka} --data d --url a:1`), /^Use either a folder or --url/);
   for (const words of ['--bootstrap kafka:9092', '--topic t', '--dry-run', '--command-config f', '--url a:1']) {
     const [flag = ''] = words.split(' ');
-    assert.is(complaint(`migrate --data d --to etcd ${words}`), `${flag} requires --to kafka`);
+    assert.is(complaint(`migrate --data d --to etcd ${words}`), `${flag} requires --to kafka.`);
   }
   for (const address of ['kafka', 'kafka:0', 'kafka:99999', 'http://kafka:9092', 'kafka:9092,']) {
     assert.match(complaint(`migrate --to kafka --bootstrap ${address}`), /It must be HOST:PORT/);
@@ -231,11 +231,11 @@ test('counts outside their range name the option and the range', () => {
 });
 
 test('an unknown option or command proposes the nearest', () => {
-  assert.is(complaint('up --nodez 3'), "unknown option '--nodez' (Did you mean --nodes?)");
-  assert.is(complaint('upp'), "unknown command 'upp' (Did you mean up?)");
+  assert.is(complaint('up --nodez 3'), "Unknown option '--nodez' (Did you mean --nodes?)");
+  assert.is(complaint('upp'), "Unknown command 'upp' (Did you mean up?)");
   assert.match(complaint('up -o yaml'), /'yaml' is invalid\. Allowed choices are table, json\.$/);
   assert.match(complaint('up --log-level loud'), /'loud' is invalid\. Allowed choices are trace, debug,/);
-  assert.match(complaint('up extra'), /too many arguments/);
+  assert.match(complaint('up extra'), /Too many arguments/);
   assert.match(complaint('up --topics'), /argument missing/);
   assert.is(complaint(''), 'A command is missing. Try: conclave up');
   assert.is(
@@ -251,8 +251,8 @@ test('--check needs a majority without the leader', () => {
 });
 
 test('options for a stored cluster need --data', () => {
-  assert.is(complaint('up --durability os'), '--durability requires --data');
-  assert.is(complaint('up --wipe 2'), '--wipe requires --data');
+  assert.is(complaint('up --durability os'), '--durability requires --data.');
+  assert.is(complaint('up --wipe 2'), '--wipe requires --data.');
   assert.match(complaint('up --data d --durability memory'), /Allowed choices are fsync, os/);
   assert.match(complaint('up --data d --wipe 0'), /the id of a node/);
 });
@@ -326,16 +326,16 @@ test('everything after bench is passed to the benchmark in its order', () => {
 
 test('a command for a folder names the argument that is missing', () => {
   assert.match(complaint('snapshot'), /needs a subcommand/);
-  assert.match(complaint('log dmp d'), /unknown command 'dmp'.*dump/);
+  assert.match(complaint('log dmp d'), /Unknown command 'dmp'.*dump/);
   assert.match(complaint('snapshot restore f'), /Required option '--data <folder>' not specified/);
-  assert.match(complaint('recover --data d'), /required option '--from-node <id>' not specified/);
+  assert.match(complaint('recover --data d'), /Required option '--from-node <id>' not specified/);
   assert.match(complaint('recover --data d --from-node 2'), /loses all entries that node 2 lacks.*--accept-data-loss/);
-  assert.match(complaint('repair'), /missing required argument 'folder'/);
-  assert.match(complaint('import'), /missing required argument 'file'/);
+  assert.match(complaint('repair'), /Missing required argument 'folder'/);
+  assert.match(complaint('import'), /Missing required argument 'file'/);
   assert.match(complaint('import d f g'), /Too many arguments: import takes a file/);
   assert.match(complaint('export d --format kcat --url other:1'), /Use either a folder or --url/);
   assert.match(complaint('import d f --broker-offset one'), /It must be an integer\.$/);
-  assert.match(complaint('export d'), /required option '--format <format>' not specified/);
+  assert.match(complaint('export d'), /Required option '--format <format>' not specified/);
   assert.match(complaint('export d --format csv'), /Allowed choices are kcat, strimzi, reassignment/);
 });
 

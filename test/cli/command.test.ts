@@ -23,7 +23,7 @@ test('an unknown flag, no command: one line on stderr, exit 2', async () => {
   assertFailure(
     await runCommand(['up', '--nodez', '3']),
     2,
-    /^conclave: unknown option '--nodez' \(Did you mean --nodes\?\)$/m,
+    /^conclave: Unknown option '--nodez' \(Did you mean --nodes\?\)$/m,
   );
   assertFailure(await runCommand([]), 2, /^conclave: A command is missing/);
 });
@@ -35,7 +35,7 @@ test('a file that cannot be read or parsed: one line that names it, exit 2', asy
     /^conclave: Cannot read no-such.yaml: no such file\.$/m,
   );
   const broken = await writeTopics(folder, 'broken', 'kind: KafkaTopic', 'metadata: {name: a');
-  assertFailure(await runCommand(['up', '--topics', broken]), 2, /^conclave: .*broken.yaml:\d+: not valid YAML: /);
+  assertFailure(await runCommand(['up', '--topics', broken]), 2, /^conclave: .*broken.yaml:\d+: Invalid YAML: /);
 });
 
 test('a refused topic: one line with its name, code and reason, exit 1', async () => {
@@ -49,7 +49,7 @@ test('a refused topic: one line with its name, code and reason, exit 1', async (
   assertFailure(
     await runCommand(['up', '--nodes', '1', '--topics', file]),
     1,
-    /^conclave: topic "greedy" refused: NotEnoughBrokers: .+$/m,
+    /^conclave: Topic "greedy" was refused: NotEnoughBrokers: .+$/m,
   );
 });
 
@@ -69,7 +69,7 @@ test('several refused topics: one line, with the number of the others', async ()
     '--topics',
     await writeTopics(folder, 'several', ...topics),
   ]);
-  assertFailure(result, 1, /^conclave: topic "a" refused: NotEnoughBrokers: .+ \(and 2 other topics\)$/m);
+  assertFailure(result, 1, /^conclave: Topic "a" was refused: NotEnoughBrokers: .+ \(and 2 other topics\)$/m);
 });
 
 test('a time-out: one line, exit 124', async () => {

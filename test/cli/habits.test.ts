@@ -66,10 +66,10 @@ for (const [typed, working, ...named] of HABITS) {
 }
 
 test("the options of this command and of the user's get no advice", () => {
-  assert.not.match(complaintOf('topic produce a -p x'), '; for');
-  assert.not.match(complaintOf('up --config server.properties --strcit'), '; for');
-  assert.not.match(complaintOf('run --strcit -- tool -X'), '; for');
-  assert.not.match(complaintOf('topic consume a -o json --num x'), '; for');
+  assert.not.match(complaintOf('topic produce a -p x'), '. For ');
+  assert.not.match(complaintOf('up --config server.properties --strcit'), '. For ');
+  assert.not.match(complaintOf('run --strcit -- tool -X'), '. For ');
+  assert.not.match(complaintOf('topic consume a -o json --num x'), '. For ');
 });
 
 test.run();

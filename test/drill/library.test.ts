@@ -182,7 +182,7 @@ test('a drill that cannot be run says why', async () => {
     await send(cluster, 'orders');
     throw new Error('no database');
   };
-  assert.match(await refusalOf(choosesItself), /without any fault\n.*no database/);
+  assert.match(await refusalOf(choosesItself), /without any fault\.\n.*no database/);
   assert.match(await refusalOf(() => new Promise(() => undefined), { timeoutMs: 1 }), /did not end within/);
   assert.match(await refusalOf(onlyHelpers, { clients: [] } as DrillOptions), /Did you mean "client"/);
   const stop = new AbortController();

@@ -103,7 +103,7 @@ test('a drill that would check nothing is refused', () => {
     () => plan(twice(QUIET), { clients: ['biling'] }),
     /No client has the id "biling"\. The test has "billing"/,
   );
-  assert.throws(() => plan(twice(QUIET), { only: ['outage:billing:bils'] }), /it has outage:billing:bills/);
+  assert.throws(() => plan(twice(QUIET), { only: ['outage:billing:bils'] }), /It has outage:billing:bills/);
   assert.throws(() => plan(twice(QUIET), { only: ['ack-lsot'] }), /Did you mean "ack-lost"/);
   assert.throws(() => plan(twice(QUIET), { skip: ['*'] }), /Every fault is skipped/);
   assert.throws(() => plan(twice(recordingOf([request(1, 'Metadata')]))), /neither write nor read/);

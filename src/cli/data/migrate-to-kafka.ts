@@ -6,7 +6,7 @@ import { migrate, type Counts } from '../../kafka/migration/migration.js';
 import { planMigration, type Plan, type PlannedTopic } from '../../kafka/migration/plan.js';
 import type { GroupsReport } from '../../kafka/migration/groups.js';
 import { printableJson } from '../../text/printable.js';
-import { asSentence, counted } from '../../text/words.js';
+import { asSentence, capitalized, counted } from '../../text/words.js';
 import { readClientSecurity } from '../input/client-properties.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import { openSource } from './kafka-source.js';
@@ -83,9 +83,9 @@ const NEXT_STEPS: Readonly<Record<string, string>> = {
 };
 
 function explain({ code, message }: KafkaError): string {
-  const reason = message.includes(code) ? message : `${code}: ${message}`;
+  const reason = capitalized(asSentence(message.includes(code) ? message : `${code}: ${message}`));
   const next = NEXT_STEPS[code];
-  return next === undefined ? reason : `${asSentence(reason)} ${next}`;
+  return next === undefined ? reason : `${reason} ${next}`;
 }
 
 function connectTo(servers: readonly string[], security: Security, signal: AbortSignal): Network {
@@ -141,9 +141,10 @@ async function copy(
 
 /** Prints a line for each refusal, and throws the last one. */
 function refuse({ refusals }: Plan, { stderr }: Terminal): void {
-  for (const line of refusals.slice(0, -1)) remark(stderr, line);
-  const last = refusals.at(-1);
-  if (last !== undefined) throw new CommandError(`${asSentence(last)} Nothing was written.`, ExitCode.failure);
+  const sentences = refusals.map((refusal) => capitalized(asSentence(refusal)));
+  for (const line of sentences.slice(0, -1)) remark(stderr, line);
+  const last = sentences.at(-1);
+  if (last !== undefined) throw new CommandError(`${last} Nothing was written.`, ExitCode.failure);
 }
 
 function topicReport({ topic, targetId, partitions }: PlannedTopic): TopicReport {

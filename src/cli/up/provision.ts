@@ -8,7 +8,7 @@ import type { BrokerInfo, ClusterMetadata, ErrorCode, MetadataStore } from '../.
 import type { NewBroker, NewPartition, NewTopic, Wait } from '../../index.js';
 import type { GivenPlace } from '../../metadata/model.js';
 import { NEWEST_RULES } from '../../versions/rules.js';
-import { counted } from '../../text/words.js';
+import { capitalized, counted } from '../../text/words.js';
 import { CommandError, describeError, ExitCode } from '../errors.js';
 import type { Filling, WantedTopic } from '../input/import-file.js';
 
@@ -218,7 +218,7 @@ async function eachAtOnce<Item>(
 }
 
 export function refusalText({ what, reason }: Refusal): string {
-  return `${what} refused: ${describeError(reason)}`;
+  return `${capitalized(what)} was refused: ${describeError(reason)}`;
 }
 
 /** Describes the first refusal, and the number of others. */

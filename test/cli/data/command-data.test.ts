@@ -28,7 +28,7 @@ test('--data: the next start finds what a killed one created, and creates nothin
   const data = dataFolder('killed');
   const command = startCommand(['up', '--data', data, '--nodes', '3', '--brokers', '7']);
   await command.waitForOutput('the live status', (_, stderr) => stderr.includes('leads'));
-  assertFailure(await runCommand(['up', '--data', data]), 1, /^conclave: DataDirInUse: .+ in use by process \d+$/m);
+  assertFailure(await runCommand(['up', '--data', data]), 1, /^conclave: DataDirInUse: .+ in use by process \d+\.$/m);
   command.child.kill('SIGKILL');
   await command.ended;
   const summary = summaryOf(await runCommand(['up', '--data', data, '--check', '-o', 'json'])) as SummaryWithData;
@@ -37,7 +37,7 @@ test('--data: the next start finds what a killed one created, and creates nothin
   assertFailure(
     await runCommand(['up', '--data', data, '--nodes', '5']),
     1,
-    /^conclave: InvalidArgument: nodes: the data folder holds 3, not 5$/m,
+    /^conclave: InvalidArgument: nodes is 5, but the data folder holds 3\.$/m,
   );
 });
 
@@ -129,7 +129,7 @@ test('folders: dump, save, inspect, restore, recover, repair', async () => {
   assertFailure(
     await runCommand(['repair', dataFolder('none')]),
     1,
-    /^conclave: InvalidArgument: .+ contains no cluster$/m,
+    /^conclave: InvalidArgument: .+ contains no cluster\.$/m,
   );
 });
 

@@ -79,7 +79,7 @@ test('a topic whose name collides with an existing one is found before anything 
   assert.match(await printed('import', data, await file('dot.yaml', topic('a.b', '{}'))), /^1 topic created$/m);
   const { exitCode, stderr } = await runCommand(['import', data, await file('line.yaml', topic('a_b', '{}'))]);
   assert.is(exitCode, 1);
-  assert.match(stderr, /^conclave: topic "a_b" refused: InvalidArgument: .*a\.b.*\. Nothing was changed\.\n$/);
+  assert.match(stderr, /^conclave: Topic "a_b" was refused: InvalidArgument: .*a\.b.*\. Nothing was changed\.\n$/);
 });
 
 test('if one topic would be refused, nothing is done, and all refusals are reported', async () => {
@@ -92,8 +92,8 @@ test('if one topic would be refused, nothing is done, and all refusals are repor
     assert.is(exitCode, 1);
     assert.is(stdout, '');
     const [greedy, collision, ...others] = stderr.split('\n');
-    assert.match(greedy ?? '', /^conclave: topic "greedy" refused: NotEnoughBrokers: /);
-    assert.match(collision ?? '', /^conclave: topic "a\.b" refused: InvalidArgument: .*\. Nothing was changed\.$/);
+    assert.match(greedy ?? '', /^conclave: Topic "greedy" was refused: NotEnoughBrokers: /);
+    assert.match(collision ?? '', /^conclave: Topic "a\.b" was refused: InvalidArgument: .*\. Nothing was changed\.$/);
     assert.equal(others, ['']);
   }
   assert.equal(await readMetadata(data), before);
@@ -198,10 +198,10 @@ test('a reassignment is completed if all replicas are in sync, else started; bad
   assert.is(
     stderr,
     [
-      'conclave: partition kept:1 refused: InvalidAssignment: broker 9 is not registered',
-      'conclave: partition kept:2 refused: PartitionNotFound: Topic "kept" has no partition 2.',
-      'conclave: partition none:0 refused: TopicNotFound: Topic "none" does not exist.',
-      'conclave: partition kept:7 refused: PartitionNotFound: Topic "kept" has no partition 7. Nothing was changed.',
+      'conclave: Partition kept:1 was refused: InvalidAssignment: Broker 9 is not registered.',
+      'conclave: Partition kept:2 was refused: PartitionNotFound: Topic "kept" has no partition 2.',
+      'conclave: Partition none:0 was refused: TopicNotFound: Topic "none" does not exist.',
+      'conclave: Partition kept:7 was refused: PartitionNotFound: Topic "kept" has no partition 7. Nothing was changed.',
       '',
     ].join('\n'),
   );
@@ -221,14 +221,14 @@ test('a folder without a cluster, and an invalid file: one line, and no cluster 
   const path = await file('one.yaml', topic('one', '{}'));
   const nowhere = await runCommand(['import', join(folder, 'nowhere'), path]);
   assert.is(nowhere.exitCode, 1);
-  assert.match(nowhere.stderr, /^conclave: InvalidArgument: .+nowhere contains no cluster\n$/);
+  assert.match(nowhere.stderr, /^conclave: InvalidArgument: .+nowhere contains no cluster\.\n$/);
   assert.match(
     (await runCommand(['export', join(folder, 'nowhere'), '--format', 'kcat'])).stderr,
-    /contains no cluster\n$/,
+    /contains no cluster\.\n$/,
   );
   const bad = await runCommand(['import', join(folder, 'nowhere'), await file('bad.json', `${KCAT}}`)]);
   assert.is(bad.exitCode, 2);
-  assert.match(bad.stderr, /^conclave: .+bad\.json:1: not valid JSON: .+\n$/);
+  assert.match(bad.stderr, /^conclave: .+bad\.json:1: Invalid JSON: .+\n$/);
 });
 
 test('up starts the brokers of a kcat file, and starts others only on request', async () => {

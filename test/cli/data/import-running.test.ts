@@ -41,10 +41,10 @@ async function inAndOut(cluster: Cluster, url: string, folder: string): Promise<
 
   const greedy = await runCommand(['import', await file('greedy.yaml', topic('g', '{replicas: 7}')), ...there]);
   assert.is(greedy.exitCode, 1);
-  assert.match(greedy.stderr, /^conclave: topic "g" refused: NotEnoughBrokers: .*\. Nothing was changed\.\n$/);
+  assert.match(greedy.stderr, /^conclave: Topic "g" was refused: NotEnoughBrokers: .*\. Nothing was changed\.\n$/);
   const stranger = await runCommand(['export', '--format', 'kcat'], { CONCLAVE_URL: url });
   assert.equal([stranger.exitCode, stranger.stdout], [1, '']);
-  assert.match(stranger.stderr, /^conclave: Unauthorized: .* --token or CONCLAVE_TOKEN\n$/);
+  assert.match(stranger.stderr, /^conclave: Unauthorized: .* --token or CONCLAVE_TOKEN\.\n$/);
   const nobody = await runCommand(['import', yaml, '--url', '127.0.0.1:0']);
   assert.equal([nobody.exitCode, nobody.stdout], [1, '']);
   assert.is(nobody.stderr, 'conclave: No cluster is running at http://127.0.0.1:0. Start one with: conclave up\n');

@@ -40,14 +40,14 @@ test('a target that cannot be used is named with what to do', () =>
     const to = (address: string): string[] => ['migrate', '--to', 'kafka', '--data', folder, '--bootstrap', address];
     assert.match(
       await refusal(to('127.0.0.1:1')),
-      /^conclave: 127.0.0.1:1 cannot be reached: nothing listens on that port; check --b/,
+      /^conclave: 127.0.0.1:1 cannot be reached: nothing listens on that port\. Check --b/,
     );
     const web = createServer((_, response) => response.end('a page')).listen(0, '127.0.0.1');
     try {
       await new Promise((resolve) => web.once('listening', resolve));
       const { port } = web.address() as AddressInfo;
       const message = await refusal(to(`127.0.0.1:${port}`));
-      assert.match(message, /does not respond as a Kafka broker\. Check the port in --bootstrap/);
+      assert.match(message, /does not respond like a Kafka broker\. Check the port in --bootstrap/);
     } finally {
       web.close();
     }
@@ -119,7 +119,7 @@ test('a cluster before Kafka 2.8 is refused at once', () => {
     const message = await refusal(['migrate', '--to', 'kafka', '--data', 'none', '--bootstrap', address]);
     assert.match(
       message,
-      /does not know Produce in version 9\. The cluster must support the protocol of Kafka 2.8 or later/,
+      /does not support Produce in version 9\. The cluster must support the protocol of Kafka 2.8 or later/,
     );
   });
 });
@@ -154,7 +154,7 @@ async function movesWithPassword(target: Cluster, data: string, folder: string):
   assert.match(await refusal(words), /It may require TLS or a password: see --command-config\.\n$/);
   assert.match(
     await refusal(configured('no-ca', 'security.protocol=SSL')),
-    /unable to verify the first certificate.*; check .*TLS in --command-config/,
+    /unable to verify the first certificate.*\. Check .*TLS settings in --command-config/,
   );
   assert.match(await refusal(configured('no-password', tls[1] ?? '', 'security.protocol=SSL')), /requires a user name/);
   const wrong = await refusal(configured('wrong', ...tls, ...login('SCRAM-SHA-256', 'other')));
@@ -181,13 +181,13 @@ test('topics with other content are refused, and then nothing is written', () =>
     await fillFolder(data);
     await withCluster('target', { ...TERMS, brokers: 1 }, async (target) => {
       const words = ['migrate', '--to', 'kafka', '--data', data, '--bootstrap', target.bootstrapServers.join(',')];
-      assert.match(await refusal([...words, '--topic', 'none']), /the source has no topic none/);
+      assert.match(await refusal([...words, '--topic', 'none']), /Topic "none" does not exist in the source/);
       const planned = await runCommand([...words, '--dry-run']);
       assert.match(planned.stdout, /^TOPIC .*\norders +1 +1 +new +1\n\ndry run: nothing was written\n$/);
       assert.is(await target.store().getTopic('orders'), undefined);
       assert.is((await runCommand(words)).exitCode, 0);
       await target.topic('orders').send({ value: 'of a program that already works there' });
-      assert.match(await refusal(words), /topic orders exists in the target, and other programs have written to it/);
+      assert.match(await refusal(words), /Topic orders exists in the target, and other programs have written to it/);
       assert.is((await target.topic('orders').messages()).length, 2);
     });
   }));
@@ -205,7 +205,7 @@ test('a target that allows only smaller messages is named with what to do', () =
         await source.topic('orders').send({ value: 'x'.repeat(1_000) });
       }
       const advice = 'Raise max.message.bytes for this topic in the target, and repeat the command.';
-      const reason = `partition 0 of topic orders: MESSAGE_TOO_LARGE; ${advice}`;
+      const reason = `Partition 0 of topic orders: MESSAGE_TOO_LARGE. ${advice}`;
       const missing = ['offsets 1 to 1 of partition 0 of topic orders', 'the offsets of consumer groups'];
       const lines = [...missing.map((what) => `${what} are not copied`), reason];
       assert.is(await refusal(words), lines.map((line) => `conclave: ${line}\n`).join(''));

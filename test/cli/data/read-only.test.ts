@@ -40,7 +40,7 @@ function assertReadable(dataDir: string): void {
   }
   const { status, stderr } = runReadOnly(dataDir, ['up', '--check', '--data', dataDir]);
   assert.is(status, 1);
-  assert.match(String(stderr), /StorageFailed: could not lock .+ (read-only|permission)/);
+  assert.match(String(stderr), /StorageFailed: Could not lock .+ (read-only|permission)/);
 }
 
 const whereNothingCanBeWritten = (): Promise<void> =>

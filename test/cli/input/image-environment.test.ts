@@ -128,7 +128,10 @@ test('the last JAAS file of KAFKA_OPTS adds its users, or is refused with its li
   const own = { KAFKA_SASL_JAAS_CONFIG: 'a.PlainLoginModule required username="a" password="one";' };
   assert.equal(await usersOf({ ...own, KAFKA_OPTS: options(right) }), ['a:one', 'a:one']);
   const wrong = file('wrong', 'KafkaServer { a.PlainLoginModule required user_a="one"\n user_b=“two”; };');
-  assert.match(String(await usersOf({ KAFKA_OPTS: options(wrong) }).catch(String)), 'wrong:2: must be user_NAME');
+  assert.match(
+    String(await usersOf({ KAFKA_OPTS: options(wrong) }).catch(String)),
+    'wrong:2: The entry must be user_NAME',
+  );
 });
 
 test.run();

@@ -143,10 +143,10 @@ test('an error is one line with its code, and its exit code', () => {
     describeError(new ClusterError('NotEnoughBrokers', 'wants 7,\n  has 6')),
     'NotEnoughBrokers: wants 7, has 6',
   );
-  assert.is(describeError(new TypeError('a\nb')), 'this is a bug in Conclave: a b');
-  assert.is(describeError('text'), 'this is a bug in Conclave: text');
+  assert.is(describeError(new TypeError('a\nb')), 'This is a bug in Conclave: a b');
+  assert.is(describeError('text'), 'This is a bug in Conclave: text');
   const denied = Object.assign(new Error('EACCES: permission denied'), { code: 'EACCES', syscall: 'open', path: 'x' });
-  assert.is(describeError(denied), 'cannot use x: this user lacks the permission');
+  assert.is(describeError(denied), 'Cannot use x: this user lacks the permission.');
   assert.equal([usageError('x'), new ClusterError('NoLeader', 'x'), new Error('x')].map(exitCodeOf), [2, 1, 1]);
 });
 

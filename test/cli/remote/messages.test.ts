@@ -60,7 +60,7 @@ test('keys, headers and missing values, also through JSON', async () => {
 
 test('--follow waits for the topic, goes on after a reset, and ends with Ctrl-C', async () => {
   const following = startCommand(['topic', 'consume', 'late', '--follow', '-K', ':', '--url', service.url]);
-  await following.waitForOutput('it waits', (_, stderr) => stderr.includes('no topic late; waiting'));
+  await following.waitForOutput('it waits', (_, stderr) => stderr.includes('Topic "late" does not exist. Waiting.'));
   await cluster.topic('late').send([1, 2].map((value) => ({ key: 'a', value })));
   await following.waitForOutput('two messages', (stdout) => stdout === 'a:1\na:2\n');
   await cluster.reset();

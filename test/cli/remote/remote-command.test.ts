@@ -64,7 +64,11 @@ test('errors of the cluster are printed with their code, including time-outs', a
     /^conclave: TopicNotFound: no \\u\{1b\}\[31m topic$/m,
   );
   assertFailure(await runCommand(['node', 'add'], at(service)), 124, /^conclave: Timeout: not caught up$/m);
-  assertFailure(await runCommand(['link', 'list'], at(service)), 1, /token is needed; .*--token or CONCLAVE_TOKEN$/m);
+  assertFailure(
+    await runCommand(['link', 'list'], at(service)),
+    1,
+    /token is needed\. .*--token or CONCLAVE_TOKEN\.$/m,
+  );
 });
 
 test('an error also reports what was done before it', async () => {
@@ -74,7 +78,11 @@ test('an error also reports what was done before it', async () => {
     return true;
   });
   const words = ['topic', 'alter', 'audit', '--partitions', '1', '--config', 'retention.ms=5'];
-  assertFailure(await runCommand(words, at(service)), 1, /InvalidArgument: there are 2; its settings are changed$/m);
+  assertFailure(
+    await runCommand(words, at(service)),
+    1,
+    /InvalidArgument: there are 2\. The topic's settings were changed\.$/m,
+  );
 });
 
 test('the token is sent unchanged', async () => {

@@ -23,7 +23,7 @@ test.after(() => rmSync(root, { recursive: true }));
 const SMALL = ['--nodes', '1', '--brokers', '1'];
 
 test('a folder that is missing or has no schemas is a mistake of the command line', async () => {
-  assertFailure(await runCommand(['up', '--schemas', join(root, 'absent')]), 2, /schemas of \S+absent: no such file/);
+  assertFailure(await runCommand(['up', '--schemas', join(root, 'absent')]), 2, /schemas in \S+absent: no such file/);
   assertFailure(await runCommand(['up', '--schemas', folderOf(root, { 'a.json': '1' })]), 2, /it has no \.avsc/);
 });
 
@@ -44,7 +44,7 @@ test('a launcher borrows the cluster of run only if that has its schemas', async
   const { stdout, stderr } = await runCommand([...words, script]);
   assert.match(stderr, /has 6 schemas; a file NAME-value/);
   assert.is(stderr.match(/package\.json/g)?.length, 1, stderr);
-  assert.match(stderr, `start it with --schemas ${root}\n`);
+  assert.match(stderr, `Start it with --schemas ${root}.\n`);
   assert.is(stdout, `${JSON.stringify(SUBJECTS)}\n`);
 });
 
@@ -104,7 +104,7 @@ test('the verbs register, check, list, show and delete', async () => {
     assert.match(await schema('check orders-value @bad.avsc -o json'), /^1 \{.*"isCompatible":false/);
     assert.match(
       await schema('register orders-value @bad.avsc'),
-      /^1 .*incompatible with subject orders-value: [^{}]*note/,
+      /^1 .*incompatible with subject "orders-value": [^{}]*note/,
     );
     assert.match(await schema('check orders-value @next.avsc'), /^0 \S+ is compatible with orders-value/);
     assert.match(await schema('register orders-value @next.avsc'), /^0 .* version 2/);
@@ -118,7 +118,7 @@ test('the verbs register, check, list, show and delete', async () => {
     );
     assert.match(await schema('register shop/id.proto @proto/shop/id.proto'), /^0 /);
     assert.match(await schema('register bills-value @proto/bills-value.proto'), /^0 /);
-    assert.match(await schema('register names @package.json'), /^1 .*name its format/);
+    assert.match(await schema('register names @package.json'), /^1 .*specify its format/);
     assert.match(await schema('register names @json/name.json --format json'), /^0 /);
     assert.match(
       await schema('list'),

@@ -27,7 +27,7 @@ test('a file of users has a name and a password on each line', async () => {
   };
   const users = { alice: 'a:b = c', bob: ' x' };
   assert.equal(JSON.parse(await read('\ufeffalice:a:b = c\r\n\r\nbob: x\n')), { sasl: { users } });
-  assert.match(await read('alice:one\nhidden\n'), `${usersFile}:2: must be NAME:PASSWORD"`);
+  assert.match(await read('alice:one\nhidden\n'), `${usersFile}:2: The line must be NAME:PASSWORD."`);
   assert.match(await read('alice:one\nalice:hidden'), `${usersFile}:2: User \\"alice\\" appears twice."`);
   assert.match(await read(''), 'must name at least one user');
   assert.match(await read(Uint8Array.of(0xff, 0xff)), `Cannot read ${usersFile}: it is not a text file`);

@@ -238,7 +238,7 @@ async function thereAndBack(etcd: EtcdCluster, path: string, from: string, to: s
   assert.match(told.stdout, new RegExp(`^to +etcd /again +${back.target.index} +${stateHash}$`, 'm'));
   const again = await runCommand(words);
   assert.equal([again.exitCode, again.stdout], [1, '']);
-  assert.match(again.stderr, /^conclave: InvalidArgument: the prefix \/again\/ is not empty[^\n]*\n$/);
+  assert.match(again.stderr, /^conclave: InvalidArgument: The prefix \/again\/ is not empty[^\n]*\n$/);
   const checked = await runCommand(['up', '--check', '--data', to, '-o', 'json']);
   assert.is(checked.exitCode, 0, checked.stderr);
 }

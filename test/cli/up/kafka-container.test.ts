@@ -200,7 +200,7 @@ test('a port that is in use and a wrong setting end the start with the reason', 
     [
       ['--brokers', '1', '--empty', '--port', String(taken.port)],
       1,
-      /^conclave: the port is in use, so broker 1 cannot listen/,
+      /^conclave: Cannot listen on \S+ for broker 1: the port is in use/,
     ],
     [['--set', 'num.partition=3'], 2, /Did you mean "num\.partitions"/],
     [['--config', file('topics.yaml', 'kind: KafkaTopic')], 2, /contains no Kafka broker setting/],
