@@ -247,7 +247,11 @@ test('kafka-configs creates a user who can log in at every broker, also after a 
       assert.is(await logIn(cluster, 'second'), 'every broker lets her in');
       await run(cluster, `${alice} --alter --delete-config SCRAM-SHA-256`, /Completed/);
       assert.match(await logIn(cluster, 'second'), 'wrong user name or password');
-      await run(cluster, `${alice} --alter --delete-config SCRAM-SHA-256`, /no tool has set a password of alice/);
+      await run(
+        cluster,
+        `${alice} --alter --delete-config SCRAM-SHA-256`,
+        /User "alice" has no SCRAM-SHA-256 credential/,
+      );
     });
   }));
 

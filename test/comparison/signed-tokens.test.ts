@@ -154,7 +154,7 @@ test('keys come from a server, whose failure the client learns, and a new key is
     const problem = `cannot get its keys from ${url} (sasl.oauthbearer.jwks.endpoint.url): `;
     assert.match(await attempt(), `${problem}nothing listens on that port`);
     await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
-    assert.match(await attempt(), `${problem}it responds with the status 503`);
+    assert.match(await attempt(), `${problem}it responded with status 503`);
     served = [200, '<html>'];
     assert.match(await attempt(), `${problem}that is not a set of JSON Web Keys`);
     served = [200, ' '.repeat(2 ** 21)];

@@ -173,7 +173,7 @@ test('a snapshot with impossible settings is refused', () => {
   restore('{"min.compaction.lag.ms":"1","max.compaction.lag.ms":"1"}')();
   assert.throws(restore('{"min.compaction.lag.ms":"2","max.compaction.lag.ms":"1"}'), /min.compaction.lag.ms/);
   assert.throws(restore('{"max.compaction.lag.ms":"0"}'), /at least 1/);
-  assert.throws(restore('{"compaction":"on"}'), /unknown topic setting/);
+  assert.throws(restore('{"compaction":"on"}'), /Unknown topic setting/);
 });
 
 test('answers are frozen and never drafts, also within a batch', () => {

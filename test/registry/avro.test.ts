@@ -97,7 +97,7 @@ test('bytes that promise too much, end early or go on are refused', () => {
   assert.throws(decode(record({ next: 'R' }), ''), unfit(/levels deep/));
   assert.throws(decode('"string"', 'feffffff0f61'), unfit(/end within/));
   assert.throws(decode('"int"', '0202'), unfit(/1 bytes follow/));
-  assert.throws(decode(['null', 'int'], '04'), unfit(/no branch/));
+  assert.throws(decode(['null', 'int'], '04'), unfit(/branch of the union with index 2 does not exist/));
 });
 
 test('names from strangers change no prototype, and run no code', () => {

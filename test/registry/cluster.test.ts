@@ -28,7 +28,7 @@ test('it is one more thread, and needs brokers and a free port', async () => {
     assert.equal([cluster.schemaRegistryUrl, await cluster.store().listTopics()], [undefined, []]);
     const port = Number(cluster.broker(1).address.split(':')[1]);
     const refusal = await cluster.startSchemaRegistry({ port }).catch(String);
-    assert.match(refusal, /the port is in use, so the schema registry cannot listen/);
+    assert.match(refusal, /Cannot listen on \S+ for the schema registry: the port is in use/);
     assert.match(await cluster.startSchemaRegistry(), /^http:\/\/127\.0\.0\.1:\d+$/);
     assert.is(countWorkerThreads(), threads + 1);
     assert.is(await codeOf(cluster.startSchemaRegistry()), 'InvalidArgument');

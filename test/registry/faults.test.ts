@@ -79,19 +79,19 @@ test("a failed test's report names the fault", () =>
 
 test('a wrong fault is refused, and so is any without a registry', async () => {
   const cases: [object, string][] = [
-    [{}, 'needs a status, a delayMs or disconnect'],
+    [{}, 'needs one of status, delayMs or disconnect'],
     [{ status: 200 }, 'status'],
     [{ status: 503, disconnect: true }, 'cannot have both'],
     [{ status: 503, method: 'FETCH' }, 'method must be one of'],
-    [{ status: 503, path: 'subjects' }, 'path must be like'],
-    [{ error: 503 }, 'there is no member of a fault of the registry "error"'],
+    [{ status: 503, path: 'subjects' }, 'path must be a path without a query'],
+    [{ error: 503 }, 'Unknown registry fault field "error"'],
   ];
   await withRegistry(async (cluster) => {
     for (const [fault, expected] of cases)
       assert.match(await cluster.disturbRegistry(fault as RegistryFault).then(() => 'taken', String), expected);
   });
   await withCluster('without', { nodes: 1 }, async (cluster) => {
-    assert.match(await cluster.disturbRegistry({ status: 503 }).then(() => 'taken', String), 'no schema registry runs');
+    assert.match(await cluster.disturbRegistry({ status: 503 }).then(() => 'taken', String), 'has no schema registry');
   });
 });
 

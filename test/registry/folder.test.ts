@@ -36,7 +36,7 @@ test('a folder is loaded once into a data folder, and is all that a reset leaves
   writeFileSync(join(schemas, 'avro/orders-value.avsc'), record('shop.Order', price, note));
   writeFileSync(join(schemas, 'lost.proto'), 'syntax = "proto3"; import "gone.proto"; message A { Gone a = 1; }');
   const refusal = await startCluster(options).then((cluster) => cluster.stop().then(() => 'started'), String);
-  assert.match(refusal, /orders-value\.avsc: the schema is incompatible .*note.*data folder.*; lost\.proto: /);
+  assert.match(refusal, /orders-value\.avsc: The schema is incompatible .*note.*data folder.*; lost\.proto: /);
 });
 
 test('an old schema gets in without the validation of new ones, which its refusal names', async () => {

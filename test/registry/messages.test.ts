@@ -92,14 +92,17 @@ test('a header may name the schema by its GUID', async () => {
 test('nothing is written if one value does not fit, and errors say what to do', async () => {
   const topic = cluster.topic('orders');
   const refusal = await messageOf(topic.send([{ value: tea }, { value: { item: 1 } }], { subject }));
-  assert.match(refusal, /the value of message 2 cannot be encoded: .* item must be of the type string/);
+  assert.match(refusal, /Cannot encode the value of message 2: .* item must be of the type string/);
   assert.match(await messageOf(topic.send({ value: tea }, { subject, version: 2 })), 'Version 2 not found');
-  assert.match(await messageOf(topic.send({ value: tea }, { version: 2 })), 'need the option subject');
+  assert.match(await messageOf(topic.send({ value: tea }, { version: 2 })), 'require the subject option');
   assert.is(await cluster.store().getTopic('orders'), undefined);
   await topic.send({ value: tea }, { subject });
-  assert.match(await messageOf(topic.send(await topic.messages({ as: 'schema' }))), 'the value was decoded');
+  assert.match(await messageOf(topic.send(await topic.messages({ as: 'schema' }))), 'The value was decoded');
   await withCluster('without', { nodes: 1, brokers: 1 }, async (other) => {
-    assert.match(await messageOf(other.topic('a').messages({ as: 'schema' })), 'start the cluster with schemaRegistry');
+    assert.match(
+      await messageOf(other.topic('a').messages({ as: 'schema' })),
+      'Start it with the schemaRegistry option',
+    );
   });
 });
 

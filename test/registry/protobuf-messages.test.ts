@@ -37,7 +37,7 @@ test('every whole number of each type comes back', () => {
     const expected = all.map((long) => (Number.isSafeInteger(Number(long)) ? Number(long) : long));
     assert.equal(schema.decode(schema.encode({ all })), { all: expected });
     for (const outside of [min - 1n, min + size]) {
-      assertRefused(() => schema.encode({ all: [outside] }), UnfitData, /value.all\[0] must be a whole number/);
+      assertRefused(() => schema.encode({ all: [outside] }), UnfitData, /value.all\[0] must be an integer/);
     }
   }
 });
@@ -80,12 +80,12 @@ test('a value that does not fit is refused with its path', () => {
   const cases: [unknown, RegExp][] = [
     [[], /^value must be an object/],
     [{ placedAt: {} }, /"placedAt", which is not a field of shop.Order/],
-    [{ lines: { tea: { count: 1.5 } } }, /^value.lines\["tea"].count must be a whole number/],
+    [{ lines: { tea: { count: 1.5 } } }, /^value.lines\["tea"].count must be an integer/],
     [{ lines: { tea: { price: 1e300 } } }, /price must be a number that fits into a float/],
     [{ lines: new Map() }, /lines must be an object/],
     [{ id: 2 ** 60 }, /pass a bigint/],
     [{ note: 1 }, /note must be a string/],
-    [{ sizes: 1 }, /sizes must be a list/],
+    [{ sizes: 1 }, /sizes must be an array/],
     [{ state: 'toString' }, /enum shop.State/],
     [{ token: 'not base64!' }, /base64/],
     [{ card: '', token: '' }, /both card and token/],

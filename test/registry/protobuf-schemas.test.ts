@@ -129,7 +129,7 @@ test('what cannot be read is refused with the reason', () => {
     ['nonsense', /neither .proto text nor a FileDescriptorProto/],
     ['syntax = "proto4";', /syntax must be/],
     [`${PROTO3}\noption a = {\n b: 1 };\nmessage A { int32 = 1; }`, /line 4/],
-    [`${PROTO3} message A { bool b = 4294967296; }`, /fits into 32 bits/],
+    [`${PROTO3} message A { bool b = 4294967296; }`, /a 32-bit integer is expected/],
     [`${PROTO3} message A { bool b = 1;`, /a name is expected/],
   ];
   for (const [text, message] of cases) assertRefused(() => parse(text), InvalidSchema, message);

@@ -157,7 +157,7 @@ withEtcd('conclave upgrade reports the changes, that there are none, or that the
   assert.equal([same.exitCode, same.stdout], [0, `/command already has the newest rules: version ${NEWEST_RULES}\n`]);
   const none = await runCommand([...words, '/none']);
   assert.is(none.exitCode, 1);
-  assert.match(none.stderr, /^conclave: InvalidArgument: there is no log below the prefix \/none\/: [^\n]+\n$/);
+  assert.match(none.stderr, /^conclave: InvalidArgument: No log exists under the prefix \/none\/\. [^\n]+\n$/);
 });
 
 withEtcd('an upgrade that finds newer entries is appended after them', async (etcd) => {

@@ -45,7 +45,7 @@ test('existing partitions and those of unanswered requests count against the lim
   const reserve = (): PartitionReservation => new PartitionReservation(must(network.lives.get(1), 'a broker').broker);
   const others = Array.from({ length: MAX_CLUSTER_PARTITIONS / MAX_REQUEST_PARTITIONS - 1 }, reserve);
   for (const other of others) assert.is(other.take(MAX_REQUEST_PARTITIONS), null);
-  assert.match(reserve().take(MAX_REQUEST_PARTITIONS)?.errorMessage ?? '', /the cluster can have at most/);
+  assert.match(reserve().take(MAX_REQUEST_PARTITIONS)?.errorMessage ?? '', /The cluster can have at most/);
   assert.is(reserve().take(MAX_REQUEST_PARTITIONS - 1), null);
   others[0]?.release();
   assert.is(reserve().take(MAX_REQUEST_PARTITIONS), null);

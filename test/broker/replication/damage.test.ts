@@ -185,7 +185,7 @@ test('a disk that refuses writes costs these requests, is named, and is used aga
   for (const id of [partition.leader, ...partition.followers]) {
     partition.disk(id).interfere = ({ operation }) => (operation === 'write' ? 'fail' : null);
     assert.is(partition.write('x'), id === partition.leader ? ErrorCode.KAFKA_STORAGE_ERROR : undefined);
-    assert.match(partition.broker(id).problems.join(), /StorageFailed: could not write/);
+    assert.match(partition.broker(id).problems.join(), /StorageFailed: Could not write/);
     partition.disk(id).interfere = null;
   }
   assert.equal([partition.write('j'), partition.read(), partition.problems], [ErrorCode.NONE, `${ALL}xj`, '']);

@@ -52,7 +52,7 @@ test('SCRAM refuses unknown users, wrong proofs and messages of another form', (
   };
   assert.is(
     refusalOf(() => start('n,,n=eve,r=mine')),
-    'there is no user "eve"',
+    'user "eve" does not exist',
   );
   assert.is(
     refusalOf(() => start('n,a=user,n=a=2Cb=3Dc,r=mine')),
@@ -77,7 +77,7 @@ test('PLAIN takes the password of the user, and nothing else', () => {
   assert.is(beginExchange(users, 'PLAIN')('\0user\0pencil').user, 'user');
   assert.is(refusal('user\0user\0pencil'), '');
   assert.is(refusal('\0user\0pen'), 'the password of user "user" is wrong');
-  assert.is(refusal('\0constructor\0x'), 'there is no user "constructor"');
+  assert.is(refusal('\0constructor\0x'), 'user "constructor" does not exist');
   assert.is(refusal('a,b=c\0user\0pencil'), 'user "user" may not act for another user');
   for (const token of ['', 'user', '\0user', '\0user\0pencil\0']) assert.match(refusal(token), 'PLAIN requires', token);
 });
@@ -179,7 +179,7 @@ test('anything else before the authentication ends the connection', () => {
     [[[...askMetadata]], 'Metadata before the client has authenticated'],
     [[[...token('\0user\0pencil')]], 'SaslAuthenticate before the client has authenticated'],
     [[[...handshake('PLAIN')], [...askMetadata]], 'Metadata before the client has authenticated'],
-    [[[large]], 'a request of 600000 bytes; at most 524288 are taken'],
+    [[[large]], 'a request of 600000 bytes exceeds the limit of 524288 bytes'],
   ];
   for (const [requests, reason] of cases) {
     const { receive, served, refusal } = createScene();

@@ -63,48 +63,48 @@ const changed = (from: string, to: string): string => {
 };
 
 const wrong: readonly (readonly [what: string, text: string, message: RegExp])[] = [
-  ['half of it', SAMPLE.slice(0, 200), /^(\d+: )?not valid JSON: /],
-  ['a comma too much, with its line', changed('"leader":1,', '"leader":1,,'), /^5: not valid JSON: /],
-  ['a list', '[]', /^data must be an object, not a list of 0$/],
-  ['no topics', '{"brokers":[]}', /^topics must be a list of at most \d+ items, not absent$/],
+  ['half of it', SAMPLE.slice(0, 200), /^(\d+: )?Invalid JSON: /],
+  ['a comma too much, with its line', changed('"leader":1,', '"leader":1,,'), /^5: Invalid JSON: /],
+  ['a list', '[]', /^data must be an object, but got an array of length 0\.$/],
+  ['no topics', '{"brokers":[]}', /^topics must be an array of at most \d+ items, but got undefined\.$/],
   [
     'a broker without a name',
     changed(',"name":"kafka-0:9092"}', '}'),
-    /^brokers\[0\]\.name must be host:port, not absent$/,
+    /^brokers\[0\]\.name must be host:port, but got undefined\.$/,
   ],
   [
     'a broker without a port',
     changed('"kafka-0:9092"}', '"kafka-0"}'),
-    /^brokers\[0\]\.name must be host:port, not "kafka-0"$/,
+    /^brokers\[0\]\.name must be host:port, but got "kafka-0"\.$/,
   ],
   [
     'a leader in words',
     changed('"leader":1', '"leader":"one"'),
-    /^topics\[0\]\.partitions\[1\]\.leader must be a whole number from -1 to \d+, not "one"$/,
+    /^topics\[0\]\.partitions\[1\]\.leader must be an integer from -1 to \d+, but got "one"\.$/,
   ],
   [
     'a bare replica',
     changed('[{"id":1},', '[1,'),
-    /^topics\[0\]\.partitions\[1\]\.replicas\[0\] must be an object, not 1$/,
+    /^topics\[0\]\.partitions\[1\]\.replicas\[0\] must be an object, but got 1\.$/,
   ],
   [
     'a partition twice',
     changed('"partition":1,', '"partition":0,'),
-    /^the partitions of topic orders must be 0 to 1, not 0$/,
+    /^the partitions of topic orders must be 0 to 1, but got 0\.$/,
   ],
   [
     'a partition left out',
     changed('"partition":1,', '"partition":2,'),
-    /^the partitions of topic orders must be 0 to 1, not 2$/,
+    /^the partitions of topic orders must be 0 to 1, but got 2\.$/,
   ],
-  ['a broker twice', changed('{"id":1,"name"', '{"id":0,"name"'), /^broker 0 must be listed once, not 2$/],
+  ['a broker twice', changed('{"id":1,"name"', '{"id":0,"name"'), /^The broker 0 is listed more than once\.$/],
   [
     'a topic twice',
     changed(
       '"topic":"none","error":"Broker: Unknown topic or partition","partitions":[]',
       '"topic":"orders","partitions":[{"partition":0,"leader":1,"replicas":[],"isrs":[]}]',
     ),
-    /^topic orders must be listed once, not 2$/,
+    /^The topic "orders" is listed more than once\.$/,
   ],
 ];
 for (const [what, text, message] of wrong) test(`refused by name: ${what}`, () => assert.match(refusal(text), message));

@@ -103,7 +103,7 @@ test('a List and a KafkaTopicList have items, also when empty', () => {
     const head = `apiVersion: v1\nkind: ${kind}\nitems:\n`;
     assert.equal(names(`${head}${member('a')}${member('b', ['partitions: 2'])}`), ['a', 'b']);
   }
-  assert.is(refusal('kind: List\nitems: []\n'), 'it has no KafkaTopic, only List');
+  assert.is(refusal('kind: List\nitems: []\n'), 'The file contains no KafkaTopic, only List.');
   assert.equal(
     parseKafkaTopics('[{"kind":"KafkaTopic","metadata":{"name":"orders"}}]').map(({ name }) => name),
     ['orders'],
@@ -127,13 +127,13 @@ test('a Template has objects, and its parameters fill names, counts and settings
 
 test('a parameter without a value is named', () => {
   const text = `kind: Template\nobjects:\n${member('${PREFIX}.orders')}parameters:\n- name: PREFIX\n`;
-  assert.is(refusal(text), '3: parameter PREFIX in "${PREFIX}.orders" has no value');
+  assert.is(refusal(text), '3: Parameter PREFIX in "${PREFIX}.orders" has no value.');
 });
 
 test('outside of a Template a parameter is a text like any other', () => {
   assert.is(only(kafkaTopic('${PREFIX}')).name, '${PREFIX}');
-  const message = 'spec.partitions must be a whole number of at least 1, not "${{COUNT}}"';
-  assert.is(refusal(kafkaTopic('a', ['partitions: ${{COUNT}}'])), `1: topic "a": ${message}`);
+  const message = 'spec.partitions must be an integer of at least 1, but got "${{COUNT}}".';
+  assert.is(refusal(kafkaTopic('a', ['partitions: ${{COUNT}}'])), `1: Topic "a": ${message}`);
 });
 
 test('spec.topicName wins as the name; the default is one partition, and the cluster chooses the replicas', () => {
@@ -165,71 +165,71 @@ test('a retention beyond what a double counts exactly is the largest one, and ke
 });
 
 const wrong: readonly (readonly [what: string, text: string, message: string])[] = [
-  ['an empty file', '', 'the file is empty'],
+  ['an empty file', '', 'The file is empty.'],
   [
     'a scalar',
     'just text\n',
-    'it is in no known format: KafkaTopic resources of Strimzi, the output of kcat -L -J, or a reassignment',
+    'Unknown file format. Expected Strimzi KafkaTopic resources, the output of kcat -L -J, or a reassignment.',
   ],
-  ['no name', 'kind: KafkaTopic\n', '1: a KafkaTopic has neither metadata.name nor spec.topicName'],
-  ['the same name twice', `${kafkaTopic('a')}---\n${kafkaTopic('a')}`, '6: topic "a" is already on line 1'],
+  ['no name', 'kind: KafkaTopic\n', '1: A KafkaTopic has neither metadata.name nor spec.topicName.'],
+  ['the same name twice', `${kafkaTopic('a')}---\n${kafkaTopic('a')}`, '6: Topic "a" is already defined on line 1.'],
   [
     'no partitions',
     kafkaTopic('a', ['partitions: 0']),
-    'spec.partitions must be a whole number of at least 1, not "0"',
+    'spec.partitions must be an integer of at least 1, but got "0".',
   ],
   [
     'replicas in words',
     kafkaTopic('a', ['replicas: two']),
-    'spec.replicas must be a whole number of at least 1, not "two"',
+    'spec.replicas must be an integer of at least 1, but got "two".',
   ],
   [
     'half a partition',
     kafkaTopic('a', ['partitions: 1.5']),
-    'spec.partitions must be a whole number of at least 1, not "1.5"',
+    'spec.partitions must be an integer of at least 1, but got "1.5".',
   ],
-  ['a mapping as a count', kafkaTopic('a', ['partitions: {n: 1}']), '1: spec.partitions must be a single value'],
-  ['a config that is text', kafkaTopic('a', ['config: none']), 'spec.config must be a mapping'],
+  ['a mapping as a count', kafkaTopic('a', ['partitions: {n: 1}']), '1: spec.partitions must be a single value.'],
+  ['a config that is text', kafkaTopic('a', ['config: none']), 'spec.config must be a mapping.'],
   [
     'a retention in words',
     kafkaTopic('a', ['config:', '  retention.ms: a week']),
-    'retention.ms must be a whole number of at least -1, not "a week"',
+    'retention.ms must be an integer of at least -1, but got "a week".',
   ],
   [
     'a setting that Kafka does not have',
     kafkaTopic('a', ['config:', '  cleanup.polcy: compact']),
-    'unknown topic setting "cleanup.polcy"; the nearest is cleanup.policy',
+    'Unknown topic setting "cleanup.polcy". Did you mean "cleanup.policy"?',
   ],
   [
     'a setting called __proto__',
     kafkaTopic('a', ['config:', '  __proto__: x']),
-    'unknown topic setting "__proto__"; the nearest is segment.ms',
+    'Unknown topic setting "__proto__". Did you mean "segment.ms"?',
   ],
   [
     'a policy that Kafka does not have',
     kafkaTopic('a', ['config:', '  cleanup.policy: [compact, keep]']),
-    'cleanup.policy must be a list of compact, delete, not "compact,keep"',
+    'cleanup.policy must be a list of compact, delete, but got "compact,keep".',
   ],
   [
     'a mapping as a setting',
     kafkaTopic('a', ['config:', '  cleanup.policy: {a: b}']),
-    'cleanup.policy must be a text, a number, a boolean or a list of them',
+    'cleanup.policy must be a string, a number, a boolean or a list of them.',
   ],
 ];
 for (const [what, text, message] of wrong) {
   test(`refused in one line: ${what}`, () => {
-    assert.is(refusal(text).replace(/^1: topic "a": /, ''), message);
+    assert.is(refusal(text).replace(/^1: Topic "a": /, ''), message);
   });
 }
 
 test('an unknown compression type is refused with the known ones', () => {
   const message = refusal(kafkaTopic('a', ['config:', '  compression.type: rar']));
-  assert.match(message, /^1: topic "a": compression.type must be one of uncompressed, zstd, .*, not "rar"$/);
+  assert.match(message, /^1: Topic "a": compression.type must be one of uncompressed, zstd, .*, but got "rar"\.$/);
 });
 
 test('broken YAML is refused with its line: a bad indent, a key twice, an alias of nothing', () => {
-  assert.match(refusal('kind: KafkaTopic\nmetadata:\n  name: [a\n'), /^\d+: not valid YAML: /);
-  assert.match(refusal(`${kafkaTopic('a')}kind: List\n`), /^5: not valid YAML: Map keys must be unique/);
+  assert.match(refusal('kind: KafkaTopic\nmetadata:\n  name: [a\n'), /^\d+: Invalid YAML: /);
+  assert.match(refusal(`${kafkaTopic('a')}kind: List\n`), /^5: Invalid YAML: Map keys must be unique/);
   assert.match(refusal('kind: List\nitems:\n- *nothing\n'), /^Unresolved alias .*: nothing$/);
 });
 

@@ -35,15 +35,23 @@ function refusal(text: string): string {
 }
 
 const wrong: readonly (readonly [from: string, to: string, message: string])[] = [
-  ['"version":1', '"version":2', 'version must be a whole number from 1 to 1, not 2'],
-  ['"partitions"', '"partitons"', 'partitions must be a list of at most 10000000 items, not absent'],
-  ['"topic":"foo"', '"topic":""', 'partitions[0].topic must be a name, not ""'],
-  ['"partition":2', '"partition":-2', 'partitions[1].partition must be a whole number from 0 to 100000, not -2'],
-  ['[5,0]', '[]', 'the replicas of foo:0 must be at least one, not a list of 0'],
-  ['[5,0]', '[5,"0"]', 'partitions[0].replicas must be whole numbers from 0 to 2147483647, not "0"'],
-  ['["any","/data/2"]', '["any"]', 'the log_dirs of foo:0 must be one text for each replica, not a list of 1'],
-  ['["any","/data/2"]', '["any",2]', 'the log_dirs of foo:0 must be one text for each replica, not a list of 2'],
-  ['"partition":2', '"partition":0', 'partition foo:0 must be listed once, not 2'],
+  ['"version":1', '"version":2', 'version must be an integer from 1 to 1, but got 2.'],
+  ['"partitions"', '"partitons"', 'partitions must be an array of at most 10000000 items, but got undefined.'],
+  ['"topic":"foo"', '"topic":""', 'partitions[0].topic must be a name, but got "".'],
+  ['"partition":2', '"partition":-2', 'partitions[1].partition must be an integer from 0 to 100000, but got -2.'],
+  ['[5,0]', '[]', 'the replicas of foo:0 must be at least one, but got an array of length 0.'],
+  ['[5,0]', '[5,"0"]', 'partitions[0].replicas must be integers from 0 to 2147483647, but got "0".'],
+  [
+    '["any","/data/2"]',
+    '["any"]',
+    'the log_dirs of foo:0 must be one string for each replica, but got an array of length 1.',
+  ],
+  [
+    '["any","/data/2"]',
+    '["any",2]',
+    'the log_dirs of foo:0 must be one string for each replica, but got an array of length 2.',
+  ],
+  ['"partition":2', '"partition":0', 'The partition "foo:0" is listed more than once.'],
 ];
 for (const [from, to, message] of wrong) {
   test(`refused by name: ${to} for ${from}`, () => assert.is(refusal(SAMPLE.replace(from, to)), message));

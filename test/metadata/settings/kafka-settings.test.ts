@@ -40,10 +40,10 @@ test('a typed field that is set to its default counts as given', () => {
 });
 
 test('wrong names and values are errors', () => {
-  assert.is(complaint([['flush', '1']]), 'unknown topic setting "flush"; the nearest is flush.ms');
-  assert.is(complaint([['__proto__', '1']]), 'unknown topic setting "__proto__"; the nearest is segment.ms');
-  assert.is(complaint([['flush.ms', 'x']]), 'flush.ms must be a whole number of at least 0, not "x"');
-  assert.is(complaint([['flush.ms', 5 as unknown as string]]), 'flush.ms must be a text, not 5');
+  assert.is(complaint([['flush', '1']]), 'Unknown topic setting "flush". Did you mean "flush.ms"?');
+  assert.is(complaint([['__proto__', '1']]), 'Unknown topic setting "__proto__". Did you mean "segment.ms"?');
+  assert.is(complaint([['flush.ms', 'x']]), 'flush.ms must be an integer of at least 0, but got "x".');
+  assert.is(complaint([['flush.ms', 5 as unknown as string]]), 'flush.ms must be a string, but got 5.');
 });
 
 test('a config by its Kafka names, the typed fields first', () => {

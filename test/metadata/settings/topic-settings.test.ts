@@ -142,7 +142,10 @@ test('an unknown name is answered with the nearest one', () => {
     ['unclean.leader.election', 'unclean.leader.election.enable'],
     ['segment_bytes', 'segment.bytes'],
   ] as const) {
-    assert.is(unknownSetting(name), `unknown topic setting "${name}"; the nearest is ${nearest}`);
+    assert.equal(unknownSetting(name), [
+      `Unknown topic setting "${name}". Did you mean "${nearest}"?`,
+      `unknown topic setting "${name}"; the nearest is ${nearest}`,
+    ]);
   }
   assert.ok(unknownSetting('x'.repeat(1_000_000)).length < 120);
 });
