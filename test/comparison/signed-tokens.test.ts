@@ -158,7 +158,7 @@ test('keys come from a server, whose failure the client learns, and a new key is
     served = [200, '<html>'];
     assert.match(await attempt(), `${problem}that is not a set of JSON Web Keys`);
     served = [200, ' '.repeat(2 ** 21)];
-    assert.match(await attempt(), `${problem}it has more than`);
+    assert.match(await attempt(), `${problem}the response is larger than`);
     served = [200, keysOf(own)];
     assert.equal([await attempt(), await attempt(elliptic)], [TAKEN, REFUSED]);
     served = [200, keysOf(own, elliptic)];
@@ -191,10 +191,13 @@ test('settings under which tokens would not be checked are refused', async () =>
   const all = settingsFor('http://127.0.0.1:1/keys');
   const without = (name: string) => Object.fromEntries(Object.entries(all).filter(([each]) => !each.endsWith(name)));
   const cases: [Record<string, string>, string][] = [
-    [without('jwks.endpoint.url'), 'cannot take effect without sasl.oauthbearer.jwks.endpoint.url'],
+    [without('jwks.endpoint.url'), 'has no effect without sasl.oauthbearer.jwks.endpoint.url'],
     [without('expected.audience'), 'sasl.oauthbearer.allow.unverified.audience=true'],
     [without('expected.issuer'), 'sasl.oauthbearer.allow.unverified.issuer=true'],
-    [{ ...all, [`${OF_LISTENER}.sasl.server.callback.handler.class`]: 'my.Handler' }, 'cannot take effect here'],
+    [
+      { ...all, [`${OF_LISTENER}.sasl.server.callback.handler.class`]: 'my.Handler' },
+      'is supported only with the value',
+    ],
     [settingsFor('keys.json'), 'must be a URL'],
     [settingsFor('file:///no/such/keys.json'), 'does not exist'],
   ];
