@@ -224,7 +224,7 @@ export function refusalText({ what, reason }: Refusal): string {
 /** Describes the first refusal, and the number of others. */
 export function refusalError(refusals: readonly Refusal[]): CommandError {
   const text = refusals.slice(0, 1).map(refusalText).join();
-  const kind = text.split(' ', 1).join();
+  const kind = refusals[0]?.what.split(' ', 1).join();
   const others = refusals.length > 1 ? ` (and ${counted(refusals.length - 1, `other ${kind}`)})` : '';
   return new CommandError(`${text}${others}`, ExitCode.failure);
 }

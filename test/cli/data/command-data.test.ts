@@ -122,7 +122,7 @@ test('folders: dump, save, inspect, restore, recover, repair', async () => {
     /^conclave: Lost: all entries after \d+\. Nothing was changed\. To keep the log of one node, run: conclave recover/,
   );
   const words = ['recover', '--data', data, '--from-node', '3'];
-  assertFailure(await runCommand(words), 2, /--accept-data-loss$/m);
+  assertFailure(await runCommand(words), 2, /--accept-data-loss\.$/m);
   assert.match(await printed(...words, '--accept-data-loss'), /^kept all entries of node 3, up to \d+;/);
   const recovered = summaryOf(await runCommand(['up', '--data', data, '--check', '-o', 'json']));
   assert.equal([recovered.nodes, recovered.partitions, recovered.equal], [3, 228, true]);
