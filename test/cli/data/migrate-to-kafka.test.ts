@@ -158,7 +158,7 @@ async function movesWithPassword(target: Cluster, data: string, folder: string):
   );
   assert.match(await refusal(configured('no-password', tls[1] ?? '', 'security.protocol=SSL')), /requires a user name/);
   const wrong = await refusal(configured('wrong', ...tls, ...login('SCRAM-SHA-256', 'other')));
-  assert.match(wrong, /; see --command-config\n$/);
+  assert.match(wrong, /\. See --command-config\.\n$/);
   assert.not.match(wrong, /other/, 'no password is printed');
   for (const [place, mechanism] of ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'].entries()) {
     const outcome = await runCommand(configured(mechanism, ...tls, ...login(mechanism, 'secret')));

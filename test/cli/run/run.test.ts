@@ -43,7 +43,7 @@ test('the words after the program are its own, and mistakes are refused', () => 
   assert.throws(() => parse('run --env =1 -- go'), /must be NAME or NAME=TEMPLATE/);
   assert.throws(() => parse('run --env CONCLAVE_URL={host} -- go'), /URL of the HTTP service/);
   assert.throws(() => parse('run --env A={hots} -- go'), /\{hots\} is not one of \{servers\}, \{address\}, \{host\}/);
-  assert.throws(() => parse('run --env A={registry} -- go'), /needs --schema-registry/);
+  assert.throws(() => parse('run --env A={registry} -- go'), /requires --schema-registry/);
   assert.throws(() => parse('run --strcit -- go'), /Did you mean --strict/);
 });
 
