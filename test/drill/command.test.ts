@@ -139,7 +139,7 @@ test('after SIGTERM the results so far are printed and kept', async () => {
 test('a drill that cannot be run has another exit code than 0 and 1', async () => {
   const cases: [string[], number, RegExp][] = [
     [['--only', 'outages', '--', 'true'], 2, /Did you mean "outage"/],
-    [['--data', 'folder', '--', 'true'], 2, /remove --data/],
+    [['--data', 'folder', '--', 'true'], 2, /Remove --data/],
     [[], 2, /drill needs a command/],
     [['--shard', '3/2', '--', 'true'], 2, /like 2\/4/],
     [['--jobs', '2', '--port', '9092', '--', 'true'], 2, /cannot share a port/],
