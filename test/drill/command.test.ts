@@ -146,7 +146,7 @@ test('a drill that cannot be run has another exit code than 0 and 1', async () =
     [['--known', 'no-such-file', '--', 'true'], 2, /--update-known to write it/],
     [['--brokers', '1', '--', 'sh', '-c', 'echo broken; exit 1'], 3, /\| broken\n.*failed without any fault/],
     [['--brokers', '1', '--', 'true'], 3, /No Kafka client connected.*--env.*--port/],
-    [['--brokers', '1', '--', 'no-such-program'], 127, /command not found/],
+    [['--brokers', '1', '--', 'no-such-program'], 127, /Command not found/],
   ];
   for (const [words, code, message] of cases) {
     const { exitCode, stdout, stderr } = await runCommand(['drill', ...words]);
