@@ -45,7 +45,7 @@ import { agedSince, agesKey } from '../metadata/ages.js';
 import { messageAgesIn } from '../metadata/message-ages.js';
 import { SharePartitions } from './share/share-partitions.js';
 import { ShareSessions } from './share/share-sessions.js';
-import { Stirs } from './stirs.js';
+import { ActivityTracker } from './activity-tracker.js';
 import { FirstJoins } from './shortcuts/first-joins.js';
 
 /** How often ISRs are checked and idle followers receive the high watermark. */
@@ -88,7 +88,7 @@ export class Broker {
   readonly quotas = new ClientQuotas();
   readonly findings = new Findings();
   readonly sightings = new Sightings(this);
-  readonly stirs: Stirs;
+  readonly activityTracker: ActivityTracker;
   readonly fetchSessions: FetchSessions;
   readonly formerTopics = new FormerTopics();
   cleared = NOTHING_CLEARED;
@@ -148,7 +148,7 @@ export class Broker {
     this.logs = new LogFolder(options, disk, shell);
     this.cleaner = new LogCleaner(this.logs);
     this.shell = shell;
-    this.stirs = new Stirs(this);
+    this.activityTracker = new ActivityTracker(this);
     this.#retention = new RetentionChecks(options.config ?? {}, shell.now());
     this.settings = SettingsInForce.of(options, this.#image, String(options.id));
     this.#topicDefaults = new TopicDefaults(this.settings.topicDefaults, this.settings.release);
@@ -228,7 +228,7 @@ export class Broker {
       if (image.brokers !== before.brokers) for (const key of this.#unproven.keys) this.#move(key);
     }
     this.#pollImageWaits();
-    this.stirs.wake();
+    this.activityTracker.wake();
   }
 
   #learnSettings(): void {
@@ -562,7 +562,7 @@ export class Broker {
       if (replica.leadership !== null) for (const { session } of this.#peers.values()) session.poll(key, now);
       this.#reportIsr(replica, now);
       this.logs.note(replica);
-      this.stirs.noteLog(replica);
+      this.activityTracker.noteLog(replica);
     }
     for (const waiting of woken) this.deadlines.guard(waiting)();
     if (isComparing) this.#pollImageWaits();

@@ -143,7 +143,7 @@ export class ConnectionState {
     this.clientId = header.clientId;
     this.lastApi = api.name;
     this.lastAt = at;
-    this.#noteStir(api.name, at);
+    this.#recordActivity(api.name, at);
     if (this.origin.session === null) this.principal ??= client?.principal ?? null;
     const role = ROLES.get(api.name);
     if (role !== undefined) this.roles.add(role);
@@ -173,7 +173,7 @@ export class ConnectionState {
   responded(request: ReceivedRequest, response: object): void {
     const at = this.#recorder.broker.shell.unixMs();
     this.#isUsed = true;
-    this.#noteStir(request.api.name, at);
+    this.#recordActivity(request.api.name, at);
     if (this.#noteResponse(request, response, at)) return;
     for (const found of findErrors(this.#recorder.broker, request, response))
       this.#addError({ kind: 'refused', api: request.api.name, ...found });
@@ -210,8 +210,8 @@ export class ConnectionState {
     this.#recorder.notify({ kind: 'groupsReset', connection: this.origin.id });
   }
 
-  #noteStir(api: string, at: number): void {
-    if (!ROUTINE_APIS.has(api)) this.#recorder.broker.stirs.note(at);
+  #recordActivity(api: string, at: number): void {
+    if (!ROUTINE_APIS.has(api)) this.#recorder.broker.activityTracker.note(at);
   }
 
   #noteUses(api: string, { topicData, topics, groupId, transactionalId }: Naming): void {
@@ -354,7 +354,7 @@ export class ConnectionState {
     const { groupId, memberId } = message as { groupId: string; memberId: string };
     const at = this.#recorder.broker.shell.unixMs();
     const known = { groupId, memberId: givenId || memberId, clientId: header.clientId ?? '', state, at };
-    if (this.memberships.get(groupId)?.state !== state) this.#recorder.broker.stirs.note(at);
+    if (this.memberships.get(groupId)?.state !== state) this.#recorder.broker.activityTracker.note(at);
     setNewest(this.memberships, groupId, known, MAX_GROUPS);
     this.#use('membership', groupId);
     if (api.name === 'JoinGroup') this.#noteJoin(known);
@@ -373,8 +373,8 @@ export class ConnectionState {
   }
 
   #addError(error: Omit<ClientError, 'at' | 'broker' | 'count'>): void {
-    const { shell, options, stirs } = this.#recorder.broker;
-    stirs.note();
+    const { shell, options, activityTracker } = this.#recorder.broker;
+    activityTracker.note();
     this.#isUsed = true;
     (this.errors ??= new RecentErrors()).add({ at: shell.unixMs(), broker: options.id, ...error, count: 1 });
   }

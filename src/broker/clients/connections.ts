@@ -80,7 +80,7 @@ export class Connections implements ConnectionObserver {
     if (this.#closed.size === MAX_CLOSED_CONNECTIONS) this.#completeSince = 1 + (oldest?.closedAt ?? leftAt);
     setNewest(this.#closed, origin.id, this.#recordOf(state), MAX_CLOSED_CONNECTIONS);
     const { notify } = this.#recorder;
-    this.#broker.stirs.note(leftAt);
+    this.#broker.activityTracker.note(leftAt);
     // A client may close the connection only to look for the coordinator.
     const left = state.seeksCoordinator ? [] : this.#membershipsOf(state).filter((each) => each.state !== 'misplaced');
     for (const each of left)

@@ -69,7 +69,7 @@ export class PartitionRecords {
         const entry = this.#entryOf(topic, partition);
         if (entry === undefined) continue;
         if (entry.asked === null) began(entry, offset);
-        if (entry.asked?.offset !== offset) this.#broker.stirs.note(at);
+        if (entry.asked?.offset !== offset) this.#broker.activityTracker.note(at);
         entry.asked = { offset, at };
       }
     }
@@ -132,7 +132,7 @@ export class PartitionRecords {
 
   #deliver(entry: PartitionEntry | undefined, delivery: Delivery): void {
     if (entry !== undefined) addSpan(entry.delivered, delivery);
-    this.#broker.stirs.note(delivery.lastAt);
+    this.#broker.activityTracker.note(delivery.lastAt);
   }
 
   committed(

@@ -199,9 +199,9 @@ export class ControlledBroker implements BrokerQuestions {
     return survey(this.broker, this.connections);
   }
 
-  awaitStir(since: number): Promise<void> {
+  waitForActivity(since: number): Promise<void> {
     this.#shell.flushSoon();
-    return this.broker.stirs.since(since);
+    return this.broker.activityTracker.since(since);
   }
 
   clients(): readonly ClientInfo[] {

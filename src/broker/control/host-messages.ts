@@ -119,7 +119,7 @@ export interface BrokerQuestions {
   /** Takes a snapshot of the broker's logs and connections, once it has applied the metadata up to `index`. */
   survey(index: number): Promise<Survey>;
   /** Resolves at the first activity at or after `since` (Unix ms), or after 500 ms. */
-  awaitStir(since: number): Promise<void>;
+  waitForActivity(since: number): Promise<void>;
   /** This broker's partial record of each client. */
   clients(): readonly ClientInfo[];
   /** The settings of broker `id`, which need not be this one. Null if it is not in the metadata. */

@@ -25,7 +25,7 @@ export interface Survey {
   readonly touched: readonly TouchedLog[];
   /** The connection records, without fetches that only wait on unchanged logs. */
   readonly activity: Activity;
-  readonly stirredAt: number;
+  readonly lastActivityAt: number;
 }
 
 export function survey(broker: Broker, connections: Connections): Survey {
@@ -37,7 +37,7 @@ export function survey(broker: Broker, connections: Connections): Survey {
   }
   const keys = new Set(touched.map(({ key }) => key));
   const rests = (key: PartitionKey): boolean => !keys.has(key) && Boolean(broker.replicaAt(key)?.leadership);
-  return { touched, activity: connections.outline(rests), stirredAt: broker.stirs.lastAt };
+  return { touched, activity: connections.outline(rests), lastActivityAt: broker.activityTracker.lastAt };
 }
 
 function isAsCleared({ cleared }: Broker, { log, state }: Replica): boolean {

@@ -51,7 +51,7 @@ export type ReachedBroker = Pick<
   | 'wipe'
 >;
 
-export interface Surveyed extends Pick<Survey, 'activity' | 'stirredAt'> {
+export interface Surveyed extends Pick<Survey, 'activity' | 'lastActivityAt'> {
   /** Null if the partition has no leader that responds. */
   readonly rangeOf: (partition: KnownPartition) => LogRange | null;
   /** The topics with a log that has changed since the last clear. Null if a broker has not responded. */
@@ -71,7 +71,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
   lastClear = NO_CLEAR;
   #known = NOTHING_KNOWN;
   /** The pending activity request to each broker, which all waits share. */
-  readonly #stirs = new Map<number, Promise<void>>();
+  readonly #activityTracker = new Map<number, Promise<void>>();
   protected cleared = NOTHING_CLEARED;
   #hasHadClients = false;
   protected changed: ChangedTopicDefaults = { kind: 'topicDefaults', index: -1, values: {} };
@@ -158,7 +158,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
     const { ends } = this.cleared;
     return {
       activity: this.#merged(all.map(({ activity }) => activity)),
-      stirredAt: Math.max(0, ...all.map(({ stirredAt }) => stirredAt)),
+      lastActivityAt: Math.max(0, ...all.map(({ lastActivityAt }) => lastActivityAt)),
       touchedTopics: silent.size > 0 ? null : new Set(logs.map(({ topic }) => topic)),
       rangeOf: ({ key, leader }) => {
         const range = touched.get(key);
@@ -182,15 +182,15 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
   }
 
   /** Resolves at the first activity on any broker at or after `unixMs`. May also resolve without any. */
-  stirredSince(unixMs: number): Promise<void> {
+  activitySince(unixMs: number): Promise<void> {
     const ask = (id: number): Promise<void> => {
-      const stir =
-        this.#stirs.get(id) ??
+      const notifyActivity =
+        this.#activityTracker.get(id) ??
         this.hostOf(id)
-          .ask('awaitStir', [unixMs], undefined)
-          .finally(() => this.#stirs.delete(id));
-      this.#stirs.set(id, stir);
-      return stir;
+          .ask('waitForActivity', [unixMs], undefined)
+          .finally(() => this.#activityTracker.delete(id));
+      this.#activityTracker.set(id, notifyActivity);
+      return notifyActivity;
     };
     return Promise.race(this.servingIds.map(ask));
   }

@@ -77,13 +77,13 @@ function countWritten(cluster: WatchedCluster, { consumers }: Look): number {
  * The time of the last activity, by `clock.now()`. Metadata changes made by the last clear do not count. The time is in
  * the future while Kafka Streams may still be buffering results.
  */
-function lastActivityMs(cluster: WatchedCluster, { known, stirredAt, consumers }: Look): number {
+function lastActivityMs(cluster: WatchedCluster, { known, lastActivityAt, consumers }: Look): number {
   const { brokers, clock } = cluster;
   const modifiedAt = known.lastModified > brokers.lastClear.endedAt ? known.lastModified : 0;
   // A time truncated to milliseconds may be up to 1 ms too early.
   const timeOf = (at: number): number => clock.now() - Math.max(0, clock.unixMs() - at - 1);
   const lingersUntil = timeOf(lastDeliveryToStreams(cluster, consumers.facts)) + STREAMS.lingerMs;
-  return Math.max(timeOf(Math.max(stirredAt, modifiedAt)), lingersUntil);
+  return Math.max(timeOf(Math.max(lastActivityAt, modifiedAt)), lingersUntil);
 }
 
 /** In Unix ms. 0 if there was none. */

@@ -39,7 +39,7 @@ export interface Look {
   /** The topics that may have changed since the last clear. Null if any topic may have. */
   readonly touchedTopics: ReadonlySet<string> | null;
   /** The last activity on any broker, in Unix ms. */
-  readonly stirredAt: number;
+  readonly lastActivityAt: number;
 }
 
 /** Returns the cached snapshot, or takes one. The metadata is read only after `written` settles. */
@@ -56,11 +56,11 @@ async function takeLook(cluster: WatchedCluster, written?: Promise<unknown>): Pr
     Promise.resolve(written).then(() => brokers.readMetadata()),
   ]);
   const isOutdated = known.changedAt !== before.changedAt || isAhead(known, before, early);
-  const { activity, rangeOf, stirredAt, ...surveyed } = isOutdated ? await brokers.survey(known.changedAt) : early;
+  const { activity, rangeOf, lastActivityAt, ...surveyed } = isOutdated ? await brokers.survey(known.changedAt) : early;
   const touchedTopics = known.changedAt > brokers.lastClear.restoredAt ? null : surveyed.touchedTopics;
   const consumers = consumersOf(brokers, known, activity, clock.unixMs());
   brokers.habits.learn(consumers, (topic) => counts(cluster, topic));
-  return { beganMs, known, consumers, rangeOf, touchedTopics, stirredAt };
+  return { beganMs, known, consumers, rangeOf, touchedTopics, lastActivityAt };
 }
 
 /** Whether a group has committed messages that were written after the broker snapshot. */

@@ -12,7 +12,7 @@ const LONGEST_SILENCE_MS = 50;
 const LONGEST_GAP_MS = 10;
 
 export interface RestingCluster {
-  readonly brokers: Pick<BrokerSet, 'stirredSince'>;
+  readonly brokers: Pick<BrokerSet, 'activitySince'>;
   readonly clock: Clock;
   /** May end early. Rejects once the cluster has stopped. */
   readonly sleep: (ms: number) => Promise<void>;
@@ -29,8 +29,8 @@ export function createRest({ brokers, clock, sleep }: RestingCluster): Rest {
     const waitedMs = clock.now() - beganMs;
     const silenceMs = limitMs ?? Math.min(Math.max(waitedMs / 2, SHORTEST_SILENCE_MS), LONGEST_SILENCE_MS);
     const gapMs = Math.min(waitedMs / 10, LONGEST_GAP_MS);
-    const stirred = Promise.all([brokers.stirredSince(lookedAt), gapMs < 1 ? null : sleep(gapMs)]);
-    await Promise.race([stirred, sleep(silenceMs)]);
+    const activitySeen = Promise.all([brokers.activitySince(lookedAt), gapMs < 1 ? null : sleep(gapMs)]);
+    await Promise.race([activitySeen, sleep(silenceMs)]);
     lookedAt = clock.unixMs();
   };
 }

@@ -14,7 +14,7 @@ interface Host {
   readonly deadlines: Deadlines;
 }
 
-export class Stirs {
+export class ActivityTracker {
   /** The time of the last activity, in Unix ms. */
   lastAt: number;
   readonly #broker: Host;
