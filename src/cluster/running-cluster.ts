@@ -47,7 +47,7 @@ import { ownRegistries } from './own-registry.js';
 import { MAX_NODES } from './options/options.js';
 import { reachOwnCluster } from './helpers/own-cluster.js';
 import { registryOptions, type SchemaRegistryOptions } from './options/registry-options.js';
-import type { WatchedCluster } from './waits/looks.js';
+import type { WatchedCluster } from './waits/cluster-snapshot.js';
 import { onRevivedNodes, resetCluster, RETRY_TIMEOUT_MS } from './isolation/reset.js';
 import { TestReports } from './report/test-reports.js';
 import type { ClusterStatus } from './status.js';
@@ -223,7 +223,7 @@ export class RunningCluster implements Cluster {
     };
     this.#checkRuns();
     const isKept = (topic: string): boolean => keptTopics.some((pattern) => fits(pattern, topic));
-    return { store: (this.#helperStore ??= this.store()), brokers, clock: REAL_CLOCK, sleep, isKept, look: null };
+    return { store: (this.#helperStore ??= this.store()), brokers, clock: REAL_CLOCK, sleep, isKept, snapshot: null };
   }
 
   setBaseline(earlier?: Baseline): Promise<Baseline>;

@@ -102,7 +102,7 @@ async function openStorage(options: ResolvedOptions, deadline: Deadline): Promis
   return openClusterFolder(files, wanted, () => checkDeadline({ ...deadline, at: deadline.at, what }));
 }
 
-interface SurveyedLog {
+interface InspectedLog {
   readonly node: NodeHost;
   readonly status: RaftStatus;
 }
@@ -112,8 +112,8 @@ interface SurveyedLog {
  * their configuration is the best guess at the one in force while there is no leader.
  */
 async function bestNodes(host: ClusterHost, deadline: StartDeadline): Promise<NodeHost[]> {
-  const surveyed = await Promise.all([...host.nodes.values()].map((node) => survey(node, deadline)));
-  const logs = surveyed.flatMap((log) => log ?? []).sort((one, other) => compareLogs(other.status, one.status));
+  const inspected = await Promise.all([...host.nodes.values()].map((node) => inspect(node, deadline)));
+  const logs = inspected.flatMap((log) => log ?? []).sort((one, other) => compareLogs(other.status, one.status));
   const [best] = logs;
   host.assume(best?.status.configuration ?? { voters: [], learners: [] });
   const voters = logs.filter(({ status }) => status.voter);
@@ -124,7 +124,7 @@ async function bestNodes(host: ClusterHost, deadline: StartDeadline): Promise<No
 }
 
 /** Null: the node has no usable files. */
-async function survey(node: NodeHost, deadline: StartDeadline): Promise<SurveyedLog | null> {
+async function inspect(node: NodeHost, deadline: StartDeadline): Promise<InspectedLog | null> {
   const status = node.refusal ?? (await node.serving(MAX_DELAY_MS).catch(storageFailure));
   deadline.advance();
   return status instanceof ClusterError ? null : { node, status };

@@ -49,7 +49,7 @@ export async function repair(dataDir: string): Promise<RepairReport> {
   return changeStoredCluster(dataDir, repairCluster);
 }
 
-interface Survey {
+interface Inspection {
   readonly id: number;
   /** Why the node would refuse to start. Null if it would start. */
   readonly refusal: ClusterError | null;
@@ -58,13 +58,13 @@ interface Survey {
 }
 
 function repairCluster(cluster: StoredCluster): RepairReport {
-  const surveys = cluster.file.nodes.map((id) => survey(cluster, id));
-  const snapshot = newest(surveys);
-  const logs = surveys.map(({ log }) => log);
+  const inspections = cluster.file.nodes.map((id) => inspect(cluster, id));
+  const snapshot = newest(inspections);
+  const logs = inspections.map(({ log }) => log);
   const merged = mergeLogs(logs, snapshot?.description ?? { index: 0, term: 0 });
   const configuration = configurationOf(merged, snapshot?.description.configuration ?? cluster.file.bootstrap);
-  const lost = lostEntries(merged, surveys, configuration);
-  const damaged = surveys.filter(({ refusal }) => refusal !== null);
+  const lost = lostEntries(merged, inspections, configuration);
+  const damaged = inspections.filter(({ refusal }) => refusal !== null);
   const identities = damaged.flatMap((each) => identityOf(each, cluster.file.clusterId, configuration) ?? []);
   if (lost.length === 0) {
     const term = 1 + Math.max(...logs.map((log) => log.term));
@@ -73,13 +73,13 @@ function repairCluster(cluster: StoredCluster): RepairReport {
   }
   const repaired = new Set(lost.length === 0 ? identities.map(({ member }) => member.id) : []);
   return {
-    nodes: surveys.map((each) => reportOf(each, repaired.has(each.id))),
+    nodes: inspections.map((each) => reportOf(each, repaired.has(each.id))),
     lastIndex: merged.last.index,
     lost,
   };
 }
 
-function survey(cluster: StoredCluster, id: number): Survey {
+function inspect(cluster: StoredCluster, id: number): Inspection {
   const { disk, dataDir, file } = cluster;
   const folder = nodeFolder(dataDir, id);
   const node = orRefusal(() => startableNode(cluster, id));
@@ -121,9 +121,9 @@ function orRefusal<T>(read: () => T): T | ClusterError {
   }
 }
 
-function newest(surveys: readonly Survey[]): FoundSnapshot | null {
+function newest(inspections: readonly Inspection[]): FoundSnapshot | null {
   let best: FoundSnapshot | null = null;
-  for (const { snapshot } of surveys) {
+  for (const { snapshot } of inspections) {
     if (snapshot !== null && snapshot.description.index > (best?.description.index ?? 0)) best = snapshot;
   }
   return best;
@@ -138,12 +138,12 @@ function configurationOf({ entries, base }: MergedLog, before: Configuration): C
 /** Entries that a majority may have held, and that may therefore have been acknowledged. */
 function lostEntries(
   { last, end, gaps }: MergedLog,
-  surveys: readonly Survey[],
+  inspections: readonly Inspection[],
   { voters }: Configuration,
 ): LostEntries[] {
   const majority = Math.floor(voters.length / 2) + 1;
   const mayHold = (index: number): boolean => {
-    const holders = surveys.filter(({ id, log }) => {
+    const holders = inspections.filter(({ id, log }) => {
       if (!voters.some((voter) => voter.id === id)) return false;
       // Entries after the end of the best log were never committed (leader completeness, paper 5.4.3).
       return log.end === null || (log.end.index >= index && index <= end.index);
@@ -158,7 +158,7 @@ function lostEntries(
 
 /** Returns null if no file records the node's identity. */
 function identityOf(
-  { id, log }: Survey,
+  { id, log }: Inspection,
   clusterId: string,
   { voters, learners }: Configuration,
 ): StorageIdentity | null {
@@ -183,7 +183,7 @@ function rebuild(cluster: StoredCluster, identity: StorageIdentity, { merged, sn
   });
 }
 
-function reportOf({ id, refusal, log }: Survey, repaired: boolean): RepairedNode {
+function reportOf({ id, refusal, log }: Inspection, repaired: boolean): RepairedNode {
   const damages = log.damages.map(({ file, offset, reason }) => ({ file, offset, reason }));
   if (refusal === null) return { node: id, state: log.identity === null ? 'missing' : 'intact', damages: [] };
   const { file, offset, reason } = refusal.details as { file: string; offset: number; reason: string };

@@ -27,7 +27,7 @@ import { cleanUp } from './clean-up.js';
 import { CopyRecords, type CopiedMessage } from './copy-records.js';
 import type { BrokerNotice, BrokerQuestions } from './host-messages.js';
 import { logEndsOf, writtenSince, type LogEnds, type Written } from './written-since.js';
-import { survey, type Survey } from './survey.js';
+import { takeBrokerSnapshot, type BrokerSnapshot } from './broker-snapshot.js';
 import type { ReadPosition } from '../shortcuts/former-topics.js';
 
 export interface ControlShell extends Omit<BrokerShell, 'sendReason' | 'onSettings'> {
@@ -194,9 +194,9 @@ export class ControlledBroker implements BrokerQuestions {
     return this.connections.activity(withClosed);
   }
 
-  async survey(index: number): Promise<Survey> {
+  async takeSnapshot(index: number): Promise<BrokerSnapshot> {
     await this.reach(index);
-    return survey(this.broker, this.connections);
+    return takeBrokerSnapshot(this.broker, this.connections);
   }
 
   waitForActivity(since: number): Promise<void> {

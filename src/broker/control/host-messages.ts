@@ -21,7 +21,7 @@ import type { ClientNotice } from '../clients/client-notices.js';
 import type { Exemption, Finding } from '../findings/findings.js';
 import type { GivenReason } from '../findings/given-reasons.js';
 import type { Sighting } from '../findings/sightings.js';
-import type { Survey } from './survey.js';
+import type { BrokerSnapshot } from './broker-snapshot.js';
 
 /** The broker's ports to a new incarnation of a Raft node. */
 export interface NodePorts {
@@ -117,7 +117,7 @@ export interface BrokerQuestions {
   /** The records of the open connections. `withClosed` adds those closed since the last reset or clear. */
   activity(withClosed: boolean): Activity;
   /** Takes a snapshot of the broker's logs and connections, once it has applied the metadata up to `index`. */
-  survey(index: number): Promise<Survey>;
+  takeSnapshot(index: number): Promise<BrokerSnapshot>;
   /** Resolves at the first activity at or after `since` (Unix ms), or after 500 ms. */
   waitForActivity(since: number): Promise<void>;
   /** This broker's partial record of each client. */

@@ -30,7 +30,7 @@ import type { FaultReply } from '../../broker/faults/fault-messages.js';
 import { NO_CLEAR } from '../isolation/last-clear.js';
 import { CommitHabits } from '../waits/commit-habits.js';
 import { learnChanges, NOTHING_KNOWN, type KnownMetadata, type KnownPartition } from '../waits/known-metadata.js';
-import type { LogRange, Survey, TouchedLog } from '../../broker/control/survey.js';
+import type { LogRange, BrokerSnapshot, TouchedLog } from '../../broker/control/broker-snapshot.js';
 import type { ChangedSince } from '../../metadata/queries/changed-since.js';
 
 /** The interface that the set needs from each broker, real or simulated. */
@@ -51,7 +51,7 @@ export type ReachedBroker = Pick<
   | 'wipe'
 >;
 
-export interface Surveyed extends Pick<Survey, 'activity' | 'lastActivityAt'> {
+export interface BrokerSnapshots extends Pick<BrokerSnapshot, 'activity' | 'lastActivityAt'> {
   /** Null if the partition has no leader that responds. */
   readonly rangeOf: (partition: KnownPartition) => LogRange | null;
   /** The topics with a log that has changed since the last clear. Null if a broker has not responded. */
@@ -147,12 +147,12 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
   }
 
   /** The state of the brokers once they have applied the metadata up to this index. */
-  async survey(index: number): Promise<Surveyed> {
+  async takeSnapshot(index: number): Promise<BrokerSnapshots> {
     const answers = await Promise.all(
-      this.each(async (host) => [host.id, await host.ask('survey', [index], null)] as const),
+      this.each(async (host) => [host.id, await host.ask('takeSnapshot', [index], null)] as const),
     );
-    const silent = new Set(answers.flatMap(([id, survey]) => (survey === null ? id : [])));
-    const all = answers.flatMap(([, survey]) => survey ?? []);
+    const silent = new Set(answers.flatMap(([id, takeSnapshot]) => (takeSnapshot === null ? id : [])));
+    const all = answers.flatMap(([, takeSnapshot]) => takeSnapshot ?? []);
     const logs = all.flatMap((each) => each.touched);
     const touched = await this.#rangesOf(logs);
     const { ends } = this.cleared;

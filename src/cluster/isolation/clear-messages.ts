@@ -1,13 +1,13 @@
 /**
  * The last step of a clear: deletes the messages, moves the groups to the end offsets, and records the resulting state.
  */
-import type { LogRange } from '../../broker/control/survey.js';
+import type { LogRange } from '../../broker/control/broker-snapshot.js';
 import type { PartitionKey } from '../../broker/log/partition-state.js';
 import { partitionId } from '../../metadata/model.js';
 import type { AdvanceOffsets } from '../../metadata/operations.js';
 import { firstOf, isOpen } from '../waits/idle.js';
 import type { KnownGroup, KnownMetadata, KnownPartition } from '../waits/known-metadata.js';
-import { counts, lookAt, repeatUntil, type Look } from '../waits/looks.js';
+import { counts, getSnapshot, repeatUntil, type ClusterSnapshot } from '../waits/cluster-snapshot.js';
 import { describeUncommitted, findUncommitted } from '../waits/uncommitted.js';
 import { inParts, late, type Clearing } from './clearing.js';
 import type { Restored } from './clear-metadata.js';
@@ -19,14 +19,16 @@ type IsCleared = (partition: KnownPartition) => boolean;
 /** `busy`: descriptions of the work that was still in flight after the wait. */
 export async function deleteMessages(clearing: Clearing, busy: readonly string[], restored: Restored): Promise<void> {
   const { brokers, baseline, clock } = clearing;
-  const look = await lookAt(clearing);
-  const { known } = look;
+  const snapshot = await getSnapshot(clearing);
+  const { known } = snapshot;
   const renewed = await clearing.registry.topics();
   const running = brokers.ids;
   const isCleared: IsCleared = ({ topic, leader }) =>
     running.includes(leader) && !renewed.includes(topic) && counts(clearing, topic);
-  const ends = await readEnds(clearing, look, isCleared);
-  await Promise.all(findMoving(clearing, look).map((group) => moveToEnds(clearing, known, group, { ends, isCleared })));
+  const ends = await readEnds(clearing, snapshot, isCleared);
+  await Promise.all(
+    findMoving(clearing, snapshot).map((group) => moveToEnds(clearing, known, group, { ends, isCleared })),
+  );
   await brokers.clear({
     ends,
     groups: new Set(known.groups.keys()),
@@ -40,12 +42,12 @@ export async function deleteMessages(clearing: Clearing, busy: readonly string[]
     openTransactions: new Map(
       known.transactions.filter(isOpen).map(({ transactionalId, number }) => [transactionalId, number]),
     ),
-    possibleWork: notePossibleWork(clearing, busy, look),
+    possibleWork: notePossibleWork(clearing, busy, snapshot),
   };
 }
 
 /** Resolves once the leaders' current messages are committed, since uncommitted messages must not be deleted. */
-async function readEnds(clearing: Clearing, first: Look, isCleared: IsCleared): Promise<Ends> {
+async function readEnds(clearing: Clearing, first: ClusterSnapshot, isCleared: IsCleared): Promise<Ends> {
   const { brokers, deadline } = clearing;
   const { touchedTopics, known } = first;
   const touched = [...(touchedTopics ?? known.topics.keys())].flatMap(
@@ -81,7 +83,7 @@ async function readEnds(clearing: Clearing, first: Look, isCleared: IsCleared): 
 }
 
 /** The groups whose offsets must move. The others are still at the end offsets to which the last clear moved them. */
-function findMoving({ brokers }: Clearing, { known, touchedTopics }: Look): KnownGroup[] {
+function findMoving({ brokers }: Clearing, { known, touchedTopics }: ClusterSnapshot): KnownGroup[] {
   const groups = [...known.groups.values()];
   if (touchedTopics === null || known.transactions.some(({ offsets }) => offsets.length > 0)) return groups;
   const touched = [...touchedTopics];
@@ -124,7 +126,11 @@ function hasMoreThanOffsets({ brokers }: Clearing, { transactions }: KnownMetada
   return transactions.some(({ offsets }) => offsets.some((pending) => pending.groupId === groupId));
 }
 
-function notePossibleWork(clearing: Clearing, busy: readonly string[], { consumers, known }: Look): readonly string[] {
+function notePossibleWork(
+  clearing: Clearing,
+  busy: readonly string[],
+  { consumers, known }: ClusterSnapshot,
+): readonly string[] {
   const { habits, lastClear } = clearing.brokers;
   const uncommitted = findUncommitted(consumers, known).filter(({ topic }) => counts(clearing, topic));
   for (const groupId of new Set(uncommitted.map(({ group }) => group.groupId))) habits.missed(groupId);

@@ -9,7 +9,7 @@ import type { ClearMetadata } from '../../metadata/operations.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import type { ClientUses } from '../hosts/client-uses.js';
 import type { KnownMetadata, KnownTopic } from '../waits/known-metadata.js';
-import { counts, lookAt, type Look } from '../waits/looks.js';
+import { counts, getSnapshot, type ClusterSnapshot } from '../waits/cluster-snapshot.js';
 import { topicsOf } from '../waits/readers.js';
 import { isAllTouched, isAsLeft, isTouched, type Clearing } from './clearing.js';
 import { createMemberSweep } from './vanished-members.js';
@@ -21,8 +21,8 @@ export type Restored = Pick<LastClear, 'restoredAt' | 'extraTopics'>;
 
 export async function clearMetadata(clearing: Clearing): Promise<Restored> {
   const { store, brokers, registry } = clearing;
-  const look = await lookAt(clearing);
-  const { known, consumers } = look;
+  const snapshot = await getSnapshot(clearing);
+  const { known, consumers } = snapshot;
   // No client could reach replicas on a broker that exists only as a metadata record.
   for (const { id } of brokers.ids.length === 0 ? [] : known.brokers)
     if (!brokers.ids.includes(id)) await store.unregisterBroker(id);
@@ -31,7 +31,7 @@ export async function clearMetadata(clearing: Clearing): Promise<Restored> {
   const living = consumers.facts.groups.filter((group) => !deserted.includes(group));
   const uses = brokers.clientUses();
   const ofRegistry = await registry.topics();
-  const renewsRegistry = ofRegistry.some((name) => needsRenewal(clearing, look, name));
+  const renewsRegistry = ofRegistry.some((name) => needsRenewal(clearing, snapshot, name));
   const isUsed = usedBy(uses, living);
   const stays = (name: string): boolean => ofRegistry.includes(name) || !counts(clearing, name) || isUsed(name);
   const { restoredAt, extraTopics } = brokers.lastClear;
@@ -59,7 +59,7 @@ async function propose(clearing: Clearing, data: Required<ClearMetadata>): Promi
     await brokers.reach(index);
   };
   await (data.renewedTopics.length > 0 ? registry.resetWith(change, baseline?.schemas ?? []) : change());
-  clearing.look = null;
+  clearing.snapshot = null;
   return index;
 }
 
@@ -89,7 +89,7 @@ function keepsGroups(
 }
 
 /** `name` is one of the schema registry's topics. Clients can write to it too. */
-function needsRenewal(clearing: Clearing, { known, consumers }: Look, name: string): boolean {
+function needsRenewal(clearing: Clearing, { known, consumers }: ClusterSnapshot, name: string): boolean {
   const topic = known.topics.get(name);
   const isSame = topic !== undefined && topic === clearing.brokers.lastClear.known.topics.get(name);
   const isWritten = consumers.facts.activity.written.some(([written]) => written === name);

@@ -2,7 +2,7 @@
 import { remainingMs, type Deadline } from '../../store/waiting.js';
 import { findBusyAt } from '../waits/idle.js';
 import type { KnownMetadata, KnownTopic } from '../waits/known-metadata.js';
-import { lookAt, lookAtConsumers, repeatUntil } from '../waits/looks.js';
+import { getSnapshot, getConsumers, repeatUntil } from '../waits/cluster-snapshot.js';
 import { topicsOf } from '../waits/readers.js';
 import { findStrayGroups } from '../waits/unread.js';
 import { deleteMessages } from './clear-messages.js';
@@ -21,10 +21,10 @@ const SETTLE_MS = 15_000;
  */
 export async function clearCluster(clearing: Clearing): Promise<string[]> {
   const { brokers } = clearing;
-  const hasRestarted = await brokers.revive(async (prepared) => (await lookAt(clearing, prepared)).known.brokers);
-  if (hasRestarted) clearing.look = null;
+  const hasRestarted = await brokers.revive(async (prepared) => (await getSnapshot(clearing, prepared)).known.brokers);
+  if (hasRestarted) clearing.snapshot = null;
   let busy = await awaitWork(clearing);
-  const { known: former } = await lookAt(clearing);
+  const { known: former } = await getSnapshot(clearing);
   const restored = await clearMetadata(clearing);
   const hasMoved = (await restorePlacement(clearing)) || hasRestarted;
   // A consumer that was cut off has only now received what it had missed.
@@ -47,7 +47,7 @@ async function restorePlacement(clearing: Clearing): Promise<boolean> {
   const { store, brokers, baseline, deadline } = clearing;
   let lacking = '';
   const isRestored = await repeatUntil(clearing, deadline, async () => {
-    const { known } = await lookAt(clearing);
+    const { known } = await getSnapshot(clearing);
     if (isAsLeft(clearing, known)) return true;
     const touched = [...known.topics.values()].filter((topic) => isTouched(clearing, known, topic));
     const plan = planPlacement(
@@ -65,7 +65,7 @@ async function restorePlacement(clearing: Clearing): Promise<boolean> {
   });
   if (!isRestored) throw late(deadline, lacking);
   if (lacking === '') return false;
-  await brokers.reach((await lookAt(clearing)).known.changedAt);
+  await brokers.reach((await getSnapshot(clearing)).known.changedAt);
   return true;
 }
 
@@ -85,7 +85,7 @@ async function awaitMembers(clearing: Clearing, former: KnownMetadata, haveLeade
   const sweep = createMemberSweep(clearing);
   let unsettled: string[] = [];
   await repeatUntil(clearing, settled, async () => {
-    const consumers = isAnyShaken ? await lookAtConsumers(clearing) : (await lookAt(clearing)).consumers;
+    const consumers = isAnyShaken ? await getConsumers(clearing) : (await getSnapshot(clearing)).consumers;
     await sweep(consumers);
     if (consumers.doubtful.some((group) => consumers.goneFrom(group).length > 0)) return false;
     unsettled = [
@@ -109,7 +109,7 @@ async function findChanged(
 ): Promise<Record<'reshaped' | 'shaken', Set<string>>> {
   const epochsOf = ({ partitions }: KnownTopic): string => partitions.map(({ leaderEpoch }) => leaderEpoch).join();
   const changed = { reshaped: new Set<string>(), shaken: new Set<string>() };
-  const { topics } = (await lookAt(clearing)).known;
+  const { topics } = (await getSnapshot(clearing)).known;
   if (topics === former.topics && topics === clearing.brokers.lastClear.known.topics) return changed;
   for (const [name, topic] of topics) {
     const before = former.topics.get(name);
@@ -134,6 +134,6 @@ async function awaitAssignments(
   if (reshaped.size === 0) return false;
   const reading = await findReadingGroups(clearing, (group) => [...topicsOf(group)].some((name) => reshaped.has(name)));
   await waitForRejoin(clearing, reading, deadline);
-  clearing.look = null;
+  clearing.snapshot = null;
   return reading.length > 0;
 }

@@ -4,7 +4,7 @@ import type { TopicInfo } from '../../metadata/model.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import { timeoutMessage, deadlineIn, remainingMs, type Deadline } from '../../store/waiting.js';
 import type { RegistryHost } from '../hosts/registry-host.js';
-import type { WatchedCluster } from '../waits/looks.js';
+import type { WatchedCluster } from '../waits/cluster-snapshot.js';
 import type { BaselineContent } from './baseline.js';
 import type { KnownMetadata, KnownTopic } from '../waits/known-metadata.js';
 

@@ -10,7 +10,7 @@ import { partitionId } from '../../metadata/model.js';
 import { deadlineIn, type Deadline } from '../../store/waiting.js';
 import { watchFetches } from '../waits/consumer-positions.js';
 import type { Consumers } from '../waits/consumers.js';
-import { lookAtConsumers, repeatUntil, type WatchedCluster } from '../waits/looks.js';
+import { getConsumers, repeatUntil, type WatchedCluster } from '../waits/cluster-snapshot.js';
 import { createMemberSweep } from './vanished-members.js';
 
 /**
@@ -49,7 +49,7 @@ export async function findReadingGroups(
   let reading: ReadingGroup[] = [];
   if (!cluster.brokers.clientUses().hasClients) return reading;
   await repeatUntil(cluster, deadlineIn(LOOK_MS, null, 'groups', cluster.clock), async () => {
-    const consumers = await lookAtConsumers(cluster);
+    const consumers = await getConsumers(cluster);
     const { unixMs } = consumers.facts;
     const groups = consumers.facts.groups.filter(isWanted ?? (() => true));
     const cutOff = isWanted === undefined ? findCutOffGroups(cluster, consumers) : [];
@@ -106,7 +106,7 @@ export async function waitForRejoin(
     clock.now() < reconnectedAt && (hasUnheard || seeksCoordinator(cluster, consumers, groupId));
   const sweep = createMemberSweep(cluster);
   await repeatUntil(cluster, deadline, async () => {
-    const consumers = await lookAtConsumers(cluster);
+    const consumers = await getConsumers(cluster);
     await sweep(consumers);
     const unsettled = consumers.findUnsettled();
     for (const { groupId, hasUnheard, findMissing } of watches) {

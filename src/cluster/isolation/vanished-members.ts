@@ -1,7 +1,7 @@
 /** Removes the members whose clients are gone. They would hold their partitions until their sessions end. */
 import { ClusterError } from '../../errors/errors.js';
 import type { Consumers } from '../waits/consumers.js';
-import type { WatchedCluster } from '../waits/looks.js';
+import type { WatchedCluster } from '../waits/cluster-snapshot.js';
 
 /** Longer than the usual heartbeat interval, and than a client's reconnect backoff. */
 const SILENCE_MS = 6_000;

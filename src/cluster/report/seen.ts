@@ -9,7 +9,7 @@ import { deadlineIn, endsBy } from '../../store/waiting.js';
 import type { Cluster } from '../cluster.js';
 import { listFaults } from '../faults/faults-in-force.js';
 import { isOpen } from '../waits/idle.js';
-import type { WatchedCluster } from '../waits/looks.js';
+import type { WatchedCluster } from '../waits/cluster-snapshot.js';
 import type { HelperCall } from './call-log.js';
 
 /** The moment at which a test began. */

@@ -10,7 +10,7 @@ import type { Clock } from '../../time/clock.js';
 import type { GroupApi } from '../../store/group-calls.js';
 import type { BrokerSet } from '../hosts/broker-set.js';
 import type { Consumers } from './consumers.js';
-import { consumersOf } from './looks.js';
+import { consumersOf } from './cluster-snapshot.js';
 import { Readers } from './readers.js';
 
 /** How long the leader of a group has to notice new partitions by itself. */

@@ -5,7 +5,7 @@ import { isEnding } from '../../metadata/transactions/transaction.js';
 import type { Deadline } from '../../store/waiting.js';
 import type { ConsumerFacts } from './consumers.js';
 import { findUnread, topicsRead, type PartitionRange } from './unread.js';
-import { counts, lookAt, repeatUntil, type Look, type WatchedCluster } from './looks.js';
+import { counts, getSnapshot, repeatUntil, type ClusterSnapshot, type WatchedCluster } from './cluster-snapshot.js';
 import { describeUncommitted, findUncommitted } from './uncommitted.js';
 import { printable } from '../../text/printable.js';
 import { BACK_OFF_MS, type LookUp } from '../../broker/clients/activity.js';
@@ -43,19 +43,19 @@ export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, de
   // Lag matters only once it outlasts the quiet period, so a commit within that period adds no delay.
   let hasLagOutlasted = false;
   const isQuiet = async (): Promise<boolean> => {
-    const look = await lookAt(cluster);
-    const written = countWritten(cluster, look);
-    const { waiting, working } = findBusy(cluster, look, idleness.activeSince);
+    const snapshot = await getSnapshot(cluster);
+    const written = countWritten(cluster, snapshot);
+    const { waiting, working } = findBusy(cluster, snapshot, idleness.activeSince);
     const found = hasLagOutlasted ? [...waiting, ...working] : waiting;
     if (found.length > 0) {
-      [busy, quiet, notBeforeMs] = [found, null, look.beganMs];
+      [busy, quiet, notBeforeMs] = [found, null, snapshot.beganMs];
       return false;
     }
     if (quiet?.written !== written) {
       if (quiet !== null) busy = [await describeWriters(cluster, quietMs)];
-      quiet = { endsMs: Math.max(notBeforeMs, lastActivityMs(cluster, look)) + quietMs, written };
+      quiet = { endsMs: Math.max(notBeforeMs, lastActivityMs(cluster, snapshot)) + quietMs, written };
     }
-    if (look.beganMs < quiet.endsMs) return false;
+    if (snapshot.beganMs < quiet.endsMs) return false;
     hasLagOutlasted ||= working.length > 0;
     if (working.length > 0) busy = working;
     return working.length === 0;
@@ -66,7 +66,7 @@ export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, de
   return firstOf(busy);
 }
 
-function countWritten(cluster: WatchedCluster, { consumers }: Look): number {
+function countWritten(cluster: WatchedCluster, { consumers }: ClusterSnapshot): number {
   return consumers.facts.activity.written.reduce(
     (sum, [topic, count]) => sum + (counts(cluster, topic) ? count : 0),
     0,
@@ -77,7 +77,7 @@ function countWritten(cluster: WatchedCluster, { consumers }: Look): number {
  * The time of the last activity, by `clock.now()`. Metadata changes made by the last clear do not count. The time is in
  * the future while Kafka Streams may still be buffering results.
  */
-function lastActivityMs(cluster: WatchedCluster, { known, lastActivityAt, consumers }: Look): number {
+function lastActivityMs(cluster: WatchedCluster, { known, lastActivityAt, consumers }: ClusterSnapshot): number {
   const { brokers, clock } = cluster;
   const modifiedAt = known.lastModified > brokers.lastClear.endedAt ? known.lastModified : 0;
   // A time truncated to milliseconds may be up to 1 ms too early.
@@ -107,20 +107,20 @@ interface Busy {
   readonly working: string[];
 }
 
-function findBusy(cluster: WatchedCluster, look: Look, activeSince: number): Busy {
-  const { known, consumers } = look;
+function findBusy(cluster: WatchedCluster, snapshot: ClusterSnapshot, activeSince: number): Busy {
+  const { known, consumers } = snapshot;
   const unsettled = consumers.findUnsettled();
   if (unsettled.size > 0) return { waiting: [...unsettled.values()], working: [] };
-  const read = [...(look.touchedTopics ?? topicsRead(consumers))].filter((topic) => counts(cluster, topic));
-  const ranges = new Map(read.map((topic) => [topic, rangesOf(look, topic)]));
+  const read = [...(snapshot.touchedTopics ?? topicsRead(consumers))].filter((topic) => counts(cluster, topic));
+  const ranges = new Map(read.map((topic) => [topic, rangesOf(snapshot, topic)]));
   const open = known.transactions.filter((each) => isOpen(each) && isAtWork(cluster, consumers.facts, each));
   const waiting = [
     ...open.map(({ transactionalId }) => `producer ${transactionalId} has an open transaction`),
     ...findUnwritten(cluster, consumers.facts),
-    ...findLookingUp(cluster, look),
+    ...findLookingUp(cluster, snapshot),
     ...findUnread({ consumers, ranges, known, activeSince }),
   ];
-  return { waiting, working: findWorking(cluster, look) };
+  return { waiting, working: findWorking(cluster, snapshot) };
 }
 
 export function isOpen(transaction: DescribedTransaction): boolean {
@@ -137,7 +137,7 @@ function isAtWork(cluster: WatchedCluster, { activity }: ConsumerFacts, transact
   );
 }
 
-function findWorking(cluster: WatchedCluster, { consumers, known }: Look): string[] {
+function findWorking(cluster: WatchedCluster, { consumers, known }: ClusterSnapshot): string[] {
   const { habits } = cluster.brokers;
   const { groups, unixMs } = consumers.facts;
   if (groups.every(({ groupId }) => habits.leastLagOf(groupId) === Infinity)) return [];
@@ -165,7 +165,7 @@ function findUnwritten(cluster: WatchedCluster, { activity, unixMs }: ConsumerFa
 }
 
 /** A producer whose first write creates a topic pauses before it asks for the leaders again. */
-function findLookingUp(cluster: WatchedCluster, { known, consumers: { facts } }: Look): string[] {
+function findLookingUp(cluster: WatchedCluster, { known, consumers: { facts } }: ClusterSnapshot): string[] {
   const latest = new Map<string, LookUp>();
   for (const { clientId, lastLookUp } of facts.activity.connections)
     if (lastLookUp !== null && lastLookUp.at > (latest.get(clientId)?.at ?? facts.unixMs - BACK_OFF_MS))
@@ -176,7 +176,7 @@ function findLookingUp(cluster: WatchedCluster, { known, consumers: { facts } }:
   });
 }
 
-function rangesOf({ known, rangeOf }: Look, topic: string): (PartitionRange | null)[] {
+function rangesOf({ known, rangeOf }: ClusterSnapshot, topic: string): (PartitionRange | null)[] {
   const found = known.topics.get(topic);
   const ranges = new Array<PartitionRange | null>(found?.info.numPartitions ?? 0).fill(null);
   for (const each of found?.partitions ?? []) {

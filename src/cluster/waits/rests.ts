@@ -24,13 +24,13 @@ export type Rest = (limitMs?: number) => Promise<void>;
 /** Call this before the first poll. */
 export function createRest({ brokers, clock, sleep }: RestingCluster): Rest {
   const beganMs = clock.now();
-  let lookedAt = clock.unixMs();
+  let polledAt = clock.unixMs();
   return async (limitMs) => {
     const waitedMs = clock.now() - beganMs;
     const silenceMs = limitMs ?? Math.min(Math.max(waitedMs / 2, SHORTEST_SILENCE_MS), LONGEST_SILENCE_MS);
     const gapMs = Math.min(waitedMs / 10, LONGEST_GAP_MS);
-    const activitySeen = Promise.all([brokers.activitySince(lookedAt), gapMs < 1 ? null : sleep(gapMs)]);
+    const activitySeen = Promise.all([brokers.activitySince(polledAt), gapMs < 1 ? null : sleep(gapMs)]);
     await Promise.race([activitySeen, sleep(silenceMs)]);
-    lookedAt = clock.unixMs();
+    polledAt = clock.unixMs();
   };
 }

@@ -8,7 +8,7 @@ import { createRandom, drawInteger } from '../../../src/random/random.js';
 
 const test = suite('the commit habits of groups');
 
-function look(habits: CommitHabits, delivered: Delivery[], commits: Commit[], writtenAt: number[] = []): void {
+function snapshot(habits: CommitHabits, delivered: Delivery[], commits: Commit[], writtenAt: number[] = []): void {
   const written = writtenAt.map((at) => deliveryOf(0, 1, at));
   const partitions = [{ topic: 'orders', partition: 0, delivered, commits, written }];
   const facts = { groups: [{ groupId: 'g' }], activity: { connections: [{ clientId: 'shop', partitions }] } };
@@ -25,7 +25,7 @@ function commitOf(offset: number, at: number): Commit {
 
 function leastLagAfter(delivered: Delivery[], commits: Commit[], writtenAt?: number[]): number {
   const habits = new CommitHabits();
-  look(habits, delivered, commits, writtenAt);
+  snapshot(habits, delivered, commits, writtenAt);
   return habits.leastLagOf('g');
 }
 
@@ -56,7 +56,7 @@ test('a timer is taken for work in fewer than one of 200 tests', () => {
       const commitAt = Math.ceil(at / intervalMs) * intervalMs;
       const endAt = at + drawInteger(random, 100, 1_500);
       if (habits.leastLagOf('g') < Infinity) mistaken += 1;
-      look(habits, [deliveryOf(offset, offset + 1, at)], commitAt <= endAt ? [commitOf(offset + 1, commitAt)] : []);
+      snapshot(habits, [deliveryOf(offset, offset + 1, at)], commitAt <= endAt ? [commitOf(offset + 1, commitAt)] : []);
       if (commitAt > endAt) habits.missed('g');
       at = endAt + 1;
     }

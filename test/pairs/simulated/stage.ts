@@ -72,7 +72,7 @@ async function startCluster(plan: Plan, time: VirtualTime) {
   const brokers = new SimulatedBrokers({ plan, time, metadata, store });
   await Promise.all(brokers.ids.map((id) => brokers.restart(brokers.get(id))));
   const within = (ms: number | undefined, what: string) => deadlineIn(ms ?? PATIENCE_MS, null, what, time);
-  const watched = { store, brokers, clock: time, sleep: (ms: number) => time.sleep(ms), look: null };
+  const watched = { store, brokers, clock: time, sleep: (ms: number) => time.sleep(ms), snapshot: null };
   const own = reachOwnCluster(
     { brokers, options: { proposalTimeoutMs: NEVER.timeoutMs } } as never,
     () => store.groups,

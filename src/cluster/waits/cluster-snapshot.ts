@@ -1,11 +1,11 @@
 /** Takes snapshots of the metadata and the brokers' state, repeatedly until a wait is over. */
 import type { Activity } from '../../broker/clients/activity.js';
-import type { LogRange } from '../../broker/control/survey.js';
+import type { LogRange } from '../../broker/control/broker-snapshot.js';
 import { ClusterError } from '../../errors/errors.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
 import type { Clock } from '../../time/clock.js';
-import type { BrokerSet, Surveyed } from '../hosts/broker-set.js';
+import type { BrokerSet, BrokerSnapshots } from '../hosts/broker-set.js';
 import { Consumers } from './consumers.js';
 import type { KnownMetadata, KnownPartition } from './known-metadata.js';
 import { createRest } from './rests.js';
@@ -21,10 +21,10 @@ export interface WatchedCluster {
   /** May end early, and always ends at the deadline. Rejects once the cluster has stopped. */
   readonly sleep: (ms: number, deadline: Deadline) => Promise<void>;
   /** Snapshot cached for one call. Set it to null after every wait or write. */
-  look: Promise<Look> | null;
+  snapshot: Promise<ClusterSnapshot> | null;
 }
 
-export interface Look {
+export interface ClusterSnapshot {
   /** When the snapshot was started, by `clock.now()`. */
   readonly beganMs: number;
   /**
@@ -43,20 +43,22 @@ export interface Look {
 }
 
 /** Returns the cached snapshot, or takes one. The metadata is read only after `written` settles. */
-export function lookAt(cluster: WatchedCluster, written?: Promise<unknown>): Promise<Look> {
-  return (cluster.look ??= takeLook(cluster, written));
+export function getSnapshot(cluster: WatchedCluster, written?: Promise<unknown>): Promise<ClusterSnapshot> {
+  return (cluster.snapshot ??= takeSnapshot(cluster, written));
 }
 
-async function takeLook(cluster: WatchedCluster, written?: Promise<unknown>): Promise<Look> {
+async function takeSnapshot(cluster: WatchedCluster, written?: Promise<unknown>): Promise<ClusterSnapshot> {
   const { brokers, clock } = cluster;
   const beganMs = clock.now();
   const before = brokers.known;
   const [early, known] = await Promise.all([
-    brokers.survey(before.changedAt),
+    brokers.takeSnapshot(before.changedAt),
     Promise.resolve(written).then(() => brokers.readMetadata()),
   ]);
   const isOutdated = known.changedAt !== before.changedAt || isAhead(known, before, early);
-  const { activity, rangeOf, lastActivityAt, ...surveyed } = isOutdated ? await brokers.survey(known.changedAt) : early;
+  const { activity, rangeOf, lastActivityAt, ...surveyed } = isOutdated
+    ? await brokers.takeSnapshot(known.changedAt)
+    : early;
   const touchedTopics = known.changedAt > brokers.lastClear.restoredAt ? null : surveyed.touchedTopics;
   const consumers = consumersOf(brokers, known, activity, clock.unixMs());
   brokers.habits.learn(consumers, (topic) => counts(cluster, topic));
@@ -64,7 +66,7 @@ async function takeLook(cluster: WatchedCluster, written?: Promise<unknown>): Pr
 }
 
 /** Whether a group has committed messages that were written after the broker snapshot. */
-function isAhead({ groups, topics }: KnownMetadata, before: KnownMetadata, { rangeOf }: Surveyed): boolean {
+function isAhead({ groups, topics }: KnownMetadata, before: KnownMetadata, { rangeOf }: BrokerSnapshots): boolean {
   const isBeyond = ({ topic, partition, offset }: NamedPartition & { offset: number }): boolean => {
     const found = topics.get(topic)?.partitions[partition];
     // A topic may lack some of its partitions.
@@ -75,7 +77,7 @@ function isAhead({ groups, topics }: KnownMetadata, before: KnownMetadata, { ran
 }
 
 /** A snapshot of the consumers that includes all fetches. */
-export async function lookAtConsumers({ brokers, clock }: WatchedCluster): Promise<Consumers> {
+export async function getConsumers({ brokers, clock }: WatchedCluster): Promise<Consumers> {
   const known = await brokers.readMetadata();
   return consumersOf(brokers, known, await brokers.activity(), clock.unixMs());
 }
@@ -110,11 +112,11 @@ export async function repeatUntil(
     while (!(await endsBy(isDone().catch(orRetry), deadline))) {
       checkDeadline(deadline);
       await rest(restMs?.());
-      cluster.look = null;
+      cluster.snapshot = null;
     }
     return true;
   } catch (error) {
-    cluster.look = null;
+    cluster.snapshot = null;
     if (error instanceof ClusterError && error.code === 'Timeout') return false;
     throw error;
   }

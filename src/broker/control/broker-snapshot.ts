@@ -20,7 +20,7 @@ export interface TouchedLog extends NamedPartition {
   readonly range: LogRange | null;
 }
 
-export interface Survey {
+export interface BrokerSnapshot {
   /** The logs that changed since the last clear. All other logs are empty, and end where that clear left them. */
   readonly touched: readonly TouchedLog[];
   /** The connection records, without fetches that only wait on unchanged logs. */
@@ -28,7 +28,7 @@ export interface Survey {
   readonly lastActivityAt: number;
 }
 
-export function survey(broker: Broker, connections: Connections): Survey {
+export function takeBrokerSnapshot(broker: Broker, connections: Connections): BrokerSnapshot {
   const touched = Array.from(broker.unopened, (state) => logOf(state, null));
   for (const key of broker.unsurveyed) {
     const replica = broker.replicaAt(key);
