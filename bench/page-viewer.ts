@@ -44,7 +44,7 @@ async function readTables(signal: AbortSignal): Promise<void> {
   }
 }
 
-async function look(signal: AbortSignal): Promise<void> {
+async function poll(signal: AbortSignal): Promise<void> {
   const [bytes] = await Promise.all([readStream(signal), readTables(signal)]);
   parent.postMessage({ bytes } satisfies FromViewer);
 }
@@ -52,5 +52,5 @@ async function look(signal: AbortSignal): Promise<void> {
 parent.on('message', (message: ToViewer) => {
   open?.abort();
   open = message === 'open' ? new AbortController() : null;
-  if (open !== null) void look(open.signal);
+  if (open !== null) void poll(open.signal);
 });

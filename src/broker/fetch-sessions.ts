@@ -39,7 +39,7 @@ export interface SessionPartition extends WantedPartition {
   highWatermark: number;
   logStartOffset: number;
   /** The log on which the partition is parked. Null if it is in `awake`. */
-  restsOn: PartitionKey | null;
+  isIdleOn: PartitionKey | null;
 }
 
 export class FetchSession {
@@ -65,7 +65,7 @@ export class FetchSessions {
   readonly #seed: string;
   /** The sessions by id, least recently used first. */
   readonly #sessions = new Map<number, FetchSession>();
-  readonly #resting = new Map<PartitionKey, Set<SessionPartition>>();
+  readonly #idle = new Map<PartitionKey, Set<SessionPartition>>();
   #partitionCount = 0;
   #opened = 0;
 
@@ -128,26 +128,26 @@ export class FetchSessions {
   /** Parks the partition until its log changes. */
   rest(partition: SessionPartition, key: PartitionKey): void {
     if (!partition.session.awake.delete(partition)) return;
-    partition.restsOn = key;
-    this.#resting.set(key, (this.#resting.get(key) ?? new Set()).add(partition));
+    partition.isIdleOn = key;
+    this.#idle.set(key, (this.#idle.get(key) ?? new Set()).add(partition));
   }
 
   /** Must be called whenever a log's start, end, high watermark or leader changes. */
   moved(key: PartitionKey): void {
-    for (const partition of this.#resting.get(key) ?? []) {
+    for (const partition of this.#idle.get(key) ?? []) {
       this.wake(partition);
       partition.session.onWake?.(key);
     }
   }
 
   wake(partition: SessionPartition): void {
-    const { restsOn, session } = partition;
+    const { isIdleOn, session } = partition;
     session.awake.add(partition);
-    if (restsOn === null) return;
-    partition.restsOn = null;
-    const others = this.#resting.get(restsOn);
+    if (isIdleOn === null) return;
+    partition.isIdleOn = null;
+    const others = this.#idle.get(isIdleOn);
     others?.delete(partition);
-    if (others?.size === 0) this.#resting.delete(restsOn);
+    if (others?.size === 0) this.#idle.delete(isIdleOn);
   }
 
   reset(): void {
@@ -175,7 +175,7 @@ export class FetchSessions {
           turn: (session.turns += 1),
           highWatermark: -1,
           logStartOffset: -1,
-          restsOn: null,
+          isIdleOn: null,
         };
         session.partitions.set(name, partition);
         this.#partitionCount += 1;

@@ -123,13 +123,13 @@ export class Connections implements ConnectionObserver {
    * A reduced activity record. If a connection only fetches partitions for which `rests` is true, its fetch or the
    * whole connection is omitted.
    */
-  outline(rests: (key: PartitionKey) => boolean): Activity {
+  outline(isIdleAt: (key: PartitionKey) => boolean): Activity {
     const records: ConnectionRecord[] = [];
     const since = this.#broker.shell.unixMs() - BACK_OFF_MS;
     for (const state of this.#open) {
       const { memberships, lastWrite, lastLookUp, partitions } = state;
       const isRecent = (lastLookUp?.at ?? 0) > since;
-      if (!partitions.isResting(rests)) records.push(this.#recordOf(state));
+      if (!partitions.isIdle(isIdleAt)) records.push(this.#recordOf(state));
       else if (memberships.size > 0 || lastWrite !== null || isRecent) records.push(this.#bareRecordOf(state));
     }
     return this.#activityOf(records);

@@ -162,10 +162,10 @@ export class PartitionRecords {
   }
 
   /** Whether there was no traffic since the last reset or clear, and `rests` is true forevery fetched partition. */
-  isResting(rests: (key: PartitionKey) => boolean): boolean {
+  isIdle(isIdleAt: (key: PartitionKey) => boolean): boolean {
     for (const entries of this.#topics.values())
       for (const entry of entries.values())
-        if (hasPassed(entry) || (entry.asked !== null && !rests(entry.key))) return false;
+        if (hasPassed(entry) || (entry.asked !== null && !isIdleAt(entry.key))) return false;
     return true;
   }
 

@@ -36,8 +36,8 @@ export function takeBrokerSnapshot(broker: Broker, connections: Connections): Br
     else touched.push(logOf(replica.state, rangeOf(replica)));
   }
   const keys = new Set(touched.map(({ key }) => key));
-  const rests = (key: PartitionKey): boolean => !keys.has(key) && Boolean(broker.replicaAt(key)?.leadership);
-  return { touched, activity: connections.outline(rests), lastActivityAt: broker.activityTracker.lastAt };
+  const isIdleAt = (key: PartitionKey): boolean => !keys.has(key) && Boolean(broker.replicaAt(key)?.leadership);
+  return { touched, activity: connections.outline(isIdleAt), lastActivityAt: broker.activityTracker.lastAt };
 }
 
 function isAsCleared({ cleared }: Broker, { log, state }: Replica): boolean {

@@ -3,7 +3,7 @@ import type { Broker } from '../broker.js';
 import { mapConcurrently } from '../apis/shared/map-concurrently.js';
 import type { Replica } from '../replication/replica.js';
 
-const LOOK_EVERY_MS = 2;
+const POLL_INTERVAL_MS = 2;
 /** Messages that are not committed by then stay, as they would until a later check. */
 const MAX_COMMIT_WAIT_MS = 2_000;
 
@@ -41,10 +41,13 @@ function whenCommitted(broker: Broker, replicas: readonly Replica[], done: () =>
   const isBehind = ({ state, highWatermark }: Replica, index: number): boolean =>
     state.leader !== 0 && state.isr.includes(options.id) && highWatermark < (ends[index] ?? 0);
   const deadline = shell.now() + MAX_COMMIT_WAIT_MS;
-  const lookLater = (): void => {
-    deadlines.add(shell.now() + LOOK_EVERY_MS, replicas.some(isBehind) && shell.now() < deadline ? lookLater : done);
+  const scheduleCheck = (): void => {
+    deadlines.add(
+      shell.now() + POLL_INTERVAL_MS,
+      replicas.some(isBehind) && shell.now() < deadline ? scheduleCheck : done,
+    );
   };
   // The periodic check sends the high watermark to idle followers.
   broker.checkSoon();
-  lookLater();
+  scheduleCheck();
 }

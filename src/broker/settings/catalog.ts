@@ -273,8 +273,8 @@ export function findSetting(name: string): Setting | undefined {
 
 /** Also finds the setting in a name with the prefix of a listener, and of a mechanism. */
 export function findBaseSetting(name: string): Setting | undefined {
-  const [, ...rests] = /^listener\.name\.[^.]*\.([^.]*\.(.*))$/.exec(name) ?? [];
-  return [name, ...rests].map(findSetting).find((each) => each !== undefined);
+  const [, ...isIdleAt] = /^listener\.name\.[^.]*\.([^.]*\.(.*))$/.exec(name) ?? [];
+  return [name, ...isIdleAt].map(findSetting).find((each) => each !== undefined);
 }
 
 /** `_` and `-` count as dots, since the names of environment variables often lose the difference. */

@@ -62,9 +62,9 @@ export class FirstJoins {
   #awaitMembers(held: readonly FirstJoin[], done: () => void): void {
     const { deadlines, options, shell } = this.#broker;
     const before = held.length;
-    const lookAgain = (): void => (held.length > before ? this.#awaitMembers(held, done) : done());
+    const checkAgain = (): void => (held.length > before ? this.#awaitMembers(held, done) : done());
     if (options.initialRebalanceDelayMs === 0) done();
-    else deadlines.add(shell.now() + options.initialRebalanceDelayMs, lookAgain);
+    else deadlines.add(shell.now() + options.initialRebalanceDelayMs, checkAgain);
   }
 
   /** Waits until all brokers know the topics, since the group leader may ask any of them. */

@@ -175,7 +175,7 @@ async function waitFor(
   { cluster, store, groupId, deadline }: Rebalance,
   isSo: (group: GroupDescription) => boolean,
 ): Promise<GroupDescription | null> {
-  for (const rest = cluster.createRest(deadline); ;) {
+  for (const rest = cluster.createPollDelay(deadline); ;) {
     const group = await store.groups.describe(groupId);
     if (group === undefined || group.members.length === 0) return null;
     if (isSo(group)) return group;

@@ -27,7 +27,7 @@ export interface ReachedCluster extends Pick<Transport, 'exchange' | 'learn'> {
   /** The default for calls without a `timeoutMs` option. */
   readonly timeoutMs: number;
   /** Returns a function that waits before each retry of one call. It rejects once no retry can succeed. */
-  createRest(deadline: Deadline): () => Promise<void>;
+  createPollDelay(deadline: Deadline): () => Promise<void>;
   /** Throws if there is no schema registry. */
   reachRegistry(deadline: Deadline): AskRegistry;
   /** Null if the group does not exist. */
@@ -92,7 +92,7 @@ export async function withClient<Result>(
   late: 'OutcomeUnknown' | 'Timeout',
   work: (client: KafkaClient) => Promise<Result>,
 ): Promise<Result> {
-  const rest = cluster.createRest(deadline);
+  const rest = cluster.createPollDelay(deadline);
   let found: string[] = [];
   let isOver = false;
   /**

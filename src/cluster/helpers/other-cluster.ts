@@ -45,7 +45,7 @@ export async function reachOtherCluster(
     exchange: (broker, request) => network.exchange(broker, request),
     reachRegistry: (until) => askOtherRegistry(options.registryUrl, until),
     learn: (brokers) => network.learn(brokers),
-    createRest: (until) => async () => {
+    createPollDelay: (until) => async () => {
       if (network.isClosed) throw new ClusterError('Stopped', 'The connection to Kafka is closed.');
       await new Promise((resolve) => setTimeout(resolve, Math.min(BETWEEN_ATTEMPTS_MS, remainingMs(until))));
     },

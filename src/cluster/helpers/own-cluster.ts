@@ -5,7 +5,7 @@ import type { GroupApi } from '../../store/group-calls.js';
 import { REAL_CLOCK } from '../../time/clock.js';
 import type { ClusterHost } from '../hosts/cluster-host.js';
 import type { ReachedCluster } from './helper-client.js';
-import { createRest } from '../waits/rests.js';
+import { createPollDelay } from '../waits/poll-delay.js';
 
 /** `groups` is called only when needed, since a cluster with another state machine has none. */
 export function reachOwnCluster(host: ClusterHost, groups: () => GroupApi, clock = REAL_CLOCK): ReachedCluster {
@@ -14,7 +14,7 @@ export function reachOwnCluster(host: ClusterHost, groups: () => GroupApi, clock
     timeoutMs: options.proposalTimeoutMs,
     exchange: (broker, request) => brokers.exchange(broker, request),
     reachRegistry: () => host.registry.reach(),
-    createRest(deadline) {
+    createPollDelay(deadline) {
       const sleep = async (ms: number): Promise<void> => {
         if (host.stopped) throw new ClusterError('Stopped', 'The cluster is stopped.');
         if (brokers.ids.length === 0) {
@@ -22,7 +22,7 @@ export function reachOwnCluster(host: ClusterHost, groups: () => GroupApi, clock
         }
         await changes.next(deadline, ms);
       };
-      return createRest({ brokers, clock, sleep });
+      return createPollDelay({ brokers, clock, sleep });
     },
     async describeGroup(_, groupId) {
       const group = await groups().describe(groupId);

@@ -16,7 +16,7 @@ import { createMemberSweep } from './vanished-members.js';
 /**
  * Time limit for reading the groups. Without a quorum they cannot be read, and the reset must go ahead to restore it.
  */
-const LOOK_MS = 500;
+const POLL_INTERVAL_MS = 500;
 /** A member that was cut off has this long to connect again. It may have ended while its broker was down. */
 export const RECONNECT_MS = 5_000;
 
@@ -48,7 +48,7 @@ export async function findReadingGroups(
 ): Promise<ReadingGroup[]> {
   let reading: ReadingGroup[] = [];
   if (!cluster.brokers.clientUses().hasClients) return reading;
-  await repeatUntil(cluster, deadlineIn(LOOK_MS, null, 'groups', cluster.clock), async () => {
+  await repeatUntil(cluster, deadlineIn(POLL_INTERVAL_MS, null, 'groups', cluster.clock), async () => {
     const consumers = await getConsumers(cluster);
     const { unixMs } = consumers.facts;
     const groups = consumers.facts.groups.filter(isWanted ?? (() => true));

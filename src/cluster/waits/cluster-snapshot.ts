@@ -8,7 +8,7 @@ import type { Clock } from '../../time/clock.js';
 import type { BrokerSet, BrokerSnapshots } from '../hosts/broker-set.js';
 import { Consumers } from './consumers.js';
 import type { KnownMetadata, KnownPartition } from './known-metadata.js';
-import { createRest } from './rests.js';
+import { createPollDelay } from './poll-delay.js';
 import type { NamedPartition } from '../../broker/log/partition-state.js';
 
 /** The cluster as one clear or wait sees it. */
@@ -101,9 +101,9 @@ export async function repeatUntil(
   cluster: WatchedCluster,
   deadline: Deadline,
   isDone: () => Promise<boolean>,
-  restMs?: () => number | undefined,
+  unchangedForMs?: () => number | undefined,
 ): Promise<boolean> {
-  const rest = createRest({ ...cluster, sleep: (ms) => cluster.sleep(ms, deadline) });
+  const pollDelay = createPollDelay({ ...cluster, sleep: (ms) => cluster.sleep(ms, deadline) });
   const orRetry = (error: unknown): false => {
     if (error instanceof ClusterError && error.retryable) return false;
     throw error;
@@ -111,7 +111,7 @@ export async function repeatUntil(
   try {
     while (!(await endsBy(isDone().catch(orRetry), deadline))) {
       checkDeadline(deadline);
-      await rest(restMs?.());
+      await pollDelay(unchangedForMs?.());
       cluster.snapshot = null;
     }
     return true;

@@ -60,8 +60,9 @@ export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, de
     if (working.length > 0) busy = working;
     return working.length === 0;
   };
-  const restMs = (): number | undefined => (quiet === null ? undefined : Math.max(0, quiet.endsMs - clock.now()));
-  const isIdle = await repeatUntil(cluster, deadline, isQuiet, restMs);
+  const unchangedForMs = (): number | undefined =>
+    quiet === null ? undefined : Math.max(0, quiet.endsMs - clock.now());
+  const isIdle = await repeatUntil(cluster, deadline, isQuiet, unchangedForMs);
   if (isIdle) return [];
   return firstOf(busy);
 }

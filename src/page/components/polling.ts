@@ -61,10 +61,10 @@ export function usePolled<Value>(path: string | null, { isPaused = false, ...rea
 }
 
 /**
- * Polls until the returned function is called. With `isResting`, only `askAllAgain` causes a request. `ask` resolves to
+ * Polls until the returned function is called. With `isIdle`, only `askAllAgain` causes a request. `ask` resolves to
  * whether it has succeeded.
  */
-function repeat(isResting: boolean, ask: (signal: AbortSignal) => Promise<boolean>): () => void {
+function repeat(isPaused: boolean, ask: (signal: AbortSignal) => Promise<boolean>): () => void {
   let running = new AbortController();
   let timer: number | undefined;
   const stop = (): void => {
@@ -77,11 +77,11 @@ function repeat(isResting: boolean, ask: (signal: AbortSignal) => Promise<boolea
     const beganAt = performance.now();
     void (document.visibilityState === 'visible' ? ask(signal) : Promise.resolve(true)).then((isAnswered) => {
       const restMs = Math.min(isAnswered ? Infinity : LONGEST_AFTER_FAILURE_MS, REST * (performance.now() - beganAt));
-      if (!signal.aborted && !isResting) timer = window.setTimeout(start, Math.max(AGAIN_MS, restMs));
+      if (!signal.aborted && !isPaused) timer = window.setTimeout(start, Math.max(AGAIN_MS, restMs));
     });
   };
   pollers.add(start);
-  if (!isResting) start();
+  if (!isPaused) start();
   return () => {
     pollers.delete(start);
     stop();

@@ -15,7 +15,7 @@ interface Scene {
    */
   readonly pass: (ms: number, beating?: readonly string[]) => unknown[];
   /** Lets time pass, and returns the proposals that are then due without applying them. */
-  readonly look: (ms: number) => unknown[];
+  readonly poll: (ms: number) => unknown[];
   readonly beat: (memberId: string, generation?: number) => string;
   /** Another node becomes the leader. */
   readonly changeLeader: () => void;
@@ -31,21 +31,21 @@ function createScene(): Scene {
   const image = () => group.metadata.machine.image();
   const beat = (memberId: string, generation = group.describe().generation): string =>
     timers.heartbeat(image(), { groupId: GROUP, memberId, generation }, now)?.code ?? 'ok';
-  const look = (ms: number) => {
+  const poll = (ms: number) => {
     now += ms;
     return timers.due(image(), now, STARTED_AT + now);
   };
   return {
     group,
     beat,
-    look,
+    poll,
     pass(ms, beating = []) {
       const start = now;
       for (const each of [ms / 2, ms]) {
         now = start + each;
         for (const memberId of beating) beat(memberId);
       }
-      const proposals = look(0);
+      const proposals = poll(0);
       for (const { type, data } of proposals) group.metadata.applyAny({ type, data, timestamp: STARTED_AT + now });
       return proposals.map(({ type, data }) => [
         type,
@@ -139,16 +139,16 @@ sessions('the assignment starts every session again, and so does a sync', () => 
 });
 
 sessions('a proposal is repeated only after a while, and not once it had an effect', () => {
-  const { group, look, pass } = createScene();
+  const { group, poll, pass } = createScene();
   group.settle(1);
-  look(0);
-  assert.is(look(SESSION_MS).length, 1);
-  assert.is(look(999).length, 0);
-  assert.is(look(1).length, 1);
-  assert.is(look(1).length, 0);
+  poll(0);
+  assert.is(poll(SESSION_MS).length, 1);
+  assert.is(poll(999).length, 0);
+  assert.is(poll(1).length, 1);
+  assert.is(poll(1).length, 0);
   assert.is(pass(999).length, 1);
   assert.is(group.state(), 'Empty 2');
-  assert.is(look(1_000).length, 0);
+  assert.is(poll(1_000).length, 0);
 });
 
 sessions.run();

@@ -26,12 +26,12 @@ import { startReader } from '../wire/readers.js';
 import { SimulatedBrokers } from './brokers.js';
 import { ControlledMetadata } from './metadata.js';
 import { VirtualTime } from './time.js';
-import { createRest } from '../../../src/cluster/waits/rests.js';
+import { createPollDelay } from '../../../src/cluster/waits/poll-delay.js';
 
 const PATIENCE_MS = 30_000;
 const QUIET_MS = 100;
 /** A cluster with threads looks more often, which would cost most of the time here. */
-const LOOK_EVERY_MS = 50;
+const POLL_INTERVAL_MS = 50;
 /** The helpers that take their deadline from the real clock must not reach it. */
 const NEVER = { timeoutMs: 600_000 };
 
@@ -82,8 +82,8 @@ async function startCluster(plan: Plan, time: VirtualTime) {
     const deadline = within(timeoutMs, 'result');
     return {
       ...own,
-      createRest() {
-        const rest = createRest(watched);
+      createPollDelay() {
+        const rest = createPollDelay(watched);
         return () => rest().then(() => checkDeadline(deadline));
       },
     };
@@ -97,7 +97,7 @@ async function startCluster(plan: Plan, time: VirtualTime) {
       const value = await poll();
       if (value !== null) return value;
       checkDeadline(deadline);
-      await time.sleep(LOOK_EVERY_MS);
+      await time.sleep(POLL_INTERVAL_MS);
     }
   };
   const registry = {

@@ -86,7 +86,7 @@ abstract class Reader {
   protected readonly group: Group | null;
   protected topic: FoundTopic | null = null;
   #assigned: readonly number[] = [];
-  #lookedAt = 0;
+  #polledAt = 0;
 
   constructor(peer: Peer, plan: ReaderPlan, reading: Reading, group: Group | null) {
     this.peer = peer;
@@ -121,14 +121,14 @@ abstract class Reader {
       } catch (error) {
         if (!(error instanceof Refused)) throw error;
         if (!error.mayPass) this.reading.noticed(error.code);
-        this.#lookedAt = 0;
+        this.#polledAt = 0;
         await this.peer.network.sleep(BACK_OFF_MS);
       }
     }
   }
 
   async #round() {
-    if (this.peer.network.unixMs() - this.#lookedAt >= BEAT_MS) await this.#look();
+    if (this.peer.network.unixMs() - this.#polledAt >= BEAT_MS) await this.#poll();
     const leaders = this.topic?.leaders ?? [];
     const ids = new Set(this.#assigned.map((partition) => leaders[partition] ?? -1).filter((id) => id >= 0));
     if (ids.size === 0) await this.peer.network.sleep(BEAT_MS);
@@ -141,7 +141,7 @@ abstract class Reader {
     for (const result of await Promise.allSettled(reads)) if (result.status === 'rejected') throw result.reason;
   }
 
-  async #look() {
+  async #poll() {
     const { peer, group } = this;
     const topic = await peer.findTopic(this.plan.topic, false);
     if (this.knowsTopicIds && topic?.topicId !== this.topic?.topicId) this.keepOnly([]);
@@ -153,7 +153,7 @@ abstract class Reader {
     const hasJoined = group?.member.joins !== joins;
     if (hasJoined) this.reading.noticed('a rebalance');
     this.keepOnly(hasJoined ? [] : this.#assigned);
-    this.#lookedAt = peer.network.unixMs();
+    this.#polledAt = peer.network.unixMs();
   }
 }
 

@@ -16,7 +16,7 @@ const STEP_MS = 20;
 const MAX_PROCESSES = 4;
 /** All processes must be healthy this long after the faults have ended. */
 const HEALTHY_WITHIN_MS = 60_000;
-const LOOK_EVERY_MS = 250;
+const POLL_INTERVAL_MS = 250;
 const CONTROLLER_RATE = 0.4;
 
 export interface LogFigures {
@@ -81,7 +81,7 @@ class LogRun {
     let ill: string | null = 'nothing was looked at';
     while (ill !== null && time.now < until) {
       for (const { host } of this.#processes) host.read(drawChance(this.#random, 0.5));
-      time.runUntil(time.now + LOOK_EVERY_MS);
+      time.runUntil(time.now + POLL_INTERVAL_MS);
       ill = this.#illness();
     }
     demand(ill === null, 'all ends well', () => `${HEALTHY_WITHIN_MS} ms after all was whole: ${String(ill)}`);
@@ -180,7 +180,7 @@ class LogRun {
         const before = host.answeredReads;
         while (host.answeredReads === before && time.now < until) {
           host.read(toController);
-          time.runUntil(time.now + LOOK_EVERY_MS);
+          time.runUntil(time.now + POLL_INTERVAL_MS);
         }
         const isAnswered = host.answeredReads > before;
         demand(isAnswered, 'reads are answered', () => `none of ${status.writer}, to the controller: ${toController}`);

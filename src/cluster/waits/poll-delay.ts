@@ -11,7 +11,7 @@ const LONGEST_SILENCE_MS = 50;
 /** Keeps steady traffic from making the host poll continuously. */
 const LONGEST_GAP_MS = 10;
 
-export interface RestingCluster {
+export interface PolledCluster {
   readonly brokers: Pick<BrokerSet, 'activitySince'>;
   readonly clock: Clock;
   /** May end early. Rejects once the cluster has stopped. */
@@ -19,10 +19,10 @@ export interface RestingCluster {
 }
 
 /** Waits until the next poll. `limitMs`: for this long, nothing can change without activity on a broker. */
-export type Rest = (limitMs?: number) => Promise<void>;
+export type PollDelay = (limitMs?: number) => Promise<void>;
 
 /** Call this before the first poll. */
-export function createRest({ brokers, clock, sleep }: RestingCluster): Rest {
+export function createPollDelay({ brokers, clock, sleep }: PolledCluster): PollDelay {
   const beganMs = clock.now();
   let polledAt = clock.unixMs();
   return async (limitMs) => {
