@@ -17,7 +17,7 @@ import type {
   TimerCommand,
   TimerName,
 } from '../src/consensus/raft/messages.js';
-import { Pace } from '../src/consensus/raft/pace.js';
+import { Quiescence } from '../src/consensus/raft/quiescence.js';
 import { createRaft } from '../src/consensus/raft/state.js';
 import { raftStatus, type RaftStatus } from '../src/consensus/raft/status.js';
 import { performTurn, type TurnEffect } from '../src/consensus/raft/turn.js';
@@ -81,7 +81,7 @@ class RaftNode implements RaftNodeControl {
   readonly #meters = new RaftNodeMeters();
   /** The stored log begins at this index, or slightly before it. */
   #firstLogIndex: number;
-  readonly #pace: Pace;
+  readonly #quiescence: Quiescence;
   readonly #deadlines = createDeadlines<TimerName>(() => this.#scheduleTurn());
   readonly #links = new Map<number, PeerLink>();
   readonly #spare = new SpareFollowers();
@@ -117,7 +117,7 @@ class RaftNode implements RaftNodeControl {
     this.#meters.recovered(stored.snapshot.index);
     this.#raft = createRaft({ self: config.hello.member, stored, limits: config.limits });
     this.#firstLogIndex = firstLogIndex(this.#raft.log);
-    this.#pace = new Pace(config, createRandom(config.seed));
+    this.#quiescence = new Quiescence(config, createRandom(config.seed));
     this.#host.on('message', (message: HostToNode) => this.#receiveFromHost(message));
     this.#store.on('message', (message: StoreToEngine) => this.#enqueue(message));
     this.#scheduleTurn();
@@ -142,10 +142,10 @@ class RaftNode implements RaftNodeControl {
     this.#enqueue({ kind: 'campaign' });
   }
 
-  allowRest(isAllowed: boolean): void {
+  allowQuiescence(isAllowed: boolean): void {
     this.#spare.isAllowed = isAllowed;
     this.#sendHeld();
-    for (const command of this.#pace.allowRest(isAllowed)) this.#performTimer(command);
+    for (const command of this.#quiescence.allowQuiescence(isAllowed)) this.#performTimer(command);
   }
 
   changeMembership(change: MembershipChange): Promise<RefusalReason | null> {
@@ -280,7 +280,7 @@ class RaftNode implements RaftNodeControl {
   // ------------------------------------------------------------ effects
 
   #perform(inputs: readonly Input[]): void {
-    for (const command of this.#pace.onInputs(inputs)) this.#performTimer(command);
+    for (const command of this.#quiescence.onInputs(inputs)) this.#performTimer(command);
     for (const effect of performTurn(this.#raft, inputs)) this.#performEffect(effect);
   }
 
@@ -356,7 +356,7 @@ class RaftNode implements RaftNodeControl {
   }
 
   #performTimer(command: TimerCommand): void {
-    const delayMs = this.#pace.delayMs(command);
+    const delayMs = this.#quiescence.delayMs(command);
     if (delayMs === null) this.#deadlines.stop(command.timer);
     else this.#deadlines.start(command.timer, delayMs);
   }

@@ -130,7 +130,7 @@ async function handOver(host: ClusterHost, node: NodeHost): Promise<void> {
 export function createLinkHandle(host: ClusterHost, link: LinkHost): LinkHandle {
   const changed = (change: string, details: Readonly<Record<string, unknown>> = {}): void => {
     host.events.emit('link', { ends: link.ends, change, ...details });
-    host.judgeRest();
+    host.updateQuiescence();
     host.changes.announce();
   };
   return {

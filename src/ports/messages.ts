@@ -141,7 +141,7 @@ export interface RaftNodeControl extends EngineControl<RaftStatus> {
    * Whether an idle leader may quiesce (send fewer heartbeats), and a busy one may let followers that the quorum does
    * not need wait. Initially true.
    */
-  allowRest(isAllowed: boolean): void;
+  allowQuiescence(isAllowed: boolean): void;
   /** Entries `from` to `to` of the log in memory, as far as they exist. */
   entries(from: number, to: number): LogExcerpt;
   changeMembership(change: MembershipChange): Promise<RefusalReason | null>;

@@ -118,7 +118,7 @@ export function runUntil(world: World, condition: () => boolean, aim: string): v
 }
 
 /** Whether the leader has committed its whole log, and every member of its configuration has applied it. */
-export function isAtRest(world: World): boolean {
+export function isSettled(world: World): boolean {
   const { history } = world;
   const end = history.committed.length;
   const members = membersInForce(world);

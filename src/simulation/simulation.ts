@@ -35,7 +35,7 @@ import { createEventQueue, happenNext } from './event-queue.js';
 import type { FaultCounts } from './faults.js';
 import { deliver } from './inputs.js';
 import { startNode } from './life.js';
-import { compareAllStates, isAtRest, runMajority, runUntil, startPeace, type MajorityReport } from './liveness.js';
+import { compareAllStates, isSettled, runMajority, runUntil, startPeace, type MajorityReport } from './liveness.js';
 import { createMachine, emptySnapshot } from './machine.js';
 import { startNemesis } from './nemesis.js';
 import { createNetwork } from './network.js';
@@ -225,6 +225,6 @@ function runPeace({ world, clients, brokers }: Cast): void {
   runUntil(world, () => world.history.committed.length >= goal, `commits up to ${goal}`);
   clients.stopped = true;
   brokers.stopped = true;
-  runUntil(world, () => isAtRest(world) && areAllFenced(world), 'members apply all, silent brokers are fenced');
+  runUntil(world, () => isSettled(world) && areAllFenced(world), 'members apply all, silent brokers are fenced');
   compareAllStates(world);
 }

@@ -41,7 +41,7 @@ export class ClusterHost {
   readonly #limits: RaftLimits;
   readonly #storage: ClusterStorage;
   #leaderAnnounced: string | null = null;
-  #mayRest = true;
+  #mayQuiesce = true;
   readonly #health = new HealthMonitor(this.events, () => this.status());
   readonly sources: StatusSources;
   readonly brokers: RunningBrokers;
@@ -166,7 +166,7 @@ export class ClusterHost {
         for (const port of [nodePort, storePort]) this.system.hold(port);
         this.links.attach(id, life);
         this.brokers.attachNode(node);
-        if (!this.#mayRest) this.#sendRest(life);
+        if (!this.#mayQuiesce) this.#sendQuiescence(life);
         this.events.emit('node', { node: id, change: 'started' });
       },
       onEnd: (life, stopReason) => {
@@ -284,7 +284,7 @@ export class ClusterHost {
 
   #noticeEnd(id: number, stopReason: string): void {
     this.events.emit('node', { node: id, change: 'stopped', stopReason });
-    this.judgeRest();
+    this.updateQuiescence();
     this.#judgeMajority();
     this.#changed();
   }
@@ -296,7 +296,7 @@ export class ClusterHost {
 
   noticePause(id: number, paused: boolean): void {
     this.events.emit('node', { node: id, change: paused ? 'paused' : 'resumed' });
-    this.judgeRest();
+    this.updateQuiescence();
     this.#changed();
   }
 
@@ -304,16 +304,16 @@ export class ClusterHost {
    * Disables Raft quiescence while a node is paused or a link has faults: only timeouts detect such faults, and they
    * are longer while quiesced.
    */
-  judgeRest(): void {
+  updateQuiescence(): void {
     const nodes = [...this.nodes.values()];
     const isAllowed = !nodes.some(({ paused }) => paused) && !this.links.all().some(({ isDisturbed }) => isDisturbed);
-    if (isAllowed === this.#mayRest) return;
-    this.#mayRest = isAllowed;
-    for (const { life } of nodes) if (life !== null) this.#sendRest(life);
+    if (isAllowed === this.#mayQuiesce) return;
+    this.#mayQuiesce = isAllowed;
+    for (const { life } of nodes) if (life !== null) this.#sendQuiescence(life);
   }
 
-  #sendRest({ raft }: NodeLife): void {
-    void raft.call('allowRest', [this.#mayRest], STATUS_TIMEOUT_MS).catch(() => undefined);
+  #sendQuiescence({ raft }: NodeLife): void {
+    void raft.call('allowQuiescence', [this.#mayQuiesce], STATUS_TIMEOUT_MS).catch(() => undefined);
   }
 
   // ------------------------------------------------------------ background

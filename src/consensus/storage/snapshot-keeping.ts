@@ -11,7 +11,7 @@ const SNAPSHOT_BYTES = 64 * 1024 * 1024;
  * they took half of it.
  */
 const PAUSE_PER_SLICE = 2;
-const REST_PER_SNAPSHOT = 9;
+const COOLDOWN_PER_SNAPSHOT = 9;
 
 export interface SnapshotKeepingOptions {
   readonly shelf: SnapshotShelf;
@@ -31,7 +31,7 @@ export class SnapshotKeeping {
   #keeping: Generator<void, void, void> | null = null;
   #ended: (() => void)[] = [];
   #keepingMs = 0;
-  #rest: NodeJS.Timeout | null = null;
+  #cooldown: NodeJS.Timeout | null = null;
   #appliedAtSlice = 0;
   #bytesSince = 0;
 
@@ -66,19 +66,19 @@ export class SnapshotKeeping {
 
   stop(): void {
     this.#end();
-    this.#endRest();
+    this.#endCooldown();
     this.#options.shelf.close();
   }
 
   #beginIfDue(): void {
     if (this.#keeping !== null) return;
     const { appliedIndex, shelf, snapshotEntries } = this.#options;
-    const isDue = this.#rest === null && appliedIndex() - shelf.index >= snapshotEntries;
+    const isDue = this.#cooldown === null && appliedIndex() - shelf.index >= snapshotEntries;
     if (isDue || this.#bytesSince >= SNAPSHOT_BYTES) this.#begin();
   }
 
   #begin(): void {
-    this.#endRest();
+    this.#endCooldown();
     this.#bytesSince = 0;
     this.#keepingMs = 0;
     const { shelf, capture, perform, kept } = this.#options;
@@ -96,10 +96,10 @@ export class SnapshotKeeping {
           return;
         }
         kept(shelf.index, this.#keepingMs);
-        this.#rest = setTimeout(() => {
-          this.#endRest();
+        this.#cooldown = setTimeout(() => {
+          this.#endCooldown();
           this.#beginIfDue();
-        }, REST_PER_SNAPSHOT * this.#keepingMs);
+        }, COOLDOWN_PER_SNAPSHOT * this.#keepingMs);
         this.#end();
       });
     };
@@ -119,9 +119,9 @@ export class SnapshotKeeping {
     else setTimeout(step, PAUSE_PER_SLICE * tookMs);
   }
 
-  #endRest(): void {
-    if (this.#rest !== null) clearTimeout(this.#rest);
-    this.#rest = null;
+  #endCooldown(): void {
+    if (this.#cooldown !== null) clearTimeout(this.#cooldown);
+    this.#cooldown = null;
   }
 
   /** Abandons an unfinished snapshot. */

@@ -17,7 +17,7 @@ import type {
   SnapshotWrite,
   TimerCommand,
 } from '../../../../src/consensus/raft/messages.js';
-import { Pace } from '../../../../src/consensus/raft/pace.js';
+import { Quiescence } from '../../../../src/consensus/raft/quiescence.js';
 import type { TurnEffect } from '../../../../src/consensus/raft/turn.js';
 import { createEventQueue, happenNext, schedule, type EventQueue } from '../../../../src/simulation/event-queue.js';
 import {
@@ -52,7 +52,7 @@ export interface Cluster {
   /** A snapshot is taken after this many applied entries; null for none. */
   readonly snapshotEntries: number | null;
   /** Servers may send fewer heartbeats while nothing happens. */
-  mayRest: boolean;
+  mayQuiesce: boolean;
   /** Messages may be lost, or late by up to 26 ms. */
   unreliable: boolean;
   /** Two of three answers are late by seconds. */
@@ -68,7 +68,7 @@ export interface Cluster {
 export interface ClusterOptions {
   readonly unreliable?: boolean;
   readonly snapshotEntries?: number;
-  readonly mayRest?: boolean;
+  readonly mayQuiesce?: boolean;
 }
 
 /** A second, as in the lab: long enough for an election, whatever the random time-outs. */
@@ -89,7 +89,7 @@ export function createCluster(count: number, options: ClusterOptions = {}): Clus
     servers: ids.map((id) => createServer(id, bootstrap)),
     limits: { trailingEntries: 0, maxRetainedBytes: 500, snapshotChunkBytes: 256 },
     snapshotEntries: options.snapshotEntries ?? null,
-    mayRest: options.mayRest ?? false,
+    mayQuiesce: options.mayQuiesce ?? false,
     unreliable: options.unreliable ?? false,
     longReordering: false,
     requests: 0,
@@ -129,8 +129,8 @@ export function startServer(cluster: Cluster, id: number): void {
   if (content !== null) node.applied = readContent(content);
   server.appliedIndex = stored.snapshot.index;
   server.effectsLeft = Number.POSITIVE_INFINITY;
-  server.pace = new Pace(durations, cluster.random);
-  server.pace.allowRest(cluster.mayRest);
+  server.quiescence = new Quiescence(durations, cluster.random);
+  server.quiescence.allowQuiescence(cluster.mayQuiesce);
   setAlarms(
     cluster,
     server,
@@ -161,10 +161,10 @@ export function connect(cluster: Cluster, ...ids: readonly number[]): void {
 }
 
 /** As after a fault that only time-outs detect. */
-export function forbidRest(cluster: Cluster): void {
-  cluster.mayRest = false;
+export function forbidQuiescence(cluster: Cluster): void {
+  cluster.mayQuiesce = false;
   for (const server of cluster.servers) {
-    if (isUp(cluster, server.id)) setAlarms(cluster, server, must(server.pace, 'a pace').allowRest(false));
+    if (isUp(cluster, server.id)) setAlarms(cluster, server, must(server.quiescence, 'a pace').allowQuiescence(false));
   }
 }
 
@@ -199,7 +199,7 @@ export function start(cluster: Cluster, id: number, text: string): number | null
 }
 
 function input(cluster: Cluster, server: Server, what: Input): void {
-  setAlarms(cluster, server, must(server.pace, 'a pace').onInputs([what]));
+  setAlarms(cluster, server, must(server.quiescence, 'a pace').onInputs([what]));
   follow(cluster, server, turn(cluster.network, server.id, what));
 }
 
@@ -236,13 +236,13 @@ function noteLeader(cluster: Cluster, { id }: Server): void {
 
 function setAlarms(cluster: Cluster, server: Server, commands: readonly TimerCommand[]): void {
   const { clock } = cluster;
-  const pace = must(server.pace, 'a pace');
+  const quiescence = must(server.quiescence, 'a pace');
   for (const command of commands) {
     const { timer } = command;
     cluster.alarmsSet += 1;
     const alarm = cluster.alarmsSet;
     server.alarms.set(timer, alarm);
-    const delayMs = pace.delayMs(command);
+    const delayMs = quiescence.delayMs(command);
     if (delayMs === null) continue;
     schedule(clock, delayMs, () => {
       if (server.alarms.get(timer) === alarm) input(cluster, server, { kind: 'timer', timer });

@@ -6,7 +6,7 @@ import { assert, must } from '../../../../src/errors/assert.js';
 import type { Random } from '../../../../src/random/random.js';
 import { payloadAt, type EntryRun } from '../../../../src/consensus/raft/entries.js';
 import type { Configuration, SnapshotDescription, TimerName } from '../../../../src/consensus/raft/messages.js';
-import type { Pace } from '../../../../src/consensus/raft/pace.js';
+import type { Quiescence } from '../../../../src/consensus/raft/quiescence.js';
 import type { StoredState } from '../../../../src/consensus/raft/state.js';
 import { FaultyDisk } from '../../../../src/simulation/disk/faulty-disk.js';
 import { drawSurvival } from '../../../../src/simulation/disk/survival.js';
@@ -25,7 +25,7 @@ export interface Server {
   /** The number of the valid alarm of each timer. */
   readonly alarms: Map<TimerName, number>;
   /** Null before the first start. */
-  pace: Pace | null;
+  quiescence: Quiescence | null;
   /** Chunks of the snapshot that is being received. */
   chunks: Uint8Array[];
   appliedIndex: number;
@@ -59,7 +59,7 @@ export function createServer(id: number, bootstrap: Configuration): Server {
     id,
     files: createServerFiles(id, bootstrap),
     alarms: new Map(),
-    pace: null,
+    quiescence: null,
     chunks: [],
     appliedIndex: 0,
     connected: true,

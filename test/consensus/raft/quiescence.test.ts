@@ -5,7 +5,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Input, RaftMessage, TimerName } from '../../../src/consensus/raft/messages.js';
-import { Pace } from '../../../src/consensus/raft/pace.js';
+import { Quiescence } from '../../../src/consensus/raft/quiescence.js';
 import { createRandom } from '../../../src/random/random.js';
 import { checkOneLeader, checkTerms, next, one } from './mit/agreement.js';
 import {
@@ -15,7 +15,7 @@ import {
   disconnect,
   elapse,
   elapseUntil,
-  forbidRest,
+  forbidQuiescence,
   idsOf,
   start,
   stateOf,
@@ -28,8 +28,8 @@ const test = suite('rest');
 /** Virtual time that is long enough for any cluster to begin its rest. */
 const QUIET_MS = 5_000;
 
-function restingCluster(): { cluster: Cluster; leader: number } {
-  const cluster = createCluster(3, { mayRest: true });
+function quiescedCluster(): { cluster: Cluster; leader: number } {
+  const cluster = createCluster(3, { mayQuiesce: true });
   const leader = checkOneLeader(cluster);
   elapse(cluster, QUIET_MS);
   return { cluster, leader };
@@ -42,7 +42,7 @@ function requestsIn(cluster: Cluster, ms: number): number {
 }
 
 test('a cluster at rest sends a sixteenth of the heartbeats, and keeps its leader and term', () => {
-  const { cluster, leader } = restingCluster();
+  const { cluster, leader } = quiescedCluster();
   const term = checkTerms(cluster);
   const requests = requestsIn(cluster, 60_000);
   assert.ok(requests >= 148 && requests <= 152, `${requests} heartbeats to two followers, one each 800 ms`);
@@ -52,7 +52,7 @@ test('a cluster at rest sends a sixteenth of the heartbeats, and keeps its leade
 });
 
 test('a write ends the rest at once, and is committed without delay', () => {
-  const { cluster, leader } = restingCluster();
+  const { cluster, leader } = quiescedCluster();
   const index = start(cluster, leader, 'after the rest');
   elapseUntil(cluster, 'committed', 20, () => stateOf(cluster, leader).commitIndex === index);
   const requests = requestsIn(cluster, 950);
@@ -62,7 +62,7 @@ test('a write ends the rest at once, and is committed without delay', () => {
 });
 
 test('a leader that dies silently during the rest is replaced within five seconds', () => {
-  const { cluster, leader } = restingCluster();
+  const { cluster, leader } = quiescedCluster();
   crashServer(cluster, leader);
   elapseUntil(cluster, 'a new leader', 5_000, () =>
     idsOf(cluster).some((id) => id !== leader && stateOf(cluster, id).role === 'leader'),
@@ -70,16 +70,16 @@ test('a leader that dies silently during the rest is replaced within five second
 });
 
 test('without the permission to rest, it is replaced after the usual time-out', () => {
-  const { cluster, leader } = restingCluster();
+  const { cluster, leader } = quiescedCluster();
   crashServer(cluster, leader);
-  forbidRest(cluster);
+  forbidQuiescence(cluster);
   elapseUntil(cluster, 'a new leader', 1_000, () =>
     idsOf(cluster).some((id) => id !== leader && stateOf(cluster, id).role === 'leader'),
   );
 });
 
 test('a follower that cannot hear the leader does not end the rest of the others', () => {
-  const { cluster, leader } = restingCluster();
+  const { cluster, leader } = quiescedCluster();
   const lost = next(cluster, leader);
   disconnect(cluster, lost);
   elapse(cluster, 4 * QUIET_MS);
@@ -101,10 +101,10 @@ const fromLeader = (kind: RaftMessage['kind']): Input =>
   ({ kind: 'message', message: { kind, from: leader, to: self, term: 1 } }) as Input;
 const FOLLOWER_BEAT = fromLeader('heartbeat');
 
-function paceAfter(beat: Input, count: number): Pace {
-  const pace = new Pace(usual, createRandom(1));
-  pace.onInputs(Array.from({ length: count }, () => beat));
-  return pace;
+function quiescenceAfter(beat: Input, count: number): Quiescence {
+  const quiescence = new Quiescence(usual, createRandom(1));
+  quiescence.onInputs(Array.from({ length: count }, () => beat));
+  return quiescence;
 }
 
 const begin = (timer: TimerName): { action: 'start'; timer: TimerName; attempt: number } => ({
@@ -114,46 +114,46 @@ const begin = (timer: TimerName): { action: 'start'; timer: TimerName; attempt: 
 });
 
 test('a follower rests after ten quiet heartbeats, and a leader after twenty', () => {
-  assert.is(paceAfter(FOLLOWER_BEAT, 9).delayMs(begin('leaderLease')), 300);
-  assert.is(paceAfter(FOLLOWER_BEAT, 10).delayMs(begin('leaderLease')), 2_400);
-  assert.is(paceAfter(LEADER_BEAT, 19).delayMs(begin('heartbeat')), 100);
-  assert.is(paceAfter(LEADER_BEAT, 20).delayMs(begin('heartbeat')), 800);
+  assert.is(quiescenceAfter(FOLLOWER_BEAT, 9).delayMs(begin('leaderLease')), 300);
+  assert.is(quiescenceAfter(FOLLOWER_BEAT, 10).delayMs(begin('leaderLease')), 2_400);
+  assert.is(quiescenceAfter(LEADER_BEAT, 19).delayMs(begin('heartbeat')), 100);
+  assert.is(quiescenceAfter(LEADER_BEAT, 20).delayMs(begin('heartbeat')), 800);
 });
 
 test('longer times of the options stay as they are', () => {
-  const pace = new Pace({ electionTimeoutMs: 5_000, heartbeatIntervalMs: 1_000 }, createRandom(1));
-  pace.onInputs(Array.from({ length: 20 }, () => LEADER_BEAT));
-  assert.equal([pace.delayMs(begin('checkQuorum')), pace.delayMs(begin('heartbeat'))], [5_000, 1_000]);
+  const quiescence = new Quiescence({ electionTimeoutMs: 5_000, heartbeatIntervalMs: 1_000 }, createRandom(1));
+  quiescence.onInputs(Array.from({ length: 20 }, () => LEADER_BEAT));
+  assert.equal([quiescence.delayMs(begin('checkQuorum')), quiescence.delayMs(begin('heartbeat'))], [5_000, 1_000]);
 });
 
 test('the end of a rest starts exactly the slow timers again that still run', () => {
-  const pace = paceAfter(LEADER_BEAT, 20);
-  for (const timer of ['heartbeat', 'checkQuorum', 'transfer'] as const) pace.delayMs(begin(timer));
-  assert.is(pace.delayMs({ action: 'stop', timer: 'transfer' }), null);
-  pace.onInputs([{ kind: 'timer', timer: 'checkQuorum' }]);
-  assert.equal(pace.onInputs([{ kind: 'campaign' }]), [begin('heartbeat')]);
-  assert.equal(pace.onInputs([{ kind: 'campaign' }]), []);
-  assert.is(pace.delayMs(begin('heartbeat')), 100);
+  const quiescence = quiescenceAfter(LEADER_BEAT, 20);
+  for (const timer of ['heartbeat', 'checkQuorum', 'transfer'] as const) quiescence.delayMs(begin(timer));
+  assert.is(quiescence.delayMs({ action: 'stop', timer: 'transfer' }), null);
+  quiescence.onInputs([{ kind: 'timer', timer: 'checkQuorum' }]);
+  assert.equal(quiescence.onInputs([{ kind: 'campaign' }]), [begin('heartbeat')]);
+  assert.equal(quiescence.onInputs([{ kind: 'campaign' }]), []);
+  assert.is(quiescence.delayMs(begin('heartbeat')), 100);
 });
 
 test('heartbeats count only from when a rest is allowed, since a follower may have missed the earlier ones', () => {
-  const pace = paceAfter(LEADER_BEAT, 20);
-  pace.delayMs(begin('heartbeat'));
-  assert.equal(pace.allowRest(false), [begin('heartbeat')]);
-  pace.onInputs(Array.from({ length: 20 }, () => LEADER_BEAT));
-  assert.is(pace.delayMs(begin('heartbeat')), 100);
-  assert.equal(pace.allowRest(true), []);
-  assert.is(pace.delayMs(begin('heartbeat')), 100);
-  pace.onInputs(Array.from({ length: 20 }, () => LEADER_BEAT));
-  assert.is(pace.delayMs(begin('heartbeat')), 800);
+  const quiescence = quiescenceAfter(LEADER_BEAT, 20);
+  quiescence.delayMs(begin('heartbeat'));
+  assert.equal(quiescence.allowQuiescence(false), [begin('heartbeat')]);
+  quiescence.onInputs(Array.from({ length: 20 }, () => LEADER_BEAT));
+  assert.is(quiescence.delayMs(begin('heartbeat')), 100);
+  assert.equal(quiescence.allowQuiescence(true), []);
+  assert.is(quiescence.delayMs(begin('heartbeat')), 100);
+  quiescence.onInputs(Array.from({ length: 20 }, () => LEADER_BEAT));
+  assert.is(quiescence.delayMs(begin('heartbeat')), 800);
 });
 
 /** Whether the input ends the rest of a leader, and that of a follower. */
-function endsRest(input: Input): [leader: boolean, follower: boolean] {
+function endsQuiescence(input: Input): [leader: boolean, follower: boolean] {
   const ends = (beat: Input, timer: TimerName): boolean => {
-    const pace = paceAfter(beat, 20);
-    pace.delayMs(begin(timer));
-    return pace.onInputs([input]).length > 0;
+    const quiescence = quiescenceAfter(beat, 20);
+    quiescence.delayMs(begin(timer));
+    return quiescence.onInputs([input]).length > 0;
   };
   return [ends(LEADER_BEAT, 'heartbeat'), ends(FOLLOWER_BEAT, 'leaderLease')];
 }
@@ -184,7 +184,7 @@ const INPUTS: readonly (readonly [what: string, input: Input, ends: [leader: boo
 for (const [what, input, ends] of INPUTS) {
   const [ofLeader, ofFollower] = ends.map((each) => (each ? 'ends' : 'does not end'));
   test(`${what} ${ofLeader} the rest of a leader, and ${ofFollower} that of a follower`, () => {
-    assert.equal(endsRest(input), ends);
+    assert.equal(endsQuiescence(input), ends);
   });
 }
 

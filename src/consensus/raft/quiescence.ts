@@ -8,18 +8,18 @@ import { sameMember } from './configuration.js';
 import type { Input, Member, RaftMessage, TimerCommand, TimerName } from './messages.js';
 import { timerDelayMs, type TimerDurations } from './timers.js';
 
-const AT_REST: TimerDurations = { electionTimeoutMs: 2_400, heartbeatIntervalMs: 800 };
-const FOLLOWER_RESTS_AFTER = 10;
-const LEADER_RESTS_AFTER = 2 * FOLLOWER_RESTS_AFTER;
+const QUIESCED: TimerDurations = { electionTimeoutMs: 2_400, heartbeatIntervalMs: 800 };
+const FOLLOWER_QUIESCES_AFTER = 10;
+const LEADER_QUIESCES_AFTER = 2 * FOLLOWER_QUIESCES_AFTER;
 
 /** Messages that do not end quiescence. Reads are among them, since their rounds need no timer. */
 const QUIET: ReadonlySet<RaftMessage['kind']> = new Set(['heartbeatResponse', 'readIndexRequest', 'readIndexResponse']);
 
 type StartTimer = Extract<TimerCommand, { action: 'start' }>;
 
-export class Pace {
+export class Quiescence {
   readonly #defaults: TimerDurations;
-  readonly #atRest: TimerDurations;
+  readonly #isQuiesced: TimerDurations;
   readonly #random: Random;
   #isAllowed = true;
   #quietBeats = 0;
@@ -30,9 +30,9 @@ export class Pace {
 
   constructor(defaults: TimerDurations, random: Random) {
     this.#defaults = defaults;
-    this.#atRest = {
-      electionTimeoutMs: Math.max(defaults.electionTimeoutMs, AT_REST.electionTimeoutMs),
-      heartbeatIntervalMs: Math.max(defaults.heartbeatIntervalMs, AT_REST.heartbeatIntervalMs),
+    this.#isQuiesced = {
+      electionTimeoutMs: Math.max(defaults.electionTimeoutMs, QUIESCED.electionTimeoutMs),
+      heartbeatIntervalMs: Math.max(defaults.heartbeatIntervalMs, QUIESCED.heartbeatIntervalMs),
     };
     this.#random = random;
   }
@@ -43,31 +43,31 @@ export class Pace {
     for (const input of inputs) {
       if (input.kind === 'timer') this.#slow.delete(input.timer);
       if (this.#isBeat(input)) this.#quietBeats += 1;
-      else ends ||= this.#endsRest(input);
+      else ends ||= this.#endsQuiescence(input);
     }
-    return ends ? this.#endRest() : [];
+    return ends ? this.#unquiesce() : [];
   }
 
   /**
    * Enables or disables quiescence, and returns the timers to restart. Every node counts its idle heartbeats from zero,
    * since a node that was paused or cut off has missed some.
    */
-  allowRest(isAllowed: boolean): readonly StartTimer[] {
+  allowQuiescence(isAllowed: boolean): readonly StartTimer[] {
     this.#isAllowed = isAllowed;
-    return this.#endRest();
+    return this.#unquiesce();
   }
 
   /** Returns the timer's duration, or null if it must be stopped. */
   delayMs(command: TimerCommand): number | null {
     this.#slow.delete(command.timer);
     if (command.action === 'stop') return null;
-    const restsAfter = this.#leader === null ? LEADER_RESTS_AFTER : FOLLOWER_RESTS_AFTER;
-    const rests = this.#isAllowed && this.#quietBeats >= restsAfter;
-    if (rests) this.#slow.set(command.timer, command);
-    return timerDelayMs(command, rests ? this.#atRest : this.#defaults, this.#random);
+    const quiescesAfter = this.#leader === null ? LEADER_QUIESCES_AFTER : FOLLOWER_QUIESCES_AFTER;
+    const quiesces = this.#isAllowed && this.#quietBeats >= quiescesAfter;
+    if (quiesces) this.#slow.set(command.timer, command);
+    return timerDelayMs(command, quiesces ? this.#isQuiesced : this.#defaults, this.#random);
   }
 
-  #endRest(): readonly StartTimer[] {
+  #unquiesce(): readonly StartTimer[] {
     this.#quietBeats = 0;
     const timers = [...this.#slow.values()];
     this.#slow.clear();
@@ -86,7 +86,7 @@ export class Pace {
    * mistake the slow heartbeats for silence. So pre-vote requests, which a cut-off member repeats, wake only the
    * leader.
    */
-  #endsRest(input: Input): boolean {
+  #endsQuiescence(input: Input): boolean {
     const leads = this.#leader === null;
     switch (input.kind) {
       case 'propose':

@@ -16,7 +16,7 @@ async function heartbeats(cluster: Cluster): Promise<number> {
 }
 
 /** The two followers together hear 20 heartbeats a second from a busy leader, and 2.5 from one at rest. */
-async function untilPace(cluster: Cluster, pace: 'rest' | 'busy'): Promise<void> {
+async function untilPace(cluster: Cluster, quiescence: 'rest' | 'busy'): Promise<void> {
   let since = performance.now();
   let before = await heartbeats(cluster);
   const hasPace = async (): Promise<boolean> => {
@@ -25,9 +25,9 @@ async function untilPace(cluster: Cluster, pace: 'rest' | 'busy'): Promise<void>
     const perSecond = (1_000 * (now - before)) / (performance.now() - since);
     since = performance.now();
     before = now;
-    return pace === 'rest' ? perSecond <= 4 : perSecond > 6;
+    return quiescence === 'rest' ? perSecond <= 4 : perSecond > 6;
   };
-  await eventually(hasPace, `the pace '${pace}'`);
+  await eventually(hasPace, `the pace '${quiescence}'`);
 }
 
 test('a leader that is paused, or cut off, during the rest is replaced', () =>
