@@ -4,7 +4,7 @@
  */
 import { settingsKey, type ResourceSettings } from '../metadata/model.js';
 import type { ViewImage } from '../metadata/watching/view-image.js';
-import { Pace } from './pace.js';
+import { RateLimiter } from './rate-limiter.js';
 
 export const WRITE_RATE = 'producer_byte_rate';
 export const READ_RATE = 'consumer_byte_rate';
@@ -51,7 +51,7 @@ interface Limit {
 }
 
 export class ClientQuotas {
-  readonly #paces = new Map<string, Pace>();
+  readonly #paces = new Map<string, RateLimiter>();
   /** Caches the limits for the current settings, since a lookup tries eight entities. */
   readonly #limits = new Map<string, Limit | null>();
   #settings: ViewImage['settings'] | null = null;
@@ -69,11 +69,11 @@ export class ClientQuotas {
     let limit = this.#limits.get(sender);
     if (limit === undefined) this.#limits.set(sender, (limit = findLimit(settings, setting, user, clientId ?? '')));
     if (limit === null) return 0;
-    const pace = this.#paces.get(limit.key) ?? new Pace();
-    const [oldest = ''] = this.#paces.set(limit.key, pace).keys();
+    const rateLimiter = this.#paces.get(limit.key) ?? new RateLimiter();
+    const [oldest = ''] = this.#paces.set(limit.key, rateLimiter).keys();
     if (this.#paces.size > MAX_PACES) this.#paces.delete(oldest);
-    pace.count(bytes, limit.rate, now);
-    return Math.min(MAX_WAIT_MS, pace.waitMs(limit.rate, now));
+    rateLimiter.count(bytes, limit.rate, now);
+    return Math.min(MAX_WAIT_MS, rateLimiter.waitMs(limit.rate, now));
   }
 }
 

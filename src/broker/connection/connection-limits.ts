@@ -3,7 +3,7 @@
  * while the connection rate is too high. A client whose address has too many connections is disconnected.
  */
 import type { Broker } from '../broker.js';
-import { Pace } from '../pace.js';
+import { RateLimiter } from '../rate-limiter.js';
 import { overridesIn } from '../settings/address-limits.js';
 import { isForListener, MAX_INT } from '../settings/catalog.js';
 import type { Connection, ConnectionObserver } from './observer.js';
@@ -26,7 +26,7 @@ export class ConnectionLimits implements ConnectionObserver {
   readonly #open = new Set<Connection>();
   readonly #waiting = new Set<Arrival>();
   /** Connection rate limiters by listener name, with '' for the whole broker. */
-  readonly #paces = new Map<string, Pace>();
+  readonly #paces = new Map<string, RateLimiter>();
   /** The resolved addresses of each host in the overrides. Null while the lookup is pending. */
   readonly #addresses = new Map<string, readonly string[] | null>();
   #delayedUntil = 0;
@@ -149,10 +149,10 @@ export class ConnectionLimits implements ConnectionObserver {
       [listener, this.#ofListener(listener, RATE)],
     ] as const) {
       if (rate === MAX_INT) continue;
-      const pace = this.#paces.get(key) ?? new Pace();
-      this.#paces.set(key, pace);
-      pace.count(1, rate, at);
-      waitMs = Math.max(waitMs, Math.min(MAX_DELAY_MS, pace.waitMs(rate, at)));
+      const rateLimiter = this.#paces.get(key) ?? new RateLimiter();
+      this.#paces.set(key, rateLimiter);
+      rateLimiter.count(1, rate, at);
+      waitMs = Math.max(waitMs, Math.min(MAX_DELAY_MS, rateLimiter.waitMs(rate, at)));
     }
     if (waitMs === 0) return 0;
     this.#delayedUntil = at + waitMs;

@@ -4,13 +4,13 @@
  */
 import { settingsKey, type TopicConfig } from '../../metadata/model.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
-import { Pace } from '../pace.js';
+import { RateLimiter } from '../rate-limiter.js';
 import type { PartitionState } from '../log/partition-state.js';
 
 export class ReplicationThrottle {
   readonly #brokerId: number;
   readonly #image: () => ViewImage;
-  readonly #pace = new Pace();
+  readonly #rateLimiter = new RateLimiter();
 
   constructor(brokerId: number, image: () => ViewImage) {
     this.#brokerId = brokerId;
@@ -19,7 +19,7 @@ export class ReplicationThrottle {
 
   mayCopy(state: PartitionState, follower: number, now: number): boolean {
     const rate = this.#rateFor(state, follower);
-    return rate === null || this.#pace.waitMs(rate, now) === 0;
+    return rate === null || this.#rateLimiter.waitMs(rate, now) === 0;
   }
 
   count(
@@ -28,7 +28,7 @@ export class ReplicationThrottle {
     { bytes, now }: { readonly bytes: number; readonly now: number },
   ): void {
     const rate = this.#rateFor(state, follower);
-    if (rate !== null) this.#pace.count(bytes, rate, now);
+    if (rate !== null) this.#rateLimiter.count(bytes, rate, now);
   }
 
   /** The lower limit of the two brokers, in bytes per second. Null: there is none. */

@@ -49,7 +49,7 @@ interface Asked<Fields> {
   readonly connection?: Connection | undefined;
 }
 
-interface Pace {
+interface Backoff {
   /** When the connection last got messages or an assignment. */
   newsAt: number;
   /**
@@ -61,7 +61,7 @@ interface Pace {
 export class EagerWaits {
   readonly members: MemberConnections;
   readonly #broker: Broker;
-  readonly #paces = new WeakMap<Connection, Pace>();
+  readonly #paces = new WeakMap<Connection, Backoff>();
   readonly #patient = new WeakSet<Connection>();
   /** A connection has at most one fetch that waits. */
   readonly #waiting = new Map<Connection, { readonly clientId: string | null; readonly end: () => void }>();
@@ -87,7 +87,7 @@ export class EagerWaits {
       end();
     });
     const stopClock = deadlines.add(Math.min(deadline, shell.now() + waitMs), () => {
-      if (waitMs > 0) this.#paceOf(connection).holdsOut = false;
+      if (waitMs > 0) this.#backoffOf(connection).holdsOut = false;
       finish();
     });
     if (waitMs > 0) this.#waiting.set(connection, { clientId: header.clientId, end: finish });
@@ -176,16 +176,16 @@ export class EagerWaits {
   #makesWay(connection: Connection): boolean {
     const { queuedApiKey } = connection;
     if (queuedApiKey === undefined) return false;
-    const pace = this.#paceOf(connection);
+    const backoff = this.#backoffOf(connection);
     const isFetch = queuedApiKey === null || FETCH_KEYS.includes(queuedApiKey);
-    if (isFetch && pace.holdsOut) return false;
-    pace.holdsOut = isFetch;
+    if (isFetch && backoff.holdsOut) return false;
+    backoff.holdsOut = isFetch;
     return true;
   }
 
   /** A test goes on soon after its last message, so the wait grows with the time since then. */
   #patienceMs(connection: Connection): number {
-    const quietMs = this.#broker.shell.now() - this.#paceOf(connection).newsAt;
+    const quietMs = this.#broker.shell.now() - this.#backoffOf(connection).newsAt;
     return Math.round(Math.min(Math.max(SHORTEST_MS, quietMs / 2), LONGEST_MS));
   }
 
@@ -193,9 +193,9 @@ export class EagerWaits {
     this.#paces.set(connection, { newsAt: this.#broker.shell.now(), holdsOut: false });
   }
 
-  #paceOf(connection: Connection): Pace {
+  #backoffOf(connection: Connection): Backoff {
     if (!this.#paces.has(connection)) this.#noteNews(connection);
-    return this.#paces.get(connection) as Pace;
+    return this.#paces.get(connection) as Backoff;
   }
 }
 

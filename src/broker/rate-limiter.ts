@@ -2,7 +2,7 @@
 
 const AVERAGED_SECONDS = 10;
 
-export class Pace {
+export class RateLimiter {
   /** The remaining byte budget, negative when it is exceeded. Null before the first use. */
   #left: number | null = null;
   #countedAt = 0;
