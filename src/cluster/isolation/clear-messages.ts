@@ -7,7 +7,7 @@ import { partitionId } from '../../metadata/model.js';
 import type { AdvanceOffsets } from '../../metadata/operations.js';
 import { firstOf, isOpen } from '../waits/idle.js';
 import type { KnownGroup, KnownMetadata, KnownPartition } from '../waits/known-metadata.js';
-import { counts, getSnapshot, repeatUntil, type ClusterSnapshot } from '../waits/cluster-snapshot.js';
+import { isClearable, getSnapshot, repeatUntil, type ClusterSnapshot } from '../waits/cluster-snapshot.js';
 import { describeUncommitted, findUncommitted } from '../waits/uncommitted.js';
 import { inParts, late, type Clearing } from './clearing.js';
 import type { Restored } from './clear-metadata.js';
@@ -24,7 +24,7 @@ export async function deleteMessages(clearing: Clearing, busy: readonly string[]
   const renewed = await clearing.registry.topics();
   const running = brokers.ids;
   const isCleared: IsCleared = ({ topic, leader }) =>
-    running.includes(leader) && !renewed.includes(topic) && counts(clearing, topic);
+    running.includes(leader) && !renewed.includes(topic) && isClearable(clearing, topic);
   const ends = await readEnds(clearing, snapshot, isCleared);
   await Promise.all(
     findMoving(clearing, snapshot).map((group) => moveToEnds(clearing, known, group, { ends, isCleared })),
@@ -132,10 +132,10 @@ function notePossibleWork(
   { consumers, known }: ClusterSnapshot,
 ): readonly string[] {
   const { habits, lastClear } = clearing.brokers;
-  const uncommitted = findUncommitted(consumers, known).filter(({ topic }) => counts(clearing, topic));
+  const uncommitted = findUncommitted(consumers, known).filter(({ topic }) => isClearable(clearing, topic));
   for (const groupId of new Set(uncommitted.map(({ group }) => group.groupId))) habits.missed(groupId);
   const found = busy.length > 0 ? busy : firstOf(uncommitted.map(describeUncommitted));
   // A launcher may clear twice between two tests.
-  const isRepeated = !consumers.facts.activity.written.some(([topic]) => counts(clearing, topic));
+  const isRepeated = !consumers.facts.activity.written.some(([topic]) => isClearable(clearing, topic));
   return found.length === 0 && isRepeated ? lastClear.possibleWork : found;
 }

@@ -9,7 +9,7 @@ import type { ClearMetadata } from '../../metadata/operations.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import type { ClientUses } from '../hosts/client-uses.js';
 import type { KnownMetadata, KnownTopic } from '../waits/known-metadata.js';
-import { counts, getSnapshot, type ClusterSnapshot } from '../waits/cluster-snapshot.js';
+import { isClearable, getSnapshot, type ClusterSnapshot } from '../waits/cluster-snapshot.js';
 import { topicsOf } from '../waits/readers.js';
 import { isAllTouched, isAsLeft, isTouched, type Clearing } from './clearing.js';
 import { createMemberSweep } from './vanished-members.js';
@@ -33,7 +33,7 @@ export async function clearMetadata(clearing: Clearing): Promise<Restored> {
   const ofRegistry = await registry.topics();
   const renewsRegistry = ofRegistry.some((name) => needsRenewal(clearing, snapshot, name));
   const isUsed = usedBy(uses, living);
-  const stays = (name: string): boolean => ofRegistry.includes(name) || !counts(clearing, name) || isUsed(name);
+  const stays = (name: string): boolean => ofRegistry.includes(name) || !isClearable(clearing, name) || isUsed(name);
   const { restoredAt, extraTopics } = brokers.lastClear;
   const keepsAll = isAsLeft(clearing, known) && extraTopics.every(stays) && keepsGroups(known, living, uses);
   if (keepsAll && !renewsRegistry) return { restoredAt, extraTopics };
@@ -103,7 +103,7 @@ function toRestore(clearing: Clearing, known: KnownMetadata, staying: readonly K
   const inBaseline = new Set(topics.map(({ name }) => name));
   const untouched = new Set(staying.filter((topic) => !isTouched(clearing, known, topic)).map(({ info }) => info.name));
   const others = staying.filter(
-    ({ info: { name } }) => !inBaseline.has(name) && !untouched.has(name) && counts(clearing, name),
+    ({ info: { name } }) => !inBaseline.has(name) && !untouched.has(name) && isClearable(clearing, name),
   );
   const altered = others.flatMap(({ info, firstConfig }) => {
     const { name, numPartitions: partitions, replicationFactor } = info;

@@ -78,19 +78,19 @@ async function awaitMembers(clearing: Clearing, former: KnownMetadata, haveLeade
   if (!brokers.clientUses().hasClients) return false;
   const settled = within(deadline, Math.min(SETTLE_MS, remainingMs(deadline) / 2));
   const { reshaped, shaken } = await findChanged(clearing, former);
-  const isAnyShaken = haveLeadersMoved || shaken.size > 0;
-  const isShaken = (topic: string): boolean => haveLeadersMoved || shaken.has(topic);
+  const hasAnyLeaderEpochChanged = haveLeadersMoved || shaken.size > 0;
+  const hasLeaderEpochChanged = (topic: string): boolean => haveLeadersMoved || shaken.has(topic);
   let hasWaited = await awaitAssignments(clearing, reshaped, settled);
   const since = clearing.clock.unixMs();
   const sweep = createMemberSweep(clearing);
   let unsettled: string[] = [];
   await repeatUntil(clearing, settled, async () => {
-    const consumers = isAnyShaken ? await getConsumers(clearing) : (await getSnapshot(clearing)).consumers;
+    const consumers = hasAnyLeaderEpochChanged ? await getConsumers(clearing) : (await getSnapshot(clearing)).consumers;
     await sweep(consumers);
     if (consumers.doubtful.some((group) => consumers.goneFrom(group).length > 0)) return false;
     unsettled = [
       ...consumers.findUnsettled().keys(),
-      ...(isAnyShaken ? findStrayGroups(consumers, since, isShaken) : []),
+      ...(hasAnyLeaderEpochChanged ? findStrayGroups(consumers, since, hasLeaderEpochChanged) : []),
     ];
     const isCutOff = clearing.clock.unixMs() - since < RECONNECT_MS && findCutOffGroups(clearing, consumers).length > 0;
     const isSettled = !isCutOff && unsettled.every((groupId) => stuckGroups.has(groupId));
@@ -115,8 +115,10 @@ async function findChanged(
     const before = former.topics.get(name);
     const last = clearing.brokers.lastClear.known.topics.get(name) ?? topic;
     if (last === topic && before === topic) continue;
-    const isReshaped = [last, before].some((each) => each === undefined || shapeOf(each.info) !== shapeOf(topic.info));
-    if (isReshaped) changed.reshaped.add(name);
+    const isRepartitioned = [last, before].some(
+      (each) => each === undefined || shapeOf(each.info) !== shapeOf(topic.info),
+    );
+    if (isRepartitioned) changed.reshaped.add(name);
     if (epochsOf(last) !== epochsOf(topic)) changed.shaken.add(name);
   }
   return changed;
@@ -128,11 +130,13 @@ async function findChanged(
  */
 async function awaitAssignments(
   clearing: Clearing,
-  reshaped: ReadonlySet<string>,
+  repartitioned: ReadonlySet<string>,
   deadline: Deadline,
 ): Promise<boolean> {
-  if (reshaped.size === 0) return false;
-  const reading = await findReadingGroups(clearing, (group) => [...topicsOf(group)].some((name) => reshaped.has(name)));
+  if (repartitioned.size === 0) return false;
+  const reading = await findReadingGroups(clearing, (group) =>
+    [...topicsOf(group)].some((name) => repartitioned.has(name)),
+  );
   await waitForRejoin(clearing, reading, deadline);
   clearing.snapshot = null;
   return reading.length > 0;

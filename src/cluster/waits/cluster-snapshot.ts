@@ -61,7 +61,7 @@ async function takeSnapshot(cluster: WatchedCluster, written?: Promise<unknown>)
     : early;
   const touchedTopics = known.changedAt > brokers.lastClear.restoredAt ? null : surveyed.touchedTopics;
   const consumers = consumersOf(brokers, known, activity, clock.unixMs());
-  brokers.habits.learn(consumers, (topic) => counts(cluster, topic));
+  brokers.habits.learn(consumers, (topic) => isClearable(cluster, topic));
   return { beganMs, known, consumers, rangeOf, touchedTopics, lastActivityAt };
 }
 
@@ -89,7 +89,7 @@ export function consumersOf(brokers: BrokerSet, known: KnownMetadata, activity: 
   return new Consumers({ unixMs, groups, activity, disconnected, hasClient: (id) => uses.hasClient(id) });
 }
 
-export function counts({ isKept }: WatchedCluster, topic: string): boolean {
+export function isClearable({ isKept }: WatchedCluster, topic: string): boolean {
   return isKept?.(topic) !== true;
 }
 

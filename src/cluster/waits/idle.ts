@@ -5,7 +5,13 @@ import { isEnding } from '../../metadata/transactions/transaction.js';
 import type { Deadline } from '../../store/waiting.js';
 import type { ConsumerFacts } from './consumers.js';
 import { findUnread, topicsRead, type PartitionRange } from './unread.js';
-import { counts, getSnapshot, repeatUntil, type ClusterSnapshot, type WatchedCluster } from './cluster-snapshot.js';
+import {
+  isClearable,
+  getSnapshot,
+  repeatUntil,
+  type ClusterSnapshot,
+  type WatchedCluster,
+} from './cluster-snapshot.js';
 import { describeUncommitted, findUncommitted } from './uncommitted.js';
 import { printable } from '../../text/printable.js';
 import { BACK_OFF_MS, type LookUp } from '../../broker/clients/activity.js';
@@ -69,7 +75,7 @@ export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, de
 
 function countWritten(cluster: WatchedCluster, { consumers }: ClusterSnapshot): number {
   return consumers.facts.activity.written.reduce(
-    (sum, [topic, count]) => sum + (counts(cluster, topic) ? count : 0),
+    (sum, [topic, count]) => sum + (isClearable(cluster, topic) ? count : 0),
     0,
   );
 }
@@ -91,7 +97,7 @@ function lastActivityMs(cluster: WatchedCluster, { known, lastActivityAt, consum
 function lastDeliveryToStreams(cluster: WatchedCluster, { activity }: ConsumerFacts): number {
   return activity.connections
     .filter(({ clientId }) => clientId.includes(STREAMS.mark))
-    .flatMap(({ partitions }) => partitions.filter(({ topic }) => counts(cluster, topic)))
+    .flatMap(({ partitions }) => partitions.filter(({ topic }) => isClearable(cluster, topic)))
     .reduce((latest, { delivered }) => Math.max(latest, delivered.at(-1)?.lastAt ?? 0), 0);
 }
 
@@ -112,7 +118,7 @@ function findBusy(cluster: WatchedCluster, snapshot: ClusterSnapshot, activeSinc
   const { known, consumers } = snapshot;
   const unsettled = consumers.findUnsettled();
   if (unsettled.size > 0) return { waiting: [...unsettled.values()], working: [] };
-  const read = [...(snapshot.touchedTopics ?? topicsRead(consumers))].filter((topic) => counts(cluster, topic));
+  const read = [...(snapshot.touchedTopics ?? topicsRead(consumers))].filter((topic) => isClearable(cluster, topic));
   const ranges = new Map(read.map((topic) => [topic, rangesOf(snapshot, topic)]));
   const open = known.transactions.filter((each) => isOpen(each) && isAtWork(cluster, consumers.facts, each));
   const waiting = [
@@ -131,7 +137,7 @@ export function isOpen(transaction: DescribedTransaction): boolean {
 /** Whether an open transaction counts as work. One that an earlier test left open counts again once it writes. */
 function isAtWork(cluster: WatchedCluster, { activity }: ConsumerFacts, transaction: DescribedTransaction): boolean {
   const { transactionalId, number, partitions } = transaction;
-  if (partitions.length > 0 && !partitions.some(({ topic }) => counts(cluster, topic))) return false;
+  if (partitions.length > 0 && !partitions.some(({ topic }) => isClearable(cluster, topic))) return false;
   if (isEnding(transaction) || cluster.brokers.lastClear.openTransactions.get(transactionalId) !== number) return true;
   return activity.connections.some(
     (each) => each.transactionalId === transactionalId && each.partitions.some(({ written }) => written.length > 0),
@@ -143,7 +149,7 @@ function findWorking(cluster: WatchedCluster, { consumers, known }: ClusterSnaps
   const { groups, unixMs } = consumers.facts;
   if (groups.every(({ groupId }) => habits.leastLagOf(groupId) === Infinity)) return [];
   const lagging = findUncommitted(consumers, known).filter(
-    ({ topic, group, from, to }) => counts(cluster, topic) && to - from >= habits.leastLagOf(group.groupId),
+    ({ topic, group, from, to }) => isClearable(cluster, topic) && to - from >= habits.leastLagOf(group.groupId),
   );
   const moving = new Set(lagging.filter(({ movedAt }) => unixMs - movedAt < LONGEST_WORK_MS).map(({ group }) => group));
   for (const { group } of lagging) if (!moving.has(group)) habits.distrust(group.groupId);
@@ -153,7 +159,7 @@ function findWorking(cluster: WatchedCluster, { consumers, known }: ClusterSnaps
 
 function findUnwritten(cluster: WatchedCluster, { activity, unixMs }: ConsumerFacts): string[] {
   const writes = activity.connections.flatMap(({ clientId, lastWrite }) =>
-    lastWrite?.topics.some((topic) => counts(cluster, topic)) === true ? { clientId, ...lastWrite } : [],
+    lastWrite?.topics.some((topic) => isClearable(cluster, topic)) === true ? { clientId, ...lastWrite } : [],
   );
   const doneAt = new Map<string, number>();
   for (const { clientId, outcome, at } of writes)
@@ -172,7 +178,7 @@ function findLookingUp(cluster: WatchedCluster, { known, consumers: { facts } }:
     if (lastLookUp !== null && lastLookUp.at > (latest.get(clientId)?.at ?? facts.unixMs - BACK_OFF_MS))
       latest.set(clientId, lastLookUp);
   return [...latest].flatMap(([clientId, { missed }]) => {
-    const topic = missed.find((name) => known.topics.has(name) && counts(cluster, name));
+    const topic = missed.find((name) => known.topics.has(name) && isClearable(cluster, name));
     return topic === undefined ? [] : `client ${clientId} has not yet learned of the new topic ${topic}`;
   });
 }
@@ -191,7 +197,7 @@ async function describeWriters(cluster: WatchedCluster, quietMs: number): Promis
   const { brokers, clock } = cluster;
   const since = clock.unixMs() - Math.max(quietMs, 1_000);
   const writers = (await brokers.clients())
-    .map((client) => ({ ...client, writes: client.writes.filter((topic) => counts(cluster, topic)) }))
+    .map((client) => ({ ...client, writes: client.writes.filter((topic) => isClearable(cluster, topic)) }))
     .filter(({ writes, lastRequest }) => writes.length > 0 && (lastRequest?.at ?? 0) >= since);
   const named = writers.slice(0, MAX_NAMED).map(({ clientId, writes }) => {
     return `client ${clientId ?? 'without an id'} (to ${writes.slice(0, MAX_NAMED).join(', ')})`;
