@@ -116,7 +116,7 @@ class BrokerActor implements BrokerControl {
     });
     host.on('message', (message: NodePorts | FaultReply) => {
       if ('ticket' in message) this.#controlled.input(() => this.#controlled.faults.onHostReply(message));
-      else this.#store.attachNode(message.id, message.life, message.nodePort, message.storePort);
+      else this.#store.attachNode(message.id, message.instanceId, message.nodePort, message.storePort);
     });
   }
 

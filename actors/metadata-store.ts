@@ -233,10 +233,10 @@ class StateStore implements StateStoreControl {
     return { port, post, receive, reads };
   }
 
-  #detachBroker(life: number): void {
-    const broker = this.#brokers.get(life);
+  #detachBroker(instanceId: number): void {
+    const broker = this.#brokers.get(instanceId);
     if (broker === undefined) return;
-    this.#brokers.delete(life);
+    this.#brokers.delete(instanceId);
     this.#desks.delete(broker.reads);
     this.#publisher?.unsubscribeAll(broker.post);
     for (const [session, client] of this.#sessions) if (client === broker) this.#sessions.delete(session);

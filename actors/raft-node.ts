@@ -66,7 +66,7 @@ interface PeerLink {
 }
 
 interface AttachedBroker {
-  readonly life: number;
+  readonly instanceId: number;
   readonly port: MessagePort;
   /** The session of the broker's latest write. */
   session: string;
@@ -200,10 +200,12 @@ class RaftNode implements RaftNodeControl {
     } else this.#receiveFromClient(message, null);
   }
 
-  #attachBroker(life: number, port: MessagePort, storePort: MessagePort): void {
-    const broker: AttachedBroker = { life, port, session: '' };
-    this.#brokers.set(life, broker);
-    this.#store.postMessage({ kind: 'attachBroker', broker: life, port: storePort } satisfies NodeToStore, [storePort]);
+  #attachBroker(instanceId: number, port: MessagePort, storePort: MessagePort): void {
+    const broker: AttachedBroker = { instanceId, port, session: '' };
+    this.#brokers.set(instanceId, broker);
+    this.#store.postMessage({ kind: 'attachBroker', broker: instanceId, port: storePort } satisfies NodeToStore, [
+      storePort,
+    ]);
     port.on('message', (message: ClientToNode) => this.#receiveFromClient(message, broker));
     if (this.#leadership !== null) this.#postClient(broker, this.#leadership);
   }
@@ -223,7 +225,7 @@ class RaftNode implements RaftNodeControl {
   #reportSessions(broker: AttachedBroker, payloads: PackedPayloads): void {
     for (let position = 0; position < payloads.count; position += 1) {
       const { session } = must(openEnvelope(payloadAt(payloads, position)), 'an envelope');
-      if (session !== broker.session) this.#postStore({ kind: 'brokerSession', broker: broker.life, session });
+      if (session !== broker.session) this.#postStore({ kind: 'brokerSession', broker: broker.instanceId, session });
       broker.session = session;
     }
   }
@@ -367,7 +369,7 @@ class RaftNode implements RaftNodeControl {
       this.#reads.delete(id);
       if (index === null) this.#postClient(broker, { kind: 'readsRefused', batches: [batch.id] });
       else if (broker === null) this.#postStore({ kind: 'reads', index, batch });
-      else this.#postStore({ kind: 'brokerReads', broker: broker.life, index, batch });
+      else this.#postStore({ kind: 'brokerReads', broker: broker.instanceId, index, batch });
     }
   }
 

@@ -41,7 +41,7 @@ class TransportLink implements TransportLinkControl {
   }
 
   attach(expected: Hello, port: MessagePort): void {
-    const sender = { end: expected.member.id, life: expected.life };
+    const sender = { end: expected.member.id, instanceId: expected.instanceId };
     this.#ports.get(sender.end)?.close();
     this.#ports.set(sender.end, port);
     port.on('message', (message: NodeToLink | FlatFrame) => {

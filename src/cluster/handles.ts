@@ -27,14 +27,14 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
     status: () => node.status(options.proposalTimeoutMs),
     kill: () => node.kill('killed'),
     async stop() {
-      if (node.life === null) return;
+      if (node.instance === null) return;
       await node.stop(() => handOver(host, node));
     },
     async restart(given) {
       const deadline = callerDeadline(given, stepMs(options.files), `node ${node.id} to restart`, ['wipe']);
       const isWiped = readFlag(given, 'wipe');
       if (host.stopped) throw new ClusterError('Stopped', 'The cluster is stopped.');
-      if (node.life !== null) throw invalid(`Node ${node.id} is running. Kill or stop it first.`);
+      if (node.instance !== null) throw invalid(`Node ${node.id} is running. Kill or stop it first.`);
       try {
         host.restartNode(node, isWiped);
         await endsBy(node.serving(remainingMs(deadline)), deadline);
@@ -112,15 +112,15 @@ function withWayBack(error: unknown, id: number, majorityLost: boolean): unknown
 async function handOver(host: ClusterHost, node: NodeHost): Promise<void> {
   const leader = host.router.leader();
   if (leader?.id !== node.id || node.paused) return;
-  const life = node.running();
+  const instance = node.running();
   const timeoutMs = host.options.electionTimeoutMs * 2;
   try {
-    const status = await life.raft.call('status', [], timeoutMs);
+    const status = await instance.raft.call('status', [], timeoutMs);
     const voters = status.configuration.voters;
     const [target] = status.followers
       .filter(({ member, connected }) => connected && voters.some((voter) => voter.incarnation === member.incarnation))
       .sort((one, other) => other.matchIndex - one.matchIndex);
-    if (target !== undefined) await life.raft.call('transferLeadership', [target.member.id], timeoutMs);
+    if (target !== undefined) await instance.raft.call('transferLeadership', [target.member.id], timeoutMs);
   } catch (error) {
     // The node stops in any case. The others elect a leader once its threads have ended.
     if (!(error instanceof ClusterError)) throw error;

@@ -535,13 +535,16 @@ export class RunningCluster implements Cluster {
       throw invalid(`A cluster can have at most ${MAX_NODES} nodes.`);
     }
     const added = host.addNode();
-    const life = added.running();
+    const instance = added.running();
     try {
-      await enlist(host, life.hello.member, deadline, () => added.life === life);
+      await enlist(host, instance.hello.member, deadline, () => added.instance === instance);
       // The new node learns of its promotion after the others. Its own status must not contradict the result of this
       // call.
-      await host.changes.until(() => added.life !== life || host.membership.knowsItselfVoter(added) || null, deadline);
-      if (added.life !== life)
+      await host.changes.until(
+        () => added.instance !== instance || host.membership.knowsItselfVoter(added) || null,
+        deadline,
+      );
+      if (added.instance !== instance)
         throw new ClusterError(
           'Stopped',
           `Node ${added.id} ended before it became a voter: ${added.crash ?? 'it was stopped.'}`,

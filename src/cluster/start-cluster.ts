@@ -172,7 +172,7 @@ async function reconcile(host: ClusterHost): Promise<void> {
     // The node never finished joining, or had left and was not yet deleted.
     if (!ids.has(node.id)) await host.discardNode(node.id);
     // The node still has to join, or was wiped. If it is a voter already, that is found at once.
-    else if (node.life !== null) host.enlistLater(node, node.life);
+    else if (node.instance !== null) host.enlistLater(node, node.instance);
   }
 }
 

@@ -12,7 +12,7 @@ import type { StateStoreControl } from '../ports/messages.js';
 import type { MetadataStoreMetrics } from '../metrics/metadata-store-meters.js';
 import { refuseMalformed } from '../metadata/apply.js';
 import { createRandom } from '../random/random.js';
-import { createActorSystem, nextLife, oneFate, type Actor } from '../runtime/actor-system.js';
+import { createActorSystem, nextInstance, oneFate, type Actor } from '../runtime/actor-system.js';
 import { endError } from '../runtime/end-error.js';
 import type { HostLogger } from '../runtime/logger.js';
 import type { ActorEnd } from '../runtime/task.js';
@@ -55,7 +55,7 @@ export class EtcdHost {
     const writer = randomUUID();
     this.#store = this.#system.spawn<StateStoreControl>({
       kind: 'metadata-store',
-      life: nextLife(),
+      instanceId: nextInstance(),
       labels: { writer },
       config: {
         stateMachine: null,
@@ -69,7 +69,7 @@ export class EtcdHost {
     });
     this.#log = this.#system.spawn<EtcdLogControl>({
       kind: 'etcd-log',
-      life: nextLife(),
+      instanceId: nextInstance(),
       labels: { writer },
       config: {
         access,
@@ -79,7 +79,7 @@ export class EtcdHost {
       ports: { host: hostLog.port2, store: logStore.port1 },
     });
     this.router.news.on('leadership', () => this.#changes.announce());
-    this.router.attachNode(ONLY_NODE, this.#log.life, hostLog.port1, hostStore.port1);
+    this.router.attachNode(ONLY_NODE, this.#log.instanceId, hostLog.port1, hostStore.port1);
     this.ended = oneFate([this.#log, this.#store]).then((end) => {
       this.#end = end;
       this.router.stop();

@@ -14,8 +14,8 @@ import { startThread } from './thread-host.js';
 
 export interface ActorOptions {
   readonly kind: ActorKind;
-  /** From `nextLife`. Passed in, since an actor's own configuration may contain it. */
-  readonly life: number;
+  /** From `nextInstance`. Passed in, since an actor's own configuration may contain it. */
+  readonly instanceId: number;
   /** Extra log fields: the node, link or broker that this actor belongs to. */
   readonly labels: Readonly<Record<string, unknown>>;
   readonly config: unknown;
@@ -30,7 +30,7 @@ type Result<Method> = Method extends (...parameters: never) => infer R ? Awaited
 
 /** One incarnation of an actor. */
 export interface Actor<Control> {
-  readonly life: number;
+  readonly instanceId: number;
   /**
    * Settles once the thread has released everything. Only then may another incarnation own the same files. Never
    * rejects.
@@ -103,12 +103,12 @@ export function createActorSystem(logger: HostLogger | null): ActorSystem {
   return system;
 }
 
-let lastLife = 0;
+let lastInstanceId = 0;
 
 /** Identifies one run of an actor. Unique within this process. */
-export function nextLife(): number {
-  lastLife += 1;
-  return lastLife;
+export function nextInstance(): number {
+  lastInstanceId += 1;
+  return lastInstanceId;
 }
 
 /** Ends all of these threads as soon as one has ended, since they are useless without each other. */
@@ -123,8 +123,8 @@ function spawnActor<Control>(
   parent: HostLogger | null,
   system: Pick<ActorSystem, 'hold' | 'onThreadOnline'>,
 ): Actor<Control> {
-  const { kind, life, labels, config, ports } = options;
-  const logger = parent?.child({ actor: kind, ...labels, life }) ?? null;
+  const { kind, instanceId, labels, config, ports } = options;
+  const logger = parent?.child({ actor: kind, ...labels, instanceId }) ?? null;
   const control = new MessageChannel();
   const log = logger === null ? null : new MessageChannel();
   if (logger !== null && log !== null) {
@@ -133,7 +133,7 @@ function spawnActor<Control>(
   }
   const task: ActorTask = {
     kind,
-    life,
+    instanceId,
     config,
     controlPort: control.port2,
     ports,
@@ -150,11 +150,11 @@ function spawnActor<Control>(
   });
   const remote = wrap<ActorControl>(endpointOf(control.port1));
   system.hold(control.port1);
-  return createActor<Control>(life, remote, ended, thread.kill);
+  return createActor<Control>(instanceId, remote, ended, thread.kill);
 }
 
 function createActor<Control>(
-  life: number,
+  instanceId: number,
   remote: Remote<ActorControl>,
   ended: Promise<ActorEnd>,
   abort: () => void,
@@ -172,7 +172,7 @@ function createActor<Control>(
     return unlessGone(() => remote.call(method, sent), method, timeoutMs);
   };
   return {
-    life,
+    instanceId,
     ended,
     call: call as Actor<Control>['call'],
     async stop(timeoutMs) {

@@ -12,7 +12,7 @@ import { createActorLog, type ActorLog } from './logger.js';
 import type { ActorControl, ActorOutcome, ActorTask } from './task.js';
 
 export interface ActorContext<Config> {
-  readonly life: number;
+  readonly instanceId: number;
   readonly config: Config;
   readonly log: ActorLog;
   /** A port of the task, by name. It is closed when the actor ends. */
@@ -37,7 +37,7 @@ export async function serveActor<Config>(
         else reject(error instanceof Error ? error : new Error(String(error)));
       };
       const context: ActorContext<Config> = {
-        life: task.life,
+        instanceId: task.instanceId,
         config: task.config as Config,
         log: createActorLog(task.logPort),
         port: (name) => must(task.ports[name], `port ${name}`),

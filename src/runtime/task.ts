@@ -11,7 +11,7 @@ export type ActorKind = 'raft-node' | 'metadata-store' | 'transport-link' | 'etc
 export interface ActorTask {
   readonly kind: ActorKind;
   /** Identifies this run of the actor. Unique within the host process, and growing. */
-  readonly life: number;
+  readonly instanceId: number;
   readonly config: unknown;
   readonly controlPort: MessagePort;
   readonly ports: Readonly<Record<string, MessagePort>>;

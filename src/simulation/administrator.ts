@@ -14,7 +14,7 @@ import { happened, log, type World } from './world.js';
 
 interface Request {
   readonly position: number;
-  readonly life: number;
+  readonly instanceId: number;
   /** The requested membership change, or null for a leadership transfer. */
   readonly change: MembershipChange | null;
 }
@@ -53,7 +53,7 @@ function act(world: World, administrator: Administrator, action: Action): void {
   if (!transfers && change === null) return;
   administrator.requests += 1;
   const id = administrator.requests;
-  administrator.open.set(id, { position: leader.position, life: leader.life, change });
+  administrator.open.set(id, { position: leader.position, instanceId: leader.instanceId, change });
   happened(world, change?.kind ?? 'transferLeadership', leader.position, position);
   countFault(world.faults, change === null ? 'leadershipTransfer' : 'membershipChange');
   const asked = (): string =>
@@ -89,7 +89,7 @@ export function noteRequestAnswer(
 ): void {
   const request = administrator.open.get(answer.id);
   demand(
-    request?.position === node.position && request.life === node.life,
+    request?.position === node.position && request.instanceId === node.instanceId,
     'honest answer',
     () => `node ${node.member.id} answers request ${answer.id}, which waits for no answer there`,
   );

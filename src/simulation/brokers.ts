@@ -30,7 +30,7 @@ interface SentBeat {
 
 interface Heard {
   readonly position: number;
-  readonly life: number;
+  readonly instanceId: number;
   readonly admission: number | null;
 }
 
@@ -71,9 +71,9 @@ export function createBrokers(): Brokers {
     leaving: new Set(),
     watch: {
       leaderships: new Map(),
-      shutdownRequests: ({ position, life }, { brokerId, brokerEpoch }) =>
+      shutdownRequests: ({ position, instanceId }, { brokerId, brokerEpoch }) =>
         [...sent.values()].flatMap(({ beat, heard }) => {
-          const isThere = heard?.position === position && heard.life === life && beat.shuttingDown === true;
+          const isThere = heard?.position === position && heard.instanceId === instanceId && beat.shuttingDown === true;
           return isThere && beat.brokerId === brokerId && beat.brokerEpoch === brokerEpoch ? [heard] : [];
         }),
     },
@@ -147,7 +147,11 @@ export function noteBeatConfirmed(world: World, brokers: Brokers, node: Simulate
   if (sent === undefined) return false;
   if (answer.index === null) brokers.sent.delete(answer.id);
   else {
-    sent.heard = { position: node.position, life: node.life, admission: node.leadership?.admission ?? null };
+    sent.heard = {
+      position: node.position,
+      instanceId: node.instanceId,
+      admission: node.leadership?.admission ?? null,
+    };
     noteHeartbeat(world, brokers.watch, node, sent.beat);
     const batch = { id: answer.id, requests: [{ type: 'broker_heartbeat', ...sent.beat }] };
     askController(world, node, batch, answer.index);

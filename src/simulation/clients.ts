@@ -42,9 +42,9 @@ export interface Clients {
   /** The latest writes, which may be repeated. */
   readonly recent: Write[];
   /** For each open proposal, the position and incarnation of the node that accepted it. */
-  readonly unanswered: Map<number, { readonly position: number; readonly life: number }>;
+  readonly unanswered: Map<number, { readonly position: number; readonly instanceId: number }>;
   /** For each open read, the node's incarnation and the commit index when it was issued. */
-  readonly reading: Map<number, { readonly position: number; readonly life: number; readonly committed: number }>;
+  readonly reading: Map<number, { readonly position: number; readonly instanceId: number; readonly committed: number }>;
   readonly acknowledged: Set<number>;
   readsConfirmed: number;
   stopped: boolean;
@@ -128,7 +128,7 @@ function propose(world: World, clients: Clients, action: Action): void {
     const write = again && known !== undefined ? repeated(clients, known, random) : newWrite(world, clients, random);
     clients.proposals += 1;
     if (stale) history.forbiddenProposals.add(clients.proposals);
-    else clients.unanswered.set(clients.proposals, { position: node.position, life: node.life });
+    else clients.unanswered.set(clients.proposals, { position: node.position, instanceId: node.instanceId });
     payloads.push(...attempt(world, write, clients.proposals));
   }
   happened(world, 'propose', node.position, clients.proposals);
@@ -182,7 +182,11 @@ function read(world: World, clients: Clients, action: Action): void {
   if (node === undefined) return;
   clients.reads += 1;
   const id = clients.reads;
-  clients.reading.set(id, { position: node.position, life: node.life, committed: world.history.committed.length });
+  clients.reading.set(id, {
+    position: node.position,
+    instanceId: node.instanceId,
+    committed: world.history.committed.length,
+  });
   happened(world, 'read', node.position, id);
   noteAction(world, action, () => `node ${node.member.id} is read`);
   log(world, () => `client reads ${id} at node ${node.member.id}, committed is ${world.history.committed.length}`);
@@ -191,7 +195,7 @@ function read(world: World, clients: Clients, action: Action): void {
 
 export function noteApplied(clients: Clients, node: SimulatedNode, proposal: number): void {
   const waiting = clients.unanswered.get(proposal);
-  if (waiting?.position !== node.position || waiting.life !== node.life) return;
+  if (waiting?.position !== node.position || waiting.instanceId !== node.instanceId) return;
   clients.unanswered.delete(proposal);
   clients.acknowledged.add(proposal);
 }
@@ -199,7 +203,7 @@ export function noteApplied(clients: Clients, node: SimulatedNode, proposal: num
 export function noteReadAnswer(world: World, clients: Clients, node: SimulatedNode, answer: ReadAnswer): void {
   const asked = clients.reading.get(answer.id);
   demand(
-    asked?.position === node.position && asked.life === node.life,
+    asked?.position === node.position && asked.instanceId === node.instanceId,
     'honest answer',
     () => `node ${node.member.id} answers read ${answer.id}, which waits for no answer there`,
   );

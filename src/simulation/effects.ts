@@ -15,7 +15,7 @@ import { countFault, type FaultKind } from './faults.js';
 import { transmit } from './network.js';
 import type { SimulatedNode } from './simulated-node.js';
 import { deliver, later } from './inputs.js';
-import { crashNode, useStorage } from './life.js';
+import { crashNode, useStorage } from './node-lifecycle.js';
 import { failStorage, storageOf } from './disk/node-files.js';
 import { applyRuns, readSnapshot, receiveSnapshot } from './store.js';
 import { happened, log, type World } from './world.js';
@@ -78,11 +78,11 @@ function send(world: World, node: SimulatedNode, message: RaftMessage): void {
   const to = world.nodes[message.to.id - 1];
   if (to === undefined) return;
   if (world.log !== null) logMessage(world, node, 'sends', message);
-  const { life, member } = node;
-  const lifeThere = to.life;
+  const { instanceId, member } = node;
+  const instanceIdThere = to.instanceId;
   transmit(world.network, { from: node.position, to: to.position }, () => {
     if (to.state === null) return;
-    if (node.life !== life || to.life !== lifeThere) {
+    if (node.instanceId !== instanceId || to.instanceId !== instanceIdThere) {
       const gone = node.member !== member || !sameMember(to.member, message.to);
       countFault(world.faults, gone ? 'messageOfOldIncarnation' : 'messageOfOldLife');
     }

@@ -6,9 +6,9 @@ import type { World } from './world.js';
 
 /** Runs `happen` later, unless this incarnation of the node has ended by then. */
 export function later(world: World, node: SimulatedNode, delayMs: number, happen: () => void): void {
-  const { life } = node;
+  const { instanceId } = node;
   schedule(world.queue, delayMs, () => {
-    if (node.life === life && node.state !== null) happen();
+    if (node.instanceId === instanceId && node.state !== null) happen();
   });
 }
 

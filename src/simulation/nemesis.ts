@@ -15,7 +15,7 @@ import { countFault, type FaultKind } from './faults.js';
 import { cutDirections, joinDirections, repeatOldMessages, type Direction } from './network.js';
 import type { SimulatedNode } from './simulated-node.js';
 import { deliver } from './inputs.js';
-import { crashNode, replaceMember, startNode } from './life.js';
+import { crashNode, replaceMember, startNode } from './node-lifecycle.js';
 import { flipAnyBit, hasOlderBackup, interfereAt, putBackupBack } from './disk/node-files.js';
 import { NEMESIS_ACTIONS, type NemesisAction } from './plan.js';
 import { takeSnapshot } from './store.js';

@@ -47,7 +47,7 @@ export interface SimulatedNode {
   machine: Machine;
   /** Null while it is down. */
   state: RaftState | null;
-  life: number;
+  instanceId: number;
   inbox: Input[];
   turn: Generator<TurnEffect, void, void> | null;
   paused: boolean;
@@ -94,7 +94,7 @@ export function createNode({ position, configuration, clockRate, machine, plan }
     files: createFiles(member, plan),
     machine,
     state: null,
-    life: 0,
+    instanceId: 0,
     inbox: [],
     turn: null,
     paused: false,

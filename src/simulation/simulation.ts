@@ -34,7 +34,7 @@ import { digestWorkload } from './workloads/digest-workload.js';
 import { createEventQueue, happenNext } from './event-queue.js';
 import type { FaultCounts } from './faults.js';
 import { deliver } from './inputs.js';
-import { startNode } from './life.js';
+import { startNode } from './node-lifecycle.js';
 import { compareAllStates, isSettled, runMajority, runUntil, startPeace, type MajorityReport } from './liveness.js';
 import { createMachine, emptySnapshot } from './machine.js';
 import { startNemesis } from './nemesis.js';

@@ -14,7 +14,7 @@ import { digestBytes } from './digest.js';
 import { countFault } from './faults.js';
 import { followApplied } from './controlling.js';
 import { applyRun, captureSnapshot, createMachine } from './machine.js';
-import { useStorage } from './life.js';
+import { useStorage } from './node-lifecycle.js';
 import { readSnapshotPart, writeSnapshot } from './disk/node-files.js';
 import { requestMore } from './pulling.js';
 import type { SimulatedNode } from './simulated-node.js';

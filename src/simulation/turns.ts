@@ -11,7 +11,7 @@ import { checkConfiguration } from './checks/log-checks.js';
 import { checkState } from './checks/state-checks.js';
 import { compactDisk } from './disk/disk.js';
 import { performEffect } from './effects.js';
-import { useStorage } from './life.js';
+import { useStorage } from './node-lifecycle.js';
 import { storageOf } from './disk/node-files.js';
 import type { SimulatedNode } from './simulated-node.js';
 import { happened, log, type World } from './world.js';

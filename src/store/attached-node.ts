@@ -28,16 +28,16 @@ export class AttachedNode implements ReadLink, SubscriptionLink {
   readonly reads: ReadLink['reads'] = { linearizable: new Map(), local: new Map() };
   readonly parked = new Map<string, Read>();
   readonly id: number;
-  readonly life: number;
+  readonly instanceId: number;
   readonly #nodePort: MessagePort;
   readonly #storePort: MessagePort;
   #leadership: Leadership | null = null;
   /** Remains the same object while the same admission of the same term is open. */
   #target: Target | null = null;
 
-  constructor(id: number, life: number, nodePort: MessagePort, storePort: MessagePort) {
+  constructor(id: number, instanceId: number, nodePort: MessagePort, storePort: MessagePort) {
     this.id = id;
-    this.life = life;
+    this.instanceId = instanceId;
     this.#nodePort = nodePort;
     this.#storePort = storePort;
   }

@@ -55,8 +55,8 @@ export class BrokerStore {
     });
   }
 
-  attachNode(id: number, life: number, nodePort: MessagePort, storePort: MessagePort): void {
-    this.#router.attachNode(id, life, nodePort, storePort);
+  attachNode(id: number, instanceId: number, nodePort: MessagePort, storePort: MessagePort): void {
+    this.#router.attachNode(id, instanceId, nodePort, storePort);
   }
 
   /** Asks for an image of this index, even if nothing in it has changed. */

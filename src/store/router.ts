@@ -91,10 +91,10 @@ export class Router {
   }
 
   /** Attaches a node's new incarnation, which replaces the previous one. */
-  attachNode(id: number, life: number, nodePort: MessagePort, storePort: MessagePort): void {
+  attachNode(id: number, instanceId: number, nodePort: MessagePort, storePort: MessagePort): void {
     const before = this.#links.get(id);
     if (before !== undefined) this.#detach(before);
-    const link = new AttachedNode(id, life, nodePort, storePort);
+    const link = new AttachedNode(id, instanceId, nodePort, storePort);
     if (this.#ended === 'stopped') {
       link.close();
       return;
@@ -111,9 +111,9 @@ export class Router {
   }
 
   /** Call this when that incarnation's threads have ended. The responses that they sent are still handled. */
-  detachNode(id: number, life: number): void {
+  detachNode(id: number, instanceId: number): void {
     const link = this.#links.get(id);
-    if (link?.life === life) this.#detach(link);
+    if (link?.instanceId === instanceId) this.#detach(link);
   }
 
   /** A majority of the voters is lost with their logs. No call can ever succeed, so none waits. */

@@ -30,7 +30,7 @@ import type { BrokerNotice } from '../../src/broker/control/host-messages.js';
 const TICK_MS = 500;
 const MAX_STEPS = 100_000;
 
-interface Life {
+interface Instance {
   readonly broker: Broker;
   readonly controlled: ControlledBroker;
   /** Messages that have not arrived yet, in order. */
@@ -51,7 +51,7 @@ interface ProduceAnswer {
 
 export class BrokerNetwork {
   readonly metadata: MetadataTester = createTester();
-  readonly lives = new Map<number, Life>();
+  readonly instances = new Map<number, Instance>();
   readonly notices: BrokerNotice[] = [];
   now = 1_000;
   /** For brokers that start from now on. */
@@ -123,7 +123,7 @@ export class BrokerNetwork {
       },
     });
     const { broker } = controlled;
-    this.lives.set(id, { broker, controlled, inbox });
+    this.instances.set(id, { broker, controlled, inbox });
     this.metadata.accept('register_broker', {
       id,
       addr: `broker-${id}:9092`,
@@ -133,16 +133,16 @@ export class BrokerNetwork {
     });
     broker.register(this.metadata.index, () => undefined);
     this.publish();
-    for (const other of this.lives.keys()) {
+    for (const other of this.instances.keys()) {
       if (other === id) continue;
       broker.meet(other);
-      this.lives.get(other)?.broker.meet(id);
+      this.instances.get(other)?.broker.meet(id);
     }
   }
 
   /** The broker's partitions get other leaders once nothing of it runs any more. */
   kill(id: number): void {
-    this.lives.delete(id);
+    this.instances.delete(id);
     this.metadata.accept('update_broker', { id, change: { status: 'unreachable' } });
     this.publish();
   }
@@ -155,19 +155,19 @@ export class BrokerNetwork {
 
   /** Ends all brokers without fencing any, as the end of the process does, and starts them after `meanwhile`. */
   restartAll(meanwhile: () => void = () => undefined): void {
-    const ids = [...this.lives.keys()];
-    this.lives.clear();
+    const ids = [...this.instances.keys()];
+    this.instances.clear();
     meanwhile();
     for (const id of ids) this.start(id);
     this.settle();
   }
 
   broker(id: number): Broker {
-    return must(this.lives.get(id), 'a running broker').broker;
+    return must(this.instances.get(id), 'a running broker').broker;
   }
 
   controlled(id: number): ControlledBroker {
-    return must(this.lives.get(id), 'a running broker').controlled;
+    return must(this.instances.get(id), 'a running broker').controlled;
   }
 
   /** Deletes the logs of a broker that does not run. */
@@ -198,7 +198,7 @@ export class BrokerNetwork {
     const image = draft.finish();
     this.#image = image;
     const { index } = this.metadata;
-    for (const [id, { broker }] of this.lives) this.#deliver(id, () => broker.learn(image, index));
+    for (const [id, { broker }] of this.instances) this.#deliver(id, () => broker.learn(image, index));
   }
 
   /**
@@ -211,21 +211,21 @@ export class BrokerNetwork {
     records: Uint8Array,
     done: (error: number, offset: number, refused: readonly number[]) => void,
   ): void {
-    const life = this.lives.get(id);
-    if (life === undefined) return;
+    const instance = this.instances.get(id);
+    if (instance === undefined) return;
     const message = {
       acks: -1,
       timeoutMs: 30_000,
       topicData: [{ name: topic, topicId: NO_UUID, partitionData: [{ index: 0, records }] }],
     };
     const header = { apiKey: 0, version: 9, correlationId: 0, clientId: null };
-    dispatch(life.broker, { header, api: produce, message }, (answer) => {
+    dispatch(instance.broker, { header, api: produce, message }, (answer) => {
       const [topicAnswer] = (answer as ProduceAnswer).responses;
       const { errorCode, baseOffset, recordErrors = [] } = must(topicAnswer?.partitionResponses[0], 'an answer');
       const refused = recordErrors.map(({ batchIndex }) => batchIndex);
       done(errorCode, baseOffset, refused);
     });
-    life.broker.flush();
+    instance.broker.flush();
   }
 
   /** Asks the broker as a client, and lets time pass until it answers. */
@@ -240,7 +240,7 @@ export class BrokerNetwork {
     api.request(version).write(writer, asked);
     const message = api.request(version).read(new ByteReader(Buffer.concat(writer.finish())));
     const answers: Draft<Answer>[] = [];
-    const { broker } = must(this.lives.get(id), 'a broker');
+    const { broker } = must(this.instances.get(id), 'a broker');
     const answer = (given: object | null): void => void answers.push(given as Draft<Answer>);
     dispatch(broker, { header, api, message, client }, answer);
     this.settle();
@@ -249,34 +249,34 @@ export class BrokerNetwork {
 
   /** Delivers the first message on its way to one broker. False where there is none. */
   step(id: number): boolean {
-    const life = this.lives.get(id);
-    const arrive = life?.inbox.shift();
+    const instance = this.instances.get(id);
+    const arrive = instance?.inbox.shift();
     arrive?.();
-    life?.broker.flush();
+    instance?.broker.flush();
     return arrive !== undefined;
   }
 
   /** Delivers messages and lets time pass until nothing is on its way and nothing new follows. */
   settle(): void {
     for (let ticks = 0, steps = 0; ticks < 8; ticks += 1) {
-      while ([...this.lives.keys()].some((id) => this.step(id))) {
+      while ([...this.instances.keys()].some((id) => this.step(id))) {
         steps += 1;
         if (steps > MAX_STEPS) throw new Error('the brokers never come to rest');
       }
       this.now += TICK_MS;
-      for (const { broker } of this.lives.values()) broker.flush();
+      for (const { broker } of this.instances.values()) broker.flush();
     }
   }
 
   replica(id: number, topic: string): Replica | undefined {
     const info = this.#image.findTopic(topic)?.info;
-    const broker = this.lives.get(id)?.broker;
+    const broker = this.instances.get(id)?.broker;
     return info === undefined ? undefined : broker?.replicaOf(info, 0);
   }
 
   /** The leader of the topic's first partition. */
   leaderOf(topic: string): number {
-    const ids = [...this.lives.keys()];
+    const ids = [...this.instances.keys()];
     return must(
       ids.find((id) => this.replica(id, topic)?.leadership),
       'a leader',
@@ -289,19 +289,19 @@ export class BrokerNetwork {
   }
 
   #send(from: number, to: number, message: PeerMessage): void {
-    const receiver = this.lives.get(to)?.broker;
-    const sender = this.lives.get(from)?.broker;
+    const receiver = this.instances.get(to)?.broker;
+    const sender = this.instances.get(from)?.broker;
     if (receiver === undefined) return;
     const posted = flatten(message);
     this.onPosted?.(posted);
     this.#deliver(to, () => {
       // A connection between two lives ends with either of them.
-      if (this.lives.get(from)?.broker === sender) receiver.onPeerMessage(from, unflatten(posted));
+      if (this.instances.get(from)?.broker === sender) receiver.onPeerMessage(from, unflatten(posted));
     });
   }
 
   #deliver(to: number, arrive: () => void): void {
-    this.lives.get(to)?.inbox.push(arrive);
+    this.instances.get(to)?.inbox.push(arrive);
   }
 }
 

@@ -23,7 +23,7 @@ test('only the leader counts written messages, once, and knows where the committ
   network.settle();
   const leader = network.leaderOf('t');
   const reported = (id: number): unknown[] => {
-    const { broker } = must(network.lives.get(id), 'a broker');
+    const { broker } = must(network.instances.get(id), 'a broker');
     const { messagesIn, bytesIn, messagesOut } = broker.traffic.report(network.now);
     return [broker.partitionsLed, messagesIn, bytesIn, messagesOut, findLogEnd(broker, { topic: 't', partition: 0 })];
   };

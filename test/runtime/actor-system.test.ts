@@ -7,7 +7,13 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ClusterError } from '../../src/errors/errors.js';
 import type { StateStoreControl } from '../../src/ports/messages.js';
-import { createActorSystem, nextLife, oneFate, type Actor, type ActorSystem } from '../../src/runtime/actor-system.js';
+import {
+  createActorSystem,
+  nextInstance,
+  oneFate,
+  type Actor,
+  type ActorSystem,
+} from '../../src/runtime/actor-system.js';
 import type { ActorKind } from '../../src/runtime/task.js';
 import { eventually, withDeadline } from '../support/deadline.js';
 import { countOpenHandles, countWorkerThreads } from '../support/threads.js';
@@ -23,7 +29,7 @@ function spawnStore(
   const node = new MessageChannel();
   return system.spawn<StateStoreControl>({
     kind,
-    life: nextLife(),
+    instanceId: nextInstance(),
     labels: { node: 1 },
     config: {
       stateMachine,

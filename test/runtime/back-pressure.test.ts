@@ -77,14 +77,14 @@ test('a paused follower and a paused metadata-store cost a bounded amount of mem
     const [first = 0, second = 0] = followers;
     const load = moveLeadersUntilStopped(store);
     await cluster.node(first).pause();
-    const life = must(must(host.nodes.get(second), 'second follower').life, 'its life');
-    await life.store.pause(TIMEOUT_MS);
+    const instance = must(must(host.nodes.get(second), 'second follower').instance, 'its life');
+    await instance.store.pause(TIMEOUT_MS);
     await residentMemory(load.done, FILLING_WRITES);
     const before = await residentMemory(load.done, MEASURED_WRITES);
     await residentMemory(load.done, FURTHER_WRITES);
     const after = await residentMemory(load.done, MEASURED_WRITES);
     await cluster.node(first).resume();
-    life.store.resume();
+    instance.store.resume();
     await load.stop();
     await cluster.waitForHealthy({ timeoutMs: TIMEOUT_MS });
     await equalState(cluster);

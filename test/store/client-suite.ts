@@ -24,8 +24,8 @@ export class Bench {
   readonly #nodes: FakeNode[] = [];
   readonly #proposer = createProposer(this.router);
 
-  node(id: number, life = 1): FakeNode {
-    const node = new FakeNode(this.router, id, life);
+  node(id: number, instanceId = 1): FakeNode {
+    const node = new FakeNode(this.router, id, instanceId);
     this.#nodes.push(node);
     return node;
   }

@@ -47,16 +47,16 @@ export class FakeNode {
   /** Messages about subscriptions, in the order of arrival. */
   readonly subscribing: SubscriberToStore[] = [];
   readonly #router: Router;
-  readonly #life: number;
+  readonly #instanceId: number;
   readonly #nodePort: MessagePort;
   readonly #storePort: MessagePort;
 
-  constructor(router: Router, id: number, life = 1) {
+  constructor(router: Router, id: number, instanceId = 1) {
     const node = new MessageChannel();
     const store = new MessageChannel();
     this.id = id;
     this.#router = router;
-    this.#life = life;
+    this.#instanceId = instanceId;
     this.#nodePort = node.port2;
     this.#storePort = store.port2;
     this.#nodePort.on('message', (message: HostToEngine) => {
@@ -79,7 +79,7 @@ export class FakeNode {
       this.localReads.push(...message.batch.requests);
       this.#receiveReads(message.batch);
     });
-    router.attachNode(id, life, node.port1, store.port1);
+    router.attachNode(id, instanceId, node.port1, store.port1);
   }
 
   /** The writes received, as texts. */
@@ -176,7 +176,7 @@ export class FakeNode {
 
   /** Ends the node's threads. */
   end(): void {
-    this.#router.detachNode(this.id, this.#life);
+    this.#router.detachNode(this.id, this.#instanceId);
     this.close();
   }
 

@@ -29,8 +29,8 @@ export const upTo = (last: number, first = 1): number[] =>
   Array.from({ length: last - first + 1 }, (_, at) => first + at);
 
 /** A node with entries 1 and 2 applied: a broker and a topic. */
-export function begun(bench: Bench, id: number, life = 1): FakeNode {
-  const node = bench.node(id, life);
+export function begun(bench: Bench, id: number, instanceId = 1): FakeNode {
+  const node = bench.node(id, instanceId);
   node.replica.apply(registration(1), topic('t', 2));
   return node;
 }

@@ -20,7 +20,7 @@ import { SaslSession, type DisturbLogin, type Refuses } from './sasl-session.js'
 /** A client that has not authenticated by then is disconnected. */
 const AUTHENTICATION_TIMEOUT_MS = 10_000;
 /** The number of incarnation id characters in a connection id, which makes it unique across broker restarts. */
-const LIFE_DIGITS = 8;
+const INSTANCE_DIGITS = 8;
 
 /** What all connections of a broker share. */
 export interface Serving {
@@ -69,7 +69,7 @@ export class ServedConnection implements Connection {
   constructor(serving: Serving, socket: Transport, users: SaslUsers | null) {
     const { broker } = serving;
     const { id, incarnationId, config = {} } = broker.options;
-    this.id = `${id}-${incarnationId.slice(0, LIFE_DIGITS)}-${(serving.connections += 1)}`;
+    this.id = `${id}-${incarnationId.slice(0, INSTANCE_DIGITS)}-${(serving.connections += 1)}`;
     this.#serving = serving;
     this.#resetsAtOpen = serving.resets;
     this.#socket = socket;

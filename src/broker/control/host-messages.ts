@@ -26,7 +26,7 @@ import type { BrokerSnapshot } from './broker-snapshot.js';
 /** The broker's ports to a new incarnation of a Raft node. */
 export interface NodePorts {
   readonly id: number;
-  readonly life: number;
+  readonly instanceId: number;
   readonly nodePort: MessagePort;
   readonly storePort: MessagePort;
 }

@@ -25,7 +25,7 @@ import { patiently } from '../../store/waiting.js';
 import { ClusterError } from '../../errors/errors.js';
 import { NO_RESOURCES } from '../../metadata/broker-operations.js';
 import type { BrokerInfo } from '../../metadata/model.js';
-import { nextLife, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
+import { nextInstance, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
 import { endError } from '../../runtime/end-error.js';
 import type { ActorEnd } from '../../runtime/task.js';
 import { createNodeDisk } from '../../consensus/storage/node-disk.js';
@@ -157,7 +157,7 @@ export class BrokerHost {
     const channel = new MessageChannel();
     const actor = system.spawn<BrokerControl>({
       kind: 'broker',
-      life: nextLife(),
+      instanceId: nextInstance(),
       labels: { broker: this.id },
       config: { ...config, options, listeners: this.#listeners } satisfies BrokerConfig,
       ports: { host: channel.port2 },
@@ -179,7 +179,7 @@ export class BrokerHost {
       this.#state = end.kind === 'crashed' ? 'failed' : end.kind;
       this.#problems = [describeEnd(end)];
     });
-    this.#fenced = silent.then(() => this.#fence(actor.life));
+    this.#fenced = silent.then(() => this.#fence(actor.instanceId));
     const { endpoints, logsId } = await actor.call('hello', [], MAX_DELAY_MS).catch(async () => {
       throw endError(`broker ${this.id}`, await actor.ended);
     });
@@ -195,7 +195,7 @@ export class BrokerHost {
   /** Gives the thread its own ports to this node's current incarnation. */
   attachNode(node: NodeHost): void {
     if (this.#actor === null || this.#channel === null) return;
-    const ports = node.attachBroker(this.#actor.life);
+    const ports = node.attachBroker(this.#actor.instanceId);
     if (ports !== null) this.#channel.postMessage(ports, [ports.nodePort, ports.storePort]);
   }
 
@@ -331,7 +331,7 @@ export class BrokerHost {
    * the thread could still acknowledge writes. There is no need to wait for the thread's exit: it runs no code while it
    * releases its memory. If the whole cluster is ending, the call fails and is ignored.
    */
-  async #fence(life: number): Promise<void> {
+  async #fence(instanceId: number): Promise<void> {
     const { nodes, store } = this.#options;
     this.#channel = null;
     this.#isReady = false;
@@ -339,7 +339,7 @@ export class BrokerHost {
     this.#options.disturbances.loseBroker(this.id);
     this.#options.lost();
     // A heartbeat that is handled after the fencing would unfence the broker.
-    for (const node of nodes.values()) node.detachBroker(life);
+    for (const node of nodes.values()) node.detachBroker(instanceId);
     // A thread that never registered must not remove the broker from its ISRs.
     if (!this.#isRegistered) return;
     this.#isRegistered = false;

@@ -20,7 +20,7 @@ import { gatherStatus, STATUS_TIMEOUT_MS, type StatusSources } from '../metrics/
 import { HealthMonitor } from '../health-monitor.js';
 import { LinkTable } from './link-table.js';
 import { MembershipView, NO_MEMBERS } from './membership-view.js';
-import { NodeHost, type NodeLife } from './node-host.js';
+import { NodeHost, type NodeInstance } from './node-host.js';
 import type { ResolvedOptions } from '../options/options.js';
 import { RegistryHost } from './registry-host.js';
 import type { ClusterStatus } from '../status.js';
@@ -144,9 +144,9 @@ export class ClusterHost {
     const node = this.nodes.get(id);
     this.nodes.delete(id);
     await Promise.all([this.links.discard(id), node?.kill('stopped')]);
-    for (const { life } of this.nodes.values()) {
+    for (const { instance } of this.nodes.values()) {
       // If the other node ends in the meantime, its link needs no detaching.
-      life?.raft.call('detachLink', [id], STATUS_TIMEOUT_MS).catch(() => undefined);
+      instance?.raft.call('detachLink', [id], STATUS_TIMEOUT_MS).catch(() => undefined);
     }
     // The folder of a stopped cluster may already belong to another process. The next start removes what is left.
     if (!this.stopped) this.#storage.removeNode(id);
@@ -161,16 +161,16 @@ export class ClusterHost {
       system: this.system,
       options: this.options,
       limits: this.#limits,
-      onStart: (life, nodePort, storePort) => {
-        this.router.attachNode(id, life.hello.life, nodePort, storePort);
+      onStart: (instance, nodePort, storePort) => {
+        this.router.attachNode(id, instance.hello.instanceId, nodePort, storePort);
         for (const port of [nodePort, storePort]) this.system.hold(port);
-        this.links.attach(id, life);
+        this.links.attach(id, instance);
         this.brokers.attachNode(node);
-        if (!this.#mayQuiesce) this.#sendQuiescence(life);
+        if (!this.#mayQuiesce) this.#sendQuiescence(instance);
         this.events.emit('node', { node: id, change: 'started' });
       },
-      onEnd: (life, stopReason) => {
-        this.router.detachNode(id, life.hello.life);
+      onEnd: (instance, stopReason) => {
+        this.router.detachNode(id, instance.hello.instanceId);
         this.membership.forget(id);
         this.#noticeEnd(id, stopReason);
       },
@@ -179,7 +179,7 @@ export class ClusterHost {
     return node;
   }
 
-  #start(node: NodeHost): NodeLife {
+  #start(node: NodeHost): NodeInstance {
     const { bootstrap } = this.#storage;
     const founder = bootstrap.voters.some((voter) => voter.incarnation === node.member.incarnation);
     return node.start(founder ? bootstrap : NO_MEMBERS, this.#storage.filesOf(node.member));
@@ -229,7 +229,7 @@ export class ClusterHost {
 
   leader(): Actor<RaftNodeControl> | null {
     const leader = this.router.leader();
-    return leader === null ? null : (this.nodes.get(leader.id)?.life?.raft ?? null);
+    return leader === null ? null : (this.nodes.get(leader.id)?.instance?.raft ?? null);
   }
 
   /** Throws the error that keeps a majority of the voters from running. */
@@ -309,10 +309,10 @@ export class ClusterHost {
     const isAllowed = !nodes.some(({ paused }) => paused) && !this.links.all().some(({ isDisturbed }) => isDisturbed);
     if (isAllowed === this.#mayQuiesce) return;
     this.#mayQuiesce = isAllowed;
-    for (const { life } of nodes) if (life !== null) this.#sendQuiescence(life);
+    for (const { instance } of nodes) if (instance !== null) this.#sendQuiescence(instance);
   }
 
-  #sendQuiescence({ raft }: NodeLife): void {
+  #sendQuiescence({ raft }: NodeInstance): void {
     void raft.call('allowQuiescence', [this.#mayQuiesce], STATUS_TIMEOUT_MS).catch(() => undefined);
   }
 
@@ -324,8 +324,8 @@ export class ClusterHost {
   }
 
   /** Makes the node a voter, unless it is one already. */
-  enlistLater(node: NodeHost, life: NodeLife): void {
-    const wanted = (): boolean => node.life === life && !this.stopped && !this.leaving.has(node.id);
-    void keepEnlisting(this, life.hello.member, wanted);
+  enlistLater(node: NodeHost, instance: NodeInstance): void {
+    const wanted = (): boolean => node.instance === instance && !this.stopped && !this.leaving.has(node.id);
+    void keepEnlisting(this, instance.hello.member, wanted);
   }
 }

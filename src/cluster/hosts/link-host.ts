@@ -5,7 +5,7 @@ import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import type { Hello, LinkFaultSettings, LinkReport } from '../../consensus/transport/messages.js';
 import type { TransportLinkControl } from '../../ports/messages.js';
 import { clearTimeout, setTimeout } from '../../time/real-time.js';
-import { nextLife, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
+import { nextInstance, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
 import type { LinkMetrics } from '../metrics/metrics.js';
 import type { LinkStatus } from '../status.js';
 
@@ -106,7 +106,7 @@ export class LinkHost {
     const { ends, system, seed } = this.#options;
     const actor = system.spawn<TransportLinkControl>({
       kind: 'transport-link',
-      life: nextLife(),
+      instanceId: nextInstance(),
       labels: { link: `${ends[0]}-${ends[1]}` },
       config: { ends, seed },
       ports: {},

@@ -5,7 +5,7 @@
 import { must } from '../../errors/assert.js';
 import type { ActorSystem } from '../../runtime/actor-system.js';
 import { LinkHost } from './link-host.js';
-import type { NodeHost, NodeLife } from './node-host.js';
+import type { NodeHost, NodeInstance } from './node-host.js';
 import { MAX_NODES } from '../options/options.js';
 
 export interface LinkTableOptions {
@@ -43,13 +43,13 @@ export class LinkTable {
     for (const other of this.#options.nodes.values()) {
       const link = this.#create([other.id, id]);
       this.#links.set(linkKey(id, other.id), link);
-      if (other.life !== null) this.#attach(link, other.id, other.life);
+      if (other.instance !== null) this.#attach(link, other.id, other.instance);
     }
   }
 
   /** Attaches every link of the node to its new incarnation. */
-  attach(id: number, life: NodeLife): void {
-    for (const link of this.of(id)) this.#attach(link, id, life);
+  attach(id: number, instance: NodeInstance): void {
+    for (const link of this.of(id)) this.#attach(link, id, instance);
   }
 
   async discard(id: number): Promise<void> {
@@ -68,18 +68,18 @@ export class LinkTable {
       onRestart: () => {
         this.#options.onRestart(ends);
         for (const end of ends) {
-          const life = nodes.get(end)?.life;
-          if (life !== null && life !== undefined) this.#attach(link, end, life);
+          const instance = nodes.get(end)?.instance;
+          if (instance !== null && instance !== undefined) this.#attach(link, end, instance);
         }
       },
     });
     return link;
   }
 
-  #attach(link: LinkHost, id: number, life: NodeLife): void {
+  #attach(link: LinkHost, id: number, instance: NodeInstance): void {
     const peer = link.ends[0] === id ? link.ends[1] : link.ends[0];
-    const port = link.attach(life.hello);
-    life.raft.call('attachLink', [peer, port], this.#options.attachTimeoutMs).catch(() => {
+    const port = link.attach(instance.hello);
+    instance.raft.call('attachLink', [peer, port], this.#options.attachTimeoutMs).catch(() => {
       // The node ended first. Its next incarnation is attached again.
       port.close();
     });

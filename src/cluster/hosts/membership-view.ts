@@ -75,7 +75,7 @@ export class MembershipView {
   majorityRuns(): boolean {
     return this.#isMajority((id, incarnation) => {
       const node = this.#nodes.get(id);
-      return node?.life?.hello.member.incarnation === incarnation;
+      return node?.instance?.hello.member.incarnation === incarnation;
     });
   }
 

@@ -13,7 +13,7 @@ import type { NodeFiles } from '../../consensus/storage/storage.js';
 import { PROTOCOL_VERSION, type Hello } from '../../consensus/transport/messages.js';
 import { ClusterError, toClusterError, type ErrorCode } from '../../errors/errors.js';
 import type { HostToNode, RaftNodeControl, StateStoreControl } from '../../ports/messages.js';
-import { nextLife, oneFate, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
+import { nextInstance, oneFate, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
 import { endError } from '../../runtime/end-error.js';
 import type { ActorEnd } from '../../runtime/task.js';
 import type { NodeMetrics } from '../metrics/metrics.js';
@@ -22,7 +22,7 @@ import type { NodeStatus } from '../status.js';
 import { randomUuid } from '../../random/random-uuid.js';
 
 /** One incarnation of the node's threads. */
-export interface NodeLife {
+export interface NodeInstance {
   readonly hello: Hello;
   readonly raft: Actor<RaftNodeControl>;
   readonly store: Actor<StateStoreControl>;
@@ -39,9 +39,9 @@ export interface NodeHostOptions {
   readonly options: ResolvedOptions;
   readonly limits: RaftLimits;
   /** Called when a new incarnation starts, with its data ports. Its links must then be attached. */
-  onStart(life: NodeLife, nodePort: MessagePort, storePort: MessagePort): void;
+  onStart(instance: NodeInstance, nodePort: MessagePort, storePort: MessagePort): void;
   /** Called when the node's threads have ended, for whatever reason. */
-  onEnd(life: NodeLife, stopReason: NonNullable<NodeStatus['stopReason']>): void;
+  onEnd(instance: NodeInstance, stopReason: NonNullable<NodeStatus['stopReason']>): void;
 }
 
 const NEVER_SEEN: Omit<NodeStatus, 'id'> = {
@@ -61,7 +61,7 @@ export class NodeHost {
   readonly id: number;
   readonly #options: NodeHostOptions;
   #member: Member;
-  #life: NodeLife | null = null;
+  #instance: NodeInstance | null = null;
   #paused = false;
   #lastKnown: Omit<NodeStatus, 'id'> = NEVER_SEEN;
   #stopReason: NonNullable<NodeStatus['stopReason']> = 'stopped';
@@ -80,8 +80,8 @@ export class NodeHost {
     return this.#member;
   }
 
-  get life(): NodeLife | null {
-    return this.#life;
+  get instance(): NodeInstance | null {
+    return this.#instance;
   }
 
   get paused(): boolean {
@@ -113,25 +113,30 @@ export class NodeHost {
   }
 
   /** The running incarnation. Throws `Stopped` if there is none. */
-  running(): NodeLife {
-    if (this.#life === null) throw new ClusterError('Stopped', `Node ${this.id} is stopped (${this.#stopReason}).`);
-    return this.#life;
+  running(): NodeInstance {
+    if (this.#instance === null) throw new ClusterError('Stopped', `Node ${this.id} is stopped (${this.#stopReason}).`);
+    return this.#instance;
   }
 
   /**
    * Starts both threads. `bootstrap`: the configuration in force before the first entry, empty for a node that joins
    * later.
    */
-  start(bootstrap: Configuration, files: NodeFiles): NodeLife {
-    assert(this.#life === null, `node ${this.id} already runs`);
+  start(bootstrap: Configuration, files: NodeFiles): NodeInstance {
+    assert(this.#instance === null, `node ${this.id} already runs`);
     const { clusterId, system, options, limits } = this.#options;
-    const hello: Hello = { clusterId, protocolVersion: PROTOCOL_VERSION, member: this.#member, life: nextLife() };
+    const hello: Hello = {
+      clusterId,
+      protocolVersion: PROTOCOL_VERSION,
+      member: this.#member,
+      instanceId: nextInstance(),
+    };
     const hostNode = new MessageChannel();
     const hostStore = new MessageChannel();
     const nodeStore = new MessageChannel();
     const store = system.spawn<StateStoreControl>({
       kind: 'metadata-store',
-      life: nextLife(),
+      instanceId: nextInstance(),
       labels: { node: this.id },
       config: {
         stateMachine: options.stateMachine,
@@ -144,7 +149,7 @@ export class NodeHost {
     });
     const raft = system.spawn<RaftNodeControl>({
       kind: 'raft-node',
-      life: hello.life,
+      instanceId: hello.instanceId,
       labels: { node: this.id },
       config: {
         hello,
@@ -153,50 +158,50 @@ export class NodeHost {
         limits,
         electionTimeoutMs: options.electionTimeoutMs,
         heartbeatIntervalMs: options.heartbeatIntervalMs,
-        seed: (options.seed + hello.life) >>> 0,
+        seed: (options.seed + hello.instanceId) >>> 0,
       },
       ports: { host: hostNode.port2, store: nodeStore.port1 },
     });
-    const life: NodeLife = { hello, raft, store, port: hostNode.port1, ended: oneFate([raft, store]) };
-    this.#life = life;
+    const instance: NodeInstance = { hello, raft, store, port: hostNode.port1, ended: oneFate([raft, store]) };
+    this.#instance = instance;
     this.#paused = false;
     this.#endingAs = null;
     this.#crash = null;
     this.#refusal = null;
-    this.#options.onStart(life, hostNode.port1, hostStore.port1);
-    void life.ended.then((end) => this.#end(life, end));
-    return life;
+    this.#options.onStart(instance, hostNode.port1, hostStore.port1);
+    void instance.ended.then((end) => this.#end(instance, end));
+    return instance;
   }
 
   /** Resolves once the node's files are read and both threads serve. Rejects with the error that ended the node. */
   async serving(timeoutMs: number): Promise<RaftStatus> {
-    const life = this.running();
+    const instance = this.running();
     const answers = Promise.all([
-      life.raft.call('status', [], timeoutMs),
-      life.store.call('appliedIndex', [], timeoutMs),
+      instance.raft.call('status', [], timeoutMs),
+      instance.store.call('appliedIndex', [], timeoutMs),
     ]);
     try {
       const [status] = await answers;
       return status;
     } catch (error) {
       if (!(error instanceof ClusterError) || error.code !== 'Stopped') throw error;
-      const end = await life.ended;
+      const end = await instance.ended;
       throw endError(`node ${this.id}`, end);
     }
   }
 
   /** Returns the ports for one incarnation of a broker. Null if the node is down. */
   attachBroker(broker: number): NodePorts | null {
-    if (this.#life === null) return null;
+    if (this.#instance === null) return null;
     const node = new MessageChannel();
     const store = new MessageChannel();
     const message: HostToNode = { kind: 'attachBroker', broker, nodePort: node.port2, storePort: store.port2 };
-    this.#life.port.postMessage(message, [node.port2, store.port2]);
-    return { id: this.id, life: this.#life.hello.life, nodePort: node.port1, storePort: store.port1 };
+    this.#instance.port.postMessage(message, [node.port2, store.port2]);
+    return { id: this.id, instanceId: this.#instance.hello.instanceId, nodePort: node.port1, storePort: store.port1 };
   }
 
   detachBroker(broker: number): void {
-    this.#life?.port.postMessage({ kind: 'detachBroker', broker } satisfies HostToNode);
+    this.#instance?.port.postMessage({ kind: 'detachBroker', broker } satisfies HostToNode);
   }
 
   /** From now on the node's storage has this identity. */
@@ -214,47 +219,47 @@ export class NodeHost {
 
   /** Ends the current incarnation after `handOver`, unless it has ended by then. */
   async stop(handOver: () => Promise<void>): Promise<void> {
-    const life = this.#life;
+    const instance = this.#instance;
     this.#endingAs ??= 'stopped';
     await handOver();
-    if (this.#life === life) await this.kill('stopped');
+    if (this.#instance === instance) await this.kill('stopped');
   }
 
   async kill(reason: 'killed' | 'stopped'): Promise<void> {
-    const life = this.#life;
-    if (life === null) return;
+    const instance = this.#instance;
+    if (instance === null) return;
     this.#endingAs ??= reason;
-    await Promise.all([life.raft.kill(), life.store.kill()]);
-    await life.ended;
+    await Promise.all([instance.raft.kill(), instance.store.kill()]);
+    await instance.ended;
   }
 
   async pause(timeoutMs: number): Promise<void> {
-    const life = this.running();
+    const instance = this.running();
     const known = this.status(timeoutMs);
     // Set at once, so that a `resume` that follows cannot come too early. The threads report their status first.
     this.#paused = true;
-    await Promise.all([known, life.raft.pause(timeoutMs), life.store.pause(timeoutMs)]);
+    await Promise.all([known, instance.raft.pause(timeoutMs), instance.store.pause(timeoutMs)]);
   }
 
   resume(): void {
-    const life = this.running();
+    const instance = this.running();
     this.#paused = false;
-    life.raft.resume();
-    life.store.resume();
+    instance.raft.resume();
+    instance.store.resume();
   }
 
   /** The node's status, or its last known status if it is dead, paused or unresponsive. */
   async status(timeoutMs: number): Promise<NodeStatus> {
-    const life = this.#life;
-    if (life !== null && !this.#paused) {
+    const instance = this.#instance;
+    if (instance !== null && !this.#paused) {
       const answers = Promise.all([
-        life.raft.call('status', [], timeoutMs),
-        life.store.call('appliedIndex', [], timeoutMs),
+        instance.raft.call('status', [], timeoutMs),
+        instance.store.call('appliedIndex', [], timeoutMs),
       ]);
       const known = await answers.catch(() => null);
-      if (known !== null && this.#life === life) this.#lastKnown = fromAnswers(...known);
+      if (known !== null && this.#instance === instance) this.#lastKnown = fromAnswers(...known);
     }
-    if (this.#life === null) {
+    if (this.#instance === null) {
       return { id: this.id, ...this.#lastKnown, role: 'stopped', leader: null, stopReason: this.#stopReason };
     }
     return { id: this.id, ...this.#lastKnown, paused: this.#paused };
@@ -262,24 +267,24 @@ export class NodeHost {
 
   /** The counters of the current incarnation. Threads that do not respond are left out. */
   async metrics(timeoutMs: number): Promise<NodeMetrics> {
-    const life = this.#life;
-    const known = { node: this.id, up: life !== null, paused: this.#paused };
-    if (life === null || this.#paused) return { ...known, raft: null, store: null };
+    const instance = this.#instance;
+    const known = { node: this.id, up: instance !== null, paused: this.#paused };
+    if (instance === null || this.#paused) return { ...known, raft: null, store: null };
     const [raft, store] = await Promise.all([
-      life.raft.call('metrics', [], timeoutMs).catch(() => null),
-      life.store.call('metrics', [], timeoutMs).catch(() => null),
+      instance.raft.call('metrics', [], timeoutMs).catch(() => null),
+      instance.store.call('metrics', [], timeoutMs).catch(() => null),
     ]);
     return { ...known, raft, store };
   }
 
-  #end(life: NodeLife, end: ActorEnd): void {
-    if (this.#life !== life) return;
-    this.#life = null;
+  #end(instance: NodeInstance, end: ActorEnd): void {
+    if (this.#instance !== instance) return;
+    this.#instance = null;
     this.#paused = false;
     this.#stopReason = this.#endingAs ?? crashReason(end);
     this.#crash = crashMessage(end);
     if (end.kind === 'failed') this.refuse(toClusterError(end.error));
-    this.#options.onEnd(life, this.#stopReason);
+    this.#options.onEnd(instance, this.#stopReason);
   }
 }
 

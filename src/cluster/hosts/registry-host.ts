@@ -7,7 +7,7 @@ import type { AskRegistry } from '../../registry/codec.js';
 import type { LoadObserver } from '../../registry/files/folder.js';
 import type { RegistryConfig, RegistryControl, RegistryNotice, SendToRegistry } from '../../registry/host-messages.js';
 import type { Change } from '../../registry/records.js';
-import { nextLife, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
+import { nextInstance, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
 import { endError } from '../../runtime/end-error.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
 import { patiently } from '../../store/waiting.js';
@@ -75,7 +75,7 @@ export class RegistryHost {
     const { port1, port2: findings } = new MessageChannel();
     this.#findings = port1.on('message', (notice: RegistryNotice) => this.#onNotice(notice));
     this.#system.hold(port1);
-    const options = { life: nextLife(), labels: { schema: 'registry' }, config, ports: { findings } };
+    const options = { instanceId: nextInstance(), labels: { schema: 'registry' }, config, ports: { findings } };
     const actor = this.#system.spawn<RegistryControl>({ kind: 'schema-registry', ...options });
     this.#actor = actor;
     this.problems = [];

@@ -53,7 +53,7 @@ export async function onRevivedNodes<Result>(
 async function revive(node: NodeHost, handle: NodeHandle): Promise<void> {
   if (node.isEnding) await handle.kill();
   if (node.paused) await handle.resume();
-  if (node.life !== null) return;
+  if (node.instance !== null) return;
   try {
     await handle.restart();
   } catch (error) {

@@ -60,9 +60,9 @@ export function reportDeaths(link: Link): void {
   for (const end of link.ends) {
     const { knownPeer } = end;
     const peer = otherEnd(link, end);
-    if (knownPeer === null || knownPeer.life === peer.attached?.life || peer.outgoing.cut) continue;
+    if (knownPeer === null || knownPeer.instanceId === peer.attached?.instanceId || peer.outgoing.cut) continue;
     end.knownPeer = null;
-    post(link, end, { kind: 'peerDown', member: knownPeer.member, life: knownPeer.life });
+    post(link, end, { kind: 'peerDown', member: knownPeer.member, instanceId: knownPeer.instanceId });
   }
 }
 
@@ -95,8 +95,8 @@ function reasonToRefuse(hello: Hello, expected: Hello): string | null {
   if (hello.member.incarnation !== incarnation) {
     return `node ${node} has the storage of incarnation ${hello.member.incarnation}, expected ${incarnation}`;
   }
-  if (hello.life !== expected.life)
-    return `node ${node} responded from its run ${hello.life}, expected run ${expected.life}`;
+  if (hello.instanceId !== expected.instanceId)
+    return `node ${node} responded from its run ${hello.instanceId}, expected run ${expected.instanceId}`;
   return null;
 }
 

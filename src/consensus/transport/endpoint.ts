@@ -72,12 +72,12 @@ export function createEndpoint(hello: Hello, port: Port, events: EndpointEvents)
     },
     send(messages) {
       if (peer === null || untakenFrames >= LinkLimits.maxUntakenFrames) return;
-      const { life, member } = peer;
+      const { instanceId, member } = peer;
       // Messages to an earlier incarnation of the peer can no longer be delivered.
       const addressed = messages.filter((message) => message.to.incarnation === member.incarnation);
       if (addressed.length === 0) return;
       untakenFrames += 1;
-      port.postMessage({ kind: 'frame', toLife: life, messages: addressed });
+      port.postMessage({ kind: 'frame', toInstanceId: instanceId, messages: addressed });
     },
   };
 }

@@ -7,7 +7,14 @@ import type { RaftMessage } from '../raft/messages.js';
 import type { LinkToNode, NodeToLink } from './messages.js';
 
 type Frame = Extract<NodeToLink, { kind: 'frame' }> & Extract<LinkToNode, { kind: 'frame' }>;
-type Head = [life: number, term: number, to: number, toIncarnation: string, from: number, fromIncarnation: string];
+type Head = [
+  instanceId: number,
+  term: number,
+  to: number,
+  toIncarnation: string,
+  from: number,
+  fromIncarnation: string,
+];
 type Run = [firstIndex: number, term: number, count: number, data: Uint8Array];
 
 export type FlatFrame =
@@ -22,12 +29,17 @@ const RUN_LENGTH = 4;
 export function flatten<Posted extends NodeToLink | LinkToNode>(posted: Posted): Posted | FlatFrame {
   const frame: NodeToLink | LinkToNode = posted;
   if (frame.kind !== 'frame' || frame.messages.length !== 1) return posted;
-  return flatFrameOf(frame.messages[0] as RaftMessage, 'toLife' in frame ? frame.toLife : frame.fromLife) ?? posted;
+  return (
+    flatFrameOf(
+      frame.messages[0] as RaftMessage,
+      'toInstanceId' in frame ? frame.toInstanceId : frame.fromInstanceId,
+    ) ?? posted
+  );
 }
 
-function flatFrameOf(message: RaftMessage, life: number): FlatFrame | null {
+function flatFrameOf(message: RaftMessage, instanceId: number): FlatFrame | null {
   const { kind, term, to, from } = message;
-  const flat: unknown[] = [kind, life, term, to.id, to.incarnation, from.id, from.incarnation];
+  const flat: unknown[] = [kind, instanceId, term, to.id, to.incarnation, from.id, from.incarnation];
   if (kind === 'appendEntries') {
     flat.push(message.previousIndex, message.previousTerm, message.commitIndex);
     for (const run of message.runs) flat.push(run.firstIndex, run.term, run.count, run.data);
@@ -41,7 +53,7 @@ function flatFrameOf(message: RaftMessage, life: number): FlatFrame | null {
 /** A flat frame names one run of a node (`life`): the receiver's on the way to the link, and the sender's after it. */
 export function unflatten<Posted extends NodeToLink | LinkToNode>(posted: Posted | FlatFrame): Posted | Frame {
   if (!Array.isArray(posted)) return posted;
-  return { kind: 'frame', toLife: posted[1], fromLife: posted[1], messages: [messageIn(posted)] };
+  return { kind: 'frame', toInstanceId: posted[1], fromInstanceId: posted[1], messages: [messageIn(posted)] };
 }
 
 function messageIn(flat: FlatFrame): RaftMessage {

@@ -14,7 +14,7 @@ import type { Hello, LinkFaultSettings, NodeToLink } from './messages.js';
 /** The sender of an input: one run of a node. */
 export interface Sender {
   readonly end: number;
-  readonly life: number;
+  readonly instanceId: number;
 }
 
 /**
@@ -22,8 +22,8 @@ export interface Sender {
  */
 export function attach(link: Link, expected: Hello, now: number): void {
   const end = endOf(link, expected.member.id);
-  const earlierLife = end.attached?.life ?? expected.life;
-  if (earlierLife !== expected.life) detached(link, { end: end.id, life: earlierLife });
+  const earlierInstanceId = end.attached?.instanceId ?? expected.instanceId;
+  if (earlierInstanceId !== expected.instanceId) detached(link, { end: end.id, instanceId: earlierInstanceId });
   end.attached = expected;
   end.framesTaken = 0;
   otherEnd(link, end).outgoing.uncreditedFrames = 0;
@@ -31,9 +31,9 @@ export function attach(link: Link, expected: Hello, now: number): void {
 }
 
 /** Called when the port of that run of the node has closed, because its threads have ended. */
-export function detached(link: Link, { end: id, life }: Sender): void {
+export function detached(link: Link, { end: id, instanceId }: Sender): void {
   const end = endOf(link, id);
-  if (end.attached?.life !== life) return;
+  if (end.attached?.instanceId !== instanceId) return;
   end.attached = null;
   end.knownPeer = null;
   for (const { outgoing } of link.ends) discardQueue(outgoing);
@@ -45,7 +45,7 @@ export function detached(link: Link, { end: id, life }: Sender): void {
 /** Handles a message from a node's port. Messages from a run that is no longer attached are dropped. */
 export function receive(link: Link, sender: Sender, message: NodeToLink, now: number): void {
   const end = endOf(link, sender.end);
-  if (end.attached?.life !== sender.life) {
+  if (end.attached?.instanceId !== sender.instanceId) {
     if (message.kind === 'frame') end.outgoing.dropped += message.messages.length;
     return;
   }
@@ -131,7 +131,7 @@ function creditFrame(link: Link, end: End): void {
  */
 function receiveFrame(link: Link, end: End, frame: Frame, now: number): void {
   const { outgoing } = end;
-  if (outgoing.cut || otherEnd(link, end).attached?.life !== frame.toLife) {
+  if (outgoing.cut || otherEnd(link, end).attached?.instanceId !== frame.toInstanceId) {
     outgoing.dropped += frame.messages.length;
     return;
   }
@@ -171,5 +171,5 @@ function handOn(link: Link, from: End, messages: readonly RaftMessage[], movable
   outgoing.uncreditedFrames += 1;
   outgoing.delivered += messages.length;
   for (const { kind } of messages) outgoing.kinds[kind] += 1;
-  post(link, otherEnd(link, from), { kind: 'frame', fromLife: attached.life, messages }, movable);
+  post(link, otherEnd(link, from), { kind: 'frame', fromInstanceId: attached.instanceId, messages }, movable);
 }

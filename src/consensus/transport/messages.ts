@@ -9,13 +9,13 @@ export interface Hello {
   readonly clusterId: string;
   readonly protocolVersion: number;
   readonly member: Member;
-  readonly life: number;
+  readonly instanceId: number;
 }
 
 export type NodeToLink =
   | { readonly kind: 'hello'; readonly attempt: number; readonly hello: Hello }
-  /** All messages of one turn for the other end. `toLife`: the receiving life. */
-  | { readonly kind: 'frame'; readonly toLife: number; readonly messages: readonly RaftMessage[] }
+  /** All messages of one turn for the other end. `toInstanceId`: the receiving life. */
+  | { readonly kind: 'frame'; readonly toInstanceId: number; readonly messages: readonly RaftMessage[] }
   /** The node has taken this many more frames from its port. */
   | { readonly kind: 'credit'; readonly frames: number };
 
@@ -28,8 +28,8 @@ export type LinkToNode =
    * The threads of that life have ended, and none of its messages is in flight any more. Never sent for a cut, a delay,
    * a pause or a crash of the link.
    */
-  | { readonly kind: 'peerDown'; readonly member: Member; readonly life: number }
-  | { readonly kind: 'frame'; readonly fromLife: number; readonly messages: readonly RaftMessage[] }
+  | { readonly kind: 'peerDown'; readonly member: Member; readonly instanceId: number }
+  | { readonly kind: 'frame'; readonly fromInstanceId: number; readonly messages: readonly RaftMessage[] }
   | { readonly kind: 'credit'; readonly frames: number };
 
 export interface LinkFaultSettings {

@@ -67,6 +67,6 @@ function spareAmong(followers: readonly Follower[]): number[] {
 
 function continues(append: AppendEntries, earlier: AppendEntries): boolean {
   const run = earlier.runs.at(-1);
-  const isSameLife = append.term === earlier.term && append.to.incarnation === earlier.to.incarnation;
-  return isSameLife && run !== undefined && append.previousIndex === lastIndexOf(run);
+  const isSameInstance = append.term === earlier.term && append.to.incarnation === earlier.to.incarnation;
+  return isSameInstance && run !== undefined && append.previousIndex === lastIndexOf(run);
 }

@@ -116,8 +116,8 @@ export class Account {
   logOf({ topic, partition }: NamedPartition, at: number): string {
     const wipe = this.#wipeAt(at);
     const births = this.#births.get(`${topic} ${partition}`) ?? [];
-    const lives = births.filter(({ request }) => request.at >= wipe.at && request.at <= at).length;
-    return `${this.topicLabel(topic)} ${partition} ${Math.max(1, lives)} ${wipe.name}`;
+    const incarnations = births.filter(({ request }) => request.at >= wipe.at && request.at <= at).length;
+    return `${this.topicLabel(topic)} ${partition} ${Math.max(1, incarnations)} ${wipe.name}`;
   }
 
   #wipeAt(at: number): { at: number; name: string } {

@@ -20,11 +20,11 @@ export interface Link {
   readonly number: number;
   isCut: boolean;
   /** By receiver: no message arrives before the one ahead of it. */
-  readonly lastArrivalMs: Map<Life, number>;
+  readonly lastArrivalMs: Map<Instance, number>;
 }
 
 /** One run of a broker's thread. */
-export interface Life {
+export interface Instance {
   readonly seat: Seat;
   readonly number: number;
   readonly broker: Broker;
@@ -46,7 +46,7 @@ export interface Seat {
   /** Older copies of its partitions' folders, by path. */
   readonly backups: Map<string, ReturnType<FaultyDisk['copyFolder']>>;
   /** The running incarnation, or null if the broker is down. */
-  life: Life | null;
+  instance: Instance | null;
   /** Whether the last incarnation has ended and the cluster has not noticed yet. */
   isEnding: boolean;
   /** Messages to and from this broker take this many times as long. */
@@ -60,8 +60,8 @@ export interface BrokerWorld extends Stage {
   readonly metadata: SimulatedMetadata;
   readonly ledgers: Map<PartitionKey, Ledger>;
   /** Checks a broker after each input, and at the end of each turn. */
-  readonly watch: (world: BrokerWorld, life: Life, hasFlushed: boolean) => void;
-  lives: number;
+  readonly watch: (world: BrokerWorld, instance: Instance, hasFlushed: boolean) => void;
+  instances: number;
   /** The one broker whose files may be damaged in this run. Null if none has been chosen yet. */
   victim: Seat | null;
 }
@@ -86,7 +86,7 @@ export function createWorld(
     disk: new FaultyDisk(),
     highWatermarks: new Map(),
     backups: new Map(),
-    life: null,
+    instance: null,
     isEnding: false,
     slowFactor: 1,
     metadataFactor: 1,
@@ -99,7 +99,7 @@ export function createWorld(
     watch,
     metadata: new SimulatedMetadata(() => queue.nowMs),
     ledgers: new Map(),
-    lives: 0,
+    instances: 0,
     victim: null,
     faults: {},
     actions: { seed, only, taken },

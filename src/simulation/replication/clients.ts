@@ -8,13 +8,13 @@ import type { Draft, Fields } from '../../kafka/protocol/fields.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import { drawInteger, type Random } from '../../random/random.js';
 import { schedule, wholeTicks } from '../event-queue.js';
-import type { BrokerWorld, Life } from './broker-world.js';
+import type { BrokerWorld, Instance } from './broker-world.js';
 import { drawDelayMs } from './plan.js';
 import { deliver } from './turns.js';
 import { topicOf } from './watch.js';
 
 export interface Connection {
-  readonly life: Life;
+  readonly instance: Instance;
   readonly topicId: string;
   readonly leaderEpoch: number;
   lastArrivalMs: number;
@@ -45,25 +45,25 @@ export function connect(
   { topic, partition }: Target,
   last: Connection | null,
 ): Connection | null {
-  const image = seats[drawInteger(random, 0, seats.length)]?.life?.broker.image;
+  const image = seats[drawInteger(random, 0, seats.length)]?.instance?.broker.image;
   const info = image?.findPartition(topic, partition);
   if (image === undefined || info === undefined) return null;
   const { leader, leaderEpoch } = info;
-  const life = seats[leader - 1]?.life ?? null;
+  const instance = seats[leader - 1]?.instance ?? null;
   const topicId = topicIdOf(topicOf(image, topic));
   const isOld = topicId === last?.topicId && leaderEpoch < last.leaderEpoch;
-  return life === null || isOld ? null : { life, topicId, leaderEpoch, lastArrivalMs: 0, lastResponseMs: 0 };
+  return instance === null || isOld ? null : { instance, topicId, leaderEpoch, lastArrivalMs: 0, lastResponseMs: 0 };
 }
 
 /** For requests that any broker answers. Null if the chosen one is not running. */
 export function connectToAny({ seats }: BrokerWorld, random: Random): Connection | null {
-  const life = seats[drawInteger(random, 0, seats.length)]?.life ?? null;
-  return life === null ? null : { life, topicId: '', leaderEpoch: 0, lastArrivalMs: 0, lastResponseMs: 0 };
+  const instance = seats[drawInteger(random, 0, seats.length)]?.instance ?? null;
+  return instance === null ? null : { instance, topicId: '', leaderEpoch: 0, lastArrivalMs: 0, lastResponseMs: 0 };
 }
 
 /** Whether the connection broke, or has been silent for too long. */
-export function isOver({ queue }: BrokerWorld, { life }: Connection, askedAtMs: number): boolean {
-  return life.seat.life !== life || queue.nowMs - askedAtMs > REQUEST_TIMEOUT_MS;
+export function isOver({ queue }: BrokerWorld, { instance }: Connection, askedAtMs: number): boolean {
+  return instance.seat.instance !== instance || queue.nowMs - askedAtMs > REQUEST_TIMEOUT_MS;
 }
 
 export function ask<Asked extends Fields, Answer extends Fields>(
@@ -84,8 +84,8 @@ export function ask<Asked extends Fields, Answer extends Fields>(
     Math.max(lastMs, queue.nowMs + wholeTicks(drawDelayMs(random, plan.clientMs)));
   connection.lastArrivalMs = after(connection.lastArrivalMs);
   schedule(queue, connection.lastArrivalMs - queue.nowMs, () => {
-    deliver(world, connection.life, () => {
-      dispatch(connection.life.broker, { header: { ...HEADER, version }, ...request }, (answer) => {
+    deliver(world, connection.instance, () => {
+      dispatch(connection.instance.broker, { header: { ...HEADER, version }, ...request }, (answer) => {
         connection.lastResponseMs = after(connection.lastResponseMs);
         schedule(queue, connection.lastResponseMs - queue.nowMs, () => answered(answer as Draft<Answer>));
       });

@@ -18,13 +18,13 @@ import { FaultyDisk } from '../disk/faulty-disk.js';
 import { happenNext, schedule } from '../event-queue.js';
 import { countFault } from '../faults.js';
 import { happened } from '../world.js';
-import { createWorld, type BrokerWorld, type Life, type RunOptions } from './broker-world.js';
+import { createWorld, type BrokerWorld, type Instance, type RunOptions } from './broker-world.js';
 import { ask, connect, drawTarget } from './clients.js';
-import { publish, startLife } from './lives.js';
+import { publish, startInstance } from './broker-lifecycle.js';
 import { MessageFates, RETENTION_MS } from './message-fates.js';
 import { drawDelayMs, drawReplicationPlan, type ReplicationPlan } from './plan.js';
 import type { ReplicationResult } from './replication.js';
-import { deliver, endLife } from './turns.js';
+import { deliver, endInstance } from './turns.js';
 import { keyOf } from './watch.js';
 
 /** Keeps these numbers separate from those of actions. */
@@ -47,7 +47,9 @@ export function simulateHelpers(options: RunOptions): ReplicationResult {
   const checks = startCountingChecks();
   const random = randomOf(options.seed, HELPERS_PURPOSE);
   const fates = new MessageFates();
-  const world = createWorld(options, random, planOf(drawReplicationPlan(random)), (_, life) => fates.watch(life));
+  const world = createWorld(options, random, planOf(drawReplicationPlan(random)), (_, instance) =>
+    fates.watch(instance),
+  );
   const run = { world, fates, isCalling: false };
   const resultOf = (): ReplicationResult => {
     const { events, faults, traceDigest } = world;
@@ -55,7 +57,7 @@ export function simulateHelpers(options: RunOptions): ReplicationResult {
   };
   try {
     world.metadata.changed = () => publish(world);
-    for (const seat of world.seats) startLife(world, seat);
+    for (const seat of world.seats) startInstance(world, seat);
     for (const topic of world.plan.topics) world.metadata.apply('create_topic', topic);
     startActors(run);
     while (world.queue.nowMs < DURATION_MS && happenNext(world.queue));
@@ -114,9 +116,9 @@ function strike({ world }: Run, random: Random): string | null {
   const { seats, metadata, faults } = world;
   const seat = seats[drawInteger(random, 0, seats.length)];
   if (seat === undefined || seat.isEnding) return null;
-  if (seat.life !== null) {
+  if (seat.instance !== null) {
     countFault(faults, 'brokerKilled');
-    endLife(world, seat);
+    endInstance(world, seat);
     return `broker ${seat.id} is killed`;
   }
   const isWiped = drawChance(random, 0.4);
@@ -124,7 +126,7 @@ function strike({ world }: Run, random: Random): string | null {
     countFault(faults, 'brokerWiped');
     seat.disk = new FaultyDisk();
   }
-  startLife(world, seat);
+  startInstance(world, seat);
   const elected = metadata.apply('elect_leaders', { kind: 'unclean' });
   if ('value' in elected && (elected.value as unknown[]).length > 0) countFault(faults, 'uncleanElection');
   return `broker ${seat.id} starts${isWiped ? ' without its logs' : ''}, with an unclean election`;
@@ -161,7 +163,7 @@ function age(run: Run, ms: number, done: () => void): void {
     const topics = metadata.image.listTopics();
     const partitions = metadata.partitions();
     askLeaders(world, endsToAsk(partitions), (answers) => {
-      const found = agedTopics(topics, partitions, answers, (id) => id !== 0 && world.seats[id - 1]?.life !== null);
+      const found = agedTopics(topics, partitions, answers, (id) => id !== 0 && world.seats[id - 1]?.instance !== null);
       if (found === null) {
         schedule(world.queue, RETRY_MS, attempt);
         return;
@@ -186,7 +188,7 @@ function clear({ world, fates }: Run, done: () => void): void {
   const partitions = metadata.partitions();
   askLeaders(world, partitions, (committed) => {
     const ends = new Map(partitions.map((info, index) => [keyOf(world, info), committed[index] ?? 0]));
-    const remove = ({ broker, controlled }: Life, removed: () => void): void => {
+    const remove = ({ broker, controlled }: Instance, removed: () => void): void => {
       controlled.clear({ ends, groups: new Set(), producers: new Set() });
       for (const replica of broker.replicas) fates.checkCleared(replica, endOf(replica, ends));
       removed();
@@ -205,7 +207,7 @@ function endOf({ state, leadership, log, isWhole }: Replica, ends: ReadonlyMap<s
 
 function askLeaders(world: BrokerWorld, asked: readonly LogEnd[], done: (answers: (number | null)[]) => void): void {
   const answers = asked.map((): number | null => null);
-  const answer = ({ broker }: Life, answered: () => void): void => {
+  const answer = ({ broker }: Instance, answered: () => void): void => {
     for (const [index, end] of asked.entries()) answers[index] = findLogEnd(broker, end) ?? answers[index] ?? null;
     answered();
   };
@@ -215,16 +217,22 @@ function askLeaders(world: BrokerWorld, asked: readonly LogEnd[], done: (answers
 }
 
 /** Runs `work` on every broker once it has the current metadata. A broker that ends meanwhile is not waited for. */
-function onAllBrokers(world: BrokerWorld, work: (life: Life, done: () => void) => void, done: () => void): void {
+function onAllBrokers(
+  world: BrokerWorld,
+  work: (instance: Instance, done: () => void) => void,
+  done: () => void,
+): void {
   const { index } = world.metadata;
-  const open = new Set(world.seats.flatMap(({ life }) => life ?? []));
+  const open = new Set(world.seats.flatMap(({ instance }) => instance ?? []));
   publish(world);
-  for (const life of open) {
-    const { broker } = life;
-    deliver(world, life, () => broker.awaitImage(broker.reaching(index), () => work(life, () => open.delete(life))));
+  for (const instance of open) {
+    const { broker } = instance;
+    deliver(world, instance, () =>
+      broker.awaitImage(broker.reaching(index), () => work(instance, () => open.delete(instance))),
+    );
   }
   const look = (): void => {
-    if ([...open].some((life) => life.seat.life === life)) schedule(world.queue, RETRY_MS, look);
+    if ([...open].some((instance) => instance.seat.instance === instance)) schedule(world.queue, RETRY_MS, look);
     else done();
   };
   look();

@@ -24,10 +24,14 @@ export class Ledger {
   }
 
   /** `life` identifies the broker incarnation that appends under this leader epoch. */
-  noteWriter(epoch: number, life: number): void {
-    const known = this.#writers.get(epoch) ?? life;
-    demand(known === life, 'one writer a leader epoch', () => `${this.#name}: two brokers write under epoch ${epoch}`);
-    this.#writers.set(epoch, life);
+  noteWriter(epoch: number, instanceId: number): void {
+    const known = this.#writers.get(epoch) ?? instanceId;
+    demand(
+      known === instanceId,
+      'one writer a leader epoch',
+      () => `${this.#name}: two brokers write under epoch ${epoch}`,
+    );
+    this.#writers.set(epoch, instanceId);
   }
 
   commit(placed: PlacedBatch, nowMs: number): void {

@@ -5,30 +5,30 @@ import { schedule, wholeTicks } from '../event-queue.js';
 import { drawChance } from '../../random/random.js';
 import { countFault } from '../faults.js';
 import { happened } from '../world.js';
-import type { BrokerWorld, Life, Link } from './broker-world.js';
+import type { BrokerWorld, Instance, Link } from './broker-world.js';
 import { drawDelayMs } from './plan.js';
 import { deliver } from './turns.js';
 
 const HELD_FACTOR = 100;
 
 /** Each of the two brokers learns of the new link at its own time. */
-export function linkLives(world: BrokerWorld, one: Life, other: Life): void {
+export function linkInstances(world: BrokerWorld, one: Instance, other: Instance): void {
   const link: Link = { number: world.queue.scheduled, isCut: false, lastArrivalMs: new Map() };
-  for (const [life, peer] of [
+  for (const [instance, peer] of [
     [one, other],
     [other, one],
   ] as const) {
-    arriveInOrder(world, link, life, () => {
-      if ((life.links.get(peer.seat.id)?.number ?? -1) > link.number) return;
-      life.links.set(peer.seat.id, link);
-      life.broker.meet(peer.seat.id);
+    arriveInOrder(world, link, instance, () => {
+      if ((instance.links.get(peer.seat.id)?.number ?? -1) > link.number) return;
+      instance.links.set(peer.seat.id, link);
+      instance.broker.meet(peer.seat.id);
     });
   }
 }
 
-export function sendToBroker(world: BrokerWorld, from: Life, id: number, message: PeerMessage): void {
+export function sendToBroker(world: BrokerWorld, from: Instance, id: number, message: PeerMessage): void {
   const link = from.links.get(id);
-  const to = world.seats[id - 1]?.life ?? null;
+  const to = world.seats[id - 1]?.instance ?? null;
   if (link === undefined || to === null || !link.lastArrivalMs.has(to)) return;
   if (link.isCut) {
     countFault(world.faults, 'brokerMessageCut');
@@ -41,7 +41,7 @@ export function sendToBroker(world: BrokerWorld, from: Life, id: number, message
   });
 }
 
-function arriveInOrder(world: BrokerWorld, { lastArrivalMs }: Link, to: Life, arrive: () => void): void {
+function arriveInOrder(world: BrokerWorld, { lastArrivalMs }: Link, to: Instance, arrive: () => void): void {
   const { queue, plan, random } = world;
   const isHeld = world.phase === 'faults' && drawChance(random, plan.heldRate);
   if (isHeld) countFault(world.faults, 'brokerMessageHeld');
@@ -52,12 +52,12 @@ function arriveInOrder(world: BrokerWorld, { lastArrivalMs }: Link, to: Life, ar
 }
 
 /** Messages in flight still arrive. Later ones are lost until there is a new link. */
-export function cutLink(one: Life, other: Life): void {
+export function cutLink(one: Instance, other: Instance): void {
   const link = one.links.get(other.seat.id);
   if (link !== undefined) link.isCut = true;
 }
 
 export function linkAgain(world: BrokerWorld, one: number, other: number): void {
-  const [first, second] = [one, other].map((id) => must(world.seats[id - 1], 'a broker').life);
-  if (first && second) linkLives(world, first, second);
+  const [first, second] = [one, other].map((id) => must(world.seats[id - 1], 'a broker').instance);
+  if (first && second) linkInstances(world, first, second);
 }

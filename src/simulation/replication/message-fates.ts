@@ -5,7 +5,7 @@ import type { Replica } from '../../broker/replication/replica.js';
 import { readStoredRecords } from '../../kafka/protocol/stored-records.js';
 import { demand } from '../checks/violation.js';
 import { batchesOf } from './batches.js';
-import type { Life } from './broker-world.js';
+import type { Instance } from './broker-world.js';
 
 /** The retention time of messages and of tombstones. It is far longer than a run. */
 export const RETENTION_MS = 1_000_000_000;
@@ -94,7 +94,7 @@ export class MessageFates {
   }
 
   /** A leader loses messages only by its own decision, so its log is compared with what it had before. */
-  watch({ broker }: Life): void {
+  watch({ broker }: Instance): void {
     for (const replica of broker.replicas) {
       const { leadership, log } = replica;
       if (leadership === null) continue;

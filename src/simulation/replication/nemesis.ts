@@ -7,11 +7,11 @@ import { changesDisk, FaultyDisk } from '../disk/faulty-disk.js';
 import { schedule } from '../event-queue.js';
 import { countFault } from '../faults.js';
 import { happened, log } from '../world.js';
-import { isQuiet, type BrokerWorld, type Life, type Seat } from './broker-world.js';
+import { isQuiet, type BrokerWorld, type Instance, type Seat } from './broker-world.js';
 import { cutLink, linkAgain } from './links.js';
-import { LOG_FOLDER, startLife } from './lives.js';
+import { LOG_FOLDER, startInstance } from './broker-lifecycle.js';
 import { BROKER_FAULTS, drawDelayMs, type BrokerFault } from './plan.js';
-import { endLife, resumeLife } from './turns.js';
+import { endInstance, resumeInstance } from './turns.js';
 import { topicOf } from './watch.js';
 
 const MAX_CALLS = 30;
@@ -64,21 +64,21 @@ function afterFault(world: BrokerWorld, seat: Seat, random: Random, undo: () => 
 }
 
 function strike(world: BrokerWorld, fault: BrokerFault, seat: Seat, random: Random): void {
-  const { life } = seat;
+  const { instance } = seat;
   if (fault === 'recreateTopic') {
     recreateTopic(world, random);
     return;
   }
-  if (life === null) return;
+  if (instance === null) return;
   switch (fault) {
     case 'kill':
     case 'wipe':
       countFault(world.faults, fault === 'kill' ? 'brokerKilled' : 'brokerWiped');
-      endLife(world, seat);
+      endInstance(world, seat);
       startLater(world, seat, random, fault === 'wipe');
       return;
     case 'damage':
-      endLife(world, seat);
+      endInstance(world, seat);
       damageFiles(world, seat, random);
       startLater(world, seat, random, false);
       return;
@@ -90,7 +90,7 @@ function strike(world: BrokerWorld, fault: BrokerFault, seat: Seat, random: Rand
       startLater(world, seat, random, false);
       return;
     case 'pause':
-      pause(world, life, random);
+      pause(world, instance, random);
       return;
     case 'slowBroker':
     case 'lateMetadata':
@@ -98,7 +98,7 @@ function strike(world: BrokerWorld, fault: BrokerFault, seat: Seat, random: Rand
       return;
     case 'cutLink':
     case 'isolate':
-      cut(world, life, fault, random);
+      cut(world, instance, fault, random);
       return;
     case 'flap':
       flap(world, random, drawInteger(random, 1, MAX_FLAPS));
@@ -117,13 +117,13 @@ function strike(world: BrokerWorld, fault: BrokerFault, seat: Seat, random: Rand
  */
 function startLater(world: BrokerWorld, seat: Seat, random: Random, isWiped: boolean): void {
   afterFault(world, seat, random, () => {
-    if (seat.life !== null) seat.disk.interfere = null;
+    if (seat.instance !== null) seat.disk.interfere = null;
     else if (!seat.isEnding) {
       if (isWiped && world.victim === null && !isLastInSync(world, seat)) {
         seat.disk = new FaultyDisk();
         seat.highWatermarks.clear();
       }
-      startLife(world, seat);
+      startInstance(world, seat);
     } else startLater(world, seat, random, isWiped);
   });
 }
@@ -131,13 +131,13 @@ function startLater(world: BrokerWorld, seat: Seat, random: Random, isWiped: boo
 /** Restarts all brokers as when the process ends: no broker is fenced, and each leader leads again. */
 function restartAll(world: BrokerWorld, damaged: Seat, random: Random): void {
   countFault(world.faults, 'allBrokersRestarted');
-  const running = world.seats.filter(({ life }) => life !== null);
+  const running = world.seats.filter(({ instance }) => instance !== null);
   for (const seat of running) {
-    seat.life = null;
+    seat.instance = null;
     seat.disk.endProcess();
   }
   if (world.plan.faultWeights.damage > 0) damageFiles(world, damaged, random);
-  for (const seat of running) startLife(world, seat);
+  for (const seat of running) startInstance(world, seat);
 }
 
 function isFenced({ metadata }: BrokerWorld, id: number): boolean {
@@ -163,14 +163,14 @@ function killAtDiskCall({ disk }: Seat, random: Random): void {
  * A long pause looks like the end of the broker. Others become leaders, and the broker learns of that when it
  * continues.
  */
-function pause(world: BrokerWorld, life: Life, random: Random): void {
-  const { id } = life.seat;
+function pause(world: BrokerWorld, instance: Instance, random: Random): void {
+  const { id } = instance.seat;
   countFault(world.faults, 'brokerPaused');
-  life.waiting ??= [];
+  instance.waiting ??= [];
   if (drawChance(random, FENCE_RATE)) fence(world, id);
-  afterFault(world, life.seat, random, () => {
-    resumeLife(world, life);
-    if (life.seat.life === life) unfence(world, id);
+  afterFault(world, instance.seat, random, () => {
+    resumeInstance(world, instance);
+    if (instance.seat.instance === instance) unfence(world, id);
   });
 }
 
@@ -196,11 +196,13 @@ function slowDown(world: BrokerWorld, seat: Seat, fault: 'slowBroker' | 'lateMet
   });
 }
 
-function cut(world: BrokerWorld, life: Life, fault: 'cutLink' | 'isolate', random: Random): void {
-  const others = world.seats.filter((seat) => seat !== life.seat && (fault === 'isolate' || drawChance(random, 0.5)));
-  for (const other of others) if (other.life !== null) cutLink(life, other.life);
-  afterFault(world, life.seat, random, () => {
-    for (const other of others) linkAgain(world, life.seat.id, other.id);
+function cut(world: BrokerWorld, instance: Instance, fault: 'cutLink' | 'isolate', random: Random): void {
+  const others = world.seats.filter(
+    (seat) => seat !== instance.seat && (fault === 'isolate' || drawChance(random, 0.5)),
+  );
+  for (const other of others) if (other.instance !== null) cutLink(instance, other.instance);
+  afterFault(world, instance.seat, random, () => {
+    for (const other of others) linkAgain(world, instance.seat.id, other.id);
   });
 }
 
@@ -208,11 +210,11 @@ function cut(world: BrokerWorld, life: Life, fault: 'cutLink' | 'isolate', rando
 function flap(world: BrokerWorld, random: Random, times: number): void {
   const partitions = world.metadata.partitions();
   const { leader = 0 } = partitions[drawInteger(random, 0, partitions.length)] ?? {};
-  if ((world.seats[leader - 1]?.life ?? null) === null) return;
+  if ((world.seats[leader - 1]?.instance ?? null) === null) return;
   countFault(world.faults, 'quickElection');
   fence(world, leader);
   schedule(world.queue, drawDelayMs(random, world.plan.metadataMs), () => {
-    if ((world.seats[leader - 1]?.life ?? null) !== null) unfence(world, leader);
+    if ((world.seats[leader - 1]?.instance ?? null) !== null) unfence(world, leader);
     if (times > 1) flap(world, random, times - 1);
   });
 }

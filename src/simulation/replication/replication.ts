@@ -20,7 +20,7 @@ import { createWorld, type BrokerWorld, type RunOptions } from './broker-world.j
 import { ask, connect } from './clients.js';
 import { createConsumer, startConsumers, type Consumer } from './consumers.js';
 import { linkAgain } from './links.js';
-import { LOG_FOLDER, publish, startLife } from './lives.js';
+import { LOG_FOLDER, publish, startInstance } from './broker-lifecycle.js';
 import { startBrokerNemesis, unfence } from './nemesis.js';
 import { drawReplicationPlan } from './plan.js';
 import { createProducer, startProducers, type Producer } from './producers.js';
@@ -32,7 +32,7 @@ import {
   startTransactors,
   type Transactor,
 } from './transactors.js';
-import { resumeLife } from './turns.js';
+import { resumeInstance } from './turns.js';
 import { checkInSync, keyOf, ledgerOf, replicaOf, watchReplicas } from './watch.js';
 
 export interface ReplicationOptions extends RunOptions {
@@ -107,7 +107,7 @@ function start({ world, producers, consumers, transactors, shareGroup }: Cast): 
     publish(world);
     checkInSync(world);
   };
-  for (const seat of seats) startLife(world, seat);
+  for (const seat of seats) startInstance(world, seat);
   for (const topic of plan.topics) metadata.apply('create_topic', topic);
   startProducers(world, producers);
   startConsumers(world, consumers);
@@ -170,7 +170,7 @@ function healAll(world: BrokerWorld): void {
     seat.slowFactor = 1;
     seat.metadataFactor = 1;
     seat.disk.interfere = null;
-    if (seat.life !== null) resumeLife(world, seat.life);
+    if (seat.instance !== null) resumeInstance(world, seat.instance);
   }
   for (const one of seats) for (const other of seats) if (one.id < other.id) linkAgain(world, one.id, other.id);
   // Messages to slow brokers may take longer than this.
@@ -180,8 +180,8 @@ function healAll(world: BrokerWorld): void {
 /** Unfences the running brokers, and starts the others. */
 function bringBack(world: BrokerWorld): void {
   for (const seat of world.seats) {
-    if (seat.life !== null) unfence(world, seat.id);
-    else if (!seat.isEnding) startLife(world, seat);
+    if (seat.instance !== null) unfence(world, seat.id);
+    else if (!seat.isEnding) startInstance(world, seat);
   }
 }
 
@@ -189,9 +189,9 @@ function bringBack(world: BrokerWorld): void {
 function* unsettled({ world, producers, consumers, transactors }: Cast): Generator<string, void, void> {
   for (const { id, waiting } of producers) if (waiting.length > 0) yield `producer ${id} waits for ${waiting.length}`;
   yield* openTransactions(transactors);
-  for (const { id, life } of world.seats) {
+  for (const { id, instance } of world.seats) {
     const parts = ['brokers', 'topics', 'settings'] as const;
-    if (parts.some((part) => life?.broker.image[part] !== world.metadata.image[part]))
+    if (parts.some((part) => instance?.broker.image[part] !== world.metadata.image[part]))
       yield `broker ${id} has old metadata`;
   }
   for (const info of world.metadata.partitions()) yield* unsettledReplicas(world, info);
@@ -214,12 +214,12 @@ function* unsettledReplicas(world: BrokerWorld, info: PartitionInfo): Generator<
 }
 
 function checkFolders({ seats, metadata }: BrokerWorld): void {
-  for (const { id, disk, life } of seats) {
+  for (const { id, disk, instance } of seats) {
     const known = metadata.partitions().filter(({ replicas }) => replicas.includes(id)).length;
     // One other file lists all logs of the broker.
     const folders = disk.list(LOG_FOLDER).filter((name) => !name.startsWith('logs.'));
     demand(
-      folders.length <= known || life === null,
+      folders.length <= known || instance === null,
       'no log outlives its topic',
       () => `broker ${id} has ${folders.join()} and ${known} replicas`,
     );

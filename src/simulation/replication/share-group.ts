@@ -112,9 +112,10 @@ export class ShareGroup {
     if (last !== null && last.askedAtMs !== null && !isOver(world, last.connection, last.askedAtMs)) return;
     const connection = connect(world, random, member.target, last?.connection ?? null);
     if (connection === null) return;
-    const { life, topicId } = connection;
-    if (leadsWithoutSettings(life, member.target)) return;
-    const goesOn = last?.askedAtMs === null && last.connection.life === life && last.connection.topicId === topicId;
+    const { instance, topicId } = connection;
+    if (leadsWithoutSettings(instance, member.target)) return;
+    const goesOn =
+      last?.askedAtMs === null && last.connection.instance === instance && last.connection.topicId === topicId;
     const memberId = `m${(this.#sessions += 1)}`;
     member.session = goesOn ? last : { memberId, connection, held: [], epoch: OPENING_EPOCH, askedAtMs: null };
     this.#ask(member, member.session, random);
@@ -159,7 +160,7 @@ export class ShareGroup {
   #begin({ topic, partition }: Target, session: Session): () => Exchange {
     const { queue } = this.#world;
     const epochNow = (): number =>
-      session.connection.life.broker.image.findPartition(topic, partition)?.leaderEpoch ?? -1;
+      session.connection.instance.broker.image.findPartition(topic, partition)?.leaderEpoch ?? -1;
     const sentAtMs = queue.nowMs;
     const firstEpoch = epochNow();
     session.askedAtMs = sentAtMs;
@@ -190,7 +191,7 @@ export class ShareGroup {
 }
 
 /** As in Kafka, a leader that has not received the group's settings yet would skip the messages that it has. */
-function leadsWithoutSettings({ broker, seat }: Connection['life'], { topic, partition }: Target): boolean {
+function leadsWithoutSettings({ broker, seat }: Connection['instance'], { topic, partition }: Target): boolean {
   const leads = broker.image.findPartition(topic, partition)?.leader === seat.id;
   return leads && ownText(broker, GROUP_ID, 'share.auto.offset.reset') === undefined;
 }

@@ -7,64 +7,64 @@ import { schedule } from '../event-queue.js';
 import { countFault } from '../faults.js';
 import { DiskCrash } from '../disk/faulty-disk.js';
 import { happened, log } from '../world.js';
-import type { BrokerWorld, Life, Seat } from './broker-world.js';
+import type { BrokerWorld, Instance, Seat } from './broker-world.js';
 import { drawDelayMs } from './plan.js';
 
 /** Delivers an input to this broker incarnation, after all earlier ones. Does nothing once it has ended. */
-export function deliver(world: BrokerWorld, life: Life, input: () => void): void {
-  if (life.seat.life !== life) return;
-  if (life.waiting === null) {
-    take(world, life, 'input', input);
-    if (!life.isFlushDue) flushSoon(world, life);
-  } else life.waiting.push(input);
+export function deliver(world: BrokerWorld, instance: Instance, input: () => void): void {
+  if (instance.seat.instance !== instance) return;
+  if (instance.waiting === null) {
+    take(world, instance, 'input', input);
+    if (!instance.isFlushDue) flushSoon(world, instance);
+  } else instance.waiting.push(input);
 }
 
-function take(world: BrokerWorld, life: Life, kind: 'input' | 'flush', input: () => void): void {
+function take(world: BrokerWorld, instance: Instance, kind: 'input' | 'flush', input: () => void): void {
   try {
     input();
-    world.watch(world, life, kind === 'flush');
+    world.watch(world, instance, kind === 'flush');
   } catch (error) {
     if (!(error instanceof DiskCrash)) throw error;
     countFault(world.faults, 'brokerKilledAtDiskCall');
-    endLife(world, life.seat);
+    endInstance(world, instance.seat);
   }
 }
 
 /** Everything that arrives at the same time belongs to one turn. */
-function flushSoon(world: BrokerWorld, life: Life): void {
-  life.isFlushDue = true;
+function flushSoon(world: BrokerWorld, instance: Instance): void {
+  instance.isFlushDue = true;
   schedule(world.queue, 0, () => {
-    life.isFlushDue = false;
-    flush(world, life);
+    instance.isFlushDue = false;
+    flush(world, instance);
   });
 }
 
-function flush(world: BrokerWorld, life: Life): void {
-  if (life.seat.life !== life || life.waiting !== null) return;
-  take(world, life, 'flush', () => {
-    const wakesAtMs = life.broker.flush();
-    if (wakesAtMs === life.wakesAtMs) return;
-    life.wakesAtMs = wakesAtMs;
+function flush(world: BrokerWorld, instance: Instance): void {
+  if (instance.seat.instance !== instance || instance.waiting !== null) return;
+  take(world, instance, 'flush', () => {
+    const wakesAtMs = instance.broker.flush();
+    if (wakesAtMs === instance.wakesAtMs) return;
+    instance.wakesAtMs = wakesAtMs;
     schedule(world.queue, Math.max(0, wakesAtMs - world.queue.nowMs), () => {
-      if (life.wakesAtMs === wakesAtMs) flush(world, life);
+      if (instance.wakesAtMs === wakesAtMs) flush(world, instance);
     });
   });
 }
 
-export function resumeLife(world: BrokerWorld, life: Life): void {
-  const waiting = life.waiting ?? [];
-  life.waiting = null;
-  for (const input of waiting) deliver(world, life, input);
-  flushSoon(world, life);
+export function resumeInstance(world: BrokerWorld, instance: Instance): void {
+  const waiting = instance.waiting ?? [];
+  instance.waiting = null;
+  for (const input of waiting) deliver(world, instance, input);
+  flushSoon(world, instance);
 }
 
 /**
  * Ends a broker like the end of its thread: written data survives. Other brokers take over its partitions once the
  * cluster notices. If it never does, the next incarnation takes over the registration.
  */
-export function endLife(world: BrokerWorld, seat: Seat): void {
-  if (seat.life === null) return;
-  seat.life = null;
+export function endInstance(world: BrokerWorld, seat: Seat): void {
+  if (seat.instance === null) return;
+  seat.instance = null;
   seat.disk.endProcess();
   happened(world, 'brokerEnds', seat.id, 0);
   log(world, () => `broker ${seat.id} ends`);

@@ -8,7 +8,7 @@ import { topicIdOf } from '../../metadata/topic-id.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
 import { demand } from '../checks/violation.js';
 import { batchesOf, messagesIn, splitBatches, type Message } from './batches.js';
-import type { BrokerWorld, Life, Seat } from './broker-world.js';
+import type { BrokerWorld, Instance, Seat } from './broker-world.js';
 import { mayBeGone, type LastMessage } from './last-messages.js';
 import { Ledger } from './ledger.js';
 
@@ -32,17 +32,17 @@ export function ledgerOf({ ledgers }: BrokerWorld, key: PartitionKey): Ledger {
   return known;
 }
 
-export function watchReplicas(world: BrokerWorld, life: Life, hasFlushed: boolean): void {
-  const { broker } = life;
+export function watchReplicas(world: BrokerWorld, instance: Instance, hasFlushed: boolean): void {
+  const { broker } = instance;
   for (const info of broker.image.listTopics()) {
     for (let partition = 0; partition < info.numPartitions; partition += 1) {
       const replica = broker.replicaOf(info, partition);
-      if (replica === undefined || isKnownAsDamaged(world, life.seat, replica)) continue;
-      if (!seenOf.has(replica.log)) checkRestored(life.seat, replica);
+      if (replica === undefined || isKnownAsDamaged(world, instance.seat, replica)) continue;
+      if (!seenOf.has(replica.log)) checkRestored(instance.seat, replica);
       checkTruncated(replica);
-      watch(world, life, replica);
-      if (replica.leadership === null) life.seat.highWatermarks.delete(replica.state.key);
-      else if (hasFlushed) watchCommit(life, replica);
+      watch(world, instance, replica);
+      if (replica.leadership === null) instance.seat.highWatermarks.delete(replica.state.key);
+      else if (hasFlushed) watchCommit(instance, replica);
     }
   }
 }
@@ -51,7 +51,7 @@ export function watchReplicas(world: BrokerWorld, life: Life, hasFlushed: boolea
 function isKnownAsDamaged(world: BrokerWorld, seat: Seat, replica: Replica): boolean {
   const { log, state, isDamaged } = replica;
   if (seat !== world.victim) return false;
-  const { logs } = must(seat.life, 'the life of a replica').broker;
+  const { logs } = must(seat.instance, 'the life of a replica').broker;
   if (!seenOf.has(log)) logs.attempt(replica, () => log.segments.map((each) => each.readFrom(0, 1)));
   if (!isDamaged && !logs.broken.has(state.key)) return false;
   seat.highWatermarks.delete(state.key);
@@ -59,7 +59,7 @@ function isKnownAsDamaged(world: BrokerWorld, seat: Seat, replica: Replica): boo
 }
 
 /** A leader whose followers are all fenced waits for nobody. */
-function watchCommit({ seat, broker }: Life, { state, highWatermark, log }: Replica): void {
+function watchCommit({ seat, broker }: Instance, { state, highWatermark, log }: Replica): void {
   seat.highWatermarks.set(state.key, highWatermark);
   const isAlone = state.replicas.every((id) => id === seat.id || broker.image.brokers.get(id)?.status !== 'alive');
   if (!isAlone || state.minInsyncReplicas > 1) return;
@@ -87,10 +87,10 @@ function checkRestored({ id, highWatermarks }: Seat, { state, highWatermark, log
   );
 }
 
-function watch(world: BrokerWorld, life: Life, replica: Replica): void {
+function watch(world: BrokerWorld, instance: Instance, replica: Replica): void {
   const { log, leadership, highWatermark, state } = replica;
   const ledger = ledgerOf(world, state.key);
-  if (leadership !== null) ledger.noteWriter(leadership.epoch, life.number);
+  if (leadership !== null) ledger.noteWriter(leadership.epoch, instance.number);
   // Also for a log that was just opened, since its broker may have been wiped.
   const isShorter = log.endOffset < (seenOf.get(log)?.endOffset ?? Number.POSITIVE_INFINITY);
   const seen = inspect(log);
@@ -105,13 +105,13 @@ function watch(world: BrokerWorld, life: Life, replica: Replica): void {
       demand(
         isr.length >= needed,
         'committed by enough replicas',
-        () => `${state.key}: broker ${life.seat.id} commits with the ISR ${isr.join()} where ${needed} are needed`,
+        () => `${state.key}: broker ${instance.seat.id} commits with the ISR ${isr.join()} where ${needed} are needed`,
       );
       for (const placed of batchesOf(log, ledger.endOffset, highWatermark)) {
         ledger.commit(placed, world.queue.nowMs);
       }
     }
-    checkAgrees(world, replica, life.seat.id, highWatermark);
+    checkAgrees(world, replica, instance.seat.id, highWatermark);
   }
   seen.highWatermark = highWatermark;
 }
@@ -185,7 +185,7 @@ export function checkInSync(world: BrokerWorld): void {
 
 /** Undefined if the broker is not running, or has not learned of the partition. */
 export function replicaOf({ seats, metadata }: BrokerWorld, id: number, info: PartitionInfo): Replica | undefined {
-  return seats[id - 1]?.life?.broker.replicaOf(topicOf(metadata.image, info.topic), info.partition);
+  return seats[id - 1]?.instance?.broker.replicaOf(topicOf(metadata.image, info.topic), info.partition);
 }
 
 export function keyOf({ metadata }: BrokerWorld, { topic, partition }: PartitionInfo): PartitionKey {

@@ -42,7 +42,8 @@ test('existing partitions and those of unanswered requests count against the lim
   const network = new BrokerNetwork(1);
   network.createTopic('t', 1);
   network.settle();
-  const reserve = (): PartitionReservation => new PartitionReservation(must(network.lives.get(1), 'a broker').broker);
+  const reserve = (): PartitionReservation =>
+    new PartitionReservation(must(network.instances.get(1), 'a broker').broker);
   const others = Array.from({ length: MAX_CLUSTER_PARTITIONS / MAX_REQUEST_PARTITIONS - 1 }, reserve);
   for (const other of others) assert.is(other.take(MAX_REQUEST_PARTITIONS), null);
   assert.match(reserve().take(MAX_REQUEST_PARTITIONS)?.errorMessage ?? '', /The cluster can have at most/);

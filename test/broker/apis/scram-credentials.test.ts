@@ -29,7 +29,7 @@ function createScene() {
   network.settle();
   return {
     network,
-    image: () => must(network.lives.get(2), 'a broker').broker.image,
+    image: () => must(network.instances.get(2), 'a broker').broker.image,
     alter: (upsertions: ReturnType<typeof passwordOf>[], deletions: { name: string; mechanism: number }[] = []) => {
       const { results } = network.ask(1, alterUserScramCredentials, { deletions, upsertions });
       return results.map(({ user, errorCode }) => [user, errorCode]);

@@ -24,7 +24,7 @@ class Partition extends BrokerNetwork {
     this.createTopic('t', brokers, 2, { segmentBytes: 220 });
     this.settle();
     this.leader = this.leaderOf('t');
-    this.followers = [...this.lives.keys()].filter((id) => id !== this.leader);
+    this.followers = [...this.instances.keys()].filter((id) => id !== this.leader);
     this.write(ALL.slice(0, 4));
     this.older = this.disk(this.leader).copyFolder('logs');
     this.write(ALL.slice(4));
@@ -74,17 +74,17 @@ class Partition extends BrokerNetwork {
   }
 
   get problems(): string {
-    return [...this.lives.keys()].flatMap((id) => this.broker(id).problems).join('\n');
+    return [...this.instances.keys()].flatMap((id) => this.broker(id).problems).join('\n');
   }
 
   assertWhole(expected = ALL): void {
     assert.is(this.read(), expected);
     assert.is(this.write('j'), ErrorCode.NONE);
-    for (const id of this.lives.keys()) {
+    for (const id of this.instances.keys()) {
       const replica = must(this.replica(id, 't'), 'a replica');
       assert.equal(
         [[...contentsOf(replica).values()].join(''), replica.state.isr.length],
-        [`${expected}j`, this.lives.size],
+        [`${expected}j`, this.instances.size],
       );
     }
     assert.match(

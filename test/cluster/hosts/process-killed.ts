@@ -11,7 +11,7 @@ import { withDataDir } from '../../support/data-dirs.js';
 
 const program = fileURLToPath(new URL('../../support/writing-process.js', import.meta.url));
 
-interface Life {
+interface Instance {
   readonly found: readonly string[];
   readonly acknowledged: readonly string[];
   readonly exitCode: number | null;
@@ -19,7 +19,7 @@ interface Life {
 }
 
 /** One life of the process. It is killed after this many acknowledgements, or ends by itself where that is null. */
-function live(dataDir: string, round: number, killAfter: number | null): Promise<Life> {
+function live(dataDir: string, round: number, killAfter: number | null): Promise<Instance> {
   return new Promise((resolve, reject) => {
     const words = [program, dataDir, String(round), killAfter === null ? 'last' : ''];
     const child = spawn(process.execPath, words, { stdio: ['ignore', 'pipe', 'pipe'] });
@@ -48,16 +48,16 @@ export async function killProcessUnderLoad(kills: number): Promise<number> {
   await withDataDir(async (dataDir) => {
     for (let round = 1; round <= kills + 1; round += 1) {
       const killAfter = round > kills ? null : 20 + ((round * 37) % 160);
-      const life = await withDeadline(`life ${round}`, 60_000, live(dataDir, round, killAfter));
-      const found = new Set(life.found);
+      const instance = await withDeadline(`life ${round}`, 60_000, live(dataDir, round, killAfter));
+      const found = new Set(instance.found);
       const missing = [...acknowledged].filter((name) => !found.has(name));
-      assert.equal(missing, [], `missing at the start of life ${round}; ${life.errors}`);
-      const unknown = life.found.filter((name) => !(Number(name.split('-')[1]) < round));
+      assert.equal(missing, [], `missing at the start of life ${round}; ${instance.errors}`);
+      const unknown = instance.found.filter((name) => !(Number(name.split('-')[1]) < round));
       assert.equal(unknown, [], 'nothing is there before it was asked for');
-      assert.is(life.errors, '');
-      if (killAfter === null) assert.is(life.exitCode, 0);
-      else assert.ok(life.acknowledged.length >= killAfter, `life ${round} ended by itself`);
-      for (const name of life.acknowledged) acknowledged.add(name);
+      assert.is(instance.errors, '');
+      if (killAfter === null) assert.is(instance.exitCode, 0);
+      else assert.ok(instance.acknowledged.length >= killAfter, `life ${round} ended by itself`);
+      for (const name of instance.acknowledged) acknowledged.add(name);
     }
   });
   assert.ok(acknowledged.size > kills * 20, `${acknowledged.size} acknowledged`);

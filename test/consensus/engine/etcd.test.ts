@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { MessageChannel } from 'node:worker_threads';
 import { must } from '../../../src/errors/assert.js';
 import type { EtcdLogControl, EtcdLogConfigMessage } from '../../../src/etcd/etcd-messages.js';
-import { createActorSystem, nextLife, type Actor } from '../../../src/runtime/actor-system.js';
+import { createActorSystem, nextInstance, type Actor } from '../../../src/runtime/actor-system.js';
 import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../../support/etcd/etcd-cluster.js';
 import { engineContract } from './contract.js';
 import { type Ground, type RunningEngine, TRAILING_ENTRIES } from './ground.js';
@@ -34,7 +34,7 @@ class EtcdGround implements Ground {
     const access = { endpoints: this.#cluster.endpoints, prefix: this.#prefix, ...nobody };
     const actor = this.#system.spawn<EtcdLogControl>({
       kind: 'etcd-log',
-      life: nextLife(),
+      instanceId: nextInstance(),
       labels: {},
       config: { access, tls: null, log } satisfies EtcdLogConfigMessage,
       ports: { host: host.port2, store: store.port2 },

@@ -8,7 +8,7 @@ import type { RaftStatus } from '../../../src/consensus/raft/status.js';
 import { createFilesInMemory } from '../../../src/consensus/storage/node-memory.js';
 import { PROTOCOL_VERSION, type Hello } from '../../../src/consensus/transport/messages.js';
 import type { RaftNodeControl, TransportLinkControl } from '../../../src/ports/messages.js';
-import { createActorSystem, nextLife, type Actor } from '../../../src/runtime/actor-system.js';
+import { createActorSystem, nextInstance, type Actor } from '../../../src/runtime/actor-system.js';
 import { eventually } from '../../support/deadline.js';
 import { engineContract } from './contract.js';
 import { TRAILING_ENTRIES, type Ground, type RunningEngine } from './ground.js';
@@ -72,12 +72,12 @@ class RaftGround implements Ground {
 
   #start(id: number, bootstrap: (hello: Hello) => Configuration): Node {
     const member = { id, incarnation: randomUUID() };
-    const hello = { clusterId: this.#clusterId, protocolVersion: PROTOCOL_VERSION, member, life: nextLife() };
+    const hello = { clusterId: this.#clusterId, protocolVersion: PROTOCOL_VERSION, member, instanceId: nextInstance() };
     const host = new MessageChannel();
     const store = new MessageChannel();
     const actor = this.#system.spawn<RaftNodeControl>({
       kind: 'raft-node',
-      life: hello.life,
+      instanceId: hello.instanceId,
       labels: { node: id },
       config: {
         hello,
@@ -98,7 +98,7 @@ class RaftGround implements Ground {
   async #link(...ends: readonly [Node, Node]): Promise<void> {
     const link = this.#system.spawn<TransportLinkControl>({
       kind: 'transport-link',
-      life: nextLife(),
+      instanceId: nextInstance(),
       labels: {},
       config: { ends: ends.map(({ hello }) => hello.member.id), seed: 1 },
       ports: {},

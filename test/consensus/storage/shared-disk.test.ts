@@ -121,7 +121,7 @@ test('a log continues in the next life, and its memory does not grow with compac
   const options = () => ({ disk: createSharedDisk(memory), folder: 'n', identity, durability: 'memory' }) as const;
   createLogFiles(options());
   let last = 0;
-  for (let life = 1; life <= 5; life += 1) {
+  for (let instanceId = 1; instanceId <= 5; instanceId += 1) {
     const { stored, storage } = openLogFiles(options(), snapshotAt(Math.max(0, last - 2), last === 0 ? 0 : 1));
     assert.is(entriesOf(stored).at(-1)?.[0] ?? 0, last);
     for (let write = 0; write < 200; write += 1) {

@@ -56,11 +56,11 @@ bounds('a queue is bounded in bytes too, but a message larger than the bound sti
   setFaults(scene.link, { delayMs: 10 }, null, scene.now);
   const mebibyte = 1024 * 1024;
   const messages = Array.from({ length: 40 }, () => appendOf(mebibyte));
-  receive(scene.link, { end: 1, life: 10 }, { kind: 'frame', toLife: 20, messages }, scene.now);
+  receive(scene.link, { end: 1, instanceId: 10 }, { kind: 'frame', toInstanceId: 20, messages }, scene.now);
   const { outgoing } = scene.link.ends[0];
   assert.ok(outgoing.queuedBytes <= maxQueuedBytes && outgoing.queuedBytes > maxQueuedBytes - 2 * mebibyte);
-  const huge = { kind: 'frame', toLife: 20, messages: [appendOf(maxQueuedBytes + 1)] } as const;
-  receive(scene.link, { end: 1, life: 10 }, huge, scene.now);
+  const huge = { kind: 'frame', toInstanceId: 20, messages: [appendOf(maxQueuedBytes + 1)] } as const;
+  receive(scene.link, { end: 1, instanceId: 10 }, huge, scene.now);
   assert.is(outgoing.queue.length, 1);
   advance(scene, 10);
   settle(scene);

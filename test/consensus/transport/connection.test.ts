@@ -6,7 +6,7 @@ import { directionsOf, nextWakeUp, report } from '../../../src/consensus/transpo
 import { cut, heal, receive, setFaults } from '../../../src/consensus/transport/link.js';
 import {
   advance,
-  attachLife,
+  attachInstance,
   connectedScene,
   end,
   helloOf,
@@ -88,9 +88,9 @@ connection('frames that come while the connection is broken wait for the next on
 connection('the end of a life is reported to the other end at once, but only if they were connected', () => {
   const scene = connectedScene();
   end(scene, 2, 20);
-  assert.equal(nodeOf(scene, 1).news.at(-1), { kind: 'peerDown', member: helloOf(2, 20).member, life: 20 });
+  assert.equal(nodeOf(scene, 1).news.at(-1), { kind: 'peerDown', member: helloOf(2, 20).member, instanceId: 20 });
   nodeOf(scene, 2).hello = null;
-  attachLife(scene, 2, 21);
+  attachInstance(scene, 2, 21);
   end(scene, 2, 21);
   assert.is(kindsOf(scene, 1).filter((kind) => kind === 'peerDown').length, 1);
   assert.is(report(scene.link).state, 'connecting');
@@ -105,7 +105,7 @@ connection('a new life ends the one before it, whose late messages and close cha
   restart(scene, 2, 21);
   assert.equal(kindsOf(scene, 1), ['dial', 'connected', 'peerDown', 'dial', 'connected']);
   end(scene, 2, 20);
-  receive(scene.link, { end: 2, life: 20 }, { kind: 'credit', frames: 5 }, scene.now);
+  receive(scene.link, { end: 2, instanceId: 20 }, { kind: 'credit', frames: 5 }, scene.now);
   send(scene, 2, rounds(1, 3), { from: 20, to: 10 });
   assert.is(report(scene.link).state, 'connected');
   assert.equal(nodeOf(scene, 1).received, []);
@@ -116,7 +116,7 @@ connection('a new life hears nothing of a peer that only the life before it was 
   const scene = connectedScene();
   end(scene, 1, 10);
   nodeOf(scene, 1).hello = null;
-  attachLife(scene, 1, 11);
+  attachInstance(scene, 1, 11);
   nodeOf(scene, 1).news = [];
   end(scene, 2, 20);
   assert.equal(nodeOf(scene, 1).news, []);
@@ -139,7 +139,7 @@ connection('what was meant for a life that ended, or came from it, is discarded'
 
 connection('a new port of the same life reconnects, and does not count as a death', () => {
   const scene = connectedScene();
-  attachLife(scene, 2, 20);
+  attachInstance(scene, 2, 20);
   assert.equal(kindsOf(scene, 1), ['dial', 'connected', 'dial', 'connected']);
 });
 
@@ -205,10 +205,10 @@ connection(
 connection('a hello on its way does not pass a cut', () => {
   const scene = connectedScene();
   nodeOf(scene, 2).hello = null;
-  attachLife(scene, 2, 21);
+  attachInstance(scene, 2, 21);
   cut(scene.link, 1);
   const hello = { kind: 'hello', attempt: scene.link.attempt, hello: helloOf(2, 21) } as const;
-  receive(scene.link, { end: 2, life: 21 }, hello, scene.now);
+  receive(scene.link, { end: 2, instanceId: 21 }, hello, scene.now);
   settle(scene);
   assert.is(report(scene.link).reconnects, 0);
   assert.is(kindsOf(scene, 2).filter((kind) => kind === 'connected').length, 1);
@@ -217,10 +217,10 @@ connection('a hello on its way does not pass a cut', () => {
 connection('a frame that nothing hinders leaves in the same call, as it came', () => {
   const scene = connectedScene();
   const messages = [heartbeat(1, 1), heartbeat(1, 2)];
-  receive(scene.link, { end: 1, life: 10 }, { kind: 'frame', toLife: 20, messages }, scene.now);
+  receive(scene.link, { end: 1, instanceId: 10 }, { kind: 'frame', toInstanceId: 20, messages }, scene.now);
   const [post] = scene.link.posts;
   assert.is(post?.end, 2);
-  assert.ok(post?.message.kind === 'frame' && post.message.messages === messages && post.message.fromLife === 10);
+  assert.ok(post?.message.kind === 'frame' && post.message.messages === messages && post.message.fromInstanceId === 10);
 });
 
 connection.run();

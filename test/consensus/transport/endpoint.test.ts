@@ -46,7 +46,7 @@ suiteOfEndpoint('sends only while connected, to the connected life, and only mes
   const stale = { ...toPeer(2), to: { id: 2, incarnation: 'lost' } };
   endpoint.send([stale]);
   endpoint.send([stale, toPeer(3)]);
-  assert.equal(posted, [{ kind: 'frame', toLife: 20, messages: [toPeer(3)] }]);
+  assert.equal(posted, [{ kind: 'frame', toInstanceId: 20, messages: [toPeer(3)] }]);
   endpoint.receive({ kind: 'disconnected', peer: 2, reason: 'broken' });
   endpoint.send([toPeer(4)]);
   assert.is(posted.length, 1);
@@ -55,7 +55,7 @@ suiteOfEndpoint('sends only while connected, to the connected life, and only mes
 
 suiteOfEndpoint('a death is reported whether or not the connection was lost before', () => {
   const { endpoint, events } = createRecorded();
-  const death = { kind: 'peerDown', member: helloOf(2, 20).member, life: 20 } as const;
+  const death = { kind: 'peerDown', member: helloOf(2, 20).member, instanceId: 20 } as const;
   endpoint.receive({ kind: 'connected', peer: helloOf(2, 20) });
   endpoint.receive(death);
   endpoint.receive({ kind: 'connected', peer: helloOf(2, 20) });
@@ -78,7 +78,7 @@ suiteOfEndpoint('hands on the messages of a frame, and returns credit in batches
   const { endpoint, posted, events } = createRecorded();
   for (let frame = 1; frame <= LinkLimits.creditBatchFrames; frame += 1) {
     assert.equal(posted, []);
-    endpoint.receive({ kind: 'frame', fromLife: 20, messages: [heartbeat(2, frame), heartbeat(2, frame)] });
+    endpoint.receive({ kind: 'frame', fromInstanceId: 20, messages: [heartbeat(2, frame), heartbeat(2, frame)] });
   }
   assert.equal(posted, [{ kind: 'credit', frames: LinkLimits.creditBatchFrames }]);
   assert.is(events.length, 2 * LinkLimits.creditBatchFrames);

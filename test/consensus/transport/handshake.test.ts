@@ -7,7 +7,7 @@ import { nextWakeUp, report } from '../../../src/consensus/transport/link-state.
 import { receive, setFaults } from '../../../src/consensus/transport/link.js';
 import type { Hello } from '../../../src/consensus/transport/messages.js';
 import { createRandom } from '../../../src/random/random.js';
-import { advance, attachLife, createScene, helloOf, nodeOf, restart, settle, type Scene } from './scene.js';
+import { advance, attachInstance, createScene, helloOf, nodeOf, restart, settle, type Scene } from './scene.js';
 
 const handshake = suite('transport: handshake');
 
@@ -23,9 +23,9 @@ function pausesUntilConnected(scene: Scene): number[] {
 
 handshake('both ends are notified once both have said hello', () => {
   const scene = createScene();
-  attachLife(scene, 1, 10);
+  attachInstance(scene, 1, 10);
   assert.equal(nodeOf(scene, 1).news, [], 'nobody is dialled while an end is missing');
-  attachLife(scene, 2, 20);
+  attachInstance(scene, 2, 20);
   assert.equal(nodeOf(scene, 1).news, [
     { kind: 'dial', attempt: 1 },
     { kind: 'connected', peer: helloOf(2, 20) },
@@ -37,8 +37,8 @@ handshake('both ends are notified once both have said hello', () => {
 handshake('five refused handshakes, each after a longer pause, then connected', () => {
   const scene = createScene();
   setFaults(scene.link, { refuseHandshakes: 5 }, null, scene.now);
-  attachLife(scene, 1, 10);
-  attachLife(scene, 2, 20);
+  attachInstance(scene, 1, 10);
+  attachInstance(scene, 2, 20);
   assert.is(report(scene.link).state, 'connecting');
   const pauses = pausesUntilConnected(scene);
   assert.is(pauses.length, 5);
@@ -54,8 +54,8 @@ handshake('five refused handshakes, each after a longer pause, then connected', 
 handshake('refusals set for one direction refuse only hellos from that node', () => {
   const scene = createScene();
   setFaults(scene.link, { refuseHandshakes: 2 }, 2, scene.now);
-  attachLife(scene, 1, 10);
-  attachLife(scene, 2, 20);
+  attachInstance(scene, 1, 10);
+  attachInstance(scene, 2, 20);
   assert.match(report(scene.link).lastError ?? '', /node 2/);
   assert.is(pausesUntilConnected(scene).length, 2);
 });
@@ -63,8 +63,8 @@ handshake('refusals set for one direction refuse only hellos from that node', ()
 handshake('pauses stay below their maximum and start short again after a success', () => {
   const scene = createScene();
   setFaults(scene.link, { refuseHandshakes: 12 }, null, scene.now);
-  attachLife(scene, 1, 10);
-  attachLife(scene, 2, 20);
+  attachInstance(scene, 1, 10);
+  attachInstance(scene, 2, 20);
   const pauses = pausesUntilConnected(scene);
   assert.ok(Math.max(...pauses) <= LinkLimits.maxBackOffMs);
   assert.ok((pauses.at(-1) ?? 0) >= LinkLimits.maxBackOffMs * (1 - LinkLimits.backOffJitter));
@@ -82,18 +82,18 @@ const wrongHellos: [string, Partial<Hello>, RegExp][] = [
   ['another protocol version', { protocolVersion: 2 }, /protocol version 2, expected 1/],
   ['another node id', { member: { id: 7, incarnation: 'storage-2' } }, /node 7 responded where node 2/],
   ['a stale incarnation', { member: { id: 2, incarnation: 'lost' } }, /incarnation lost, expected storage-2/],
-  ['an earlier life', { life: 19 }, /run 19, expected run 20/],
+  ['an earlier life', { instanceId: 19 }, /run 19, expected run 20/],
 ];
 
 for (const [what, wrong, reason] of wrongHellos) {
   handshake(`${what} is refused with its reason, and the right one is let in at the next attempt`, () => {
     const scene = createScene();
-    attachLife(scene, 1, 10);
+    attachInstance(scene, 1, 10);
     const right = helloOf(2, 20);
     nodeOf(scene, 2).hello = null;
-    attachLife(scene, 2, 20);
+    attachInstance(scene, 2, 20);
     const attempt = { kind: 'hello', attempt: scene.link.attempt, hello: { ...right, ...wrong } } as const;
-    receive(scene.link, { end: 2, life: 20 }, attempt, scene.now);
+    receive(scene.link, { end: 2, instanceId: 20 }, attempt, scene.now);
     settle(scene);
     assert.is(report(scene.link).state, 'connecting');
     assert.match(report(scene.link).lastError ?? '', reason);
@@ -106,16 +106,16 @@ for (const [what, wrong, reason] of wrongHellos) {
 handshake('a silent node fails the attempt after the time-out, and its late hello does not count', () => {
   const scene = createScene();
   nodeOf(scene, 2).hello = null;
-  attachLife(scene, 1, 10);
-  attachLife(scene, 2, 20);
+  attachInstance(scene, 1, 10);
+  attachInstance(scene, 2, 20);
   advance(scene, LinkLimits.handshakeTimeoutMs - 1);
   assert.is(report(scene.link).lastError, undefined);
   advance(scene, 1);
   assert.match(report(scene.link).lastError ?? '', /no hello from node 2 within/);
-  receive(scene.link, { end: 2, life: 20 }, { kind: 'hello', attempt: 1, hello: helloOf(2, 20) }, scene.now);
+  receive(scene.link, { end: 2, instanceId: 20 }, { kind: 'hello', attempt: 1, hello: helloOf(2, 20) }, scene.now);
   assert.is(report(scene.link).state, 'connecting');
   advance(scene, LinkLimits.maxBackOffMs);
-  receive(scene.link, { end: 2, life: 20 }, { kind: 'hello', attempt: 1, hello: helloOf(2, 20) }, scene.now);
+  receive(scene.link, { end: 2, instanceId: 20 }, { kind: 'hello', attempt: 1, hello: helloOf(2, 20) }, scene.now);
   assert.is(report(scene.link).state, 'connecting', 'nor does it in the next attempt');
 });
 

@@ -27,9 +27,9 @@ export interface Scene {
   now: number;
 }
 
-export function helloOf(id: number, life: number): Hello {
+export function helloOf(id: number, instanceId: number): Hello {
   const member = { id, incarnation: `storage-${id}` };
-  return { clusterId: 'blue', protocolVersion: 1, member, life };
+  return { clusterId: 'blue', protocolVersion: 1, member, instanceId };
 }
 
 /** Nodes 1 and 2, in the lives 10 and 20, not attached yet. */
@@ -43,8 +43,8 @@ export function createScene(seed = 1): Scene {
 
 export function connectedScene(seed = 1): Scene {
   const scene = createScene(seed);
-  attachLife(scene, 1, 10);
-  attachLife(scene, 2, 20);
+  attachInstance(scene, 1, 10);
+  attachInstance(scene, 2, 20);
   return scene;
 }
 
@@ -52,19 +52,19 @@ export function nodeOf(scene: Scene, id: number): StandIn {
   return must(scene.nodes.get(id), `node ${id}`);
 }
 
-export function attachLife(scene: Scene, id: number, life: number): void {
-  attach(scene.link, helloOf(id, life), scene.now);
+export function attachInstance(scene: Scene, id: number, instanceId: number): void {
+  attach(scene.link, helloOf(id, instanceId), scene.now);
   settle(scene);
 }
 
 /** Starts a new life, which also announces itself. */
-export function restart(scene: Scene, id: number, life: number): void {
-  nodeOf(scene, id).hello = helloOf(id, life);
-  attachLife(scene, id, life);
+export function restart(scene: Scene, id: number, instanceId: number): void {
+  nodeOf(scene, id).hello = helloOf(id, instanceId);
+  attachInstance(scene, id, instanceId);
 }
 
-export function end(scene: Scene, id: number, life: number): void {
-  detached(scene.link, { end: id, life });
+export function end(scene: Scene, id: number, instanceId: number): void {
+  detached(scene.link, { end: id, instanceId });
   settle(scene);
 }
 
@@ -78,15 +78,20 @@ export function send(
   scene: Scene,
   from: number,
   rounds: readonly number[],
-  lives = { from: from * 10, to: 30 - from * 10 },
+  instances = { from: from * 10, to: 30 - from * 10 },
 ): void {
   const messages = rounds.map((round) => heartbeat(from, round));
-  receive(scene.link, { end: from, life: lives.from }, { kind: 'frame', toLife: lives.to, messages }, scene.now);
+  receive(
+    scene.link,
+    { end: from, instanceId: instances.from },
+    { kind: 'frame', toInstanceId: instances.to, messages },
+    scene.now,
+  );
   settle(scene);
 }
 
 export function giveCredit(scene: Scene, id: number, frames: number): void {
-  receive(scene.link, { end: id, life: id * 10 }, { kind: 'credit', frames }, scene.now);
+  receive(scene.link, { end: id, instanceId: id * 10 }, { kind: 'credit', frames }, scene.now);
   settle(scene);
 }
 
@@ -115,7 +120,7 @@ export function settle(scene: Scene): void {
 
 function take(scene: Scene, id: number, message: LinkToNode): void {
   const node = nodeOf(scene, id);
-  const sender = { end: id, life: node.hello?.life ?? id * 10 };
+  const sender = { end: id, instanceId: node.hello?.instanceId ?? id * 10 };
   if (message.kind !== 'frame') {
     node.news.push(message);
     if (message.kind === 'dial' && node.hello !== null) {

@@ -116,7 +116,7 @@ test('only an append that continues the one before joins it', () => {
 test('the frames of a write and of a read cross threads without an object, and all arrive as they were', () => {
   const number = fc.nat();
   fc.assert(
-    fc.property(number, number, number, (life, index, round) => {
+    fc.property(number, number, number, (instanceId, index, round) => {
       const acknowledgement = { kind: 'appendResponse', ...envelope(2), index, hintIndex: 0, hintTerm: 0 } as const;
       const frequent: RaftMessage[] = [
         append(2, index),
@@ -126,9 +126,9 @@ test('the frames of a write and of a read cross threads without an object, and a
       ];
       const refusal = { ...acknowledgement, success: false, hintIndex: round };
       for (const messages of [...frequent.map((each) => [each]), [refusal], frequent]) {
-        const posted = structuredClone(flatten({ kind: 'frame', toLife: life, messages }));
-        const { toLife, messages: received } = unflatten(posted);
-        assert.equal([toLife, received], [life, messages]);
+        const posted = structuredClone(flatten({ kind: 'frame', toInstanceId: instanceId, messages }));
+        const { toInstanceId, messages: received } = unflatten(posted);
+        assert.equal([toInstanceId, received], [instanceId, messages]);
         assert.is(Array.isArray(posted), messages.length === 1 && messages[0] !== refusal);
       }
     }),

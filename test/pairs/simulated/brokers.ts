@@ -15,7 +15,7 @@ import { ClusterError, type MetadataStore } from '../../../src/index.js';
 import { NO_RESOURCES } from '../../../src/metadata/broker-operations.js';
 import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
 import type { Plan } from '../plan.js';
-import { BrokerLife } from './broker-life.js';
+import { BrokerInstance } from './broker-instance.js';
 import { BROKER_SESSION_MS, type ControlledMetadata } from './metadata.js';
 import type { VirtualTime } from './time.js';
 
@@ -34,7 +34,7 @@ export class SimulatedBrokers extends BrokerSet<SimulatedBroker> {
   constructor(world: World) {
     super(world.store, () => undefined);
     for (let id = 1; id <= world.plan.brokers; id += 1) this.hosts.set(id, new SimulatedBroker(id, world, this));
-    world.metadata.changed = () => this.each(({ life }) => life?.publish());
+    world.metadata.changed = () => this.each(({ instance }) => instance?.publish());
   }
 
   get(id: number) {
@@ -57,7 +57,7 @@ export class SimulatedBrokers extends BrokerSet<SimulatedBroker> {
 
 class SimulatedBroker implements ReachedBroker {
   readonly id: number;
-  life: BrokerLife | null = null;
+  instance: BrokerInstance | null = null;
   readonly #world: World;
   readonly #set: SimulatedBrokers;
   readonly #disk = new FaultyDisk();
@@ -65,7 +65,7 @@ class SimulatedBroker implements ReachedBroker {
   readonly #answers;
   /** To the present lives of other brokers. */
   readonly #links = new Map<number, (message: PeerMessage) => void>();
-  #lives = 0;
+  #instances = 0;
   #brokerEpoch = 0;
   hasJoined = false;
   #isPaused = false;
@@ -87,9 +87,9 @@ class SimulatedBroker implements ReachedBroker {
     const { plan, time, metadata, store } = this.#world;
     const { id } = this;
     await time.sleep(START_MS);
-    this.#lives += 1;
+    this.#instances += 1;
     this.#disk.makeFolder(FOLDER);
-    const incarnationId = `${this.#lives}-of-${id}`;
+    const incarnationId = `${this.#instances}-of-${id}`;
     const options = {
       id,
       incarnationId,
@@ -106,31 +106,31 @@ class SimulatedBroker implements ReachedBroker {
       eager: plan.seed % 2 === 0,
       authorization: { superUsers: [], isOpen: true },
     };
-    const life: BrokerLife = new BrokerLife(options, this.#disk, {
+    const instance: BrokerInstance = new BrokerInstance(options, this.#disk, {
       time,
       metadata,
       notify: (notice) =>
-        this.#set.take(notice, (reply) => life.input(() => life.controlled.faults.onHostReply(reply))),
+        this.#set.take(notice, (reply) => instance.input(() => instance.controlled.faults.onHostReply(reply))),
       sendToBroker: (to, message) => this.#links.get(to)?.(message),
     });
-    this.life = life;
+    this.instance = instance;
     this.shareCleared();
     await this.#set.disturbances.restore(this);
     for (const other of this.#set.ids.filter((each) => each !== id).map((each) => this.#set.get(each))) {
       this.#linkTo(other);
       other.#linkTo(this);
     }
-    life.publish();
-    const { broker } = life.controlled;
+    instance.publish();
+    const { broker } = instance.controlled;
     const record = { id, addr: `broker-${id}:9092`, incarnationId, logsId: broker.logsId, takesOver: true };
     this.#brokerEpoch = (await store.registerBroker(record)).brokerEpoch;
-    await new Promise<void>((resolve) => life.input(() => broker.register(this.#brokerEpoch, resolve)));
+    await new Promise<void>((resolve) => instance.input(() => broker.register(this.#brokerEpoch, resolve)));
     this.hasJoined = true;
   }
 
   #linkTo(other: SimulatedBroker) {
-    const own = this.life;
-    const theirs = other.life;
+    const own = this.instance;
+    const theirs = other.instance;
     if (own === null || theirs === null) return;
     const send = this.#world.time.channel();
     this.#links.set(other.id, (message) =>
@@ -140,9 +140,9 @@ class SimulatedBroker implements ReachedBroker {
   }
 
   async kill() {
-    if (this.life === null) return;
-    this.life.end();
-    this.life = null;
+    if (this.instance === null) return;
+    this.instance.end();
+    this.instance = null;
     this.#disk.endProcess();
     this.hasJoined = this.#isPaused = false;
     this.#set.disturbances.loseBroker(this.id);
@@ -155,13 +155,13 @@ class SimulatedBroker implements ReachedBroker {
   }
 
   pause() {
-    this.#isPaused = this.#wasPaused = this.life !== null;
-    return Promise.resolve(this.life?.pause());
+    this.#isPaused = this.#wasPaused = this.instance !== null;
+    return Promise.resolve(this.instance?.pause());
   }
 
   resume() {
     this.#isPaused = false;
-    this.life?.resume();
+    this.instance?.resume();
   }
 
   async restoreRegistration() {
@@ -175,20 +175,22 @@ class SimulatedBroker implements ReachedBroker {
   }
 
   demand<Asked extends Question>(question: Asked, parameters: Parameters<BrokerQuestions[Asked]>) {
-    const { life } = this;
+    const { instance } = this;
     return new Promise<Answer<Asked>>((resolve, reject) => {
       const stopped = () => reject(new ClusterError('Stopped', `broker ${this.id} is stopped`));
-      if (life === null) {
+      if (instance === null) {
         stopped();
         return;
       }
-      life.endings.add(stopped);
+      instance.endings.add(stopped);
       const reply = (value: Answer<Asked>) => {
-        life.endings.delete(stopped);
+        instance.endings.delete(stopped);
         this.#answers(() => resolve(value));
       };
       this.#calls(() =>
-        life.input(() => void Promise.resolve(answer(life.controlled, question, parameters)).then(reply, reject)),
+        instance.input(
+          () => void Promise.resolve(answer(instance.controlled, question, parameters)).then(reply, reject),
+        ),
       );
     });
   }
@@ -207,7 +209,7 @@ class SimulatedBroker implements ReachedBroker {
   }
 
   async disturb(disturbances: readonly Disturbance[], isRecording: boolean) {
-    if (this.life !== null) await this.demand('disturb', [disturbances, isRecording]);
+    if (this.instance !== null) await this.demand('disturb', [disturbances, isRecording]);
   }
 
   takeRecord(isLast: boolean) {

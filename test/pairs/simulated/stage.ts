@@ -44,8 +44,8 @@ export const onSimulatedStage: OnStage = (plan, work) => {
       sleep: (ms) => time.sleep(ms),
       unixMs: () => time.unixMs(),
       connect(id, onData, onClosed) {
-        const { life } = brokers.get(id);
-        if (life !== null && brokers.get(id).hasJoined) return life.accept(onData, onClosed);
+        const { instance } = brokers.get(id);
+        if (instance !== null && brokers.get(id).hasJoined) return instance.accept(onData, onClosed);
         time.after(1, onClosed);
         return { write: () => undefined, close: () => undefined };
       },

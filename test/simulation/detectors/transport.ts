@@ -16,7 +16,7 @@ const STEPS = 300;
 const PEACE_STEPS = 2_000;
 
 /** One run of a node, with the two directions of its port. */
-interface Life {
+interface Instance {
   readonly hello: Hello;
   readonly endpoint: Endpoint;
   alive: boolean;
@@ -41,7 +41,7 @@ class LinkRun {
   readonly #random: Random;
   readonly #link: Link;
   /** The lives of each end, newest last. Earlier ones are dead. */
-  readonly #lives: readonly [Life[], Life[]] = [[], []];
+  readonly #instances: readonly [Instance[], Instance[]] = [[], []];
   /** The messages sent, by the round of their heartbeat. */
   readonly #sent: Sent[] = [];
   #received = 0;
@@ -56,13 +56,13 @@ class LinkRun {
 
   step(): void {
     const place = drawInteger(this.#random, 0, 2);
-    const life = this.#newest(place);
+    const instance = this.#newest(place);
     const kind = drawInteger(this.#random, 0, 40);
     if (kind < 10) this.#send(place);
     else if (kind < 34) this.#passOne();
     else if (kind < 36) this.#passTime(drawFraction(this.#random) * 30);
     else if (kind < 38) {
-      if (life.alive) end(life);
+      if (instance.alive) end(instance);
       else this.#begin(place);
     } else this.#disturb();
   }
@@ -81,21 +81,21 @@ class LinkRun {
     demand(this.#received >= before + 2, 'connected again', () => `in peace: ${this.#link.connection.phase}`);
   }
 
-  #newest(place: number): Life {
-    return must(this.#lives[place]?.at(-1), 'a life');
+  #newest(place: number): Instance {
+    return must(this.#instances[place]?.at(-1), 'a life');
   }
 
   /** Starts a new life, sometimes with new storage. Messages that the last one left in its port may still arrive. */
   #begin(place: number): void {
-    const lives = must(this.#lives[place], 'an end');
-    const before = lives.at(-1)?.hello;
+    const instances = must(this.#instances[place], 'an end');
+    const before = instances.at(-1)?.hello;
     const wiped = drawChance(this.#random, 0.3);
-    const incarnation = before === undefined || wiped ? `storage ${lives.length}` : before.member.incarnation;
+    const incarnation = before === undefined || wiped ? `storage ${instances.length}` : before.member.incarnation;
     const member = { id: place + 1, incarnation };
-    const hello = { clusterId: 'blue', protocolVersion: 1, member, life: (before?.life ?? 0) + 1 };
-    const toLink: Life['toLink'] = [];
+    const hello = { clusterId: 'blue', protocolVersion: 1, member, instanceId: (before?.instanceId ?? 0) + 1 };
+    const toLink: Instance['toLink'] = [];
     const endpoint = createEndpoint(hello, { postMessage: (message) => toLink.push(message) }, this.#events(place));
-    lives.push({ hello, endpoint, alive: true, toLink, fromLink: [], peer: null });
+    instances.push({ hello, endpoint, alive: true, toLink, fromLink: [], peer: null });
     attach(this.#link, hello, this.#nowMs);
     this.#post();
   }
@@ -108,36 +108,36 @@ class LinkRun {
     return { peerUp: ignore, peerLost: ignore, peerDown: ignore, message };
   }
 
-  #check(life: Life, message: RaftMessage): void {
+  #check(instance: Instance, message: RaftMessage): void {
     this.#received += 1;
     const { from, to } = must(this.#sent[message.kind === 'heartbeat' ? message.round : -1], 'a message sent');
     const describe = (): string =>
-      `life ${life.hello.life} of node ${life.hello.member.id} hears life ${from.life} speak to life ${to.life}`;
-    demand(to.life === life.hello.life, 'meant for this life', describe);
-    demand(message.to.incarnation === life.hello.member.incarnation, 'meant for this storage', describe);
-    demand(from.life === life.peer?.life, 'from the life connected', describe);
+      `life ${instance.hello.instanceId} of node ${instance.hello.member.id} hears life ${from.instanceId} speak to life ${to.instanceId}`;
+    demand(to.instanceId === instance.hello.instanceId, 'meant for this life', describe);
+    demand(message.to.incarnation === instance.hello.member.incarnation, 'meant for this storage', describe);
+    demand(from.instanceId === instance.peer?.instanceId, 'from the life connected', describe);
   }
 
   /**
    * Sends to the storage that the node knows, or to an earlier one, since Raft may not have learned of the change yet.
    */
   #send(place: number): void {
-    const life = this.#newest(place);
-    if (!life.alive || life.peer === null) return;
-    const known = must(this.#lives[1 - place], 'the other end').map(({ hello }) => hello.member);
+    const instance = this.#newest(place);
+    if (!instance.alive || instance.peer === null) return;
+    const known = must(this.#instances[1 - place], 'the other end').map(({ hello }) => hello.member);
     const to = drawChance(this.#random, 0.2)
       ? must(known[drawInteger(this.#random, 0, known.length)], 'a member')
-      : life.peer.member;
+      : instance.peer.member;
     const round = this.#sent.length;
-    this.#sent.push({ from: life.hello, to: life.peer });
-    life.endpoint.send([{ kind: 'heartbeat', to, from: life.hello.member, term: 1, commitIndex: 0, round }]);
+    this.#sent.push({ from: instance.hello, to: instance.peer });
+    instance.endpoint.send([{ kind: 'heartbeat', to, from: instance.hello.member, term: 1, commitIndex: 0, round }]);
   }
 
   /** Delivers the first message of one direction of a port, drawn among those with messages. */
   #passOne(): void {
-    const lives = this.#lives.flat();
-    const inward = lives.filter(({ toLink }) => toLink.length > 0);
-    const outward = lives.filter(({ fromLink, alive }) => alive && fromLink.length > 0);
+    const instances = this.#instances.flat();
+    const inward = instances.filter(({ toLink }) => toLink.length > 0);
+    const outward = instances.filter(({ fromLink, alive }) => alive && fromLink.length > 0);
     const drawn = drawInteger(this.#random, 0, Math.max(1, inward.length + outward.length));
     const sender = inward[drawn];
     const receiver = outward[drawn - inward.length];
@@ -145,8 +145,8 @@ class LinkRun {
     else if (receiver !== undefined) passOutward(receiver);
   }
 
-  #passInward({ hello, toLink }: Life): void {
-    const sender = { end: hello.member.id, life: hello.life };
+  #passInward({ hello, toLink }: Instance): void {
+    const sender = { end: hello.member.id, instanceId: hello.instanceId };
     const message = must(toLink.shift(), 'a message');
     if (message === 'closed') detached(this.#link, sender);
     else receive(this.#link, sender, message, this.#nowMs);
@@ -177,14 +177,14 @@ class LinkRun {
   }
 }
 
-function end(life: Life): void {
-  life.alive = false;
-  life.toLink.push('closed');
+function end(instance: Instance): void {
+  instance.alive = false;
+  instance.toLink.push('closed');
 }
 
-function passOutward(life: Life): void {
-  const message = must(life.fromLink.shift(), 'a message');
-  if (message.kind === 'connected') life.peer = message.peer;
-  if (message.kind === 'peerDown' && message.life === life.peer?.life) life.peer = null;
-  life.endpoint.receive(message);
+function passOutward(instance: Instance): void {
+  const message = must(instance.fromLink.shift(), 'a message');
+  if (message.kind === 'connected') instance.peer = message.peer;
+  if (message.kind === 'peerDown' && message.instanceId === instance.peer?.instanceId) instance.peer = null;
+  instance.endpoint.receive(message);
 }

@@ -142,7 +142,7 @@ export function crashServer(cluster: Cluster, id: number): void {
   const server = serverOf(cluster, id);
   cluster.network.nodes.delete(id);
   server.alarms.clear();
-  server.life += 1;
+  server.instanceId += 1;
   server.chunks = [];
   crashFiles(server.files, cluster.random);
 }
@@ -269,10 +269,10 @@ function transmit(cluster: Cluster, message: RaftMessage): void {
   if (longReordering && isAnswer(message) && drawChance(random, 2 / 3)) {
     delayMs = 200 + drawInteger(random, 0, 1 + drawInteger(random, 0, 2000));
   }
-  const { life } = from;
+  const { instanceId } = from;
   schedule(clock, delayMs, () => {
     // Messages in a server's buffers at its crash may never have been sent.
-    const left = from.life === life || drawChance(random, 0.5);
+    const left = from.instanceId === instanceId || drawChance(random, 0.5);
     const arrives = left && from.connected && to.connected && isUp(cluster, to.id);
     if (arrives) input(cluster, to, { kind: 'message', message });
   });

@@ -31,7 +31,7 @@ export interface Server {
   appliedIndex: number;
   connected: boolean;
   /** The number of crashes so far. */
-  life: number;
+  instanceId: number;
   /** The server crashes after this many more effects, even in the middle of a turn. */
   effectsLeft: number;
 }
@@ -63,7 +63,7 @@ export function createServer(id: number, bootstrap: Configuration): Server {
     chunks: [],
     appliedIndex: 0,
     connected: true,
-    life: 0,
+    instanceId: 0,
     effectsLeft: Number.POSITIVE_INFINITY,
   };
 }

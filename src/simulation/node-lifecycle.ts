@@ -39,7 +39,7 @@ export function startNode(world: World, node: SimulatedNode): void {
   const stored = recoverNode(world, node);
   const state = createRaft({ self: node.member, stored, limits: world.plan.limits });
   node.state = state;
-  node.life += 1;
+  node.instanceId += 1;
   node.files.baseIndex = state.log.baseIndex;
   node.machine = createMachine(machineOptions(world), node.disk.snapshot);
   node.desk = createDesk(world, node);

@@ -14,7 +14,7 @@ export interface Surroundings extends Pick<ControlShell, 'notify' | 'sendToBroke
   readonly metadata: ControlledMetadata;
 }
 
-export class BrokerLife {
+export class BrokerInstance {
   readonly controlled: ControlledBroker;
   isOver = false;
   /** Each is called when the life ends. */

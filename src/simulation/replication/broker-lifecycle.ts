@@ -8,8 +8,8 @@ import { drawChance, drawFraction } from '../../random/random.js';
 import { schedule } from '../event-queue.js';
 import { countFault } from '../faults.js';
 import { happened, log } from '../world.js';
-import type { BrokerWorld, Life, Seat } from './broker-world.js';
-import { linkLives, sendToBroker } from './links.js';
+import type { BrokerWorld, Instance, Seat } from './broker-world.js';
+import { linkInstances, sendToBroker } from './links.js';
 import { drawDelayMs } from './plan.js';
 import type { Proposed } from './simulated-metadata.js';
 import { deliver } from './turns.js';
@@ -31,10 +31,10 @@ const CLUSTER = {
 const PATIENCE = 20;
 
 /** As in a cluster, the broker registers once it is connected. */
-export function startLife(world: BrokerWorld, seat: Seat): void {
-  world.lives += 1;
+export function startInstance(world: BrokerWorld, seat: Seat): void {
+  world.instances += 1;
   seat.disk.makeFolder(LOG_FOLDER);
-  const options = { id: seat.id, incarnationId: String(world.lives), ...CLUSTER };
+  const options = { id: seat.id, incarnationId: String(world.instances), ...CLUSTER };
   const controlled = new ControlledBroker(options, seat.disk, {
     guard: new ExceptionGuard((error) => {
       throw error;
@@ -42,21 +42,21 @@ export function startLife(world: BrokerWorld, seat: Seat): void {
     notify: () => undefined,
     // Every input is followed by a flush.
     flushSoon: () => undefined,
-    nextTurn: () => new Promise((resolve) => deliver(world, life, resolve)),
+    nextTurn: () => new Promise((resolve) => deliver(world, instance, resolve)),
     drainStore: () => Promise.resolve(true),
     now: () => world.queue.nowMs,
     unixMs: () => Math.floor(world.queue.nowMs),
     log: (_level, message) => log(world, () => `broker ${seat.id}: ${message}`),
-    sendToBroker: (id, message) => sendToBroker(world, life, id, message),
+    sendToBroker: (id, message) => sendToBroker(world, instance, id, message),
     callGroups: () => undefined,
     callStore: (method, [given], done) => {
-      callStore(world, life, { method, given }, done as (answer: StoreAnswer) => void);
+      callStore(world, instance, { method, given }, done as (answer: StoreAnswer) => void);
     },
   });
   const { broker } = controlled;
-  const life: Life = {
+  const instance: Instance = {
     seat,
-    number: world.lives,
+    number: world.instances,
     broker,
     controlled,
     links: new Map(),
@@ -64,34 +64,35 @@ export function startLife(world: BrokerWorld, seat: Seat): void {
     isFlushDue: false,
     wakesAtMs: -1,
   };
-  seat.life = life;
-  happened(world, 'brokerStarts', seat.id, life.number);
+  seat.instance = instance;
+  happened(world, 'brokerStarts', seat.id, instance.number);
   log(world, () => `broker ${seat.id} starts`);
-  for (const other of world.seats) if (other !== seat && other.life !== null) linkLives(world, life, other.life);
-  publishTo(world, life);
+  for (const other of world.seats)
+    if (other !== seat && other.instance !== null) linkInstances(world, instance, other.instance);
+  publishTo(world, instance);
   const { id } = seat;
   const addr = `broker-${id}:9092`;
-  const incarnationId = String(life.number);
+  const incarnationId = String(instance.number);
   world.metadata.apply('register_broker', { id, addr, incarnationId, logsId: broker.logsId, takesOver: true });
   const brokerEpoch = world.metadata.index;
-  deliver(world, life, () => broker.register(brokerEpoch, () => undefined));
+  deliver(world, instance, () => broker.register(brokerEpoch, () => undefined));
 }
 
 // ------------------------------------------------------------ the metadata
 
 export function publish(world: BrokerWorld): void {
-  for (const { life } of world.seats) if (life !== null) publishTo(world, life);
+  for (const { instance } of world.seats) if (instance !== null) publishTo(world, instance);
 }
 
 /** A slow broker may miss states that held only briefly. */
-function publishTo(world: BrokerWorld, life: Life): void {
+function publishTo(world: BrokerWorld, instance: Instance): void {
   const { image, index } = world.metadata;
-  const lateMs = drawDelayMs(world.random, world.plan.metadataMs * life.seat.metadataFactor);
+  const lateMs = drawDelayMs(world.random, world.plan.metadataMs * instance.seat.metadataFactor);
   schedule(world.queue, lateMs, () => {
-    deliver(world, life, () => {
-      if (index <= life.broker.imageIndex) return;
-      happened(world, 'image', life.seat.id, index);
-      life.broker.learn(image, index);
+    deliver(world, instance, () => {
+      if (index <= instance.broker.imageIndex) return;
+      happened(world, 'image', instance.seat.id, index);
+      instance.broker.learn(image, index);
     });
   });
 }
@@ -105,7 +106,7 @@ interface Call {
  * The broker may never receive the response to a report or an operation, which may take effect before or after that, or
  * not at all.
  */
-function callStore(world: BrokerWorld, life: Life, call: Call, done: (answer: StoreAnswer) => void): void {
+function callStore(world: BrokerWorld, instance: Instance, call: Call, done: (answer: StoreAnswer) => void): void {
   if (!['alterIsr', 'propose', 'query'].includes(call.method)) return;
   const { random, queue, plan } = world;
   const isLost = world.phase === 'faults' && drawChance(random, plan.lostAnswerRate);
@@ -115,14 +116,14 @@ function callStore(world: BrokerWorld, life: Life, call: Call, done: (answer: St
   const isApplied = !isLost || drawChance(random, 0.7);
   const answer = (value: StoreAnswer, lateMs: number): void => {
     schedule(queue, lateMs, () => {
-      deliver(world, life, () => done(value));
+      deliver(world, instance, () => done(value));
     });
   };
   schedule(queue, arrivesMs, () => {
     if (!isApplied) return;
     const value = answerTo(world, call);
-    happened(world, call.method, life.seat.id, 'error' in value ? 0 : 1);
-    log(world, () => `broker ${life.seat.id} calls ${JSON.stringify(call)}: ${JSON.stringify(value)}`);
+    happened(world, call.method, instance.seat.id, 'error' in value ? 0 : 1);
+    log(world, () => `broker ${instance.seat.id} calls ${JSON.stringify(call)}: ${JSON.stringify(value)}`);
     if (!isLost) answer(value, drawDelayMs(random, plan.metadataMs));
   });
   if (!isLost) return;
