@@ -272,7 +272,7 @@ class BrokerActor implements BrokerControl {
   #transportOf(socket: Socket, listener: string, bound: Endpoint['bound']): Transport {
     return {
       host: hostOf(socket.remoteAddress, bound),
-      entrance: { listener, localHost: hostOf(socket.localAddress, bound) },
+      listenerInfo: { listener, localHost: hostOf(socket.localAddress, bound) },
       certificate: certificateOf(socket),
       isClosed: () => !socket.writable,
       send: (chunks, taken) => writeChunks(socket, chunks, taken),

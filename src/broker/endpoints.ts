@@ -36,7 +36,7 @@ export interface BrokerListener {
 }
 
 /** The listener and local address through which a client has reached a broker. */
-export interface Entrance {
+export interface ListenerInfo {
   readonly listener: string;
   /** The address of this machine to which the client has connected. */
   readonly localHost: string;

@@ -10,7 +10,7 @@ export function createDisturbing(broker: Broker) {
   const clients = new DisturbedClients(broker, () => undefined);
   const connection = {
     id: 'only',
-    entrance: { listener: 'PLAINTEXT', localHost: '' },
+    listenerInfo: { listener: 'PLAINTEXT', localHost: '' },
     isClosed: false,
     close: () => undefined,
   };

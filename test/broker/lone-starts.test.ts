@@ -14,8 +14,8 @@ function requestOf(api: Request['api']): Request {
 }
 
 function connectionOf(id: string) {
-  const entrance = { listener: 'MAIN', localHost: 'broker' };
-  return { id, host: 'client', entrance, session: null, isClosed: false, close: () => undefined };
+  const listenerInfo = { listener: 'MAIN', localHost: 'broker' };
+  return { id, host: 'client', listenerInfo, session: null, isClosed: false, close: () => undefined };
 }
 
 /** The rules of the findings after a second member has joined. */

@@ -27,8 +27,8 @@ type Refusal = readonly [errorCode: ErrorNumber, errorMessage: string];
 // ------------------------------------------------------------ delegation tokens
 
 /** Only an authenticated client may request delegation tokens. */
-function tokenErrorOf({ broker, access: { entrance, user } }: RequestContext): ErrorNumber {
-  const own = broker.endpoints.get(broker.options.id)?.find(({ name }) => name === entrance?.listener);
+function tokenErrorOf({ broker, access: { listenerInfo, user } }: RequestContext): ErrorNumber {
+  const own = broker.endpoints.get(broker.options.id)?.find(({ name }) => name === listenerInfo?.listener);
   const isKnown = user !== 'ANONYMOUS' || own?.protocol.startsWith('SASL') === true;
   return isKnown ? ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED : ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
 }

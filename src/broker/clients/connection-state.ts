@@ -57,7 +57,7 @@ const ROLES: ReadonlyMap<string, Role> = new Map([
 type Role = ClientInfo['roles'][number];
 
 export interface Origin extends Pick<Connection, 'id' | 'host' | 'session' | 'isClosed'> {
-  readonly entrance: { readonly listener: string };
+  readonly listenerInfo: { readonly listener: string };
 }
 
 /** What the connections of a broker share. */

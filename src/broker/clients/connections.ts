@@ -91,7 +91,7 @@ export class Connections implements ConnectionObserver {
 
   /** Records a client that was refused by the TLS handshake or a connection limit. */
   turnedAway(host: string, listener: string, reason: string): void {
-    const origin = { id: '', host, entrance: { listener }, session: null, isClosed: true };
+    const origin = { id: '', host, listenerInfo: { listener }, session: null, isClosed: true };
     this.opened(origin);
     this.refused(origin, reason);
     this.closed(origin);
@@ -223,7 +223,7 @@ export class Connections implements ConnectionObserver {
     return {
       clientId: clientId && keptText(clientId),
       host: origin.host,
-      listener: origin.entrance.listener,
+      listener: origin.listenerInfo.listener,
       principal: principal && keptText(principal),
       software: state.software,
       connections: [{ broker: this.#broker.options.id, count: 1 }],

@@ -12,7 +12,7 @@ import type { Connection, ConnectionObserver } from './observer.js';
 const MAX_DELAY_MS = 1_000;
 const RATE = 'max.connection.creation.rate';
 
-export interface Arrival extends Pick<Connection, 'host' | 'entrance'> {
+export interface Arrival extends Pick<Connection, 'host' | 'listenerInfo'> {
   /** Opens the connection, unless its client has left. */
   serve(): void;
   refuse(reason: string): void;
@@ -41,7 +41,7 @@ export class ConnectionLimits implements ConnectionObserver {
       this.#waiting.add(arrival);
       this.#serveWaiting();
     };
-    const delayMs = this.#delayOf(arrival.entrance.listener, shell.now());
+    const delayMs = this.#delayOf(arrival.listenerInfo.listener, shell.now());
     if (delayMs === 0) enter();
     else deadlines.add(shell.now() + delayMs, enter);
   }
@@ -51,7 +51,7 @@ export class ConnectionLimits implements ConnectionObserver {
     const most = this.#broker.settings.number('max.connections');
     for (const connection of this.#open) {
       if (this.#open.size <= most) break;
-      if (this.#isProtected(connection.entrance.listener)) continue;
+      if (this.#isProtected(connection.listenerInfo.listener)) continue;
       this.#open.delete(connection);
       connection.close('the broker has more connections than max.connections');
     }
@@ -78,11 +78,11 @@ export class ConnectionLimits implements ConnectionObserver {
   #serveWaiting(): void {
     const full = new Set<string>();
     for (const arrival of this.#waiting) {
-      const { host, entrance } = arrival;
+      const { host, listenerInfo } = arrival;
       const most = this.#limitOfHost(host);
       if (most === null) return;
-      if (full.has(entrance.listener) || !this.#hasRoom(entrance.listener)) {
-        full.add(entrance.listener);
+      if (full.has(listenerInfo.listener) || !this.#hasRoom(listenerInfo.listener)) {
+        full.add(listenerInfo.listener);
         continue;
       }
       this.#waiting.delete(arrival);
@@ -95,7 +95,7 @@ export class ConnectionLimits implements ConnectionObserver {
     const most = this.#broker.settings.number('max.connections');
     if (this.#open.size >= most && !this.#isProtected(listener)) return false;
     const own = this.#ofListener(listener, 'max.connections') ?? MAX_INT;
-    return this.#hasFewer(own, ({ entrance }) => entrance.listener === listener);
+    return this.#hasFewer(own, ({ listenerInfo }) => listenerInfo.listener === listener);
   }
 
   #hasFewer(most: number, counts: (connection: Connection) => boolean): boolean {

@@ -1,12 +1,12 @@
 /** The hooks through which recorders and fault injection observe client connections. */
-import type { Entrance } from '../endpoints.js';
+import type { ListenerInfo } from '../endpoints.js';
 import type { ReceivedRequest, Respond } from './dispatch.js';
 
 export interface Connection {
   /** Unique in the cluster. */
   readonly id: string;
   readonly host: string;
-  readonly entrance: Entrance;
+  readonly listenerInfo: ListenerInfo;
   /** Null: the listener has no SASL. `user` is null until the client has authenticated. */
   readonly session: { readonly user: string | null } | null;
   readonly isClosed: boolean;

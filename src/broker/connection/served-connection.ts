@@ -34,7 +34,7 @@ export interface Serving {
   connections: number;
 }
 
-export interface Transport extends Omit<ClientSocket, 'refuse' | 'later'>, Pick<Connection, 'host' | 'entrance'> {
+export interface Transport extends Omit<ClientSocket, 'refuse' | 'later'>, Pick<Connection, 'host' | 'listenerInfo'> {
   readonly certificate: Buffer | null;
   isClosed(): boolean;
   /** Calls `run(work)` in a later turn. */
@@ -53,7 +53,7 @@ interface CertifiedUser {
 export class ServedConnection implements Connection {
   readonly id: string;
   readonly host: string;
-  readonly entrance: Connection['entrance'];
+  readonly listenerInfo: Connection['listenerInfo'];
   readonly session: SaslSession | null;
   /** The user named by the client certificate. As in Kafka, it applies only on listeners without SASL. */
   certified: CertifiedUser | null = null;
@@ -74,7 +74,7 @@ export class ServedConnection implements Connection {
     this.#resetsAtOpen = serving.resets;
     this.#socket = socket;
     this.host = socket.host;
-    this.entrance = socket.entrance;
+    this.listenerInfo = socket.listenerInfo;
     const refuses: Refuses = (header, ...rule) => refusesLikeKafka({ broker, header }, ...rule);
     const frames = {
       read: (frame: Uint8Array) => readOffered(broker, frame),
@@ -155,7 +155,7 @@ export class ServedConnection implements Connection {
     const { broker, faults } = this.#serving;
     const { certificate } = this.#socket;
     if (certificate !== null && this.session === null)
-      this.certified ??= userOf(broker, this.entrance.listener, subjectOf(certificate));
+      this.certified ??= userOf(broker, this.listenerInfo.listener, subjectOf(certificate));
     const request = admit(broker, frame, this);
     this.#handle(request, this.#dispatch, send);
     return isWrittenAtOnce(request) && faults.isIdle && !broker.options.strict;
@@ -213,7 +213,7 @@ function readOffered({ options }: Broker, frame: Uint8Array): Request {
 
 /** Reads a request, and decides under which principal it is handled. Throws `MalformedMessage` and `ClientRefused`. */
 function admit(broker: Broker, frame: Uint8Array, connection: ServedConnection): ReceivedRequest {
-  const { host, entrance, session, certified } = connection;
+  const { host, listenerInfo, session, certified } = connection;
   const { api, header, message } = readOffered(broker, frame);
   const checked = { broker, header };
   if (message !== null && header.version < oldestInKafka(api, releaseOf(broker.options))) {
@@ -227,7 +227,7 @@ function admit(broker: Broker, frame: Uint8Array, connection: ServedConnection):
     if (refusesLikeKafka(checked, 'unknown-acl-code', describe))
       throw new ClientRefused('an ACL has an unknown code', []);
   }
-  const client = { principal: `User:${session?.user ?? nameOf(checked, certified)}`, host, entrance };
+  const client = { principal: `User:${session?.user ?? nameOf(checked, certified)}`, host, listenerInfo };
   return {
     api,
     header,

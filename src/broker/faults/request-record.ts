@@ -35,7 +35,7 @@ export interface Call {
   readonly request: Request;
   /** Unix ms. */
   readonly at: number;
-  readonly connection: Pick<Connection, 'id' | 'entrance' | 'isClosed' | 'close'>;
+  readonly connection: Pick<Connection, 'id' | 'listenerInfo' | 'isClosed' | 'close'>;
   /** The id of the fault that has hit it. */
   fault: number | null;
   /** The response of its handler, before a fault has changed it. Null: the request has had no effect yet. */
@@ -150,7 +150,7 @@ export class RequestLog implements ConnectionObserver<Call> {
 
 export function describeArrival(broker: Broker, { request, at, connection }: Call): ArrivedRequest {
   const { version, clientId } = request.header;
-  const sender = { version, clientId, connection: connection.id, listener: connection.entrance.listener };
+  const sender = { version, clientId, connection: connection.id, listener: connection.listenerInfo.listener };
   return { at, broker: broker.options.id, api: request.api.name, ...sender, request: plain(request.message) as Values };
 }
 

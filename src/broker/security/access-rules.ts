@@ -5,7 +5,7 @@
 import type { ResourceSettings } from '../../metadata/model.js';
 import type { AlterSettings } from '../../metadata/settings/resource-settings.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
-import type { Entrance } from '../endpoints.js';
+import type { ListenerInfo } from '../endpoints.js';
 import { includesAddress } from './address-ranges.js';
 
 /** One rule in the words of `kafka-acls`, such as `TOPIC`, `PREFIXED`, `DESCRIBE_CONFIGS` and `ALLOW`. */
@@ -91,7 +91,7 @@ export interface AuthorizationConfig {
 export interface Client {
   readonly principal: string;
   readonly host: string;
-  readonly entrance?: Entrance;
+  readonly listenerInfo?: ListenerInfo;
 }
 
 export interface Action {

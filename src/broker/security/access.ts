@@ -28,7 +28,7 @@ export class Access {
   /** The name under which quotas count the client's bytes. */
   readonly user: string;
   /** Undefined for the cluster itself. */
-  readonly entrance: Client['entrance'];
+  readonly listenerInfo: Client['listenerInfo'];
   readonly #broker: Broker;
   readonly #subject: readonly [AuthorizationConfig, Client] | null;
 
@@ -37,7 +37,7 @@ export class Access {
     const { authorization } = broker.options;
     this.host = client?.host ?? '';
     this.user = client?.principal.slice('User:'.length) ?? 'ANONYMOUS';
-    this.entrance = client?.entrance;
+    this.listenerInfo = client?.listenerInfo;
     this.#broker = broker;
     this.#subject = authorization === null || client === undefined ? null : [authorization, client];
   }

@@ -72,7 +72,7 @@ test('a fault reaches a partition that only the session names, and ends the sess
 
 test('a consumer counts as positioned in all partitions of its session, and a reset ends the session', async () => {
   const { controlled, send, sessionId } = createScene();
-  const connection = { id: 'only', host: '', entrance: { listener: 'MAIN' }, session: null, isClosed: false };
+  const connection = { id: 'only', host: '', listenerInfo: { listener: 'MAIN' }, session: null, isClosed: false };
   controlled.connections.opened(connection);
   const request = requestOf({}, { sessionId, sessionEpoch: 1 });
   controlled.connections.received(request, connection);

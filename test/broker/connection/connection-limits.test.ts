@@ -30,13 +30,13 @@ function createScene(givenTexts: Texts) {
       states[place] = 'closed';
       limits.closed(connection);
     };
-    const entrance = { listener, localHost: '' };
-    const connection: Connection = { id: String(place), host, entrance, session: null, isClosed: false, close };
+    const listenerInfo = { listener, localHost: '' };
+    const connection: Connection = { id: String(place), host, listenerInfo, session: null, isClosed: false, close };
     const serve = (): void => {
       states[place] = 'open';
       limits.opened(connection);
     };
-    limits.admit({ host, entrance, serve, refuse: () => (states[place] = 'refused') });
+    limits.admit({ host, listenerInfo, serve, refuse: () => (states[place] = 'refused') });
     return connection;
   };
   const change = (values: Texts): void => {

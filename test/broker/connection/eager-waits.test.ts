@@ -54,8 +54,15 @@ function join(
   } = {},
 ) {
   const { waits } = network.broker(3 - id);
-  const entrance = { listener: 'MAIN', localHost: 'broker' };
-  const connection = { id: groupId, host: 'client', entrance, session: null, isClosed: false, close: () => undefined };
+  const listenerInfo = { listener: 'MAIN', localHost: 'broker' };
+  const connection = {
+    id: groupId,
+    host: 'client',
+    listenerInfo,
+    session: null,
+    isClosed: false,
+    close: () => undefined,
+  };
   const deliver = (): void => {
     while (network.step(id));
   };

@@ -23,7 +23,7 @@ export function servingOf(
 export function transportOf(note: (event: string) => void, idleTimers = new Map<number, () => void>()): Transport {
   return {
     host: 'client',
-    entrance: { listener: 'MAIN', localHost: 'broker' },
+    listenerInfo: { listener: 'MAIN', localHost: 'broker' },
     certificate: null,
     isClosed: () => false,
     pause: () => undefined,

@@ -111,7 +111,7 @@ export class BrokerInstance {
     };
     const transport: Transport = {
       host: '127.0.0.1',
-      entrance: { listener: 'PLAINTEXT', localHost: '127.0.0.1' },
+      listenerInfo: { listener: 'PLAINTEXT', localHost: '127.0.0.1' },
       certificate: null,
       isClosed: () => isClosed,
       send(chunks, taken) {

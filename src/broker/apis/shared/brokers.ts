@@ -49,12 +49,12 @@ export function runningBrokers({ image, runningIds }: Broker): readonly Readonly
 
 /** The address that the broker advertises on the listener through which the client has come. */
 export function addressOf(
-  { broker, access: { entrance } }: Pick<RequestContext, 'broker' | 'access'>,
+  { broker, access: { listenerInfo } }: Pick<RequestContext, 'broker' | 'access'>,
   { id, addr }: Readonly<BrokerInfo>,
 ): Address {
-  const endpoint = broker.endpoints.get(id)?.find(({ name }) => name === entrance?.listener);
-  if (entrance === undefined || endpoint === undefined) return parseAddress(addr);
+  const endpoint = broker.endpoints.get(id)?.find(({ name }) => name === listenerInfo?.listener);
+  if (listenerInfo === undefined || endpoint === undefined) return parseAddress(addr);
   // The address in the metadata can be changed, for instance to that of a proxy.
   if (endpoint.isMain && addr !== advertisedText(endpoint)) return parseAddress(addr);
-  return { host: endpoint.advertised.host || entrance.localHost, port: endpoint.advertised.port };
+  return { host: endpoint.advertised.host || listenerInfo.localHost, port: endpoint.advertised.port };
 }
