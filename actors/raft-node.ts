@@ -98,7 +98,7 @@ class RaftNode implements RaftNodeControl {
   readonly #requests = new Map<number, (refused: RefusalReason | null) => void>();
   #lastId = 0;
   /** The last term in which this incarnation was the leader. Its store posts the results of that term's entries. */
-  #ledTerm = 0;
+  #leaderTerm = 0;
   /** Committed entries, batched for the store, for which no response is needed. */
   #collected: EntryRun[] = [];
   #inputs: Input[] = [];
@@ -296,7 +296,7 @@ class RaftNode implements RaftNodeControl {
         this.#storage.persist(effect.persist);
         return;
       case 'apply':
-        for (const { runs, answer } of splitByOrigin(effect.runs, this.#ledTerm)) {
+        for (const { runs, answer } of splitByOrigin(effect.runs, this.#leaderTerm)) {
           if (answer) this.#postStore({ kind: 'committed', runs, answer });
           else this.#collect(runs);
         }
@@ -348,7 +348,7 @@ class RaftNode implements RaftNodeControl {
 
   #announce(report: Extract<TurnEffect, { kind: 'leadership' }>): void {
     const { leadership } = report;
-    if (leadership.role === 'leader') this.#ledTerm = leadership.term;
+    if (leadership.role === 'leader') this.#leaderTerm = leadership.term;
     this.#meters.learned(leadership);
     this.#context.log('info', 'leadership', { ...leadership });
     this.#leadership = report;
@@ -399,10 +399,10 @@ class RaftNode implements RaftNodeControl {
 }
 
 /** Returns the runs in order, split where entries of an earlier term end. */
-function splitByOrigin(runs: readonly EntryRun[], ledTerm: number): { runs: EntryRun[]; answer: boolean }[] {
+function splitByOrigin(runs: readonly EntryRun[], leaderTerm: number): { runs: EntryRun[]; answer: boolean }[] {
   const groups: { runs: EntryRun[]; answer: boolean }[] = [];
   for (const run of runs) {
-    const answer = run.term === ledTerm;
+    const answer = run.term === leaderTerm;
     const last = groups.at(-1);
     if (last?.answer === answer) last.runs.push(run);
     else groups.push({ runs: [run], answer });

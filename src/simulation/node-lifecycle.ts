@@ -48,7 +48,7 @@ export function startNode(world: World, node: SimulatedNode): void {
   node.watch = {
     term: node.disk.term,
     commitIndex: node.disk.snapshot.description.index,
-    ledTerm: null,
+    leaderTerm: null,
     knownLeaderTerm: 0,
     configurations,
     configurationBefore: must(configurations.at(-1), 'a configuration').configuration,

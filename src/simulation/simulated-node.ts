@@ -20,7 +20,7 @@ export interface Watch {
   term: number;
   commitIndex: number;
   /** The term in which it led when its turn began. */
-  ledTerm: number | null;
+  leaderTerm: number | null;
   /** The last term for which its election was checked. */
   knownLeaderTerm: number;
   /** The configurations on disk, synced or not. */
@@ -116,7 +116,7 @@ export function createNode({ position, configuration, clockRate, machine, plan }
     watch: {
       term: 0,
       commitIndex: 0,
-      ledTerm: null,
+      leaderTerm: null,
       knownLeaderTerm: 0,
       configurations: [],
       configurationBefore: configuration,

@@ -25,7 +25,7 @@ export function advance(world: World, node: SimulatedNode): void {
     const inputs = takeInputs(world, node);
     if (inputs === null) return;
     const { watch, state } = node;
-    watch.ledTerm = state.role === 'leader' ? state.term : null;
+    watch.leaderTerm = state.role === 'leader' ? state.term : null;
     watch.configurationBefore = must(watch.configurations.at(-1), 'a configuration').configuration;
     node.turn = performTurn(state, inputs);
     proceed(world, node);

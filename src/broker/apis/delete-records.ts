@@ -8,7 +8,7 @@ import type { Broker } from '../broker.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler, type RequestContext } from './shared/handler.js';
 import { onceEach } from './shared/repeated-entries.js';
-import { findLed, type Led } from './shared/topics.js';
+import { findLeaderReplica, type LeaderReplica } from './shared/topics.js';
 
 type DeleteResponse = ResponseOf<typeof deleteRecords>;
 type Deleted = Omit<DeleteResponse['topics'][number]['partitions'][number], 'partitionIndex'>;
@@ -45,14 +45,15 @@ export const deleteRecordsHandler = defineHandler({
           entries.flatMap(({ partitions }) => partitions),
           ({ partitionIndex }) => String(partitionIndex),
         ).map(({ partitionIndex, offset }) => {
-          const led = broker.offsetsTopic.isNamed(name)
+          const leaderReplica = broker.offsetsTopic.isNamed(name)
             ? ErrorCode.INVALID_TOPIC_EXCEPTION
-            : findLed(broker, { name, topicId: NO_UUID }, partitionIndex);
-          const errorCode = typeof led === 'number' ? led : deleteBefore(exchange, led, offset);
+            : findLeaderReplica(broker, { name, topicId: NO_UUID }, partitionIndex);
+          const errorCode =
+            typeof leaderReplica === 'number' ? leaderReplica : deleteBefore(exchange, leaderReplica, offset);
           const result = { partitionIndex, errorCode, lowWatermark: -1 };
-          if (typeof led === 'number' || errorCode !== ErrorCode.NONE) return result;
+          if (typeof leaderReplica === 'number' || errorCode !== ErrorCode.NONE) return result;
           open += 1;
-          awaitFollowers(broker, led, deadline, (deleted) => {
+          awaitFollowers(broker, leaderReplica, deadline, (deleted) => {
             Object.assign(result, deleted);
             finishOne();
           });
@@ -64,7 +65,7 @@ export const deleteRecordsHandler = defineHandler({
   },
 });
 
-function deleteBefore({ broker, isOwn }: RequestContext, { replica }: Led, requested: number): ErrorNumber {
+function deleteBefore({ broker, isOwn }: RequestContext, { replica }: LeaderReplica, requested: number): ErrorNumber {
   const { log, highWatermark, state } = replica;
   // `topic.empty()` also empties a topic that is only compacted.
   if (!state.deletes && state.compaction !== null && !isOwn) return ErrorCode.POLICY_VIOLATION;
@@ -81,7 +82,7 @@ function deleteBefore({ broker, isOwn }: RequestContext, { replica }: Led, reque
 
 function awaitFollowers(
   broker: Broker,
-  { replica, leadership }: Led,
+  { replica, leadership }: LeaderReplica,
   deadline: number,
   done: (deleted: Deleted) => void,
 ): void {

@@ -13,7 +13,7 @@ import type { Broker } from '../broker.js';
 import type { Replica } from '../replication/replica.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler, errorForEachPartition, type Exchange } from './shared/handler.js';
-import { findLed, READ_COMMITTED } from './shared/topics.js';
+import { findLeaderReplica, READ_COMMITTED } from './shared/topics.js';
 import type { NamedPartition } from '../log/partition-state.js';
 
 export interface LogEnd extends NamedPartition {
@@ -92,11 +92,11 @@ function findListed(
   partition: number,
   epoch: number,
 ): Replica | ErrorNumber {
-  const led = findLed(broker, { name, topicId: NO_UUID }, partition, epoch);
-  if (typeof led !== 'number') return led.replica;
+  const leaderReplica = findLeaderReplica(broker, { name, topicId: NO_UUID }, partition, epoch);
+  if (typeof leaderReplica !== 'number') return leaderReplica.replica;
   const info = broker.image.findTopic(name)?.info;
-  const mayFollow = led === ErrorCode.NOT_LEADER_OR_FOLLOWER && request.replicaId === ANY_REPLICA;
-  return (mayFollow && info !== undefined ? broker.replicaOf(info, partition) : undefined) ?? led;
+  const mayFollow = leaderReplica === ErrorCode.NOT_LEADER_OR_FOLLOWER && request.replicaId === ANY_REPLICA;
+  return (mayFollow && info !== undefined ? broker.replicaOf(info, partition) : undefined) ?? leaderReplica;
 }
 
 type Position = Omit<ListedPartition, 'partitionIndex'>;
@@ -166,9 +166,9 @@ function isUnreadable({ broker }: ListExchange, { log, state }: Replica, found: 
 
 /** Null: another broker leads the partition, or this leader does not know its high watermark yet. */
 export function findLogEnd(broker: Broker, { topic, partition, side, leaderEpoch }: LogEnd): number | null {
-  const led = findLed(broker, { name: topic, topicId: NO_UUID }, partition, leaderEpoch);
-  if (typeof led === 'number') return null;
-  if (side === 'written') return led.replica.log.endOffset;
-  if (!led.leadership.knowsItsEnd) return null;
-  return side === 'start' ? led.replica.log.startOffset : led.replica.highWatermark;
+  const leaderReplica = findLeaderReplica(broker, { name: topic, topicId: NO_UUID }, partition, leaderEpoch);
+  if (typeof leaderReplica === 'number') return null;
+  if (side === 'written') return leaderReplica.replica.log.endOffset;
+  if (!leaderReplica.leadership.knowsItsEnd) return null;
+  return side === 'start' ? leaderReplica.replica.log.startOffset : leaderReplica.replica.highWatermark;
 }

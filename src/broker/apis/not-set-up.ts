@@ -20,7 +20,7 @@ import {
   type RequestContext,
 } from './shared/handler.js';
 import { mergeTopics } from './shared/repeated-entries.js';
-import { findLed, isUnknownPartition } from './shared/topics.js';
+import { findLeaderReplica, isUnknownPartition } from './shared/topics.js';
 
 type Refusal = readonly [errorCode: ErrorNumber, errorMessage: string];
 
@@ -156,7 +156,7 @@ export const alterReplicaLogDirsHandler = defineHandler({
       if (path !== broker.options.folder) return ErrorCode.LOG_DIR_NOT_FOUND;
       const info = broker.image.findTopic(name)?.info;
       if (info !== undefined && broker.replicaOf(info, partition) !== undefined) return ErrorCode.NONE;
-      const isUnknown = isUnknownPartition(findLed(broker, { name, topicId: NO_UUID }, partition));
+      const isUnknown = isUnknownPartition(findLeaderReplica(broker, { name, topicId: NO_UUID }, partition));
       return isUnknown ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.REPLICA_NOT_AVAILABLE;
     };
     respond(movesWith(request, errorOf));

@@ -4,7 +4,7 @@ import { NO_UUID } from '../../kafka/protocol/fields.js';
 import { offsetForLeaderEpoch } from '../../kafka/protocol/schemas/records.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler } from './shared/handler.js';
-import { findLed } from './shared/topics.js';
+import { findLeaderReplica } from './shared/topics.js';
 
 export const offsetForLeaderEpochHandler = defineHandler({
   api: offsetForLeaderEpoch,
@@ -21,9 +21,15 @@ export const offsetForLeaderEpochHandler = defineHandler({
     const topics = request.topics.map(({ topic, partitions }) => ({
       topic,
       partitions: partitions.map(({ partition, currentLeaderEpoch, leaderEpoch }) => {
-        const led = findLed(broker, { name: topic, topicId: NO_UUID }, partition, currentLeaderEpoch);
-        if (typeof led === 'number') return { errorCode: led, partition, leaderEpoch: -1, endOffset: -1 };
-        const { epoch, endOffset } = led.leadership.endOf(leaderEpoch);
+        const leaderReplica = findLeaderReplica(
+          broker,
+          { name: topic, topicId: NO_UUID },
+          partition,
+          currentLeaderEpoch,
+        );
+        if (typeof leaderReplica === 'number')
+          return { errorCode: leaderReplica, partition, leaderEpoch: -1, endOffset: -1 };
+        const { epoch, endOffset } = leaderReplica.leadership.endOf(leaderEpoch);
         return { errorCode: ErrorCode.NONE, partition, leaderEpoch: epoch, endOffset };
       }),
     }));

@@ -22,7 +22,14 @@ import { noteWrite } from './shared/advice.js';
 import { confirmBatch, isHeldUp, needsConfirmation } from './shared/first-batches.js';
 import { defineHandler, type Exchange } from './shared/handler.js';
 import { currentLeaderOf, endpointsFor } from './shared/leader-hints.js';
-import { findLed, findTopic, findLedIn, isUnknownPartition, type Led, type NamedTopic } from './shared/topics.js';
+import {
+  findLeaderReplica,
+  findTopic,
+  findLeaderReplicaIn,
+  isUnknownPartition,
+  type LeaderReplica,
+  type NamedTopic,
+} from './shared/topics.js';
 
 type ProduceExchange = Exchange<typeof produce>;
 type Response = ResponseOf<typeof produce>;
@@ -121,7 +128,7 @@ function findErrorOfAll(exchange: ProduceExchange): ErrorNumber | null {
   if (!broker.options.strict) return null;
   for (const topic of request.topicData) {
     for (const { index, records } of topic.partitionData) {
-      const isKnown = !isUnknownPartition(findLedIn(exchange, topic, index));
+      const isKnown = !isUnknownPartition(findLeaderReplicaIn(exchange, topic, index));
       const errorCode = findFatalFlaw(records ?? NOTHING, isKnown, header.version);
       if (errorCode !== null) return errorCode;
     }
@@ -185,8 +192,8 @@ function unwrap(
   records: Uint8Array,
 ): Uint8Array | ErrorNumber {
   const { version } = exchange.header;
-  const led = findLedIn(exchange, topic, index);
-  if (isUnknownPartition(led)) return led;
+  const leaderReplica = findLeaderReplicaIn(exchange, topic, index);
+  if (isUnknownPartition(leaderReplica)) return leaderReplica;
   if (exchange.broker.offsetsTopic.isNamed(topic.name, topic.topicId)) return ErrorCode.INVALID_TOPIC_EXCEPTION;
   const batch = onlyBatchIn(records);
   if (batch === 'oldFormat')
@@ -264,32 +271,33 @@ function write(exchange: ProduceExchange, request: Write, transaction: number | 
   const { broker } = exchange;
   const { acks } = exchange.request;
   const { topic, index, deadline, done } = request;
-  const led = acks < ALL_IN_SYNC || acks > 1 ? ErrorCode.INVALID_REQUIRED_ACKS : findLed(broker, topic, index);
-  if (typeof led === 'number') {
-    done({ errorCode: led });
+  const leaderReplica =
+    acks < ALL_IN_SYNC || acks > 1 ? ErrorCode.INVALID_REQUIRED_ACKS : findLeaderReplica(broker, topic, index);
+  if (typeof leaderReplica === 'number') {
+    done({ errorCode: leaderReplica });
     return;
   }
-  const isFirst = transaction === null && beginsTransaction(exchange, led, request.batch);
-  const appended = isFirst ? 'unconfirmed' : append(exchange, led, request.batch, transaction);
-  const logStartOffset = led.replica.log.startOffset;
-  if (appended === 'unconfirmed') confirm(exchange, request, led);
+  const isFirst = transaction === null && beginsTransaction(exchange, leaderReplica, request.batch);
+  const appended = isFirst ? 'unconfirmed' : append(exchange, leaderReplica, request.batch, transaction);
+  const logStartOffset = leaderReplica.replica.log.startOffset;
+  if (appended === 'unconfirmed') confirm(exchange, request, leaderReplica);
   else if ('errorCode' in appended)
     done(WITHOUT_LOG_START.includes(appended.errorCode) ? appended : { ...appended, logStartOffset });
   else {
     const { baseOffset, lastOffset, logAppendTimeMs } = appended;
     const finish = (errorCode: ErrorNumber): void => done({ errorCode, baseOffset, logAppendTimeMs, logStartOffset });
-    if (acks === ALL_IN_SYNC) led.leadership.whenCommitted(lastOffset, broker.deadlines, deadline, finish);
+    if (acks === ALL_IN_SYNC) leaderReplica.leadership.whenCommitted(lastOffset, broker.deadlines, deadline, finish);
     else finish(ErrorCode.NONE);
   }
 }
 
-function beginsTransaction(exchange: ProduceExchange, { replica }: Led, batch: Uint8Array): boolean {
+function beginsTransaction(exchange: ProduceExchange, { replica }: LeaderReplica, batch: Uint8Array): boolean {
   const header = exchange.request.transactionalId === null ? null : readHeader(batch);
   return header !== null && needsConfirmation(exchange, replica.log, header);
 }
 
 /** Writes the first batch of a transaction once the metadata has confirmed its partition. */
-function confirm(exchange: ProduceExchange, request: Write, { replica }: Led): void {
+function confirm(exchange: ProduceExchange, request: Write, { replica }: LeaderReplica): void {
   const { transactionalId } = exchange.request;
   if (transactionalId === null) {
     request.done({ errorCode: ErrorCode.INVALID_TXN_STATE });
@@ -307,7 +315,7 @@ function confirm(exchange: ProduceExchange, request: Write, { replica }: Led): v
 
 function append(
   exchange: ProduceExchange,
-  { replica, leadership }: Led,
+  { replica, leadership }: LeaderReplica,
   given: Uint8Array,
   transaction: number | null,
 ): Appended | Refusal | 'unconfirmed' {
@@ -333,7 +341,7 @@ function append(
 }
 
 /** A repeated batch is already in the log, and is not counted again. */
-function countWritten(broker: Broker, replica: Led['replica'], messages: number, bytes: number): void {
+function countWritten(broker: Broker, replica: LeaderReplica['replica'], messages: number, bytes: number): void {
   if (messages === 0) return;
   const { written, byTopic } = broker.traffic;
   written.add(messages, bytes, broker.shell.now());

@@ -88,18 +88,18 @@ function fetch(exchange: FetchExchange, session: ShareSession, done: (fetched: r
   const { sharePartitions, shell } = exchange.broker;
   const deadline = shell.now() + exchange.request.maxWaitMs;
   const open = (wanted: SharedPartition, opened: (source: Source) => void): void => {
-    const led = findShared(exchange, wanted);
+    const leaderReplica = findShared(exchange, wanted);
     const find = (): SharePartition | undefined =>
-      typeof led === 'number' ? undefined : sharePartitions.find(session.groupId, led.replica);
+      typeof leaderReplica === 'number' ? undefined : sharePartitions.find(session.groupId, leaderReplica.replica);
     const claimed = (errorCode: ErrorNumber): void => {
       wanted.isClaimed = errorCode === ErrorCode.NONE;
       opened({ wanted, shared: errorCode || (find() ?? ErrorCode.NOT_LEADER_OR_FOLLOWER) });
     };
-    if (typeof led === 'number') claimed(led);
+    if (typeof leaderReplica === 'number') claimed(leaderReplica);
     else if (wanted.isClaimed === true && find()?.deliveries) claimed(ErrorCode.NONE);
     // A group that begins at the end must not begin before it.
-    else if (!led.leadership.knowsItsEnd) claimed(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    else sharePartitions.claim(session.groupId, led.replica, led.leadership, claimed);
+    else if (!leaderReplica.leadership.knowsItsEnd) claimed(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    else sharePartitions.claim(session.groupId, leaderReplica.replica, leaderReplica.leadership, claimed);
   };
   mapConcurrently(session.partitions, open, (sources) => awaitMessages(exchange, session, { sources, deadline }, done));
 }
@@ -111,13 +111,14 @@ function awaitMessages(
   done: (fetched: readonly Fetched[]) => void,
 ): void {
   const { broker, request } = exchange;
-  const led = sources.flatMap(({ shared }) => (typeof shared === 'number' ? [] : [shared]));
-  const keys = led.map(({ replica }) => replica.state.key);
+  const leaderReplica = sources.flatMap(({ shared }) => (typeof shared === 'number' ? [] : [shared]));
+  const keys = leaderReplica.map(({ replica }) => replica.state.key);
   let isOver = false;
   const poll = (isDue = false): boolean => {
-    const mustEnd = isDue || !session.isOpen || led.length === 0 || !led.every(isLed);
+    const mustEnd = isDue || !session.isOpen || leaderReplica.length === 0 || !leaderReplica.every(isLed);
     const isEnough = (): boolean =>
-      request.minBytes <= 1 || led.reduce((sum, each) => sum + readableBytes(broker, each), 0) >= request.minBytes;
+      request.minBytes <= 1 ||
+      leaderReplica.reduce((sum, each) => sum + readableBytes(broker, each), 0) >= request.minBytes;
     if (isOver || !(mustEnd || isEnough())) return isOver;
     const fetched = session.isOpen ? acquire(exchange, session, sources) : [];
     if (!mustEnd && fetched.every(({ acquiredRecords }) => acquiredRecords.length === 0)) return false;

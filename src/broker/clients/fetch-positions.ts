@@ -6,7 +6,7 @@ import type { RequestOf } from '../../kafka/protocol/api.js';
 import type { fetch } from '../../kafka/protocol/schemas/records.js';
 import { partitionId } from '../../metadata/model.js';
 import { NAMES_RACK } from '../apis/shared/follower-reads.js';
-import { findLed, findTopic } from '../apis/shared/topics.js';
+import { findLeaderReplica, findTopic } from '../apis/shared/topics.js';
 import type { Broker } from '../broker.js';
 import { isIncremental, wantedIn, type WantedPartition } from '../fetch-sessions.js';
 import { skipCleared } from '../shortcuts/cleared-offsets.js';
@@ -52,7 +52,7 @@ export function describeFetch(broker: Broker, last: ReceivedFetch, entries: read
 /** A consumer whose offset is out of range will take another position. */
 function idIfValid(broker: Broker, { topic, request }: WantedPartition, isMeant: (id: string) => boolean): string[] {
   const { partition, currentLeaderEpoch, fetchOffset } = request;
-  const led = findLed(broker, topic, partition, currentLeaderEpoch);
+  const led = findLeaderReplica(broker, topic, partition, currentLeaderEpoch);
   if (typeof led === 'number') return [];
   const { log, state } = led.replica;
   const offset = skipCleared(broker.cleared, led.replica, fetchOffset);

@@ -3,7 +3,7 @@ import { NO_UUID } from '../../kafka/protocol/fields.js';
 import type { Request } from '../../kafka/protocol/frames.js';
 import { readHeader } from '../../kafka/protocol/record-batch.js';
 import { COORDINATOR_KINDS, type CoordinatorKind } from '../../metadata/settings/resource-settings.js';
-import { findLed } from '../apis/shared/topics.js';
+import { findLeaderReplica } from '../apis/shared/topics.js';
 import type { Broker } from '../broker.js';
 import type { CaughtPartition, Disturbance } from './fault-messages.js';
 import type { NamedPartition } from '../log/partition-state.js';
@@ -59,7 +59,7 @@ function describePartition(broker: Broker, { api }: Request, entry: PartitionEnt
     const offset = (fields['fetchOffset'] ?? fields['committedOffset'] ?? null) as number | null;
     return { topic, partition, offset, count: 0 };
   }
-  const led = findLed(broker, { name: topic, topicId: NO_UUID }, partition);
+  const led = findLeaderReplica(broker, { name: topic, topicId: NO_UUID }, partition);
   const count = readHeader((fields['records'] ?? new Uint8Array(0)) as Uint8Array)?.count ?? 0;
   return { topic, partition, offset: typeof led === 'number' ? null : led.replica.log.endOffset, count };
 }

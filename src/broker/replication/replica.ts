@@ -31,7 +31,7 @@ export class Replica {
   #state: PartitionState;
   #leadership: Leadership | null = null;
   /** The last epoch in which this replica has led. */
-  #ledEpoch = -1;
+  #leaderEpoch = -1;
   /** As reported by the leader, while another broker leads. */
   #highWatermark: number;
   #condition: LogPosition['condition'];
@@ -58,7 +58,7 @@ export class Replica {
 
   /** As in Kafka, an epoch that the replica has led counts even without messages. */
   get newestEpoch(): number {
-    return this.#leadership?.epoch ?? Math.max(this.log.lastEpoch, this.#ledEpoch);
+    return this.#leadership?.epoch ?? Math.max(this.log.lastEpoch, this.#leaderEpoch);
   }
 
   get highWatermark(): number {
@@ -172,7 +172,7 @@ export class Replica {
   }
 
   end(): void {
-    this.#ledEpoch = this.#leadership?.epoch ?? this.#ledEpoch;
+    this.#leaderEpoch = this.#leadership?.epoch ?? this.#leaderEpoch;
     this.#leadership?.end();
     this.#leadership = null;
   }

@@ -35,10 +35,10 @@ export class ControllerSeat {
    */
   learn({ role, term, admission, committedInTerm }: Leadership, moment: Moment): boolean {
     const leads = role === 'leader' && committedInTerm;
-    const ledTerm = this.#term;
+    const leaderTerm = this.#term;
     this.#term = leads ? term : null;
     this.#admission = leads ? admission : null;
-    if (this.#term === ledTerm) return false;
+    if (this.#term === leaderTerm) return false;
     if (leads) this.#controller.lead(moment);
     else this.#controller.resign();
     return true;

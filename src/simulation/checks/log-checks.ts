@@ -26,7 +26,7 @@ export function checkWrite(history: History, node: SimulatedNode, persist: Persi
   if (persist.truncateFrom !== null) checkTruncation(history, node, persist.term, persist.truncateFrom);
   for (const run of persist.entries) {
     demand(
-      run.term <= persist.term && (watch.ledTerm !== persist.term || run.term === persist.term),
+      run.term <= persist.term && (watch.leaderTerm !== persist.term || run.term === persist.term),
       'leader append-only',
       () => `node ${member.id} in term ${persist.term} appends entries of term ${run.term}`,
     );
@@ -47,7 +47,7 @@ function checkTruncation(history: History, node: SimulatedNode, term: number, fr
   const { disk, member, watch } = node;
   const end = lastWrittenIndex(disk);
   demand(
-    watch.ledTerm !== term || from > end,
+    watch.leaderTerm !== term || from > end,
     'leader append-only',
     () => `node ${member.id} leads term ${term} and truncates from ${from}`,
   );
@@ -86,7 +86,7 @@ function noteConfiguration(history: History, node: SimulatedNode, record: EntryR
   const before = must(configurations.at(-1), 'the configuration before');
   configurations.push({ index: record.index, configuration });
   const { state, member } = node;
-  const originates = record.term === node.watch.ledTerm;
+  const originates = record.term === node.watch.leaderTerm;
   if (!originates || state === null) return;
   demand(
     before.index <= state.commitIndex,

@@ -138,7 +138,7 @@ function extendCommitted(history: History, nodes: readonly SimulatedNode[], node
   const { disk, member, watch } = node;
   const state = must(node.state, 'a live node');
   const { commitIndex } = state;
-  const term = state.role === 'leader' ? state.term : watch.ledTerm;
+  const term = state.role === 'leader' ? state.term : watch.leaderTerm;
   demand(
     term !== null && writtenTermAt(disk, commitIndex) === term,
     'committed in the term',

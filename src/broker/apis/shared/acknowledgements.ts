@@ -14,7 +14,7 @@ import type { SharedPartition, ShareMember, ShareSession } from '../../share/sha
 import { CLOSING_EPOCH } from '../../share/share-sessions.js';
 import type { RequestContext } from './handler.js';
 import { currentLeaderOf, endpointsFor } from './leader-hints.js';
-import { findLedIn, type Led } from './topics.js';
+import { findLeaderReplicaIn, type LeaderReplica } from './topics.js';
 
 type Request = RequestOf<typeof shareAcknowledge>;
 type ShareExchange = RequestContext & { readonly request: Request };
@@ -41,12 +41,15 @@ export function partitionsIn({
   return topics.flatMap(({ topicId, partitions }) => partitions.map((partition) => ({ ...partition, topicId })));
 }
 
-export function findShared(context: RequestContext, { topicId, partitionIndex }: SharedPartition): Led | ErrorNumber {
+export function findShared(
+  context: RequestContext,
+  { topicId, partitionIndex }: SharedPartition,
+): LeaderReplica | ErrorNumber {
   const topic = { name: '', topicId };
   const name = context.broker.findTopicById(topicId)?.info.name;
   if (name === undefined) return ErrorCode.UNKNOWN_TOPIC_ID;
   if (context.refused?.ids.has(partitionId(name, partitionIndex))) return context.refused.errorCode as ErrorNumber;
-  return context.access.topic(Operation.Read, topic) || findLedIn(context, topic, partitionIndex);
+  return context.access.topic(Operation.Read, topic) || findLeaderReplicaIn(context, topic, partitionIndex);
 }
 
 /**
@@ -76,8 +79,11 @@ function acknowledgeOne(
   done: (errorCode: ErrorNumber) => void,
 ): void {
   const { sharePartitions } = exchange.broker;
-  const led = findShared(exchange, partition);
-  const refusal = led === ErrorCode.UNKNOWN_TOPIC_ID || areValid(exchange, batches) ? led : ErrorCode.INVALID_REQUEST;
+  const leaderReplica = findShared(exchange, partition);
+  const refusal =
+    leaderReplica === ErrorCode.UNKNOWN_TOPIC_ID || areValid(exchange, batches)
+      ? leaderReplica
+      : ErrorCode.INVALID_REQUEST;
   const shared = typeof refusal === 'number' ? undefined : sharePartitions.find(groupId, refusal.replica);
   // A new leader has no locks, so the messages are delivered again.
   const errorCode =

@@ -18,7 +18,7 @@ import { Operation } from '../../security/access-rules.js';
 import { mayReadFollowers, preferredReplica, type FetchContext } from './follower-reads.js';
 import type { RequestContext } from './handler.js';
 import { currentLeaderOf } from './leader-hints.js';
-import { findLedIn, findTopic } from './topics.js';
+import { findLeaderReplicaIn, findTopic } from './topics.js';
 import { READ_RATE } from '../../client-quotas.js';
 
 export type PartitionResponse = ResponseOf<typeof fetch>['responses'][number]['partitions'][number];
@@ -117,13 +117,13 @@ function findWanted(context: FetchContext, wanted: WantedPartition): Replica | E
   const { broker } = context;
   const { topic, request } = wanted;
   wanted.knownName ??= broker.findTopicById(topic.topicId)?.info.name;
-  const led = findLedIn(context, topic, request.partition, request.currentLeaderEpoch);
-  if (typeof led !== 'number') return led.replica;
-  if (led === ErrorCode.NOT_LEADER_OR_FOLLOWER && mayReadFollowers(context))
-    return findFollower(context, wanted) ?? led;
-  if (led !== ErrorCode.UNKNOWN_TOPIC_ID || wanted.knownName === undefined) return led;
+  const leaderReplica = findLeaderReplicaIn(context, topic, request.partition, request.currentLeaderEpoch);
+  if (typeof leaderReplica !== 'number') return leaderReplica.replica;
+  if (leaderReplica === ErrorCode.NOT_LEADER_OR_FOLLOWER && mayReadFollowers(context))
+    return findFollower(context, wanted) ?? leaderReplica;
+  if (leaderReplica !== ErrorCode.UNKNOWN_TOPIC_ID || wanted.knownName === undefined) return leaderReplica;
   // librdkafka passes INCONSISTENT_TOPIC_ID on to its program, but recovers from an unknown id by itself.
-  if (broker.formerTopics.isResetting) return led;
+  if (broker.formerTopics.isResetting) return leaderReplica;
   const successor = broker.image.findPartition(wanted.knownName, request.partition);
   if (successor === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   return successor.replicas.includes(broker.options.id)

@@ -23,7 +23,7 @@ export interface NamedTopic {
   readonly topicId: string;
 }
 
-export interface Led {
+export interface LeaderReplica {
   readonly replica: Replica;
   readonly leadership: Leadership;
 }
@@ -36,7 +36,12 @@ export function findTopic(broker: Broker, { name, topicId }: NamedTopic): TopicR
  * Finds a partition that this broker leads. `leaderEpoch`: the client's current leader epoch, or -1 if the request has
  * none.
  */
-export function findLed(broker: Broker, topic: NamedTopic, partition: number, leaderEpoch = -1): Led | ErrorNumber {
+export function findLeaderReplica(
+  broker: Broker,
+  topic: NamedTopic,
+  partition: number,
+  leaderEpoch = -1,
+): LeaderReplica | ErrorNumber {
   const record = findTopic(broker, topic);
   if (record === undefined)
     return topic.topicId === NO_UUID ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.UNKNOWN_TOPIC_ID;
@@ -49,23 +54,23 @@ export function findLed(broker: Broker, topic: NamedTopic, partition: number, le
 /** From this version on, Produce and Fetch name topics by their ids. */
 export const USES_IDS = 13;
 
-/** Like `findLed`, for Produce and Fetch. */
-export function findLedIn(
+/** Like `findLeaderReplica`, for Produce and Fetch. */
+export function findLeaderReplicaIn(
   { broker, header }: RequestContext,
   topic: NamedTopic,
   partition: number,
   leaderEpoch = -1,
-): Led | ErrorNumber {
+): LeaderReplica | ErrorNumber {
   const lacksId = header.version >= USES_IDS && topic.topicId === NO_UUID && topic.name === '';
-  return lacksId ? ErrorCode.UNKNOWN_TOPIC_ID : findLed(broker, topic, partition, leaderEpoch);
+  return lacksId ? ErrorCode.UNKNOWN_TOPIC_ID : findLeaderReplica(broker, topic, partition, leaderEpoch);
 }
 
-export function isUnknownPartition(led: Led | ErrorNumber): led is ErrorNumber {
-  return led === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || led === ErrorCode.UNKNOWN_TOPIC_ID;
+export function isUnknownPartition(leaderReplica: LeaderReplica | ErrorNumber): leaderReplica is ErrorNumber {
+  return leaderReplica === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || leaderReplica === ErrorCode.UNKNOWN_TOPIC_ID;
 }
 
 /** As in Kafka, a follower checks the epoch too. */
-function checkEpoch(replica: Replica, leaderEpoch: number): Led | ErrorNumber {
+function checkEpoch(replica: Replica, leaderEpoch: number): LeaderReplica | ErrorNumber {
   const { leadership, state } = replica;
   if (leaderEpoch > state.leaderEpoch) return ErrorCode.UNKNOWN_LEADER_EPOCH;
   if (leaderEpoch !== -1 && leaderEpoch < state.leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH;
