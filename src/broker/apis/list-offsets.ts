@@ -153,7 +153,7 @@ function isUnreadable({ broker }: ListExchange, { log, state }: Replica, found: 
   const scan = { isFound: false };
   try {
     const records = decompress(header.compression, batch.subarray(HEADER_BYTES, header.bytes));
-    const checks = { checksLengths: true, maxRecordBytes: state.intake.maxDecompressedBytes };
+    const checks = { checksLengths: true, maxRecordBytes: state.validation.maxDecompressedBytes };
     checkRecords(header, records, checks, (_, offsetDelta, timestamp) => {
       scan.isFound ||= header.baseOffset + offsetDelta >= found.offset && timestamp >= found.timestamp;
     });

@@ -15,7 +15,7 @@ import { produce } from '../../kafka/protocol/schemas/records.js';
 import type { Broker } from '../broker.js';
 import { WRITE_RATE } from '../client-quotas.js';
 import { refusesLikeKafka } from '../findings/findings.js';
-import { takeIn, type Refusal } from '../log/intake.js';
+import { validateBatch, type Refusal } from '../log/log-validator.js';
 import type { Appended } from '../replication/leadership.js';
 import { Operation } from '../security/access-rules.js';
 import { noteWrite } from './shared/advice.js';
@@ -327,7 +327,7 @@ function append(
   const unixMs = broker.shell.unixMs();
   const refuses = (rule: string, describe: () => string): boolean => refusesLikeKafka(exchange, rule, describe);
   const release = exchange.isOwn ? null : broker.settings.release;
-  const batch = takeIn(given, state, { unixMs, isStrict: broker.options.strict, release, refuses });
+  const batch = validateBatch(given, state, { unixMs, isStrict: broker.options.strict, release, refuses });
   if ('errorCode' in batch) return batch;
   if (transaction === null && isHeldUp(exchange, replica, batch))
     return { errorCode: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER };

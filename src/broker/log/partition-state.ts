@@ -30,7 +30,7 @@ export interface CompactionSettings {
 }
 
 /** The settings for which a broker must read the records of a new batch. */
-export interface IntakeSettings {
+export interface ValidationSettings {
   /** How far a timestamp may lie before and after the broker's clock. */
   readonly beforeMaxMs: number;
   readonly afterMaxMs: number;
@@ -59,7 +59,7 @@ export interface PartitionState extends RollingSettings, FlushSettings {
   /** As in Kafka, never more than the number of replicas. */
   readonly minInsyncReplicas: number;
   readonly maxMessageBytes: number;
-  readonly intake: IntakeSettings;
+  readonly validation: ValidationSettings;
   /** Below 0: unlimited. */
   readonly retentionMs: number;
   readonly retentionBytes: number;
@@ -108,7 +108,7 @@ export function stateOf(
     replicaLagMs,
     minInsyncReplicas: Math.min(config.minInsyncReplicas, info.replicas.length),
     maxMessageBytes: settings.maxMessageBytes,
-    intake: settings.intake,
+    validation: settings.validation,
     segmentBytes: settings.segmentBytes,
     segmentMs: settings.segmentMs,
     segmentJitterMs: settings.segmentJitterMs,
@@ -144,7 +144,7 @@ function readSettings(config: Config) {
   const compression = CODECS.findIndex(({ name }) => name === config.compressionType);
   return {
     maxMessageBytes: setting('max.message.bytes'),
-    intake: {
+    validation: {
       beforeMaxMs: setting('message.timestamp.before.max.ms'),
       afterMaxMs: setting('message.timestamp.after.max.ms'),
       maxDecompressedBytes: setting('max.decompressed.message.bytes'),

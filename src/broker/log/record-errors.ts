@@ -2,7 +2,7 @@
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import type { Release } from '../../kafka/protocol/releases.js';
 import { MAX_LONG } from '../../metadata/settings/setting-values.js';
-import type { IntakeSettings, PartitionState } from './partition-state.js';
+import type { ValidationSettings, PartitionState } from './partition-state.js';
 
 export interface RecordError {
   readonly batchIndex: number;
@@ -24,7 +24,12 @@ export function missingKey({ topic, partition }: PartitionState, release: Releas
 }
 
 /** As in Kafka, the bound of an unlimited range overflows. */
-export function timestampOutOfRange(offset: number, timestamp: number, unixMs: number, limits: IntakeSettings): string {
+export function timestampOutOfRange(
+  offset: number,
+  timestamp: number,
+  unixMs: number,
+  limits: ValidationSettings,
+): string {
   const long = (ms: number): bigint => (ms >= Number(MAX_LONG) ? MAX_LONG : BigInt(Math.floor(ms)));
   const from = long(unixMs) - long(limits.beforeMaxMs);
   const to = long(unixMs) + long(limits.afterMaxMs);

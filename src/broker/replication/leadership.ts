@@ -194,7 +194,7 @@ export class Leadership {
   }
 
   /**
-   * Appends a batch that has passed `takeIn`. `transaction`: the number of the producer's open transaction, if the
+   * Appends a batch that has passed `validateBatch`. `transaction`: the number of the producer's open transaction, if the
    * metadata has confirmed that it includes this partition. Returns 'unconfirmed' for a transaction's first batch
    * without that confirmation.
    */

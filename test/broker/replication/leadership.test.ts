@@ -25,7 +25,7 @@ const state: PartitionState = {
   isr: [1],
   minInsyncReplicas: 1,
   maxMessageBytes: 1_000,
-  intake: {
+  validation: {
     beforeMaxMs: Infinity,
     afterMaxMs: Infinity,
     maxDecompressedBytes: 1_000,

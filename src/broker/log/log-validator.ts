@@ -26,7 +26,7 @@ import { missingKey, refuseRecords, timestampOutOfRange, type RecordError } from
 const SMALL_BATCH_BYTES = 1_024;
 const NO_TIMESTAMP = -1;
 
-export interface IntakeOptions {
+export interface ValidationOptions {
   readonly unixMs: number;
   readonly isStrict: boolean;
   /** The Kafka release whose error messages to use. Null for the cluster's own helpers, which get short messages. */
@@ -43,17 +43,21 @@ export interface Refusal {
 }
 
 /** Returns the batch to append, which may be the given one with a corrected header. It must be a complete batch. */
-export function takeIn(batch: Uint8Array, state: PartitionState, options: IntakeOptions): Uint8Array | Refusal {
-  return new Intake(batch, state, options).run();
+export function validateBatch(
+  batch: Uint8Array,
+  state: PartitionState,
+  options: ValidationOptions,
+): Uint8Array | Refusal {
+  return new LogValidator(batch, state, options).run();
 }
 
-class Intake {
+class LogValidator {
   readonly #batch: Uint8Array;
   readonly #header: BatchHeader;
   readonly #state: PartitionState;
-  readonly #options: IntakeOptions;
+  readonly #options: ValidationOptions;
 
-  constructor(batch: Uint8Array, state: PartitionState, options: IntakeOptions) {
+  constructor(batch: Uint8Array, state: PartitionState, options: ValidationOptions) {
     this.#batch = batch;
     this.#header = must(readHeader(batch), 'a batch');
     this.#state = state;
@@ -63,7 +67,7 @@ class Intake {
   run(): Uint8Array | Refusal {
     const refusal = this.#checkHeader();
     if (refusal !== null) return refusal;
-    return this.#options.isStrict ? this.#takeLikeKafka() : this.#takeUnread();
+    return this.#options.isStrict ? this.#validateLikeKafka() : this.#validateHeaderOnly();
   }
 
   #checkHeader(): Refusal | null {
@@ -85,11 +89,12 @@ class Intake {
   }
 
   /** Returns null if the broker is not strict, and reports a finding instead. */
-  #refuse(rule: string, error: keyof typeof ErrorCode, flaw: string): Refusal | null {
+  #refuse(rule: string, error: keyof typeof ErrorCode, problem: string): Refusal | null {
     const { topic } = this.#state;
-    const describe = (): string => `sent a batch to topic ${topic} that ${flaw}; Apache Kafka responds with ${error}`;
+    const describe = (): string =>
+      `sent a batch to topic ${topic} that ${problem}; Apache Kafka responds with ${error}`;
     return this.#options.refuses(rule, describe)
-      ? { errorCode: ErrorCode[error], errorMessage: `The batch ${flaw}.` }
+      ? { errorCode: ErrorCode[error], errorMessage: `The batch ${problem}.` }
       : null;
   }
 
@@ -110,20 +115,20 @@ class Intake {
   }
 
   /** Returns what is wrong with the timestamp of a record, or null. */
-  #judgeTime(timestamp: number): string | null {
-    const { stampsOnAppend, intake } = this.#state;
+  #checkTimestamp(timestamp: number): string | null {
+    const { stampsOnAppend, validation } = this.#state;
     if (stampsOnAppend || timestamp === NO_TIMESTAMP) {
       return this.#header.hasAppendTime ? 'is marked as LogAppendTime, which only a broker may do' : null;
     }
     const aheadMs = timestamp - this.#options.unixMs;
-    if (aheadMs <= intake.afterMaxMs && -aheadMs <= intake.beforeMaxMs) return null;
-    const [side, limitMs] = aheadMs > 0 ? ['after', intake.afterMaxMs] : ['before', intake.beforeMaxMs];
+    if (aheadMs <= validation.afterMaxMs && -aheadMs <= validation.beforeMaxMs) return null;
+    const [side, limitMs] = aheadMs > 0 ? ['after', validation.afterMaxMs] : ['before', validation.beforeMaxMs];
     return `has the timestamp ${timestamp}, more than ${limitMs} ms ${side} now (message.timestamp.${side}.max.ms)`;
   }
 
   // ------------------------------------------------------------ without reading the records
 
-  #takeUnread(): Uint8Array | Refusal {
+  #validateHeaderOnly(): Uint8Array | Refusal {
     const batch = this.#batch;
     const { compaction } = this.#state;
     const { release } = this.#options;
@@ -137,12 +142,13 @@ class Intake {
       return refuseRecords(ErrorCode.INVALID_RECORD, recordErrors, release);
     }
     const { baseTimestamp, maxTimestamp, deleteHorizonMs } = this.#header;
-    const flaw = this.#judgeTime(maxTimestamp) ?? (deleteHorizonMs === null ? this.#judgeTime(baseTimestamp) : null);
-    const untimely = flaw === null ? null : this.#refuse('timestamp-out-of-range', 'INVALID_TIMESTAMP', flaw);
-    return this.#glance() ?? untimely ?? this.#checkSegment(batch.length) ?? batch;
+    const problem =
+      this.#checkTimestamp(maxTimestamp) ?? (deleteHorizonMs === null ? this.#checkTimestamp(baseTimestamp) : null);
+    const untimely = problem === null ? null : this.#refuse('timestamp-out-of-range', 'INVALID_TIMESTAMP', problem);
+    return this.#checkSmallBatch() ?? untimely ?? this.#checkSegment(batch.length) ?? batch;
   }
 
-  #glance(): Refusal | null {
+  #checkSmallBatch(): Refusal | null {
     const { compression, bytes } = this.#header;
     const content = this.#batch.subarray(HEADER_BYTES);
     try {
@@ -160,14 +166,14 @@ class Intake {
 
   // ------------------------------------------------------------ as Kafka does
 
-  #takeLikeKafka(): Uint8Array | Refusal {
+  #validateLikeKafka(): Uint8Array | Refusal {
     let part: 'compression' | 'records' = 'compression';
     try {
       const records = decompress(this.#header.compression, this.#batch.subarray(HEADER_BYTES), true);
       part = 'records';
-      return this.#takeRecords(records);
+      return this.#validateRecords(records);
     } catch (error) {
-      if (error instanceof TooMuchContent) return this.#takeUnread();
+      if (error instanceof TooMuchContent) return this.#validateHeaderOnly();
       return must(this.#refuseMalformed(error, part), 'the refusal of a strict broker');
     }
   }
@@ -179,12 +185,12 @@ class Intake {
     return failure('A batch with a producer id and no epoch cannot be compressed again.');
   }
 
-  #takeRecords(records: Uint8Array): Uint8Array | Refusal {
+  #validateRecords(records: Uint8Array): Uint8Array | Refusal {
     const header = this.#header;
-    const { intake, compaction } = this.#state;
+    const { validation, compaction } = this.#state;
     const { release } = this.#options;
     const isCompressed = header.compression !== UNCOMPRESSED;
-    const target = intake.compression ?? header.compression;
+    const target = validation.compression ?? header.compression;
     const checksLengths = !isCompressed || target !== header.compression;
     const recordErrors: RecordError[] = [];
     const found = {
@@ -193,17 +199,17 @@ class Intake {
       latest: NO_TIMESTAMP,
       isInOrder: true,
     };
-    const checks = { checksLengths, maxRecordBytes: isCompressed ? intake.maxDecompressedBytes : Infinity };
+    const checks = { checksLengths, maxRecordBytes: isCompressed ? validation.maxDecompressedBytes : Infinity };
     checkRecords(header, records, checks, (batchIndex, offsetDelta, timestamp, hasKey) => {
       found.earliest = Math.min(found.earliest, timestamp);
       found.latest = Math.max(found.latest, timestamp);
       found.isInOrder &&= offsetDelta === batchIndex;
       const lacksKey = compaction !== null && !hasKey;
-      const flaw = lacksKey ? null : this.#judgeTime(timestamp);
-      if (flaw !== null) found.errorCode = ErrorCode.INVALID_TIMESTAMP;
-      if ((lacksKey || flaw !== null) && recordErrors.length < MAX_NAMED_RECORDS) {
+      const problem = lacksKey ? null : this.#checkTimestamp(timestamp);
+      if (problem !== null) found.errorCode = ErrorCode.INVALID_TIMESTAMP;
+      if ((lacksKey || problem !== null) && recordErrors.length < MAX_NAMED_RECORDS) {
         const batchIndexErrorMessage =
-          flaw === null ? missingKey(this.#state, release) : this.#describeTime(batchIndex, timestamp, flaw);
+          problem === null ? missingKey(this.#state, release) : this.#describeTime(batchIndex, timestamp, problem);
         recordErrors.push({ batchIndex, batchIndexErrorMessage });
       }
     });
@@ -215,19 +221,19 @@ class Intake {
     return this.#checkSegment(header.bytes) ?? this.#batch;
   }
 
-  #describeTime(batchIndex: number, timestamp: number, flaw: string): string {
-    if (this.#options.release === null) return `The message ${flaw}.`;
-    const advice = `the message ${flaw}`;
+  #describeTime(batchIndex: number, timestamp: number, problem: string): string {
+    if (this.#options.release === null) return `The message ${problem}.`;
+    const advice = `the message ${problem}`;
     if (this.#state.stampsOnAppend || timestamp === NO_TIMESTAMP) return `Invalid timestamp type in message: ${advice}`;
-    return `${timestampOutOfRange(batchIndex, timestamp, this.#options.unixMs, this.#state.intake)} (${advice})`;
+    return `${timestampOutOfRange(batchIndex, timestamp, this.#options.unixMs, this.#state.validation)} (${advice})`;
   }
 
   /** A frame of uncompressed blocks must not be refused for its size, so it counts as large as with gzip. */
   #recompress(records: Uint8Array, compression: number, maxTimestamp: number): Uint8Array | Refusal {
-    const { intake, maxMessageBytes, segmentBytes } = this.#state;
+    const { validation, maxMessageBytes, segmentBytes } = this.#state;
     const plain = renumberRecords(this.#batch, records);
     const content = plain.subarray(HEADER_BYTES);
-    const frame = must(CODECS[compression], 'a codec').compress(content, intake.gzipLevel);
+    const frame = must(CODECS[compression], 'a codec').compress(content, validation.gzipLevel);
     const isEstimated = compression > GZIP && HEADER_BYTES + frame.length > Math.min(maxMessageBytes, segmentBytes);
     const bytes = HEADER_BYTES + (isEstimated ? compressGzip(content) : frame).length;
     if (bytes > maxMessageBytes) return { errorCode: ErrorCode.MESSAGE_TOO_LARGE };
