@@ -112,7 +112,7 @@ class BrokerActor implements BrokerControl {
     this.#broker = this.#controlled.broker;
     const store = { proposalTimeoutMs, random: createRandom(seed), refuseMalformed: null };
     this.#store = new BrokerStore(store, (image, index) => {
-      this.#controlled.input(() => this.#broker.learn(image, index));
+      this.#controlled.input(() => this.#broker.applyImage(image, index));
     });
     host.on('message', (message: NodePorts | FaultReply) => {
       if ('ticket' in message) this.#controlled.input(() => this.#controlled.faults.onHostReply(message));
@@ -216,7 +216,7 @@ class BrokerActor implements BrokerControl {
       this.#inOwnTurn(() => this.#guard.run(null, () => this.#broker.onPeerMessage(id, message)));
       freeMemory(recordsIn(message));
     });
-    this.#controlled.input(() => this.#broker.meet(id));
+    this.#controlled.input(() => this.#broker.onPeerConnected(id));
   }
 
   metrics(): BrokerCounts {

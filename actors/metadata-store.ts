@@ -184,7 +184,7 @@ class StateStore implements StateStoreControl {
         this.#detachBroker(message.broker);
         return;
       case 'leadership':
-        if (this.#seat?.learn(message.leadership, this.#moment()) === true) this.#askAgain();
+        if (this.#seat?.update(message.leadership, this.#moment()) === true) this.#askAgain();
         this.#control();
         return;
       case 'snapshotRead':

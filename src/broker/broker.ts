@@ -211,19 +211,19 @@ export class Broker {
   // ------------------------------------------------------------ inputs
 
   /** Applies a new metadata image, which is complete up to `index`. */
-  learn(image: ViewImage, index: number): void {
+  applyImage(image: ViewImage, index: number): void {
     const before = this.#image;
     const isFirst = this.#imageIndex === -1;
     this.#image = this.offsetsTopic.within(image);
     this.#imageIndex = index;
     const hasNewSettings = isFirst || !this.settings.isCurrent(image);
-    if (hasNewSettings) this.#learnSettings();
-    this.offsetsTopic.learn();
+    if (hasNewSettings) this.#applySettings();
+    this.offsetsTopic.update();
     if (this.#brokerEpoch > 0) {
-      this.#learnTopics(before, 'new');
-      if (hasNewSettings) this.#learnTopics(ViewImage.empty, 'new');
-      this.coordinators.learn(before);
-      if (image.settings !== before.settings) this.#learnAges(before);
+      this.#applyTopics(before, 'new');
+      if (hasNewSettings) this.#applyTopics(ViewImage.empty, 'new');
+      this.coordinators.applyImage(before);
+      if (image.settings !== before.settings) this.#applyAges(before);
       if (image.brokers !== before.brokers && this.#takesOver(before)) this.transactionEnds.resumeAll();
       if (image.brokers !== before.brokers) for (const key of this.#unproven.keys) this.#move(key);
     }
@@ -231,13 +231,13 @@ export class Broker {
     this.activityTracker.wake();
   }
 
-  #learnSettings(): void {
+  #applySettings(): void {
     this.settings = SettingsInForce.of(this.options, this.#image, String(this.options.id));
     this.#topicDefaults = new TopicDefaults(this.settings.topicDefaults, this.settings.release);
     this.shell.onSettings?.(this.#imageIndex);
   }
 
-  #learnAges(before: ViewImage): void {
+  #applyAges(before: ViewImage): void {
     const { settings } = this.#image;
     for (const { log, state } of this.#replicas.values()) {
       const key = agesKey(state.key);
@@ -266,8 +266,8 @@ export class Broker {
   register(brokerEpoch: number, done: () => void): void {
     const registered = (): void => {
       this.#brokerEpoch = brokerEpoch;
-      this.#learnTopics(ViewImage.empty, 'stored');
-      this.coordinators.learn(ViewImage.empty);
+      this.#applyTopics(ViewImage.empty, 'stored');
+      this.coordinators.applyImage(ViewImage.empty);
       this.logs.keepOnly([...Array.from(this.#replicas.values(), ({ state }) => state), ...this.#unopened.values()]);
       for (const key of this.#unproven.keys) this.#unproven.compare(key, this.shell.now());
       const serve = (): void => {
@@ -302,7 +302,7 @@ export class Broker {
   }
 
   /** Handles a new link to broker `id`, which means that one of the two brokers has just started. */
-  meet(id: number): void {
+  onPeerConnected(id: number): void {
     this.runningIds.add(id);
     const peer = this.#peer(id);
     peer.session = this.#openSession(id);
@@ -338,7 +338,7 @@ export class Broker {
         this.waits.endFetchesOf(message.clientId);
         return;
       case 'assigned':
-        this.waits.members.learn(message);
+        this.waits.members.applyImage(message);
         return;
       case 'ended':
         this.transactionEnds.onEnded(message);
@@ -571,7 +571,7 @@ export class Broker {
   // ------------------------------------------------------------ partitions
 
   /** `before`: the previous image. */
-  #learnTopics(before: ViewImage, origin: Origin): void {
+  #applyTopics(before: ViewImage, origin: Origin): void {
     for (const [index, bucket] of this.#image.topics.entries()) {
       const known = before.topics[index];
       if (bucket === known) continue;
@@ -580,12 +580,12 @@ export class Broker {
         if (next === undefined || topicIdOf(next.info) !== topicIdOf(record.info)) this.drop(record);
       }
       for (const [name, record] of bucket)
-        if (known?.get(name) !== record) this.#learnTopic(record, known?.get(name), origin);
+        if (known?.get(name) !== record) this.#applyTopic(record, known?.get(name), origin);
     }
   }
 
   /** `before`: the previous record of the topic. */
-  #learnTopic(record: TopicRecord, before: TopicRecord | undefined, origin: Origin): void {
+  #applyTopic(record: TopicRecord, before: TopicRecord | undefined, origin: Origin): void {
     this.#topicNames.set(topicIdOf(record.info), record.info.name);
     const own = this.options.id;
     const now = this.shell.now();
@@ -596,7 +596,7 @@ export class Broker {
       if (!info.replicas.includes(own)) this.#remove(state);
       else if (this.#unopened.has(state.key)) this.#unopened.set(state.key, state);
       else if (known === undefined) this.open(state, origin);
-      else if (known.learn(state, now)) this.#begin(known);
+      else if (known.applyPartitionState(state, now)) this.#begin(known);
       else if (state.leader === own) this.#move(state.key);
     }
   }

@@ -56,7 +56,7 @@ export class Coordinators {
   }
 
   /** Call this with the image that was just replaced. */
-  learn(before: ViewImage): void {
+  applyImage(before: ViewImage): void {
     const { image, runningIds } = this.#broker;
     if (image.brokers !== before.brokers) {
       for (const id of new Set([...before.brokers.keys(), ...image.brokers.keys()])) {

@@ -103,7 +103,7 @@ export class OffsetsTopic {
   }
 
   /** Call this once the broker has a new image. */
-  learn(): void {
+  update(): void {
     this.#record = null;
     if (this.#written !== null && !this.#leads) this.#close();
   }

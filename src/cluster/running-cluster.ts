@@ -45,7 +45,7 @@ import { dismiss, enlist } from './hosts/membership.js';
 import type { ClusterMetrics } from './metrics/metrics.js';
 import { ownRegistries } from './own-registry.js';
 import { MAX_NODES } from './options/options.js';
-import { reachOwnCluster } from './helpers/own-cluster.js';
+import { connectOwnCluster } from './helpers/own-cluster.js';
 import { registryOptions, type SchemaRegistryOptions } from './options/registry-options.js';
 import type { WatchedCluster } from './waits/cluster-snapshot.js';
 import { onRevivedNodes, resetCluster, RETRY_TIMEOUT_MS } from './isolation/reset.js';
@@ -83,7 +83,7 @@ export class RunningCluster implements Cluster {
     ownRegistries.set(this, host.registry);
     this.#proposer = createProposer(host.router);
     this.#reached = {
-      ...reachOwnCluster(host, () => (this.#helperStore ??= this.store()).groups),
+      ...connectOwnCluster(host, () => (this.#helperStore ??= this.store()).groups),
       note: this.#calls.note,
       explain: (awaited, waiting) => this.#reports.explain(awaited, waiting),
     };

@@ -37,7 +37,7 @@ export function createDesk(world: World, node: SimulatedNode): ReadDesk | null {
 export function followLeadership(world: World, node: SimulatedNode, leadership: Leadership): void {
   const { seat } = node.machine;
   if (seat === null) return;
-  if (seat.learn(leadership, momentOf(world, node))) {
+  if (seat.update(leadership, momentOf(world, node))) {
     world.client.controllerChanged(node);
     node.desk?.askAgain();
   }

@@ -54,7 +54,7 @@ export class AttachedNode implements ReadLink, SubscriptionLink {
     return this.#leadership?.committedInTerm ?? false;
   }
 
-  learn(leadership: Leadership): void {
+  update(leadership: Leadership): void {
     const { term, admission } = leadership;
     const unchanged = this.leads && this.term === term && this.#target?.admission === admission;
     this.#leadership = leadership;

@@ -105,7 +105,7 @@ export class OpenView implements MetadataView {
 
   reach(index: number, { deadline, signal }: CallLimits): Promise<void> {
     const errorOf = (cause: Interruption): ClusterError => this.#options.router.neverSent(cause);
-    return this.feed.reach({ index, waiter: this, deadline, signal, errorOf });
+    return this.feed.waitForIndex({ index, waiter: this, deadline, signal, errorOf });
   }
 
   close(): void {

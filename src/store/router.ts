@@ -231,7 +231,7 @@ export class Router {
   #receiveFromNode(link: AttachedNode, message: NodeToHost): void {
     switch (message.kind) {
       case 'leadership':
-        link.learn(message.leadership);
+        link.update(message.leadership);
         this.#followLeader();
         this.news.publish(link.id, message);
         return;

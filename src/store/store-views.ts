@@ -107,7 +107,7 @@ export class StoreViews {
     holding.held(call);
     const { deadline, signal } = call;
     const errorOf = (cause: Interruption): ClusterError => holding.errorOf(call, cause);
-    await feed.reach({ index, waiter: this, deadline, signal, errorOf });
+    await feed.waitForIndex({ index, waiter: this, deadline, signal, errorOf });
     holding.released(call);
     this.#settledIndex = Math.max(this.#settledIndex, index);
     if (value instanceof ClusterError) throw value;

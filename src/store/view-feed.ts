@@ -107,7 +107,7 @@ export class ViewFeed implements SubscriptionOwner {
   }
 
   /** Resolves once the image has reached this index. */
-  reach({ index, waiter, deadline, signal, errorOf }: IndexOptions): Promise<void> {
+  waitForIndex({ index, waiter, deadline, signal, errorOf }: IndexOptions): Promise<void> {
     if (index <= this.#index) return Promise.resolve();
     return new Promise((resolve, reject) => {
       const interrupt = (cause: Interruption): void => this.#settle(wait).reject(errorOf(cause));

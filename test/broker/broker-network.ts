@@ -135,8 +135,8 @@ export class BrokerNetwork {
     this.publish();
     for (const other of this.instances.keys()) {
       if (other === id) continue;
-      broker.meet(other);
-      this.instances.get(other)?.broker.meet(id);
+      broker.onPeerConnected(other);
+      this.instances.get(other)?.broker.onPeerConnected(id);
     }
   }
 
@@ -198,7 +198,7 @@ export class BrokerNetwork {
     const image = draft.finish();
     this.#image = image;
     const { index } = this.metadata;
-    for (const [id, { broker }] of this.instances) this.#deliver(id, () => broker.learn(image, index));
+    for (const [id, { broker }] of this.instances) this.#deliver(id, () => broker.applyImage(image, index));
   }
 
   /**

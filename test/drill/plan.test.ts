@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { unusedKeys } from '../../src/drill/faults/unused-keys.js';
-import { learnNaming } from '../../src/drill/places/names.js';
+import { recordNaming } from '../../src/drill/places/names.js';
 import type { Recording } from '../../src/drill/recording.js';
 import { idsOf, plan, QUIET, request, recordingOf, write } from './records.js';
 
@@ -46,7 +46,7 @@ test('random names get the same id in each drill, and the id finds its place aga
 });
 
 test('a pattern keeps no part of a time', () => {
-  const { patterns } = learnNaming(['e2e-2026-05-01T10:00:01-out'], ['e2e-2026-05-01T10:00:02-out']);
+  const { patterns } = recordNaming(['e2e-2026-05-01T10:00:01-out'], ['e2e-2026-05-01T10:00:02-out']);
   assert.equal(patterns, ['e2e-*-out']);
 });
 

@@ -132,7 +132,7 @@ export class ControlledBroker implements BrokerQuestions {
   }
 
   async completeReset(index: number): Promise<void> {
-    await this.reach(index);
+    await this.waitForIndex(index);
     // Wait one turn, since the turn that applied the reset still completes the delayed fetches.
     await this.#shell.nextTurn();
     this.broker.formerTopics.isResetting = false;
@@ -148,7 +148,7 @@ export class ControlledBroker implements BrokerQuestions {
     return isDone;
   }
 
-  learnCleared(cleared: ClearedOffsets): void {
+  applyCleared(cleared: ClearedOffsets): void {
     this.broker.cleared = cleared;
   }
 
@@ -159,12 +159,12 @@ export class ControlledBroker implements BrokerQuestions {
 
   // ------------------------------------------------------------ other calls of the host
 
-  reach(index: number): Promise<void> {
+  waitForIndex(index: number): Promise<void> {
     return new Promise((resolve) => this.broker.awaitImage(this.broker.reaching(index), resolve));
   }
 
   async cleanUp(index: number, topic: string | null): Promise<void> {
-    await this.reach(index);
+    await this.waitForIndex(index);
     await new Promise<void>((resolve) => this.input(() => cleanUp(this.broker, topic, resolve)));
   }
 
@@ -195,7 +195,7 @@ export class ControlledBroker implements BrokerQuestions {
   }
 
   async takeSnapshot(index: number): Promise<BrokerSnapshot> {
-    await this.reach(index);
+    await this.waitForIndex(index);
     return takeBrokerSnapshot(this.broker, this.connections);
   }
 

@@ -104,9 +104,9 @@ export interface BrokerQuestions {
   /** Deletes the messages before these ends, and clears its counters. Returns false if its disk has failed. */
   clear(cleared: ClearedOffsets): boolean;
   /** Replaces the broker's record of the last clear, without deleting messages. */
-  learnCleared(cleared: ClearedOffsets): void;
+  applyCleared(cleared: ClearedOffsets): void;
   /** Resolves once the broker knows the metadata up to this index. */
-  reach(index: number): Promise<void>;
+  waitForIndex(index: number): Promise<void>;
   /**
    * Waits for the metadata `index`, then applies retention and compaction. With a `topic`, fully compacts that topic
    * instead.

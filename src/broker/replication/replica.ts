@@ -109,7 +109,7 @@ export class Replica {
    * Applies the partition's state from the metadata, unless it is stale. Returns true for a new leader or a new leader
    * epoch.
    */
-  learn(state: PartitionState, now: number): boolean {
+  applyPartitionState(state: PartitionState, now: number): boolean {
     if (state.leaderEpoch < this.#state.leaderEpoch) return false;
     const isSameEpoch = state.leaderEpoch === this.#state.leaderEpoch && state.leader === this.#state.leader;
     this.#state = state;

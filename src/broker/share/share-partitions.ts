@@ -170,7 +170,9 @@ export class SharePartitions {
       const results = 'error' in answer ? [] : (answer.value.value as ShareWritten[]);
       // A clear may have rewound the state since a claim read it, in which case the claim is repeated.
       const codes = taken.map(({ partition, write }, index) =>
-        write.claim === undefined && clears !== this.#clears ? null : this.#learn(partition, write, results[index]),
+        write.claim === undefined && clears !== this.#clears
+          ? null
+          : this.#applyImage(partition, write, results[index]),
       );
       for (const [index, { partition, waiting }] of taken.entries())
         for (const done of codes[index] === null ? waiting.splice(0) : []) this.#queue(this.#claims, partition, done);
@@ -202,7 +204,7 @@ export class SharePartitions {
   }
 
   /** `result` is undefined if the metadata store did not respond. */
-  #learn(partition: SharePartition, write: ShareWrite, result: ShareWritten | undefined): ErrorNumber {
+  #applyImage(partition: SharePartition, write: ShareWrite, result: ShareWritten | undefined): ErrorNumber {
     const isClaim = write.claim === undefined;
     if (result === undefined) {
       if (!isClaim && !this.#writes.has(partition)) this.#writes.set(partition, []);

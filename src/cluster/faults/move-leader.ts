@@ -6,7 +6,7 @@ import type { MetadataStore } from '../../store/metadata-store.js';
 import type { BrokerSet } from '../hosts/broker-set.js';
 
 export async function moveLeader(
-  brokers: Pick<BrokerSet, 'servingIds' | 'reach'>,
+  brokers: Pick<BrokerSet, 'servingIds' | 'waitForIndex'>,
   store: MetadataStore,
   topicPartition: unknown,
   brokerId: number | undefined,
@@ -27,6 +27,6 @@ export async function moveLeader(
   if (!inSync.includes(leader)) throw invalid(`Broker ${leader} is not a running in-sync replica of ${name}.`);
   if (leader === info.leader) return leader;
   const data = { topic, partition, leader, leaderEpoch: info.leaderEpoch + 1 };
-  await brokers.reach((await store.propose({ type: 'update_leader', data })).index);
+  await brokers.waitForIndex((await store.propose({ type: 'update_leader', data })).index);
   return leader;
 }

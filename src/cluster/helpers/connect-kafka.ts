@@ -65,7 +65,7 @@ export async function connectKafka(options: KafkaOptions): Promise<ConnectedKafk
   const registryUrl = readRegistryUrl(given['schemaRegistryUrl']);
   const deadline = callerDeadline(options, TIMEOUT_MS, `a response from ${servers.join(',')}`, OPTIONS);
   const timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
-  const [{ reachOtherCluster }, waits] = await Promise.all([
+  const [{ connectOtherCluster: reachOtherCluster }, waits] = await Promise.all([
     import('./other-cluster.js'),
     import('../waits/group-waits.js'),
   ]);

@@ -23,7 +23,7 @@ export type WaitedFor =
     }
   | { readonly kind: 'commits' | 'consumers'; readonly groupId: string };
 
-export interface ReachedCluster extends Pick<Transport, 'exchange' | 'learn'> {
+export interface ReachedCluster extends Pick<Transport, 'exchange' | 'update'> {
   /** The default for calls without a `timeoutMs` option. */
   readonly timeoutMs: number;
   /** Returns a function that waits before each retry of one call. It rejects once no retry can succeed. */
@@ -114,7 +114,7 @@ export async function withClient<Result>(
         throw error;
       });
     },
-    learn: (brokers) => cluster.learn?.(brokers),
+    update: (brokers) => cluster.update?.(brokers),
     async pause(why) {
       checkGoesOn();
       // Later errors, such as a missing leader, are consequences of this one.

@@ -28,7 +28,7 @@ const POSITION_MS = 2_000;
 
 type Options = Omit<NetworkOptions, 'signal'> & { readonly registryUrl: URL | null };
 
-export async function reachOtherCluster(
+export async function connectOtherCluster(
   options: Options,
   timeoutMs: number,
   deadline: Deadline,
@@ -44,7 +44,7 @@ export async function reachOtherCluster(
     timeoutMs,
     exchange: (broker, request) => network.exchange(broker, request),
     reachRegistry: (until) => askOtherRegistry(options.registryUrl, until),
-    learn: (brokers) => network.learn(brokers),
+    update: (brokers) => network.update(brokers),
     createPollDelay: (until) => async () => {
       if (network.isClosed) throw new ClusterError('Stopped', 'The connection to Kafka is closed.');
       await new Promise((resolve) => setTimeout(resolve, Math.min(BETWEEN_ATTEMPTS_MS, remainingMs(until))));

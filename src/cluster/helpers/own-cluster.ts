@@ -8,7 +8,7 @@ import type { ReachedCluster } from './helper-client.js';
 import { createPollDelay } from '../waits/poll-delay.js';
 
 /** `groups` is called only when needed, since a cluster with another state machine has none. */
-export function reachOwnCluster(host: ClusterHost, groups: () => GroupApi, clock = REAL_CLOCK): ReachedCluster {
+export function connectOwnCluster(host: ClusterHost, groups: () => GroupApi, clock = REAL_CLOCK): ReachedCluster {
   const { brokers, changes, options } = host;
   return {
     timeoutMs: options.proposalTimeoutMs,

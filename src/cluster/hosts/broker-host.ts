@@ -287,7 +287,7 @@ export class BrokerHost {
 
   /** A paused broker gets the call when it resumes, and an ended one when it starts. */
   shareCleared(): void {
-    this.demand('learnCleared', [this.#options.cleared()], MAX_DELAY_MS).catch(() => undefined);
+    this.demand('applyCleared', [this.#options.cleared()], MAX_DELAY_MS).catch(() => undefined);
   }
 
   /** Lines for the status. A broker that does not respond keeps its last ones. */

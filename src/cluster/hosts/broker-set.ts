@@ -29,7 +29,7 @@ import { ClientDisturbances } from '../faults/client-disturbances.js';
 import type { FaultReply } from '../../broker/faults/fault-messages.js';
 import { NO_CLEAR } from '../isolation/last-clear.js';
 import { CommitHabits } from '../waits/commit-habits.js';
-import { learnChanges, NOTHING_KNOWN, type KnownMetadata, type KnownPartition } from '../waits/known-metadata.js';
+import { applyChanges, NOTHING_KNOWN, type KnownMetadata, type KnownPartition } from '../waits/known-metadata.js';
 import type { LogRange, BrokerSnapshot, TouchedLog } from '../../broker/control/broker-snapshot.js';
 import type { ChangedSince } from '../../metadata/queries/changed-since.js';
 
@@ -141,7 +141,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
       type: 'changed_since',
       afterIndex: before.index < 0 ? undefined : before.index,
     });
-    const known = learnChanges(before, value as ChangedSince);
+    const known = applyChanges(before, value as ChangedSince);
     if (known.index >= this.#known.index) this.#known = known;
     return known;
   }
@@ -205,8 +205,8 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
   }
 
   /** Resolves once all serving brokers have applied the metadata up to this index. */
-  async reach(index: number): Promise<void> {
-    await this.#demandOfServing('reach', [index]);
+  async waitForIndex(index: number): Promise<void> {
+    await this.#demandOfServing('waitForIndex', [index]);
   }
 
   /** Resolves once all serving brokers have cleaned their logs, using the metadata at this index. */
@@ -404,7 +404,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
       case 'groupsReset':
       case 'closed':
       case 'disconnection':
-        this.uses.learn(notice);
+        this.uses.update(notice);
         return;
       case 'finding':
         this.#findings.add(notice.finding.rule, notice.finding.clientId, () => notice.finding.message);

@@ -51,7 +51,7 @@ export class ClientUses {
     return this.#disconnected.values();
   }
 
-  learn(notice: UseNotice | Disconnection): void {
+  update(notice: UseNotice | Disconnection): void {
     if (notice.kind === 'disconnection') {
       setNewest(this.#disconnected, notice.membership.memberId, notice.membership, MAX_DISCONNECTED_MEMBERS);
       return;

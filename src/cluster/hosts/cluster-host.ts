@@ -90,15 +90,15 @@ export class ClusterHost {
     this.sources = { router, nodes, links, brokers, registry, metadata, defaultMinIsr };
     this.router.news.on('leadership', () => {
       this.#announceLeader();
-      this.#learnConfiguration();
+      this.#applyConfiguration();
       this.#changed();
     });
     this.router.news.on('configuration', (id, { configuration }) => {
       this.membership.record(id, configuration);
-      this.#learnConfiguration();
+      this.#applyConfiguration();
       this.changes.announce();
     });
-    this.router.news.on('peer', (id, { peer, connected }) => this.#learnPeer(id, peer, connected));
+    this.router.news.on('peer', (id, { peer, connected }) => this.#onPeerChanged(id, peer, connected));
   }
 
   get stopped(): boolean {
@@ -258,7 +258,7 @@ export class ClusterHost {
     this.events.emit('leader', { leader: leader?.id ?? null, term: leader?.term ?? null });
   }
 
-  #learnConfiguration(): void {
+  #applyConfiguration(): void {
     if (!this.membership.follow(this.router.leader()?.id ?? null)) return;
     this.events.emit('membership', { ...this.membership.configuration });
     this.#judgeMajority();
@@ -271,7 +271,7 @@ export class ClusterHost {
     this.#judgeMajority();
   }
 
-  #learnPeer(id: number, peer: Member, connected: boolean): void {
+  #onPeerChanged(id: number, peer: Member, connected: boolean): void {
     this.membership.connect(id, peer.id, connected);
     const ends = id < peer.id ? [id, peer.id] : [peer.id, id];
     this.events.emit('link', { ends, change: connected ? 'connected' : 'disconnected', seenBy: id });

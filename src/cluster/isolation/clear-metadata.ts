@@ -56,7 +56,7 @@ async function propose(clearing: Clearing, data: Required<ClearMetadata>): Promi
   let index = -1;
   const change = async (): Promise<void> => {
     ({ index } = await store.propose({ type: 'clear_metadata', data }));
-    await brokers.reach(index);
+    await brokers.waitForIndex(index);
   };
   await (data.renewedTopics.length > 0 ? registry.resetWith(change, baseline?.schemas ?? []) : change());
   clearing.snapshot = null;

@@ -65,7 +65,7 @@ async function restorePlacement(clearing: Clearing): Promise<boolean> {
   });
   if (!isRestored) throw late(deadline, lacking);
   if (lacking === '') return false;
-  await brokers.reach((await getSnapshot(clearing)).known.changedAt);
+  await brokers.waitForIndex((await getSnapshot(clearing)).known.changedAt);
   return true;
 }
 

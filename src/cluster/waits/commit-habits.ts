@@ -47,7 +47,7 @@ export class CommitHabits {
   }
 
   /** Evaluates new commits. `counts`: whether a write to this topic can be a sign of work. */
-  learn({ facts: { groups, activity } }: Consumers, counts: (topic: string) => boolean): void {
+  update({ facts: { groups, activity } }: Consumers, counts: (topic: string) => boolean): void {
     const present = new Set(groups.map(({ groupId }) => groupId));
     for (const groupId of this.#habits.keys()) if (!present.has(groupId)) this.#habits.delete(groupId);
     const isNew = ({ groupId, firstAt }: Commit): boolean =>

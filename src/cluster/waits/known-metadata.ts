@@ -61,7 +61,7 @@ export const NOTHING_KNOWN: KnownMetadata = {
   othersChangedAt: -1,
 };
 
-export function learnChanges(before: KnownMetadata, changed: ChangedSince): KnownMetadata {
+export function applyChanges(before: KnownMetadata, changed: ChangedSince): KnownMetadata {
   const { index, lastModified, brokers, transactions } = changed;
   const known = changed.isWhole ? NOTHING_KNOWN : before;
   return {
@@ -81,13 +81,13 @@ export function learnChanges(before: KnownMetadata, changed: ChangedSince): Know
 function withNews<Whole, Known>(
   known: ReadonlyMap<string, Known>,
   news: readonly (readonly [string, Whole | null])[],
-  learn: (whole: Whole) => Known,
+  update: (whole: Whole) => Known,
 ): ReadonlyMap<string, Known> {
   if (news.length === 0) return known;
   const next = new Map(known);
   for (const [name, whole] of news) {
     if (whole === null) next.delete(name);
-    else next.set(name, learn(whole));
+    else next.set(name, update(whole));
   }
   return next;
 }

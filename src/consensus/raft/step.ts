@@ -162,7 +162,7 @@ function receiveMessage(state: RaftState, message: RaftMessage): void {
     receivePreVote(state, message);
     return;
   }
-  if (message.term > state.term && !meetHigherTerm(state, message)) return;
+  if (message.term > state.term && !onHigherTerm(state, message)) return;
   if (message.term < state.term) answerStale(state, message);
   else dispatch(state, message);
 }
@@ -170,7 +170,7 @@ function receiveMessage(state: RaftState, message: RaftMessage): void {
 /**
  * Returns false if the message must be ignored. Otherwise its term is now the current one, or the message needs none.
  */
-function meetHigherTerm(state: RaftState, message: RaftMessage): boolean {
+function onHigherTerm(state: RaftState, message: RaftMessage): boolean {
   if (message.kind === 'preVoteResponse' && message.granted) {
     receivePreVoteResponse(state, message); // carries the term that this node would enter
     return false;

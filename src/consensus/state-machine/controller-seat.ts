@@ -33,7 +33,7 @@ export class ControllerSeat {
    * Applies the node's current role, in order with the node's other messages. Returns true if the node has started or
    * stopped leading.
    */
-  learn({ role, term, admission, committedInTerm }: Leadership, moment: Moment): boolean {
+  update({ role, term, admission, committedInTerm }: Leadership, moment: Moment): boolean {
     const leads = role === 'leader' && committedInTerm;
     const leaderTerm = this.#term;
     this.#term = leads ? term : null;

@@ -16,7 +16,7 @@ export interface Naming {
   readonly patterns: readonly string[];
 }
 
-export function learnNaming(first: Iterable<string>, second: Iterable<string>): Naming {
+export function recordNaming(first: Iterable<string>, second: Iterable<string>): Naming {
   const ones = new Set(first);
   const others = new Set(second);
   const stable = new Set([...ones].filter((name) => others.has(name)));

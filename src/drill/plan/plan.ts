@@ -2,7 +2,7 @@
 import { invalid } from '../../errors/errors.js';
 import type { Fault } from '../faults/fault.js';
 import { laterMomentsAt, requestAt } from '../places/moments.js';
-import { createLabeller, labelOf, learnNaming, type Naming } from '../places/names.js';
+import { createLabeller, labelOf, recordNaming, type Naming } from '../places/names.js';
 import { fits } from '../../text/wildcards.js';
 import { covers, idOf, isExactly, type Choice, type Place } from '../places/places.js';
 import type { Owns } from '../service/service.js';
@@ -110,12 +110,12 @@ export function testOfStep({ fault, place, placeRequests }: Step): string | null
 }
 
 function namingsOf([first, second]: QuietRuns): Namings {
-  const learn = (names: (recording: Recording) => string[]): Naming => learnNaming(names(first), names(second));
-  const field = (name: string): Naming => learn(({ requests }) => requests.map((request) => textIn(request, name)));
+  const update = (names: (recording: Recording) => string[]): Naming => recordNaming(names(first), names(second));
+  const field = (name: string): Naming => update(({ requests }) => requests.map((request) => textIn(request, name)));
   return {
-    client: learn(({ requests }) => requests.map(({ clientId }) => clientId ?? '')),
-    test: learn(({ tests = [] }) => tests.map(({ name }) => name)),
-    topic: learn(({ topics }) => topics.map(({ name }) => name)),
+    client: update(({ requests }) => requests.map(({ clientId }) => clientId ?? '')),
+    test: update(({ tests = [] }) => tests.map(({ name }) => name)),
+    topic: update(({ topics }) => topics.map(({ name }) => name)),
     group: field('groupId'),
     transactionalId: field('transactionalId'),
   };

@@ -198,7 +198,7 @@ export class EtcdLog {
   #join({ revision, controller, snapshot, calls }: JoinedLog): void {
     this.#joined = true;
     this.#trouble.over();
-    this.#saving.learn(snapshot);
+    this.#saving.update(snapshot);
     this.#controller.joined(controller);
     this.#outbox.watch(revision + 1);
     const { head } = this.#tail;
@@ -266,7 +266,7 @@ export class EtcdLog {
     this.#trouble.pauseWrites();
     this.#leadership.close();
     this.#calls.refuseAll();
-    this.#saving.learn(this.#saving.record);
+    this.#saving.update(this.#saving.record);
   }
 
   /** Abandons everything in progress and joins again. The log shows what took effect. */
@@ -279,7 +279,7 @@ export class EtcdLog {
     this.#appender.reset();
     this.#barrier.refuseAll();
     this.#calls.refuseAll();
-    this.#saving.learn(this.#saving.record);
+    this.#saving.update(this.#saving.record);
     this.#joining.stop();
     this.#trouble.retryLater();
   }

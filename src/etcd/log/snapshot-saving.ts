@@ -55,7 +55,7 @@ export class SnapshotSaving {
   }
 
   /** Takes over what etcd contained when the log was joined, and drops any attempt. */
-  learn(record: SnapshotRecord | null): void {
+  update(record: SnapshotRecord | null): void {
     this.#record = record;
     this.#saving = null;
   }
@@ -128,7 +128,7 @@ export class SnapshotSaving {
       },
       {
         answered: ({ succeeded, found }) => {
-          this.learn(succeeded ? record : decodeSnapshotRecord(found[0]));
+          this.update(succeeded ? record : decodeSnapshotRecord(found[0]));
           if (succeeded) tail.forgetTermsBefore(index);
         },
         failed,

@@ -39,7 +39,7 @@ export interface Transport {
    */
   exchange(broker: number | null, request: Uint8Array): Promise<Uint8Array>;
   /** Receives the addresses that the brokers advertise. */
-  learn?(brokers: readonly BrokerAddress[]): void;
+  update?(brokers: readonly BrokerAddress[]): void;
   /** Waits before the next attempt. `reason`: why the previous attempt failed. Rejects once the timeout has passed. */
   pause(reason: string): Promise<void>;
 }
@@ -143,7 +143,7 @@ export class KafkaClient {
   async describe(): Promise<ClusterDescription> {
     const request = { topics: null, allowAutoTopicCreation: false };
     const answer = await this.askAny('the list of topics', () => this.ask(null, metadata, request));
-    this.#transport.learn?.(answer.brokers);
+    this.#transport.update?.(answer.brokers);
     return answer;
   }
 
@@ -242,7 +242,7 @@ export class KafkaClient {
     return this.askAny(`group ${group}`, async () => {
       const found = await this.findCoordinator(group);
       if (found.errorCode !== ErrorCode.NONE) return found as unknown as Answer;
-      this.#transport.learn?.([found]);
+      this.#transport.update?.([found]);
       return ask(found.nodeId);
     });
   }
@@ -271,7 +271,7 @@ export class KafkaClient {
     const request = { topics, allowAutoTopicCreation: creates };
     const answer = await this.ask(broker, metadata, request).catch(() => null);
     if (answer === null) return 'no broker responds';
-    this.#transport.learn?.(answer.brokers);
+    this.#transport.update?.(answer.brokers);
     const found = answer.topics[0];
     const code = found?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     if (found === undefined || (code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && !creates)) return null;

@@ -84,7 +84,7 @@ export class Network implements Transport {
           `${connection.address} requires a user name and a password.`,
         );
       });
-      this.learn(brokers);
+      this.update(brokers);
     } finally {
       connection.close();
     }
@@ -132,7 +132,7 @@ export class Network implements Transport {
     }
   }
 
-  learn(brokers: readonly BrokerAddress[]): void {
+  update(brokers: readonly BrokerAddress[]): void {
     for (const { nodeId, host, port } of brokers) {
       if (host !== '') this.#addresses.set(nodeId, `${host.includes(':') ? `[${host}]` : host}:${port}`);
     }

@@ -92,7 +92,7 @@ function publishTo(world: BrokerWorld, instance: Instance): void {
     deliver(world, instance, () => {
       if (index <= instance.broker.imageIndex) return;
       happened(world, 'image', instance.seat.id, index);
-      instance.broker.learn(image, index);
+      instance.broker.applyImage(image, index);
     });
   });
 }

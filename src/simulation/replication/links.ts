@@ -21,7 +21,7 @@ export function linkInstances(world: BrokerWorld, one: Instance, other: Instance
     arriveInOrder(world, link, instance, () => {
       if ((instance.links.get(peer.seat.id)?.number ?? -1) > link.number) return;
       instance.links.set(peer.seat.id, link);
-      instance.broker.meet(peer.seat.id);
+      instance.broker.onPeerConnected(peer.seat.id);
     });
   }
 }

@@ -97,7 +97,7 @@ test('a restarted broker leads nothing until its metadata contain its registrati
   const { image, imageIndex } = must(network.instances.get(1), 'a life').broker;
   network.kill(1);
   network.start(1);
-  must(network.instances.get(1), 'a life').broker.learn(image, imageIndex);
+  must(network.instances.get(1), 'a life').broker.applyImage(image, imageIndex);
   assert.not(network.replica(1, 't')?.leadership, 'as its last life did');
   network.settle();
   assert.ok(network.replica(1, 't')?.leadership);

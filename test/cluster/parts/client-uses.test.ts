@@ -9,23 +9,23 @@ const test = suite('the uses of clients');
 function connected(...names: string[]): ClientUses {
   const uses = new ClientUses();
   for (const name of names) {
-    uses.learn({ kind: 'connected', connection: name, broker: name.length, clientId: 'shared' });
-    uses.learn({ kind: 'used', connection: name, what: 'topic', name });
+    uses.update({ kind: 'connected', connection: name, broker: name.length, clientId: 'shared' });
+    uses.update({ kind: 'used', connection: name, what: 'topic', name });
   }
   return uses;
 }
 
 test('a client that closes takes its uses along, although others have its id', () => {
   const uses = connected('service', 'test');
-  uses.learn({ kind: 'closed', connection: 'test', by: 'client' });
+  uses.update({ kind: 'closed', connection: 'test', by: 'client' });
   assert.equal([...uses.all().topic], ['service']);
 });
 
 test('the use of an idle connection lasts as long as its client has another', () => {
   const uses = connected('orders', 'rare');
-  uses.learn({ kind: 'closed', connection: 'rare', by: 'idleClient' });
+  uses.update({ kind: 'closed', connection: 'rare', by: 'idleClient' });
   assert.equal([...uses.all().topic], ['orders', 'rare']);
-  uses.learn({ kind: 'closed', connection: 'orders', by: 'client' });
+  uses.update({ kind: 'closed', connection: 'orders', by: 'client' });
   assert.not.ok(uses.hasClients);
 });
 
@@ -33,27 +33,27 @@ test('a use at a dead broker passes to the next connection that has it', () => {
   const uses = connected('service', 'test');
   uses.loseBroker('test'.length);
   assert.equal([...uses.all().topic], ['service', 'test']);
-  uses.learn({ kind: 'connected', connection: 'again', broker: 1, clientId: 'shared' });
-  uses.learn({ kind: 'used', connection: 'again', what: 'topic', name: 'test' });
-  uses.learn({ kind: 'closed', connection: 'again', by: 'client' });
+  uses.update({ kind: 'connected', connection: 'again', broker: 1, clientId: 'shared' });
+  uses.update({ kind: 'used', connection: 'again', what: 'topic', name: 'test' });
+  uses.update({ kind: 'closed', connection: 'again', by: 'client' });
   assert.equal([...uses.all().topic], ['service']);
 });
 
 test('the transactional id of a producer that was cut off outlasts any number of tests, but not its own close', () => {
   const uses = connected('test');
-  uses.learn({ kind: 'used', connection: 'test', what: 'transactionalId', name: 'payer' });
+  uses.update({ kind: 'used', connection: 'test', what: 'transactionalId', name: 'payer' });
   uses.loseBroker('test'.length);
   for (let tests = 0; tests < 3; tests += 1) uses.forgetAbsent();
   assert.equal([...uses.all().transactionalId], ['payer']);
-  uses.learn({ kind: 'connected', connection: 'again', broker: 1, clientId: 'shared' });
-  uses.learn({ kind: 'used', connection: 'again', what: 'transactionalId', name: 'payer' });
-  uses.learn({ kind: 'closed', connection: 'again', by: 'client' });
+  uses.update({ kind: 'connected', connection: 'again', broker: 1, clientId: 'shared' });
+  uses.update({ kind: 'used', connection: 'again', what: 'transactionalId', name: 'payer' });
+  uses.update({ kind: 'closed', connection: 'again', by: 'client' });
   assert.equal([...uses.all().transactionalId], []);
 });
 
 test('a namesake keeps the group of a client that was cut off for one test, and its topic until a reset', () => {
   const uses = connected('namesake', 'test');
-  uses.learn({ kind: 'used', connection: 'test', what: 'group', name: 'readers' });
+  uses.update({ kind: 'used', connection: 'test', what: 'group', name: 'readers' });
   uses.loseBroker('test'.length);
   const afterClear = () => {
     uses.forgetAbsent();

@@ -12,7 +12,7 @@ function snapshot(habits: CommitHabits, delivered: Delivery[], commits: Commit[]
   const written = writtenAt.map((at) => deliveryOf(0, 1, at));
   const partitions = [{ topic: 'orders', partition: 0, delivered, commits, written }];
   const facts = { groups: [{ groupId: 'g' }], activity: { connections: [{ clientId: 'shop', partitions }] } };
-  habits.learn({ facts } as unknown as Consumers, () => true);
+  habits.update({ facts } as unknown as Consumers, () => true);
 }
 
 function deliveryOf(from: number, to: number, at: number): Delivery {

@@ -23,7 +23,7 @@ test('it proposes rules only once its state contains everything from before its 
   const inForce = { version: 6 };
   const seat = new ControllerSeat(idleController, () => (inForce.version === 7 ? null : 7));
   const lead = (term: number) =>
-    seat.learn({ role: 'leader', term, leader: 1, admission: term, committedInTerm: true }, moment);
+    seat.update({ role: 'leader', term, leader: 1, admission: term, committedInTerm: true }, moment);
   lead(3);
   assert.is(seat.takeProposal(moment, 2), null, 'an entry that is still to be applied may contain them');
   const proposal = seat.takeProposal(moment, 3);

@@ -1,7 +1,7 @@
 /** The query `changed_since`, and the metadata that the host keeps from its answers. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { learnChanges, NOTHING_KNOWN, type KnownMetadata } from '../../../src/cluster/waits/known-metadata.js';
+import { applyChanges, NOTHING_KNOWN, type KnownMetadata } from '../../../src/cluster/waits/known-metadata.js';
 import type { ChangedSince } from '../../../src/metadata/queries/changed-since.js';
 import { Publisher } from '../../../src/metadata/watching/publisher.js';
 import { SimulatedMetadata } from '../../../src/simulation/replication/simulated-metadata.js';
@@ -31,7 +31,7 @@ function start() {
 
 test('it names only what has changed, and the rest stays the same object', () => {
   const { apply, ask, create, commit } = start();
-  const first = learnChanges(NOTHING_KNOWN, ask(NOTHING_KNOWN));
+  const first = applyChanges(NOTHING_KNOWN, ask(NOTHING_KNOWN));
   assert.equal([[...first.topics.keys()], first.groups.size, first.brokers.length], [['bills', 'orders'], 2, 1]);
   assert.equal([ask(first).topics, ask(first).groups, ask(first).brokers], [[], [], null]);
   apply('delete_topic', { name: 'orders' });
@@ -39,7 +39,7 @@ test('it names only what has changed, and the rest stays the same object', () =>
   commit('shop', 'new');
   const changed = ask(first);
   assert.equal([changed.topics.map(([name]) => name), changed.groups.map(([id]) => id)], [['orders', 'new'], ['shop']]);
-  const second = learnChanges(first, changed);
+  const second = applyChanges(first, changed);
   assert.equal([...second.topics.keys()], ['bills', 'new']);
   assert.is(second.topics.get('bills'), first.topics.get('bills'));
   assert.is(second.groups.get('audit'), first.groups.get('audit'));
@@ -49,11 +49,11 @@ test('it names only what has changed, and the rest stays the same object', () =>
 
 test('it has all that exists once the changes are no longer kept', () => {
   const { apply, ask, restore } = start();
-  const first = learnChanges(NOTHING_KNOWN, ask(NOTHING_KNOWN));
+  const first = applyChanges(NOTHING_KNOWN, ask(NOTHING_KNOWN));
   apply('delete_topic', { name: 'orders' });
   apply('delete_group', { groupId: 'shop' });
   restore();
-  const second = learnChanges(first, ask(first));
+  const second = applyChanges(first, ask(first));
   assert.equal([[...second.topics.keys()], [...second.groups.keys()]], [['bills'], ['audit']]);
   assert.ok(second.othersChangedAt > first.index);
 });
@@ -63,7 +63,7 @@ test('the first settings of a topic outlast changes and readings, but not the to
   let known = NOTHING_KNOWN;
   const alterAndRead = (retentionMs: number) => {
     apply('update_topic', { name: 'orders', config: { retentionMs } });
-    known = learnChanges(known, ask(known));
+    known = applyChanges(known, ask(known));
     return known.topics.get('orders')?.firstConfig.retentionMs;
   };
   assert.equal([alterAndRead(1), alterAndRead(2)], [604_800_000, 604_800_000]);

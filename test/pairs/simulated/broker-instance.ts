@@ -77,7 +77,7 @@ export class BrokerInstance {
   publish() {
     const { image, index } = this.#metadata;
     const { broker } = this.controlled;
-    this.#images(() => this.input(() => index > broker.imageIndex && broker.learn(image, index)));
+    this.#images(() => this.input(() => index > broker.imageIndex && broker.applyImage(image, index)));
   }
 
   pause() {

@@ -136,7 +136,7 @@ class SimulatedBroker implements ReachedBroker {
     this.#links.set(other.id, (message) =>
       send(() => theirs.input(() => own.isOver || theirs.controlled.broker.onPeerMessage(this.id, message))),
     );
-    own.input(() => own.controlled.broker.meet(other.id));
+    own.input(() => own.controlled.broker.onPeerConnected(other.id));
   }
 
   async kill() {
@@ -217,7 +217,7 @@ class SimulatedBroker implements ReachedBroker {
   }
 
   shareCleared() {
-    this.demand('learnCleared', [this.#set.lastCleared]).catch(() => undefined);
+    this.demand('applyCleared', [this.#set.lastCleared]).catch(() => undefined);
   }
 
   drainNotices() {

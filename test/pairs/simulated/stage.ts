@@ -8,7 +8,7 @@ import { evictMember } from '../../../src/cluster/faults/group-faults.js';
 import { moveLeader } from '../../../src/cluster/faults/move-leader.js';
 import { age } from '../../../src/cluster/helpers/ageing.js';
 import type { ReachedCluster } from '../../../src/cluster/helpers/helper-client.js';
-import { reachOwnCluster } from '../../../src/cluster/helpers/own-cluster.js';
+import { connectOwnCluster } from '../../../src/cluster/helpers/own-cluster.js';
 import { createTopic, withTrace } from '../../../src/cluster/helpers/topic-handle.js';
 import type { BaselineContent } from '../../../src/cluster/isolation/baseline.js';
 import { clearCluster } from '../../../src/cluster/isolation/clear.js';
@@ -73,7 +73,7 @@ async function startCluster(plan: Plan, time: VirtualTime) {
   await Promise.all(brokers.ids.map((id) => brokers.restart(brokers.get(id))));
   const within = (ms: number | undefined, what: string) => deadlineIn(ms ?? PATIENCE_MS, null, what, time);
   const watched = { store, brokers, clock: time, sleep: (ms: number) => time.sleep(ms), snapshot: null };
-  const own = reachOwnCluster(
+  const own = connectOwnCluster(
     { brokers, options: { proposalTimeoutMs: NEVER.timeoutMs } } as never,
     () => store.groups,
     time,
