@@ -38,7 +38,7 @@ import { openFileSnapshots } from '../src/consensus/storage/file-snapshots.js';
 import { segmentNumbers } from '../src/consensus/storage/log-segment.js';
 import { diskOf } from '../src/consensus/storage/node-memory.js';
 import { SnapshotKeeping } from '../src/consensus/storage/snapshot-keeping.js';
-import type { SnapshotShelf } from '../src/consensus/storage/snapshot-shelf.js';
+import type { SnapshotStore } from '../src/consensus/storage/snapshot-store.js';
 import { createVolatileSnapshots } from '../src/consensus/storage/volatile-snapshots.js';
 
 /** The maximum size of committed entries in flight to this store. */
@@ -74,7 +74,7 @@ class StateStore implements StateStoreControl {
   readonly #node: MessagePort;
   readonly #machine: HostedStateMachine;
   readonly #state: ReplicatedState;
-  readonly #shelf: SnapshotShelf;
+  readonly #store: SnapshotStore;
   readonly #snapshots: SnapshotKeeping;
   readonly #meters: MetadataStoreMeters;
   /** Null for a custom state machine, which has no controller. */
@@ -104,10 +104,10 @@ class StateStore implements StateStoreControl {
     this.#machine = machine;
     this.#seat = controller === null ? null : new ControllerSeat(controller, pendingRules);
     this.#state = createReplicatedState(machine, context.config.bootstrap);
-    this.#shelf = openShelf(context.config, this.#state);
+    this.#store = openStore(context.config, this.#state);
     this.#meters = new MetadataStoreMeters(this.#state.appliedIndex);
     this.#snapshots = new SnapshotKeeping({
-      shelf: this.#shelf,
+      store: this.#store,
       snapshotEntries: context.config.snapshotEntries,
       appliedIndex: () => this.#state.appliedIndex,
       capture: () => this.#state.capture(),
@@ -188,7 +188,7 @@ class StateStore implements StateStoreControl {
         this.#control();
         return;
       case 'snapshotRead':
-        this.#postNode({ kind: 'snapshotChunk', to: message.read.to, ...this.#shelf.read(message.read) });
+        this.#postNode({ kind: 'snapshotChunk', to: message.read.to, ...this.#store.read(message.read) });
         return;
       case 'snapshotWrite':
         this.#receiveChunk(message.write);
@@ -333,17 +333,17 @@ class StateStore implements StateStoreControl {
 }
 
 /** Starts with the newest snapshot, if the node has one. */
-function openShelf({ files }: StateStoreConfig, state: ReplicatedState): SnapshotShelf {
+function openStore({ files }: StateStoreConfig, state: ReplicatedState): SnapshotStore {
   if (files === null) return createVolatileSnapshots(state.capture());
-  const { shelf, newest } = openFileSnapshots(diskOf(files, 'snapshots'), files.folder, files.identity);
+  const { store, newest } = openFileSnapshots(diskOf(files, 'snapshots'), files.folder, files.identity);
   if (newest !== null && !state.restore(newest.content, newest.description)) {
-    shelf.close();
+    store.close();
     throw corruptLog(newest.path, 0, 'its content is not a state of this state machine');
   }
-  if (files.memory === null) return shelf;
+  if (files.memory === null) return store;
   const log = diskOf(files, 'log');
   return createVolatileSnapshots(state.capture(), {
-    shelf,
+    store,
     logSegments: () => segmentNumbers(log, files.folder).length,
   });
 }

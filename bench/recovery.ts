@@ -63,7 +63,7 @@ function recoverNode(dataDir: string): Timings {
   const state = createReplicatedState(createMetadataMachine(), bootstrap);
 
   const t0 = performance.now();
-  const { shelf, newest } = openFileSnapshots(disk, folder, identity);
+  const { store, newest } = openFileSnapshots(disk, folder, identity);
   const { content, description } = must(newest, 'a snapshot');
   if (!state.restore(content, description)) throw new Error('The snapshot was refused.');
   const t1 = performance.now();
@@ -76,7 +76,7 @@ function recoverNode(dataDir: string): Timings {
   const t4 = performance.now();
   JSON.parse(new TextDecoder().decode(text));
   const t5 = performance.now();
-  shelf.close();
+  store.close();
   storage.close();
   const entries = runs.reduce((sum, run) => sum + run.count, 0);
   return {

@@ -154,10 +154,10 @@ export const files: Target = {
       disk.files.set(pick(random, [PATH, PATH, PATH, `${FOLDER}/snapshot-9999999999999999-1`]), bytes);
       return outcomeOf(() => {
         verifiedSnapshot(disk, FOLDER, identity);
-        const { shelf, newest } = openFileSnapshots(disk, FOLDER, identity);
+        const { store, newest } = openFileSnapshots(disk, FOLDER, identity);
         const length = drawInteger(random, 1, 70_000);
-        shelf.read({ to: identity.member, index: newest?.description.index ?? 0, offset: 0, length });
-        shelf.close();
+        store.read({ to: identity.member, index: newest?.description.index ?? 0, offset: 0, length });
+        store.close();
         const configuration = newest?.description.configuration ?? CONFIGURATION;
         require([...configuration.voters, ...configuration.learners].every(({ id }) => id > 0), 'members have ids');
       }, ClusterError);

@@ -11,11 +11,11 @@ import {
   type FoundSnapshot,
   type SnapshotFile,
 } from './snapshot-files.js';
-import type { NewSnapshot, SnapshotPart, SnapshotShelf } from './snapshot-shelf.js';
+import type { NewSnapshot, SnapshotPart, SnapshotStore } from './snapshot-store.js';
 import type { StorageIdentity } from './storage.js';
 
 export interface OpenedSnapshots {
-  readonly shelf: SnapshotShelf;
+  readonly store: SnapshotStore;
   readonly newest: {
     readonly path: string;
     readonly description: SnapshotDescription;
@@ -26,16 +26,16 @@ export interface OpenedSnapshots {
 /** Throws `CorruptLog` and `StorageFailed`, and so do all methods of the returned store. */
 export function openFileSnapshots(disk: Disk, folder: string, identity: StorageIdentity): OpenedSnapshots {
   const newest = newestSnapshot(disk, folder, identity);
-  const shelf = createShelf(disk, folder, identity, newest);
-  return { shelf, newest: newest === null ? null : { ...newest, content: readSnapshotContent(disk, newest.path) } };
+  const store = createStore(disk, folder, identity, newest);
+  return { store, newest: newest === null ? null : { ...newest, content: readSnapshotContent(disk, newest.path) } };
 }
 
-function createShelf(
+function createStore(
   disk: Disk,
   folder: string,
   identity: StorageIdentity,
   found: FoundSnapshot | null,
-): SnapshotShelf {
+): SnapshotStore {
   let newest = found;
   let sending: SnapshotFile | null = null;
 

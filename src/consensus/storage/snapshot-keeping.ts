@@ -2,7 +2,7 @@
  * Decides when a node writes a snapshot of its state, and how fast: one slice at a time between the messages of its
  * thread, with pauses. The snapshot store keeps it, and the state machine defines its content.
  */
-import type { NewSnapshot, SnapshotShelf } from './snapshot-shelf.js';
+import type { NewSnapshot, SnapshotStore } from './snapshot-store.js';
 
 /** A snapshot is also due after this many applied bytes, which limits what a restart must replay. */
 const SNAPSHOT_BYTES = 64 * 1024 * 1024;
@@ -14,7 +14,7 @@ const PAUSE_PER_SLICE = 2;
 const COOLDOWN_PER_SNAPSHOT = 9;
 
 export interface SnapshotKeepingOptions {
-  readonly shelf: SnapshotShelf;
+  readonly store: SnapshotStore;
   /** A snapshot is due after this many applied entries. */
   readonly snapshotEntries: number;
   readonly appliedIndex: () => number;
@@ -47,33 +47,33 @@ export class SnapshotKeeping {
 
   /** Takes a snapshot of the current state. Resolves with its index, or with that of a later one. */
   async take(): Promise<number> {
-    const { shelf, appliedIndex } = this.#options;
+    const { store, appliedIndex } = this.#options;
     const wanted = appliedIndex();
-    while (shelf.index < wanted) {
+    while (store.index < wanted) {
       await new Promise<void>((resolve) => {
         this.#ended.push(resolve);
         if (this.#keeping === null) this.#begin();
       });
     }
-    return shelf.index;
+    return store.index;
   }
 
   /** Stores a received snapshot at once, and abandons the one being written. */
   keepReceived(snapshot: NewSnapshot): void {
     this.#end();
-    for (const keeping = this.#options.shelf.keep(snapshot); keeping.next().done !== true;);
+    for (const keeping = this.#options.store.keep(snapshot); keeping.next().done !== true;);
   }
 
   stop(): void {
     this.#end();
     this.#endCooldown();
-    this.#options.shelf.close();
+    this.#options.store.close();
   }
 
   #beginIfDue(): void {
     if (this.#keeping !== null) return;
-    const { appliedIndex, shelf, snapshotEntries } = this.#options;
-    const isDue = this.#cooldown === null && appliedIndex() - shelf.index >= snapshotEntries;
+    const { appliedIndex, store, snapshotEntries } = this.#options;
+    const isDue = this.#cooldown === null && appliedIndex() - store.index >= snapshotEntries;
     if (isDue || this.#bytesSince >= SNAPSHOT_BYTES) this.#begin();
   }
 
@@ -81,8 +81,8 @@ export class SnapshotKeeping {
     this.#endCooldown();
     this.#bytesSince = 0;
     this.#keepingMs = 0;
-    const { shelf, capture, perform, kept } = this.#options;
-    const keeping = shelf.keep(capture());
+    const { store, capture, perform, kept } = this.#options;
+    const keeping = store.keep(capture());
     this.#keeping = keeping;
     const step = (): void => {
       if (this.#keeping !== keeping) return;
@@ -95,7 +95,7 @@ export class SnapshotKeeping {
           this.#scheduleSlice(step, tookMs);
           return;
         }
-        kept(shelf.index, this.#keepingMs);
+        kept(store.index, this.#keepingMs);
         this.#cooldown = setTimeout(() => {
           this.#endCooldown();
           this.#beginIfDue();

@@ -4,7 +4,7 @@
  */
 import { assert } from '../../errors/assert.js';
 import type { SnapshotRead } from '../raft/messages.js';
-import type { NewSnapshot, SnapshotPart, SnapshotShelf } from './snapshot-shelf.js';
+import type { NewSnapshot, SnapshotPart, SnapshotStore } from './snapshot-store.js';
 
 const FIRST_BYTES = 1 << 16;
 
@@ -15,19 +15,19 @@ const SHARE_OF_TIME = 80;
 
 /** The memory in which a node without files keeps the data for its next start. */
 export interface StoredSnapshots {
-  readonly shelf: SnapshotShelf;
+  readonly store: SnapshotStore;
   /** How many segments the stored log has. */
   logSegments(): number;
 }
 
 /** Stores only some of the snapshots. */
-function createOccasionalStore(stored: StoredSnapshots): SnapshotShelf['keep'] {
+function createOccasionalStore(stored: StoredSnapshots): SnapshotStore['keep'] {
   let nextAt = 0;
   return function* keep(snapshot) {
     if (snapshot.received !== true && (stored.logSegments() < SEGMENTS || performance.now() < nextAt)) return;
     let tookMs = 0;
     let startedAt = performance.now();
-    for (const _slice of stored.shelf.keep(snapshot)) {
+    for (const _slice of stored.store.keep(snapshot)) {
       tookMs += performance.now() - startedAt;
       yield;
       startedAt = performance.now();
@@ -38,7 +38,7 @@ function createOccasionalStore(stored: StoredSnapshots): SnapshotShelf['keep'] {
 }
 
 /** `first`: the snapshot that the node has when it starts. `stored`: null if nothing outlives the thread. */
-export function createVolatileSnapshots(first: NewSnapshot, stored: StoredSnapshots | null = null): SnapshotShelf {
+export function createVolatileSnapshots(first: NewSnapshot, stored: StoredSnapshots | null = null): SnapshotStore {
   const store = stored === null ? null : createOccasionalStore(stored);
   let latest = first;
   let sending: LazyBytes | null = null;
@@ -54,7 +54,7 @@ export function createVolatileSnapshots(first: NewSnapshot, stored: StoredSnapsh
       if (sending?.index !== read.index) sending = new LazyBytes(latest);
       return sending.read(read);
     },
-    close: () => stored?.shelf.close(),
+    close: () => stored?.store.close(),
   };
 }
 

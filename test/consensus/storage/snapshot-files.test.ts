@@ -14,7 +14,7 @@ import {
   snapshotPath,
 } from '../../../src/consensus/storage/snapshot-files.js';
 import { createVolatileSnapshots } from '../../../src/consensus/storage/volatile-snapshots.js';
-import type { NewSnapshot, SnapshotShelf } from '../../../src/consensus/storage/snapshot-shelf.js';
+import type { NewSnapshot, SnapshotStore } from '../../../src/consensus/storage/snapshot-store.js';
 import { identity, snapshotAt } from './support/logs.js';
 import { createMemoryDisk, type MemoryDisk } from './support/memory-disk.js';
 
@@ -151,14 +151,14 @@ function newSnapshot(index: number, content: Uint8Array, made: { slices: number 
 }
 
 /** Returns the number of steps. */
-function keep(shelf: SnapshotShelf, snapshot: NewSnapshot): number {
-  return [...shelf.keep(snapshot)].length;
+function keep(store: SnapshotStore, snapshot: NewSnapshot): number {
+  return [...store.keep(snapshot)].length;
 }
 
-function transfer(shelf: SnapshotShelf, index: number, length: number): Uint8Array {
+function transfer(store: SnapshotStore, index: number, length: number): Uint8Array {
   const parts: Uint8Array[] = [];
   for (let offset = 0; ;) {
-    const part = shelf.read({ to, index, offset, length });
+    const part = store.read({ to, index, offset, length });
     assert.equal([part.index, part.offset], [index, offset]);
     parts.push(part.bytes);
     offset += part.bytes.length;
@@ -166,47 +166,47 @@ function transfer(shelf: SnapshotShelf, index: number, length: number): Uint8Arr
   }
 }
 
-const shelves: Readonly<Record<string, () => SnapshotShelf>> = {
+const shelves: Readonly<Record<string, () => SnapshotStore>> = {
   'in memory': () => createVolatileSnapshots(newSnapshot(0, bytes(0))),
-  'in files': () => openFileSnapshots(createMemoryDisk(), 'n', identity).shelf,
+  'in files': () => openFileSnapshots(createMemoryDisk(), 'n', identity).store,
 };
 
 for (const [name, create] of Object.entries(shelves)) {
   test(`a snapshot ${name} is sent in parts of any length, and the last one is marked`, () => {
-    const shelf = create();
+    const store = create();
     const content = bytes(70_000);
-    assert.is(keep(shelf, newSnapshot(5, content)) > 0, name === 'in files');
-    assert.is(shelf.index, 5);
+    assert.is(keep(store, newSnapshot(5, content)) > 0, name === 'in files');
+    assert.is(store.index, 5);
     for (const length of [999, 35_000, 70_000, 70_001]) {
-      assert.ok(Buffer.from(content).equals(transfer(shelf, 5, length)), `parts of ${length}`);
+      assert.ok(Buffer.from(content).equals(transfer(store, 5, length)), `parts of ${length}`);
     }
-    shelf.close();
+    store.close();
   });
 
   test(`a snapshot ${name} continues to be sent when there is a newer one, which the next transfer sends`, () => {
-    const shelf = create();
+    const store = create();
     const content = bytes(5000);
-    keep(shelf, newSnapshot(5, content));
-    const first = shelf.read({ to, index: 5, offset: 0, length: 2000 });
-    keep(shelf, newSnapshot(6, bytes(100)));
-    const second = shelf.read({ to, index: 5, offset: 2000, length: 4000 });
+    keep(store, newSnapshot(5, content));
+    const first = store.read({ to, index: 5, offset: 0, length: 2000 });
+    keep(store, newSnapshot(6, bytes(100)));
+    const second = store.read({ to, index: 5, offset: 2000, length: 4000 });
     assert.equal(Buffer.concat([first.bytes, second.bytes]), Buffer.from(content));
     assert.ok(second.done);
-    const later = shelf.read({ to, index: 4, offset: 300, length: 4000 });
+    const later = store.read({ to, index: 4, offset: 300, length: 4000 });
     assert.equal([later.index, later.offset, later.bytes.length, later.done], [6, 0, 100, true]);
-    shelf.close();
+    store.close();
   });
 }
 
 test('abandoning a snapshot leaves the previous one', () => {
   const disk = createMemoryDisk();
-  const { shelf } = openFileSnapshots(disk, 'n', identity);
-  keep(shelf, newSnapshot(5, bytes(3000)));
-  const keeping = shelf.keep(newSnapshot(6, bytes(3000)));
+  const { store } = openFileSnapshots(disk, 'n', identity);
+  keep(store, newSnapshot(5, bytes(3000)));
+  const keeping = store.keep(newSnapshot(6, bytes(3000)));
   keeping.next();
   keeping.next();
   keeping.return();
-  assert.is(shelf.index, 5);
+  assert.is(store.index, 5);
   assert.is(disk.list('n').length, 1);
   assert.equal(must(openFileSnapshots(disk, 'n', identity).newest, 'newest').content, bytes(3000));
 });
@@ -216,11 +216,11 @@ test('a snapshot that is still being sent is deleted only once, since Windows ma
   const removed: string[] = [];
   disk.makeFolder('n');
   disk.remove = (path) => void removed.push(path);
-  const { shelf } = openFileSnapshots(disk, 'n', identity);
-  keep(shelf, newSnapshot(5, bytes(3000)));
-  shelf.read({ to, index: 5, offset: 0, length: 1000 });
-  keep(shelf, newSnapshot(6, bytes(100)));
-  keep(shelf, newSnapshot(7, bytes(100)));
+  const { store } = openFileSnapshots(disk, 'n', identity);
+  keep(store, newSnapshot(5, bytes(3000)));
+  store.read({ to, index: 5, offset: 0, length: 1000 });
+  keep(store, newSnapshot(6, bytes(100)));
+  keep(store, newSnapshot(7, bytes(100)));
   assert.equal(
     removed.map((path) => /snapshot-0*(\d)/.exec(path)?.[1]),
     ['5', '6'],
@@ -228,11 +228,11 @@ test('a snapshot that is still being sent is deleted only once, since Windows ma
 });
 
 test('in memory, only requested snapshots are made', () => {
-  const shelf = createVolatileSnapshots(newSnapshot(0, bytes(0)));
+  const store = createVolatileSnapshots(newSnapshot(0, bytes(0)));
   const made = { slices: 0 };
-  keep(shelf, newSnapshot(5, bytes(50_000), made));
+  keep(store, newSnapshot(5, bytes(50_000), made));
   assert.is(made.slices, 0);
-  shelf.read({ to, index: 5, offset: 0, length: 2500 });
+  store.read({ to, index: 5, offset: 0, length: 2500 });
   assert.is(made.slices, 3);
 });
 

@@ -21,7 +21,7 @@ export interface SnapshotPart {
   readonly done: boolean;
 }
 
-export interface SnapshotShelf {
+export interface SnapshotStore {
   /** The index of the newest snapshot. 0 if there is none. */
   readonly index: number;
   /**
