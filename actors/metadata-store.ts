@@ -31,7 +31,7 @@ import { toAnswerRuns, type AnswerRun } from '../src/consensus/state-machine/ans
 import { ControllerSeat } from '../src/consensus/state-machine/controller-seat.js';
 import { createReplicatedState, type ReplicatedState } from '../src/consensus/state-machine/exactly-once.js';
 import type { HostedController, Moment } from '../src/consensus/state-machine/hosted-controller.js';
-import { ReadDesk, type ReadDeskOptions } from '../src/consensus/state-machine/read-desk.js';
+import { ReadQueue, type ReadQueueOptions } from '../src/consensus/state-machine/read-queue.js';
 import type { HostedStateMachine } from '../src/consensus/state-machine/state-machine.js';
 import { corruptLog } from '../src/consensus/storage/corrupt-log.js';
 import { openFileSnapshots } from '../src/consensus/storage/file-snapshots.js';
@@ -61,7 +61,7 @@ interface Client {
   readonly port: MessagePort;
   readonly post: (message: StoreToHost) => void;
   readonly receive: (message: HostToStore) => void;
-  readonly reads: ReadDesk;
+  readonly reads: ReadQueue;
 }
 
 class StateStore implements StateStoreControl {
@@ -92,9 +92,9 @@ class StateStore implements StateStoreControl {
   readonly #publisher: Publisher | null;
   /** Chunks of the snapshot being received. */
   #received: Uint8Array[] = [];
-  readonly #desks = new Set<ReadDesk>();
+  readonly #desks = new Set<ReadQueue>();
   /** Serves the reads that other processes forward to the controller on this node. */
-  readonly #forwarded: ReadDesk;
+  readonly #forwarded: ReadQueue;
   /** The size of applied entries that were not requested again yet. */
   #consumedBytes = 0;
 
@@ -123,7 +123,7 @@ class StateStore implements StateStoreControl {
     this.#node.on('message', (message: NodeToStore) => {
       this.#orEnd(() => this.#receiveFromNode(message));
     });
-    this.#forwarded = this.#openDesk((message) => this.#node.postMessage(message));
+    this.#forwarded = this.#openReadQueue((message) => this.#node.postMessage(message));
     this.#postNode({ kind: 'pull', bytes: PULL_WINDOW_BYTES, appliedIndex: this.#state.appliedIndex });
   }
 
@@ -152,7 +152,7 @@ class StateStore implements StateStoreControl {
   }
 
   stop(): void {
-    for (const desk of this.#desks) desk.stop();
+    for (const readQueue of this.#desks) readQueue.stop();
     this.#deadlines.close();
     this.#snapshots.stop();
     for (const { port } of this.#brokers.values()) port.close();
@@ -210,7 +210,7 @@ class StateStore implements StateStoreControl {
       this.#consumedBytes = 0;
     }
     this.#snapshots.applied(bytes);
-    for (const desk of this.#desks) desk.applied();
+    for (const readQueue of this.#desks) readQueue.applied();
     this.#control();
   }
 
@@ -222,7 +222,10 @@ class StateStore implements StateStoreControl {
       const posted = isMetadata ? packedIfMany(message) : message;
       port.postMessage(posted, buffersToMove(packedIn(posted)));
     };
-    const reads = this.#openDesk(post, { answer: (request) => this.#machine.queryInPieces?.(request) ?? null, post });
+    const reads = this.#openReadQueue(post, {
+      answer: (request) => this.#machine.queryInPieces?.(request) ?? null,
+      post,
+    });
     const receive = (message: HostToStore): void => {
       if (message.kind === 'query') reads.answerLocal(message.batch);
       else if (message.kind === 'forget') reads.forget(message.reads);
@@ -245,10 +248,13 @@ class StateStore implements StateStoreControl {
   }
 
   /** `desk` is undefined if the broker has ended. Its last heartbeat must then not unfence it. */
-  #read(desk: ReadDesk | undefined, { index, batch }: { readonly index: number; readonly batch: ReadBatch }): void {
-    if (desk === undefined) return;
+  #read(
+    readQueue: ReadQueue | undefined,
+    { index, batch }: { readonly index: number; readonly batch: ReadBatch },
+  ): void {
+    if (readQueue === undefined) return;
     this.#seat?.onRequests(batch.requests, this.#moment());
-    desk.wait(index, batch);
+    readQueue.wait(index, batch);
     this.#control();
   }
 
@@ -302,19 +308,19 @@ class StateStore implements StateStoreControl {
   }
 
   #askAgain(): void {
-    for (const desk of this.#desks) desk.askAgain();
+    for (const readQueue of this.#desks) readQueue.askAgain();
   }
 
-  #openDesk(post: (message: AnsweredReads) => void, inPieces?: ReadDeskOptions['inPieces']): ReadDesk {
-    const desk = new ReadDesk({
+  #openReadQueue(post: (message: AnsweredReads) => void, inPieces?: ReadQueueOptions['inPieces']): ReadQueue {
+    const readQueue = new ReadQueue({
       ...(inPieces === undefined ? {} : { inPieces }),
       machine: this.#machine,
       answerControl: (request) => this.#seat?.answer(request, this.#moment()),
       appliedIndex: () => this.#state.appliedIndex,
       post,
     });
-    this.#desks.add(desk);
-    return desk;
+    this.#desks.add(readQueue);
+    return readQueue;
   }
 
   /** Runs `work`, and ends the store on a storage error: storage that has failed once cannot be trusted. */

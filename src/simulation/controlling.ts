@@ -9,7 +9,7 @@ import type { ControllerProposal } from '../consensus/state-machine/controller-s
 import { openUnaddressed } from '../consensus/state-machine/envelope.js';
 import type { Moment } from '../consensus/state-machine/hosted-controller.js';
 import type { ReadBatch } from '../consensus/engine.js';
-import { ReadDesk } from '../consensus/state-machine/read-desk.js';
+import { ReadQueue } from '../consensus/state-machine/read-queue.js';
 import { must } from '../errors/assert.js';
 import { deliver, later } from './inputs.js';
 import { readAwakeMs, ownClockMs } from './own-time.js';
@@ -21,9 +21,9 @@ import { happened, log, type World } from './world.js';
 const SHORTEST_TIMER_MS = 1;
 
 /** Null if the replicated state machine has no controller. */
-export function createDesk(world: World, node: SimulatedNode): ReadDesk | null {
+export function createReadQueue(world: World, node: SimulatedNode): ReadQueue | null {
   if (node.machine.seat === null) return null;
-  return new ReadDesk({
+  return new ReadQueue({
     machine: {
       query: (request) => node.machine.inner.hosted.query(request),
       changedKeys: () => node.machine.changedKeys,
@@ -39,13 +39,13 @@ export function followLeadership(world: World, node: SimulatedNode, leadership: 
   if (seat === null) return;
   if (seat.update(leadership, momentOf(world, node))) {
     world.client.controllerChanged(node);
-    node.desk?.askAgain();
+    node.readQueue?.askAgain();
   }
   control(world, node);
 }
 
 export function followApplied(world: World, node: SimulatedNode): void {
-  node.desk?.applied();
+  node.readQueue?.applied();
   node.machine.changedKeys.clear();
   control(world, node);
 }
@@ -53,7 +53,7 @@ export function followApplied(world: World, node: SimulatedNode): void {
 /** Passes a request to the controller once its read index was confirmed. */
 export function askController(world: World, node: SimulatedNode, batch: ReadBatch, index: number): void {
   node.machine.seat?.onRequests(batch.requests, momentOf(world, node));
-  node.desk?.wait(index, batch);
+  node.readQueue?.wait(index, batch);
   control(world, node);
 }
 

@@ -14,7 +14,7 @@ import { createDisk, settle } from './disk/disk.js';
 import { DiskCrash } from './disk/faulty-disk.js';
 import { countFault, type FaultKind } from './faults.js';
 import { deliver, later } from './inputs.js';
-import { createDesk } from './controlling.js';
+import { createReadQueue } from './controlling.js';
 import { createMachine, emptySnapshot } from './machine.js';
 import {
   closeFiles,
@@ -42,7 +42,7 @@ export function startNode(world: World, node: SimulatedNode): void {
   node.instanceId += 1;
   node.files.baseIndex = state.log.baseIndex;
   node.machine = createMachine(machineOptions(world), node.disk.snapshot);
-  node.desk = createDesk(world, node);
+  node.readQueue = createReadQueue(world, node);
   node.wakeUps += 1;
   const configurations = configurationsOnDisk(node.disk);
   node.watch = {
@@ -140,7 +140,7 @@ export function crashNode(world: World, node: SimulatedNode, kind: FaultKind): v
   node.paused = false;
   node.alarms.clear();
   node.leadership = null;
-  node.desk = null;
+  node.readQueue = null;
   node.incoming = [];
   node.snapshotPending = false;
   node.crashAt = null;

@@ -7,7 +7,7 @@ import type { Configuration, Input, Member, TimerName, Leadership, SnapshotWrite
 import type { Progress } from '../consensus/raft/progress.js';
 import type { RaftState } from '../consensus/raft/state.js';
 import type { TurnEffect } from '../consensus/raft/turn.js';
-import type { ReadDesk } from '../consensus/state-machine/read-desk.js';
+import type { ReadQueue } from '../consensus/state-machine/read-queue.js';
 import { createAlarms, type Alarm } from './alarms.js';
 import { createDisk, type Disk } from './disk/disk.js';
 import type { FaultKind } from './faults.js';
@@ -56,7 +56,7 @@ export interface SimulatedNode {
   readonly ownTime: OwnTime;
   leadership: Leadership | null;
   /** Requests to its controller wait here. Null if the node has no controller, or is down. */
-  desk: ReadDesk | null;
+  readQueue: ReadQueue | null;
   /** How often the controller's wake-up was set. Only the latest one counts. */
   wakeUps: number;
   incoming: SnapshotWrite[];
@@ -102,7 +102,7 @@ export function createNode({ position, configuration, clockRate, machine, plan }
     clockRate,
     ownTime: { tickedAtMs: 0, awakeMs: 0 },
     leadership: null,
-    desk: null,
+    readQueue: null,
     wakeUps: 0,
     incoming: [],
     snapshotPending: false,

@@ -7,7 +7,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { createController } from '../../../src/metadata/controller/controller.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { ReadDesk } from '../../../src/consensus/state-machine/read-desk.js';
+import { ReadQueue } from '../../../src/consensus/state-machine/read-queue.js';
 import { assertGrowth } from '../../support/work.js';
 import { encodeJson } from '../metadata-tester.js';
 
@@ -29,7 +29,7 @@ function createNode() {
   let index = 0;
   let asked = 0;
   let answered = 0;
-  const desk = new ReadDesk({
+  const desk = new ReadQueue({
     machine: {
       changedKeys: machine.changedKeys,
       query(request) {

@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { StoreToHost } from '../../../src/ports/messages.js';
-import { ReadDesk } from '../../../src/consensus/state-machine/read-desk.js';
+import { ReadQueue } from '../../../src/consensus/state-machine/read-queue.js';
 import type { HostedStateMachine } from '../../../src/consensus/state-machine/state-machine.js';
 import { NotYet } from '../../../src/consensus/state-machine/state-machine.js';
 
@@ -25,14 +25,14 @@ function createScene() {
   };
   /** Null while no controller can accept requests. */
   let control: ((request: unknown) => unknown) | null = null;
-  const desk = new ReadDesk({
+  const readQueue = new ReadQueue({
     machine,
     answerControl: (request) => control?.(request),
     appliedIndex: () => index,
     post: (message) => posted.push(message),
   });
   return {
-    desk,
+    readQueue,
     taken: <Kept>(list: Kept[]) => list.splice(0),
     asked,
     posted,
@@ -44,7 +44,7 @@ function createScene() {
     apply: (...keys: string[]): void => {
       index += 1;
       changed = new Set(keys);
-      desk.applied();
+      readQueue.applied();
     },
   };
 }
@@ -54,7 +54,7 @@ const answered = (batch: number, index: number, values: unknown[], parked: numbe
 };
 
 test('a batch waits until its index is applied', () => {
-  const { desk, posted, set, apply } = createScene();
+  const { readQueue: desk, posted, set, apply } = createScene();
   set('a', '1');
   desk.wait(2, { id: 7, requests: ['a'] });
   apply();
@@ -66,7 +66,7 @@ test('a batch waits until its index is applied', () => {
 });
 
 test('a read without an answer is tried again only when the data that it waits for have changed', () => {
-  const { desk, asked, posted, set, apply, taken } = createScene();
+  const { readQueue: desk, asked, posted, set, apply, taken } = createScene();
   set('b', '2');
   desk.answerLocal({ id: 7, requests: ['a', 'b', 'c'] });
   assert.equal(taken(posted), [answered(7, 0, [undefined, '2', undefined], [0, 2])]);
@@ -90,7 +90,7 @@ test('a read without an answer is tried again only when the data that it waits f
 });
 
 test('forgotten reads get no answer', () => {
-  const { desk, asked, posted, set, apply, taken } = createScene();
+  const { readQueue: desk, asked, posted, set, apply, taken } = createScene();
   desk.answerLocal({ id: 7, requests: ['a', 'a'] });
   desk.forget([
     { batch: 7, position: 0 },
@@ -105,7 +105,7 @@ test('forgotten reads get no answer', () => {
 });
 
 test('a restored state may answer all of them', () => {
-  const { desk, posted, set, taken } = createScene();
+  const { readQueue: desk, posted, set, taken } = createScene();
   desk.answerLocal({ id: 7, requests: ['a', 'b'] });
   set('b', '2');
   taken(posted);
@@ -114,7 +114,7 @@ test('a restored state may answer all of them', () => {
 });
 
 test('a query that throws fails without the others', () => {
-  const { desk, posted, set } = createScene();
+  const { readQueue: desk, posted, set } = createScene();
   set('a', '1');
   desk.answerLocal({ id: 7, requests: ['bad', 'a'] });
   const error = { code: 'InvalidArgument', message: 'The query failed: Error: no such thing' };
@@ -122,7 +122,7 @@ test('a query that throws fails without the others', () => {
 });
 
 test('after the store has stopped, no read is answered', () => {
-  const { desk, posted, set, apply, taken } = createScene();
+  const { readQueue: desk, posted, set, apply, taken } = createScene();
   desk.wait(1, { id: 6, requests: ['a'] });
   desk.answerLocal({ id: 7, requests: ['a'] });
   taken(posted);
@@ -133,7 +133,7 @@ test('after the store has stopped, no read is answered', () => {
 });
 
 test('only confirmed reads go to the controller, and those that it answers never reach the machine', () => {
-  const { desk, posted, asked, set, apply, takeControl } = createScene();
+  const { readQueue: desk, posted, asked, set, apply, takeControl } = createScene();
   set('a', '1');
   set('control', 'a record of that name');
   let answer: unknown = new NotYet('control');
@@ -153,7 +153,7 @@ test('only confirmed reads go to the controller, and those that it answers never
 
 test('an answer in pieces is sent on request, and never after it was forgotten', () => {
   const posted: StoreToHost[] = [];
-  const desk = new ReadDesk({
+  const readQueue = new ReadQueue({
     machine: { query: () => 'whole' },
     answerControl: () => undefined,
     appliedIndex: () => 3,
@@ -166,11 +166,11 @@ test('an answer in pieces is sent on request, and never after it was forgotten',
   const piece = (position: number, text: string | undefined, last = false): unknown => {
     return { kind: 'answerPiece', batch: 1, position, index: 3, piece: text, last };
   };
-  desk.answerLocal({ id: 1, requests: ['long', 'short', 'long'] });
+  readQueue.answerLocal({ id: 1, requests: ['long', 'short', 'long'] });
   const values = [undefined, 'whole', undefined];
   assert.equal(posted.splice(0), [answered(1, 3, values, [0, 2]), piece(0, 'a'), piece(2, 'a')]);
-  desk.forget([{ batch: 1, position: 2 }]);
-  for (const position of [2, 0, 0, 0, 0]) desk.continue({ batch: 1, position });
+  readQueue.forget([{ batch: 1, position: 2 }]);
+  for (const position of [2, 0, 0, 0, 0]) readQueue.continue({ batch: 1, position });
   assert.equal(posted, [piece(0, 'b'), piece(0, 'c'), piece(0, undefined, true)]);
 });
 

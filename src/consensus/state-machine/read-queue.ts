@@ -29,7 +29,7 @@ interface Unfinished extends ParkedRead {
 
 type Answered = { readonly value: unknown } | { readonly error: ErrorValue } | NotYet;
 
-export interface ReadDeskOptions {
+export interface ReadQueueOptions {
   readonly machine: Pick<HostedStateMachine, 'query' | 'changedKeys'>;
   /** Passes a confirmed read to the controller. Returns undefined if the request is not for the controller. */
   readonly answerControl: (request: unknown) => unknown;
@@ -42,8 +42,8 @@ export interface ReadDeskOptions {
   };
 }
 
-export class ReadDesk {
-  readonly #options: ReadDeskOptions;
+export class ReadQueue {
+  readonly #options: ReadQueueOptions;
   #waiting: { readonly index: number; readonly batch: ReadBatch }[] = [];
   /** Keyed by `nameOfParked`. */
   readonly #parked = new Map<string, Parked>();
@@ -52,7 +52,7 @@ export class ReadDesk {
   /** Keyed by `nameOfParked`. */
   readonly #unfinished = new Map<string, Unfinished>();
 
-  constructor(options: ReadDeskOptions) {
+  constructor(options: ReadQueueOptions) {
     this.#options = options;
   }
 
