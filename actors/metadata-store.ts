@@ -28,7 +28,7 @@ import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 import { toAnswerRuns, type AnswerRun } from '../src/consensus/state-machine/answer-runs.js';
-import { ControllerSeat } from '../src/consensus/state-machine/controller-seat.js';
+import { ControllerHolder } from '../src/consensus/state-machine/controller-holder.js';
 import { createReplicatedState, type ReplicatedState } from '../src/consensus/state-machine/exactly-once.js';
 import type { HostedController, Moment } from '../src/consensus/state-machine/hosted-controller.js';
 import { ReadQueue, type ReadQueueOptions } from '../src/consensus/state-machine/read-queue.js';
@@ -78,7 +78,7 @@ class StateStore implements StateStoreControl {
   readonly #snapshots: SnapshotKeeping;
   readonly #meters: MetadataStoreMeters;
   /** Null for a custom state machine, which has no controller. */
-  readonly #seat: ControllerSeat | null;
+  readonly #controllerHolder: ControllerHolder | null;
   /**
    * Messages that have arrived are handled before timers, so that a stall of this thread is never mistaken for silence
    * of its peers.
@@ -102,7 +102,7 @@ class StateStore implements StateStoreControl {
     this.#context = context;
     this.#node = context.port('node');
     this.#machine = machine;
-    this.#seat = controller === null ? null : new ControllerSeat(controller, pendingRules);
+    this.#controllerHolder = controller === null ? null : new ControllerHolder(controller, pendingRules);
     this.#state = createReplicatedState(machine, context.config.bootstrap);
     this.#store = openStore(context.config, this.#state);
     this.#meters = new MetadataStoreMeters(this.#state.appliedIndex);
@@ -132,7 +132,7 @@ class StateStore implements StateStoreControl {
   }
 
   areRulesInForce(): boolean {
-    return this.#seat?.areRulesInForce() !== false;
+    return this.#controllerHolder?.areRulesInForce() !== false;
   }
 
   metrics(): MetadataStoreMetrics {
@@ -184,7 +184,7 @@ class StateStore implements StateStoreControl {
         this.#detachBroker(message.broker);
         return;
       case 'leadership':
-        if (this.#seat?.update(message.leadership, this.#moment()) === true) this.#askAgain();
+        if (this.#controllerHolder?.update(message.leadership, this.#moment()) === true) this.#askAgain();
         this.#control();
         return;
       case 'snapshotRead':
@@ -253,7 +253,7 @@ class StateStore implements StateStoreControl {
     { index, batch }: { readonly index: number; readonly batch: ReadBatch },
   ): void {
     if (readQueue === undefined) return;
-    this.#seat?.onRequests(batch.requests, this.#moment());
+    this.#controllerHolder?.onRequests(batch.requests, this.#moment());
     readQueue.wait(index, batch);
     this.#control();
   }
@@ -272,11 +272,11 @@ class StateStore implements StateStoreControl {
   // ------------------------------------------------------------ the controller
 
   #control(): void {
-    if (this.#seat === null) return;
+    if (this.#controllerHolder === null) return;
     const moment = this.#moment();
-    const proposal = this.#seat.takeProposal(moment, this.#state.appliedTerm);
+    const proposal = this.#controllerHolder.takeProposal(moment, this.#state.appliedTerm);
     if (proposal !== null) this.#postNode(proposal);
-    const wakeUpAt = this.#seat.nextWakeUp(moment);
+    const wakeUpAt = this.#controllerHolder.nextWakeUp(moment);
     if (wakeUpAt === Number.POSITIVE_INFINITY) this.#deadlines.stop('controller');
     else this.#deadlines.start('controller', wakeUpAt - moment.now);
   }
@@ -315,7 +315,7 @@ class StateStore implements StateStoreControl {
     const readQueue = new ReadQueue({
       ...(inPieces === undefined ? {} : { inPieces }),
       machine: this.#machine,
-      answerControl: (request) => this.#seat?.answer(request, this.#moment()),
+      answerControl: (request) => this.#controllerHolder?.answer(request, this.#moment()),
       appliedIndex: () => this.#state.appliedIndex,
       post,
     });

@@ -83,7 +83,7 @@ export function createBrokers(): Brokers {
 }
 
 export function startBrokers(world: World, brokers: Brokers): void {
-  if (world.nodes.every(({ machine }) => machine.seat === null)) return;
+  if (world.nodes.every(({ machine }) => machine.controllerHolder === null)) return;
   repeat(world, 'brokers', world.plan.brokerSessionTimeoutMs / BEATS_PER_SESSION, (action) => {
     if (!brokers.stopped) act(world, brokers, action);
     return !brokers.stopped;

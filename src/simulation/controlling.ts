@@ -5,7 +5,7 @@
 import { drawFraction } from '../random/random.js';
 import { packPayloads, payloadAt } from '../consensus/raft/entries.js';
 import type { Leadership } from '../consensus/raft/messages.js';
-import type { ControllerProposal } from '../consensus/state-machine/controller-seat.js';
+import type { ControllerProposal } from '../consensus/state-machine/controller-holder.js';
 import { openUnaddressed } from '../consensus/state-machine/envelope.js';
 import type { Moment } from '../consensus/state-machine/hosted-controller.js';
 import type { ReadBatch } from '../consensus/engine.js';
@@ -22,22 +22,22 @@ const SHORTEST_TIMER_MS = 1;
 
 /** Null if the replicated state machine has no controller. */
 export function createReadQueue(world: World, node: SimulatedNode): ReadQueue | null {
-  if (node.machine.seat === null) return null;
+  if (node.machine.controllerHolder === null) return null;
   return new ReadQueue({
     machine: {
       query: (request) => node.machine.inner.hosted.query(request),
       changedKeys: () => node.machine.changedKeys,
     },
-    answerControl: (request) => node.machine.seat?.answer(request, momentOf(world, node)),
+    answerControl: (request) => node.machine.controllerHolder?.answer(request, momentOf(world, node)),
     appliedIndex: () => node.machine.appliedIndex,
     post: (message) => world.client.controllerAnswered(node, message),
   });
 }
 
 export function followLeadership(world: World, node: SimulatedNode, leadership: Leadership): void {
-  const { seat } = node.machine;
-  if (seat === null) return;
-  if (seat.update(leadership, momentOf(world, node))) {
+  const { controllerHolder } = node.machine;
+  if (controllerHolder === null) return;
+  if (controllerHolder.update(leadership, momentOf(world, node))) {
     world.client.controllerChanged(node);
     node.readQueue?.askAgain();
   }
@@ -52,7 +52,7 @@ export function followApplied(world: World, node: SimulatedNode): void {
 
 /** Passes a request to the controller once its read index was confirmed. */
 export function askController(world: World, node: SimulatedNode, batch: ReadBatch, index: number): void {
-  node.machine.seat?.onRequests(batch.requests, momentOf(world, node));
+  node.machine.controllerHolder?.onRequests(batch.requests, momentOf(world, node));
   node.readQueue?.wait(index, batch);
   control(world, node);
 }
@@ -64,12 +64,12 @@ function momentOf(world: World, node: SimulatedNode): Moment {
 }
 
 function control(world: World, node: SimulatedNode): void {
-  const { seat } = node.machine;
-  if (seat === null || node.state === null) return;
+  const { controllerHolder } = node.machine;
+  if (controllerHolder === null || node.state === null) return;
   const moment = momentOf(world, node);
-  const proposal = seat.takeProposal(moment, node.machine.replicated.appliedTerm);
+  const proposal = controllerHolder.takeProposal(moment, node.machine.replicated.appliedTerm);
   if (proposal !== null) propose(world, node, proposal);
-  const wakeUpAt = seat.nextWakeUp(moment);
+  const wakeUpAt = controllerHolder.nextWakeUp(moment);
   node.wakeUps += 1;
   if (wakeUpAt !== Number.POSITIVE_INFINITY) wakeUpIn(world, node, (wakeUpAt - moment.now) * node.clockRate);
 }

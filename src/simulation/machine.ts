@@ -7,7 +7,7 @@ import { EntryKind, payloadAt, sliceRun, type EntryRun } from '../consensus/raft
 import type { Configuration } from '../consensus/raft/messages.js';
 import { canonicalJson, joinBytes } from '../consensus/state-machine/canonical-json.js';
 import { openUnaddressed, type Answer } from '../consensus/state-machine/envelope.js';
-import { ControllerSeat } from '../consensus/state-machine/controller-seat.js';
+import { ControllerHolder } from '../consensus/state-machine/controller-holder.js';
 import { createReplicatedState, type ReplicatedState } from '../consensus/state-machine/exactly-once.js';
 import { toJson } from '../consensus/state-machine/plain-data.js';
 import type { HostedStateMachine } from '../consensus/state-machine/state-machine.js';
@@ -21,7 +21,7 @@ import type { Workload, WorkloadMachine } from './workloads/workload.js';
 export interface Machine {
   readonly replicated: ReplicatedState;
   readonly inner: WorkloadMachine;
-  readonly seat: ControllerSeat | null;
+  readonly controllerHolder: ControllerHolder | null;
   /** The keys that recent batches have changed, for which parked reads may wait. The reader empties the set. */
   readonly changedKeys: Set<string>;
   appliedIndex: number;
@@ -59,8 +59,8 @@ export function createMachine({ workload, plan, outcomes }: MachineOptions, snap
   const inner = workload.createMachine(plan);
   const changedKeys = new Set<string>();
   const replicated = createReplicatedState(watched(inner.hosted, outcomes, changedKeys), description.configuration);
-  const seat = inner.controlled === undefined ? null : new ControllerSeat(inner.controlled.controller);
-  const machine: Machine = { replicated, inner, seat, changedKeys, appliedIndex: description.index };
+  const controllerHolder = inner.controlled === undefined ? null : new ControllerHolder(inner.controlled.controller);
+  const machine: Machine = { replicated, inner, controllerHolder, changedKeys, appliedIndex: description.index };
   if (description.index === 0) return machine;
   const restored = replicated.restore(bytes, description);
   demand(restored, 'snapshot and tail equal full replay', () => `the snapshot at ${description.index} is refused`);

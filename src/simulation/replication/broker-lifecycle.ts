@@ -8,7 +8,7 @@ import { drawChance, drawFraction } from '../../random/random.js';
 import { schedule } from '../event-queue.js';
 import { countFault } from '../faults.js';
 import { happened, log } from '../world.js';
-import type { BrokerWorld, Instance, Seat } from './broker-world.js';
+import type { BrokerWorld, Instance, Slot } from './broker-world.js';
 import { linkInstances, sendToBroker } from './links.js';
 import { drawDelayMs } from './plan.js';
 import type { Proposed } from './simulated-metadata.js';
@@ -31,11 +31,11 @@ const CLUSTER = {
 const PATIENCE = 20;
 
 /** As in a cluster, the broker registers once it is connected. */
-export function startInstance(world: BrokerWorld, seat: Seat): void {
+export function startInstance(world: BrokerWorld, slot: Slot): void {
   world.instances += 1;
-  seat.disk.makeFolder(LOG_FOLDER);
-  const options = { id: seat.id, incarnationId: String(world.instances), ...CLUSTER };
-  const controlled = new ControlledBroker(options, seat.disk, {
+  slot.disk.makeFolder(LOG_FOLDER);
+  const options = { id: slot.id, incarnationId: String(world.instances), ...CLUSTER };
+  const controlled = new ControlledBroker(options, slot.disk, {
     guard: new ExceptionGuard((error) => {
       throw error;
     }),
@@ -46,7 +46,7 @@ export function startInstance(world: BrokerWorld, seat: Seat): void {
     drainStore: () => Promise.resolve(true),
     now: () => world.queue.nowMs,
     unixMs: () => Math.floor(world.queue.nowMs),
-    log: (_level, message) => log(world, () => `broker ${seat.id}: ${message}`),
+    log: (_level, message) => log(world, () => `broker ${slot.id}: ${message}`),
     sendToBroker: (id, message) => sendToBroker(world, instance, id, message),
     callGroups: () => undefined,
     callStore: (method, [given], done) => {
@@ -55,7 +55,7 @@ export function startInstance(world: BrokerWorld, seat: Seat): void {
   });
   const { broker } = controlled;
   const instance: Instance = {
-    seat,
+    slot,
     number: world.instances,
     broker,
     controlled,
@@ -64,13 +64,13 @@ export function startInstance(world: BrokerWorld, seat: Seat): void {
     isFlushDue: false,
     wakesAtMs: -1,
   };
-  seat.instance = instance;
-  happened(world, 'brokerStarts', seat.id, instance.number);
-  log(world, () => `broker ${seat.id} starts`);
+  slot.instance = instance;
+  happened(world, 'brokerStarts', slot.id, instance.number);
+  log(world, () => `broker ${slot.id} starts`);
   for (const other of world.seats)
-    if (other !== seat && other.instance !== null) linkInstances(world, instance, other.instance);
+    if (other !== slot && other.instance !== null) linkInstances(world, instance, other.instance);
   publishTo(world, instance);
-  const { id } = seat;
+  const { id } = slot;
   const addr = `broker-${id}:9092`;
   const incarnationId = String(instance.number);
   world.metadata.apply('register_broker', { id, addr, incarnationId, logsId: broker.logsId, takesOver: true });
@@ -87,11 +87,11 @@ export function publish(world: BrokerWorld): void {
 /** A slow broker may miss states that held only briefly. */
 function publishTo(world: BrokerWorld, instance: Instance): void {
   const { image, index } = world.metadata;
-  const lateMs = drawDelayMs(world.random, world.plan.metadataMs * instance.seat.metadataFactor);
+  const lateMs = drawDelayMs(world.random, world.plan.metadataMs * instance.slot.metadataFactor);
   schedule(world.queue, lateMs, () => {
     deliver(world, instance, () => {
       if (index <= instance.broker.imageIndex) return;
-      happened(world, 'image', instance.seat.id, index);
+      happened(world, 'image', instance.slot.id, index);
       instance.broker.applyImage(image, index);
     });
   });
@@ -122,8 +122,8 @@ function callStore(world: BrokerWorld, instance: Instance, call: Call, done: (an
   schedule(queue, arrivesMs, () => {
     if (!isApplied) return;
     const value = answerTo(world, call);
-    happened(world, call.method, instance.seat.id, 'error' in value ? 0 : 1);
-    log(world, () => `broker ${instance.seat.id} calls ${JSON.stringify(call)}: ${JSON.stringify(value)}`);
+    happened(world, call.method, instance.slot.id, 'error' in value ? 0 : 1);
+    log(world, () => `broker ${instance.slot.id} calls ${JSON.stringify(call)}: ${JSON.stringify(value)}`);
     if (!isLost) answer(value, drawDelayMs(random, plan.metadataMs));
   });
   if (!isLost) return;

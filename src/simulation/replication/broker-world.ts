@@ -25,7 +25,7 @@ export interface Link {
 
 /** One run of a broker's thread. */
 export interface Instance {
-  readonly seat: Seat;
+  readonly slot: Slot;
   readonly number: number;
   readonly broker: Broker;
   readonly controlled: ControlledBroker;
@@ -38,7 +38,7 @@ export interface Instance {
 }
 
 /** One broker, with everything that outlives its threads. */
-export interface Seat {
+export interface Slot {
   readonly id: number;
   disk: FaultyDisk;
   /** The high watermarks of the partitions that it led at the end of its last turn. */
@@ -56,14 +56,14 @@ export interface Seat {
 
 export interface BrokerWorld extends Stage {
   readonly plan: ReplicationPlan;
-  readonly seats: readonly Seat[];
+  readonly seats: readonly Slot[];
   readonly metadata: SimulatedMetadata;
   readonly ledgers: Map<PartitionKey, Ledger>;
   /** Checks a broker after each input, and at the end of each turn. */
   readonly watch: (world: BrokerWorld, instance: Instance, hasFlushed: boolean) => void;
   instances: number;
   /** The one broker whose files may be damaged in this run. Null if none has been chosen yet. */
-  victim: Seat | null;
+  victim: Slot | null;
 }
 
 export interface RunOptions {
@@ -81,7 +81,7 @@ export function createWorld(
 ): BrokerWorld {
   const { seed, only = null, taken = null, log = null } = options;
   const queue = createEventQueue();
-  const seats = Array.from({ length: plan.brokers }, (_, position): Seat => ({
+  const seats = Array.from({ length: plan.brokers }, (_, position): Slot => ({
     id: position + 1,
     disk: new FaultyDisk(),
     highWatermarks: new Map(),

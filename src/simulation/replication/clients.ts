@@ -63,7 +63,7 @@ export function connectToAny({ seats }: BrokerWorld, random: Random): Connection
 
 /** Whether the connection broke, or has been silent for too long. */
 export function isOver({ queue }: BrokerWorld, { instance }: Connection, askedAtMs: number): boolean {
-  return instance.seat.instance !== instance || queue.nowMs - askedAtMs > REQUEST_TIMEOUT_MS;
+  return instance.slot.instance !== instance || queue.nowMs - askedAtMs > REQUEST_TIMEOUT_MS;
 }
 
 export function ask<Asked extends Fields, Answer extends Fields>(

@@ -57,7 +57,7 @@ export function simulateHelpers(options: RunOptions): ReplicationResult {
   };
   try {
     world.metadata.changed = () => publish(world);
-    for (const seat of world.seats) startInstance(world, seat);
+    for (const slot of world.seats) startInstance(world, slot);
     for (const topic of world.plan.topics) world.metadata.apply('create_topic', topic);
     startActors(run);
     while (world.queue.nowMs < DURATION_MS && happenNext(world.queue));
@@ -114,22 +114,22 @@ function write({ world, fates }: Run, random: Random): string | null {
 
 function strike({ world }: Run, random: Random): string | null {
   const { seats, metadata, faults } = world;
-  const seat = seats[drawInteger(random, 0, seats.length)];
-  if (seat === undefined || seat.isEnding) return null;
-  if (seat.instance !== null) {
+  const slot = seats[drawInteger(random, 0, seats.length)];
+  if (slot === undefined || slot.isEnding) return null;
+  if (slot.instance !== null) {
     countFault(faults, 'brokerKilled');
-    endInstance(world, seat);
-    return `broker ${seat.id} is killed`;
+    endInstance(world, slot);
+    return `broker ${slot.id} is killed`;
   }
   const isWiped = drawChance(random, 0.4);
   if (isWiped) {
     countFault(faults, 'brokerWiped');
-    seat.disk = new FaultyDisk();
+    slot.disk = new FaultyDisk();
   }
-  startInstance(world, seat);
+  startInstance(world, slot);
   const elected = metadata.apply('elect_leaders', { kind: 'unclean' });
   if ('value' in elected && (elected.value as unknown[]).length > 0) countFault(faults, 'uncleanElection');
-  return `broker ${seat.id} starts${isWiped ? ' without its logs' : ''}, with an unclean election`;
+  return `broker ${slot.id} starts${isWiped ? ' without its logs' : ''}, with an unclean election`;
 }
 
 function call(run: Run, random: Random): string | null {
@@ -232,7 +232,7 @@ function onAllBrokers(
     );
   }
   const look = (): void => {
-    if ([...open].some((instance) => instance.seat.instance === instance)) schedule(world.queue, RETRY_MS, look);
+    if ([...open].some((instance) => instance.slot.instance === instance)) schedule(world.queue, RETRY_MS, look);
     else done();
   };
   look();

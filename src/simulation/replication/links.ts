@@ -19,9 +19,9 @@ export function linkInstances(world: BrokerWorld, one: Instance, other: Instance
     [other, one],
   ] as const) {
     arriveInOrder(world, link, instance, () => {
-      if ((instance.links.get(peer.seat.id)?.number ?? -1) > link.number) return;
-      instance.links.set(peer.seat.id, link);
-      instance.broker.onPeerConnected(peer.seat.id);
+      if ((instance.links.get(peer.slot.id)?.number ?? -1) > link.number) return;
+      instance.links.set(peer.slot.id, link);
+      instance.broker.onPeerConnected(peer.slot.id);
     });
   }
 }
@@ -35,9 +35,9 @@ export function sendToBroker(world: BrokerWorld, from: Instance, id: number, mes
     return;
   }
   arriveInOrder(world, link, to, () => {
-    if (to.links.get(from.seat.id) !== link) return;
-    happened(world, message.kind, id, from.seat.id);
-    to.broker.onPeerMessage(from.seat.id, message);
+    if (to.links.get(from.slot.id) !== link) return;
+    happened(world, message.kind, id, from.slot.id);
+    to.broker.onPeerMessage(from.slot.id, message);
   });
 }
 
@@ -45,7 +45,7 @@ function arriveInOrder(world: BrokerWorld, { lastArrivalMs }: Link, to: Instance
   const { queue, plan, random } = world;
   const isHeld = world.phase === 'faults' && drawChance(random, plan.heldRate);
   if (isHeld) countFault(world.faults, 'brokerMessageHeld');
-  const lateMs = drawDelayMs(random, plan.linkMs * to.seat.slowFactor * (isHeld ? HELD_FACTOR : 1));
+  const lateMs = drawDelayMs(random, plan.linkMs * to.slot.slowFactor * (isHeld ? HELD_FACTOR : 1));
   const atMs = Math.max(queue.nowMs + wholeTicks(lateMs), lastArrivalMs.get(to) ?? 0);
   lastArrivalMs.set(to, atMs);
   schedule(queue, atMs - queue.nowMs, () => deliver(world, to, arrive));
@@ -53,7 +53,7 @@ function arriveInOrder(world: BrokerWorld, { lastArrivalMs }: Link, to: Instance
 
 /** Messages in flight still arrive. Later ones are lost until there is a new link. */
 export function cutLink(one: Instance, other: Instance): void {
-  const link = one.links.get(other.seat.id);
+  const link = one.links.get(other.slot.id);
   if (link !== undefined) link.isCut = true;
 }
 

@@ -7,7 +7,7 @@ import { changesDisk, FaultyDisk } from '../disk/faulty-disk.js';
 import { schedule } from '../event-queue.js';
 import { countFault } from '../faults.js';
 import { happened, log } from '../world.js';
-import { isQuiet, type BrokerWorld, type Instance, type Seat } from './broker-world.js';
+import { isQuiet, type BrokerWorld, type Instance, type Slot } from './broker-world.js';
 import { cutLink, linkAgain } from './links.js';
 import { LOG_FOLDER, startInstance } from './broker-lifecycle.js';
 import { BROKER_FAULTS, drawDelayMs, type BrokerFault } from './plan.js';
@@ -28,12 +28,12 @@ export function startBrokerNemesis(world: BrokerWorld): void {
     if (world.phase !== 'faults') return false;
     const { random } = action;
     const fault = drawFault(world, random);
-    const seat = world.seats[drawInteger(random, 0, world.seats.length)];
-    if (seat === undefined || isQuiet(world) || world.plan.isCalm) return true;
-    happened(world, fault, seat.id, 0);
-    noteAction(world, action, () => `${fault} at broker ${seat.id}`);
-    strike(world, fault, seat, random);
-    if (world.plan.faultWeights.damage > 0 && seat.disk.interfere === null) backUpFiles(seat);
+    const slot = world.seats[drawInteger(random, 0, world.seats.length)];
+    if (slot === undefined || isQuiet(world) || world.plan.isCalm) return true;
+    happened(world, fault, slot.id, 0);
+    noteAction(world, action, () => `${fault} at broker ${slot.id}`);
+    strike(world, fault, slot, random);
+    if (world.plan.faultWeights.damage > 0 && slot.disk.interfere === null) backUpFiles(slot);
     return true;
   });
 }
@@ -48,7 +48,7 @@ function drawFault({ plan }: BrokerWorld, random: Random): BrokerFault {
  * Some faults end about when the cluster learns of them. Often the same broker is hit again soon afterwards, when the
  * others have just begun to rely on it.
  */
-function afterFault(world: BrokerWorld, seat: Seat, random: Random, undo: () => void): void {
+function afterFault(world: BrokerWorld, slot: Slot, random: Random, undo: () => void): void {
   const { linkMs, metadataMs, faultLengthMs } = world.plan;
   const inFaults = (meanMs: number, act: () => void): void => {
     schedule(world.queue, drawDelayMs(random, meanMs), () => {
@@ -59,12 +59,12 @@ function afterFault(world: BrokerWorld, seat: Seat, random: Random, undo: () => 
     undo();
     if (!drawChance(random, AGAIN_RATE)) return;
     const fault = AGAIN_FAULTS[drawInteger(random, 0, AGAIN_FAULTS.length)] ?? 'kill';
-    inFaults(10 * linkMs + 3 * metadataMs, () => strike(world, fault, seat, random));
+    inFaults(10 * linkMs + 3 * metadataMs, () => strike(world, fault, slot, random));
   });
 }
 
-function strike(world: BrokerWorld, fault: BrokerFault, seat: Seat, random: Random): void {
-  const { instance } = seat;
+function strike(world: BrokerWorld, fault: BrokerFault, slot: Slot, random: Random): void {
+  const { instance } = slot;
   if (fault === 'recreateTopic') {
     recreateTopic(world, random);
     return;
@@ -74,27 +74,27 @@ function strike(world: BrokerWorld, fault: BrokerFault, seat: Seat, random: Rand
     case 'kill':
     case 'wipe':
       countFault(world.faults, fault === 'kill' ? 'brokerKilled' : 'brokerWiped');
-      endInstance(world, seat);
-      startLater(world, seat, random, fault === 'wipe');
+      endInstance(world, slot);
+      startLater(world, slot, random, fault === 'wipe');
       return;
     case 'damage':
-      endInstance(world, seat);
-      damageFiles(world, seat, random);
-      startLater(world, seat, random, false);
+      endInstance(world, slot);
+      damageFiles(world, slot, random);
+      startLater(world, slot, random, false);
       return;
     case 'restartAll':
-      restartAll(world, seat, random);
+      restartAll(world, slot, random);
       return;
     case 'killAtDiskCall':
-      killAtDiskCall(seat, random);
-      startLater(world, seat, random, false);
+      killAtDiskCall(slot, random);
+      startLater(world, slot, random, false);
       return;
     case 'pause':
       pause(world, instance, random);
       return;
     case 'slowBroker':
     case 'lateMetadata':
-      slowDown(world, seat, fault, random);
+      slowDown(world, slot, fault, random);
       return;
     case 'cutLink':
     case 'isolate':
@@ -115,29 +115,29 @@ function strike(world: BrokerWorld, fault: BrokerFault, seat: Seat, random: Rand
  * Restarts the broker once the cluster can no longer confuse the new incarnation's end with the previous one's. A
  * prepared kill may happen late, or never.
  */
-function startLater(world: BrokerWorld, seat: Seat, random: Random, isWiped: boolean): void {
-  afterFault(world, seat, random, () => {
-    if (seat.instance !== null) seat.disk.interfere = null;
-    else if (!seat.isEnding) {
-      if (isWiped && world.victim === null && !isLastInSync(world, seat)) {
-        seat.disk = new FaultyDisk();
-        seat.highWatermarks.clear();
+function startLater(world: BrokerWorld, slot: Slot, random: Random, isWiped: boolean): void {
+  afterFault(world, slot, random, () => {
+    if (slot.instance !== null) slot.disk.interfere = null;
+    else if (!slot.isEnding) {
+      if (isWiped && world.victim === null && !isLastInSync(world, slot)) {
+        slot.disk = new FaultyDisk();
+        slot.highWatermarks.clear();
       }
-      startInstance(world, seat);
-    } else startLater(world, seat, random, isWiped);
+      startInstance(world, slot);
+    } else startLater(world, slot, random, isWiped);
   });
 }
 
 /** Restarts all brokers as when the process ends: no broker is fenced, and each leader leads again. */
-function restartAll(world: BrokerWorld, damaged: Seat, random: Random): void {
+function restartAll(world: BrokerWorld, damaged: Slot, random: Random): void {
   countFault(world.faults, 'allBrokersRestarted');
   const running = world.seats.filter(({ instance }) => instance !== null);
-  for (const seat of running) {
-    seat.instance = null;
-    seat.disk.endProcess();
+  for (const slot of running) {
+    slot.instance = null;
+    slot.disk.endProcess();
   }
   if (world.plan.faultWeights.damage > 0) damageFiles(world, damaged, random);
-  for (const seat of running) startInstance(world, seat);
+  for (const slot of running) startInstance(world, slot);
 }
 
 function isFenced({ metadata }: BrokerWorld, id: number): boolean {
@@ -147,11 +147,11 @@ function isFenced({ metadata }: BrokerWorld, id: number): boolean {
 /**
  * Whether the broker is a partition's last in-sync replica. Messages that only it has would rightly be lost for good.
  */
-function isLastInSync({ metadata }: BrokerWorld, { id }: Seat): boolean {
+function isLastInSync({ metadata }: BrokerWorld, { id }: Slot): boolean {
   return metadata.partitions().some(({ isr }) => isr.length === 1 && isr.includes(id));
 }
 
-function killAtDiskCall({ disk }: Seat, random: Random): void {
+function killAtDiskCall({ disk }: Slot, random: Random): void {
   let left = drawInteger(random, 1, MAX_CALLS);
   disk.interfere = (call) => {
     if (changesDisk(call)) left -= 1;
@@ -164,13 +164,13 @@ function killAtDiskCall({ disk }: Seat, random: Random): void {
  * continues.
  */
 function pause(world: BrokerWorld, instance: Instance, random: Random): void {
-  const { id } = instance.seat;
+  const { id } = instance.slot;
   countFault(world.faults, 'brokerPaused');
   instance.waiting ??= [];
   if (drawChance(random, FENCE_RATE)) fence(world, id);
-  afterFault(world, instance.seat, random, () => {
+  afterFault(world, instance.slot, random, () => {
     resumeInstance(world, instance);
-    if (instance.seat.instance === instance) unfence(world, id);
+    if (instance.slot.instance === instance) unfence(world, id);
   });
 }
 
@@ -185,24 +185,24 @@ export function unfence(world: BrokerWorld, id: number): void {
   if (isFenced(world, id)) metadata.apply('unfence_broker', { brokerId: id, brokerEpoch });
 }
 
-function slowDown(world: BrokerWorld, seat: Seat, fault: 'slowBroker' | 'lateMetadata', random: Random): void {
+function slowDown(world: BrokerWorld, slot: Slot, fault: 'slowBroker' | 'lateMetadata', random: Random): void {
   const factor = SLOW_FACTORS[drawInteger(random, 0, SLOW_FACTORS.length)] ?? 1;
   countFault(world.faults, fault === 'slowBroker' ? 'brokerSlow' : 'brokerMetadataLate');
-  if (fault === 'slowBroker') seat.slowFactor = factor;
-  else seat.metadataFactor = factor;
-  afterFault(world, seat, random, () => {
-    if (fault === 'slowBroker') seat.slowFactor = 1;
-    else seat.metadataFactor = 1;
+  if (fault === 'slowBroker') slot.slowFactor = factor;
+  else slot.metadataFactor = factor;
+  afterFault(world, slot, random, () => {
+    if (fault === 'slowBroker') slot.slowFactor = 1;
+    else slot.metadataFactor = 1;
   });
 }
 
 function cut(world: BrokerWorld, instance: Instance, fault: 'cutLink' | 'isolate', random: Random): void {
   const others = world.seats.filter(
-    (seat) => seat !== instance.seat && (fault === 'isolate' || drawChance(random, 0.5)),
+    (slot) => slot !== instance.slot && (fault === 'isolate' || drawChance(random, 0.5)),
   );
   for (const other of others) if (other.instance !== null) cutLink(instance, other.instance);
-  afterFault(world, instance.seat, random, () => {
-    for (const other of others) linkAgain(world, instance.seat.id, other.id);
+  afterFault(world, instance.slot, random, () => {
+    for (const other of others) linkAgain(world, instance.slot.id, other.id);
   });
 }
 
@@ -249,32 +249,32 @@ function recreateTopic({ metadata, plan, faults }: BrokerWorld, random: Random):
 
 const DAMAGES = ['flip', 'cut', 'deleteFile', 'deleteFolder', 'olderCopy', 'olderCopy'] as const;
 
-function backUpFiles({ disk, backups }: Seat): void {
+function backUpFiles({ disk, backups }: Slot): void {
   for (const name of disk.list(LOG_FOLDER)) {
     if (!name.startsWith('logs.')) backups.set(`${LOG_FOLDER}/${name}`, disk.copyFolder(`${LOG_FOLDER}/${name}`));
   }
 }
 
 /** Damages the files of a broker that is down, but only for partitions that another in-sync replica has too. */
-function damageFiles(world: BrokerWorld, seat: Seat, random: Random): void {
-  if ((world.victim ?? seat) !== seat) return;
+function damageFiles(world: BrokerWorld, slot: Slot, random: Random): void {
+  if ((world.victim ?? slot) !== slot) return;
   for (const { topic, partition, isr } of world.metadata.partitions()) {
     const folder = `${LOG_FOLDER}/${topic}-${partition}.${topicIdOf(topicOf(world.metadata.image, topic))}`;
-    const files = seat.disk.list(folder).filter((name) => name.endsWith('.log'));
-    if (files.length === 0 || isr.every((id) => id === seat.id)) continue;
-    world.victim = seat;
+    const files = slot.disk.list(folder).filter((name) => name.endsWith('.log'));
+    if (files.length === 0 || isr.every((id) => id === slot.id)) continue;
+    world.victim = slot;
     const damage = must(DAMAGES[drawInteger(random, 0, DAMAGES.length)], 'a damage');
     const path = `${folder}/${must(files[drawInteger(random, 0, files.length)], 'a file')}`;
-    const backup = seat.backups.get(folder);
-    if (damage !== 'olderCopy') damageFile(seat, damage === 'deleteFolder' ? folder : path, damage, random);
+    const backup = slot.backups.get(folder);
+    if (damage !== 'olderCopy') damageFile(slot, damage === 'deleteFolder' ? folder : path, damage, random);
     else if (backup === undefined) continue;
-    else seat.disk.putBack(folder, backup);
+    else slot.disk.putBack(folder, backup);
     countFault(world.faults, damage === 'olderCopy' ? 'brokerFilesOutdated' : 'brokerFilesDamaged');
-    log(world, () => `broker ${seat.id}: ${damage} ${path}`);
+    log(world, () => `broker ${slot.id}: ${damage} ${path}`);
   }
 }
 
-function damageFile({ disk }: Seat, path: string, damage: (typeof DAMAGES)[number], random: Random): void {
+function damageFile({ disk }: Slot, path: string, damage: (typeof DAMAGES)[number], random: Random): void {
   if (damage === 'deleteFile' || damage === 'deleteFolder') {
     disk.remove(path);
     return;

@@ -107,7 +107,7 @@ function start({ world, producers, consumers, transactors, shareGroup }: Cast): 
     publish(world);
     checkInSync(world);
   };
-  for (const seat of seats) startInstance(world, seat);
+  for (const slot of seats) startInstance(world, slot);
   for (const topic of plan.topics) metadata.apply('create_topic', topic);
   startProducers(world, producers);
   startConsumers(world, consumers);
@@ -166,11 +166,11 @@ function deleteAll(world: BrokerWorld): void {
 
 function healAll(world: BrokerWorld): void {
   const { seats } = world;
-  for (const seat of seats) {
-    seat.slowFactor = 1;
-    seat.metadataFactor = 1;
-    seat.disk.interfere = null;
-    if (seat.instance !== null) resumeInstance(world, seat.instance);
+  for (const slot of seats) {
+    slot.slowFactor = 1;
+    slot.metadataFactor = 1;
+    slot.disk.interfere = null;
+    if (slot.instance !== null) resumeInstance(world, slot.instance);
   }
   for (const one of seats) for (const other of seats) if (one.id < other.id) linkAgain(world, one.id, other.id);
   // Messages to slow brokers may take longer than this.
@@ -179,9 +179,9 @@ function healAll(world: BrokerWorld): void {
 
 /** Unfences the running brokers, and starts the others. */
 function bringBack(world: BrokerWorld): void {
-  for (const seat of world.seats) {
-    if (seat.instance !== null) unfence(world, seat.id);
-    else if (!seat.isEnding) startInstance(world, seat);
+  for (const slot of world.seats) {
+    if (slot.instance !== null) unfence(world, slot.id);
+    else if (!slot.isEnding) startInstance(world, slot);
   }
 }
 

@@ -191,8 +191,8 @@ export class ShareGroup {
 }
 
 /** As in Kafka, a leader that has not received the group's settings yet would skip the messages that it has. */
-function leadsWithoutSettings({ broker, seat }: Connection['instance'], { topic, partition }: Target): boolean {
-  const leads = broker.image.findPartition(topic, partition)?.leader === seat.id;
+function leadsWithoutSettings({ broker, slot }: Connection['instance'], { topic, partition }: Target): boolean {
+  const leads = broker.image.findPartition(topic, partition)?.leader === slot.id;
   return leads && ownText(broker, GROUP_ID, 'share.auto.offset.reset') === undefined;
 }
 

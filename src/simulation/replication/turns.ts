@@ -7,12 +7,12 @@ import { schedule } from '../event-queue.js';
 import { countFault } from '../faults.js';
 import { DiskCrash } from '../disk/faulty-disk.js';
 import { happened, log } from '../world.js';
-import type { BrokerWorld, Instance, Seat } from './broker-world.js';
+import type { BrokerWorld, Instance, Slot } from './broker-world.js';
 import { drawDelayMs } from './plan.js';
 
 /** Delivers an input to this broker incarnation, after all earlier ones. Does nothing once it has ended. */
 export function deliver(world: BrokerWorld, instance: Instance, input: () => void): void {
-  if (instance.seat.instance !== instance) return;
+  if (instance.slot.instance !== instance) return;
   if (instance.waiting === null) {
     take(world, instance, 'input', input);
     if (!instance.isFlushDue) flushSoon(world, instance);
@@ -26,7 +26,7 @@ function take(world: BrokerWorld, instance: Instance, kind: 'input' | 'flush', i
   } catch (error) {
     if (!(error instanceof DiskCrash)) throw error;
     countFault(world.faults, 'brokerKilledAtDiskCall');
-    endInstance(world, instance.seat);
+    endInstance(world, instance.slot);
   }
 }
 
@@ -40,7 +40,7 @@ function flushSoon(world: BrokerWorld, instance: Instance): void {
 }
 
 function flush(world: BrokerWorld, instance: Instance): void {
-  if (instance.seat.instance !== instance || instance.waiting !== null) return;
+  if (instance.slot.instance !== instance || instance.waiting !== null) return;
   take(world, instance, 'flush', () => {
     const wakesAtMs = instance.broker.flush();
     if (wakesAtMs === instance.wakesAtMs) return;
@@ -62,17 +62,17 @@ export function resumeInstance(world: BrokerWorld, instance: Instance): void {
  * Ends a broker like the end of its thread: written data survives. Other brokers take over its partitions once the
  * cluster notices. If it never does, the next incarnation takes over the registration.
  */
-export function endInstance(world: BrokerWorld, seat: Seat): void {
-  if (seat.instance === null) return;
-  seat.instance = null;
-  seat.disk.endProcess();
-  happened(world, 'brokerEnds', seat.id, 0);
-  log(world, () => `broker ${seat.id} ends`);
-  seat.isEnding = true;
+export function endInstance(world: BrokerWorld, slot: Slot): void {
+  if (slot.instance === null) return;
+  slot.instance = null;
+  slot.disk.endProcess();
+  happened(world, 'brokerEnds', slot.id, 0);
+  log(world, () => `broker ${slot.id} ends`);
+  slot.isEnding = true;
   const isLost = world.phase === 'faults' && drawChance(world.random, world.plan.lostAnswerRate);
   schedule(world.queue, drawDelayMs(world.random, world.plan.metadataMs), () => {
-    seat.isEnding = false;
+    slot.isEnding = false;
     if (isLost) countFault(world.faults, 'brokerEndUnheard');
-    else world.metadata.apply('update_broker', { id: seat.id, change: { status: 'unreachable' } });
+    else world.metadata.apply('update_broker', { id: slot.id, change: { status: 'unreachable' } });
   });
 }

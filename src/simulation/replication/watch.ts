@@ -8,7 +8,7 @@ import { topicIdOf } from '../../metadata/topic-id.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
 import { demand } from '../checks/violation.js';
 import { batchesOf, messagesIn, splitBatches, type Message } from './batches.js';
-import type { BrokerWorld, Instance, Seat } from './broker-world.js';
+import type { BrokerWorld, Instance, Slot } from './broker-world.js';
 import { mayBeGone, type LastMessage } from './last-messages.js';
 import { Ledger } from './ledger.js';
 
@@ -37,31 +37,31 @@ export function watchReplicas(world: BrokerWorld, instance: Instance, hasFlushed
   for (const info of broker.image.listTopics()) {
     for (let partition = 0; partition < info.numPartitions; partition += 1) {
       const replica = broker.replicaOf(info, partition);
-      if (replica === undefined || isKnownAsDamaged(world, instance.seat, replica)) continue;
-      if (!seenOf.has(replica.log)) checkRestored(instance.seat, replica);
+      if (replica === undefined || isKnownAsDamaged(world, instance.slot, replica)) continue;
+      if (!seenOf.has(replica.log)) checkRestored(instance.slot, replica);
       checkTruncated(replica);
       watch(world, instance, replica);
-      if (replica.leadership === null) instance.seat.highWatermarks.delete(replica.state.key);
+      if (replica.leadership === null) instance.slot.highWatermarks.delete(replica.state.key);
       else if (hasFlushed) watchCommit(instance, replica);
     }
   }
 }
 
 /** The broker reads each segment here, as for a consumer. Only files that were damaged may count as damaged. */
-function isKnownAsDamaged(world: BrokerWorld, seat: Seat, replica: Replica): boolean {
+function isKnownAsDamaged(world: BrokerWorld, slot: Slot, replica: Replica): boolean {
   const { log, state, isDamaged } = replica;
-  if (seat !== world.victim) return false;
-  const { logs } = must(seat.instance, 'the life of a replica').broker;
+  if (slot !== world.victim) return false;
+  const { logs } = must(slot.instance, 'the life of a replica').broker;
   if (!seenOf.has(log)) logs.attempt(replica, () => log.segments.map((each) => each.readFrom(0, 1)));
   if (!isDamaged && !logs.broken.has(state.key)) return false;
-  seat.highWatermarks.delete(state.key);
+  slot.highWatermarks.delete(state.key);
   return true;
 }
 
 /** A leader whose followers are all fenced waits for nobody. */
-function watchCommit({ seat, broker }: Instance, { state, highWatermark, log }: Replica): void {
-  seat.highWatermarks.set(state.key, highWatermark);
-  const isAlone = state.replicas.every((id) => id === seat.id || broker.image.brokers.get(id)?.status !== 'alive');
+function watchCommit({ slot, broker }: Instance, { state, highWatermark, log }: Replica): void {
+  slot.highWatermarks.set(state.key, highWatermark);
+  const isAlone = state.replicas.every((id) => id === slot.id || broker.image.brokers.get(id)?.status !== 'alive');
   if (!isAlone || state.minInsyncReplicas > 1) return;
   demand(
     highWatermark === log.endOffset,
@@ -78,7 +78,7 @@ function checkTruncated({ state, highWatermark, log }: Replica): void {
   demand(highWatermark <= seen.highWatermark, 'equal logs below the high watermark', describe);
 }
 
-function checkRestored({ id, highWatermarks }: Seat, { state, highWatermark, log }: Replica): void {
+function checkRestored({ id, highWatermarks }: Slot, { state, highWatermark, log }: Replica): void {
   const before = Math.min(highWatermarks.get(state.key) ?? 0, log.endOffset);
   demand(
     highWatermark >= before,
@@ -105,13 +105,13 @@ function watch(world: BrokerWorld, instance: Instance, replica: Replica): void {
       demand(
         isr.length >= needed,
         'committed by enough replicas',
-        () => `${state.key}: broker ${instance.seat.id} commits with the ISR ${isr.join()} where ${needed} are needed`,
+        () => `${state.key}: broker ${instance.slot.id} commits with the ISR ${isr.join()} where ${needed} are needed`,
       );
       for (const placed of batchesOf(log, ledger.endOffset, highWatermark)) {
         ledger.commit(placed, world.queue.nowMs);
       }
     }
-    checkAgrees(world, replica, instance.seat.id, highWatermark);
+    checkAgrees(world, replica, instance.slot.id, highWatermark);
   }
   seen.highWatermark = highWatermark;
 }

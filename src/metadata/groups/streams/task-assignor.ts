@@ -19,10 +19,10 @@ interface Task {
   /** The processes that have this task, as active or standby. */
   readonly processes: Set<string>;
   /** The members that previously had this task, by role. */
-  readonly former: Readonly<Record<string, Seat[]>>;
+  readonly former: Readonly<Record<string, Slot[]>>;
 }
 
-interface Seat extends Worker {
+interface Slot extends Worker {
   readonly tasks: [key: string, number: number][];
   readonly process: { members: number; tasks: number };
 }
@@ -38,11 +38,11 @@ export function assignTasks(workers: readonly Worker[], demand: Demand): Map<str
       Array.from({ length: Math.min(demand[task.position]?.standbys ?? 0, seats.length) }, () => task),
     ),
   );
-  return new Map(seats.map((seat) => [seat.memberId, assignmentOf(seat)]));
+  return new Map(seats.map((slot) => [slot.memberId, assignmentOf(slot)]));
 }
 
-function seatsOf(workers: readonly Worker[]): Seat[] {
-  const processes = new Map<string, Seat['process']>();
+function seatsOf(workers: readonly Worker[]): Slot[] {
+  const processes = new Map<string, Slot['process']>();
   return workers.map((worker) => {
     const process = processes.get(worker.processId) ?? { members: 0, tasks: 0 };
     processes.set(worker.processId, process);
@@ -52,26 +52,26 @@ function seatsOf(workers: readonly Worker[]): Seat[] {
 }
 
 /** Ordered by number first, so that a member that keeps its first tasks keeps some of each subtopology. */
-function listTasks(demand: Demand, seats: readonly Seat[]): Task[] {
+function listTasks(demand: Demand, seats: readonly Slot[]): Task[] {
   const table = demand.map(({ tasks: length }, position) =>
     Array.from({ length }, (_, number): Task => {
       return { position, number, processes: new Set(), former: { [ACTIVE]: [], [STANDBY]: [] } };
     }),
   );
-  for (const seat of seats) {
-    for (const [key, numbers] of Object.entries(seat.former)) {
-      for (const number of numbers) table[Number(key.slice(1))]?.[number]?.former[key.charAt(0)]?.push(seat);
+  for (const slot of seats) {
+    for (const [key, numbers] of Object.entries(slot.former)) {
+      for (const number of numbers) table[Number(key.slice(1))]?.[number]?.former[key.charAt(0)]?.push(slot);
     }
   }
   return table.flat().sort((a, b) => a.number - b.number);
 }
 
 /** A task stays where it is, or goes to a member that has a copy of its state, or to the one with the fewest. */
-function assignActive(seats: readonly Seat[], tasks: readonly Task[]): void {
+function assignActive(seats: readonly Slot[], tasks: readonly Task[]): void {
   const share = Math.floor(tasks.length / seats.length);
   const allowed = new Set(seats);
   let spare = tasks.length % seats.length;
-  const hasRoom = (seat: Seat): boolean => allowed.has(seat) && seat.tasks.length < share + Math.min(spare, 1);
+  const hasRoom = (slot: Slot): boolean => allowed.has(slot) && slot.tasks.length < share + Math.min(spare, 1);
   const choices = [
     [tasks, (task: Task) => task.former[ACTIVE]],
     [tasks, (task: Task) => task.former[STANDBY]],
@@ -80,44 +80,44 @@ function assignActive(seats: readonly Seat[], tasks: readonly Task[]): void {
   ] as const;
   for (const [ordered, candidatesOf] of choices) {
     for (const task of ordered.filter(({ processes }) => processes.size === 0)) {
-      const seat = leastBusy(candidatesOf(task)?.filter(hasRoom) ?? []);
-      if (seat === undefined) continue;
-      if (seat.tasks.length === share) spare -= 1;
-      give(seat, ACTIVE, task);
+      const slot = leastBusy(candidatesOf(task)?.filter(hasRoom) ?? []);
+      if (slot === undefined) continue;
+      if (slot.tasks.length === share) spare -= 1;
+      give(slot, ACTIVE, task);
     }
   }
 }
 
 /** `copies` has a task once for each standby. A copy for which no other process is left is dropped. */
-function assignStandbys(seats: readonly Seat[], copies: readonly Task[]): void {
+function assignStandbys(seats: readonly Slot[], copies: readonly Task[]): void {
   const share = Math.ceil(seats.reduce((sum, { tasks }) => sum + tasks.length, copies.length) / seats.length);
-  const elsewhere = (task: Task, among: readonly Seat[]): Seat[] =>
+  const elsewhere = (task: Task, among: readonly Slot[]): Slot[] =>
     among.filter(({ processId }) => !task.processes.has(processId));
   const moving: Task[] = [];
   for (const task of copies) {
-    const seat = elsewhere(task, Object.values(task.former).flat()).find(({ tasks }) => tasks.length < share);
-    if (seat === undefined) moving.push(task);
-    else give(seat, STANDBY, task);
+    const slot = elsewhere(task, Object.values(task.former).flat()).find(({ tasks }) => tasks.length < share);
+    if (slot === undefined) moving.push(task);
+    else give(slot, STANDBY, task);
   }
   for (const task of moving) {
-    const seat = leastBusy(elsewhere(task, seats));
-    if (seat !== undefined) give(seat, STANDBY, task);
+    const slot = leastBusy(elsewhere(task, seats));
+    if (slot !== undefined) give(slot, STANDBY, task);
   }
 }
 
-function leastBusy(seats: readonly Seat[]): Seat | undefined {
-  const loadOf = ({ process }: Seat): number => process.tasks / process.members;
-  const compare = (a: Seat, b: Seat): number => a.tasks.length - b.tasks.length || loadOf(a) - loadOf(b);
-  return seats.length === 0 ? undefined : seats.reduce((best, seat) => (compare(seat, best) < 0 ? seat : best));
+function leastBusy(seats: readonly Slot[]): Slot | undefined {
+  const loadOf = ({ process }: Slot): number => process.tasks / process.members;
+  const compare = (a: Slot, b: Slot): number => a.tasks.length - b.tasks.length || loadOf(a) - loadOf(b);
+  return seats.length === 0 ? undefined : seats.reduce((best, slot) => (compare(slot, best) < 0 ? slot : best));
 }
 
-function give(seat: Seat, role: string, { position, number, processes }: Task): void {
-  seat.tasks.push([`${role}${position}`, number]);
-  seat.process.tasks += 1;
-  processes.add(seat.processId);
+function give(slot: Slot, role: string, { position, number, processes }: Task): void {
+  slot.tasks.push([`${role}${position}`, number]);
+  slot.process.tasks += 1;
+  processes.add(slot.processId);
 }
 
-function assignmentOf({ tasks }: Seat): Assignment {
+function assignmentOf({ tasks }: Slot): Assignment {
   const assignment: Record<string, number[]> = {};
   for (const [key, number] of tasks.toSorted((a, b) => a[1] - b[1])) (assignment[key] ??= []).push(number);
   return assignment;

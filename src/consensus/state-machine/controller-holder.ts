@@ -14,7 +14,7 @@ export interface ControllerProposal {
   readonly payloads: PackedPayloads;
 }
 
-export class ControllerSeat {
+export class ControllerHolder {
   readonly #controller: HostedController;
   /** The term in which this node leads, or null if it does not. */
   #term: number | null = null;
