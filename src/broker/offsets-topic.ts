@@ -11,7 +11,7 @@ import { batchOf, type KeyedMessage } from '../kafka/protocol/records.js';
 import { RECORD_TYPES, type GroupEntry } from '../kafka/protocol/schemas/offsets-topic.js';
 import { listPartitionsOf, type TopicRecord } from '../metadata/image.js';
 import { idOfEntry } from '../metadata/offsets-topic/entries.js';
-import type { OffsetsTopicNews } from '../metadata/offsets-topic/news.js';
+import type { OffsetsTopicChanges } from '../metadata/offsets-topic/changes.js';
 import {
   OFFSETS_TOPIC,
   OFFSETS_TOPIC_ID,
@@ -147,9 +147,9 @@ export class OffsetsTopic {
     const written = this.#written;
     const query = { type: 'offsets_topic_news', ...(written && { afterIndex: written.index }) };
     this.#broker.shell.callStore('query', [query], (answer) => {
-      const news = 'error' in answer ? null : (answer.value.value as OffsetsTopicNews);
-      if (news === null || !this.#leads) done();
-      else if (written === this.#written && isSame(written?.state ?? news, news)) this.#take(news, done);
+      const changes = 'error' in answer ? null : (answer.value.value as OffsetsTopicChanges);
+      if (changes === null || !this.#leads) done();
+      else if (written === this.#written && isSame(written?.state ?? changes, changes)) this.#take(changes, done);
       else {
         // There was a reset, or another broker has led in between.
         this.#close();
@@ -158,24 +158,24 @@ export class OffsetsTopic {
     });
   }
 
-  #take(news: OffsetsTopicNews, done: () => void): void {
+  #take(changes: OffsetsTopicChanges, done: () => void): void {
     const written = this.#written;
-    const byPartition = this.#sort(news);
+    const byPartition = this.#sort(changes);
     const counts = byPartition.map(({ length }, partition) => {
-      const start = news.starts[partition] ?? 0;
-      const end = news.ends[partition] ?? 0;
+      const start = changes.starts[partition] ?? 0;
+      const end = changes.ends[partition] ?? 0;
       const isShort = written === null ? length > 0 || end > start : (written.next[partition] ?? 0) + length > end;
       return isShort ? length + SPARE_OFFSETS : 0;
     });
     const write = (state: OffsetsTopicState): void => {
-      const ends = counts.map((count, partition) => (news.ends[partition] ?? 0) + count);
-      if (this.#leads && written === this.#written && isSame(state, { ...news, ends })) {
-        const into = Object.assign(written ?? this.#open(state, counts), { state, index: news.index });
+      const ends = counts.map((count, partition) => (changes.ends[partition] ?? 0) + count);
+      if (this.#leads && written === this.#written && isSame(state, { ...changes, ends })) {
+        const into = Object.assign(written ?? this.#open(state, counts), { state, index: changes.index });
         for (const [partition, entries] of byPartition.entries()) this.#write(into, partition, entries);
         done();
       } else this.#ask(done);
     };
-    if (written !== null && counts.every((count) => count === 0)) write(news);
+    if (written !== null && counts.every((count) => count === 0)) write(changes);
     else {
       this.#broker.shell.callStore('propose', [{ type: 'reserve_records', data: { counts } }], (answer) => {
         if ('error' in answer) done();
@@ -184,7 +184,7 @@ export class OffsetsTopic {
     }
   }
 
-  #sort({ entries, isWhole, ends }: OffsetsTopicNews): GroupEntry[][] {
+  #sort({ entries, isWhole, ends }: OffsetsTopicChanges): GroupEntry[][] {
     const present = new Set(isWhole ? entries.map(idOfEntry) : []);
     const gone = isWhole ? [...(this.#written?.keys ?? [])].filter(([id]) => !present.has(id)) : [];
     const sorted = Array.from({ length: ends.length || this.partitions }, (): GroupEntry[] => []);

@@ -74,7 +74,7 @@ class StoreInEtcd extends RoutedStore implements ConnectedStore {
     super(host.router, null);
     this.#host = host;
     this.#monitor = new HealthMonitor(this.#events, () => this.status().catch(() => undefined));
-    host.router.news.on('leadership', () => this.#monitor.wake());
+    host.router.event.on('leadership', () => this.#monitor.wake());
     void host.ended.then(() => {
       this.#monitor.close();
       this.#events.close();

@@ -78,7 +78,7 @@ export class EtcdHost {
       },
       ports: { host: hostLog.port2, store: logStore.port1 },
     });
-    this.router.news.on('leadership', () => this.#changes.announce());
+    this.router.event.on('leadership', () => this.#changes.announce());
     this.router.attachNode(ONLY_NODE, this.#log.instanceId, hostLog.port1, hostStore.port1);
     this.ended = oneFate([this.#log, this.#store]).then((end) => {
       this.#end = end;

@@ -5,7 +5,7 @@
 import type { ClusterEvent } from '../index.js';
 import type { Picture } from '../service/picture.js';
 import { ApiFailure, ask } from './api.js';
-import type { News } from './state/page-state.js';
+import type { PageEvent } from './state/page-state.js';
 import { createEventReader } from './state/sse.js';
 import { authorization, readToken } from './token.js';
 
@@ -16,13 +16,13 @@ const FIRST_WAIT_MS = 250;
 const LONGEST_WAIT_MS = 2_000;
 
 export class Feed {
-  readonly #onNews: (news: News) => void;
+  readonly #onEvent: (pageEvent: PageEvent) => void;
   #attempt: AbortController | null = null;
   #timer: number | undefined;
   #waitMs = FIRST_WAIT_MS;
 
-  constructor(onNews: (news: News) => void) {
-    this.#onNews = onNews;
+  constructor(onEvent: (pageEvent: PageEvent) => void) {
+    this.#onEvent = onEvent;
     document.addEventListener('visibilitychange', () => {
       if (document.visibilityState === 'hidden') this.#stop();
       else if (this.#attempt === null) this.start();
@@ -50,7 +50,7 @@ export class Feed {
     } catch (error) {
       if (signal.aborted) return;
       if (error instanceof ApiFailure && error.code === 'Unauthorized') {
-        this.#onNews({ kind: 'connection', connection: { kind: 'tokenNeeded', refused: readToken() !== null } });
+        this.#onEvent({ kind: 'connection', connection: { kind: 'tokenNeeded', refused: readToken() !== null } });
       } else {
         this.#again(error instanceof ApiFailure ? `${error.code}: ${error.message}` : 'the service does not answer');
       }
@@ -81,15 +81,15 @@ export class Feed {
   #take(event: string, data: string): void {
     if (event === 'picture') {
       this.#waitMs = FIRST_WAIT_MS;
-      this.#onNews({ kind: 'connection', connection: { kind: 'live' } });
-      this.#onNews({ kind: 'picture', picture: JSON.parse(data) as Picture });
+      this.#onEvent({ kind: 'connection', connection: { kind: 'live' } });
+      this.#onEvent({ kind: 'picture', picture: JSON.parse(data) as Picture });
     } else if (event === 'cluster') {
-      this.#onNews({ kind: 'event', event: JSON.parse(data) as ClusterEvent });
+      this.#onEvent({ kind: 'event', event: JSON.parse(data) as ClusterEvent });
     }
   }
 
   #again(why: string): void {
-    this.#onNews({ kind: 'connection', connection: { kind: 'lost', why } });
+    this.#onEvent({ kind: 'connection', connection: { kind: 'lost', why } });
     this.#timer = window.setTimeout(() => this.start(), this.#waitMs);
     this.#waitMs = Math.min(LONGEST_WAIT_MS, this.#waitMs * 2);
   }
@@ -97,16 +97,16 @@ export class Feed {
 
 /** Reports when nothing has arrived for too long. */
 class Silence {
-  readonly #onNews: () => void;
+  readonly #onEvent: () => void;
   #timer: number | undefined;
 
-  constructor(onNews: () => void) {
-    this.#onNews = onNews;
+  constructor(onEvent: () => void) {
+    this.#onEvent = onEvent;
   }
 
   broken(): void {
     clearTimeout(this.#timer);
-    this.#timer = window.setTimeout(this.#onNews, SILENCE_MS);
+    this.#timer = window.setTimeout(this.#onEvent, SILENCE_MS);
   }
 
   end(): void {

@@ -1,6 +1,6 @@
 /** Holds the state of the page, and notifies the components of changes, at most once a frame. */
 import { useEffect, useState } from 'preact/hooks';
-import { initialState, withNews, type News, type PageState } from './state/page-state.js';
+import { initialState, withNews, type PageEvent, type PageState } from './state/page-state.js';
 
 let state = initialState;
 let isScheduled = false;
@@ -8,8 +8,8 @@ const listeners = new Set<() => void>();
 /** Called for each new state, even between frames. */
 const watchers = new Set<(state: PageState) => void>();
 
-export function publish(news: News): void {
-  const next = withNews(state, news);
+export function publish(pageEvent: PageEvent): void {
+  const next = withNews(state, pageEvent);
   if (next === state) return;
   state = next;
   for (const watcher of watchers) watcher(state);

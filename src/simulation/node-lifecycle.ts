@@ -28,7 +28,7 @@ import type { SimulatedNode } from './simulated-node.js';
 import { requestMore } from './pulling.js';
 import { happened, machineOptions, log, type World } from './world.js';
 
-const NEWS_DELAY_MS = 1;
+const PEER_EVENT_DELAY_MS = 1;
 /** How often a crash interrupts the recovery itself, and the latest change at which it does. */
 const CRASH_IN_RECOVERY_RATE = 0.15;
 const CHANGES_IN_RECOVERY = 10;
@@ -60,8 +60,8 @@ export function startNode(world: World, node: SimulatedNode): void {
   requestMore(world, node, world.plan.pullBytes);
   for (const other of world.nodes) {
     if (other === node || other.state === null) continue;
-    sendNews(world, other, { kind: 'peerUp', member: node.member });
-    sendNews(world, node, { kind: 'peerUp', member: other.member });
+    sendPeerEvent(world, other, { kind: 'peerUp', member: node.member });
+    sendPeerEvent(world, node, { kind: 'peerUp', member: other.member });
   }
   world.turns.advance(node);
 }
@@ -147,7 +147,7 @@ export function crashNode(world: World, node: SimulatedNode, kind: FaultKind): v
   node.storageFails = null;
   if (!world.plan.peerNews) return;
   for (const other of world.nodes) {
-    if (other.state !== null) sendNews(world, other, { kind: 'peerDown', member: node.member });
+    if (other.state !== null) sendPeerEvent(world, other, { kind: 'peerDown', member: node.member });
   }
 }
 
@@ -166,6 +166,6 @@ function endStorage({ random, faults }: World, { files, disk }: SimulatedNode, k
   closeFiles(files, random, processOnly ? 'process' : 'machine');
 }
 
-function sendNews(world: World, to: SimulatedNode, input: Input): void {
-  later(world, to, NEWS_DELAY_MS, () => deliver(world, to, input));
+function sendPeerEvent(world: World, to: SimulatedNode, input: Input): void {
+  later(world, to, PEER_EVENT_DELAY_MS, () => deliver(world, to, input));
 }

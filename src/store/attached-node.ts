@@ -115,24 +115,24 @@ export class AttachedNode implements ReadLink, SubscriptionLink {
   }
 }
 
-type NewsKind = 'leadership' | 'configuration' | 'peer' | 'status';
-type News<Kind extends NewsKind = NewsKind> = Extract<NodeToHost, { readonly kind: Kind }>;
-type Listener<Kind extends NewsKind> = (id: number, news: News<Kind>) => void;
+type EventKind = 'leadership' | 'configuration' | 'peer' | 'status';
+type InstanceEvent<Kind extends EventKind = EventKind> = Extract<NodeToHost, { readonly kind: Kind }>;
+type Listener<Kind extends EventKind> = (id: number, event: InstanceEvent<Kind>) => void;
 
 /** Passes on what the nodes report about themselves on their data ports to listeners in the host's thread. */
-export class NodeNews {
-  readonly #listeners: { readonly [Kind in NewsKind]: Listener<Kind>[] } = {
+export class NodeEvent {
+  readonly #listeners: { readonly [Kind in EventKind]: Listener<Kind>[] } = {
     leadership: [],
     configuration: [],
     peer: [],
     status: [],
   };
 
-  on<Kind extends NewsKind>(kind: Kind, listener: Listener<Kind>): void {
+  on<Kind extends EventKind>(kind: Kind, listener: Listener<Kind>): void {
     this.#listeners[kind].push(listener);
   }
 
-  publish(id: number, news: News): void {
-    for (const listener of this.#listeners[news.kind]) listener(id, news as never);
+  publish(id: number, event: InstanceEvent): void {
+    for (const listener of this.#listeners[event.kind]) listener(id, event as never);
   }
 }

@@ -47,10 +47,10 @@ export class BrokerStore {
     this.#feed.onImage = onImage;
     // Follow only changes to the image. Otherwise each offset commit would wake every broker.
     this.#feed.want(0);
-    this.#router.news.on('status', (id, { status }) => {
+    this.#router.event.on('status', (id, { status }) => {
       for (const resolve of this.#quorumWaits) resolve(quorumOf(id, status));
     });
-    this.#router.news.on('leadership', () => {
+    this.#router.event.on('leadership', () => {
       if (this.#quorumWaits.size > 0) this.#router.requestLeaderStatus();
     });
   }

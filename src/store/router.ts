@@ -13,7 +13,7 @@ import { nextTick, performance, setImmediate } from '../time/real-time.js';
 import { AbortWatch, type AnswerForm, type CallLimits, type Interruption, DeadlineWatch } from './call.js';
 import { readClientMetrics, type ClientMetrics } from './client-metrics.js';
 import { leaderLostForGood, neverSent, stopped } from './outcomes.js';
-import { AttachedNode, type Target, NodeNews } from './attached-node.js';
+import { AttachedNode, type Target, NodeEvent } from './attached-node.js';
 import type { CallArguments } from './options.js';
 import { Proposals } from './proposals.js';
 import { Reads } from './reads.js';
@@ -39,7 +39,7 @@ const ANY_QUERY = { type: 'get_broker', id: 1 };
 
 export class Router {
   readonly options: RouterOptions;
-  readonly news = new NodeNews();
+  readonly event = new NodeEvent();
   readonly watches: Watches;
   readonly views: Views;
   /** Why nothing can be written or confirmed now, if the engine reports it. */
@@ -165,7 +165,7 @@ export class Router {
     return this.read(nodeId, ANY_QUERY, read, (index) => index) as Promise<number>;
   }
 
-  /** The leader responds through `news`. Does nothing while there is none. */
+  /** The leader responds through `event`. Does nothing while there is none. */
   requestLeaderStatus(): void {
     this.#leaderLink?.requestStatus();
   }
@@ -233,12 +233,12 @@ export class Router {
       case 'leadership':
         link.update(message.leadership);
         this.#followLeader();
-        this.news.publish(link.id, message);
+        this.event.publish(link.id, message);
         return;
       case 'configuration':
       case 'peer':
       case 'status':
-        this.news.publish(link.id, message);
+        this.event.publish(link.id, message);
         return;
       case 'readsRefused':
         this.#reads.refused(link, message.batches);

@@ -187,8 +187,8 @@ export class FakeNode {
 
   async #announce(leadership: Extract<NodeToHost, { kind: 'leadership' }>['leadership']): Promise<void> {
     let heard = false;
-    this.#router.news.on('leadership', (id, news) => {
-      const { term, admission } = news.leadership;
+    this.#router.event.on('leadership', (id, event) => {
+      const { term, admission } = event.leadership;
       heard ||= id === this.id && term === leadership.term && admission === leadership.admission;
     });
     this.#nodePort.postMessage({ kind: 'leadership', leadership } satisfies NodeToHost);

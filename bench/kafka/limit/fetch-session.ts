@@ -32,7 +32,7 @@ export class FetchSession {
         if (isFull || wanted.fetchOffset < log.highWatermark) this.#awake.add(log);
       }
     }
-    if (isFull || this.#awake.size > 0) respond(this.#takeNews(sessionEpoch < 0 ? 0 : SESSION_ID));
+    if (isFull || this.#awake.size > 0) respond(this.#takeChanges(sessionEpoch < 0 ? 0 : SESSION_ID));
     else this.#waiting = { respond, timer: setTimeout(() => this.#stopWaiting(), maxWaitMs) };
   }
 
@@ -47,12 +47,12 @@ export class FetchSession {
     if (this.#waiting === null) return;
     const { respond, timer } = this.#waiting;
     this.#waiting = null;
-    respond(this.#takeNews(SESSION_ID));
+    respond(this.#takeChanges(SESSION_ID));
     clearTimeout(timer);
   }
 
   /** The loads read one topic. */
-  #takeNews(sessionId: number): ResponseOf<typeof fetch> {
+  #takeChanges(sessionId: number): ResponseOf<typeof fetch> {
     const logs = [...this.#awake];
     this.#awake.clear();
     const partitions = logs.flatMap((log) => {

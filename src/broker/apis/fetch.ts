@@ -61,7 +61,7 @@ export const fetchHandler = defineHandler({
       : null;
     if (typeof session === 'number') respond({ errorCode: session, responses: [] });
     else if (session === null) fetchAll(exchange);
-    else fetchNews(exchange, session);
+    else fetchChanges(exchange, session);
   },
 });
 
@@ -92,7 +92,7 @@ function fetchAll(exchange: FetchExchange): void {
   );
 }
 
-function fetchNews(exchange: FetchExchange, session: FetchSession): void {
+function fetchChanges(exchange: FetchExchange, session: FetchSession): void {
   const { broker, access, respond } = exchange;
   const { epoch } = session;
   // The ACLs may have changed, or another user may have sent the request.
@@ -103,10 +103,10 @@ function fetchNews(exchange: FetchExchange, session: FetchSession): void {
       respond({ errorCode: ErrorCode.INVALID_FETCH_SESSION_EPOCH, sessionId: session.id, responses: [] });
       return;
     }
-    const news = readAll(exchange, reads).filter((result) => note(broker, result.read.wanted, result));
+    const changes = readAll(exchange, reads).filter((result) => note(broker, result.read.wanted, result));
     // Partitions with messages go to the end, so that none starves when responses are full.
-    for (const { read } of news) if (read.bytes > 0) read.wanted.turn = session.turns += 1;
-    send(exchange, session.id, news);
+    for (const { read } of changes) if (read.bytes > 0) read.wanted.turn = session.turns += 1;
+    send(exchange, session.id, changes);
   });
 }
 

@@ -166,14 +166,16 @@ function send(
 ): void {
   const isFirst = exchange.request.shareSessionEpoch === OPENING_EPOCH;
   const idOf = ({ topicId, partitionIndex }: SharedPartition): string => `${topicId}:${partitionIndex}`;
-  const news = fetched.filter(({ errorCode, acquiredRecords }) => isFirst || errorCode || acquiredRecords.length > 0);
+  const changes = fetched.filter(
+    ({ errorCode, acquiredRecords }) => isFirst || errorCode || acquiredRecords.length > 0,
+  );
   const partitions = new Map<string, Fetched & { acknowledgeErrorCode?: ErrorNumber }>(
-    news.map((each) => [idOf(each), each]),
+    changes.map((each) => [idOf(each), each]),
   );
   for (const outcome of outcomes) {
     const known = partitions.get(idOf(outcome)) ?? { ...outcome, errorCode: ErrorCode.NONE, ...NOTHING };
     partitions.set(idOf(outcome), { ...known, acknowledgeErrorCode: outcome.errorCode });
   }
-  const throttleTimeMs = countRead(exchange, news);
+  const throttleTimeMs = countRead(exchange, changes);
   exchange.respond({ throttleTimeMs, ...responseOf(exchange, session, [...partitions.values()]) });
 }

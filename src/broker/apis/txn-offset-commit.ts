@@ -34,8 +34,8 @@ export const txnOffsetCommitHandler = defineHandler({
     const finish: Callback<Refused> = (error, refused) => {
       // A commit without a generation creates a missing group, so this error then means a share group.
       const isShareGroup = error === ErrorCode.GROUP_ID_NOT_FOUND && request.generationId < 0;
-      const isNews = header.version < HAS_TOPIC_IDS && NEWER_ERRORS.includes(error) && !isShareGroup;
-      respond({ topics: resultsOf(isNews ? ErrorCode.ILLEGAL_GENERATION : error, refused ?? []) });
+      const isChanged = header.version < HAS_TOPIC_IDS && NEWER_ERRORS.includes(error) && !isShareGroup;
+      respond({ topics: resultsOf(isChanged ? ErrorCode.ILLEGAL_GENERATION : error, refused ?? []) });
     };
     const refusal = reachesGroup ? refuseGroup(exchange, groupId) : ErrorCode.NONE;
     if (refusal !== undefined) {

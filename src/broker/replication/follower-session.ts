@@ -31,7 +31,7 @@ export class FollowerSession {
   readonly #partitionBytes: number;
   /** The partitions that the follower has requested and not yet received a response for. */
   readonly #asked = new Map<PartitionKey, FollowedPartition>();
-  readonly #news = new Set<PartitionKey>();
+  readonly #changes = new Set<PartitionKey>();
   #brokerEpoch = 0;
   #isWaiting = false;
 
@@ -75,26 +75,26 @@ export class FollowerSession {
       leadership.onFollowerFetch({ id: this.#brokerId, epoch: this.#brokerEpoch }, asked.offset, now);
       if (isUpToDate(asked, replica)) return;
     }
-    this.#news.add(key);
+    this.#changes.add(key);
   }
 
   /** Followers learn the committed offset with their next records. If there are none, this sends it separately. */
   sendHighWatermarks(): void {
     for (const [key, { highWatermark }] of this.#asked) {
       const replica = this.#replicaOf(key);
-      if (replica?.leadership && replica.highWatermark > highWatermark) this.#news.add(key);
+      if (replica?.leadership && replica.highWatermark > highWatermark) this.#changes.add(key);
     }
   }
 
   /** Returns the next fetch response, or null if there is nothing new or no request is pending. */
   takeAnswer(now: number): PeerFetched | null {
-    if (!this.#isWaiting || this.#news.size === 0) return null;
+    if (!this.#isWaiting || this.#changes.size === 0) return null;
     const partitions: FetchedPartition[] = [];
     const held: PartitionKey[] = [];
     let bytes = 0;
-    for (const key of this.#news) {
+    for (const key of this.#changes) {
       if (bytes >= MAX_BYTES) break;
-      this.#news.delete(key);
+      this.#changes.delete(key);
       const asked = this.#asked.get(key);
       const replica = this.#replicaOf(key);
       if (asked === undefined || replica?.leadership?.epoch !== asked.leaderEpoch) continue;
@@ -108,7 +108,7 @@ export class FollowerSession {
       bytes += partition.records.length;
       partitions.push(partition);
     }
-    for (const key of held) this.#news.add(key);
+    for (const key of held) this.#changes.add(key);
     if (partitions.length === 0) return null;
     this.#isWaiting = false;
     return { kind: 'fetched', partitions };

@@ -263,7 +263,7 @@ export class Leadership {
   onFollowerFetch({ id, epoch }: Registration, endOffset: number, now: number): void {
     const follower = this.#followers.get(id);
     if (follower === undefined) return;
-    const isNews = follower.brokerEpoch !== epoch || follower.endOffset !== endOffset;
+    const isChanged = follower.brokerEpoch !== epoch || follower.endOffset !== endOffset;
     const isInSync = this.#state.isr.includes(id);
     if (!isInSync && follower.brokerEpoch !== epoch) forgetProgress(follower);
     this.#renewIdle(follower, now);
@@ -273,12 +273,12 @@ export class Leadership {
     const hasReached = endOffset >= follower.goalOffset;
     if (hasReached) follower.caughtUpAt = Math.max(follower.caughtUpAt, follower.goalAt);
     // A follower outside the ISR must reach its goal with one fetch, so that it delays the high watermark only briefly.
-    if (hasReached || (isNews && !isInSync)) {
+    if (hasReached || (isChanged && !isInSync)) {
       follower.goalOffset = this.#log.endOffset;
       follower.goalAt = now;
     }
     this.#advance();
-    if (isNews && !isInSync) this.#moved();
+    if (isChanged && !isInSync) this.#moved();
   }
 
   /** A follower that has everything sends no request. It stays caught up until the turn in which the log grows. */

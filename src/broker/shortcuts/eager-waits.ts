@@ -51,7 +51,7 @@ interface Asked<Fields> {
 
 interface Backoff {
   /** When the connection last got messages or an assignment. */
-  newsAt: number;
+  changedAt: number;
   /**
    * The previous fetch already ended early for another fetch. Two fetches that kept yielding to each other would spin.
    */
@@ -94,11 +94,11 @@ export class EagerWaits {
     return cancel;
   }
 
-  /** `hasNews`: the response has an assignment, so that more changes may follow. */
+  /** `hasChanges`: the response has an assignment, so that more changes may follow. */
   heartbeatMs(
     { connection, request }: Asked<{ readonly groupId: string }>,
     type: 'consumer' | 'share' | 'streams',
-    hasNews: boolean,
+    hasChanges: boolean,
   ): number {
     const name = `${type}.heartbeat.interval.ms` as const;
     const broker = this.#broker;
@@ -108,7 +108,7 @@ export class EagerWaits {
       isGroupSettingGiven(broker, request.groupId, name)
     )
       return groupSetting(broker, request.groupId, name);
-    if (hasNews) this.#noteNews(connection);
+    if (hasChanges) this.#recordChange(connection);
     return this.#patienceMs(connection);
   }
 
@@ -141,7 +141,7 @@ export class EagerWaits {
   responded(request: Request, response: object, connection: MemberConnection): void {
     const { api, header, message } = request;
     const { errorCode = 0, memberEpoch = 0 } = response as { errorCode?: number; memberEpoch?: number };
-    if (FETCH_KEYS.includes(api.key) && hasMessages(response)) this.#noteNews(connection);
+    if (FETCH_KEYS.includes(api.key) && hasMessages(response)) this.#recordChange(connection);
     else if (errorCode === 0 && (api.key === leaveGroup.key || memberEpoch < 0)) {
       const { options, runningIds, shell } = this.#broker;
       this.members.left(connection, (message as RequestOf<typeof leaveGroup>).groupId);
@@ -155,7 +155,7 @@ export class EagerWaits {
   endFetchesOf(clientId: string | null): void {
     for (const [connection, waiting] of [...this.#waiting]) {
       if (waiting.clientId !== clientId) continue;
-      this.#noteNews(connection);
+      this.#recordChange(connection);
       waiting.end();
     }
   }
@@ -185,16 +185,16 @@ export class EagerWaits {
 
   /** A test goes on soon after its last message, so the wait grows with the time since then. */
   #patienceMs(connection: Connection): number {
-    const quietMs = this.#broker.shell.now() - this.#backoffOf(connection).newsAt;
+    const quietMs = this.#broker.shell.now() - this.#backoffOf(connection).changedAt;
     return Math.round(Math.min(Math.max(SHORTEST_MS, quietMs / 2), LONGEST_MS));
   }
 
-  #noteNews(connection: Connection): void {
-    this.#paces.set(connection, { newsAt: this.#broker.shell.now(), holdsOut: false });
+  #recordChange(connection: Connection): void {
+    this.#paces.set(connection, { changedAt: this.#broker.shell.now(), holdsOut: false });
   }
 
   #backoffOf(connection: Connection): Backoff {
-    if (!this.#paces.has(connection)) this.#noteNews(connection);
+    if (!this.#paces.has(connection)) this.#recordChange(connection);
     return this.#paces.get(connection) as Backoff;
   }
 }

@@ -88,17 +88,17 @@ export class ClusterHost {
     const { router, nodes, links, brokers, registry } = this;
     const defaultMinIsr = (): number => Number(brokers.topicDefaults.settings['min.insync.replicas'] ?? 1);
     this.sources = { router, nodes, links, brokers, registry, metadata, defaultMinIsr };
-    this.router.news.on('leadership', () => {
+    this.router.event.on('leadership', () => {
       this.#announceLeader();
       this.#applyConfiguration();
       this.#changed();
     });
-    this.router.news.on('configuration', (id, { configuration }) => {
+    this.router.event.on('configuration', (id, { configuration }) => {
       this.membership.record(id, configuration);
       this.#applyConfiguration();
       this.changes.announce();
     });
-    this.router.news.on('peer', (id, { peer, connected }) => this.#onPeerChanged(id, peer, connected));
+    this.router.event.on('peer', (id, { peer, connected }) => this.#onPeerChanged(id, peer, connected));
   }
 
   get stopped(): boolean {

@@ -68,24 +68,24 @@ export function applyChanges(before: KnownMetadata, changed: ChangedSince): Know
     index,
     lastModified,
     brokers: brokers ?? known.brokers,
-    topics: withNews(known.topics, changed.topics, (topic) =>
+    topics: withChanges(known.topics, changed.topics, (topic) =>
       knownTopic(topic, before.topics.get(topic.info.name), index),
     ),
-    groups: withNews(known.groups, changed.groups, knownGroup),
+    groups: withChanges(known.groups, changed.groups, knownGroup),
     transactions,
     changedAt: brokers === null && changed.topics.length === 0 ? known.changedAt : index,
     othersChangedAt: brokers === null ? known.othersChangedAt : index,
   };
 }
 
-function withNews<Whole, Known>(
+function withChanges<Whole, Known>(
   known: ReadonlyMap<string, Known>,
-  news: readonly (readonly [string, Whole | null])[],
+  changes: readonly (readonly [string, Whole | null])[],
   update: (whole: Whole) => Known,
 ): ReadonlyMap<string, Known> {
-  if (news.length === 0) return known;
+  if (changes.length === 0) return known;
   const next = new Map(known);
-  for (const [name, whole] of news) {
+  for (const [name, whole] of changes) {
     if (whole === null) next.delete(name);
     else next.set(name, update(whole));
   }

@@ -159,8 +159,8 @@ function waitsForSync(state: RaftState, message: RaftMessage): boolean {
 
 function needsPersist(state: RaftState): boolean {
   const { handedIndex, truncateFrom, snapshotUnsaved } = state.persistence;
-  const news = handedIndex < lastLogIndex(state.log) || truncateFrom !== null || snapshotUnsaved;
-  return news || hasUnsyncedTerm(state);
+  const events = handedIndex < lastLogIndex(state.log) || truncateFrom !== null || snapshotUnsaved;
+  return events || hasUnsyncedTerm(state);
 }
 
 function takePersist(state: RaftState): Persist {

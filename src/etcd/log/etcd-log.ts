@@ -18,7 +18,7 @@ import type { EtcdLogConfig, EtcdLogInput, EtcdLogStatus, Surroundings } from '.
 import { Joining, type JoinedLog } from './joining.js';
 import type { KvFailure } from './kv.js';
 import { type Head, UnreadableLog } from './layout.js';
-import { LeadershipNews } from './leadership-news.js';
+import { LeadershipEvents } from './leadership-events.js';
 import { LogTail } from './log-tail.js';
 import { Outbox, type EtcdLogEffect } from './outbox.js';
 import { ReadBarrier, type BarredBatch } from './read-barrier.js';
@@ -41,7 +41,7 @@ export class EtcdLog {
   readonly #following: Following;
   readonly #upkeep: Upkeep;
   readonly #trouble: Trouble;
-  readonly #leadership: LeadershipNews;
+  readonly #leadership: LeadershipEvents;
   #now = 0;
   #joined = false;
 
@@ -60,7 +60,7 @@ export class EtcdLog {
       newTerm: () => this.#calls.refuseAll(),
     });
     const tail = this.#tail;
-    this.#leadership = new LeadershipNews(outbox, this.#delivery);
+    this.#leadership = new LeadershipEvents(outbox, this.#delivery);
     this.#trouble = new Trouble({ outbox, now, random });
     this.#appender = new Appender({ ...config, outbox, tail, now, random, failed });
     this.#calls = new CallForwarding({ writer, outbox, failed });

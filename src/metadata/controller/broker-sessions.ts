@@ -38,7 +38,7 @@ export class BrokerSessions implements ControllerPart {
    * Whether one of those brokers has reported new resources. Otherwise heartbeats are not written, so an idle cluster
    * writes nothing.
    */
-  #hasNews = false;
+  #hasChanges = false;
   /** Caches the image's brokers with their latest heartbeats, as readers see them. Null: not computed yet. */
   #shown: { readonly of: Image['brokers']; readonly brokers: Image['brokers'] } | null = null;
   /** The image's brokers at the last check. */
@@ -56,7 +56,7 @@ export class BrokerSessions implements ControllerPart {
     this.#sessions.clear();
     this.#stepping.clear();
     this.#unrecorded.clear();
-    this.#hasNews = false;
+    this.#hasChanges = false;
     this.#shown = null;
     this.#seen = null;
     this.#nextRecordAt = 0;
@@ -97,7 +97,7 @@ export class BrokerSessions implements ControllerPart {
     this.#observe(image, moment);
     this.#endOneSession(image, now);
     const operations: Operation[] = [];
-    let recordsNow = this.#hasNews && now >= this.#nextRecordAt;
+    let recordsNow = this.#hasChanges && now >= this.#nextRecordAt;
     for (const session of this.#stepping) {
       const step = must(session.step, 'a step under way');
       if (step.proposedAt !== null && now - step.proposedAt < this.#againMs(step.type)) continue;
@@ -118,7 +118,7 @@ export class BrokerSessions implements ControllerPart {
 
   nextDueAt(): number {
     let at = this.#isFencing() ? Number.POSITIVE_INFINITY : this.#nextEndAt;
-    if (this.#hasNews) at = Math.min(at, this.#nextRecordAt);
+    if (this.#hasChanges) at = Math.min(at, this.#nextRecordAt);
     for (const { step } of this.#stepping) {
       const { type, proposedAt } = must(step, 'a step under way');
       at = Math.min(at, (proposedAt ?? Number.NEGATIVE_INFINITY) + this.#againMs(type));
@@ -156,7 +156,7 @@ export class BrokerSessions implements ControllerPart {
     session.appliedIndex = beat.appliedIndex;
     session.resources = { ...session.resources, ...beat.resources };
     this.#unrecorded.add(session);
-    this.#hasNews ||= hasNews(session.resources, info.resources);
+    this.#hasChanges ||= hasChanges(session.resources, info.resources);
     this.#shown = null;
     return session;
   }
@@ -256,11 +256,11 @@ export class BrokerSessions implements ControllerPart {
       const { brokerId, brokerEpoch, beatAt } = session;
       const agoMs = Math.round(now - must(beatAt, 'a heartbeat to record'));
       const known = findBroker(image, brokerId)?.resources;
-      const changed = known !== undefined && hasNews(session.resources, known);
+      const changed = known !== undefined && hasChanges(session.resources, known);
       beats.push({ brokerId, brokerEpoch, agoMs, ...(changed ? { resources: session.resources } : {}) });
     }
     this.#unrecorded.clear();
-    this.#hasNews = false;
+    this.#hasChanges = false;
     const operations: Operation[] = [];
     for (let from = 0; from < beats.length; from += BROKERS_PER_RECORD) {
       const brokers = beats.slice(from, from + BROKERS_PER_RECORD);
@@ -338,7 +338,7 @@ function isDone(type: StepType, info: Readonly<BrokerInfo>): boolean {
   }
 }
 
-function hasNews(reported: Partial<BrokerResources>, known: Readonly<BrokerResources>): boolean {
+function hasChanges(reported: Partial<BrokerResources>, known: Readonly<BrokerResources>): boolean {
   return (Object.keys(reported) as (keyof BrokerResources)[]).some((name) => reported[name] !== known[name]);
 }
 

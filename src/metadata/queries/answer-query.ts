@@ -29,7 +29,7 @@ import { isReassigning } from '../partitions/reassignment.js';
 import type { Indexes } from '../indexes.js';
 import { readTopicName, readTopicShape } from '../topic-operations.js';
 import { answerTransactionQuery, TRANSACTION_QUERY_TYPES, type TransactionQueryType } from '../transactions/queries.js';
-import { newsOf } from '../offsets-topic/news.js';
+import { changesOf } from '../offsets-topic/changes.js';
 import type { ChangeRing } from '../watching/change-ring.js';
 import type { KeptChange } from '../watching/kept-change.js';
 import { changedSince } from './changed-since.js';
@@ -56,7 +56,7 @@ const QUERY_TYPES: readonly RecordQueryType[] = [
 ];
 
 /** The queries that need the node's change history. */
-const LOOKS_BACK = { offsets_topic_news: newsOf, changed_since: changedSince };
+const LOOKS_BACK = { offsets_topic_news: changesOf, changed_since: changedSince };
 
 const MAX_SHOWN_TYPE = 40;
 

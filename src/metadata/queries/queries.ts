@@ -17,7 +17,7 @@ import type {
 } from '../model.js';
 import type { BalanceReport } from '../placement/balance.js';
 import type { TransactionQueryMembers, TransactionQueryValue } from '../transactions/queries.js';
-import type { OffsetsTopicNews } from '../offsets-topic/news.js';
+import type { OffsetsTopicChanges } from '../offsets-topic/changes.js';
 import type { ChangedSince } from './changed-since.js';
 
 export interface QueryMembers extends GroupQueryMembers, TransactionQueryMembers {
@@ -93,7 +93,7 @@ export interface QueryValue extends GroupQueryValue, TransactionQueryValue {
   allocate_partitions: PartitionInfo[];
   balance: BalanceReport;
   baseline: MetadataBaseline;
-  offsets_topic_news: OffsetsTopicNews;
+  offsets_topic_news: OffsetsTopicChanges;
   changed_since: ChangedSince;
   browse: BrowsePage;
   /** The operation's result. */

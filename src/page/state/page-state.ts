@@ -28,7 +28,7 @@ export interface PageState {
   readonly events: readonly EventLine[];
 }
 
-export type News =
+export type PageEvent =
   | { readonly kind: 'connection'; readonly connection: Connection }
   | { readonly kind: 'picture'; readonly picture: Picture }
   | { readonly kind: 'event'; readonly event: ClusterEvent };
@@ -47,15 +47,15 @@ export const initialState: PageState = {
 const DRAWN_EACH = 3;
 const LONGEST_DRAWN_MS = 1_000;
 
-export function withNews(state: PageState, news: News): PageState {
-  switch (news.kind) {
+export function withNews(state: PageState, pageEvent: PageEvent): PageState {
+  switch (pageEvent.kind) {
     case 'connection':
-      if (news.connection.kind === 'live' && state.connection.kind === 'live') return state;
-      return { ...state, connection: news.connection, drawn: [] };
+      if (pageEvent.connection.kind === 'live' && state.connection.kind === 'live') return state;
+      return { ...state, connection: pageEvent.connection, drawn: [] };
     case 'picture':
-      return withPicture(state, news.picture);
+      return withPicture(state, pageEvent.picture);
     case 'event':
-      return withEvent(state, news.event);
+      return withEvent(state, pageEvent.event);
   }
 }
 

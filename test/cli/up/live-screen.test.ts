@@ -82,7 +82,7 @@ function linesAt(size: ScreenSize, changes: Partial<LiveState> = {}): string[] {
   return screenLines(live(changes), size, plain);
 }
 
-const NEWS = Array.from({ length: 300 }, (_, number) => ({ at: 0, text: `event ${number}` }));
+const EVENTS = Array.from({ length: 300 }, (_, number) => ({ at: 0, text: `event ${number}` }));
 
 test('a healthy cluster names the faults of its requests', () => {
   const lines = linesAt({ columns: 80, rows: 24 }, { faults: ['Produce requests wait 5 ms'] });
@@ -90,7 +90,7 @@ test('a healthy cluster names the faults of its requests', () => {
 });
 
 test('80x24: health, nodes, figures, events, and how to continue', () => {
-  const lines = linesAt({ columns: 80, rows: 24 }, { events: NEWS.slice(0, 2) });
+  const lines = linesAt({ columns: 80, rows: 24 }, { events: EVENTS.slice(0, 2) });
   assert.equal(lines.slice(0, 11), [
     'healthy  leader 1  term 2  up 01:02:03',
     '',
@@ -128,7 +128,7 @@ const GROUPS: LiveState['groups'] = Array.from({ length: 7 }, (_, lag) => ({
 }));
 
 test('running brokers and the groups with the most lag have tables if there is room', () => {
-  const known = { brokers: BROKERS, groups: GROUPS, events: NEWS };
+  const known = { brokers: BROKERS, groups: GROUPS, events: EVENTS };
   const large = linesAt({ columns: 80, rows: 40 }, known);
   assert.equal(large.slice(7, 15), [
     'BROKER   ADDRESS          STATE     LEADS   IN/S   OUT/S',
@@ -177,7 +177,7 @@ test('problems are counted and listed in colour', () => {
 });
 
 test('40x10: fewer columns and no blank lines, but still the newest event and how to quit', () => {
-  const lines = linesAt({ columns: 40, rows: 10 }, { events: NEWS });
+  const lines = linesAt({ columns: 40, rows: 10 }, { events: EVENTS });
   assert.is(lines[1], 'NODE   ROLE       COMMIT   APPLIED');
   assert.is(lines.length, 10);
   assert.match(lines[8] ?? '', /event 299$/);
@@ -187,8 +187,8 @@ test('40x10: fewer columns and no blank lines, but still the newest event and ho
 test('at any size there are as many lines as rows, none is too wide, and problems come before figures', () => {
   for (const columns of [1, 7, 40, 80, 200]) {
     for (const rows of [1, 2, 5, 10, 17, 24, 60]) {
-      const running = { brokers: BROKERS, groups: GROUPS, events: NEWS };
-      for (const state of [live({ events: NEWS }), live({ status: ill(), ...running }), live(running)]) {
+      const running = { brokers: BROKERS, groups: GROUPS, events: EVENTS };
+      for (const state of [live({ events: EVENTS }), live({ status: ill(), ...running }), live(running)]) {
         const lines = screenLines(state, { columns, rows }, coloured);
         assert.is(lines.length, rows);
         assert.ok(
@@ -202,7 +202,7 @@ test('at any size there are as many lines as rows, none is too wide, and problem
 });
 
 test('a large screen is filled with events, the newest last', () => {
-  const lines = linesAt({ columns: 80, rows: 60 }, { events: NEWS });
+  const lines = linesAt({ columns: 80, rows: 60 }, { events: EVENTS });
   assert.match(lines[56] ?? '', /event 299$/);
   assert.match(lines[12] ?? '', /event 255$/);
 });

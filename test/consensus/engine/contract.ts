@@ -42,7 +42,7 @@ export function engineContract(name: string, { open, isAbsent = false, before, a
 const CLAUSES: Readonly<Record<string, Body>> = {
   async 'the leadership is the first message'(first) {
     await first.untilOpen();
-    const [earliest] = first.heard.filter(({ kind }) => ENGINE_NEWS.has(kind));
+    const [earliest] = first.heard.filter(({ kind }) => ENGINE_EVENTS.has(kind));
     assert.is(must(earliest, 'something was told').kind, 'leadership');
   },
 
@@ -214,7 +214,7 @@ const CLAUSES: Readonly<Record<string, Body>> = {
 };
 
 /** Messages that all engines send. Others are specific to one engine. */
-const ENGINE_NEWS: ReadonlySet<string> = new Set(['leadership', 'readsRefused', 'problem', 'readAnswers']);
+const ENGINE_EVENTS: ReadonlySet<string> = new Set(['leadership', 'readsRefused', 'problem', 'readAnswers']);
 const STOP_TIMEOUT_MS = 5_000;
 
 function texts(name: string, count: number): string[] {

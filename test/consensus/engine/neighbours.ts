@@ -63,8 +63,8 @@ export class Neighbours {
 
   /** The latest leadership that the host received; undefined before the first. */
   get leadership(): Leadership | undefined {
-    const news = this.heard.filter((message) => message.kind === 'leadership');
-    return news.at(-1)?.leadership;
+    const events = this.heard.filter((message) => message.kind === 'leadership');
+    return events.at(-1)?.leadership;
   }
 
   get admission(): number | null {

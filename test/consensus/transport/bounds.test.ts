@@ -71,7 +71,7 @@ bounds('a queue is bounded in bytes too, but a message larger than the bound sti
 bounds('the sender gets credit for every frame it sent, in batches', () => {
   const scene = connectedScene();
   for (let round = 1; round <= 3 * creditBatchFrames + 1; round += 1) send(scene, 1, [round]);
-  const credits = nodeOf(scene, 1).news.filter((message) => message.kind === 'credit');
+  const credits = nodeOf(scene, 1).events.filter((message) => message.kind === 'credit');
   assert.equal(
     credits,
     Array.from({ length: 3 }, () => ({ kind: 'credit', frames: creditBatchFrames })),

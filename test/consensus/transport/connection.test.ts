@@ -22,7 +22,7 @@ import type { Scene } from './scene.js';
 const connection = suite('transport: connection');
 
 function kindsOf(scene: Scene, id: number): string[] {
-  return nodeOf(scene, id).news.map(({ kind }) => kind);
+  return nodeOf(scene, id).events.map(({ kind }) => kind);
 }
 
 connection('a connection that breaks in the middle of a frame reconnects and loses or doubles nothing', () => {
@@ -88,7 +88,7 @@ connection('frames that come while the connection is broken wait for the next on
 connection('the end of a life is reported to the other end at once, but only if they were connected', () => {
   const scene = connectedScene();
   end(scene, 2, 20);
-  assert.equal(nodeOf(scene, 1).news.at(-1), { kind: 'peerDown', member: helloOf(2, 20).member, instanceId: 20 });
+  assert.equal(nodeOf(scene, 1).events.at(-1), { kind: 'peerDown', member: helloOf(2, 20).member, instanceId: 20 });
   nodeOf(scene, 2).hello = null;
   attachInstance(scene, 2, 21);
   end(scene, 2, 21);
@@ -96,7 +96,7 @@ connection('the end of a life is reported to the other end at once, but only if 
   assert.is(report(scene.link).state, 'connecting');
   assert.is(nextWakeUp(scene.link), null, 'nothing to do until a new life is attached');
   restart(scene, 2, 22);
-  assert.equal(nodeOf(scene, 1).news.at(-1), { kind: 'connected', peer: helloOf(2, 22) });
+  assert.equal(nodeOf(scene, 1).events.at(-1), { kind: 'connected', peer: helloOf(2, 22) });
   assert.is(report(scene.link).reconnects, 1);
 });
 
@@ -117,9 +117,9 @@ connection('a new life hears nothing of a peer that only the life before it was 
   end(scene, 1, 10);
   nodeOf(scene, 1).hello = null;
   attachInstance(scene, 1, 11);
-  nodeOf(scene, 1).news = [];
+  nodeOf(scene, 1).events = [];
   end(scene, 2, 20);
-  assert.equal(nodeOf(scene, 1).news, []);
+  assert.equal(nodeOf(scene, 1).events, []);
 });
 
 connection('what was meant for a life that ended, or came from it, is discarded', () => {

@@ -24,13 +24,13 @@ function pausesUntilConnected(scene: Scene): number[] {
 handshake('both ends are notified once both have said hello', () => {
   const scene = createScene();
   attachInstance(scene, 1, 10);
-  assert.equal(nodeOf(scene, 1).news, [], 'nobody is dialled while an end is missing');
+  assert.equal(nodeOf(scene, 1).events, [], 'nobody is dialled while an end is missing');
   attachInstance(scene, 2, 20);
-  assert.equal(nodeOf(scene, 1).news, [
+  assert.equal(nodeOf(scene, 1).events, [
     { kind: 'dial', attempt: 1 },
     { kind: 'connected', peer: helloOf(2, 20) },
   ]);
-  assert.equal(nodeOf(scene, 2).news.at(-1), { kind: 'connected', peer: helloOf(1, 10) });
+  assert.equal(nodeOf(scene, 2).events.at(-1), { kind: 'connected', peer: helloOf(1, 10) });
   assert.equal(report(scene.link), { state: 'connected', delivered: 0, dropped: 0, reconnects: 0 });
 });
 
@@ -48,7 +48,7 @@ handshake('five refused handshakes, each after a longer pause, then connected', 
   assert.is(report(scene.link).state, 'connected');
   assert.is(report(scene.link).reconnects, 0);
   assert.match(report(scene.link).lastError ?? '', /refused by an injected fault/);
-  assert.is(nodeOf(scene, 1).news.filter(({ kind }) => kind === 'dial').length, 6);
+  assert.is(nodeOf(scene, 1).events.filter(({ kind }) => kind === 'dial').length, 6);
 });
 
 handshake('refusals set for one direction refuse only hellos from that node', () => {

@@ -18,7 +18,7 @@ export interface StandIn {
   /** Sizes of the frames received. */
   frames: number[];
   /** All messages received except frames, in order. */
-  news: LinkToNode[];
+  events: LinkToNode[];
 }
 
 export interface Scene {
@@ -36,7 +36,7 @@ export function helloOf(id: number, instanceId: number): Hello {
 export function createScene(seed = 1): Scene {
   const standIn = (id: number): [number, StandIn] => [
     id,
-    { hello: helloOf(id, id * 10), paused: false, received: [], frames: [], news: [] },
+    { hello: helloOf(id, id * 10), paused: false, received: [], frames: [], events: [] },
   ];
   return { link: createLink({ ends: [1, 2], seed }), nodes: new Map([standIn(1), standIn(2)]), now: 0 };
 }
@@ -122,7 +122,7 @@ function take(scene: Scene, id: number, message: LinkToNode): void {
   const node = nodeOf(scene, id);
   const sender = { end: id, instanceId: node.hello?.instanceId ?? id * 10 };
   if (message.kind !== 'frame') {
-    node.news.push(message);
+    node.events.push(message);
     if (message.kind === 'dial' && node.hello !== null) {
       receive(scene.link, sender, { kind: 'hello', attempt: message.attempt, hello: node.hello }, scene.now);
     }

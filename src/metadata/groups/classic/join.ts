@@ -49,7 +49,7 @@ export function joinGroup(draft: ImageDraft, input: InputReader, context: Operat
   const refusal = refuseJoin(draft, group, request, before) ?? (before && refuseInstance(claims, before));
   if (refusal !== undefined) return refusal;
   const memberId = request.memberId === '' ? newMemberId(group, protocolType, context) : request.memberId;
-  if (before?.memberId === memberId && !bringsNews(draft, group, before, request)) return { value: { memberId } };
+  if (before?.memberId === memberId && !hasChanged(draft, group, before, request)) return { value: { memberId } };
   const member = joinedMember(memberId, request, before);
   const joining = { before, member, protocolType, instanceId: request.instanceId };
   const joined = withMember(draft, withoutReserved(group, [memberId]), joining, context.timestamp);
@@ -223,7 +223,7 @@ function supports(
  * rejoins, the input for its assignment has changed. In a consumer protocol group, every join checks for changed
  * topics.
  */
-function bringsNews({ rules }: ImageDraft, group: Group, known: GroupMember, request: JoinRequest): boolean {
+function hasChanged({ rules }: ImageDraft, group: Group, known: GroupMember, request: JoinRequest): boolean {
   if (has(rules, 'kafkaProtocolChanges') && group.type === 'consumer') return true;
   switch (group.state) {
     case 'CompletingRebalance':

@@ -123,7 +123,7 @@ export function withSubscription(
   const { before, member } = change;
   const members = member === before ? group.members : group.members.with(member, before?.memberId);
   const subscribed = subscribedTopicsOf(image, members);
-  if (isNews(image, { ...group, members }, change) || !areSameTopics(subscribed, group.subscribed ?? [])) {
+  if (isChanged(image, { ...group, members }, change) || !areSameTopics(subscribed, group.subscribed ?? [])) {
     return withTargets({ ...group, generation: nextEpoch(group), subscribed }, members, image.rules, timestamp);
   }
   if (group.assignmentEpoch !== undefined) return withTargets(group, members, image.rules, timestamp);
@@ -131,7 +131,11 @@ export function withSubscription(
   return member === before ? group : withConsumer(group, member, timestamp, before.memberId);
 }
 
-function isNews({ rules }: ReadableImage, { members, protocol }: Group, { before, member }: ChangedConsumer): boolean {
+function isChanged(
+  { rules }: ReadableImage,
+  { members, protocol }: Group,
+  { before, member }: ChangedConsumer,
+): boolean {
   const known = before?.consumer ?? NEW_CONSUMER;
   if (!hasSameSubscription(known, member.consumer)) return true;
   if (!has(rules, 'kafkaReconciliation')) return before === undefined;

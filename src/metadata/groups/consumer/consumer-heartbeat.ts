@@ -102,8 +102,8 @@ function stayed(context: HeartbeatContext): HeartbeatResult {
   const { group, member } = withReconciled(subscribed, change, { owned: beat.owned, rules: image.rules }, timestamp);
   const { memberId, consumer } = member;
   const isFull = beat.rebalanceTimeoutMs !== undefined && beat.owned !== null && subscribes(beat);
-  const isNews = !areSameSets(consumer.assigned, before?.consumer.assigned ?? NO_PARTITIONS);
-  const assignment = beat.memberEpoch === 0 || isFull || isNews ? listed(consumer.assigned) : null;
+  const isChanged = !areSameSets(consumer.assigned, before?.consumer.assigned ?? NO_PARTITIONS);
+  const assignment = beat.memberEpoch === 0 || isFull || isChanged ? listed(consumer.assigned) : null;
   return { group, answer: { memberId, memberEpoch: consumer.memberEpoch, assignment } };
 }
 

@@ -56,11 +56,11 @@ export function withShareMember(image: ReadableImage, known: Group, beat: Beat, 
   const members = member === before ? known.members : known.members.with(member);
   const subscribed = subscribedTopicsOf(image, members);
   const assignable = isDelayed ? preparedOf(subscribed, known) : subscribed;
-  const isNews = hasNewTopics(known, beat, subscribed) || hasUnassigned(known, assignable);
+  const isChanged = hasNewTopics(known, beat, subscribed) || hasUnassigned(known, assignable);
   let group = members === known.members ? known : { ...known, members };
-  if (isNews) group = { ...group, generation: nextEpoch(group), subscribed };
-  if (isNews || group.assignmentEpoch !== undefined) group = withTargets(group, assignable, image.rules);
-  if (isNews && isDelayed) group = { ...group, prepared: withPrepared(image, known, subscribed) };
+  if (isChanged) group = { ...group, generation: nextEpoch(group), subscribed };
+  if (isChanged || group.assignmentEpoch !== undefined) group = withTargets(group, assignable, image.rules);
+  if (isChanged && isDelayed) group = { ...group, prepared: withPrepared(image, known, subscribed) };
   group = withArrived(group, member.memberId);
   return group === known ? known : withMembers(group, group.members, timestamp);
 }

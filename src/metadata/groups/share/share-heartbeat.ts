@@ -38,8 +38,8 @@ export function applyShareHeartbeat(
   const { consumer } = next.members.find(memberId) as Consumer;
   // After a lost response, a client names its topics again.
   const isFull = memberEpoch === 0 || beat.changes.topics !== undefined;
-  const isNews = !areSameSets(consumer.assigned, before?.consumer.assigned ?? NO_PARTITIONS);
-  const assignment = isFull || isNews ? listed(consumer.assigned) : null;
+  const isChanged = !areSameSets(consumer.assigned, before?.consumer.assigned ?? NO_PARTITIONS);
+  const assignment = isFull || isChanged ? listed(consumer.assigned) : null;
   return { value: { group: next, answer: { memberId, memberEpoch: consumer.memberEpoch, assignment } } };
 }
 

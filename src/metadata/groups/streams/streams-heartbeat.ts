@@ -104,7 +104,7 @@ function left({ image, group: known, beat, before, timestamp }: Context): Result
 function stayed(context: Context, plan: TopicPlan, known: Group | undefined): Result {
   const { beat, before, timestamp } = context;
   const existed = known === context.group;
-  const assigned = withAssignment(withNews(context, plan), context, plan);
+  const assigned = withAssignment(withChanges(context, plan), context, plan);
   const { group: moved, member } = withReconciled(existed ? withShutdown(assigned, beat) : assigned, context);
   const { hasNewTasks, hasNewHosts } = differences(before, member);
   const { topology, endpointEpoch: formerEpoch } = moved.streams;
@@ -130,7 +130,7 @@ function differences(before: Consumer | undefined, member: Consumer): { hasNewTa
 }
 
 /** Begins a generation if the member, the topics or the number of standbys have changed. */
-function withNews({ image, group, beat, before }: Context, { problem }: TopicPlan): StreamsGroup {
+function withChanges({ image, group, beat, before }: Context, { problem }: TopicPlan): StreamsGroup {
   const member = changedMember(beat, before, image.rules);
   const next = member === before ? group : withMember(group, member, before?.memberId);
   const { topology, isReady, standbyReplicas, changelogPartitions } = group.streams;

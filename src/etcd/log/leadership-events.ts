@@ -7,7 +7,7 @@ import type { Leadership } from '../../consensus/raft/messages.js';
 import type { Outbox } from './outbox.js';
 import type { StoreDelivery } from './store-delivery.js';
 
-export class LeadershipNews {
+export class LeadershipEvents {
   readonly #outbox: Outbox;
   readonly #delivery: StoreDelivery;
   #admission = 0;

@@ -12,7 +12,7 @@ import { entriesOfChange, idOfEntry } from './entries.js';
 import { offsetsTopicIn, offsetsTopicState, type OffsetsTopicState } from './state.js';
 import type { InputReader } from '../input-reader.js';
 
-export interface OffsetsTopicNews extends OffsetsTopicState {
+export interface OffsetsTopicChanges extends OffsetsTopicState {
   /** Pass this as `afterIndex` in the next query. */
   readonly index: number;
   /** True: the entries describe the complete state. False: they describe only the changes after `afterIndex`. */
@@ -21,7 +21,7 @@ export interface OffsetsTopicNews extends OffsetsTopicState {
 }
 
 /** Without `afterIndex`, the broker has written nothing yet. */
-export function newsOf(image: Image, ring: ChangeRing<KeptChange>, input: InputReader): OffsetsTopicNews {
+export function changesOf(image: Image, ring: ChangeRing<KeptChange>, input: InputReader): OffsetsTopicChanges {
   const afterIndex = input.has('afterIndex') ? input.integer('afterIndex', 0, Number.MAX_SAFE_INTEGER) : -1;
   const state = offsetsTopicIn(image);
   const index = ring.lastIndex;
