@@ -89,7 +89,7 @@ function judged(quiet: QuietRuns, begun: string[]): DrillResult {
   const requests = [write(110, 'a', { offset: 0 }, { fault: 1, closed: true }), write(120, 'a', { offset: 1 })];
   const who = { faultId: 1, broker: 1, clientId: 'billing', listener: 'PLAINTEXT', subject: 'bills', group: null };
   const hit = { ...who, at: 110, overAt: 110, killedAt: null, ended: [], planted: [] };
-  const trial = { end: 'failed', output: '', recording: withTests(begun, requests), hit, trouble: null } as const;
+  const trial = { end: 'failed', output: '', recording: withTests(begun, requests), hit, problem: null } as const;
   const background = { quiet: quiet[1], earlier: quiet[0], namings, outageMs: 0, replayOf: String };
   return judge(must(steps[0], 'step'), trial, background);
 }

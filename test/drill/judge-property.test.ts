@@ -186,7 +186,7 @@ function verdictOn(world: World, bug: Bug): DrillResult {
     output: '',
     recording: recordOf('fault', [...seen, ...closing]),
     hit,
-    trouble: null,
+    problem: null,
   } as const;
   return judge(step, trial, { quiet, earlier, namings, outageMs: OUTAGE_MS, replayOf: String });
 }

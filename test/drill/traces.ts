@@ -32,7 +32,7 @@ const HIT: Hit = {
 export function traceOf(run: Recording, { quiet = [QUIET, QUIET], hit, result, secrets = [] }: Given = {}): Trace {
   return traceOfFailure(
     { ...resultOfGap({ fault: 'evicted', reason: 'It was evicted.' }), outcome: 'failed', ...result },
-    { end: 'failed', output: '', trouble: null, recording: run, hit: { ...HIT, ...hit } },
+    { end: 'failed', output: '', problem: null, recording: run, hit: { ...HIT, ...hit } },
     { quiet: quiet[1], namings: plan(quiet).namings },
     createHider(secrets),
   );

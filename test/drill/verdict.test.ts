@@ -64,7 +64,7 @@ function judged(
       tests: more.tests ?? [],
     },
     hit,
-    trouble: null,
+    problem: null,
   };
   return judge(step, trial, { quiet, earlier, namings, outageMs: 4_000, replayOf: (id) => `again ${id}` });
 }

@@ -71,20 +71,20 @@ interface Upper {
 /** The tables of brokers and groups appear if they leave space for events, even if there is none for blank lines. */
 function upperPart(state: LiveState, nodes: readonly string[], rows: number, colours: Colours): Upper {
   const title = [titleLine(state, colours)];
-  const troubles = troubleLines(state, colours);
+  const problems = problemLines(state, colours);
   const facts = factLines(state);
   const tables = [brokerLines(state.brokers, colours), groupLines(state.groups, colours)].filter(
     ({ length }) => length > 0,
   );
   for (let shown = tables.length; shown >= 0; shown -= 1) {
-    const parts = [title, nodes, ...tables.slice(0, shown), [...facts, ...troubles]];
+    const parts = [title, nodes, ...tables.slice(0, shown), [...facts, ...problems]];
     const lines = parts.flat();
     if (lines.length + parts.length + FEW_EVENTS + FOOT_LINES + 1 <= rows) {
       return { top: parts.flatMap((part) => [...part, '']), isRoomy: true };
     }
     if (shown > 0 && lines.length + FEW_EVENTS + 1 <= rows) return { top: lines, isRoomy: false };
   }
-  return { top: [...title, ...nodes, ...troubles, ...facts], isRoomy: false };
+  return { top: [...title, ...nodes, ...problems, ...facts], isRoomy: false };
 }
 
 function brokerLines(brokers: readonly BrokerMetrics[], colours: Colours): string[] {
@@ -158,7 +158,7 @@ function sumText(groups: LiveState['groups'], figure: 'lag' | 'waiting'): string
   return lagText(counts.reduce((sum, count) => (sum === null || count === null ? null : sum + count), 0));
 }
 
-function troubleLines({ status, faults }: LiveState, colours: Colours): string[] {
+function problemLines({ status, faults }: LiveState, colours: Colours): string[] {
   const { problems, metadata, brokerProblems = [] } = status;
   return [
     ...problems.map((problem) => colours.red(printable(`! ${problem}`))),

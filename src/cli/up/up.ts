@@ -203,11 +203,11 @@ async function start<Result>(
     return { result: await finish(run, await prepare(run, cluster, requested, startMs)), stop };
   } catch (error) {
     const isLate = limit.hasCaused(error);
-    const trouble = isLate ? [progress.step, ...(await troubleOf(cluster))].join('; ') : '';
+    const problem = isLate ? [progress.step, ...(await problemOf(cluster))].join('; ') : '';
     progress.stop();
     await stop();
     if (!isLate) throw inWordsOfCommand(error, request.data === null && options.data !== null);
-    throw limit.error(trouble);
+    throw limit.error(problem);
   } finally {
     limit.end();
     progress.stop();
@@ -283,7 +283,7 @@ function clusterOptions(
 }
 
 /** Returns the likely cause of a timeout. All problems together would be too long for a line. */
-async function troubleOf(cluster: Cluster | undefined): Promise<string[]> {
+async function problemOf(cluster: Cluster | undefined): Promise<string[]> {
   const problems = (await cluster?.status().catch(() => undefined))?.problems ?? [];
   return problems.filter((problem) => problem.startsWith('node ')).slice(0, 1);
 }

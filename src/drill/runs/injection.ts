@@ -42,7 +42,7 @@ export class Injection implements FaultContext {
   unmet: string | null = null;
   hit: Hit | null = null;
   /** Why the fault could not be completed while the test ran. */
-  trouble: string | null = null;
+  problem: string | null = null;
   readonly #assignment: Assignment;
   readonly #supervisor: Supervisor | null;
   readonly #topics: TopicWatch;
@@ -93,10 +93,10 @@ export class Injection implements FaultContext {
   }
 
   /** The fault's outcome so far. */
-  outcome(): { hit: Hit | null; trouble: string | null; remarks: string[] } {
+  outcome(): { hit: Hit | null; problem: string | null; remarks: string[] } {
     const { ended = [], remarks = [] } = this.#supervisor ?? {};
     const hit = this.unmet === null && this.hit !== null ? { ...this.hit, ended: [...ended] } : null;
-    return { hit, trouble: this.unmet ?? this.trouble, remarks: [...remarks] };
+    return { hit, problem: this.unmet ?? this.problem, remarks: [...remarks] };
   }
 
   /**
@@ -272,7 +272,7 @@ export class Injection implements FaultContext {
   /** The returned promise never rejects. */
   #track(work: Promise<unknown>): Promise<unknown> {
     const settled = work.catch((error: unknown) => {
-      if (!this.wait.signal.aborted) this.trouble ??= error instanceof ClusterError ? error.message : String(error);
+      if (!this.wait.signal.aborted) this.problem ??= error instanceof ClusterError ? error.message : String(error);
     });
     this.#running.push(settled);
     return settled;

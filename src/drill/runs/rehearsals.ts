@@ -107,7 +107,7 @@ export class Rehearsals {
         untilOverdue(recorded, injection, { ...limits, clock: this.#clock }, ended);
       const { end, output, outputFile, hasOwnCluster, ...times } = await this.#test(run, overdue);
       // The fault's last steps may still be under way, but they have come too late.
-      const outcome = injection?.outcome() ?? { hit: null, trouble: null, remarks: [] };
+      const outcome = injection?.outcome() ?? { hit: null, problem: null, remarks: [] };
       const findings = cluster.findings();
       const calls = recorded.record.calls();
       await finish();

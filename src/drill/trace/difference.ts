@@ -139,7 +139,7 @@ function talliesOf(run: Run, namings: Namings, usualCopies: (message: string) =>
       : labelOf(namings.group, textIn(request, 'groupId'));
     return action === 'joined' ? who : `${action === 'refused' ? name : run.label(name)} ${who}`;
   };
-  return [...writesIn(run, usualCopies), ...readsIn(run.recording), ...troublesIn(run.recording)]
+  return [...writesIn(run, usualCopies), ...readsIn(run.recording), ...problemsIn(run.recording)]
     .filter(({ amount }) => amount > 0)
     .sort((one, other) => momentOf(one.request) - momentOf(other.request))
     .map((count) => {
@@ -189,7 +189,7 @@ function* readsIn({ requests }: Recording): Generator<Count> {
 }
 
 /** Yields the errors of a run, except those that the fault itself injected. */
-function* troublesIn({ requests }: Recording): Generator<Count> {
+function* problemsIn({ requests }: Recording): Generator<Count> {
   for (const request of requests) {
     const { api, fault, closed } = request;
     const error = errorOf(request);

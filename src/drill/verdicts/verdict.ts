@@ -22,7 +22,7 @@ export interface Trial {
   /** Null: the fault did not strike. */
   readonly hit: Hit | null;
   /** Why the fault could not be completed. */
-  readonly trouble: string | null;
+  readonly problem: string | null;
 }
 
 export interface Background {
@@ -88,10 +88,10 @@ export function descriptionOf({ fault, place }: Step, outageMs: number): string 
   return `${sentence} That was at ${place.moment === 'last' ? 'the last' : 'a middle'} message.`;
 }
 
-function outcomeOf({ fault }: Step, { end, hit, trouble, recording }: Trial): DrillOutcome {
+function outcomeOf({ fault }: Step, { end, hit, problem, recording }: Trial): DrillOutcome {
   if (hit === null || hit.at > recording.endedAt) return 'not-reached';
   if (end !== 'passed') return end;
-  if (trouble !== null) return 'not-reached';
+  if (problem !== null) return 'not-reached';
   return fault.hasRecovered({ ...recording, hit }) ? 'passed' : 'ended-before-recovery';
 }
 
@@ -105,8 +105,8 @@ function remedyIn(evidence: readonly Evidence[]): string | null {
   return evidence.find(({ kind, remedy }) => kind === evidence[0]?.kind && remedy !== undefined)?.remedy ?? null;
 }
 
-function whyNotReached({ end, trouble }: Trial): string {
-  if (trouble !== null) return `The fault could not be injected: ${asSentence(trouble)}`;
+function whyNotReached({ end, problem }: Trial): string {
+  if (problem !== null) return `The fault could not be injected: ${asSentence(problem)}`;
   if (end === 'passed') return 'The request that it waited for did not come in this run.';
   return `The test ${end === 'failed' ? 'failed' : 'timed out'} before the fault: it is flaky, or an earlier run has left something behind.`;
 }

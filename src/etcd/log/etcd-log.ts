@@ -24,8 +24,8 @@ import { Outbox, type EtcdLogEffect } from './outbox.js';
 import { ReadBarrier, type BarredBatch } from './read-barrier.js';
 import { SnapshotSaving } from './snapshot-saving.js';
 import { StoreDelivery } from './store-delivery.js';
-import { Trouble } from './trouble.js';
-import { Upkeep } from './upkeep.js';
+import { FailureTracker } from './failure-tracker.js';
+import { Maintenance } from './maintenance.js';
 
 export class EtcdLog {
   readonly #config: EtcdLogConfig;
@@ -39,8 +39,8 @@ export class EtcdLog {
   readonly #saving: SnapshotSaving;
   readonly #joining: Joining;
   readonly #following: Following;
-  readonly #upkeep: Upkeep;
-  readonly #trouble: Trouble;
+  readonly #maintenance: Maintenance;
+  readonly #failureTracker: FailureTracker;
   readonly #leadership: LeadershipEvents;
   #now = 0;
   #joined = false;
@@ -55,23 +55,30 @@ export class EtcdLog {
     this.#tail = new LogTail({
       taken: (batch) => {
         this.#delivery.addBatch(batch);
-        this.#upkeep.grew(batch.data.length);
+        this.#maintenance.grew(batch.data.length);
       },
       newTerm: () => this.#calls.refuseAll(),
     });
     const tail = this.#tail;
     this.#leadership = new LeadershipEvents(outbox, this.#delivery);
-    this.#trouble = new Trouble({ outbox, now, random });
+    this.#failureTracker = new FailureTracker({ outbox, now, random });
     this.#appender = new Appender({ ...config, outbox, tail, now, random, failed });
     this.#calls = new CallForwarding({ writer, outbox, failed });
-    this.#upkeep = new Upkeep({ outbox, now });
+    this.#maintenance = new Maintenance({ outbox, now });
     this.#controller = new ControllerTerm({ writer, controllerTimeoutMs, outbox, now, random, failed });
     this.#barrier = new ReadBarrier({
       outbox,
       failed,
       confirmed: (batches, head) => this.#confirm(batches, head),
     });
-    this.#saving = new SnapshotSaving({ writer, outbox, trailingEntries, failed, tail, upkeep: this.#upkeep });
+    this.#saving = new SnapshotSaving({
+      writer,
+      outbox,
+      trailingEntries,
+      failed,
+      tail,
+      maintenance: this.#maintenance,
+    });
     this.#joining = new Joining({
       outbox,
       tail,
@@ -81,8 +88,8 @@ export class EtcdLog {
     });
     const controller = this.#controller;
     const calls = this.#calls;
-    const upkeep = this.#upkeep;
-    this.#following = new Following({ writer, outbox, tail, controller, calls, upkeep, failed });
+    const maintenance = this.#maintenance;
+    this.#following = new Following({ writer, outbox, tail, controller, calls, maintenance, failed });
     this.#joining.begin();
   }
 
@@ -102,15 +109,16 @@ export class EtcdLog {
 
   /** When to call `step` with `wake` if nothing happens before. */
   nextWakeUp(): number {
-    if (!this.#joined) return this.#trouble.nextDueAt;
+    if (!this.#joined) return this.#failureTracker.nextDueAt;
     // Everything else that is due must wait too.
-    if (this.#trouble.pausesWrites) return Math.min(this.#trouble.nextDueAt, this.#upkeep.nextDueAt());
+    if (this.#failureTracker.pausesWrites)
+      return Math.min(this.#failureTracker.nextDueAt, this.#maintenance.nextDueAt());
     const { head } = this.#tail;
     return Math.min(
-      this.#trouble.nextDueAt,
+      this.#failureTracker.nextDueAt,
       this.#appender.nextDueAt(),
       this.#appender.claiming ? Number.POSITIVE_INFINITY : this.#controller.nextDueAt(head),
-      this.#upkeep.nextDueAt(),
+      this.#maintenance.nextDueAt(),
     );
   }
 
@@ -122,7 +130,7 @@ export class EtcdLog {
       head,
       controller: this.#controller.leaderIn(head),
       snapshotIndex: this.#saving.record?.index ?? 0,
-      problem: this.#trouble.problem,
+      problem: this.#failureTracker.problem,
     };
   }
 
@@ -137,7 +145,7 @@ export class EtcdLog {
         this.#takeFromStore(input.message);
         return;
       case 'answered':
-        this.#upkeep.sawRevision(input.result.revision);
+        this.#maintenance.sawRevision(input.result.revision);
         this.#outbox.takeWaiting(input.id)?.answered(input.result);
         return;
       case 'failed':
@@ -162,7 +170,7 @@ export class EtcdLog {
       else this.#outbox.toHost({ kind: 'readsRefused', batches: [message.batch.id] });
     } else if (this.#leadership.isOpen(message.admission)) {
       this.#appender.propose(message.payloads, null);
-    } else if (this.#trouble.pausesWrites) this.#trouble.refuse(message.payloads);
+    } else if (this.#failureTracker.pausesWrites) this.#failureTracker.refuse(message.payloads);
   }
 
   #takeFromStore(message: StoreToEngine | AnsweredReads): void {
@@ -197,7 +205,7 @@ export class EtcdLog {
 
   #join({ revision, controller, snapshot, calls }: JoinedLog): void {
     this.#joined = true;
-    this.#trouble.over();
+    this.#failureTracker.over();
     this.#saving.update(snapshot);
     this.#controller.joined(controller);
     this.#outbox.watch(revision + 1);
@@ -207,7 +215,7 @@ export class EtcdLog {
   }
 
   #confirm(batches: readonly BarredBatch[], head: Head): void {
-    this.#upkeep.sawHead(head.index, this.#tail.head);
+    this.#maintenance.sawHead(head.index, this.#tail.head);
     for (const { batch, toController } of batches) {
       const isHere = this.#controller.leads(head);
       if (!toController || isHere) this.#outbox.toStore({ kind: 'reads', index: head.index, batch });
@@ -218,29 +226,29 @@ export class EtcdLog {
   /** Runs after every input, and does whatever has become possible or due. */
   #settle(): void {
     if (!this.#joined) {
-      if (this.#trouble.takeRetry()) this.#joining.begin();
+      if (this.#failureTracker.takeRetry()) this.#joining.begin();
       this.#joining.flush();
     }
     if (this.#joined) {
       const { head } = this.#tail;
       if (!this.#delivery.hasRoom) this.#rejoin('the metadata-store is behind');
-      else if (this.#upkeep.isBehind(head)) this.#rejoin('the watch is behind');
+      else if (this.#maintenance.isBehind(head)) this.#rejoin('the watch is behind');
       else this.#perform(head);
     }
     const { term } = this.#tail.head;
     const answers = this.#joined && term > 0;
-    const takes = answers && !this.#trouble.pausesWrites;
-    if (takes && this.#leadership.open()) this.#trouble.over();
+    const takes = answers && !this.#failureTracker.pausesWrites;
+    if (takes && this.#leadership.open()) this.#failureTracker.over();
     this.#leadership.send({ answers, leads: this.#leads(), term });
     this.#delivery.flush();
   }
 
   #perform(head: Head): void {
     // Compact even while writes are paused, since a full etcd needs it.
-    this.#upkeep.compactIfDue();
-    this.#barrier.flush(this.#trouble.pausesWrites);
-    if (this.#trouble.pausesWrites) {
-      this.#trouble.refuse(packPayloads(this.#appender.takeQueued()));
+    this.#maintenance.compactIfDue();
+    this.#barrier.flush(this.#failureTracker.pausesWrites);
+    if (this.#failureTracker.pausesWrites) {
+      this.#failureTracker.refuse(packPayloads(this.#appender.takeQueued()));
       return;
     }
     if (this.#controller.claimIsDue(head) && !this.#appender.claiming) {
@@ -255,7 +263,7 @@ export class EtcdLog {
   // ------------------------------------------------------------ failures
 
   #fail(failure: KvFailure): void {
-    this.#trouble.report(failure);
+    this.#failureTracker.report(failure);
     if (this.#joined && (failure.kind === 'noSpace' || failure.kind === 'refused')) this.#pauseWrites(failure.message);
     else this.#rejoin(failure.message);
   }
@@ -263,7 +271,7 @@ export class EtcdLog {
   /** Pauses writes. Reads continue. */
   #pauseWrites(reason: string): void {
     this.#outbox.add({ kind: 'log', level: 'warn', text: 'etcd refuses writes', fields: { reason } });
-    this.#trouble.pauseWrites();
+    this.#failureTracker.pauseWrites();
     this.#leadership.close();
     this.#calls.refuseAll();
     this.#saving.update(this.#saving.record);
@@ -281,6 +289,6 @@ export class EtcdLog {
     this.#calls.refuseAll();
     this.#saving.update(this.#saving.record);
     this.#joining.stop();
-    this.#trouble.retryLater();
+    this.#failureTracker.retryLater();
   }
 }

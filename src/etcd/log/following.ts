@@ -5,7 +5,7 @@ import type { KeyChange, KeyValue, KvFailure } from './kv.js';
 import { answersKey, decodeBatch, keys, readLogKey } from './layout.js';
 import type { LogTail } from './log-tail.js';
 import type { Outbox } from './outbox.js';
-import type { Upkeep } from './upkeep.js';
+import type { Maintenance } from './maintenance.js';
 
 export interface FollowingOptions {
   readonly writer: string;
@@ -13,7 +13,7 @@ export interface FollowingOptions {
   readonly tail: LogTail;
   readonly controller: ControllerTerm;
   readonly calls: CallForwarding;
-  readonly upkeep: Upkeep;
+  readonly maintenance: Maintenance;
   readonly failed: (failure: KvFailure) => void;
 }
 
@@ -42,13 +42,13 @@ export class Following {
 
   /** Calls from other processes, if the controller runs here. */
   takeCalls(stored: readonly KeyValue[]): void {
-    const { outbox, tail, controller, calls, upkeep } = this.#options;
+    const { outbox, tail, controller, calls, maintenance } = this.#options;
     const { head } = tail;
     if (!controller.leads(head)) return;
     for (const each of stored) {
       const call = calls.takeCall(each);
       if (call === null) continue;
-      upkeep.sawHead(call.index, head);
+      maintenance.sawHead(call.index, head);
       outbox.toStore({ kind: 'forwardedReads', index: Math.max(call.index, head.index), batch: call.batch });
     }
   }

@@ -10,7 +10,7 @@ import type { SnapshotRecord } from './layout.js';
 import { afterAll, chunkKey, chunksFrom, decodeSnapshotRecord, encodeSnapshotRecord, keys, logKey } from './layout.js';
 import type { LogTail } from './log-tail.js';
 import type { Outbox } from './outbox.js';
-import type { Upkeep } from './upkeep.js';
+import type { Maintenance } from './maintenance.js';
 
 const CHUNK_BYTES = 512 * 1024;
 /** The store expects the name of a reader. */
@@ -32,7 +32,7 @@ export interface SnapshotSavingOptions {
   /** The number of entries kept before a snapshot's index for slow readers. */
   readonly trailingEntries: number;
   readonly tail: LogTail;
-  readonly upkeep: Upkeep;
+  readonly maintenance: Maintenance;
   readonly failed: (failure: KvFailure) => void;
 }
 
@@ -83,11 +83,11 @@ export class SnapshotSaving {
       if (isLater) this.#readNext(saving);
       return;
     }
-    const { outbox, upkeep, failed } = this.#options;
+    const { outbox, maintenance, failed } = this.#options;
     const chunk = put(chunkKey(saving, saving.chunks), bytes);
     saving.chunks += 1;
     saving.bytes += bytes.length;
-    upkeep.grew(bytes.length);
+    maintenance.grew(bytes.length);
     outbox.request(unconditional(chunk), {
       answered: () => {
         if (this.#saving !== saving) return;

@@ -6,7 +6,7 @@ import type { ClusterError } from '../../errors/errors.js';
 import type { EtcdAccess } from '../etcd-access.js';
 import { EtcdClient } from '../etcd-client.js';
 import type { KvFailure, Txn, TxnResult } from '../log/kv.js';
-import { errorOf } from '../log/trouble.js';
+import { errorOf } from '../log/failure-tracker.js';
 
 export interface EtcdKeys {
   readonly prefix: string;

@@ -51,7 +51,7 @@ export class Network implements Transport {
   /** The server that responded to the last request that any broker could handle. */
   #preferred: string | null = null;
   /** Why the last request got no response. */
-  #trouble = '';
+  #problem = '';
   #exchanges = 0;
   readonly #queue: (() => void)[] = [];
 
@@ -127,7 +127,7 @@ export class Network implements Transport {
     } catch (error) {
       connection?.close();
       if (broker === null) this.#preferred = null;
-      this.#trouble = messageOf(error);
+      this.#problem = messageOf(error);
       throw error;
     }
   }
@@ -145,8 +145,8 @@ export class Network implements Transport {
     wait.lastMs = nowMs;
     this.#waits.set(reason, wait);
     if (nowMs - wait.beganMs > LONGEST_WAIT_MS) {
-      const trouble = this.#trouble === '' ? '' : ` (${this.#trouble})`;
-      throw new KafkaError('REQUEST_TIMED_OUT', `Timed out after ${LONGEST_WAIT_MS} ms: ${reason}${trouble}.`);
+      const problem = this.#problem === '' ? '' : ` (${this.#problem})`;
+      throw new KafkaError('REQUEST_TIMED_OUT', `Timed out after ${LONGEST_WAIT_MS} ms: ${reason}${problem}.`);
     }
     await sleep(BETWEEN_ATTEMPTS_MS, undefined, { signal: this.#options.signal });
   }

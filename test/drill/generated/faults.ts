@@ -71,7 +71,7 @@ async function runTest(scene: WatchedTest, hasFault: boolean): Promise<Run> {
     await scene.begin();
     await scene.start();
     await scene.send(WAVES[0]);
-    await scene.until(() => scene.isDone() || isOver() || troubleAt(ledger) < Infinity);
+    await scene.until(() => scene.isDone() || isOver() || problemAt(ledger) < Infinity);
     await scene.send(WAVES[1]);
     await scene.until(() => scene.isDone() || isOver());
     results = fulfilledBy(await scene.read());
@@ -88,13 +88,13 @@ async function runTest(scene: WatchedTest, hasFault: boolean): Promise<Run> {
   return { test: scene, ledger, hasPassed, end };
 }
 
-function troubleAt(ledger: Ledger): number {
+function problemAt(ledger: Ledger): number {
   const isWork = (name: string) => name === 'produce' || name === 'offsetCommit';
   return ledger.acts.find(({ name, error }) => isWork(name) && error !== null)?.ended ?? Infinity;
 }
 
 function givesUp({ plan, ledger }: WatchedTest): boolean {
   const progress = ledger.all('produce', { error: null }).at(-1)?.began ?? 0;
-  const hastyAt = plan.isHasty ? troubleAt(ledger) + GIVES_UP_MS.hasty : Infinity;
+  const hastyAt = plan.isHasty ? problemAt(ledger) + GIVES_UP_MS.hasty : Infinity;
   return Date.now() > Math.min(hastyAt, progress + GIVES_UP_MS.patient);
 }

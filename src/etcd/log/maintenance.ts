@@ -18,13 +18,13 @@ const COMPACTION_INTERVAL_BYTES = 64 * 1024 * 1024;
 const FIRST_REVISION = 1;
 const MAX_BEHIND_MS = 1_000;
 
-export interface UpkeepOptions {
+export interface MaintenanceOptions {
   readonly outbox: Outbox;
   readonly now: () => number;
 }
 
-export class Upkeep {
-  readonly #options: UpkeepOptions;
+export class Maintenance {
+  readonly #options: MaintenanceOptions;
   #revision = 0;
   /** The revision at the start of the previous interval. */
   #oldRevision = FIRST_REVISION;
@@ -33,7 +33,7 @@ export class Upkeep {
   #grownBytes = 0;
   #behind: { readonly index: number; readonly since: number } | null = null;
 
-  constructor(options: UpkeepOptions) {
+  constructor(options: MaintenanceOptions) {
     this.#options = options;
   }
 

@@ -12,20 +12,20 @@ const LONGEST_RETRY_MS = 1_000;
 /** Refused writes are repeated after this time, since etcd may have more space by then, or this user more rights. */
 const REFUSED_PAUSE_MS = 1_000;
 
-export interface TroubleOptions {
+export interface FailureTrackerOptions {
   readonly outbox: Outbox;
   readonly now: () => number;
   readonly random: () => number;
 }
 
-export class Trouble {
-  readonly #options: TroubleOptions;
+export class FailureTracker {
+  readonly #options: FailureTrackerOptions;
   #problem: ErrorValue | null = null;
   #attempts = 0;
   #retryAt = Number.POSITIVE_INFINITY;
   #pausedUntil = 0;
 
-  constructor(options: TroubleOptions) {
+  constructor(options: FailureTrackerOptions) {
     this.#options = options;
   }
 
