@@ -34,7 +34,7 @@ import { Replica } from './replication/replica.js';
 import { ReplicationThrottle } from './replication/replication-throttle.js';
 import { UnprovenLeaders, type IsrChange } from './replication/unproven-leaders.js';
 import type { BrokerOptions, BrokerShell } from './shell.js';
-import { Sightings } from './findings/sightings.js';
+import { Observations } from './findings/observations.js';
 import { brokerSetting } from './settings/catalog.js';
 import { SettingsInForce } from './settings/in-force.js';
 import { TopicDefaults } from './settings/topic-defaults.js';
@@ -87,7 +87,7 @@ export class Broker {
   readonly waits = new EagerWaits(this);
   readonly quotas = new ClientQuotas();
   readonly findings = new Findings();
-  readonly sightings = new Sightings(this);
+  readonly observations = new Observations(this);
   readonly activityTracker: ActivityTracker;
   readonly fetchSessions: FetchSessions;
   readonly formerTopics = new FormerTopics();

@@ -71,7 +71,7 @@ export class ControlledBroker implements BrokerQuestions {
     broker.deadlines.guard = (callback) => guard.bind(callback);
     broker.findings.onNew = (finding) => notify({ kind: 'finding', finding });
     broker.findings.onExemption = notify;
-    broker.sightings.onNew = notify;
+    broker.observations.onNew = notify;
     this.broker = broker;
     this.#shell = shell;
     this.#copies = new CopyRecords(broker);
@@ -153,8 +153,8 @@ export class ControlledBroker implements BrokerQuestions {
   }
 
   #resetCounters(): void {
-    const { traffic, quotas, findings, sightings } = this.broker;
-    for (const part of [traffic, quotas, findings, sightings, this.connections]) part.reset();
+    const { traffic, quotas, findings, observations } = this.broker;
+    for (const part of [traffic, quotas, findings, observations, this.connections]) part.reset();
   }
 
   // ------------------------------------------------------------ other calls of the host

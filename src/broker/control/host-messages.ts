@@ -20,7 +20,7 @@ import type { LogEnds, Written } from './written-since.js';
 import type { ClientNotice } from '../clients/client-notices.js';
 import type { Exemption, Finding } from '../findings/findings.js';
 import type { GivenReason } from '../findings/given-reasons.js';
-import type { Sighting } from '../findings/sightings.js';
+import type { Observation } from '../findings/observations.js';
 import type { BrokerSnapshot } from './broker-snapshot.js';
 
 /** The broker's ports to a new incarnation of a Raft node. */
@@ -87,7 +87,7 @@ export type BrokerNotice =
   | ClientNotice
   | { readonly kind: 'finding'; readonly finding: Finding }
   | Exemption
-  | Sighting
+  | Observation
   | GivenReason
   | ChangedTopicDefaults
   | FaultNotice;

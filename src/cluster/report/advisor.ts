@@ -9,8 +9,8 @@ import {
   type SeenGeneration,
   type SeenKeys,
   type SeenWrite,
-  type Sighting,
-} from '../../broker/findings/sightings.js';
+  type Observation,
+} from '../../broker/findings/observations.js';
 import type { DisturbedRequests } from '../faults/disturbed-requests.js';
 
 const MANY_PRODUCERS = 10;
@@ -56,12 +56,12 @@ export class Advisor {
     if (disturbed !== undefined) this.#disturbed = [...this.#disturbed, disturbed].slice(-MAX_FAULTS);
   }
 
-  see(sighting: Sighting): void {
-    if (sighting.kind === 'keys') this.#seeKeys(sighting);
-    else if (sighting.kind === 'write') this.#seeWrite(sighting);
+  see(observation: Observation): void {
+    if (observation.kind === 'keys') this.#seeKeys(observation);
+    else if (observation.kind === 'write') this.#seeWrite(observation);
     else {
-      this.#judgeSubscriptions(sighting);
-      this.#judgeRebalances(sighting);
+      this.#judgeSubscriptions(observation);
+      this.#judgeRebalances(observation);
     }
   }
 

@@ -24,7 +24,7 @@ export function noteWrite(exchange: RequestContext, acks: number, state: Partiti
   // Helpers in other processes have no client id, and open a connection for each call.
   if (clientId === null) return;
   const partitions = broker.findTopicById(state.topicId)?.info.numPartitions ?? 1;
-  broker.sightings.wrote({
+  broker.observations.wrote({
     clientId,
     unixMs: broker.shell.unixMs(),
     connection,
@@ -42,7 +42,7 @@ export function noteJoin(exchange: RequestContext, groupId: string, { generation
 /** Like `noteJoin`, for the consumer protocol, whose heartbeats do not list the other members. */
 export function noteEpoch(exchange: RequestContext, groupId: string, memberEpoch: number, done: () => void): void {
   const { broker } = exchange;
-  if (!broker.options.advice || !broker.sightings.awaits(groupId, memberEpoch)) {
+  if (!broker.options.advice || !broker.observations.awaits(groupId, memberEpoch)) {
     done();
     return;
   }
@@ -63,7 +63,7 @@ function noteGeneration(
   const { groupId, generation, members } = group;
   const subscriptions = members.map(subscriptionOf).filter((names) => names.length > 0);
   const [one = '', other] = new Set(subscriptions.map((names) => names.join(', ')));
-  broker.sightings.rebalanced({
+  broker.observations.rebalanced({
     clientId,
     unixMs: broker.shell.unixMs(),
     groupId,

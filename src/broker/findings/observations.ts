@@ -41,7 +41,7 @@ export interface SeenGeneration extends Seen {
   readonly mixed: readonly [string, string] | null;
 }
 
-export type Sighting = SeenKeys | SeenWrite | SeenGeneration;
+export type Observation = SeenKeys | SeenWrite | SeenGeneration;
 
 /** A producer that writes no more than this has written "about one message". */
 export const FEW_MESSAGES = 2;
@@ -49,7 +49,7 @@ export const MAX_KEY_BYTES = 48;
 /** Later messages of a connection to the same topic are not read, so that bulk writes keep their speed. */
 const MAX_READ_MESSAGES = 1_000;
 /** The limits on observations until the next reset. They also bound the backlog for a blocked host thread. */
-const MAX_SIGHTINGS = { keys: 20_000, write: 10_000, generation: 10_000 };
+const MAX_OBSERVATIONS = { keys: 20_000, write: 10_000, generation: 10_000 };
 
 interface Writer {
   readonly producer: string;
@@ -65,9 +65,9 @@ export interface WrittenBatch extends Seen {
   readonly partitions: number;
 }
 
-export class Sightings {
-  onNew: (sighting: Sighting) => void = () => undefined;
-  #left = { ...MAX_SIGHTINGS };
+export class Observations {
+  onNew: (observation: Observation) => void = () => undefined;
+  #left = { ...MAX_OBSERVATIONS };
   #writers = new WeakMap<object, Writer>();
   #connections = 0;
   readonly #generations = new Map<string, number>();
@@ -107,7 +107,7 @@ export class Sightings {
   }
 
   reset(): void {
-    this.#left = { ...MAX_SIGHTINGS };
+    this.#left = { ...MAX_OBSERVATIONS };
     this.#writers = new WeakMap();
     this.#generations.clear();
   }
@@ -124,10 +124,10 @@ export class Sightings {
     return writer;
   }
 
-  #post(sighting: Sighting, cost = 1): void {
-    if (this.#left[sighting.kind] <= 0) return;
-    this.#left[sighting.kind] -= cost;
-    this.onNew(sighting);
+  #post(observation: Observation, cost = 1): void {
+    if (this.#left[observation.kind] <= 0) return;
+    this.#left[observation.kind] -= cost;
+    this.onNew(observation);
   }
 }
 
