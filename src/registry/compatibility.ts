@@ -11,7 +11,7 @@ import {
 import { propertyOf, type Contract } from './contracts.js';
 import { RegistryError } from './errors.js';
 import { InvalidSchema, Undecidable } from './formats/format.js';
-import { checkFlaws, readPosted, type Posted } from './posted.js';
+import { checkValidationErrors, readPosted, type Posted } from './posted.js';
 import type { Version } from './records.js';
 import { configOf } from './settings.js';
 
@@ -28,7 +28,7 @@ export function testCompatibility(call: Call): Outcome {
   let messages: string[];
   try {
     const posted = readPosted(call);
-    checkFlaws(call, posted, true);
+    checkValidationErrors(call, posted, true);
     messages = findConflicts(call, posted, call.version === '' ? all : named);
   } catch (error) {
     if (!isVerbose || !(error instanceof InvalidSchema)) throw error;

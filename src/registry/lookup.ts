@@ -4,7 +4,7 @@ import { inAnyContext, isSet, refusesLikeConfluent, respond, versionsOf, type Ca
 import { identityOf, propertyOf, VERSION_PROPERTY, withVersion } from './contracts.js';
 import { RegistryError } from './errors.js';
 import { InvalidSchema } from './formats/format.js';
-import { checkFlaws, completed, readPosted, type Posted } from './posted.js';
+import { checkValidationErrors, completed, readPosted, type Posted } from './posted.js';
 import { showVersion } from './reading.js';
 import { hashOf, type Version } from './records.js';
 
@@ -23,7 +23,7 @@ export function lookUp(call: Call): Outcome {
     }
   });
   if (known !== undefined) return respond(showVersion(call, known));
-  checkFlaws(call, readPosted(call), false);
+  checkValidationErrors(call, readPosted(call), false);
   versionsOf(call, withDeleted);
   throw new RegistryError('SCHEMA_NOT_FOUND', 'Schema not found');
 }

@@ -3,7 +3,7 @@ import { isSet, refusesLikeConfluent, type Call } from './call.js';
 import { fullSubject } from './contexts.js';
 import { mergeMetadata, mergeRuleSets, propertyOf, VERSION_PROPERTY, withVersion, type Contract } from './contracts.js';
 import { RegistryError } from './errors.js';
-import { InvalidSchema, type Flaw, type ParsedSchema } from './formats/format.js';
+import { InvalidSchema, type ValidationError, type ParsedSchema } from './formats/format.js';
 import { MAX_SCHEMA_BYTES } from './formats/limits.js';
 import type { Reference } from './formats/parse-schema.js';
 import { readContent, type SchemaContent } from './records.js';
@@ -51,7 +51,7 @@ export function readPosted(call: Call, { inherits = false } = {}): Posted {
 
 /** The normalized text can lack a flaw of the posted one, such as an invalid default. */
 function needsNewParse(parsed: ParsedSchema, normalized: string): boolean {
-  return normalized !== parsed.canonical && parsed.findFlaws().length === 0;
+  return normalized !== parsed.canonical && parsed.findValidationErrors().length === 0;
 }
 
 function normalizes(call: Call): boolean {
@@ -95,18 +95,18 @@ export function completed(call: Call, posted: Posted, version?: { number: number
 }
 
 /** Throws for a flaw that the subject does not take. `isNew` false: it is only looked up, or imported. */
-export function checkFlaws(call: Call, { parsed, references }: Posted, isNew: boolean): void {
+export function checkValidationErrors(call: Call, { parsed, references }: Posted, isNew: boolean): void {
   const config = configOf(call);
   const validates = isNew && (config['validateNewSchemas'] ?? call.validateNewSchemas) !== false;
   const deleted = references
     .filter(
       ({ subject, version }) => call.state.find({ subject: fullSubject(subject, call.subject), version })?.deleted,
     )
-    .map(({ name }): Flaw => ({
+    .map(({ name }): ValidationError => ({
       refused: 'validation',
       reason: `its reference ${name} needs a version that is deleted`,
     }));
-  for (const { refused, reason } of [...deleted, ...parsed.findFlaws()]) {
+  for (const { refused, reason } of [...deleted, ...parsed.findValidationErrors()]) {
     const isRefused = { always: true, validation: validates, fields: isNew && config['validateFields'] === true };
     const action = `took a schema that Confluent's refuses: ${reason}`;
     if (refused === 'strict' ? refusesLikeConfluent(call, 'invalid-schema', action) : isRefused[refused])

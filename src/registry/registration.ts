@@ -5,7 +5,7 @@ import { contextOf, DEFAULT_CONTEXT } from './contexts.js';
 import { RegistryError } from './errors.js';
 import { InvalidSchema } from './formats/format.js';
 import { findSame } from './lookup.js';
-import { checkFlaws, completed, readPosted, type Posted } from './posted.js';
+import { checkValidationErrors, completed, readPosted, type Posted } from './posted.js';
 import { showVersion } from './reading.js';
 import {
   guidOf,
@@ -43,7 +43,7 @@ export function register(call: Call): Outcome {
   const known = findKnown(call, given, posted, wishes);
   if (known !== undefined && !refusesRepetition(call, wishes)) return respond(showRegistered(call, known));
   checkMode(call, wishes.id !== null);
-  checkFlaws(call, posted, !isImporting(call));
+  checkValidationErrors(call, posted, !isImporting(call));
   const { parsed: _parsed, asSent: _asSent, ...content } = posted;
   const version = chooseVersion(call, wishes.version, next);
   const stored: Version = {

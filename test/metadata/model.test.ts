@@ -13,7 +13,7 @@ import { createTester, encodeJson } from './metadata-tester.js';
 import { codesIn, modelAnswerOf } from './model-answer.js';
 import type { AnyOperation } from './naive-model.js';
 import { NaiveMetadata } from './naive-model.js';
-import { placedIn } from './placement/flaws.js';
+import { placedIn } from './placement/defects.js';
 
 const test = suite('metadata: model');
 

@@ -4,7 +4,7 @@
  */
 import type { BrokerInfo } from '../../src/metadata/model.js';
 import type { OperationData } from '../../src/metadata/operations.js';
-import { flawOf } from './placement/flaws.js';
+import { defectOf } from './placement/defects.js';
 import { require } from './refusal.js';
 
 /** `partitions` counts the new ones, which follow those that the topic has. */
@@ -51,6 +51,6 @@ function distinct(alive: readonly number[], usable: readonly BrokerInfo[], facto
  * refusal.
  */
 function requireWellPlaced(replicas: readonly number[], factor: number, usable: readonly BrokerInfo[]): void {
-  const flaw = flawOf(replicas, factor, usable);
-  if (flaw !== undefined) throw new Error(`replicas [${replicas.join()}]: ${flaw}`);
+  const defect = defectOf(replicas, factor, usable);
+  if (defect !== undefined) throw new Error(`replicas [${replicas.join()}]: ${defect}`);
 }

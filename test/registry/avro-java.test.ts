@@ -145,7 +145,7 @@ function pairOf(seed: number): string[] {
 function judge(pair: readonly string[]): string {
   try {
     const [reader, writer] = pair.map((schema) => parseAvro({ schema, references: [], resolved: new Map() }));
-    if ([reader, writer].some((schema) => schema?.findFlaws().length !== 0)) return 'INVALID';
+    if ([reader, writer].some((schema) => schema?.findValidationErrors().length !== 0)) return 'INVALID';
     const isCompatible = writer !== undefined && reader?.findIncompatibilities(writer).length === 0;
     return `${isCompatible ? '' : 'IN'}COMPATIBLE ${reader?.canonical}`;
   } catch (error) {

@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parseAvro } from '../../src/registry/formats/avro/parse.js';
 import type { ParsedSchema } from '../../src/registry/formats/format.js';
-import { flawOf, sourceOf } from './format-checks.js';
+import { validationErrorOf, sourceOf } from './format-checks.js';
 import { Api } from './pure-api.js';
 
 const test = suite('Avro texts');
@@ -30,7 +30,7 @@ test('comments, later definitions and empty lists are read', () => {
     { type: 'enum', name: 'E', symbols: ['constructor'] },
   ])
     assert.is(
-      flawOf(() => parse(schema)),
+      validationErrorOf(() => parse(schema)),
       '',
     );
 });
@@ -38,9 +38,12 @@ test('comments, later definitions and empty lists are read', () => {
 test('a type may be defined again with the same content', () => {
   const trace = (type: string, more = {}): object => record('Trace', [type, ['null', 'Trace']], more);
   const union = (second: object) => () => parse(['A', 'B'], record('A', [trace('int')]), record('B', [second]));
-  assert.is(flawOf(union(trace('int', { doc: 'Other', aliases: ['Span'] }))), '');
-  assert.is(flawOf(union(trace('long'))), 'always: the type Trace has two different definitions');
-  assert.is(flawOf(union(trace('int', { owner: 'me' }))), 'always: the type Trace has two different definitions');
+  assert.is(validationErrorOf(union(trace('int', { doc: 'Other', aliases: ['Span'] }))), '');
+  assert.is(validationErrorOf(union(trace('long'))), 'always: the type Trace has two different definitions');
+  assert.is(
+    validationErrorOf(union(trace('int', { owner: 'me' }))),
+    'always: the type Trace has two different definitions',
+  );
 });
 
 test('the stored text names the outermost type of a reference, and repeats an inner one', () => {
@@ -48,7 +51,7 @@ test('the stored text names the outermost type of a reference, and repeats an in
   const schema = parse(record('R', ['Inner', 'Outer']), record('Outer', [inner]));
   assert.is(schema.canonical, textOf(record('R', [inner, 'Outer'])));
   assert.is(
-    flawOf(() => parse(schema.canonical, record('Outer', [inner]))),
+    validationErrorOf(() => parse(schema.canonical, record('Outer', [inner]))),
     '',
   );
 });
@@ -121,7 +124,7 @@ test('a flaw says when it is refused, and does not prevent decoding', () => {
   ];
   for (const [schema, expected] of cases) {
     assert.match(
-      flawOf(() => parse(schema)),
+      validationErrorOf(() => parse(schema)),
       expected,
     );
     assert.not.throws(() => parse(schema).decode(Uint8Array.of(2)));
@@ -140,7 +143,7 @@ test('what cannot be read is refused at once', () => {
   ];
   for (const [schema, expected] of cases)
     assert.match(
-      flawOf(() => parse(schema)),
+      validationErrorOf(() => parse(schema)),
       new RegExp(`^unreadable: .*${expected.source}`),
     );
 });

@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { decodedJson, parseJson } from '../../src/text/exact-json.js';
 import { parseAvro } from '../../src/registry/formats/avro/parse.js';
 import { UnfitData, type ParsedSchema } from '../../src/registry/formats/format.js';
-import { flawOf } from './format-checks.js';
+import { validationErrorOf } from './format-checks.js';
 
 const parse = (schema: unknown): ParsedSchema =>
   parseAvro({
@@ -108,12 +108,12 @@ test('names from strangers change no prototype, and run no code', () => {
   assert.is(JSON.stringify(schema.decode(schema.encode(value))), JSON.stringify(value));
   for (const wrong of [record({ 'a;throw 1': 'int' }), record({}, 'R(){}')])
     assert.match(
-      flawOf(() => parse(wrong)),
+      validationErrorOf(() => parse(wrong)),
       /^always: the name/,
     );
   for (const wrong of ['"constructor"', { type: 'toString' }, '1'])
     assert.match(
-      flawOf(() => parse(wrong)),
+      validationErrorOf(() => parse(wrong)),
       /^unreadable/,
     );
 });

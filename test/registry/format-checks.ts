@@ -18,10 +18,10 @@ export function assertRefused(act: () => unknown, kind: new () => Error, message
 }
 
 /** Such as "strict: the reason" for the first flaw, "unreadable: the reason", or "" for none. */
-export function flawOf(parse: () => ParsedSchema): string {
+export function validationErrorOf(parse: () => ParsedSchema): string {
   try {
-    const [flaw] = parse().findFlaws();
-    return flaw === undefined ? '' : `${flaw.refused}: ${flaw.reason}`;
+    const [validationError] = parse().findValidationErrors();
+    return validationError === undefined ? '' : `${validationError.refused}: ${validationError.reason}`;
   } catch (error) {
     if (error instanceof InvalidSchema) return `unreadable: ${error.message}`;
     throw error;

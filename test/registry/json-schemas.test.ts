@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { UnfitData, type ParsedSchema } from '../../src/registry/formats/format.js';
 import { parseJsonSchema } from '../../src/registry/formats/json/parse.js';
-import { assertRefused, flawOf, sourceOf } from './format-checks.js';
+import { assertRefused, validationErrorOf, sourceOf } from './format-checks.js';
 
 const test = suite('JSON Schemas');
 const DRAFT_4 = { $schema: 'http://json-schema.org/draft-04/schema#' };
@@ -99,7 +99,7 @@ test('what is not a valid schema is refused with its place', () => {
   ];
   for (const [schema, message] of cases)
     assert.match(
-      flawOf(() => parse(schema, { 'a.json': {} })),
+      validationErrorOf(() => parse(schema, { 'a.json': {} })),
       message,
     );
 });
@@ -119,7 +119,7 @@ test('what Confluent takes in spite of its draft has no flaw', () => {
   ];
   for (const schema of cases)
     assert.is(
-      flawOf(() => parse(schema)),
+      validationErrorOf(() => parse(schema)),
       '',
     );
   assertRefused(() => parse(circle).encode(1), UnfitData, /cannot be checked/);

@@ -1,7 +1,7 @@
 /** Which Protobuf files Confluent's registry takes, and how it stores them. The expectations are its responses. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Flaw, ParsedSchema } from '../../src/registry/formats/format.js';
+import type { ValidationError, ParsedSchema } from '../../src/registry/formats/format.js';
 import { parseProtobuf } from '../../src/registry/formats/protobuf/parse.js';
 import { repeat, sourceOf } from './format-checks.js';
 import { EDITION, SHOP } from './protobuf-samples.js';
@@ -11,13 +11,13 @@ const parse = (text: string, files?: Record<string, string>): ParsedSchema => pa
 const file = (text: string): string => `syntax = "proto3"; ${text}`;
 const message = (members: string): string => file(`message A { ${members} }`);
 const inOneLine = (text: string): string => text.replace(/\s+/g, ' ').trim();
-const flawsOf = (schema: ParsedSchema): string =>
+const validationErrorsOf = (schema: ParsedSchema): string =>
   schema
-    .findFlaws()
+    .findValidationErrors()
     .map(({ refused }) => refused)
     .join();
 
-const FLAWED: Record<Exclude<Flaw['refused'], 'validation'>, [string, RegExp][]> = {
+const FLAWED: Record<Exclude<ValidationError['refused'], 'validation'>, [string, RegExp][]> = {
   always: [
     [' ', /empty/],
     [message('B b = 1;'), /type "B" of A.b is not declared/],
@@ -58,7 +58,7 @@ const FLAWED: Record<Exclude<Flaw['refused'], 'validation'>, [string, RegExp][]>
 test('a flawed file is read, and says when it is refused', () => {
   for (const [refused, cases] of Object.entries(FLAWED)) {
     for (const [text, reason] of cases) {
-      const [first] = parse(text).findFlaws();
+      const [first] = parse(text).findValidationErrors();
       assert.is(first?.refused, refused, text);
       assert.match(first?.reason ?? '', reason);
     }
@@ -74,7 +74,7 @@ test('a file needs neither the imports that no field uses, nor the names that pr
     message('oneof o {} enum E { X = 0; } enum F { X = 0; }'),
     message(repeat(5_000, (index) => `bool f${index} = ${index + 1};`)),
   ];
-  for (const text of texts) assert.is(flawsOf(parse(text)), '', text.slice(0, 200));
+  for (const text of texts) assert.is(validationErrorsOf(parse(text)), '', text.slice(0, 200));
 });
 
 test('a file sees the types of all references, also in circles and where two declare the same', () => {
@@ -83,8 +83,8 @@ test('a file sees the types of all references, also in circles and where two dec
     b: file('import "a"; message Two { One one = 1; } message Both {}'),
   };
   const user = (imports: string): ParsedSchema => parse(file(`${imports} message A { One x = 1; Both y = 2; }`), files);
-  assert.is(flawsOf(user('import "a"; import "b";')), '');
-  assert.is(flawsOf(user('import "b";')), 'fields');
+  assert.is(validationErrorsOf(user('import "a"; import "b";')), '');
+  assert.is(validationErrorsOf(user('import "b";')), 'fields');
   const value = { x: { two: { one: {} } }, y: {} };
   assert.equal(user('').decode(user('').encode(value)), value);
 });

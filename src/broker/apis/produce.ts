@@ -129,14 +129,14 @@ function findErrorOfAll(exchange: ProduceExchange): ErrorNumber | null {
   for (const topic of request.topicData) {
     for (const { index, records } of topic.partitionData) {
       const isKnown = !isUnknownPartition(findLeaderReplicaIn(exchange, topic, index));
-      const errorCode = findFatalFlaw(records ?? NOTHING, isKnown, header.version);
+      const errorCode = findFatalError(records ?? NOTHING, isKnown, header.version);
       if (errorCode !== null) return errorCode;
     }
   }
   return null;
 }
 
-function findFatalFlaw(records: Uint8Array, isKnownPartition: boolean, version: number): ErrorNumber | null {
+function findFatalError(records: Uint8Array, isKnownPartition: boolean, version: number): ErrorNumber | null {
   if (sizeOfBatch(records, 0) === 'corrupt') return ErrorCode.CORRUPT_MESSAGE;
   const batch = onlyBatchIn(records);
   if (typeof batch === 'string' || !isKnownPartition) return null;

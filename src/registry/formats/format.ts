@@ -23,7 +23,7 @@ export interface ParsedSchema {
   /** A key that is also equal for other spellings of one meaning, which only a registry without `strict` finds. */
   likeness(): string;
   /** The reasons why this would be refused as a new schema. A stored schema is read in spite of them. */
-  findFlaws(): Flaw[];
+  findValidationErrors(): ValidationError[];
   /** The text for the parameter `format`, such as `serialized` or `resolved`. An unknown format gives `canonical`. */
   formatted(format: string): string;
   /**
@@ -41,7 +41,7 @@ export interface ParsedSchema {
   decode(bytes: Uint8Array): unknown;
 }
 
-export interface Flaw {
+export interface ValidationError {
   /**
    * `validation`: unless `validateNewSchemas` is off. `fields`: with `validateFields`. `strict`: without that option it
    * is only a finding.

@@ -334,7 +334,7 @@ export const scenarios = [
     operations: {
       start,
       roundTrip,
-      everyFlaw,
+      everyFlaw: everyFlaw,
       valid,
       flawed,
       burst,

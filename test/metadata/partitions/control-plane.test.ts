@@ -11,7 +11,7 @@ import { canonicalJson } from '../../../src/consensus/state-machine/canonical-js
 import { createTester } from '../metadata-tester.js';
 import type { AnyOperation } from '../naive-model.js';
 import { NaiveMetadata } from '../naive-model.js';
-import { placedIn } from '../placement/flaws.js';
+import { placedIn } from '../placement/defects.js';
 import { runsOf } from '../../support/in-full.js';
 
 const test = suite('metadata: control plane');

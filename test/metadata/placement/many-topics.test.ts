@@ -13,7 +13,7 @@ import { MANY_TOPICS } from '../../support/many-topics.js';
 import type { MetadataTester } from '../metadata-tester.js';
 import { encodeJson } from '../metadata-tester.js';
 import { countsOf, createCluster, inRacks, rangeOf, usableOf } from './clusters.js';
-import { flawOf } from './flaws.js';
+import { defectOf } from './defects.js';
 
 const test = suite('topics');
 
@@ -75,7 +75,7 @@ test('striped: no two replicas in a rack; leader counts differ by at most 1 in a
     for (const { name, partitions } of topics) {
       const led = new Map([1, 2, 3, 4, 5, 6].map((id) => [id, 0]));
       for (const { leader, replicas } of tester.ask('list_partitions', { topic: name })) {
-        assert.is(flawOf(replicas, 3, usableOf(tester)), undefined, `${name}: ${replicas.join()}`);
+        assert.is(defectOf(replicas, 3, usableOf(tester)), undefined, `${name}: ${replicas.join()}`);
         led.set(leader, (led.get(leader) ?? 0) + 1);
       }
       if (partitions <= 6) assert.ok(rangeOf([...led.values()]) <= 1, `${name}: ${[...led.values()].join()}`);

@@ -13,7 +13,7 @@ import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.j
 import type { MetadataTester } from '../metadata-tester.js';
 import type { PlannedBroker } from './clusters.js';
 import { createCluster, inRacks, usableOf } from './clusters.js';
-import { flawOf } from './flaws.js';
+import { defectOf } from './defects.js';
 
 const test = suite('placement');
 
@@ -67,7 +67,7 @@ for (const strategy of ['striped', 'resource'] as const) {
         if ('error' in answer) throw new Error(answer.error.message);
         assert.is(answer.value.length, request.partitions);
         for (const replicas of answer.value) {
-          assert.is(flawOf(replicas, request.replicationFactor, usable), undefined, replicas.join());
+          assert.is(defectOf(replicas, request.replicationFactor, usable), undefined, replicas.join());
         }
         placed += 1;
       }),

@@ -8,7 +8,7 @@ import type { BrokerResources, NewTopic } from '../../../src/metadata/model.js';
 import type { MetadataTester } from '../metadata-tester.js';
 import { encodeJson } from '../metadata-tester.js';
 import { createCluster, countsOf, inRacks, rangeOf, usableOf } from './clusters.js';
-import { flawOf } from './flaws.js';
+import { defectOf } from './defects.js';
 
 const test = suite('placement by resources');
 
@@ -242,7 +242,7 @@ test('fenced brokers come after the others of their rack, and after unfenced one
   assert.is(create(tester, 'four', { partitions: 4, replicationFactor: 4 }), 'created');
   assert.is(rangeOf(countsOf(tester).leaders.filter((count) => count > 0)), 0);
   for (const { replicas } of tester.ask('list_partitions', { topic: 'four' })) {
-    assert.is(flawOf(replicas, 4, usableOf(tester)), undefined);
+    assert.is(defectOf(replicas, 4, usableOf(tester)), undefined);
   }
 });
 

@@ -10,7 +10,7 @@ import { anyHistory } from '../../metadata/arbitrary-operations.js';
 import { modelAnswerOf } from '../../metadata/model-answer.js';
 import { NaiveMetadata, type AnyOperation } from '../../metadata/naive-model.js';
 import { createNewestMachine } from '../../metadata/newest-machine.js';
-import { placedIn } from '../../metadata/placement/flaws.js';
+import { placedIn } from '../../metadata/placement/defects.js';
 import { findViolations } from '../../metadata/violations.js';
 import { demand } from './finding.js';
 

@@ -15,18 +15,18 @@ const ANY_DOUBLE: ValueRule = { type: 'double', from: -Infinity, to: Infinity, m
 
 /** Kafka's message for a value that `rule` does not allow. */
 export function invalidValue(name: string, rule: ValueRule, text: string, release: Release): string {
-  const [value, reason] = flawOf(name, rule, text, release);
+  const [value, reason] = validationErrorOf(name, rule, text, release);
   if (rule.type === 'list' && value === '') return `Configuration '${name}' values must not be empty.`;
   return `Invalid value ${value.slice(0, MAX_SHOWN)} for configuration ${name}: ${reason}`;
 }
 
-type Flaw = readonly [value: string, reason: string];
+type ValidationError = readonly [value: string, reason: string];
 
-function flawOf(name: string, rule: ValueRule, text: string, release: Release): Flaw {
+function validationErrorOf(name: string, rule: ValueRule, text: string, release: Release): ValidationError {
   switch (rule.type) {
     case 'int':
     case 'long':
-      return flawOfWholeNumber(rule, text);
+      return validationErrorOfWholeNumber(rule, text);
     case 'double': {
       const value = canonicalText(ANY_DOUBLE, text);
       if (value === undefined) return [text, 'Not a number of type DOUBLE'];
@@ -52,7 +52,7 @@ function flawOf(name: string, rule: ValueRule, text: string, release: Release): 
   }
 }
 
-function flawOfWholeNumber(rule: ValueRule & { type: 'int' | 'long' }, text: string): Flaw {
+function validationErrorOfWholeNumber(rule: ValueRule & { type: 'int' | 'long' }, text: string): ValidationError {
   const to = rule.type === 'int' ? MAX_INT : MAX_LONG;
   const value = canonicalText({ type: rule.type, from: -to - 1n, to }, text);
   if (value === undefined) return [text, `Not a number of type ${rule.type.toUpperCase()}`];

@@ -1,6 +1,6 @@
 /** The defaults of fields: whether they have their types, and how Java spells their numbers. */
 import { parseJson } from '../../../text/exact-json.js';
-import type { Flaw } from '../format.js';
+import type { ValidationError } from '../format.js';
 import { isMembers, Numeral, type Json } from '../json-text.js';
 import { MAX_DEPTH } from '../limits.js';
 import { isWhole, NOT_FINITE, type AvroType, type Field } from './types.js';
@@ -23,10 +23,10 @@ export function readDefault(value: Json | undefined, type: AvroType): Json | und
   return digits === undefined ? value : new Numeral(Number(digits).toExponential());
 }
 
-export function findDefaultFlaws(fields: readonly Field[]): Flaw[] {
+export function findDefaultValidationErrors(fields: readonly Field[]): ValidationError[] {
   const fitsLoosely = createJudge(false);
   const fitsInJava = createJudge(true);
-  return fields.flatMap(({ name, type, default: value }): Flaw[] => {
+  return fields.flatMap(({ name, type, default: value }): ValidationError[] => {
     if (value === undefined || (isFloating(type) && NOT_FINITE.includes(value)) || fitsInJava(type, value)) return [];
     const reason = `the default of the field ${name} does not have the type of that field`;
     if (fitsLoosely(type, value)) return [{ refused: 'strict', reason }];

@@ -1,5 +1,5 @@
 /** Avro as a format of the registry. */
-import type { Flaw, Incompatibility, ParsedSchema, SchemaSource } from '../format.js';
+import type { ValidationError, Incompatibility, ParsedSchema, SchemaSource } from '../format.js';
 import { findExcess } from '../json-text.js';
 import { findIncompatibilities } from './compatibility.js';
 import { decodeAvro } from './decode.js';
@@ -14,7 +14,7 @@ export function parseAvro({ schema, resolved }: SchemaSource): ParsedSchema {
   return new AvroSchema(
     reader.read(schema),
     referred.map(({ name }) => name),
-    reader.flaws,
+    reader.validationErrors,
   );
 }
 
@@ -23,12 +23,12 @@ class AvroSchema implements ParsedSchema {
   readonly #type: AvroType;
   /** The top-level types of the schema's references. As in Java, its text repeats the nested ones that it uses. */
   readonly #referred: readonly string[];
-  readonly #flaws: readonly Flaw[];
+  readonly #validationErrors: readonly ValidationError[];
 
-  constructor(type: AvroType, referred: readonly string[], flaws: readonly Flaw[]) {
+  constructor(type: AvroType, referred: readonly string[], validationErrors: readonly ValidationError[]) {
     this.#type = type;
     this.#referred = referred;
-    this.#flaws = flaws;
+    this.#validationErrors = validationErrors;
     this.canonical = writeSchema(type, referred, 'stored');
   }
 
@@ -40,9 +40,11 @@ class AvroSchema implements ParsedSchema {
     return schemaKey(this.#type, 'loose key');
   }
 
-  findFlaws(): Flaw[] {
+  findValidationErrors(): ValidationError[] {
     const excess = findExcess(this.canonical);
-    return excess === undefined ? [...this.#flaws] : [{ refused: 'always', reason: `its stored text ${excess}` }];
+    return excess === undefined
+      ? [...this.#validationErrors]
+      : [{ refused: 'always', reason: `its stored text ${excess}` }];
   }
 
   normalized(): string {

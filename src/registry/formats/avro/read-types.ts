@@ -1,9 +1,9 @@
 /**
  * Reads the types of Avro schemas as Apache Avro for Java does, but goes on after a flaw that leaves the data readable.
  */
-import { InvalidSchema, type Flaw } from '../format.js';
+import { InvalidSchema, type ValidationError } from '../format.js';
 import { isInt, isMembers, Numeral, readJson, type Json, type Members } from '../json-text.js';
-import { findDefaultFlaws, readDefault } from './defaults.js';
+import { findDefaultValidationErrors, readDefault } from './defaults.js';
 import { definitionKey } from './text.js';
 import {
   isNamed,
@@ -21,7 +21,7 @@ const FIELD_KEYWORDS = ['name', 'type', 'doc', 'default', 'order', 'aliases'];
 
 /** Reads schemas one after the other. Each may use the names of the earlier ones. */
 export class TypeReader {
-  readonly flaws: Flaw[] = [];
+  readonly validationErrors: ValidationError[] = [];
   /** The first definition of each name. */
   readonly #defined = new Map<string, NamedType>();
   /** Placeholders for names that are used before their definition is complete. The definition fills them in. */
@@ -39,12 +39,13 @@ export class TypeReader {
     const type = this.#type(value, '');
     for (const name of this.#awaited.keys()) fail(`the type ${name} is not defined`);
     for (const check of this.#checks.splice(0)) check();
-    for (const flaw of findDefaultFlaws(this.#fields.splice(0))) this.flaws.push(flaw);
+    for (const validationError of findDefaultValidationErrors(this.#fields.splice(0)))
+      this.validationErrors.push(validationError);
     return isNamed(type) ? (this.#defined.get(type.name) ?? type) : type;
   }
 
-  #note(refused: Flaw['refused'], reason: string): void {
-    this.flaws.push({ refused, reason });
+  #note(refused: ValidationError['refused'], reason: string): void {
+    this.validationErrors.push({ refused, reason });
   }
 
   /** `space`: the namespace of the record around it. */
@@ -103,7 +104,7 @@ export class TypeReader {
       return filled;
     }
     this.#checks.push(() => {
-      if (this.flaws.at(-1)?.refused !== 'always' && definitionKey(first) !== definitionKey(type))
+      if (this.validationErrors.at(-1)?.refused !== 'always' && definitionKey(first) !== definitionKey(type))
         this.#note('always', `the type ${name} has two different definitions`);
     });
     return type;
@@ -167,7 +168,7 @@ export class TypeReader {
   }
 
   /** Without validation, the letters of any alphabet are allowed. `worst` applies to other characters. */
-  #checkName(name: string, worst: Flaw['refused'] = 'always'): void {
+  #checkName(name: string, worst: ValidationError['refused'] = 'always'): void {
     if (/^[A-Za-z_]\w*$/.test(name)) return;
     const reason = `the name ${JSON.stringify(name)} must consist of A to Z, a to z, digits and _, and not begin with a digit`;
     this.#note(/^[\p{L}_][\p{L}\p{Nd}_]*$/u.test(name) ? 'validation' : worst, reason);

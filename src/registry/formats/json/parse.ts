@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { validate, type OutputUnit, type Schema } from '@cfworker/json-schema';
 import { parseJson, writeJson } from '../../../text/exact-json.js';
 import { Undecidable, UnfitData } from '../format.js';
-import type { Flaw, Incompatibility, ParsedSchema, SchemaSource } from '../format.js';
+import type { ValidationError, Incompatibility, ParsedSchema, SchemaSource } from '../format.js';
 import { findExcess, isMembers, Numeral, printJson, readJson, type Json } from '../json-text.js';
 import { findIncompatibilities } from './compatibility.js';
 import { compile, type Compiled } from './compile.js';
@@ -71,12 +71,15 @@ class JsonSchema implements ParsedSchema {
     return this.normalized();
   }
 
-  findFlaws(): Flaw[] {
+  findValidationErrors(): ValidationError[] {
     const { refusals, shape } = this.#shapes;
     const reserved = [...(shape.properties?.keys() ?? [])].filter((name) => name.startsWith('$$'));
     return [
-      ...refusals.map((reason): Flaw => ({ refused: this.#compiled.isValid ? 'strict' : 'always', reason })),
-      ...reserved.map((name): Flaw => ({ refused: 'fields', reason: `its property ${name} must not begin with $$` })),
+      ...refusals.map((reason): ValidationError => ({ refused: this.#compiled.isValid ? 'strict' : 'always', reason })),
+      ...reserved.map((name): ValidationError => ({
+        refused: 'fields',
+        reason: `its property ${name} must not begin with $$`,
+      })),
     ];
   }
 

@@ -2,7 +2,7 @@
 import {
   InvalidSchema,
   UnfitData,
-  type Flaw,
+  type ValidationError,
   type Incompatibility,
   type ParsedSchema,
   type SchemaSource,
@@ -13,7 +13,7 @@ import { decodeMessage } from './decode.js';
 import { decodeDescriptor, encodeDescriptor } from './descriptor.js';
 import { encodeMessage } from './encode.js';
 import type { Message, Option, ProtoFile } from './file.js';
-import { findFlaws } from './flaws.js';
+import { findValidationErrors } from './validation.js';
 import { fromDescriptor, type ReadOptions } from './from-descriptor.js';
 import { likenessOf } from './likeness.js';
 import { link, type LinkedFile } from './link.js';
@@ -40,10 +40,10 @@ function readDescriptor(base64: string, readOptions: ReadOptions): ProtoFile {
   }
 }
 
-function read(schema: string): { file: ProtoFile; flaws: Flaw[] } {
+function read(schema: string): { file: ProtoFile; validationErrors: ValidationError[] } {
   if (!isBase64(schema)) return readText(schema);
   // Only the text is stored, so the schema must be what that text says.
-  return { file: readText(print(readDescriptor(schema, decodeKeptOptions))).file, flaws: [] };
+  return { file: readText(print(readDescriptor(schema, decodeKeptOptions))).file, validationErrors: [] };
 }
 
 /**
@@ -61,15 +61,15 @@ function withoutExtensions(file: ProtoFile): ProtoFile {
 class ProtobufSchema implements ParsedSchema {
   readonly canonical: string;
   readonly #descriptor: string | undefined;
-  readonly #flaws: readonly Flaw[];
+  readonly #validationErrors: readonly ValidationError[];
   readonly #referred: ReadonlyMap<string, ProtoFile>;
   readonly #linked: LinkedFile;
 
   constructor({ schema, resolved }: SchemaSource) {
-    const { file, flaws } = read(schema);
+    const { file, validationErrors } = read(schema);
     this.canonical = print(file);
     this.#descriptor = isBase64(schema) ? schema : undefined;
-    this.#flaws = flaws;
+    this.#validationErrors = validationErrors;
     this.#referred = new Map([...resolved].map(([path, text]) => [path, read(text).file]));
     const imported = [file, ...this.#referred.values()].flatMap(({ imports }) => imports.map(({ path }) => path));
     const linked = this.#link(file, imported);
@@ -88,8 +88,8 @@ class ProtobufSchema implements ParsedSchema {
     return likenessOf(this.#link(file, BUILT_IN_PATHS));
   }
 
-  findFlaws(): Flaw[] {
-    return [...this.#flaws, ...findFlaws(this.#linked, (path) => this.#find(path))];
+  findValidationErrors(): ValidationError[] {
+    return [...this.#validationErrors, ...findValidationErrors(this.#linked, (path) => this.#find(path))];
   }
 
   normalized(): string {

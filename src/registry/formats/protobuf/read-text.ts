@@ -1,5 +1,5 @@
 /** Reads .proto text. It takes what protoc takes, and also what only the laxer parser of Confluent's registry does. */
-import type { Flaw } from '../format.js';
+import type { ValidationError } from '../format.js';
 import { MAX_PROTOBUF_NAME_LENGTH } from '../limits.js';
 import { emptyMessage, entryNameOf, isEdition, MAX_FIELD_NUMBER } from './file.js';
 import type { Enum, Extend, Field, Import, Message, Method, Option, ProtoFile, Range, Service } from './file.js';
@@ -19,7 +19,7 @@ interface Context {
   readonly draft: Draft;
 }
 
-export function readText(text: string): { file: ProtoFile; flaws: Flaw[] } {
+export function readText(text: string): { file: ProtoFile; validationErrors: ValidationError[] } {
   const tokens = new Tokens(text);
   if (text.trim() === '') tokens.flag('the schema is empty');
   const written = readSyntax(tokens);
@@ -36,7 +36,10 @@ export function readText(text: string): { file: ProtoFile; flaws: Flaw[] } {
   });
   const { options, enums, extends: extended, messages } = finish(draft);
   const head = { syntax: context.syntax, namesSyntax: written !== undefined, package: name, imports };
-  return { file: { ...head, options, messages, enums, extends: extended, services }, flaws: tokens.flaws };
+  return {
+    file: { ...head, options, messages, enums, extends: extended, services },
+    validationErrors: tokens.validationErrors,
+  };
 }
 
 function ended<Result>(tokens: Tokens, result: Result): Result {

@@ -1,5 +1,5 @@
 /** Splits .proto text into words, strings and symbols, and collects the recoverable errors. */
-import { InvalidSchema, type Flaw } from '../format.js';
+import { InvalidSchema, type ValidationError } from '../format.js';
 import { MAX_DEPTH, MAX_PROTOBUF_NAME_LENGTH } from '../limits.js';
 import { isQuoted, isWord } from './literals.js';
 
@@ -8,7 +8,7 @@ const TOKEN = /"(?:[^"\\]|\\[^])*"|'(?:[^'\\]|\\[^])*'|[\w.-]+(?:(?<=[eE])\+\d+)
 
 export class Tokens {
   readonly #text: string;
-  readonly #flaws = new Map<string, Flaw>();
+  readonly #validationErrors = new Map<string, ValidationError>();
   #offset = 0;
   #depth = 0;
   /** The whitespace and comments before the next token. */
@@ -21,8 +21,8 @@ export class Tokens {
     this.take();
   }
 
-  get flaws(): Flaw[] {
-    return [...this.#flaws.values()];
+  get validationErrors(): ValidationError[] {
+    return [...this.#validationErrors.values()];
   }
 
   take(): string {
@@ -87,8 +87,9 @@ export class Tokens {
     this.flag(`Confluent's registry does not take ${what}`, 'strict');
   }
 
-  flag(reason: string, refused: Flaw['refused'] = 'always'): void {
-    if (!this.#flaws.has(reason)) this.#flaws.set(reason, { refused, reason: this.#locate(reason) });
+  flag(reason: string, refused: ValidationError['refused'] = 'always'): void {
+    if (!this.#validationErrors.has(reason))
+      this.#validationErrors.set(reason, { refused, reason: this.#locate(reason) });
   }
 
   fail(reason: string): never {

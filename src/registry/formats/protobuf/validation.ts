@@ -1,6 +1,6 @@
 /** Finds what is wrong with a linked file. Confluent's registry checks little of it, unless `validateFields` is set. */
 import { groupBy } from '../../../collections/group-by.js';
-import type { Flaw } from '../format.js';
+import type { ValidationError } from '../format.js';
 import { extensionsOf, findLiteral, isMapEntry, MAX_FIELD_NUMBER } from './file.js';
 import type { Container, Field, Message, ProtoFile } from './file.js';
 import type { LinkedFile } from './link.js';
@@ -17,11 +17,11 @@ interface Context {
   readonly visible: ReadonlySet<ProtoFile | undefined>;
   /** What to do about a type that is not found. */
   readonly advice: string;
-  readonly report: (refused: Flaw['refused'], reason: string) => void;
+  readonly report: (refused: ValidationError['refused'], reason: string) => void;
 }
 
-export function findFlaws({ file, scope, scopes }: LinkedFile, find: FindFile): Flaw[] {
-  const found = new Map<Flaw['refused'], Flaw>();
+export function findValidationErrors({ file, scope, scopes }: LinkedFile, find: FindFile): ValidationError[] {
+  const found = new Map<ValidationError['refused'], ValidationError>();
   const report: Context['report'] = (refused, reason) => found.set(refused, found.get(refused) ?? { refused, reason });
   const missing = file.imports.filter(({ path }) => find(path) === undefined).map(({ path }) => JSON.stringify(path));
   // Any of the missing imports may declare the type.
@@ -75,7 +75,7 @@ function checkMessage(message: Message, context: Context): void {
   for (const field of fields) checkField(field, `${scope.fullName}.${field.name}`, refused, context);
 }
 
-function checkField(field: Field, user: string, refused: Flaw['refused'], context: Context): void {
+function checkField(field: Field, user: string, refused: ValidationError['refused'], context: Context): void {
   const { type, number } = field;
   if (number < 1 || number > MAX_FIELD_NUMBER) {
     context.report('fields', `the number of ${user} must be from 1 to ${MAX_FIELD_NUMBER}`);
@@ -86,7 +86,7 @@ function checkField(field: Field, user: string, refused: Flaw['refused'], contex
   if (!isScalar(type) && field.isGroup !== true) checkType(field, user, refused, context);
 }
 
-function checkType({ type, inline }: Field, user: string, refused: Flaw['refused'], context: Context): void {
+function checkType({ type, inline }: Field, user: string, refused: ValidationError['refused'], context: Context): void {
   const found = inline === undefined ? checkUse(type, user, refused, context) : undefined;
   if (!isValidMap(inline?.fields ?? findEntryFields(found))) {
     const reason = `the map ${user} needs a value, and an integer, a bool or a string as its key`;
@@ -100,7 +100,7 @@ function isValidMap(pair: readonly Field[] | undefined): boolean {
   return pair === undefined || (pair.length === 2 && isScalar(key) && !/^(bytes|float|double)$/.test(key));
 }
 
-function checkUse(name: string, user: string, refused: Flaw['refused'], context: Context): Scope['type'] {
+function checkUse(name: string, user: string, refused: ValidationError['refused'], context: Context): Scope['type'] {
   const type = context.scope.findType(name);
   const reason = `the type ${JSON.stringify(name)} of ${user} is not declared in the file or in its imports`;
   if (type === undefined) context.report(refused, reason + context.advice);

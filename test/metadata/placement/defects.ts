@@ -8,7 +8,7 @@ import type { MetadataMachine } from '../../../src/metadata/metadata-state-machi
 type PlacedBroker = Pick<BrokerInfo, 'id' | 'rack' | 'status'>;
 
 /** Undefined for a correct placement. `usable` are the brokers that may take replicas. */
-export function flawOf(
+export function defectOf(
   replicas: readonly number[],
   replicationFactor: number,
   usable: readonly PlacedBroker[],
@@ -19,14 +19,14 @@ export function flawOf(
   if (chosen.includes(undefined)) return 'a broker that may take none';
   if (chosen[0]?.status !== 'alive') return 'a leader that is fenced';
   for (const rack of new Set(usable.map((broker) => broker.rack))) {
-    const flaw = flawOfRack(rack, replicas, usable);
-    if (flaw !== undefined) return `rack "${rack}": ${flaw}`;
+    const defect = defectOfRack(rack, replicas, usable);
+    if (defect !== undefined) return `rack "${rack}": ${defect}`;
   }
   return undefined;
 }
 
 /** A rack may have one more replica than another only if the other has no broker left. Fenced brokers are used last. */
-function flawOfRack(rack: string, replicas: readonly number[], usable: readonly PlacedBroker[]): string | undefined {
+function defectOfRack(rack: string, replicas: readonly number[], usable: readonly PlacedBroker[]): string | undefined {
   const held = (name: string): number =>
     usable.filter((broker) => broker.rack === name && replicas.includes(broker.id)).length;
   for (const other of usable) {
