@@ -12,7 +12,7 @@ import type { StateStoreControl } from '../ports/messages.js';
 import type { MetadataStoreMetrics } from '../metrics/metadata-store-meters.js';
 import { refuseMalformed } from '../metadata/apply.js';
 import { createRandom } from '../random/random.js';
-import { createActorSystem, nextInstance, oneFate, type Actor } from '../runtime/actor-system.js';
+import { createActorSystem, nextInstance, linkLifetimes, type Actor } from '../runtime/actor-system.js';
 import { endError } from '../runtime/end-error.js';
 import type { HostLogger } from '../runtime/logger.js';
 import type { ActorEnd } from '../runtime/task.js';
@@ -80,7 +80,7 @@ export class EtcdHost {
     });
     this.router.event.on('leadership', () => this.#changes.announce());
     this.router.attachNode(ONLY_NODE, this.#log.instanceId, hostLog.port1, hostStore.port1);
-    this.ended = oneFate([this.#log, this.#store]).then((end) => {
+    this.ended = linkLifetimes([this.#log, this.#store]).then((end) => {
       this.#end = end;
       this.router.stop();
       this.#changes.announce();

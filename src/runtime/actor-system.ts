@@ -112,7 +112,7 @@ export function nextInstance(): number {
 }
 
 /** Ends all of these threads as soon as one has ended, since they are useless without each other. */
-export async function oneFate(actors: readonly Pick<Actor<unknown>, 'ended' | 'kill'>[]): Promise<ActorEnd> {
+export async function linkLifetimes(actors: readonly Pick<Actor<unknown>, 'ended' | 'kill'>[]): Promise<ActorEnd> {
   const first = await Promise.race(actors.map(({ ended }) => ended));
   await Promise.all(actors.map((actor) => actor.kill()));
   return first;

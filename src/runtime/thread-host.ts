@@ -94,7 +94,7 @@ function passOn(output: Readable, name: 'stdout' | 'stderr'): void {
 
 /**
  * Whether a port was closed before the thread could take it, because the actor at its other end has ended. Only that
- * actor's end has the real reason. `oneFate` ends this thread too.
+ * actor's end has the real reason. `linkLifetimes` ends this thread too.
  */
 function lostPartner(error: unknown): boolean {
   return error instanceof DOMException && error.name === 'DataCloneError' && error.message.includes('detached');

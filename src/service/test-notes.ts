@@ -5,22 +5,22 @@ import { printable } from '../text/printable.js';
 interface Casualty {
   is(client: ClientInfo): boolean;
   /** Continues a sentence that begins with the client. */
-  readonly fate: string;
+  readonly outcome: string;
 }
 
 /** The kinds of clients that do not survive a reset. A client is reported under the first kind that matches. */
 const CASUALTIES: readonly Casualty[] = [
   {
     is: ({ roles, software }) => software?.name === 'kgo' && roles.length > 0,
-    fate: 'uses franz-go, which stops working when a reset replaces its topics',
+    outcome: 'uses franz-go, which stops working when a reset replaces its topics',
   },
   {
     is: ({ roles }) => roles.includes('transactional'),
-    fate: 'has a transactional id, which a reset deletes, so its next transaction fails',
+    outcome: 'has a transactional id, which a reset deletes, so its next transaction fails',
   },
   {
     is: ({ roles }) => roles.includes('consumer') && !roles.includes('member'),
-    fate: 'reads without a group, so it can miss messages when a reset begins the offsets again',
+    outcome: 'reads without a group, so it can miss messages when a reset begins the offsets again',
   },
 ];
 
@@ -33,7 +33,7 @@ export class TestNotes {
     if (this.#hasNamedCasualty) return [];
     const sentences = (await cluster.clients()).flatMap((client) => {
       const casualty = CASUALTIES.find((each) => each.is(client));
-      return casualty === undefined ? [] : `The client ${JSON.stringify(client.clientId ?? '')} ${casualty.fate}.`;
+      return casualty === undefined ? [] : `The client ${JSON.stringify(client.clientId ?? '')} ${casualty.outcome}.`;
     });
     if (sentences.length === 0) return [];
     this.#hasNamedCasualty = true;

@@ -209,8 +209,8 @@ test('a lost message fails the gate harm, although the test has passed or ended 
   const quiet = recordingOf([write(10, 'a', { offset: 0 })]);
   const taken = write(10, 'a', { offset: 0 }, { ...HIT, request: { acks: 1 } });
   const result = judged('leader-lost', [taken], { quiet, hit: { killedAt: 50 }, end: 'passed' });
-  const fates = (['any', 'harm'] as const).map((failOn) => gated([result], { failOn, known: new Set() }).map(fails));
-  assert.equal([result.outcome, fates], ['ended-before-recovery', [[false], [true]]]);
+  const outcomes = (['any', 'harm'] as const).map((failOn) => gated([result], { failOn, known: new Set() }).map(fails));
+  assert.equal([result.outcome, outcomes], ['ended-before-recovery', [[false], [true]]]);
   assertSeen(result, 'acknowledged and lost', null);
 });
 

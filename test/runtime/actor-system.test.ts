@@ -10,7 +10,7 @@ import type { StateStoreControl } from '../../src/ports/messages.js';
 import {
   createActorSystem,
   nextInstance,
-  oneFate,
+  linkLifetimes,
   type Actor,
   type ActorSystem,
 } from '../../src/runtime/actor-system.js';
@@ -122,7 +122,7 @@ test('an actor whose partner ended before it started still reports its own reaso
   const reason = await withDeadline(
     'end',
     TIMEOUT_MS,
-    oneFate([late, spawnStore(system, 'file:///no/such/module.js')]),
+    linkLifetimes([late, spawnStore(system, 'file:///no/such/module.js')]),
   );
   assert.match(reason.kind === 'crashed' ? reason.message : '', 'no/such/module');
   assert.is((await late.ended).kind, 'killed');

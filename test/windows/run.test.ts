@@ -24,7 +24,7 @@ function writeHangingSuite(folder: string): void {
 }
 
 /** Runs Conclave until `then` returns, and reports whether the program of `writeHangingSuite` ends. */
-async function fateOfProgram(cwd: string, words: readonly string[], then: string): Promise<string> {
+async function outcomeOfProgram(cwd: string, words: readonly string[], then: string): Promise<string> {
   const source = `const until = async (condition) => {
       for (const end = Date.now() + 60_000; !condition() && Date.now() < end; ) await new Promise((go) => setTimeout(go, 100));
       return condition();
@@ -45,14 +45,14 @@ async function fateOfProgram(cwd: string, words: readonly string[], then: string
 test('a drill ends all processes of a test that hangs', async (folder) => {
   writeHangingSuite(folder);
   assert.is(
-    await fateOfProgram(folder, ['drill', '--timeout', '10s', ...SMALL, '--', 'suite.cmd'], 'await ended()'),
+    await outcomeOfProgram(folder, ['drill', '--timeout', '10s', ...SMALL, '--', 'suite.cmd'], 'await ended()'),
     'ended',
   );
 });
 
 test('they end with a killed Conclave', async (folder) => {
   writeHangingSuite(folder);
-  assert.is(await fateOfProgram(folder, ['run', ...SMALL, '--', 'suite.cmd'], 'conclave.kill()'), 'ended');
+  assert.is(await outcomeOfProgram(folder, ['run', ...SMALL, '--', 'suite.cmd'], 'conclave.kill()'), 'ended');
 });
 
 test('run ends what its command has left in the background', async (folder) => {
@@ -60,7 +60,7 @@ test('run ends what its command has left in the background', async (folder) => {
   const start = `require('child_process').spawn('node', ['hang.cjs'], { detached: true, stdio: 'ignore' });
     setInterval(() => require('fs').existsSync('pid') && process.exit(), 100);`;
   writeFileSync(join(folder, 'start.cjs'), start);
-  assert.is(await fateOfProgram(folder, ['run', ...SMALL, '--', 'node', 'start.cjs'], 'await ended()'), 'ended');
+  assert.is(await outcomeOfProgram(folder, ['run', ...SMALL, '--', 'node', 'start.cjs'], 'await ended()'), 'ended');
 });
 
 test('a service is killed and doubled, and the faults that need signals are named as left out', async (cwd) => {

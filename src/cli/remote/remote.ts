@@ -275,7 +275,7 @@ function unreachable(url: string, method: string, cause: unknown, isKnown: boole
   if (code === undefined || NOBODY_THERE.has(code)) {
     return new Unreachable(`No cluster is running at ${url}. Start one with: conclave up`);
   }
-  const fate = method === 'GET' ? '' : ' The change may have taken effect.';
+  const outcome = method === 'GET' ? '' : ' The change may have taken effect.';
   // A broker closes a connection that speaks HTTP, and so does a cluster that ends.
-  return new Unreachable(`${url} did not respond: ${causeOf(cause)}.${fate}${isKnown ? '' : ` ${advice}`}`);
+  return new Unreachable(`${url} did not respond: ${causeOf(cause)}.${outcome}${isKnown ? '' : ` ${advice}`}`);
 }

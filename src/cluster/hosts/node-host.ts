@@ -13,7 +13,7 @@ import type { NodeFiles } from '../../consensus/storage/storage.js';
 import { PROTOCOL_VERSION, type Hello } from '../../consensus/transport/messages.js';
 import { ClusterError, toClusterError, type ErrorCode } from '../../errors/errors.js';
 import type { HostToNode, RaftNodeControl, StateStoreControl } from '../../ports/messages.js';
-import { nextInstance, oneFate, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
+import { nextInstance, linkLifetimes, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
 import { endError } from '../../runtime/end-error.js';
 import type { ActorEnd } from '../../runtime/task.js';
 import type { NodeMetrics } from '../metrics/metrics.js';
@@ -162,7 +162,7 @@ export class NodeHost {
       },
       ports: { host: hostNode.port2, store: nodeStore.port1 },
     });
-    const instance: NodeInstance = { hello, raft, store, port: hostNode.port1, ended: oneFate([raft, store]) };
+    const instance: NodeInstance = { hello, raft, store, port: hostNode.port1, ended: linkLifetimes([raft, store]) };
     this.#instance = instance;
     this.#paused = false;
     this.#endingAs = null;

@@ -37,7 +37,7 @@ export function ofUnwritten(
     .reduce((last, { write }) => Math.max(last, write.request.at), -Infinity);
   const elsewhere = new Set(balances.flatMap(({ repeats }) => repeats.map(({ copy }) => copy.digest)));
   const hasGivenUp = hasComeToRead(comparison);
-  const fateOf = ({ usual, attempts }: Absence, number: number): Evidence['kind'] => {
+  const outcomeOf = ({ usual, attempts }: Absence, number: number): Evidence['kind'] => {
     const at = attempts[0]?.write.request.at;
     if (isStillTried(comparison, attempts)) return hasGivenUp ? 'changed' : 'delay';
     if (backlogs.some((each) => each(usual, at ?? Infinity))) return 'delay';
@@ -51,11 +51,11 @@ export function ofUnwritten(
       .map((usual) => ({ usual, attempts: failed.get(contentOf(usual)) ?? [] }));
     const tried = absences.filter(({ attempts }) => attempts.length > 0);
     const numbers = new Map(tried.map((each, number) => [each, number]));
-    const fates = groupBy(tried, (each) => fateOf(each, numbers.get(each) ?? 0));
+    const outcomes = groupBy(tried, (each) => outcomeOf(each, numbers.get(each) ?? 0));
     const unsent = absences.filter(({ attempts }) => attempts.length === 0);
     // A test that fails by itself also leaves input unprocessed.
     const isChanged = backlogs.length === 0 && comparison.quiet[0].groups.size > 0;
-    const kind = isChanged ? 'changed' : unsent.every((each) => fateOf(each, 0) === 'delay') ? 'delay' : 'unproven';
+    const kind = isChanged ? 'changed' : unsent.every((each) => outcomeOf(each, 0) === 'delay') ? 'delay' : 'unproven';
     // In the other cases, the balance itself gives the numbers.
     const isBeginning = balance.isComparable && balance.others.length + balance.early.length === 0;
     // With a random id, a refused message is in no quiet run.
@@ -66,7 +66,7 @@ export function ofUnwritten(
     const unknown = Array.from(groupBy(strays, contentOf).values(), (attempts) => ({ attempts }));
     return [
       ...(unknown.length > 0 ? [{ ...ofFailed(comparison, balance, 'changed', unknown), isNotable: false }] : []),
-      ...Array.from(fates, ([fate, all]) => ofFailed(comparison, balance, fate, all)),
+      ...Array.from(outcomes, ([outcome, all]) => ofFailed(comparison, balance, outcome, all)),
       ...(unsent.length > 0 && isBeginning ? [{ kind, text: numbersOf(balance), isNotable: true } as const] : []),
     ];
   };
@@ -99,8 +99,8 @@ function ofLeader({ run }: Comparison, lost: readonly Sent[]): Evidence {
   const why = isMistaken
     ? 'the producer had used that sequence number for another write'
     : 'with acks=1, no follower had a copy';
-  const fate = acksOf(write) === 0 ? 'sent with acks=0 and lost' : `acknowledged and lost: ${why}`;
-  const text = `Writes of ${run.account.nameOf(write.request)} to topic ${topic}: ${counted(lost.length, 'message', 'was')} ${fate}.`;
+  const outcome = acksOf(write) === 0 ? 'sent with acks=0 and lost' : `acknowledged and lost: ${why}`;
+  const text = `Writes of ${run.account.nameOf(write.request)} to topic ${topic}: ${counted(lost.length, 'message', 'was')} ${outcome}.`;
   return { kind: 'lost', text: `${text} ${naming(lost)}`, remedy: isMistaken ? undefined : USE_ACKS };
 }
 

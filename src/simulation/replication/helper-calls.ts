@@ -21,7 +21,7 @@ import { happened } from '../world.js';
 import { createWorld, type BrokerWorld, type Instance, type RunOptions } from './broker-world.js';
 import { ask, connect, drawTarget } from './clients.js';
 import { publish, startInstance } from './broker-lifecycle.js';
-import { MessageFates, RETENTION_MS } from './message-fates.js';
+import { MessageOutcomes, RETENTION_MS } from './message-outcomes.js';
 import { drawDelayMs, drawReplicationPlan, type ReplicationPlan } from './plan.js';
 import type { ReplicationResult } from './replication.js';
 import { deliver, endInstance } from './turns.js';
@@ -38,7 +38,7 @@ const KEYS = 4;
 
 interface Run {
   readonly world: BrokerWorld;
-  readonly fates: MessageFates;
+  readonly outcomes: MessageOutcomes;
   /** As in a cluster, the helpers run one after the other. */
   isCalling: boolean;
 }
@@ -46,14 +46,14 @@ interface Run {
 export function simulateHelpers(options: RunOptions): ReplicationResult {
   const checks = startCountingChecks();
   const random = randomOf(options.seed, HELPERS_PURPOSE);
-  const fates = new MessageFates();
+  const outcomes = new MessageOutcomes();
   const world = createWorld(options, random, planOf(drawReplicationPlan(random)), (_, instance) =>
-    fates.watch(instance),
+    outcomes.watch(instance),
   );
-  const run = { world, fates, isCalling: false };
+  const run = { world, outcomes, isCalling: false };
   const resultOf = (): ReplicationResult => {
     const { events, faults, traceDigest } = world;
-    return { events, committed: fates.acknowledged, faults, checks, traceDigest };
+    return { events, committed: outcomes.acknowledged, faults, checks, traceDigest };
   };
   try {
     world.metadata.changed = () => publish(world);
@@ -95,21 +95,21 @@ function startActors(run: Run): void {
   }
 }
 
-function write({ world, fates }: Run, random: Random): string | null {
+function write({ world, outcomes }: Run, random: Random): string | null {
   const target = drawTarget(world, random);
   const connection = connect(world, random, target, null);
   if (connection === null) return null;
-  const fate = fates.create();
+  const outcome = outcomes.create();
   const value = drawChance(random, 0.2) ? null : 'value';
   const message = { key: `k${drawInteger(random, 0, KEYS)}`, value };
-  const records = batchOf([message], { timestamp: fate.number });
+  const records = batchOf([message], { timestamp: outcome.number });
   const topicData = [
     { name: target.topic, topicId: connection.topicId, partitionData: [{ index: target.partition, records }] },
   ];
   ask(world, connection, { api: produce, message: { acks: -1, timeoutMs: 1_000, topicData } }, ({ responses }) => {
-    if (responses[0]?.partitionResponses[0]?.errorCode === ErrorCode.NONE) fates.acknowledge(fate);
+    if (responses[0]?.partitionResponses[0]?.errorCode === ErrorCode.NONE) outcomes.acknowledge(outcome);
   });
-  return `the test writes message ${fate.number} to ${target.topic}`;
+  return `the test writes message ${outcome.number} to ${target.topic}`;
 }
 
 function strike({ world }: Run, random: Random): string | null {
@@ -155,9 +155,9 @@ function call(run: Run, random: Random): string | null {
 
 /** The steps of `src/cluster/helpers/ageing.ts`. */
 function age(run: Run, ms: number, done: () => void): void {
-  const { world, fates } = run;
+  const { world, outcomes } = run;
   const { metadata } = world;
-  const aged = fates.beginAge(ms);
+  const aged = outcomes.beginAge(ms);
   metadata.apply('age_metadata', { ms });
   const attempt = (): void => {
     const topics = metadata.image.listTopics();
@@ -180,9 +180,9 @@ function age(run: Run, ms: number, done: () => void): void {
 }
 
 /** The steps of `src/cluster/isolation/clear.ts` that concern logs. Faults go on meanwhile. */
-function clear({ world, fates }: Run, done: () => void): void {
+function clear({ world, outcomes }: Run, done: () => void): void {
   const { metadata } = world;
-  const cleared = fates.beginClear();
+  const cleared = outcomes.beginClear();
   const kept = { topics: [], groups: [], transactionalIds: [], renewedTopics: [] };
   metadata.apply('clear_metadata', { ...kept, baseline: baselineOf(metadata.stored) });
   const partitions = metadata.partitions();
@@ -190,7 +190,7 @@ function clear({ world, fates }: Run, done: () => void): void {
     const ends = new Map(partitions.map((info, index) => [keyOf(world, info), committed[index] ?? 0]));
     const remove = ({ broker, controlled }: Instance, removed: () => void): void => {
       controlled.clear({ ends, groups: new Set(), producers: new Set() });
-      for (const replica of broker.replicas) fates.checkCleared(replica, endOf(replica, ends));
+      for (const replica of broker.replicas) outcomes.checkCleared(replica, endOf(replica, ends));
       removed();
     };
     onAllBrokers(world, remove, () => {

@@ -108,7 +108,7 @@ function writeRules(drilled: Drilled, context: Context): Rule[] {
       ({ value }) => !ledger.in(topic).some((each) => each.value === value),
     );
   const duties = (message: Entry) => dutiesOf([outputIn(message)]);
-  const fates: Record<string, (message: Entry) => boolean> = {
+  const outcomes: Record<string, (message: Entry) => boolean> = {
     ' and never stored, although the input was committed': (each) =>
       duties(each).some((duty) => truth.lost.includes(duty)),
     ', and the client was still trying': (each) =>
@@ -126,11 +126,11 @@ function writeRules(drilled: Drilled, context: Context): Rule[] {
       },
     ],
     [
-      `${MESSAGES} (refused|sent)(${Object.keys(fates).join('|')})`,
-      (count, how, fate) => {
+      `${MESSAGES} (refused|sent)(${Object.keys(outcomes).join('|')})`,
+      (count, how, outcome) => {
         const isRefused = (each: Entry) => writesOf([each]).some(({ error }) => /^[A-Z_]+$/.test(String(error)));
         context.messages = unstored(context.topic).filter(
-          (each) => fates[fate]?.(each) === true && (how === 'sent' || isRefused(each)),
+          (each) => outcomes[outcome]?.(each) === true && (how === 'sent' || isRefused(each)),
         );
         return isWithin(count, 1, context.messages.length);
       },

@@ -25,7 +25,7 @@ const LOG_LIMIT_BYTES = 2000;
 interface Conditions {
   readonly unreliable?: boolean;
   /** What happens to one server in each round. */
-  readonly fate?: 'cut' | 'crash';
+  readonly outcome?: 'cut' | 'crash';
 }
 
 function checkLogSizes(cluster: Cluster): void {
@@ -35,18 +35,18 @@ function checkLogSizes(cluster: Cluster): void {
   }
 }
 
-function leave(cluster: Cluster, id: number, fate: Conditions['fate']): void {
-  if (fate === 'cut') disconnect(cluster, id);
-  if (fate === 'crash') crashServer(cluster, id);
+function leave(cluster: Cluster, id: number, outcome: Conditions['outcome']): void {
+  if (outcome === 'cut') disconnect(cluster, id);
+  if (outcome === 'crash') crashServer(cluster, id);
 }
 
-function comeBack(cluster: Cluster, id: number, fate: Conditions['fate']): void {
-  if (fate === 'cut') connect(cluster, id);
-  if (fate === 'crash') startServer(cluster, id);
+function comeBack(cluster: Cluster, id: number, outcome: Conditions['outcome']): void {
+  if (outcome === 'cut') connect(cluster, id);
+  if (outcome === 'crash') startServer(cluster, id);
 }
 
 /** Thirty rounds in which a server is away until the log no longer has the entries that it lacks. */
-function snapshotRounds({ unreliable = false, fate }: Conditions): void {
+function snapshotRounds({ unreliable = false, outcome }: Conditions): void {
   const cluster = createCluster(3, { unreliable, snapshotEntries: SNAPSHOT_ENTRIES });
   one(cluster, 'first', 3);
   let leader = checkOneLeader(cluster);
@@ -54,13 +54,13 @@ function snapshotRounds({ unreliable = false, fate }: Conditions): void {
     // Every third round, the leader is the server that is away.
     const other = next(cluster, leader);
     const [victim, sender] = round % 3 === 1 ? [leader, other] : [other, leader];
-    leave(cluster, victim, fate);
-    if (fate !== undefined) one(cluster, `${round} without one`, 2);
+    leave(cluster, victim, outcome);
+    if (outcome !== undefined) one(cluster, `${round} without one`, 2);
     const count = SNAPSHOT_ENTRIES / 2 + drawInteger(cluster.random, 0, SNAPSHOT_ENTRIES);
     for (let place = 0; place < count; place += 1) start(cluster, sender, `${round} ${place} of many`);
-    one(cluster, `${round} behind many`, fate === undefined ? 3 : 2);
+    one(cluster, `${round} behind many`, outcome === undefined ? 3 : 2);
     checkLogSizes(cluster);
-    comeBack(cluster, victim, fate);
+    comeBack(cluster, victim, outcome);
     one(cluster, `${round} with all`, 3);
     leader = checkOneLeader(cluster);
   }
@@ -75,19 +75,19 @@ test('SnapshotBasic: logs stay short', () => {
 });
 
 test('SnapshotInstall: a server that was cut off gets a snapshot', () => {
-  snapshotRounds({ fate: 'cut' });
+  snapshotRounds({ outcome: 'cut' });
 });
 
 test('SnapshotInstallUnreliable: the same over a network that loses and delays messages', () => {
-  snapshotRounds({ fate: 'cut', unreliable: true });
+  snapshotRounds({ outcome: 'cut', unreliable: true });
 });
 
 test('SnapshotInstallCrash: a server that crashed gets a snapshot', () => {
-  snapshotRounds({ fate: 'crash' });
+  snapshotRounds({ outcome: 'crash' });
 });
 
 test('SnapshotInstallUnCrash: the same over a network that loses and delays messages', () => {
-  snapshotRounds({ fate: 'crash', unreliable: true });
+  snapshotRounds({ outcome: 'crash', unreliable: true });
 });
 
 function restartAll(cluster: Cluster): void {

@@ -71,10 +71,11 @@ export class Connection {
     }
     const failsAfterMs = this.#delay() + this.#delay();
     time.after(failsAfterMs, fails);
-    const fate = this.#isDown ? 1 : drawFraction(random);
+    const outcome = this.#isDown ? 1 : drawFraction(random);
     // The request is performed before its failure is reported, after it, or never.
-    if (fate < 0.4) time.after(drawFraction(random) * failsAfterMs, () => this.#perform(txn));
-    else if (fate < 0.6) time.after(failsAfterMs + time.delay(LATE_FACTOR * faults.delayMs), () => this.#perform(txn));
+    if (outcome < 0.4) time.after(drawFraction(random) * failsAfterMs, () => this.#perform(txn));
+    else if (outcome < 0.6)
+      time.after(failsAfterMs + time.delay(LATE_FACTOR * faults.delayMs), () => this.#perform(txn));
   }
 
   watch(id: number, fromRevision: number): void {

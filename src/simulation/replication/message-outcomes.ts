@@ -10,7 +10,7 @@ import type { Instance } from './broker-world.js';
 /** The retention time of messages and of tombstones. It is far longer than a run. */
 export const RETENTION_MS = 1_000_000_000;
 
-export interface Fate {
+export interface Outcome {
   /** The message's number is also its timestamp, since a tombstone has no value that could identify it. */
   readonly number: number;
   /** The most that the message may have aged: the sum of the `age()` calls that had not ended when it was sent. */
@@ -21,7 +21,7 @@ export interface Fate {
 }
 
 interface Stored {
-  readonly fate: Fate;
+  readonly outcome: Outcome;
   readonly offset: number;
   readonly key: string;
   readonly isTombstone: boolean;
@@ -37,47 +37,47 @@ interface Seen {
 interface EndedAge {
   readonly ms: number;
   readonly index: number;
-  readonly fates: ReadonlySet<Fate>;
+  readonly outcomes: ReadonlySet<Outcome>;
   readonly leaderships: ReadonlySet<Leadership>;
 }
 
 const decoder = new TextDecoder();
 
-export class MessageFates {
+export class MessageOutcomes {
   acknowledged = 0;
-  readonly #all: Fate[] = [];
+  readonly #all: Outcome[] = [];
   readonly #seen = new WeakMap<Leadership, Seen>();
   #leaderships = new Set<Leadership>();
   #running = { ms: 0, clears: false };
   /** Null if no `age()` has ended, or a clear has removed its marks. */
   #lastAge: EndedAge | null = null;
 
-  create(): Fate {
+  create(): Outcome {
     const { ms, clears } = this.#running;
-    const fate = { number: this.#all.length, mostMs: ms, mayBeCleared: clears, isAcknowledged: false };
-    this.#all.push(fate);
-    return fate;
+    const outcome = { number: this.#all.length, mostMs: ms, mayBeCleared: clears, isAcknowledged: false };
+    this.#all.push(outcome);
+    return outcome;
   }
 
-  acknowledge(fate: Fate): void {
-    fate.isAcknowledged = true;
+  acknowledge(outcome: Outcome): void {
+    outcome.isAcknowledged = true;
     this.acknowledged += 1;
   }
 
   /** Records the start of `age()`. Call the returned function at its end, with a metadata index that has the marks. */
   beginAge(ms: number): (index: number) => void {
-    for (const fate of this.#all) fate.mostMs += ms;
+    for (const outcome of this.#all) outcome.mostMs += ms;
     this.#running = { ms, clears: false };
-    const fates = new Set(this.#all.filter(({ isAcknowledged }) => isAcknowledged));
+    const outcomes = new Set(this.#all.filter(({ isAcknowledged }) => isAcknowledged));
     const leaderships = new Set(this.#leaderships);
     return (index) => {
       this.#running = { ms: 0, clears: false };
-      this.#lastAge = { ms, index, fates, leaderships };
+      this.#lastAge = { ms, index, outcomes, leaderships };
     };
   }
 
   beginClear(): () => void {
-    for (const fate of this.#all) fate.mayBeCleared = true;
+    for (const outcome of this.#all) outcome.mayBeCleared = true;
     this.#running = { ms: 0, clears: true };
     this.#lastAge = null;
     return () => {
@@ -109,16 +109,17 @@ export class MessageFates {
     }
   }
 
-  #checkAge({ log, state, leadership }: Replica, { fate, offset }: Stored, imageIndex: number): void {
+  #checkAge({ log, state, leadership }: Replica, { outcome, offset }: Stored, imageIndex: number): void {
     const agedMs = log.agedMs(offset);
-    const describe = (): string => `${state.key}: message ${fate.number} at offset ${offset} is older by ${agedMs} ms`;
-    demand(agedMs <= fate.mostMs, 'later message is young', () => `${describe()}, and not by ${fate.mostMs}`);
+    const describe = (): string =>
+      `${state.key}: message ${outcome.number} at offset ${offset} is older by ${agedMs} ms`;
+    demand(agedMs <= outcome.mostMs, 'later message is young', () => `${describe()}, and not by ${outcome.mostMs}`);
     const age = this.#lastAge;
     // Another leader may have messages that the one at the time of the call had lost.
     if (
       age === null ||
       imageIndex < age.index ||
-      !age.fates.has(fate) ||
+      !age.outcomes.has(outcome) ||
       !age.leaderships.has(must(leadership, 'a leader'))
     )
       return;
@@ -130,19 +131,19 @@ export class MessageFates {
       readStoredRecords(batch),
     );
     return records.map(({ offset, key, value, timestamp }) => {
-      const fate = must(this.#all[timestamp], 'a message that was sent');
-      return { fate, offset, key: decoder.decode(key ?? undefined), isTombstone: value === null };
+      const outcome = must(this.#all[timestamp], 'a message that was sent');
+      return { outcome, offset, key: decoder.decode(key ?? undefined), isTombstone: value === null };
     });
   }
 }
 
 function checkGone({ state }: Replica, before: readonly Stored[], after: readonly Stored[]): void {
   const kept = new Set(after.map(({ offset }) => offset));
-  for (const { fate, offset, key, isTombstone } of before.filter((each) => !kept.has(each.offset))) {
+  for (const { outcome, offset, key, isTombstone } of before.filter((each) => !kept.has(each.offset))) {
     const isCompacted = state.compaction !== null;
     const isReplaced = isCompacted && [...before, ...after].some((each) => each.key === key && each.offset > offset);
-    const hasExpired = fate.mostMs > RETENTION_MS && (isTombstone || !isCompacted);
-    const describe = (): string => `${state.key}: message ${fate.number} at offset ${offset} is gone`;
-    demand(fate.mayBeCleared || isReplaced || hasExpired, 'helpers take only what they may', describe);
+    const hasExpired = outcome.mostMs > RETENTION_MS && (isTombstone || !isCompacted);
+    const describe = (): string => `${state.key}: message ${outcome.number} at offset ${offset} is gone`;
+    demand(outcome.mayBeCleared || isReplaced || hasExpired, 'helpers take only what they may', describe);
   }
 }
