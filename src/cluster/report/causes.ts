@@ -3,7 +3,7 @@
  */
 import { counted } from '../../text/words.js';
 import type { WaitedFor } from '../helpers/helper-client.js';
-import type { Journey } from './journeys.js';
+import type { MessageTimeline } from './message-timelines.js';
 import type { Seen } from './seen.js';
 import { listed, refusalTexts, timeOf } from './words.js';
 
@@ -13,12 +13,16 @@ export interface UnmetWait {
   readonly endedAt: number | null;
 }
 
-export function findCause(seen: Seen, journeys: readonly Journey[], { awaited, endedAt }: UnmetWait): string | null {
+export function findCause(
+  seen: Seen,
+  timelines: readonly MessageTimeline[],
+  { awaited, endedAt }: UnmetWait,
+): string | null {
   if (awaited.kind !== 'messages') return findMissingGroup(seen, awaited.groupId);
   const { topic, atLeast, filters } = awaited;
-  const journey = journeys.find((each) => each.topic === topic);
-  if (journey === undefined) return findRefusal(seen, topic);
-  const { messages, undecided, aborted, writes } = journey;
+  const timeline = timelines.find((each) => each.topic === topic);
+  if (timeline === undefined) return findRefusal(seen, topic);
+  const { messages, undecided, aborted, writes } = timeline;
   if (filters.length > 0 || messages + undecided + aborted < atLeast) return null;
   if (messages < atLeast && undecided > 0)
     return `topic ${topic} has ${counted(undecided, 'message')} of a transaction that is not committed`;

@@ -3,7 +3,7 @@ import type { ClientInfo } from '../../broker/clients/client-info.js';
 import { printable } from '../../text/printable.js';
 import { asSentence, counted } from '../../text/words.js';
 import { findCause, type UnmetWait } from './causes.js';
-import { followMessages, type Journey, type Step } from './journeys.js';
+import { followMessages, type MessageTimeline, type Step } from './message-timelines.js';
 import type { Seen, SeenGroup } from './seen.js';
 import { listed, nameOf, refusalTexts, timeOf } from './words.js';
 
@@ -46,13 +46,13 @@ export function explainWait(seen: Seen, wait: UnmetWait): string {
 }
 
 function sectionsOf(seen: Seen, wait: UnmetWait | null): Sections {
-  const journeys = followMessages(seen);
-  const cause = wait && findCause(seen, journeys, wait);
+  const timelines = followMessages(seen);
+  const cause = wait && findCause(seen, timelines, wait);
   const nothing = seen.isComplete ? 'nothing' : 'nothing is on record, but the record is incomplete';
   return {
     [wait?.endedAt === null ? 'Waiting' : 'Waited']: wait === null ? [] : [waitText(seen, wait)],
     Cause: cause === null ? [] : [cause],
-    Written: journeys.length === 0 ? [nothing] : journeys.map((journey) => journeyText(seen, journey)),
+    Written: timelines.length === 0 ? [nothing] : timelines.map((timeline) => timelineText(seen, timeline)),
     Read: readLines(seen),
     Client: clientLines(seen),
     Refused: refusalLines(seen).filter((line) => line !== cause),
@@ -90,8 +90,8 @@ function waitText(seen: Seen, { awaited, endedAt }: UnmetWait): string {
   return `for ${counted(awaited.atLeast, 'message')} in topic ${awaited.topic}${filters}${end}`;
 }
 
-function journeyText(seen: Seen, journey: Journey): string {
-  const { topic, messages, aborted, undecided, writes, deliveries, commits } = journey;
+function timelineText(seen: Seen, timeline: MessageTimeline): string {
+  const { topic, messages, aborted, undecided, writes, deliveries, commits } = timeline;
   const stepText = ({ who, firstAt, lastAt }: Step): string =>
     `${who} ${firstAt === lastAt ? 'at' : 'until'} ${timeOf(seen, lastAt)}`;
   const open =
@@ -99,7 +99,7 @@ function journeyText(seen: Seen, journey: Journey): string {
       ? `the open transaction of ${listed(seen.openTransactions)}`
       : 'open transactions';
   const written = [
-    `${topic}: ${counted(messages, 'message')}${placeText(journey)}`,
+    `${topic}: ${counted(messages, 'message')}${placeText(timeline)}`,
     ...(aborted > 0 ? [`${aborted} aborted`] : []),
     ...(undecided > 0 ? [`${undecided} in ${open}`] : []),
     ...(writes.length > 0 ? [`by ${listed(writes.map(stepText))}`] : []),
@@ -117,7 +117,7 @@ function journeyText(seen: Seen, journey: Journey): string {
   return [written, received.length === 0 ? undelivered : `delivered ${listed(received)}`, ...committed].join('; ');
 }
 
-function placeText({ partitions }: Journey): string {
+function placeText({ partitions }: MessageTimeline): string {
   const [only, ...others] = partitions.filter(({ messages }) => messages > 0);
   if (only === undefined) return '';
   if (others.length > 0) return ` in ${others.length + 1} partitions`;

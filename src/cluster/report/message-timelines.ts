@@ -16,7 +16,7 @@ export interface Step {
   readonly lastAt: number;
 }
 
-export interface Journey {
+export interface MessageTimeline {
   readonly topic: string;
   readonly partitions: readonly Written[];
   readonly messages: number;
@@ -40,14 +40,15 @@ export interface Journey {
 }
 
 /** One timeline per topic, in the order of their first writes. */
-export function followMessages(seen: Seen): Journey[] {
+export function followMessages(seen: Seen): MessageTimeline[] {
   const passages = groupBy(seen.connections.flatMap(passagesOf), ({ topic }) => topic);
-  const journeys = Array.from(
+  const timelines = Array.from(
     groupBy(seen.written, ({ topic }) => topic),
     ([topic, partitions]) => follow(seen, partitions, topic, passages.get(topic) ?? []),
   );
-  const startOf = ({ writes }: Journey): number => Math.min(Number.MAX_VALUE, ...writes.map(({ firstAt }) => firstAt));
-  return journeys.sort((one, other) => startOf(one) - startOf(other) || one.topic.localeCompare(other.topic));
+  const startOf = ({ writes }: MessageTimeline): number =>
+    Math.min(Number.MAX_VALUE, ...writes.map(({ firstAt }) => firstAt));
+  return timelines.sort((one, other) => startOf(one) - startOf(other) || one.topic.localeCompare(other.topic));
 }
 
 type Passage = ConnectionRecord['partitions'][number] & { readonly who: string };
@@ -56,7 +57,12 @@ function passagesOf(connection: ConnectionRecord): Passage[] {
   return connection.partitions.map((record) => ({ ...record, who: nameOf(connection) }));
 }
 
-function follow(seen: Seen, partitions: readonly Written[], topic: string, passages: readonly Passage[]): Journey {
+function follow(
+  seen: Seen,
+  partitions: readonly Written[],
+  topic: string,
+  passages: readonly Passage[],
+): MessageTimeline {
   const total = (kind: 'messages' | 'aborted' | 'undecided'): number =>
     partitions.reduce((sum, each) => sum + each[kind], 0);
   const isRecent = ({ lastAt }: Span): boolean => lastAt >= seen.beganAt;
@@ -128,7 +134,7 @@ function findCommits(
   { groups }: Seen,
   partitions: readonly Written[],
   passages: readonly Passage[],
-): Journey['commits'] {
+): MessageTimeline['commits'] {
   const [{ topic } = { topic: null }] = partitions;
   const starts = new Map(partitions.map(({ partition, from }) => [partition, from]));
   return (topic === null ? [] : (groups ?? [])).flatMap(({ groupId, offsets, subscribed }) => {
