@@ -13,7 +13,7 @@ import { oneLine } from '../text/printable.js';
 import { usageError } from './errors.js';
 import { fileCommands, folderCommands, type OfflineRequest } from './data/folder-commands.js';
 import { groupCommands } from './remote/group-commands.js';
-import { adviseOnHabits } from './habits.js';
+import { findUsageHints } from './usage-hints.js';
 import { helperCommands } from './remote/helper-commands.js';
 import { launchCommand, type LaunchRequest } from './launch/launch-command.js';
 import { linkCommands } from './remote/link-commands.js';
@@ -108,7 +108,7 @@ export function parseCommandLine(words: readonly string[], output: Output): Requ
 
 function explain({ message }: CommanderError, program: Command, words: readonly string[]): string {
   const problem = capitalized(message.replace(/^error: /, ''));
-  const advice = adviseOnHabits(program, words);
+  const advice = findUsageHints(program, words);
   // Drop Commander's second line, which suggests a similar name: the advice for another tool's option is the better
   // guess.
   if (advice.length > 0) return oneLine([problem.replace(/\.?(\n.*)?$/s, ''), ...advice].join('. '));

@@ -153,9 +153,9 @@ export function upCommand(ask: (request: UpRequest | UpEtcdRequest) => void): Co
 /** Adds the options that describe a cluster. `clusterRequest` reads their values. */
 export function addClusterOptions(command: Command, defaults: ClusterDefaults): Command {
   addEmbeddedOptions(addBrokerConfigOptions(addWorkOptions(command, defaults)));
-  const habits = 'habits of clients that harm in production, such as acks=1';
-  if (defaults.hasAdvice === true) command.option('--no-advice', `do not report ${habits}`);
-  else command.option('--advice', `report ${habits}`);
+  const hints = 'habits of clients that harm in production, such as acks=1';
+  if (defaults.hasAdvice === true) command.option('--no-advice', `do not report ${hints}`);
+  else command.option('--advice', `report ${hints}`);
   const defaultValue = defaults.hasFreePorts ? 'any free port' : '127.0.0.1:8081';
   const registry = new Option(
     '--schema-registry [address]',

@@ -28,7 +28,7 @@ import { ClientUses } from './client-uses.js';
 import { ClientDisturbances } from '../faults/client-disturbances.js';
 import type { FaultReply } from '../../broker/faults/fault-messages.js';
 import { NO_CLEAR } from '../isolation/last-clear.js';
-import { CommitHabits } from '../waits/commit-habits.js';
+import { CommitModes } from '../waits/commit-modes.js';
 import { applyChanges, NOTHING_KNOWN, type KnownMetadata, type KnownPartition } from '../waits/known-metadata.js';
 import type { LogRange, BrokerSnapshot, TouchedLog } from '../../broker/control/broker-snapshot.js';
 import type { ChangedSince } from '../../metadata/queries/changed-since.js';
@@ -67,7 +67,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
   /** The starts and stops in progress. */
   readonly #transitions = new Set<Promise<unknown>>();
   protected readonly uses = new ClientUses();
-  readonly habits = new CommitHabits();
+  readonly commitModes = new CommitModes();
   lastClear = NO_CLEAR;
   #known = NOTHING_KNOWN;
   /** The pending activity request to each broker, which all waits share. */

@@ -131,9 +131,9 @@ function notePossibleWork(
   busy: readonly string[],
   { consumers, known }: ClusterSnapshot,
 ): readonly string[] {
-  const { habits, lastClear } = clearing.brokers;
+  const { commitModes, lastClear } = clearing.brokers;
   const uncommitted = findUncommitted(consumers, known).filter(({ topic }) => isClearable(clearing, topic));
-  for (const groupId of new Set(uncommitted.map(({ group }) => group.groupId))) habits.missed(groupId);
+  for (const groupId of new Set(uncommitted.map(({ group }) => group.groupId))) commitModes.missed(groupId);
   const found = busy.length > 0 ? busy : firstOf(uncommitted.map(describeUncommitted));
   // A launcher may clear twice between two tests.
   const isRepeated = !consumers.facts.activity.written.some(([topic]) => isClearable(clearing, topic));

@@ -61,7 +61,7 @@ async function takeSnapshot(cluster: WatchedCluster, written?: Promise<unknown>)
     : early;
   const touchedTopics = known.changedAt > brokers.lastClear.restoredAt ? null : surveyed.touchedTopics;
   const consumers = consumersOf(brokers, known, activity, clock.unixMs());
-  brokers.habits.update(consumers, (topic) => isClearable(cluster, topic));
+  brokers.commitModes.update(consumers, (topic) => isClearable(cluster, topic));
   return { beganMs, known, consumers, rangeOf, touchedTopics, lastActivityAt };
 }
 

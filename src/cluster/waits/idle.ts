@@ -145,14 +145,14 @@ function isAtWork(cluster: WatchedCluster, { activity }: ConsumerFacts, transact
 }
 
 function findWorking(cluster: WatchedCluster, { consumers, known }: ClusterSnapshot): string[] {
-  const { habits } = cluster.brokers;
+  const { commitModes } = cluster.brokers;
   const { groups, unixMs } = consumers.facts;
-  if (groups.every(({ groupId }) => habits.leastLagOf(groupId) === Infinity)) return [];
+  if (groups.every(({ groupId }) => commitModes.leastLagOf(groupId) === Infinity)) return [];
   const lagging = findUncommitted(consumers, known).filter(
-    ({ topic, group, from, to }) => isClearable(cluster, topic) && to - from >= habits.leastLagOf(group.groupId),
+    ({ topic, group, from, to }) => isClearable(cluster, topic) && to - from >= commitModes.leastLagOf(group.groupId),
   );
   const moving = new Set(lagging.filter(({ movedAt }) => unixMs - movedAt < LONGEST_WORK_MS).map(({ group }) => group));
-  for (const { group } of lagging) if (!moving.has(group)) habits.distrust(group.groupId);
+  for (const { group } of lagging) if (!moving.has(group)) commitModes.distrust(group.groupId);
   const working = lagging.filter(({ group }) => moving.has(group));
   return working.map(describeUncommitted);
 }

@@ -15,7 +15,7 @@ const LATE_WEIGHT = 2;
 const LOWEST_SCORE = -2;
 const HIGHEST_SCORE = 4;
 
-interface Habit {
+interface CommitMode {
   /** Above 0 if the group commits as it processes messages. */
   score: number;
   /** The time of the last commit that was evaluated. */
@@ -36,58 +36,65 @@ interface SeenCommit extends Commit {
   readonly deliveries: readonly Span[];
 }
 
-export class CommitHabits {
-  readonly #habits = new Map<string, Habit>();
+export class CommitModes {
+  readonly #commitModes = new Map<string, CommitMode>();
 
   /** How many uncommitted messages of a partition show that the group is at work. */
   leastLagOf(groupId: string): number {
-    const habit = this.#habits.get(groupId);
-    if (habit === undefined || habit.score <= 0 || habit.skipsCommits) return Infinity;
-    return habit.hasCaughtUp ? 1 : 2;
+    const commitMode = this.#commitModes.get(groupId);
+    if (commitMode === undefined || commitMode.score <= 0 || commitMode.skipsCommits) return Infinity;
+    return commitMode.hasCaughtUp ? 1 : 2;
   }
 
   /** Evaluates new commits. `counts`: whether a write to this topic can be a sign of work. */
   update({ facts: { groups, activity } }: Consumers, counts: (topic: string) => boolean): void {
     const present = new Set(groups.map(({ groupId }) => groupId));
-    for (const groupId of this.#habits.keys()) if (!present.has(groupId)) this.#habits.delete(groupId);
+    for (const groupId of this.#commitModes.keys()) if (!present.has(groupId)) this.#commitModes.delete(groupId);
     const isNew = ({ groupId, firstAt }: Commit): boolean =>
-      present.has(groupId) && firstAt > this.#habitOf(groupId).judgedAt;
+      present.has(groupId) && firstAt > this.#commitModeOf(groupId).judgedAt;
     const commits = findCommits(activity, isNew).sort((one, other) => one.firstAt - other.firstAt);
     if (commits.length === 0) return;
     const written = activity.connections.flatMap(({ partitions }) => partitions.filter(({ topic }) => counts(topic)));
     const writtenAt = written.flatMap((each) => each.written.map(({ lastAt }) => lastAt));
     for (const [groupId, own] of groupBy(commits, (commit) => commit.groupId)) {
-      const habit = this.#habitOf(groupId);
+      const commitMode = this.#commitModeOf(groupId);
       for (const [at, request] of groupBy(own, ({ firstAt }) => firstAt)) {
-        habit.judgedAt = at;
+        commitMode.judgedAt = at;
         const advancing = request.filter((commit) => coveredBy(commit).length > 0);
         if (advancing.length === 0) continue;
         const hasWritten = writtenAt.some((time) => time <= at && at - time <= PROMPT_MS);
-        addScore(habit, advancing.some(isStep) || isPrompt(advancing, at, hasWritten) ? 1 : -LATE_WEIGHT);
-        habit.hasCaughtUp ||= advancing.some(({ offset, deliveries }) => deliveries.some(({ to }) => to === offset));
+        addScore(commitMode, advancing.some(isStep) || isPrompt(advancing, at, hasWritten) ? 1 : -LATE_WEIGHT);
+        commitMode.hasCaughtUp ||= advancing.some(({ offset, deliveries }) =>
+          deliveries.some(({ to }) => to === offset),
+        );
       }
     }
   }
 
   /** Call this when a test has ended before the group committed its messages. */
   missed(groupId: string): void {
-    addScore(this.#habitOf(groupId), -1);
+    addScore(this.#commitModeOf(groupId), -1);
   }
 
   /** Call this when the group's lag has lasted too long. */
   distrust(groupId: string): void {
-    this.#habitOf(groupId).skipsCommits = true;
+    this.#commitModeOf(groupId).skipsCommits = true;
   }
 
-  #habitOf(groupId: string): Habit {
-    const habit = this.#habits.get(groupId) ?? { score: 0, judgedAt: 0, hasCaughtUp: false, skipsCommits: false };
-    this.#habits.set(groupId, habit);
-    return habit;
+  #commitModeOf(groupId: string): CommitMode {
+    const commitMode = this.#commitModes.get(groupId) ?? {
+      score: 0,
+      judgedAt: 0,
+      hasCaughtUp: false,
+      skipsCommits: false,
+    };
+    this.#commitModes.set(groupId, commitMode);
+    return commitMode;
   }
 }
 
-function addScore(habit: Habit, added: number): void {
-  habit.score = Math.min(Math.max(habit.score + added, LOWEST_SCORE), HIGHEST_SCORE);
+function addScore(commitMode: CommitMode, added: number): void {
+  commitMode.score = Math.min(Math.max(commitMode.score + added, LOWEST_SCORE), HIGHEST_SCORE);
 }
 
 function findCommits({ connections }: Activity, isWanted: (commit: Commit) => boolean): SeenCommit[] {

@@ -14,7 +14,7 @@ function complaintOf(line: string): string {
 }
 
 /** What people type, a command line that works, and the parts of it that the error must name. */
-const HABITS: readonly (readonly [typed: string, working: string, ...named: string[]])[] = [
+const USAGE_HINTS: readonly (readonly [typed: string, working: string, ...named: string[]])[] = [
   [
     'topic create a -p2 -r 1 -c k=v',
     'topic create a --partitions 2 --replication-factor 1',
@@ -53,7 +53,7 @@ const HABITS: readonly (readonly [typed: string, working: string, ...named: stri
 
 const test = suite('habits');
 
-for (const [typed, working, ...named] of HABITS) {
+for (const [typed, working, ...named] of USAGE_HINTS) {
   test(typed, () => {
     const complaint = complaintOf(typed);
     assert.equal(

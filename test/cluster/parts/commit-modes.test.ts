@@ -2,17 +2,17 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Commit, Delivery } from '../../../src/broker/clients/activity.js';
-import { CommitHabits } from '../../../src/cluster/waits/commit-habits.js';
+import { CommitModes } from '../../../src/cluster/waits/commit-modes.js';
 import type { Consumers } from '../../../src/cluster/waits/consumers.js';
 import { createRandom, drawInteger } from '../../../src/random/random.js';
 
 const test = suite('the commit habits of groups');
 
-function snapshot(habits: CommitHabits, delivered: Delivery[], commits: Commit[], writtenAt: number[] = []): void {
+function snapshot(commitModes: CommitModes, delivered: Delivery[], commits: Commit[], writtenAt: number[] = []): void {
   const written = writtenAt.map((at) => deliveryOf(0, 1, at));
   const partitions = [{ topic: 'orders', partition: 0, delivered, commits, written }];
   const facts = { groups: [{ groupId: 'g' }], activity: { connections: [{ clientId: 'shop', partitions }] } };
-  habits.update({ facts } as unknown as Consumers, () => true);
+  commitModes.update({ facts } as unknown as Consumers, () => true);
 }
 
 function deliveryOf(from: number, to: number, at: number): Delivery {
@@ -24,9 +24,9 @@ function commitOf(offset: number, at: number): Commit {
 }
 
 function leastLagAfter(delivered: Delivery[], commits: Commit[], writtenAt?: number[]): number {
-  const habits = new CommitHabits();
-  snapshot(habits, delivered, commits, writtenAt);
-  return habits.leastLagOf('g');
+  const commitModes = new CommitModes();
+  snapshot(commitModes, delivered, commits, writtenAt);
+  return commitModes.leastLagOf('g');
 }
 
 test('a commit right after a delivery, after a write, or for each message shows work', () => {
@@ -50,14 +50,18 @@ test('a timer is taken for work in fewer than one of 200 tests', () => {
   const random = createRandom(1);
   let mistaken = 0;
   for (let suites = 0; suites < 200; suites += 1) {
-    const habits = new CommitHabits();
+    const commitModes = new CommitModes();
     const intervalMs = [1_000, 5_000][suites % 2] ?? 0;
     for (let offset = 0, at = drawInteger(random, 1, intervalMs); offset < 50; offset += 1) {
       const commitAt = Math.ceil(at / intervalMs) * intervalMs;
       const endAt = at + drawInteger(random, 100, 1_500);
-      if (habits.leastLagOf('g') < Infinity) mistaken += 1;
-      snapshot(habits, [deliveryOf(offset, offset + 1, at)], commitAt <= endAt ? [commitOf(offset + 1, commitAt)] : []);
-      if (commitAt > endAt) habits.missed('g');
+      if (commitModes.leastLagOf('g') < Infinity) mistaken += 1;
+      snapshot(
+        commitModes,
+        [deliveryOf(offset, offset + 1, at)],
+        commitAt <= endAt ? [commitOf(offset + 1, commitAt)] : [],
+      );
+      if (commitAt > endAt) commitModes.missed('g');
       at = endAt + 1;
     }
   }

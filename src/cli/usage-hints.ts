@@ -5,7 +5,7 @@ import type { Command, Option } from 'commander';
  * Advice, keyed first by a pattern for the words after `conclave`, then by a space-separated list of other tools'
  * words. The first match for a word wins.
  */
-const HABITS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+const USAGE_HINTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   '^$': {
     'kafka-topics kafka-configs': 'write conclave topic list, describe, create, alter or delete',
     'consume -C kafka-console-consumer': 'write conclave topic consume NAME',
@@ -130,7 +130,7 @@ const HABITS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 };
 
 /** Returns advice on every word of a refused command line that belongs to another tool. */
-export function adviseOnHabits(program: Command, words: readonly string[]): string[] {
+export function findUsageHints(program: Command, words: readonly string[]): string[] {
   let command = program;
   const path: string[] = [];
   for (const word of words) {
@@ -145,12 +145,12 @@ export function adviseOnHabits(program: Command, words: readonly string[]): stri
   const names = own
     .filter((_, index) => optionOf(own[index - 1])?.required !== true)
     .map((word) => word.replace(/^(-[^-]).+/s, '$1').replace(/=.*|\.sh$|^.*\//gs, ''));
-  const habits = Object.entries(HABITS).flatMap(([pattern, rows]) =>
+  const hints = Object.entries(USAGE_HINTS).flatMap(([pattern, rows]) =>
     RegExp(pattern).test(path.join(' ')) ? Object.entries(rows) : [],
   );
   const advice = [...new Set(names)].flatMap((name) => {
-    const habit = optionOf(name) ? undefined : habits.find(([list]) => list.split(' ').includes(name));
-    return habit === undefined ? [] : `For ${name}, ${habit[1]}`;
+    const hint = optionOf(name) ? undefined : hints.find(([list]) => list.split(' ').includes(name));
+    return hint === undefined ? [] : `For ${name}, ${hint[1]}`;
   });
   // kcat and rpk write -o for the offset.
   const isOffset = path.join(' ') === 'topic consume' && /(^| )-o ?(?!table|wide|json)\S/.test(own.join(' '));
