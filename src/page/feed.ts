@@ -3,7 +3,7 @@
  * automatically, and pauses while the page is hidden.
  */
 import type { ClusterEvent } from '../index.js';
-import type { Picture } from '../service/picture.js';
+import type { DashboardState } from '../service/dashboard-state.js';
 import { ApiFailure, ask } from './api.js';
 import type { PageEvent } from './state/page-state.js';
 import { createEventReader } from './state/sse.js';
@@ -82,7 +82,7 @@ export class Feed {
     if (event === 'picture') {
       this.#waitMs = FIRST_WAIT_MS;
       this.#onEvent({ kind: 'connection', connection: { kind: 'live' } });
-      this.#onEvent({ kind: 'picture', picture: JSON.parse(data) as Picture });
+      this.#onEvent({ kind: 'picture', dashboard: JSON.parse(data) as DashboardState });
     } else if (event === 'cluster') {
       this.#onEvent({ kind: 'event', event: JSON.parse(data) as ClusterEvent });
     }

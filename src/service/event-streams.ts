@@ -9,7 +9,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { ClusterError, type WatchedChange } from '../index.js';
 import { errorBody, Refusal } from './error-response.js';
 import type { ServiceLimits } from './limits.js';
-import type { PictureMaker } from './picture-maker.js';
+import type { DashboardBuilder } from './dashboard-builder.js';
 import type { Served } from './served.js';
 
 /** `picture` is sent only to clients that request it by name. */
@@ -25,28 +25,28 @@ export interface EventRequest {
 interface EventSources {
   readonly served: Served;
   readonly limits: ServiceLimits;
-  readonly pictures: PictureMaker;
+  readonly dashboards: DashboardBuilder;
 }
 
 export class EventStreams {
   readonly #served: Served;
   readonly #limits: ServiceLimits;
-  readonly #pictures: PictureMaker;
+  readonly #dashboards: DashboardBuilder;
   /** The topics of each stream. */
   readonly #streams = new Map<EventStream, ReadonlySet<Topic>>();
   readonly #work = new Set<Promise<void>>();
   /** Null: no stream needs the status. */
   #statusLoop: Promise<void> | null = null;
   /** Null if no stream needs the dashboard state. */
-  #pictureLoop: Promise<void> | null = null;
+  #dashboardLoop: Promise<void> | null = null;
   readonly #closing = new AbortController();
   /** The text of each change, shared by all streams that send it. */
   readonly #texts = new WeakMap<WatchedChange, string>();
 
-  constructor({ served, limits, pictures }: EventSources) {
+  constructor({ served, limits, dashboards }: EventSources) {
     this.#served = served;
     this.#limits = limits;
-    this.#pictures = pictures;
+    this.#dashboards = dashboards;
   }
 
   open(response: ServerResponse, request: EventRequest): void {
@@ -61,7 +61,7 @@ export class EventStreams {
     response.on('close', () => this.#streams.delete(stream));
     this.#streams.set(stream, request.topics);
     this.#statusLoop ??= this.#track(this.#sendStatus());
-    if (request.topics.has('picture')) this.#pictureLoop ??= this.#track(this.#sendPicture());
+    if (request.topics.has('picture')) this.#dashboardLoop ??= this.#track(this.#sendDashboard());
     if (request.topics.has('cluster')) void this.#track(this.#sendCluster(stream));
     if (request.topics.has('metadata')) void this.#track(this.#sendMetadata(stream, request.fromIndex));
   }
@@ -97,20 +97,20 @@ export class EventStreams {
   }
 
   /** Computes the dashboard state once per interval for all streams, and not at all if nobody is watching. */
-  async #sendPicture(): Promise<void> {
+  async #sendDashboard(): Promise<void> {
     const { signal } = this.#closing;
     const { pictureMs, pictureTimes, pictureMostMs } = this.#limits;
     const viewers = (): EventStream[] =>
       [...this.#streams].flatMap(([stream, reported]) => (reported.has('picture') ? [stream] : []));
     while (viewers().length > 0 && !signal.aborted) {
       const beganAtMs = performance.now();
-      const picture = await this.#pictures.make().catch(() => null);
-      if (picture !== null) for (const stream of viewers()) stream.offer(eventText('picture', picture));
+      const dashboard = await this.#dashboards.make().catch(() => null);
+      if (dashboard !== null) for (const stream of viewers()) stream.offer(eventText('picture', dashboard));
       const tookMs = performance.now() - beganAtMs;
       const pauseMs = Math.min(pictureMostMs, Math.max(pictureMs, tookMs * pictureTimes)) - tookMs;
       await delay(Math.max(0, pauseMs), undefined, { signal }).catch(() => undefined);
     }
-    this.#pictureLoop = null;
+    this.#dashboardLoop = null;
   }
 
   async #sendCluster(stream: EventStream): Promise<void> {

@@ -11,7 +11,7 @@ import { readBody } from './http-body.js';
 import { LongAnswers } from './long-answers.js';
 import { checkMembers, checkQuery } from './parameters.js';
 import type { Parts } from './parts.js';
-import { PictureMaker } from './picture-maker.js';
+import { DashboardBuilder } from './dashboard-builder.js';
 import type { Route } from './route-table.js';
 import { addStreamRoutes } from './stream-routes.js';
 import type { App, Context } from './web.js';
@@ -24,7 +24,7 @@ export interface HttpApp {
 
 export function createHttpApp(parts: Parts, routes: readonly Route[]): HttpApp {
   const { served, limits } = parts;
-  const streams = new EventStreams({ served, limits, pictures: new PictureMaker(parts) });
+  const streams = new EventStreams({ served, limits, dashboards: new DashboardBuilder(parts) });
   const app: App = new Hono();
   app.onError((error, context) => errorResponse(context, error));
   app.notFound((context) => errorResponse(context, noRoute([])));

@@ -1,9 +1,9 @@
 /** Quantiles of the values that were recorded between two snapshots of a histogram. */
 import type { HistogramCounts } from '../index.js';
-import type { LatencyPicture } from './picture.js';
+import type { DashboardLatency } from './dashboard-state.js';
 
 /** Null: no values were counted. */
-export function latencyBetween(earlier: HistogramCounts | null, later: HistogramCounts): LatencyPicture | null {
+export function latencyBetween(earlier: HistogramCounts | null, later: HistogramCounts): DashboardLatency | null {
   const counts = later.counts.map((count, bucket) => count - (earlier?.counts[bucket] ?? 0));
   const total = counts.reduce((sum, count) => sum + count, 0);
   if (total === 0) return null;

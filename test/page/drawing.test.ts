@@ -15,7 +15,7 @@ import { compact, duration, niceCeiling } from '../../src/page/state/numbers.js'
 import { reasonText } from '../../src/page/state/reason-text.js';
 import { directionLine, isInside, placeNodes, RING } from '../../src/page/state/ring.js';
 import { createEventReader } from '../../src/page/state/sse.js';
-import { node } from './canned-picture.js';
+import { node } from './canned-dashboard.js';
 
 const test = suite('drawing of the live page');
 

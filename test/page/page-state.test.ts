@@ -7,18 +7,18 @@ import { eventLine, MAX_LINES } from '../../src/page/state/event-line.js';
 import { STEPS } from '../../src/page/state/history.js';
 import { initialState, withNews, type PageState } from '../../src/page/state/page-state.js';
 import { sampleMessages } from '../../src/page/state/traffic.js';
-import type { Picture } from '../../src/service/picture.js';
-import { direction, node, picture } from './canned-picture.js';
+import type { DashboardState } from '../../src/service/dashboard-state.js';
+import { direction, node, dashboard } from './canned-dashboard.js';
 
 const test = suite('state of the live page');
 
-const seen = (...pictures: Picture[]): PageState =>
-  pictures.reduce((state, next) => withNews(state, { kind: 'picture', picture: next }), initialState);
+const seen = (...dashboards: DashboardState[]): PageState =>
+  dashboards.reduce((state, next) => withNews(state, { kind: 'picture', dashboard: next }), initialState);
 
 /** A picture with one link, whose first direction has these counts. */
-function withLink(at: number, changes: Partial<DirectionReport>): Picture {
+function withLink(at: number, changes: Partial<DirectionReport>): DashboardState {
   const directions = [direction(1, 2, changes), direction(2, 1)];
-  return picture({ at, links: [{ ends: [1, 2], state: 'connected', reconnects: 0, directions }] });
+  return dashboard({ at, links: [{ ends: [1, 2], state: 'connected', reconnects: 0, directions }] });
 }
 
 const kinds = (changes: Partial<DirectionReport['kinds']>): DirectionReport['kinds'] => ({
@@ -80,8 +80,8 @@ test('the restarted counters of a link are compared with 0', () => {
   assert.equal([...counts], [['append', 5]]);
 });
 
-const at = (ms: number, commitIndex: number, changes: Partial<Picture['client']> = {}): Picture =>
-  picture({ at: ms, nodes: [node(1, { commitIndex })], client: { ...picture().client, ...changes } });
+const at = (ms: number, commitIndex: number, changes: Partial<DashboardState['client']> = {}): DashboardState =>
+  dashboard({ at: ms, nodes: [node(1, { commitIndex })], client: { ...dashboard().client, ...changes } });
 
 test('the charts have a step for each half second, of a minute at most', () => {
   const state = seen(at(0, 0), at(250, 100), at(500, 200), at(600, 900));
@@ -94,9 +94,11 @@ test('the charts have a step for each half second, of a minute at most', () => {
 });
 
 test('the latency shown is the middle of the medians, and the worst of the tails', () => {
-  const latency = (p50Ms: number, p99Ms: number): Partial<Picture['client']> => ({ writeLatency: { p50Ms, p99Ms } });
-  const pictures = [at(0, 0), at(100, 1, latency(1, 9)), at(300, 2, latency(3, 30)), at(500, 3, latency(2, 4))];
-  assert.equal(seen(...pictures).history.steps[0]?.writeMs, { p50Ms: 2, p99Ms: 30 });
+  const latency = (p50Ms: number, p99Ms: number): Partial<DashboardState['client']> => ({
+    writeLatency: { p50Ms, p99Ms },
+  });
+  const dashboards = [at(0, 0), at(100, 1, latency(1, 9)), at(300, 2, latency(3, 30)), at(500, 3, latency(2, 4))];
+  assert.equal(seen(...dashboards).history.steps[0]?.writeMs, { p50Ms: 2, p99Ms: 30 });
 });
 
 test('after the state was lost or the service restarted, counting starts again', () => {
@@ -107,12 +109,12 @@ test('after the state was lost or the service restarted, counting starts again',
   );
   const restarted = seen({ ...at(0, 10), upMs: 60_000 }, { ...at(900, 10), upMs: 5 });
   assert.equal(restarted.history.steps, []);
-  assert.is(restarted.picture?.upMs, 5);
+  assert.is(restarted.dashboard?.upMs, 5);
 });
 
 test('a repeated picture changes nothing', () => {
   const state = seen(at(1_000, 5));
-  assert.is(withNews(state, { kind: 'picture', picture: at(1_000, 5) }), state);
+  assert.is(withNews(state, { kind: 'picture', dashboard: at(1_000, 5) }), state);
 });
 
 test('events are shown in words, newest first, in limited number', () => {
@@ -157,7 +159,7 @@ test('lost messages stay visible, and are not drawn as if they arrived', () => {
   assert.is(state.drawn.length, 3);
   const lost = withNews(state, { kind: 'connection', connection: { kind: 'lost', why: 'gone' } });
   assert.equal(lost.drawn, []);
-  assert.is(lost.picture, state.picture);
+  assert.is(lost.dashboard, state.dashboard);
 });
 
 test.run();

@@ -7,7 +7,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
 import { connectStore, type ClusterEvent, type ConnectedStore, type EtcdStatus } from '../../src/index.js';
-import type { Picture } from '../../src/service/picture.js';
+import type { DashboardState } from '../../src/service/dashboard-state.js';
 import { findChromium, follow, openBrowser, press, withPage } from '../support/browser.js';
 import { registerBrokers } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
@@ -82,12 +82,12 @@ withEtcd('pictures have no nodes and links, but where the log is', (etcd) =>
     // Health is judged only once here, since counts must not wait for the next time.
     await withService(store, { limits: { pictureHealthMs: 600_000 } }, async (service) => {
       const events = await Events.open(service, '?include=picture');
-      await eventually(() => events.of<Picture>('picture').at(-1)?.healthy === true, 'a healthy picture');
-      const { engine, nodes, links, leader } = must(events.of<Picture>('picture').at(-1), 'a picture');
+      await eventually(() => events.of<DashboardState>('picture').at(-1)?.healthy === true, 'a healthy picture');
+      const { engine, nodes, links, leader } = must(events.of<DashboardState>('picture').at(-1), 'a picture');
       assert.equal([nodes, links, leader], [[], [], null]);
       assert.is(must(engine, 'it says which').controller, (await store.status()).writer);
       await store.registerBroker({ id: 1, addr: 'a:1' });
-      const applied = (): number => events.of<Picture>('picture').at(-1)?.engine?.appliedIndex ?? 0;
+      const applied = (): number => events.of<DashboardState>('picture').at(-1)?.engine?.appliedIndex ?? 0;
       await eventually(async () => applied() >= (await store.status()).head.index, 'what is applied is counted');
       events.close();
     });

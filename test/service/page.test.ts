@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
 import { startCluster, type Cluster, type HistogramCounts } from '../../src/index.js';
 import { latencyBetween } from '../../src/service/latency.js';
-import type { Picture } from '../../src/service/picture.js';
+import type { DashboardState } from '../../src/service/dashboard-state.js';
 import { registerBrokers } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
 import { Events } from '../support/event-reader.js';
@@ -48,7 +48,8 @@ test('a picture shows which brokers run, and how many partitions they lead', asy
   const { id } = await cluster.addBroker();
   await withService(cluster, {}, async (service) => {
     const page = await Events.open(service, '?include=picture');
-    const last = (): Picture['brokers'][number] | undefined => page.of<Picture>('picture').at(-1)?.brokers[0];
+    const last = (): DashboardState['brokers'][number] | undefined =>
+      page.of<DashboardState>('picture').at(-1)?.brokers[0];
     await eventually(() => last()?.state === 'running', 'the broker in a picture');
     const counts = { messagesInPerSecond: 0, messagesOutPerSecond: 0, partitionsLed: 0 };
     assert.equal(last(), { id, state: 'running', counts });
@@ -78,14 +79,14 @@ test('pictures are sent only on request', async () => {
 test('a picture contains nodes, links by direction and kind, and the results of calls', async () => {
   await withService(cluster, { readOnly: true }, async (service) => {
     const page = await Events.open(service, '?include=picture');
-    const last = (): Picture | undefined => page.of<Picture>('picture').at(-1);
+    const last = (): DashboardState | undefined => page.of<DashboardState>('picture').at(-1);
     const first = must(await eventually(last, 'a picture'), 'a picture');
     assert.equal([first.version, first.readOnly, first.healthy, first.nodes.length], ['1.2.3', true, true, 3]);
     assert.is(first.leader, (await cluster.waitForLeader()).id);
     const before = first.client.writesAnswered;
     await registerBrokers(cluster.store(), 20, 10);
     await eventually(() => (last()?.client.writesAnswered ?? 0) >= before + 20, 'the writes in a picture');
-    const pictures = page.of<Picture>('picture');
+    const pictures = page.of<DashboardState>('picture');
     const { p50Ms, p99Ms } = must(pictures.map(({ client }) => client.writeLatency).find(Boolean), 'a latency');
     assert.ok(p50Ms > 0 && p50Ms <= p99Ms, `${p50Ms} and ${p99Ms} ms`);
     for (const { directions } of must(pictures.at(-1), 'a picture').links) {
@@ -102,9 +103,9 @@ test('a picture contains nodes, links by direction and kind, and the results of 
 test('a picture contains the last known state of dead and paused nodes, and the faults', async () => {
   await withService(cluster, {}, async (service) => {
     const page = await Events.open(service, '?include=picture');
-    const nodeIn = (id: number): Picture['nodes'][number] | undefined =>
+    const nodeIn = (id: number): DashboardState['nodes'][number] | undefined =>
       page
-        .of<Picture>('picture')
+        .of<DashboardState>('picture')
         .at(-1)
         ?.nodes.find((node) => node.id === id);
     const leader = await cluster.waitForLeader();
@@ -121,7 +122,7 @@ test('a picture contains the last known state of dead and paused nodes, and the 
     await eventually(() => {
       const directions =
         page
-          .of<Picture>('picture')
+          .of<DashboardState>('picture')
           .at(-1)
           ?.links.flatMap((link) => link.directions) ?? [];
       const there = directions.find(({ from, to }) => from === one && to === other);

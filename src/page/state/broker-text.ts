@@ -1,6 +1,6 @@
 /** The state of a broker in words: whether it runs, and its status in the metadata unless that is `alive`. */
 import type { BrowsedBroker } from '../../index.js';
-import type { BrokerPicture } from '../../service/picture.js';
+import type { DashboardBroker } from '../../service/dashboard-state.js';
 
 export interface BrokerState {
   readonly text: string;
@@ -8,7 +8,7 @@ export interface BrokerState {
 }
 
 /** `running` is undefined if the broker exists only in the metadata, so that no Kafka client can connect to it. */
-export function brokerState(status: BrowsedBroker['status'], running: BrokerPicture | undefined): BrokerState {
+export function brokerState(status: BrowsedBroker['status'], running: DashboardBroker | undefined): BrokerState {
   const state = running?.state ?? 'record';
   const tone = TONES[state];
   // The status of a dead or paused broker adds nothing.

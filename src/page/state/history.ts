@@ -1,5 +1,5 @@
 /** The rates and latencies of the last minute, in steps, for the charts. */
-import type { LatencyPicture, Picture } from '../../service/picture.js';
+import type { DashboardLatency, DashboardState } from '../../service/dashboard-state.js';
 
 const STEP_MS = 500;
 export const STEPS = 120;
@@ -13,14 +13,14 @@ export interface Step {
   readonly messagesIn: number;
   readonly messagesOut: number;
   /** Null if there was no sample. */
-  readonly writeMs: LatencyPicture | null;
+  readonly writeMs: DashboardLatency | null;
 }
 
 export interface History {
   readonly steps: readonly Step[];
   /** The counters at the start of the current step. Null before the first dashboard state. */
   readonly began: Counters | null;
-  readonly writes: readonly LatencyPicture[];
+  readonly writes: readonly DashboardLatency[];
 }
 
 interface Counters {
@@ -30,9 +30,9 @@ interface Counters {
 
 export const emptyHistory: History = { steps: [], began: null, writes: [] };
 
-export function addToHistory(history: History, picture: Picture): History {
-  const now = countersOf(picture);
-  const writes = withLatency(history.writes, picture.client.writeLatency);
+export function addToHistory(history: History, dashboard: DashboardState): History {
+  const now = countersOf(dashboard);
+  const writes = withLatency(history.writes, dashboard.client.writeLatency);
   const { began } = history;
   // The counters of a cluster that lost its state start again.
   if (began === null || now.commitIndex < began.commitIndex) {
@@ -43,26 +43,26 @@ export function addToHistory(history: History, picture: Picture): History {
   const step: Step = {
     at: now.at,
     commits: ((now.commitIndex - began.commitIndex) * 1_000) / elapsedMs,
-    messagesIn: picture.brokers.reduce((sum, { counts }) => sum + (counts?.messagesInPerSecond ?? 0), 0),
-    messagesOut: picture.brokers.reduce((sum, { counts }) => sum + (counts?.messagesOutPerSecond ?? 0), 0),
+    messagesIn: dashboard.brokers.reduce((sum, { counts }) => sum + (counts?.messagesInPerSecond ?? 0), 0),
+    messagesOut: dashboard.brokers.reduce((sum, { counts }) => sum + (counts?.messagesOutPerSecond ?? 0), 0),
     writeMs: summary(writes),
   };
   return { steps: [...history.steps, step].slice(-STEPS), began: now, writes: [] };
 }
 
-function countersOf({ at, nodes, engine }: Picture): Counters {
+function countersOf({ at, nodes, engine }: DashboardState): Counters {
   return {
     at,
     commitIndex: Math.max(engine?.appliedIndex ?? 0, ...nodes.map((node) => node.commitIndex)),
   };
 }
 
-function withLatency(known: readonly LatencyPicture[], added: LatencyPicture | null): readonly LatencyPicture[] {
+function withLatency(known: readonly DashboardLatency[], added: DashboardLatency | null): readonly DashboardLatency[] {
   return added === null ? known : [...known, added];
 }
 
 /** The median of the medians, and the worst of the high percentiles. */
-function summary(latencies: readonly LatencyPicture[]): LatencyPicture | null {
+function summary(latencies: readonly DashboardLatency[]): DashboardLatency | null {
   if (latencies.length === 0) return null;
   const medians = latencies.map(({ p50Ms }) => p50Ms).sort((a, b) => a - b);
   const p50Ms = medians[Math.floor(medians.length / 2)] ?? 0;

@@ -1,5 +1,5 @@
 /** The part of the log that the strips of all nodes show on one scale, and each node's position in it. */
-import type { NodePicture } from '../../service/picture.js';
+import type { DashboardNode } from '../../service/dashboard-state.js';
 
 export interface LogWindow {
   /** The last index below the visible part. */
@@ -10,7 +10,7 @@ export interface LogWindow {
 const MIN_SPAN = 64;
 
 /** Its size is a power of two that covers everything the slowest live node lacks, so that the scale rarely changes. */
-export function logWindow(nodes: readonly NodePicture[]): LogWindow {
+export function logWindow(nodes: readonly DashboardNode[]): LogWindow {
   const to = Math.max(0, ...nodes.map(({ lastLogIndex }) => lastLogIndex));
   const lowest = Math.min(
     to,

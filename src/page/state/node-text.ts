@@ -1,7 +1,7 @@
 /** The texts for a node, and what its loss would mean for the others. */
-import type { NodePicture } from '../../service/picture.js';
+import type { DashboardNode } from '../../service/dashboard-state.js';
 
-export function roleText({ role, paused, stopReason, answers }: NodePicture): string {
+export function roleText({ role, paused, stopReason, answers }: DashboardNode): string {
   if (role === 'stopped')
     return stopReason === undefined || stopReason === 'stopped' ? 'stopped' : `stopped (${stopReason})`;
   if (paused) return `paused ${role}`;
@@ -15,7 +15,7 @@ export function termTone(term: number): number {
 }
 
 /** Whether the remaining voters would have no majority without this node. */
-export function leavesNoMajority(nodes: readonly NodePicture[], id: number): boolean {
+export function leavesNoMajority(nodes: readonly DashboardNode[], id: number): boolean {
   const voters = nodes.filter(({ voter }) => voter);
   const left = voters.filter((node) => node.id !== id && node.role !== 'stopped' && !node.paused);
   return voters.some((node) => node.id === id) && left.length <= voters.length / 2;

@@ -1,6 +1,6 @@
 /** The complete state of the page, and how each update changes it. Pure: `feed.ts` delivers the updates. */
 import type { ClusterEvent } from '../../index.js';
-import type { Picture } from '../../service/picture.js';
+import type { DashboardState } from '../../service/dashboard-state.js';
 import { eventLine, MAX_LINES, type EventLine } from './event-line.js';
 import { addToHistory, emptyHistory, type History } from './history.js';
 import { sampleMessages, trafficBetween, type DirectionTraffic, type DrawnMessage } from './traffic.js';
@@ -16,7 +16,7 @@ export type Connection =
 export interface PageState {
   readonly connection: Connection;
   /** The latest dashboard state from the service. Null before the first. */
-  readonly picture: Picture | null;
+  readonly dashboard: DashboardState | null;
   /** Keyed by direction. */
   readonly traffic: ReadonlyMap<string, DirectionTraffic>;
   /** The messages to draw now, for the traffic between the last two dashboard states. */
@@ -30,12 +30,12 @@ export interface PageState {
 
 export type PageEvent =
   | { readonly kind: 'connection'; readonly connection: Connection }
-  | { readonly kind: 'picture'; readonly picture: Picture }
+  | { readonly kind: 'picture'; readonly dashboard: DashboardState }
   | { readonly kind: 'event'; readonly event: ClusterEvent };
 
 export const initialState: PageState = {
   connection: { kind: 'connecting' },
-  picture: null,
+  dashboard: null,
   traffic: new Map(),
   drawn: [],
   drawnOverMs: 0,
@@ -53,26 +53,26 @@ export function withNews(state: PageState, pageEvent: PageEvent): PageState {
       if (pageEvent.connection.kind === 'live' && state.connection.kind === 'live') return state;
       return { ...state, connection: pageEvent.connection, drawn: [] };
     case 'picture':
-      return withPicture(state, pageEvent.picture);
+      return withDashboard(state, pageEvent.dashboard);
     case 'event':
       return withEvent(state, pageEvent.event);
   }
 }
 
 /** A repeated or late dashboard state changes nothing. */
-function withPicture(state: PageState, picture: Picture): PageState {
-  const earlier = state.picture;
-  if (earlier !== null && picture.at <= earlier.at && picture.upMs >= earlier.upMs) return state;
+function withDashboard(state: PageState, dashboard: DashboardState): PageState {
+  const earlier = state.dashboard;
+  if (earlier !== null && dashboard.at <= earlier.at && dashboard.upMs >= earlier.upMs) return state;
   // After a restart of the service, its counters start again.
-  const base = earlier !== null && picture.upMs < earlier.upMs ? null : earlier;
-  const traffic = trafficBetween(base, picture);
+  const base = earlier !== null && dashboard.upMs < earlier.upMs ? null : earlier;
+  const traffic = trafficBetween(base, dashboard);
   return {
     ...state,
-    picture,
+    dashboard,
     traffic,
     drawn: sampleMessages(traffic.values(), DRAWN_EACH),
-    drawnOverMs: base === null ? 0 : Math.min(LONGEST_DRAWN_MS, picture.at - base.at),
-    history: addToHistory(base === null ? emptyHistory : state.history, picture),
+    drawnOverMs: base === null ? 0 : Math.min(LONGEST_DRAWN_MS, dashboard.at - base.at),
+    history: addToHistory(base === null ? emptyHistory : state.history, dashboard),
   };
 }
 

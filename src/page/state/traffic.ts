@@ -3,7 +3,7 @@
  * counted. Only counted messages are drawn.
  */
 import type { DirectionReport } from '../../index.js';
-import type { Picture } from '../../service/picture.js';
+import type { DashboardState } from '../../service/dashboard-state.js';
 
 /** The shape of a drawn message, which stands for one or more kinds. */
 export type Shape = 'append' | 'acknowledge' | 'heartbeat' | 'vote' | 'snapshot' | 'read' | 'transfer' | 'lost';
@@ -57,7 +57,7 @@ export function directionKey(from: number, to: number): string {
 }
 
 /** Keyed by direction. If counters have restarted, as for a new link, they are compared with 0. */
-export function trafficBetween(earlier: Picture | null, later: Picture): Map<string, DirectionTraffic> {
+export function trafficBetween(earlier: DashboardState | null, later: DashboardState): Map<string, DirectionTraffic> {
   const before = new Map(reportsOf(earlier).map((report) => [directionKey(report.from, report.to), report]));
   const seconds = earlier === null ? Number.POSITIVE_INFINITY : Math.max(0.001, (later.at - earlier.at) / 1_000);
   const traffic = new Map<string, DirectionTraffic>();
@@ -92,8 +92,8 @@ export function sampleMessages(traffic: Iterable<DirectionTraffic>, limit: numbe
   return drawn;
 }
 
-function reportsOf(picture: Picture | null): DirectionReport[] {
-  return picture === null ? [] : picture.links.flatMap(({ directions }) => directions);
+function reportsOf(dashboard: DashboardState | null): DirectionReport[] {
+  return dashboard === null ? [] : dashboard.links.flatMap(({ directions }) => directions);
 }
 
 /** In the first dashboard state, nothing counts as new. */

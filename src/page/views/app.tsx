@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import { memo } from 'preact/compat';
 import { useMemo } from 'preact/hooks';
-import type { Picture } from '../../service/picture.js';
+import type { DashboardState } from '../../service/dashboard-state.js';
 import { AbilitiesContext } from '../abilities.js';
 import { useRoute } from '../location.js';
 import { usePageState } from '../store.js';
@@ -20,7 +20,7 @@ import { TopicsView } from './topics/topics.js';
 
 export function App({ onToken }: { readonly onToken: (token: string | null) => void }): JSX.Element {
   const state = usePageState();
-  const { connection, picture } = state;
+  const { connection, dashboard } = state;
   return (
     <>
       <Header state={state} />
@@ -30,7 +30,11 @@ export function App({ onToken }: { readonly onToken: (token: string | null) => v
         <main>
           <Banner state={state} />
           <div class={connection.kind === 'lost' ? 'view stale' : 'view'}>
-            {picture === null ? <p class="none loading">Waiting for the cluster…</p> : <Connected picture={picture} />}
+            {dashboard === null ? (
+              <p class="none loading">Waiting for the cluster…</p>
+            ) : (
+              <Connected dashboard={dashboard} />
+            )}
           </div>
         </main>
       )}
@@ -38,7 +42,11 @@ export function App({ onToken }: { readonly onToken: (token: string | null) => v
   );
 }
 
-function Connected({ picture: { readOnly, brokers, schemaRegistryUrl } }: { readonly picture: Picture }): JSX.Element {
+function Connected({
+  dashboard: { readOnly, brokers, schemaRegistryUrl },
+}: {
+  readonly dashboard: DashboardState;
+}): JSX.Element {
   const abilities = useMemo(
     () => ({ mayChange: !readOnly, brokers: brokers.length, hasRegistry: schemaRegistryUrl !== null }),
     [readOnly, brokers.length, schemaRegistryUrl],

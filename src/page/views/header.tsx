@@ -1,6 +1,6 @@
 /** The links to the views, whether the cluster is well, and whether this page is up to date. */
 import type { JSX } from 'preact';
-import type { Picture } from '../../service/picture.js';
+import type { DashboardState } from '../../service/dashboard-state.js';
 import { Tabs } from '../components/view.js';
 import { useRoute } from '../location.js';
 import { plural, whole } from '../state/numbers.js';
@@ -24,7 +24,7 @@ const TO_FAULTS = {
   onClick: () => document.querySelector('.panel-faults')?.scrollIntoView(),
 };
 
-export function Header({ state: { picture, connection } }: { readonly state: PageState }): JSX.Element {
+export function Header({ state: { dashboard, connection } }: { readonly state: PageState }): JSX.Element {
   const { view } = useRoute();
   return (
     <header class="page-head">
@@ -34,9 +34,9 @@ export function Header({ state: { picture, connection } }: { readonly state: Pag
       </a>
       {connection.kind !== 'tokenNeeded' && <Tabs label="Views" tabs={TABS} current={VIEWS[view]} />}
       <p class="connection" role="status">
-        {picture?.readOnly === true && <span class="badge">read-only</span>}
-        {picture !== null && connection.kind === 'live' && <Health {...picture} />}
-        {picture !== null && connection.kind === 'live' && <FaultCount {...picture} />}
+        {dashboard?.readOnly === true && <span class="badge">read-only</span>}
+        {dashboard !== null && connection.kind === 'live' && <Health {...dashboard} />}
+        {dashboard !== null && connection.kind === 'live' && <FaultCount {...dashboard} />}
         <span class={`light ${connection.kind}`}>{connectionText(connection)}</span>
       </p>
     </header>
@@ -44,13 +44,13 @@ export function Header({ state: { picture, connection } }: { readonly state: Pag
 }
 
 /** The nodes may be healthy while brokers are missing, which matters more to a Kafka client. */
-function Health({ healthy, metadata, faults }: Picture): JSX.Element | null {
+function Health({ healthy, metadata, faults }: DashboardState): JSX.Element | null {
   if (!healthy) return <span class="bad">! not healthy</span>;
   if (metadata?.problems.length) return <span class="warn">! degraded</span>;
   return faults.total === 0 ? <span class="good">✓ healthy</span> : null;
 }
 
-function FaultCount({ faults: { total } }: Picture): JSX.Element | null {
+function FaultCount({ faults: { total } }: DashboardState): JSX.Element | null {
   return total === 0 ? null : (
     <a class="badge warn" {...TO_FAULTS}>
       {plural(total, 'fault')}
@@ -75,12 +75,12 @@ function connectionText(connection: Connection): string {
 const NAMED_AS_FAULTS = ['stoppedNodes', 'pausedNodes'];
 
 /** Shows one line for each problem, and nothing if there is none. */
-export function Banner({ state: { picture, connection } }: { readonly state: PageState }): JSX.Element {
+export function Banner({ state: { dashboard, connection } }: { readonly state: PageState }): JSX.Element {
   const reasons =
-    picture === null || picture.healthy
+    dashboard === null || dashboard.healthy
       ? []
-      : picture.reasons.filter(({ reason }) => !NAMED_AS_FAULTS.includes(reason));
-  const problems = picture?.metadata?.problems ?? [];
+      : dashboard.reasons.filter(({ reason }) => !NAMED_AS_FAULTS.includes(reason));
+  const problems = dashboard?.metadata?.problems ?? [];
   return (
     <div class="banners">
       <div role="alert">
@@ -90,7 +90,7 @@ export function Banner({ state: { picture, connection } }: { readonly state: Pag
           </p>
         )}
       </div>
-      {connection.kind !== 'lost' && picture !== null && <FaultBanner {...picture.faults} />}
+      {connection.kind !== 'lost' && dashboard !== null && <FaultBanner {...dashboard.faults} />}
       {connection.kind !== 'lost' && reasons.length + problems.length > 0 && (
         <div class="banner titled">
           <strong>Problems</strong>
@@ -107,7 +107,7 @@ export function Banner({ state: { picture, connection } }: { readonly state: Pag
   );
 }
 
-function FaultBanner({ total, texts }: Picture['faults']): JSX.Element | null {
+function FaultBanner({ total, texts }: DashboardState['faults']): JSX.Element | null {
   if (total === 0) return null;
   return (
     <div class="banner titled">

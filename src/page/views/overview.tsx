@@ -51,9 +51,9 @@ function All({ view, noun, list }: { view: View; noun: string; list: Paged<unkno
 }
 
 function Addresses(): JSX.Element | null {
-  const { picture } = usePageState();
-  if (picture === null) return null;
-  const { bootstrapServers, schemaRegistryUrl, engine } = picture;
+  const { dashboard } = usePageState();
+  if (dashboard === null) return null;
+  const { bootstrapServers, schemaRegistryUrl, engine } = dashboard;
   return (
     <section class="panel addresses" aria-label="Addresses">
       {bootstrapServers.length > 0 ? (

@@ -1,7 +1,7 @@
 /** The settings of one broker as DescribeConfigs has them: each with the value in force, and where that comes from. */
 import type { JSX } from 'preact';
 import type { BrokerSetting } from '../../../index.js';
-import type { Picture } from '../../../service/picture.js';
+import type { DashboardState } from '../../../service/dashboard-state.js';
 import { SelectField } from '../../components/fields.js';
 import { Listing } from '../../components/listing.js';
 import { Name } from '../../components/name.js';
@@ -20,9 +20,9 @@ const SOURCES: Readonly<Record<BrokerSetting['source'], string>> = {
 
 const isDefault = ({ source }: BrokerSetting): boolean => source === 'DEFAULT_CONFIG';
 
-export function BrokerSettings({ picture }: { readonly picture: Picture }): JSX.Element {
+export function BrokerSettings({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
   const { find = '', broker } = useQuery();
-  const ids = picture.brokers.map(({ id }) => String(id));
+  const ids = dashboard.brokers.map(({ id }) => String(id));
   const id = ids.find((each) => each === broker) ?? ids[0] ?? '';
   const { value: all, failure } = usePolled<BrokerSetting[]>(`/v1/brokers/${id}/configs`);
   const found = all?.filter(({ key }) => key.includes(find.toLowerCase()));

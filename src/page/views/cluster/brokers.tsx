@@ -1,7 +1,7 @@
 /** One row for each broker: its address, whether it runs, how many messages pass, and what can be done to it. */
 import type { JSX } from 'preact';
 import type { BrowsedBroker } from '../../../index.js';
-import type { BrokerPicture } from '../../../service/picture.js';
+import type { DashboardBroker } from '../../../service/dashboard-state.js';
 import { useAbilities } from '../../abilities.js';
 import { post } from '../../api.js';
 import { useAction, type Action } from '../../components/action.js';
@@ -19,12 +19,12 @@ import { usePageState } from '../../store.js';
 /** `isBrief`: without the buttons, and with a link to the view that has them. */
 export function Brokers({ isBrief = false }: { readonly isBrief?: boolean }): JSX.Element {
   const action = useAction();
-  const { picture } = usePageState();
+  const { dashboard } = usePageState();
   const hasButtons = useAbilities().mayChange && !isBrief;
   const list = useServedPage<BrowsedBroker>('/v1/browse/brokers', {}, { term: 'brokers', size: 15 });
-  const runningOf = (broker: BrowsedBroker): BrokerPicture | undefined =>
-    picture?.brokers.find(({ id }) => id === broker.id);
-  const counted = (name: string, count: keyof NonNullable<BrokerPicture['counts']>): Column<BrowsedBroker> => ({
+  const runningOf = (broker: BrowsedBroker): DashboardBroker | undefined =>
+    dashboard?.brokers.find(({ id }) => id === broker.id);
+  const counted = (name: string, count: keyof NonNullable<DashboardBroker['counts']>): Column<BrowsedBroker> => ({
     name,
     kind: 'number',
     isWideOnly: isBrief,
@@ -71,7 +71,7 @@ export function Brokers({ isBrief = false }: { readonly isBrief?: boolean }): JS
   );
 }
 
-const ACTIONS: Readonly<Record<BrokerPicture['state'], readonly string[]>> = {
+const ACTIONS: Readonly<Record<DashboardBroker['state'], readonly string[]>> = {
   running: ['Kill', 'Stop', 'Pause'],
   paused: ['Kill', 'Stop', 'Resume'],
   stopped: ['Restart'],
@@ -83,7 +83,7 @@ function BrokerActions({
   broker: { id, state },
   action,
 }: {
-  readonly broker: BrokerPicture;
+  readonly broker: DashboardBroker;
   readonly action: Action;
 }): JSX.Element {
   return (

@@ -1,6 +1,6 @@
 /** The last minute: the messages of Kafka clients, and the operations and latencies of the metadata. */
 import type { JSX } from 'preact';
-import type { ClientPicture, Picture } from '../../../service/picture.js';
+import type { DashboardClient, DashboardState } from '../../../service/dashboard-state.js';
 import { STEPS, type History, type Step } from '../../state/history.js';
 import { compact, duration, niceCeiling, plural } from '../../state/numbers.js';
 import { Panel } from '../../components/panel.js';
@@ -33,10 +33,10 @@ export function Traffic({ history }: { readonly history: History }): JSX.Element
 
 interface ChartsProps {
   readonly history: History;
-  readonly picture: Picture;
+  readonly dashboard: DashboardState;
 }
 
-export function Charts({ history, picture: { client } }: ChartsProps): JSX.Element {
+export function Charts({ history, dashboard: { client } }: ChartsProps): JSX.Element {
   return (
     <Panel title="Load" aside={<span class="note">{pendingText(client)}</span>}>
       <div class="charts">
@@ -47,7 +47,7 @@ export function Charts({ history, picture: { client } }: ChartsProps): JSX.Eleme
   );
 }
 
-function pendingText({ writesPending }: ClientPicture): string {
+function pendingText({ writesPending }: DashboardClient): string {
   return `waiting for answers: ${plural(writesPending, 'write')}`;
 }
 

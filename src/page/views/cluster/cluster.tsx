@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import { memo } from 'preact/compat';
 import { useState } from 'preact/hooks';
-import type { Picture } from '../../../service/picture.js';
+import type { DashboardState } from '../../../service/dashboard-state.js';
 import { Panel } from '../../components/panel.js';
 import { OnlyProblems } from '../../components/search.js';
 import { Facts, Tabs, ViewHead } from '../../components/view.js';
@@ -32,9 +32,9 @@ const TABS = [
 const LINKS = TABS.map(({ tab, name }) => [name, { view: 'cluster', ...(tab && { name: tab }) }] as const);
 
 export function ClusterView({ tab }: { readonly tab: string | undefined }): JSX.Element | null {
-  const { picture } = usePageState();
-  if (picture === null) return null;
-  const { brokers, metadata } = picture;
+  const { dashboard } = usePageState();
+  if (dashboard === null) return null;
+  const { brokers, metadata } = dashboard;
   const hasBrokers = brokers.length > 0;
   const running = brokers.filter(({ state }) => state === 'running').length;
   const { name, Content } = TABS.find((each) => hasBrokers && each.tab === tab) ?? TABS[0];
@@ -46,18 +46,18 @@ export function ClusterView({ tab }: { readonly tab: string | undefined }): JSX.
           hasBrokers && ['Brokers', `${running} of ${brokers.length} running`],
           ['Topics', known(metadata?.topics)],
           ['Partitions', known(metadata?.partitions)],
-          ['Version', picture.version],
+          ['Version', dashboard.version],
         ]}
       />
       {hasBrokers && <Tabs label="Parts of the cluster" tabs={LINKS} current={name} />}
-      <Content picture={picture} />
+      <Content dashboard={dashboard} />
     </>
   );
 }
 
-function Running({ picture }: { readonly picture: Picture }): JSX.Element {
+function Running({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
   const { history } = usePageState();
-  const { brokers, engine } = picture;
+  const { brokers, engine } = dashboard;
   return (
     <>
       <Brokers />
@@ -67,19 +67,19 @@ function Running({ picture }: { readonly picture: Picture }): JSX.Element {
           {brokers.length > 1 && <BrokerLinks />}
         </div>
       )}
-      {engine === null && <Faults picture={picture} />}
+      {engine === null && <Faults dashboard={dashboard} />}
       <AllPartitions />
-      <Metadata picture={picture} />
+      <Metadata dashboard={dashboard} />
     </>
   );
 }
 
 /** The nodes that agree on the metadata, or etcd in their place. */
-function Metadata({ picture }: { readonly picture: Picture }): JSX.Element {
+function Metadata({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
   const { traffic, history, events } = usePageState();
   const [selection, setSelection] = useState<Selection | null>(null);
   const [groups, setGroups] = useState<Groups>(oneGroup);
-  const { engine, readOnly } = picture;
+  const { engine, readOnly } = dashboard;
   return (
     <>
       <div class="view-head part-head">
@@ -87,8 +87,8 @@ function Metadata({ picture }: { readonly picture: Picture }): JSX.Element {
         <span class="note">keeps the metadata: topics, groups and who leads each partition</span>
         <Facts
           facts={[
-            ['Leader', <span id="leader">{leaderText(picture)}</span>],
-            ['Term', picture.term],
+            ['Leader', <span id="leader">{leaderText(dashboard)}</span>],
+            ['Term', dashboard.term],
           ]}
         />
       </div>
@@ -97,22 +97,22 @@ function Metadata({ picture }: { readonly picture: Picture }): JSX.Element {
           {engine === null ? (
             <>
               <Ring
-                picture={picture}
+                dashboard={dashboard}
                 selection={selection}
                 groups={groups}
                 onSelect={setSelection}
                 onGroups={readOnly ? null : setGroups}
               />
-              <Links picture={picture} traffic={traffic} selection={selection} onSelect={setSelection} />
+              <Links dashboard={dashboard} traffic={traffic} selection={selection} onSelect={setSelection} />
             </>
           ) : (
             <Engine engine={engine} />
           )}
         </div>
         <div class="column">
-          {engine === null && <Nodes picture={picture} />}
-          {engine === null && !readOnly && <GroupEditor picture={picture} groups={groups} onGroups={setGroups} />}
-          <Charts history={history} picture={picture} />
+          {engine === null && <Nodes dashboard={dashboard} />}
+          {engine === null && !readOnly && <GroupEditor dashboard={dashboard} groups={groups} onGroups={setGroups} />}
+          <Charts history={history} dashboard={dashboard} />
           <EventFeed events={events} />
         </div>
       </div>
@@ -120,7 +120,7 @@ function Metadata({ picture }: { readonly picture: Picture }): JSX.Element {
   );
 }
 
-function leaderText({ engine, leader }: Picture): string {
+function leaderText({ engine, leader }: DashboardState): string {
   if (engine === null) return leader === null ? 'none' : `node ${leader}`;
   if (engine.controller === null) return 'none';
   return engine.controller === engine.writer ? 'this process' : 'another process';

@@ -50,10 +50,10 @@ export function drawMessages(canvas: HTMLCanvasElement): () => void {
 let lastDrawn: PageState['drawn'] = [];
 
 /** The messages of the last dashboard state that have not started yet. */
-function setOut({ drawn, drawnOverMs, picture }: PageState, nowMs: number): Dot[] {
-  if (drawn === lastDrawn || picture === null) return [];
+function setOut({ drawn, drawnOverMs, dashboard }: PageState, nowMs: number): Dot[] {
+  if (drawn === lastDrawn || dashboard === null) return [];
   lastDrawn = drawn;
-  const places = placeNodes(picture.nodes.map(({ id }) => id));
+  const places = placeNodes(dashboard.nodes.map(({ id }) => id));
   return drawn.flatMap(({ from, to, shape }, position) => {
     const start = places.get(from);
     const end = places.get(to);

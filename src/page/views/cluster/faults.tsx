@@ -1,7 +1,7 @@
 /** All faults that are in force, each with the button that ends it. */
 import type { JSX } from 'preact';
 import type { FaultInForce } from '../../../cluster/faults/faults-in-force.js';
-import type { Picture } from '../../../service/picture.js';
+import type { DashboardState } from '../../../service/dashboard-state.js';
 import { post, remove } from '../../api.js';
 import { ActionButton } from '../../components/action-button.js';
 import { useAction } from '../../components/action.js';
@@ -16,7 +16,7 @@ import { Disturb } from './disturb.js';
 
 const VERBS = { end: 'End', heal: 'Heal', restart: 'Restart', resume: 'Resume' } as const;
 
-export function Faults({ picture: { readOnly, brokers } }: { readonly picture: Picture }): JSX.Element {
+export function Faults({ dashboard: { readOnly, brokers } }: { readonly dashboard: DashboardState }): JSX.Element {
   const action = useAction();
   const { value, failure } = usePolled<FaultInForce[]>('/v1/faults');
   const ids = brokers.map(({ id }) => id);

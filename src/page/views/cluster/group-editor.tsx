@@ -1,7 +1,7 @@
 /** A network partition: which node is in which group, and what that cuts. By keyboard here, by pointer in the ring. */
 import type { JSX } from 'preact';
 import { post } from '../../api.js';
-import type { Picture } from '../../../service/picture.js';
+import type { DashboardState } from '../../../service/dashboard-state.js';
 import {
   assign,
   cutsOf,
@@ -16,14 +16,14 @@ import { useAction } from '../../components/action.js';
 import { FailureNote, Panel } from '../../components/panel.js';
 
 interface GroupEditorProps {
-  readonly picture: Picture;
+  readonly dashboard: DashboardState;
   readonly groups: Groups;
   readonly onGroups: (groups: Groups) => void;
 }
 
-export function GroupEditor({ picture, groups, onGroups }: GroupEditorProps): JSX.Element {
+export function GroupEditor({ dashboard, groups, onGroups }: GroupEditorProps): JSX.Element {
   const action = useAction();
-  const ids = picture.nodes.map(({ id }) => id);
+  const ids = dashboard.nodes.map(({ id }) => id);
   const split = isSplit(groups, ids);
   const cuts = cutsOf(groups, ids).map(([a, b]) => `${a}–${b}`);
   const partition = async (): Promise<void> => {

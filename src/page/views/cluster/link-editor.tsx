@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { post } from '../../api.js';
-import type { Picture } from '../../../service/picture.js';
+import type { DashboardState } from '../../../service/dashboard-state.js';
 import { compact, plural, whole } from '../../state/numbers.js';
 import type { DirectionTraffic } from '../../state/traffic.js';
 import { useAction } from '../../components/action.js';
@@ -12,14 +12,14 @@ import { FailureNote } from '../../components/panel.js';
 
 interface LinkEditorProps {
   readonly selection: Selection;
-  readonly picture: Picture;
+  readonly dashboard: DashboardState;
   readonly traffic: DirectionTraffic | undefined;
   readonly onClose: () => void;
 }
 
-export function LinkEditor({ selection, picture, traffic, onClose }: LinkEditorProps): JSX.Element {
+export function LinkEditor({ selection, dashboard, traffic, onClose }: LinkEditorProps): JSX.Element {
   const { from, to } = selection;
-  const link = picture.links.find(({ ends }) => ends.includes(from) && ends.includes(to));
+  const link = dashboard.links.find(({ ends }) => ends.includes(from) && ends.includes(to));
   const name = `Node ${from} to node ${to}`;
   return (
     <div class="editor" role="group" aria-label={name}>
@@ -31,7 +31,7 @@ export function LinkEditor({ selection, picture, traffic, onClose }: LinkEditorP
       </div>
       <p class="note">{trafficText(traffic, link?.reconnects ?? 0)}</p>
       {link?.lastError !== undefined && link.state !== 'connected' && <p class="note">{link.lastError}</p>}
-      {!picture.readOnly && <FaultForm selection={selection} traffic={traffic} />}
+      {!dashboard.readOnly && <FaultForm selection={selection} traffic={traffic} />}
     </div>
   );
 }

@@ -3,7 +3,7 @@
  */
 import type { JSX } from 'preact';
 import { post } from '../../api.js';
-import type { Picture } from '../../../service/picture.js';
+import type { DashboardState } from '../../../service/dashboard-state.js';
 import { faultText } from '../../../cluster/faults/link-fault-text.js';
 import type { Selection } from '../../state/link-text.js';
 import { compact } from '../../state/numbers.js';
@@ -13,19 +13,19 @@ import { LinkEditor } from './link-editor.js';
 import { FailureNote, Panel } from '../../components/panel.js';
 
 interface LinksProps {
-  readonly picture: Picture;
+  readonly dashboard: DashboardState;
   readonly traffic: ReadonlyMap<string, DirectionTraffic>;
   readonly selection: Selection | null;
   readonly onSelect: (selection: Selection | null) => void;
 }
 
-export function Links({ picture, traffic, selection, onSelect }: LinksProps): JSX.Element {
+export function Links({ dashboard, traffic, selection, onSelect }: LinksProps): JSX.Element {
   const action = useAction();
-  const ids = picture.nodes.map(({ id }) => id);
+  const ids = dashboard.nodes.map(({ id }) => id);
   const healAll = (): void => {
     void action.run('heal', () => post('/v1/heal'));
   };
-  const heal = !picture.readOnly && (
+  const heal = !dashboard.readOnly && (
     <button type="button" onClick={healAll} aria-busy={action.busy === 'heal'}>
       Heal all links
     </button>
@@ -54,7 +54,7 @@ export function Links({ picture, traffic, selection, onSelect }: LinksProps): JS
                     {from !== to && (
                       <Cell
                         direction={{ from, to }}
-                        picture={picture}
+                        dashboard={dashboard}
                         traffic={traffic.get(directionKey(from, to))}
                         selected={selection?.from === from && selection.to === to}
                         onSelect={onSelect}
@@ -69,12 +69,12 @@ export function Links({ picture, traffic, selection, onSelect }: LinksProps): JS
       </div>
       <FailureNote failure={action.failure} onDismiss={action.dismiss} />
       {selection === null ? (
-        <p class="note">Select a direction for details{picture.readOnly ? '' : ', or to cut it or add faults'}.</p>
+        <p class="note">Select a direction for details{dashboard.readOnly ? '' : ', or to cut it or add faults'}.</p>
       ) : (
         <LinkEditor
           key={directionKey(selection.from, selection.to)}
           selection={selection}
-          picture={picture}
+          dashboard={dashboard}
           traffic={traffic.get(directionKey(selection.from, selection.to))}
           onClose={() => onSelect(null)}
         />
@@ -85,15 +85,15 @@ export function Links({ picture, traffic, selection, onSelect }: LinksProps): JS
 
 interface CellProps {
   readonly direction: Selection;
-  readonly picture: Picture;
+  readonly dashboard: DashboardState;
   readonly traffic: DirectionTraffic | undefined;
   readonly selected: boolean;
   readonly onSelect: (selection: Selection | null) => void;
 }
 
-function Cell({ direction, picture, traffic, selected, onSelect }: CellProps): JSX.Element {
+function Cell({ direction, dashboard, traffic, selected, onSelect }: CellProps): JSX.Element {
   const { from, to } = direction;
-  const state = stateOf(direction, picture, traffic);
+  const state = stateOf(direction, dashboard, traffic);
   const rate = compact(traffic?.deliveredPerSecond ?? 0);
   const condition = state.text === '' ? 'connected' : state.text;
   return (
@@ -113,7 +113,7 @@ function Cell({ direction, picture, traffic, selected, onSelect }: CellProps): J
 /** Describes a direction's faults, or returns '' if it has none. */
 function stateOf(
   { from, to }: Selection,
-  { links }: Picture,
+  { links }: DashboardState,
   traffic: DirectionTraffic | undefined,
 ): { kind: '' | 'cut' | 'down' | 'faulty'; text: string } {
   if (traffic?.report.cut === true) return { kind: 'cut', text: '✕ cut' };

@@ -1,7 +1,7 @@
 /** One row per Raft node: its role, its position in the log, and its actions. */
 import type { JSX } from 'preact';
 import { post } from '../../api.js';
-import type { NodePicture, Picture } from '../../../service/picture.js';
+import type { DashboardNode, DashboardState } from '../../../service/dashboard-state.js';
 import { logWindow, type LogWindow } from '../../state/log-window.js';
 import { leavesNoMajority, roleText, termTone } from '../../state/node-text.js';
 import { whole } from '../../state/numbers.js';
@@ -11,15 +11,15 @@ import { LogEntries } from './log-entries.js';
 import { LogStrip } from './log-strip.js';
 import { FailureNote, Panel } from '../../components/panel.js';
 
-export function Nodes({ picture }: { readonly picture: Picture }): JSX.Element {
+export function Nodes({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
   const action = useAction();
-  const window = logWindow(picture.nodes);
+  const window = logWindow(dashboard.nodes);
   const scale = `entries ${whole(window.from + 1)} to ${whole(window.to)}`;
   return (
     <Panel title="Nodes" aside={<span class="note">{scale}</span>}>
       <ul class="nodes">
-        {picture.nodes.map((node) => (
-          <NodeRow key={node.id} node={node} picture={picture} window={window} action={action} />
+        {dashboard.nodes.map((node) => (
+          <NodeRow key={node.id} node={node} dashboard={dashboard} window={window} action={action} />
         ))}
       </ul>
       <FailureNote failure={action.failure} onDismiss={action.dismiss} />
@@ -29,15 +29,15 @@ export function Nodes({ picture }: { readonly picture: Picture }): JSX.Element {
 }
 
 interface NodeRowProps {
-  readonly node: NodePicture;
-  readonly picture: Picture;
+  readonly node: DashboardNode;
+  readonly dashboard: DashboardState;
   readonly window: LogWindow;
   readonly action: Action;
 }
 
-function NodeRow({ node, picture, window, action }: NodeRowProps): JSX.Element {
+function NodeRow({ node, dashboard, window, action }: NodeRowProps): JSX.Element {
   const { id, term, role } = node;
-  const leads = id === picture.leader;
+  const leads = id === dashboard.leader;
   return (
     <li class={role === 'stopped' ? 'node stopped' : 'node'} aria-label={`Node ${id}`}>
       <div class="node-name">
@@ -52,12 +52,12 @@ function NodeRow({ node, picture, window, action }: NodeRowProps): JSX.Element {
         </span>
       </div>
       <LogStrip node={node} window={window} />
-      {!picture.readOnly && <NodeActions node={node} picture={picture} action={action} />}
+      {!dashboard.readOnly && <NodeActions node={node} dashboard={dashboard} action={action} />}
     </li>
   );
 }
 
-function NodeActions({ node, picture, action }: Omit<NodeRowProps, 'window'>): JSX.Element {
+function NodeActions({ node, dashboard, action }: Omit<NodeRowProps, 'window'>): JSX.Element {
   const { id, role, paused } = node;
   const ask = (verb: string) => (): void => {
     void action.run(`${verb} ${id}`, () => post(`/v1/nodes/${id}/${verb}`));
@@ -74,7 +74,7 @@ function NodeActions({ node, picture, action }: Omit<NodeRowProps, 'window'>): J
   }
   return (
     <div class="actions">
-      {leavesNoMajority(picture.nodes, id) ? (
+      {leavesNoMajority(dashboard.nodes, id) ? (
         <ConfirmedButton
           verb="Kill"
           object={`node ${id}`}
@@ -104,7 +104,7 @@ function NodeActions({ node, picture, action }: Omit<NodeRowProps, 'window'>): J
       <button
         type="button"
         onClick={ask('transfer')}
-        disabled={id === picture.leader || paused}
+        disabled={id === dashboard.leader || paused}
         aria-busy={isBusy('transfer')}
         aria-label={`Make node ${id} the leader`}
       >

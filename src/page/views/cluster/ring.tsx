@@ -5,7 +5,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import type { DirectionReport } from '../../../index.js';
-import type { LinkPicture, NodePicture, Picture } from '../../../service/picture.js';
+import type { DashboardLink, DashboardNode, DashboardState } from '../../../service/dashboard-state.js';
 import { groupOf, isSplit, type Groups } from '../../state/groups.js';
 import { roleText, termTone } from '../../state/node-text.js';
 import { besideLine, directionLine, placeNodes, pointOn, RING, type Line, type Point } from '../../state/ring.js';
@@ -16,7 +16,7 @@ import { Legend } from './legend.js';
 import { Panel } from '../../components/panel.js';
 
 interface RingProps {
-  readonly picture: Picture;
+  readonly dashboard: DashboardState;
   readonly selection: Selection | null;
   readonly groups: Groups;
   readonly onSelect: (selection: Selection) => void;
@@ -24,9 +24,9 @@ interface RingProps {
   readonly onGroups: ((groups: Groups) => void) | null;
 }
 
-export function Ring({ picture, selection, groups, onSelect, onGroups }: RingProps): JSX.Element {
+export function Ring({ dashboard, selection, groups, onSelect, onGroups }: RingProps): JSX.Element {
   const canvas = useRef<HTMLCanvasElement>(null);
-  const ids = picture.nodes.map(({ id }) => id);
+  const ids = dashboard.nodes.map(({ id }) => id);
   const places = placeNodes(ids);
   const lasso = useLasso({ places, groups, onGroups });
   useEffect(() => (canvas.current === null ? undefined : drawMessages(canvas.current)), []);
@@ -34,8 +34,13 @@ export function Ring({ picture, selection, groups, onSelect, onGroups }: RingPro
   return (
     <Panel title="Ring" aside={<span class="note">{onGroups !== null && 'draw around nodes to group them'}</span>}>
       <div class="ring">
-        <svg viewBox={`0 0 ${RING.width} ${RING.height}`} role="img" aria-label={ringText(picture)} {...lasso.handlers}>
-          {picture.links.map((link) => (
+        <svg
+          viewBox={`0 0 ${RING.width} ${RING.height}`}
+          role="img"
+          aria-label={ringText(dashboard)}
+          {...lasso.handlers}
+        >
+          {dashboard.links.map((link) => (
             <LinkLines
               key={link.ends.join('-')}
               link={link}
@@ -44,12 +49,12 @@ export function Ring({ picture, selection, groups, onSelect, onGroups }: RingPro
               onSelect={onSelect}
             />
           ))}
-          {picture.nodes.map((node) => (
+          {dashboard.nodes.map((node) => (
             <NodeMark
               key={node.id}
               node={node}
               place={places.get(node.id) ?? { x: 0, y: 0 }}
-              leads={node.id === picture.leader}
+              leads={node.id === dashboard.leader}
               group={split ? groupOf(groups, node.id) : null}
             />
           ))}
@@ -62,7 +67,7 @@ export function Ring({ picture, selection, groups, onSelect, onGroups }: RingPro
   );
 }
 
-function ringText({ nodes, links }: Picture): string {
+function ringText({ nodes, links }: DashboardState): string {
   const texts = nodes.map((node) => `node ${node.id} ${roleText(node)} in term ${node.term}`);
   const faulty = links
     .filter(({ state }) => state !== 'connected')
@@ -71,7 +76,7 @@ function ringText({ nodes, links }: Picture): string {
 }
 
 interface LinkLinesProps {
-  readonly link: LinkPicture;
+  readonly link: DashboardLink;
   readonly places: ReadonlyMap<number, Point>;
   readonly selection: Selection | null;
   readonly onSelect: (selection: Selection) => void;
@@ -138,7 +143,7 @@ function cross({ x, y }: Point): string {
 }
 
 interface NodeMarkProps {
-  readonly node: NodePicture;
+  readonly node: DashboardNode;
   readonly place: Point;
   readonly leads: boolean;
   /** The node's network partition group. Null if all nodes are in one. */

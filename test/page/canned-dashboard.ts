@@ -1,9 +1,9 @@
 /** A picture of a cluster of three as the service sends it, with any changes that a test makes. */
 import type { DirectionReport } from '../../src/index.js';
-import type { NodePicture, Picture } from '../../src/service/picture.js';
+import type { DashboardNode, DashboardState } from '../../src/service/dashboard-state.js';
 import { createDirection } from '../../src/consensus/transport/direction.js';
 
-export function node(id: number, changes: Partial<NodePicture> = {}): NodePicture {
+export function node(id: number, changes: Partial<DashboardNode> = {}): DashboardNode {
   const indexes = { commitIndex: 100, appliedIndex: 100, lastLogIndex: 100, snapshotIndex: 0 };
   return { id, role: 'follower', voter: true, paused: false, term: 2, ...indexes, answers: true, ...changes };
 }
@@ -13,7 +13,7 @@ export function direction(from: number, to: number, changes: Partial<DirectionRe
   return { from, to, delivered: 0, dropped: 0, queued: 0, kinds, cut, faults, ...changes };
 }
 
-export function picture(changes: Partial<Picture> = {}): Picture {
+export function dashboard(changes: Partial<DashboardState> = {}): DashboardState {
   return {
     at: 1_000,
     version: '1.2.3',

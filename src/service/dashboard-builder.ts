@@ -14,7 +14,13 @@ import type {
 import { faultsInForce } from './faults-in-force.js';
 import { latencyBetween } from './latency.js';
 import type { ServiceLimits } from './limits.js';
-import type { BrokerPicture, ClientPicture, LinkPicture, NodePicture, Picture } from './picture.js';
+import type {
+  DashboardBroker,
+  DashboardClient,
+  DashboardLink,
+  DashboardNode,
+  DashboardState,
+} from './dashboard-state.js';
 import { isEtcd, type Served, type ServedStatus } from './served.js';
 
 interface Sources {
@@ -24,7 +30,7 @@ interface Sources {
   readonly startedAtMs: number;
 }
 
-export class PictureMaker {
+export class DashboardBuilder {
   readonly #sources: Sources;
   #status: ServedStatus | null = null;
   #statusAtMs = 0;
@@ -32,13 +38,13 @@ export class PictureMaker {
   #writeSeconds: HistogramCounts | null = null;
   #readSeconds: HistogramCounts | null = null;
   /** The last known state of nodes that are not responding. */
-  readonly #lastKnown = new Map<number, NodePicture>();
+  readonly #lastKnown = new Map<number, DashboardNode>();
 
   constructor(sources: Sources) {
     this.#sources = sources;
   }
 
-  async make(): Promise<Picture> {
+  async make(): Promise<DashboardState> {
     const { served, options, limits, startedAtMs } = this.#sources;
     const metrics = await served.metrics({ metadata: false });
     const status = await this.#judgement(metrics);
@@ -55,20 +61,20 @@ export class PictureMaker {
       healthy,
       reasons,
       metadata,
-      brokers: metrics.brokers.map(brokerPicture),
+      brokers: metrics.brokers.map(describeBroker),
       faults: { total: faults.length, texts: faults.slice(0, limits.pictureFaults).map(({ text }) => text) },
-      client: this.#clientPicture(metrics),
+      client: this.#describeClient(metrics),
     };
   }
 
   #members(status: ClusterStatus, metrics: ClusterMetrics): Members {
-    const nodes = metrics.nodes.map((node) => this.#nodePicture(node, status));
+    const nodes = metrics.nodes.map((node) => this.#describeNode(node, status));
     return {
       engine: null,
       leader: leaderAmong(nodes)?.id ?? null,
       term: Math.max(0, ...nodes.map(({ term }) => term)),
       nodes,
-      links: status.links.map((link) => linkPicture(link, metrics)),
+      links: status.links.map((link) => describeLink(link, metrics)),
     };
   }
 
@@ -85,14 +91,14 @@ export class PictureMaker {
     return this.#status;
   }
 
-  #nodePicture(metrics: NodeMetrics, status: ClusterStatus): NodePicture {
+  #describeNode(metrics: NodeMetrics, status: ClusterStatus): DashboardNode {
     const judged = status.nodes.find(({ id }) => id === metrics.node);
-    const known = nodePicture(metrics, judged, this.#lastKnown.get(metrics.node));
+    const known = describeNode(metrics, judged, this.#lastKnown.get(metrics.node));
     this.#lastKnown.set(metrics.node, known);
     return known;
   }
 
-  #clientPicture({ client }: ClusterMetrics): ClientPicture {
+  #describeClient({ client }: ClusterMetrics): DashboardClient {
     const { writesPending, readsPending, writesAnswered, readsAnswered, writeSeconds, readSeconds } = client;
     const writeLatency = latencyBetween(this.#writeSeconds, writeSeconds);
     const readLatency = latencyBetween(this.#readSeconds, readSeconds);
@@ -102,7 +108,7 @@ export class PictureMaker {
   }
 }
 
-type Members = Pick<Picture, 'engine' | 'leader' | 'term' | 'nodes' | 'links'>;
+type Members = Pick<DashboardState, 'engine' | 'leader' | 'term' | 'nodes' | 'links'>;
 
 /** Leaves out what each dashboard update counts anyway. */
 function withoutNodes(status: EtcdStatus, { nodes: [counted] }: ClusterMetrics): Members {
@@ -123,11 +129,11 @@ function copyOf({ bounds, counts, sum }: HistogramCounts): HistogramCounts {
   return { bounds, counts: [...counts], sum };
 }
 
-function nodePicture(
+function describeNode(
   metrics: NodeMetrics,
   judged: NodeStatus | undefined,
-  known: NodePicture | undefined,
-): NodePicture {
+  known: DashboardNode | undefined,
+): DashboardNode {
   const { node: id, up, paused, raft, store } = metrics;
   if (raft !== null && store !== null) {
     const { role, voter, term, commitIndex, lastLogIndex, snapshotIndex } = raft;
@@ -153,25 +159,25 @@ function nodePicture(
 
 const NOTHING_KNOWN = { voter: false, term: 0, commitIndex: 0, appliedIndex: 0, lastLogIndex: 0, snapshotIndex: 0 };
 
-function countsOf(known: NodePicture | NodeStatus): typeof NOTHING_KNOWN {
+function countsOf(known: DashboardNode | NodeStatus): typeof NOTHING_KNOWN {
   const { voter, term, commitIndex, appliedIndex, lastLogIndex, snapshotIndex } = known;
   return { voter, term, commitIndex, appliedIndex, lastLogIndex, snapshotIndex };
 }
 
 /** The leader with the highest term. Another node may still believe that it leads. */
-function leaderAmong(nodes: readonly NodePicture[]): NodePicture | null {
+function leaderAmong(nodes: readonly DashboardNode[]): DashboardNode | null {
   const leaders = nodes.filter(({ role, paused }) => role === 'leader' && !paused);
   return leaders.sort((one, other) => other.term - one.term)[0] ?? null;
 }
 
-function brokerPicture({ broker: id, state, counts }: BrokerMetrics): BrokerPicture {
+function describeBroker({ broker: id, state, counts }: BrokerMetrics): DashboardBroker {
   if (counts === null) return { id, state, counts };
   const { messagesInPerSecond, messagesOutPerSecond, partitionsLed } = counts;
   return { id, state, counts: { messagesInPerSecond, messagesOutPerSecond, partitionsLed } };
 }
 
 /** If the link's thread does not respond, the state from the last status is shown. */
-function linkPicture(judged: ClusterStatus['links'][number], { links }: ClusterMetrics): LinkPicture {
+function describeLink(judged: ClusterStatus['links'][number], { links }: ClusterMetrics): DashboardLink {
   const { ends, state, reconnects, lastError } = judged;
   const [a, b] = ends;
   const reported = links.find((link) => link.ends[0] === a && link.ends[1] === b);

@@ -14,7 +14,7 @@ import type {
   NodeStatus,
 } from '../index.js';
 
-export interface Picture {
+export interface DashboardState {
   /** Unix ms. */
   readonly at: number;
   /** The version of the package. */
@@ -34,43 +34,43 @@ export interface Picture {
   readonly healthy: boolean;
   readonly reasons: readonly HealthProblem[];
   readonly metadata: MetadataHealth | null;
-  readonly nodes: readonly NodePicture[];
-  readonly links: readonly LinkPicture[];
+  readonly nodes: readonly DashboardNode[];
+  readonly links: readonly DashboardLink[];
   /** The brokers that run in this process or can be restarted. */
-  readonly brokers: readonly BrokerPicture[];
+  readonly brokers: readonly DashboardBroker[];
   /** The number of active faults, and the descriptions of the first few. */
   readonly faults: { readonly total: number; readonly texts: readonly string[] };
-  readonly client: ClientPicture;
+  readonly client: DashboardClient;
 }
 
 /** For a dead, paused or unresponsive node, the counters are the last known ones. */
-export interface NodePicture extends Omit<NodeStatus, 'leader' | 'firstLogIndex'> {
+export interface DashboardNode extends Omit<NodeStatus, 'leader' | 'firstLogIndex'> {
   /** Whether the node has just reported its counters. */
   readonly answers: boolean;
 }
 
-export interface BrokerPicture extends Pick<BrokerMetrics, 'state'> {
+export interface DashboardBroker extends Pick<BrokerMetrics, 'state'> {
   readonly id: number;
   /** Null if the broker does not respond. */
   readonly counts: Pick<BrokerCounts, 'messagesInPerSecond' | 'messagesOutPerSecond' | 'partitionsLed'> | null;
 }
 
-export interface LinkPicture extends Pick<LinkStatus, 'ends' | 'state' | 'reconnects' | 'lastError'> {
+export interface DashboardLink extends Pick<LinkStatus, 'ends' | 'state' | 'reconnects' | 'lastError'> {
   readonly directions: readonly DirectionReport[];
 }
 
-export interface ClientPicture {
+export interface DashboardClient {
   readonly writesPending: number;
   readonly readsPending: number;
   readonly writesAnswered: number;
   readonly readsAnswered: number;
   /** Since the previous update. Null if there were no writes. */
-  readonly writeLatency: LatencyPicture | null;
-  readonly readLatency: LatencyPicture | null;
+  readonly writeLatency: DashboardLatency | null;
+  readonly readLatency: DashboardLatency | null;
 }
 
 /** In milliseconds, from a sample of the calls. */
-export interface LatencyPicture {
+export interface DashboardLatency {
   readonly p50Ms: number;
   readonly p99Ms: number;
 }
