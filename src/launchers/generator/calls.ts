@@ -4,17 +4,17 @@ import { must } from '../../errors/assert.js';
 import { OPERATIONS, parametersOf, type Call, type Operation } from '../../service/api/operations.js';
 import {
   any,
-  flag,
+  boolean,
   listOf,
   mapOf,
   object,
   orZero,
   record,
   recordsIn,
-  text,
+  string,
   described,
-  whole,
-  word,
+  int32,
+  enumOf,
   type Members,
   type RecordShape,
   type Shape,
@@ -72,20 +72,20 @@ const HANDLES: Readonly<Record<string, readonly [path: string, about: string]>> 
 const OPENED = ['cluster', 'disturbedRequests', 'disturbedRegistry', 'requestRecord'];
 const EXTENDED = ['cluster', 'topic'];
 const WRAPPED = ['topic.send', 'topic.trace'];
-const TIMEOUT = { timeoutMs: described(whole, 'How long the call may wait.') };
+const TIMEOUT = { timeoutMs: described(int32, 'How long the call may wait.') };
 
 const CLUSTER_OPTIONS = record<LaunchOptions>('ClusterOptions', {
-  brokers: described(whole, 'Default: 3.'),
-  strict: described(orZero(flag), 'The brokers refuse what Apache Kafka refuses. Default: true.'),
-  schemaRegistry: flag,
-  schemas: described(text, 'A folder of schemas, which a registry then has in every test.'),
-  topics: described(listOf(text), 'Every test has these. Each is NAME[:PARTITIONS[:REPLICAS]].'),
+  brokers: described(int32, 'Default: 3.'),
+  strict: described(orZero(boolean), 'The brokers refuse what Apache Kafka refuses. Default: true.'),
+  schemaRegistry: boolean,
+  schemas: described(string, 'A folder of schemas, which a registry then has in every test.'),
+  topics: described(listOf(string), 'Every test has these. Each is NAME[:PARTITIONS[:REPLICAS]].'),
   settings: described(mapOf(any), "Of the brokers, under Kafka's names."),
-  arguments: described(listOf(text), 'Further flags of conclave run.'),
-  betweenTests: described(word('reset', 'clear'), 'With clear, a service can stay connected. Default: reset.'),
-  traces: described(text, 'A folder that gets the trace of each failed test. Default: CONCLAVE_TRACES, or none.'),
-  quietMs: described(orZero(whole), 'For how long nothing must be written until the cluster is idle. Default: 100.'),
-  keptTopics: described(listOf(text), 'Topics that a clear and the waits leave alone; * stands for any text.'),
+  arguments: described(listOf(string), 'Further flags of conclave run.'),
+  betweenTests: described(enumOf('reset', 'clear'), 'With clear, a service can stay connected. Default: reset.'),
+  traces: described(string, 'A folder that gets the trace of each failed test. Default: CONCLAVE_TRACES, or none.'),
+  quietMs: described(orZero(int32), 'For how long nothing must be written until the cluster is idle. Default: 100.'),
+  keptTopics: described(listOf(string), 'Topics that a clear and the waits leave alone; * stands for any text.'),
 });
 
 export const NOTICE = 'Code generated from the table of the HTTP API by npm run generate. DO NOT EDIT.';

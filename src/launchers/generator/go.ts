@@ -3,12 +3,12 @@ import type { Members, RecordShape, Shape } from '../../service/api/shape.js';
 import { capital, listOptions, listResults, NOTICE, pathOf, type Handle, type Method } from './calls.js';
 
 const PLAIN = {
-  text: 'string',
-  word: 'string',
-  whole: 'int',
-  long: 'int64',
+  string: 'string',
+  enum: 'string',
+  int32: 'int',
+  int64: 'int64',
   number: 'float64',
-  flag: 'bool',
+  boolean: 'bool',
   bytes: '[]byte',
   any: 'any',
   either: 'any',

@@ -3,12 +3,12 @@ import type { Members, RecordShape, Shape } from '../../service/api/shape.js';
 import { capital, listOptions, listResults, NOTICE, pathOf, type Handle, type Method } from './calls.js';
 
 const PLAIN = {
-  text: ['String'],
-  word: ['String'],
-  whole: ['Integer', 'int'],
-  long: ['Long', 'long'],
+  string: ['String'],
+  enum: ['String'],
+  int32: ['Integer', 'int'],
+  int64: ['Long', 'long'],
   number: ['Double', 'double'],
-  flag: ['Boolean', 'boolean'],
+  boolean: ['Boolean', 'boolean'],
   bytes: ['byte[]'],
   any: ['Object'],
   either: ['Object'],
@@ -77,7 +77,7 @@ function optionsClass({ name, members }: RecordShape): string[] {
 /** One setter for each type that the option takes. */
 function formsOf(shape: Shape): [type: string, value: string][] {
   if (shape.kind === 'either') return shape.choices.flatMap(formsOf);
-  if (shape.kind === 'list' && shape.of.kind === 'text') return [['String...', 'List.of(value)']];
+  if (shape.kind === 'list' && shape.of.kind === 'string') return [['String...', 'List.of(value)']];
   const own: [string, string] = [typeOf(shape).replace(/Object>$/, '?>'), 'value'];
   return shape.kind === 'bytes' ? [own, ['String', 'value.getBytes(StandardCharsets.UTF_8)']] : [own];
 }

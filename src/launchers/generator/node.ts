@@ -3,12 +3,12 @@ import type { Members, RecordShape, Shape } from '../../service/api/shape.js';
 import { capital, listOptions, listResults, NOTICE, pathOf, type Handle, type Method } from './calls.js';
 
 const PLAIN = {
-  text: 'string',
+  string: 'string',
   bytes: 'string',
-  whole: 'number',
-  long: 'number',
+  int32: 'number',
+  int64: 'number',
   number: 'number',
-  flag: 'boolean',
+  boolean: 'boolean',
   any: 'unknown',
 };
 
@@ -69,7 +69,7 @@ function typeOf(shape: Shape, isGiven: boolean): string {
   const orNull = shape.isNullable === true ? ' | null' : '';
   const inner = (of: Shape): string => typeOf(of, isGiven);
   switch (shape.kind) {
-    case 'word':
+    case 'enum':
       return shape.words.map((word) => `'${word}'`).join(' | ') + orNull;
     case 'list':
       return `${isGiven ? 'ReadonlyArray' : 'Array'}<${inner(shape.of)}>${orNull}`;

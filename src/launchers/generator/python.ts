@@ -2,7 +2,15 @@
 import type { Members, RecordShape, Shape } from '../../service/api/shape.js';
 import { capital, listOptions, listResults, NOTICE, pathOf, type Handle, type Method } from './calls.js';
 
-const PLAIN = { text: 'str', whole: 'int', long: 'int', number: 'float', flag: 'bool', bytes: 'bytes', any: 'Any' };
+const PLAIN = {
+  string: 'str',
+  int32: 'int',
+  int64: 'int',
+  number: 'float',
+  boolean: 'bool',
+  bytes: 'bytes',
+  any: 'Any',
+};
 
 export function pythonCalls(handles: readonly Handle[]): string {
   const head = `"""${NOTICE}"""
@@ -36,7 +44,7 @@ function typeOf(shape: Shape, isGiven: boolean): string {
   const orNone = shape.isNullable === true || shape.isOptional === true ? ' | None' : '';
   const inner = (of: Shape): string => typeOf(of, isGiven);
   switch (shape.kind) {
-    case 'word':
+    case 'enum':
       return `Literal[${shape.words.map((word) => `"${word}"`).join(', ')}]${orNone}`;
     case 'list':
       return `${isGiven ? 'Sequence' : 'list'}[${inner(shape.of)}]${orNone}`;

@@ -1,19 +1,19 @@
 /** Describes the table of operations in OpenAPI 3.1. */
 import type { ErrorBody } from '../error-response.js';
 import { OPERATIONS, parametersOf, SUBJECTS, type Operation } from './operations.js';
-import { flag, object, record, recordsIn, text, described, whole, type Members, type Shape } from './shape.js';
+import { boolean, object, record, recordsIn, string, described, int32, type Members, type Shape } from './shape.js';
 
 const FAILURE = record<ErrorBody>('Failure', {
-  error: record<ErrorBody['error']>('Error', { code: text, message: text, retryable: flag, details: object }),
+  error: record<ErrorBody['error']>('Error', { code: string, message: string, retryable: boolean, details: object }),
 });
-const TIMEOUT = { 'Conclave-Timeout-Ms': described(whole, 'How long the client waits for the response.') };
+const TIMEOUT = { 'Conclave-Timeout-Ms': described(int32, 'How long the client waits for the response.') };
 
 const PLAIN = {
-  text: { type: 'string' },
-  whole: { type: 'integer', format: 'int32' },
-  long: { type: 'integer', format: 'int64' },
+  string: { type: 'string' },
+  int32: { type: 'integer', format: 'int32' },
+  int64: { type: 'integer', format: 'int64' },
   number: { type: 'number' },
-  flag: { type: 'boolean' },
+  boolean: { type: 'boolean' },
   bytes: { type: 'string', contentEncoding: 'base64' },
   any: {},
 };
@@ -95,7 +95,7 @@ function schemaOf(shape: Shape): object {
 
 function formOf(shape: Shape): object {
   switch (shape.kind) {
-    case 'word':
+    case 'enum':
       return { type: 'string', enum: shape.words };
     case 'list':
       return { type: 'array', items: schemaOf(shape.of) };

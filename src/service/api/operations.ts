@@ -8,18 +8,18 @@ import * as is from './records.js';
 import {
   any,
   either,
-  flag,
+  boolean,
   listOf,
-  long,
+  int64,
   mapOf,
   object,
   orNull,
   orZero,
   record,
-  text,
+  string,
   described,
-  whole,
-  word,
+  int32,
+  enumOf,
   type Members,
   type MembersOf,
   type Shape,
@@ -63,41 +63,41 @@ export interface Call {
 
 const some = (name: string, members: Members): Shape => record(name, members);
 const list = listOf(object);
-const page = { find: text, offset: whole, limit: whole };
-const from = described(whole, 'Only the messages from this node.');
-const broker = described(whole, 'Default: the next one that can.');
-const consistency = described(word('linearizable', 'local'), 'A local read needs no leader. Default: linearizable.');
+const page = { find: string, offset: int32, limit: int32 };
+const from = described(int32, 'Only the messages from this node.');
+const broker = described(int32, 'Default: the next one that can.');
+const consistency = described(enumOf('linearizable', 'local'), 'A local read needs no leader. Default: linearizable.');
 const TEST_OPTIONS: MembersOf<TestOptions> = {
-  quietMs: described(orZero(whole), "For how long nothing must be written. Default: the cluster's, or 100."),
+  quietMs: described(orZero(int32), "For how long nothing must be written. Default: the cluster's, or 100."),
   keptTopics: described(
-    listOf(text),
+    listOf(string),
     "Topics that a clear and the waits leave alone; * stands for any text. Default: the cluster's, or none.",
   ),
 };
-const onBroker = some('Moved', { broker: whole });
+const onBroker = some('Moved', { broker: int32 });
 const SCHEMA = {
-  schema: text,
-  schemaType: described(word('AVRO', 'PROTOBUF', 'JSON'), 'Default: what the text shows.'),
+  schema: string,
+  schemaType: described(enumOf('AVRO', 'PROTOBUF', 'JSON'), 'Default: what the text shows.'),
   references: described(
     list,
     'Each has a name, a subject and a version. Default: the subjects with the names that it needs.',
   ),
 };
 const NEW_BROKER: MembersOf<NewBroker> = {
-  id: whole,
-  addr: text,
-  rack: text,
+  id: int32,
+  addr: string,
+  rack: string,
   resources: object,
-  incarnationId: text,
-  logsId: text,
-  takesOver: flag,
+  incarnationId: string,
+  logsId: string,
+  takesOver: boolean,
 };
 const BROKER_CHANGE: MembersOf<BrokerChange> = {
-  addr: text,
-  rack: text,
-  status: text,
+  addr: string,
+  rack: string,
+  status: string,
   resources: object,
-  lastHeartbeat: long,
+  lastHeartbeat: int64,
 };
 
 /** What can be done to a broker and to a Raft node alike. */
@@ -107,7 +107,7 @@ function actionsOf(noun: 'broker' | 'node'): Record<string, Operation> {
     stop: { does: `ends the ${noun} after it has handed over what it leads` },
     pause: { does: `makes the ${noun} stand still, with its connections open` },
     resume: { does: `lets a paused ${noun} go on` },
-    restart: { does: `starts the ${noun} again`, body: { wipe: described(flag, 'It starts without its data.') } },
+    restart: { does: `starts the ${noun} again`, body: { wipe: described(boolean, 'It starts without its data.') } },
   };
   return Object.fromEntries(
     Object.entries(actions).map(([name, action]) => [
@@ -124,12 +124,12 @@ const ofCluster: Record<string, Operation> = {
   'GET /v1/openapi.json': { does: 'describes every route in OpenAPI', gives: object },
   'GET /v1/health': {
     does: 'says whether the cluster is healthy, or why not',
-    query: { brokers: flag },
+    query: { brokers: boolean },
     gives: object,
   },
   'POST /v1/health/wait': {
     does: 'waits until the Raft nodes and their links are healthy',
-    body: { brokers: described(flag, 'Also until every broker serves and all replicas are in sync.') },
+    body: { brokers: described(boolean, 'Also until every broker serves and all replicas are in sync.') },
     waits: true,
     calls: ['waitForHealthy'],
   },
@@ -142,12 +142,12 @@ const ofCluster: Record<string, Operation> = {
   'GET /v1/balance': { does: 'says how evenly replicas and leaders are spread', waits: true, gives: object },
   'GET /v1/browse/:of': {
     does: 'returns one page of the brokers, topics, partitions or groups',
-    query: { ...page, topic: text, onlyProblems: flag },
+    query: { ...page, topic: string, onlyProblems: boolean },
     gives: object,
   },
   'GET /v1/events': {
     does: 'streams the changes of the cluster',
-    query: { fromIndex: long, include: text },
+    query: { fromIndex: int64, include: string },
     gives: 'text/event-stream',
   },
   'POST /v1/idle/wait': {
@@ -160,16 +160,16 @@ const ofCluster: Record<string, Operation> = {
   'POST /v1/clear': {
     does: 'ends all faults, and empties the cluster down to its baseline, while connected clients go on',
     body: {
-      idleTimeoutMs: described(whole, 'First waits at most this long for work in flight. Default: 0.'),
+      idleTimeoutMs: described(int32, 'First waits at most this long for work in flight. Default: 0.'),
       ...TEST_OPTIONS,
     },
     waits: true,
-    gives: some('Cleared', { busy: described(listOf(text), 'Who was still busy when the wait ran out.') }),
+    gives: some('Cleared', { busy: described(listOf(string), 'Who was still busy when the wait ran out.') }),
     calls: ['clear'],
   },
   'POST /v1/reset': {
     does: 'ends all faults, and empties the cluster down to its baseline',
-    body: { rejoinTimeoutMs: described(whole, 'Then waits at most this long until connected consumers are back.') },
+    body: { rejoinTimeoutMs: described(int32, 'Then waits at most this long until connected consumers are back.') },
     // Options would change the type of the method in Go.
     calls: [{ name: 'reset', omits: ['rejoinTimeoutMs'] }],
   },
@@ -184,50 +184,50 @@ const ofCluster: Record<string, Operation> = {
   'POST /v1/tests': {
     does: 'prepares the cluster for the next test, and returns the notes that the launcher should show',
     body: {
-      betweenTests: described(word('reset', 'clear', 'keep'), 'Default: reset. With keep, nothing changes.'),
+      betweenTests: described(enumOf('reset', 'clear', 'keep'), 'Default: reset. With keep, nothing changes.'),
       clearOption: described(
-        text,
+        string,
         'How a user of the launcher chooses clear. Notes quote it, and follow its spelling.',
       ),
-      keepsTrace: described(flag, 'Records the requests of Kafka clients until the next test begins.'),
+      keepsTrace: described(boolean, 'Records the requests of Kafka clients until the next test begins.'),
     },
-    gives: some('BegunTest', { notes: listOf(text) }),
+    gives: some('BegunTest', { notes: listOf(string) }),
   },
   'POST /v1/tests/marks': {
     does: 'tells conclave run or drill that a test begins, or has ended',
-    body: { name: described(text, 'The name of the test.'), hasEnded: flag },
+    body: { name: described(string, 'The name of the test.'), hasEnded: boolean },
     needs: ['name'],
   },
   'GET /v1/tests/report': {
     does: 'says in a few lines what the brokers have seen since the last test began',
     gives: some('TestReport', {
-      lines: listOf(text),
-      isUnused: described(flag, 'The brokers have seen nothing of the test.'),
+      lines: listOf(string),
+      isUnused: described(boolean, 'The brokers have seen nothing of the test.'),
     }),
   },
   'GET /v1/tests/trace': {
     does: 'returns the trace of a test that began with keepsTrace, as a page and a name for its file',
-    query: { name: described(text, 'The name of the test.') },
-    gives: some('TestTrace', { file: text, html: text }),
+    query: { name: described(string, 'The name of the test.') },
+    gives: some('TestTrace', { file: string, html: string }),
   },
   'POST /v1/set-ups': {
     does: 'notes the state in which a set-up begins',
-    gives: some('SetUp', { id: whole }),
+    gives: some('SetUp', { id: int32 }),
     status: 201,
   },
   'POST /v1/set-ups/:id/end': {
     does: 'adds to the baseline what has changed since the set-up began',
-    body: { isTeardown: described(flag, 'Only changes to what earlier set-ups have changed count.') },
+    body: { isTeardown: described(boolean, 'Only changes to what earlier set-ups have changed count.') },
   },
   'POST /v1/scopes': {
     does: 'remembers the baseline until the scope ends',
-    gives: some('Scope', { id: whole }),
+    gives: some('Scope', { id: int32 }),
     status: 201,
   },
   'DELETE /v1/scopes/:id': { does: 'brings back the baseline that the scope remembers, for the next reset or clear' },
   'POST /v1/age': {
     does: 'makes messages, offsets, transactions and logins older, and cleans up',
-    body: { ms: described(long, 'By how many milliseconds.') },
+    body: { ms: described(int64, 'By how many milliseconds.') },
     needs: ['ms'],
     waits: true,
     calls: ['age'],
@@ -235,14 +235,14 @@ const ofCluster: Record<string, Operation> = {
   'POST /v1/loans': {
     does: 'lends a cluster of conclave run or drill to a launcher, until the connection closes',
     body: {
-      brokers: whole,
-      strict: flag,
-      schemaRegistry: flag,
-      schemas: text,
-      topics: listOf(text),
-      settings: mapOf(text),
-      partitions: whole,
-      validateNewSchemas: flag,
+      brokers: int32,
+      strict: boolean,
+      schemaRegistry: boolean,
+      schemas: string,
+      topics: listOf(string),
+      settings: mapOf(string),
+      partitions: int32,
+      validateNewSchemas: boolean,
       testOptions: record('TestOptions', TEST_OPTIONS),
     },
     gives: 'application/x-ndjson',
@@ -260,13 +260,13 @@ const ofCluster: Record<string, Operation> = {
   'GET /v1/acls': { does: 'returns the access control lists', gives: is.ACCESS, calls: ['acls'] },
   'GET /v1/schemas': {
     does: "returns one page of the registry's subjects",
-    query: { ...page, topic: described(text, 'Only TOPIC-key and TOPIC-value.') },
+    query: { ...page, topic: described(string, 'Only TOPIC-key and TOPIC-value.') },
     gives: object,
   },
-  'GET /v1/schemas/:subject': { does: 'describes a subject', query: { version: whole }, gives: object },
+  'GET /v1/schemas/:subject': { does: 'describes a subject', query: { version: int32 }, gives: object },
   'POST /v1/schemas/:subject': {
     does: 'registers a schema',
-    body: { ...SCHEMA, force: described(flag, 'Also if it is incompatible.') },
+    body: { ...SCHEMA, force: described(boolean, 'Also if it is incompatible.') },
     needs: ['schema'],
     gives: is.REGISTERED_SCHEMA,
     calls: ['registerSchema'],
@@ -280,7 +280,7 @@ const ofCluster: Record<string, Operation> = {
   },
   'DELETE /v1/schemas/:subject': {
     does: 'deletes a subject, or one of its versions',
-    query: { version: whole, permanent: flag },
+    query: { version: int32, permanent: boolean },
     gives: object,
     calls: [{ name: 'deleteSubject', does: 'deletes a subject of the registry', omits: ['version', 'permanent'] }],
   },
@@ -290,7 +290,7 @@ const ofTopics: Record<string, Operation> = {
   'GET /v1/topics': { does: 'lists the topics', waits: true, gives: listOf(is.TOPIC), calls: ['listTopics'] },
   'POST /v1/topics': {
     does: 'creates a topic with one partition and one replica, unless options or given settings say otherwise',
-    body: { name: text, ...is.NEW_TOPIC },
+    body: { name: string, ...is.NEW_TOPIC },
     needs: ['name'],
     isPassedOn: true,
     waits: true,
@@ -309,7 +309,7 @@ const ofTopics: Record<string, Operation> = {
   'GET /v1/topics/:name/configs': { does: 'lists the settings in force', waits: true, gives: list },
   'PATCH /v1/topics/:name/configs': {
     does: "changes settings under Kafka's names; each change has key, op and value",
-    body: { changes: listOf(mapOf(any)), validateOnly: flag },
+    body: { changes: listOf(mapOf(any)), validateOnly: boolean },
     needs: ['changes'],
     waits: true,
     gives: is.TOPIC,
@@ -317,7 +317,7 @@ const ofTopics: Record<string, Operation> = {
   },
   'POST /v1/topics/:name/partitions': {
     does: 'adds partitions until the topic has this total',
-    body: { total: whole },
+    body: { total: int32 },
     needs: ['total'],
     waits: true,
     gives: listOf(is.PARTITION),
@@ -325,7 +325,7 @@ const ofTopics: Record<string, Operation> = {
   },
   'GET /v1/partitions': {
     does: 'lists the partitions with their leaders and replicas',
-    query: { topic: described(text, 'Default: all topics.') },
+    query: { topic: described(string, 'Default: all topics.') },
     waits: true,
     gives: listOf(is.PARTITION),
     calls: ['listPartitions'],
@@ -348,7 +348,7 @@ const ofTopics: Record<string, Operation> = {
   },
   'POST /v1/elections': {
     does: 'elects leaders of partitions',
-    body: { kind: word('preferred', 'unclean'), partitions: list },
+    body: { kind: enumOf('preferred', 'unclean'), partitions: list },
     needs: ['kind'],
     waits: true,
     gives: list,
@@ -359,7 +359,7 @@ const ofTopics: Record<string, Operation> = {
 const ofMessages: Record<string, Operation> = {
   'POST /v1/topics/:name/messages': {
     does: 'writes messages, and returns their partitions and offsets once all in-sync replicas have them',
-    body: { messages: listOf(either(some('PostedMessage', is.POSTED_MESSAGE), text)), ...is.SENDING },
+    body: { messages: listOf(either(some('PostedMessage', is.POSTED_MESSAGE), string)), ...is.SENDING },
     needs: ['messages'],
     waits: true,
     gives: listOf(is.WRITTEN),
@@ -377,7 +377,7 @@ const ofMessages: Record<string, Operation> = {
   },
   'GET /v1/topics/:name/messages': {
     does: 'returns one page of messages, by default the newest 50',
-    query: { ...is.SELECTION, key: text, keyBase64: text, as: word('schema'), cursor: text, partial: flag },
+    query: { ...is.SELECTION, key: string, keyBase64: string, as: enumOf('schema'), cursor: string, partial: boolean },
     waits: true,
     gives: list,
   },
@@ -391,23 +391,23 @@ const ofMessages: Record<string, Operation> = {
   },
   'GET /v1/topics/:name/offsets': {
     does: 'says where the messages of each partition begin and end',
-    query: { partial: described(flag, 'Leaves out the partitions without a leader, instead of waiting.') },
+    query: { partial: described(boolean, 'Leaves out the partitions without a leader, instead of waiting.') },
     waits: true,
     gives: listOf(is.OFFSETS),
     calls: ['topic.offsets'],
   },
   'POST /v1/message-counts': {
     does: 'counts the offsets in each topic, which gives null if it does not exist or lacks a leader',
-    body: { topics: listOf(text) },
+    body: { topics: listOf(string) },
     needs: ['topics'],
-    gives: some('MessageCounts', { counts: listOf(orNull(long)) }),
+    gives: some('MessageCounts', { counts: listOf(orNull(int64)) }),
     calls: [{ name: 'countMessages', picks: 'counts' }],
   },
   'POST /v1/topics/:name/empty': {
     does: 'deletes all messages of the topic',
     body: {
-      partition: described(orZero(whole), 'Only those of this partition.'),
-      before: described(orZero(long), 'With partition: only those before this offset.'),
+      partition: described(orZero(int32), 'Only those of this partition.'),
+      before: described(orZero(int64), 'With partition: only those before this offset.'),
     },
     waits: true,
     calls: ['topic.empty'],
@@ -446,7 +446,7 @@ const ofGroups: Record<string, Operation> = {
   },
   'POST /v1/groups/:id/wait-for-consumers': {
     does: 'waits until the consumers of the group get every message that is sent',
-    body: { topics: is.topics, members: described(whole, 'The group must have this many. Default: 1.') },
+    body: { topics: is.topics, members: described(int32, 'The group must have this many. Default: 1.') },
     waits: true,
     defaultWaitMs: CLIENT_WAIT_TIMEOUT_MS,
     calls: ['waitForConsumers'],
@@ -460,8 +460,8 @@ const ofGroups: Record<string, Operation> = {
   },
   'POST /v1/groups/:id/evict': {
     does: 'removes a member from its group, as the end of its session would, and returns its id',
-    body: { member: described(text, 'A member id, an instance id or a client id. Default: the first member.') },
-    gives: some('Evicted', { memberId: text }),
+    body: { member: described(string, 'A member id, an instance id or a client id. Default: the first member.') },
+    gives: some('Evicted', { memberId: string }),
     calls: [{ name: 'evictMember', picks: 'memberId' }],
   },
   'POST /v1/groups/:id/rebalance': {
@@ -476,13 +476,13 @@ const ofGroups: Record<string, Operation> = {
   },
   'POST /v1/coordinators': {
     does: 'gives a group or a transactional id another coordinator, and returns its id',
-    body: { group: text, transactionalId: text, broker },
+    body: { group: string, transactionalId: string, broker },
     gives: onBroker,
     calls: [{ name: 'moveCoordinator', picks: 'broker' }],
   },
   'POST /v1/leaders': {
     does: 'makes another in-sync replica the leader of a partition, and returns its id',
-    body: { topic: text, partition: orZero(whole), broker },
+    body: { topic: string, partition: orZero(int32), broker },
     needs: ['topic', 'partition'],
     gives: onBroker,
     calls: [{ name: 'moveLeader', picks: 'broker' }],
@@ -515,7 +515,7 @@ const ofRequests: Record<string, Operation> = {
   },
   'POST /v1/disturbances/:id/wait': {
     does: 'waits for the first request that the fault hits, and returns it',
-    body: { answered: described(flag, 'Also waits until that request is answered, or its connection is closed.') },
+    body: { answered: described(boolean, 'Also waits until that request is answered, or its connection is closed.') },
     waits: true,
     defaultWaitMs: CLIENT_WAIT_TIMEOUT_MS,
     gives: is.CAUGHT,
@@ -561,7 +561,7 @@ const ofRequests: Record<string, Operation> = {
   },
   'GET /v1/requests': {
     does: 'lists the recorded requests, in the order of their arrival',
-    query: { api: described(text, "Only those with Kafka's name, such as 'Produce'.") },
+    query: { api: described(string, "Only those with Kafka's name, such as 'Produce'.") },
     gives: listOf(is.REQUEST),
     calls: ['requestRecord.requests'],
   },
@@ -581,8 +581,8 @@ const ofBrokers: Record<string, Operation> = {
   },
   'POST /v1/brokers/add': {
     does: 'starts another broker',
-    body: { id: whole, port: whole, rack: text },
-    gives: some('AddedBroker', { id: whole, address: text }),
+    body: { id: int32, port: int32, rack: string },
+    gives: some('AddedBroker', { id: int32, address: string }),
     status: 201,
     calls: [{ name: 'addBroker', opens: 'broker' }],
   },
@@ -615,7 +615,7 @@ const ofBrokers: Record<string, Operation> = {
   },
   'POST /v1/broker-links/:a/:b/delay': {
     does: 'delays the replication between the two brokers',
-    body: { ms: whole },
+    body: { ms: int32 },
     needs: ['ms'],
     gives: is.BROKER_LINK,
     calls: ['brokerLink.delay'],
@@ -638,7 +638,7 @@ const ofNodes: Record<string, Operation> = {
   'DELETE /v1/nodes/:id': { does: 'removes a Raft node', calls: ['removeNode'] },
   'GET /v1/nodes/:id/dump': {
     does: 'returns the state of a node with its hash',
-    query: { state: flag },
+    query: { state: boolean },
     gives: object,
   },
   'POST /v1/nodes/:id/snapshot': {
@@ -648,7 +648,7 @@ const ofNodes: Record<string, Operation> = {
   },
   'POST /v1/nodes/:id/transfer': { does: 'makes the node the leader', gives: object, calls: ['transferLeadership'] },
   ...actionsOf('node'),
-  'GET /v1/log': { does: "returns the end of each node's log", query: { limit: whole, before: long }, gives: list },
+  'GET /v1/log': { does: "returns the end of each node's log", query: { limit: int32, before: int64 }, gives: list },
   'GET /v1/links': { does: 'lists the links between nodes', gives: list },
   'POST /v1/links/:a/:b/cut': { does: 'cuts the link', body: { from }, gives: object, calls: ['link.cut'] },
   'POST /v1/links/:a/:b/faults': {
@@ -661,7 +661,7 @@ const ofNodes: Record<string, Operation> = {
   'POST /v1/links/:a/:b/heal': { does: 'removes the cuts and faults', gives: object, calls: ['link.heal'] },
   'POST /v1/partition': {
     does: 'cuts every link between Raft nodes of different groups',
-    body: { groups: listOf(listOf(whole)) },
+    body: { groups: listOf(listOf(int32)) },
     needs: ['groups'],
     gives: list,
     calls: ['partition'],
@@ -685,5 +685,7 @@ export const OPERATIONS = new Map(Object.values(SUBJECTS).flatMap((operations) =
 /** The parameters in a path. Group and transactional ids are strings, and all other ids are numbers. */
 export function parametersOf(path: string): Members {
   const isNumbered = /^\/v1\/(brokers|nodes|(registry-)?disturbances|scopes|set-ups|links|broker-links)\//.test(path);
-  return Object.fromEntries(Array.from(path.matchAll(/:(\w+)/g), ([, name = '']) => [name, isNumbered ? whole : text]));
+  return Object.fromEntries(
+    Array.from(path.matchAll(/:(\w+)/g), ([, name = '']) => [name, isNumbered ? int32 : string]),
+  );
 }

@@ -5,9 +5,9 @@ import {
   any,
   bytes,
   either,
-  flag,
+  boolean,
   listOf,
-  long,
+  int64,
   mapOf,
   number,
   object,
@@ -15,10 +15,10 @@ import {
   orNull,
   orZero,
   record,
-  text,
+  string,
   described,
-  whole,
-  word,
+  int32,
+  enumOf,
   type MembersOf,
 } from './shape.js';
 
@@ -26,11 +26,11 @@ import {
 type Options<Type> = MembersOf<Omit<Type, keyof Library.Wait>>;
 type Inside<Type> = Type extends readonly (infer Element)[] ? Element : NonNullable<Type>;
 
-const texts = listOf(text);
-const textOrNull = orNull(text);
-const longOrNull = orNull(long);
-const time = described(long, 'Milliseconds since 1970.');
-const topicPartition = { topic: text, partition: whole };
+const texts = listOf(string);
+const textOrNull = orNull(string);
+const longOrNull = orNull(int64);
+const time = described(int64, 'Milliseconds since 1970.');
+const topicPartition = { topic: string, partition: int32 };
 
 // ------------------------------------------------------------ messages
 
@@ -42,82 +42,85 @@ export const POSTED_MESSAGE = {
   keyBase64: optional(bytes),
   base64: optional(described(bytes, 'The bytes of the value.')),
   headersBase64: optional(mapOf(any)),
-  partition: optional(whole),
+  partition: optional(int32),
   timestamp: optional(time),
 };
 
 export const SENDING: Options<Library.SendOptions> = {
-  partitioner: described(word('java', 'librdkafka'), "Whose default chooses the partition of a key. Default: 'java'."),
-  subject: described(text, 'Encodes the values with a schema of this subject in the registry.'),
-  version: described(whole, 'The version of that subject. Default: the latest.'),
-  messageType: described(text, 'The message type in a Protobuf schema. Default: the first.'),
-  keySubject: described(text, 'Encodes the keys with the latest schema of this subject.'),
+  partitioner: described(
+    enumOf('java', 'librdkafka'),
+    "Whose default chooses the partition of a key. Default: 'java'.",
+  ),
+  subject: described(string, 'Encodes the values with a schema of this subject in the registry.'),
+  version: described(int32, 'The version of that subject. Default: the latest.'),
+  messageType: described(string, 'The message type in a Protobuf schema. Default: the first.'),
+  keySubject: described(string, 'Encodes the keys with the latest schema of this subject.'),
 };
 
 export const SELECTION: Options<Library.MessageOptions> = {
-  partition: described(orZero(whole), 'Default: all partitions.'),
-  offset: described(long, 'Only messages from this offset on.'),
-  time: described(long, 'Only messages from this time on, in milliseconds since 1970.'),
+  partition: described(orZero(int32), 'Default: all partitions.'),
+  offset: described(int64, 'Only messages from this offset on.'),
+  time: described(int64, 'Only messages from this time on, in milliseconds since 1970.'),
   key: described(bytes, 'Only messages with this key.'),
-  contains: described(text, 'Only messages with this text in their key, value or headers, in any case.'),
-  limit: described(whole, 'At most this many of the oldest.'),
-  last: described(whole, 'At most this many of the newest.'),
-  atLeast: described(whole, 'Waits until there are this many.'),
-  as: described(word('text', 'json', 'bytes', 'schema'), "With 'schema', the registry decodes the values to JSON."),
+  contains: described(string, 'Only messages with this text in their key, value or headers, in any case.'),
+  limit: described(int32, 'At most this many of the oldest.'),
+  last: described(int32, 'At most this many of the newest.'),
+  atLeast: described(int32, 'Waits until there are this many.'),
+  as: described(enumOf('text', 'json', 'bytes', 'schema'), "With 'schema', the registry decodes the values to JSON."),
 };
 
 export const MESSAGE = record<WholeMessage>('Message', {
-  partition: whole,
-  offset: long,
+  partition: int32,
+  offset: int64,
   timestamp: time,
   key: textOrNull,
   value: textOrNull,
-  headers: described(mapOf(text), 'The last value of each.'),
+  headers: described(mapOf(string), 'The last value of each.'),
   rawKey: orNull(bytes),
   rawValue: orNull(bytes),
   rawHeaders: described(mapOf(listOf(orNull(bytes))), 'All values of each.'),
-  decodedKey: optional(described(text, "With 'schema': the JSON of a key that names one.")),
-  undecodable: optional(described(text, "With 'schema': why the value was not decoded.")),
+  decodedKey: optional(described(string, "With 'schema': the JSON of a key that names one.")),
+  undecodable: optional(described(string, "With 'schema': why the value was not decoded.")),
 });
 
-const written = { partition: whole, offset: long };
+const written = { partition: int32, offset: int64 };
 export const WRITTEN = record<typeof written>('Written', written);
 
 type Copies = Inside<Library.TracedMessage['copies']>;
 const FOLLOWER = record<Inside<Copies['followers']>>('Follower', {
-  broker: whole,
-  inSync: flag,
+  broker: int32,
+  inSync: boolean,
   afterMs: orNull(number),
 });
 export const TRACED = record<Library.TracedMessage>('TracedMessage', {
   ...written,
   copies: orNull(
-    record<Copies>('Copies', { leader: whole, committedAfterMs: orNull(number), followers: listOf(FOLLOWER) }),
+    record<Copies>('Copies', { leader: int32, committedAfterMs: orNull(number), followers: listOf(FOLLOWER) }),
   ),
 });
 
 export const OFFSETS = record<Library.PartitionOffsets>('PartitionOffsets', {
-  partition: whole,
-  start: long,
-  end: long,
+  partition: int32,
+  start: int64,
+  end: int64,
 });
 
 // ------------------------------------------------------------ topics and brokers
 
 export const NEW_TOPIC: MembersOf<Library.NewTopic> = {
-  partitions: described(whole, 'Default: num.partitions if it was given, or 1.'),
-  replicationFactor: described(whole, 'Default: default.replication.factor if it was given, or 1.'),
+  partitions: described(int32, 'Default: num.partitions if it was given, or 1.'),
+  replicationFactor: described(int32, 'Default: default.replication.factor if it was given, or 1.'),
   config: described(object, "Such as retentionMs, with Kafka's other settings by their names in the member extra."),
   assignment: described(any, "'auto', 'none', or the replicas of each partition."),
-  strategy: text,
-  firstLeaderEpoch: orZero(whole),
+  strategy: string,
+  firstLeaderEpoch: orZero(int32),
 };
 
 export const TOPIC = record<Library.TopicInfo>('TopicInfo', {
-  name: text,
-  id: optional(text),
-  numPartitions: whole,
-  replicationFactor: whole,
+  name: string,
+  id: optional(string),
+  numPartitions: int32,
+  replicationFactor: int32,
   config: object,
   createdAt: time,
   modifiedAt: time,
@@ -125,71 +128,71 @@ export const TOPIC = record<Library.TopicInfo>('TopicInfo', {
 
 export const PARTITION = record<Library.PartitionInfo>('PartitionInfo', {
   ...topicPartition,
-  leader: described(whole, '0: it has none.'),
-  replicas: listOf(whole),
-  isr: listOf(whole),
-  offlineReplicas: listOf(whole),
-  leaderEpoch: whole,
-  partitionEpoch: whole,
-  addingReplicas: optional(listOf(whole)),
-  removingReplicas: optional(listOf(whole)),
+  leader: described(int32, '0: it has none.'),
+  replicas: listOf(int32),
+  isr: listOf(int32),
+  offlineReplicas: listOf(int32),
+  leaderEpoch: int32,
+  partitionEpoch: int32,
+  addingReplicas: optional(listOf(int32)),
+  removingReplicas: optional(listOf(int32)),
   createdAt: time,
   modifiedAt: time,
 });
 
-const broker = { id: whole, addr: text, rack: text, status: text, state: text };
+const broker = { id: int32, addr: string, rack: string, status: string, state: string };
 export const BROKER = record<typeof broker>('DescribedBroker', broker);
 
 export const SETTING = record<Library.BrokerSetting>('BrokerSetting', {
-  key: text,
+  key: string,
   value: textOrNull,
-  source: text,
-  isIgnored: flag,
+  source: string,
+  isIgnored: boolean,
 });
 
 export const BROKER_LINK = record<Library.BrokerLinkStatus>('BrokerLinkStatus', {
-  ends: listOf(whole),
-  isCut: flag,
-  delayMs: whole,
+  ends: listOf(int32),
+  isCut: boolean,
+  delayMs: int32,
 });
 
 export const ACCESS = record<Library.AccessControl>('AccessControl', {
-  isEnabled: flag,
+  isEnabled: boolean,
   superUsers: texts,
-  allowsEveryoneIfNoAclFound: flag,
-  acls: listOf(mapOf(text)),
+  allowsEveryoneIfNoAclFound: boolean,
+  acls: listOf(mapOf(string)),
 });
 
 // ------------------------------------------------------------ nodes and schemas
 
 export const NODE = record<Library.NodeStatus>('NodeStatus', {
-  id: whole,
-  role: text,
-  voter: flag,
-  paused: flag,
-  stopReason: optional(text),
-  term: long,
-  leader: orNull(whole),
-  commitIndex: long,
-  appliedIndex: long,
-  firstLogIndex: long,
-  lastLogIndex: long,
-  snapshotIndex: long,
+  id: int32,
+  role: string,
+  voter: boolean,
+  paused: boolean,
+  stopReason: optional(string),
+  term: int64,
+  leader: orNull(int32),
+  commitIndex: int64,
+  appliedIndex: int64,
+  firstLogIndex: int64,
+  lastLogIndex: int64,
+  snapshotIndex: int64,
 });
 
 const LINK = record<Library.LinkStatus>('LinkStatus', {
-  ends: listOf(whole),
-  state: text,
-  delivered: long,
-  dropped: long,
-  reconnects: long,
-  lastError: optional(text),
+  ends: listOf(int32),
+  state: string,
+  delivered: int64,
+  dropped: int64,
+  reconnects: int64,
+  lastError: optional(string),
 });
 
 export const STATUS = record<Omit<Library.ClusterStatus, 'reasons' | 'metadata' | 'brokers'>>('ClusterStatus', {
-  leader: orNull(whole),
-  term: long,
-  healthy: described(flag, 'Of the Raft nodes and their links.'),
+  leader: orNull(int32),
+  term: int64,
+  healthy: described(boolean, 'Of the Raft nodes and their links.'),
   problems: texts,
   brokerProblems: optional(texts),
   nodes: listOf(NODE),
@@ -197,15 +200,15 @@ export const STATUS = record<Omit<Library.ClusterStatus, 'reasons' | 'metadata' 
 });
 
 const registered = {
-  subject: text,
-  version: whole,
-  id: whole,
-  schemaType: text,
-  isNew: described(flag, 'False: the subject had this version already.'),
+  subject: string,
+  version: int32,
+  id: int32,
+  schemaType: string,
+  isNew: described(boolean, 'False: the subject had this version already.'),
 };
 export const REGISTERED_SCHEMA = record<typeof registered>('RegisteredSchema', registered);
 
-const checked = { subject: text, isCompatible: flag, reasons: texts, hasVersions: flag };
+const checked = { subject: string, isCompatible: boolean, reasons: texts, hasVersions: boolean };
 export const CHECKED_SCHEMA = record<typeof checked>('CheckedSchema', checked);
 
 // ------------------------------------------------------------ groups and clients
@@ -213,27 +216,27 @@ export const CHECKED_SCHEMA = record<typeof checked>('CheckedSchema', checked);
 export const topics = described(texts, 'Default: those that the group reads.');
 
 export const OFFSET_RESET: Options<Library.OffsetReset> = {
-  to: either(word('earliest', 'latest'), long),
-  time: described(long, 'To the first message from this time on, in milliseconds since 1970.'),
-  shiftBy: long,
+  to: either(enumOf('earliest', 'latest'), int64),
+  time: described(int64, 'To the first message from this time on, in milliseconds since 1970.'),
+  shiftBy: int64,
   topics,
-  partition: described(orZero(whole), 'Default: all partitions.'),
-  validateOnly: described(flag, 'Returns the result without changing anything.'),
+  partition: described(orZero(int32), 'Default: all partitions.'),
+  validateOnly: described(boolean, 'Returns the result without changing anything.'),
 };
 
 export const MOVED_OFFSET = record<Library.MovedOffset>('MovedOffset', {
   ...topicPartition,
   previous: longOrNull,
-  offset: long,
+  offset: int64,
 });
 
 export const GROUP = record<Omit<Library.ConsumerGroup, 'offsets' | 'partitions'>>('ConsumerGroup', {
-  groupId: text,
-  state: text,
-  protocolType: text,
-  type: optional(text),
-  assignmentEpoch: optional(whole),
-  members: whole,
+  groupId: string,
+  state: string,
+  protocolType: string,
+  type: optional(string),
+  assignmentEpoch: optional(int32),
+  members: int32,
   lag: longOrNull,
   waiting: described(longOrNull, 'The messages in its partitions without a committed offset.'),
 });
@@ -243,7 +246,7 @@ const groupPartition = {
   offset: described(longOrNull, 'Null: the group has not committed one.'),
   endOffset: longOrNull,
   unread: described(longOrNull, 'The messages after the committed offset, or all without one.'),
-  member: optional(described(text, 'The id of the member that reads it.')),
+  member: optional(described(string, 'The id of the member that reads it.')),
 };
 const describedGroup = {
   group: described(object, 'With its state and members.'),
@@ -254,8 +257,8 @@ const describedGroup = {
 export const DESCRIBED_GROUP = record<typeof describedGroup>('DescribedGroup', describedGroup);
 
 const CAUSE = record<Inside<Library.Rebalance['causes']>>('RebalanceCause', {
-  kind: text,
-  message: text,
+  kind: string,
+  message: string,
   at: time,
   memberId: textOrNull,
   instanceId: textOrNull,
@@ -265,34 +268,34 @@ const CAUSE = record<Inside<Library.Rebalance['causes']>>('RebalanceCause', {
 export const REBALANCE = record<Library.Rebalance>('Rebalance', {
   at: time,
   durationMs: longOrNull,
-  protocol: text,
-  generation: whole,
-  members: whole,
+  protocol: string,
+  generation: int32,
+  members: int32,
   memberIds: texts,
   causes: listOf(CAUSE),
 });
 
-export const FINDING = record<Library.Finding>('Finding', { rule: text, clientId: textOrNull, message: text });
+export const FINDING = record<Library.Finding>('Finding', { rule: string, clientId: textOrNull, message: string });
 
 const CLIENT_ERROR = record<Inside<Library.ClientInfo['errors']>>('ClientError', {
   at: time,
-  broker: whole,
-  kind: text,
+  broker: int32,
+  kind: string,
   api: textOrNull,
   error: textOrNull,
   message: textOrNull,
   topic: textOrNull,
-  partition: orNull(whole),
+  partition: orNull(int32),
   group: textOrNull,
-  count: whole,
+  count: int32,
 });
 export const CLIENT = record<Library.ClientInfo>('ClientInfo', {
   clientId: textOrNull,
-  host: text,
-  listener: text,
+  host: string,
+  listener: string,
   principal: textOrNull,
-  software: orNull(mapOf(text)),
-  connections: listOf(mapOf(whole)),
+  software: orNull(mapOf(string)),
+  connections: listOf(mapOf(int32)),
   connectedAt: time,
   leftAt: orNull(time),
   lastRequest: orNull(object),
@@ -306,62 +309,62 @@ export const CLIENT = record<Library.ClientInfo>('ClientInfo', {
 // ------------------------------------------------------------ faults
 
 export const REQUEST_FAULT: MembersOf<Omit<Library.RequestFault, 'when' | 'hold'>> = {
-  api: described(either(text, texts), "Kafka's name, such as 'Produce', or a list of them. Default: any."),
-  broker: whole,
-  clientId: text,
-  group: text,
-  transactionalId: text,
-  topic: text,
-  partition: orZero(whole),
-  offset: described(long, 'Only requests that write, ask for or commit this offset, or a later one.'),
-  delayMs: described(whole, 'The request waits for this time.'),
-  error: described(either(text, whole), "Kafka's name of an error, such as 'NOT_ENOUGH_REPLICAS', or its number."),
-  disconnect: described(flag, 'Closes the connection instead of responding.'),
-  afterEffect: described(orZero(flag), 'The request takes effect first, and only its response is disturbed.'),
-  endFetchAt: described(orZero(long), 'Fetches deliver only the messages before this offset.'),
-  count: described(either(whole, word('all')), 'How many requests. Default: 1.'),
-  durationMs: described(whole, 'The fault ends this long after its first hit.'),
+  api: described(either(string, texts), "Kafka's name, such as 'Produce', or a list of them. Default: any."),
+  broker: int32,
+  clientId: string,
+  group: string,
+  transactionalId: string,
+  topic: string,
+  partition: orZero(int32),
+  offset: described(int64, 'Only requests that write, ask for or commit this offset, or a later one.'),
+  delayMs: described(int32, 'The request waits for this time.'),
+  error: described(either(string, int32), "Kafka's name of an error, such as 'NOT_ENOUGH_REPLICAS', or its number."),
+  disconnect: described(boolean, 'Closes the connection instead of responding.'),
+  afterEffect: described(orZero(boolean), 'The request takes effect first, and only its response is disturbed.'),
+  endFetchAt: described(orZero(int64), 'Fetches deliver only the messages before this offset.'),
+  count: described(either(int32, enumOf('all')), 'How many requests. Default: 1.'),
+  durationMs: described(int32, 'The fault ends this long after its first hit.'),
 };
 
 export const REGISTRY_FAULT: MembersOf<Library.RegistryFault> = {
-  method: described(text, "Such as 'GET'. Default: any."),
-  path: described(text, "Without the query, such as '/subjects/orders-*'. Default: any."),
-  status: described(whole, 'From 400 to 599.'),
+  method: described(string, "Such as 'GET'. Default: any."),
+  path: described(string, "Without the query, such as '/subjects/orders-*'. Default: any."),
+  status: described(int32, 'From 400 to 599.'),
   delayMs: REQUEST_FAULT.delayMs,
   disconnect: REQUEST_FAULT.disconnect,
   count: REQUEST_FAULT.count,
   durationMs: REQUEST_FAULT.durationMs,
 };
 
-export const REGISTRY_CALL = record<Library.RegistryCall>('RegistryCall', { at: time, method: text, path: text });
+export const REGISTRY_CALL = record<Library.RegistryCall>('RegistryCall', { at: time, method: string, path: string });
 
-const disturbance = { id: whole, left: either(whole, word('all')), hits: optional(whole) };
+const disturbance = { id: int32, left: either(int32, enumOf('all')), hits: optional(int32) };
 export const DISTURBANCE = record<typeof disturbance>('Disturbance', disturbance);
 
 export const LINK_FAULTS: MembersOf<Library.LinkFaults> = {
-  delayMs: described(either(whole, listOf(whole)), 'A time, or the least and the most.'),
+  delayMs: described(either(int32, listOf(int32)), 'A time, or the least and the most.'),
   dropRate: number,
   duplicateRate: number,
   reorderRate: number,
-  refuseHandshakes: whole,
-  closeAfterMessages: whole,
+  refuseHandshakes: int32,
+  closeAfterMessages: int32,
 };
 
 const arrived = {
   at: time,
-  broker: whole,
-  api: text,
-  version: whole,
+  broker: int32,
+  api: string,
+  version: int32,
   clientId: textOrNull,
-  connection: text,
-  listener: text,
+  connection: string,
+  listener: string,
   request: object,
 };
 
 const CAUGHT_PARTITION = record<Inside<Library.CaughtRequest['partitions']>>('CaughtPartition', {
   ...topicPartition,
   offset: longOrNull,
-  count: whole,
+  count: int32,
 });
 export const CAUGHT = record<Library.CaughtRequest>('CaughtRequest', {
   ...arrived,
@@ -372,8 +375,8 @@ export const REQUEST = record<Library.ClientRequest>('ClientRequest', {
   ...arrived,
   answer: orNull(object),
   answeredAt: time,
-  fault: described(orNull(whole), 'The id of the fault that hit it.'),
-  closed: flag,
+  fault: described(orNull(int32), 'The id of the fault that hit it.'),
+  closed: boolean,
   error: textOrNull,
   batches: listOf(object),
   delivered: listOf(object),

@@ -18,23 +18,23 @@ export interface RecordShape extends Marks {
 }
 
 export type Shape =
-  | (Marks & { readonly kind: 'text' | 'whole' | 'long' | 'number' | 'flag' | 'bytes' | 'any' })
-  | (Marks & { readonly kind: 'word'; readonly words: readonly string[] })
+  | (Marks & { readonly kind: 'string' | 'int32' | 'int64' | 'number' | 'boolean' | 'bytes' | 'any' })
+  | (Marks & { readonly kind: 'enum'; readonly words: readonly string[] })
   | (Marks & { readonly kind: 'list' | 'map'; readonly of: Shape })
   | (Marks & { readonly kind: 'either'; readonly choices: readonly Shape[] })
   | RecordShape;
 
-export const text: Shape = { kind: 'text' };
+export const string: Shape = { kind: 'string' };
 /** A 32-bit integer. */
-export const whole: Shape = { kind: 'whole' };
-export const long: Shape = { kind: 'long' };
+export const int32: Shape = { kind: 'int32' };
+export const int64: Shape = { kind: 'int64' };
 export const number: Shape = { kind: 'number' };
-export const flag: Shape = { kind: 'flag' };
+export const boolean: Shape = { kind: 'boolean' };
 /** In Base64. */
 export const bytes: Shape = { kind: 'bytes' };
 export const any: Shape = { kind: 'any' };
 
-export const word = (...words: string[]): Shape => ({ kind: 'word', words });
+export const enumOf = (...words: string[]): Shape => ({ kind: 'enum', words });
 export const listOf = (of: Shape): Shape => ({ kind: 'list', of });
 export const mapOf = (of: Shape): Shape => ({ kind: 'map', of });
 export const either = (...choices: Shape[]): Shape => ({ kind: 'either', choices });
