@@ -10,7 +10,7 @@ import { RegistryError } from '../src/registry/errors.js';
 import { isSelected, LOOKUPS, takeFault, type RegistryCall, type RegistryDisturbance } from '../src/registry/faults.js';
 import type { RegistryConfig, RegistryControl, RegistryNotice } from '../src/registry/host-messages.js';
 import { serveRequest, type HttpOptions } from '../src/registry/http.js';
-import type { Change, Members } from '../src/registry/records.js';
+import type { Change, Fields } from '../src/registry/records.js';
 import { Registry } from '../src/registry/registry.js';
 import { ExchangePorts } from '../src/runtime/exchange-ports.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
@@ -106,10 +106,10 @@ class RegistryActor implements RegistryControl {
 
   get(url: string): ReturnType<RegistryControl['get']> {
     const json = this.#registry.respond({ method: 'GET', url, body: {} });
-    return json.then((text) => JSON.parse(text) as Members, messageOf);
+    return json.then((text) => JSON.parse(text) as Fields, messageOf);
   }
 
-  async send(method: string, url: string, body: Members = {}): ReturnType<RegistryControl['send']> {
+  async send(method: string, url: string, body: Fields = {}): ReturnType<RegistryControl['send']> {
     try {
       return { status: 200, body: JSON.parse((await this.#registry.respond({ method, url, body })) || 'null') };
     } catch (error) {

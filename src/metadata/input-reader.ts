@@ -21,7 +21,7 @@ interface Findings {
 }
 
 export class InputReader {
-  readonly #members: Readonly<Record<string, unknown>>;
+  readonly #fields: Readonly<Record<string, unknown>>;
   /** The path of this object, or a function that builds it, since only an error message needs it. */
   readonly #path: string | (() => string);
   readonly #findings: Findings;
@@ -30,9 +30,9 @@ export class InputReader {
     this.#findings = findings;
     this.#path = path;
     if (isObject(data)) {
-      this.#members = data;
+      this.#fields = data;
     } else {
-      this.#members = {};
+      this.#fields = {};
       this.report(path === '' ? 'data' : this.#pathOf('').slice(0, -1), 'an object', data);
     }
   }
@@ -51,13 +51,13 @@ export class InputReader {
   }
 
   value(name: string): unknown {
-    const value = this.#members[name];
+    const value = this.#fields[name];
     // Checked last, since most requested fields exist: a field that only the prototype has counts as absent.
-    return value === undefined || Object.hasOwn(this.#members, name) ? value : undefined;
+    return value === undefined || Object.hasOwn(this.#fields, name) ? value : undefined;
   }
 
   names(): string[] {
-    return Object.keys(this.#members);
+    return Object.keys(this.#fields);
   }
 
   integer(name: string, from: number, to: number): number {

@@ -25,8 +25,8 @@ const DATA_OF: { readonly [Type in ListedType]: (list: readonly unknown[]) => Re
     update_isr: (list) => ({ topic: list[1], partition: list[2], isr: list[3] }),
     update_replica_list: (list) => ({ topic: list[1], partition: list[2], replicas: list[3] }),
   };
-const MEMBERS_OF: ReadonlyMap<unknown, readonly string[]> = new Map(Object.entries(LISTED));
-const MEMBERS_BESIDE_DATA = 2;
+const FIELDS_OF: ReadonlyMap<unknown, readonly string[]> = new Map(Object.entries(LISTED));
+const FIELDS_BESIDE_DATA = 2;
 
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
@@ -65,11 +65,11 @@ export function decodeJson(bytes: Uint8Array): unknown {
 /** Undefined: the operation has other fields than the list form allows. */
 function listText(operation: PlainOperation, timestamp: unknown): string | undefined {
   const { type, data } = operation;
-  const members = MEMBERS_OF.get(type);
-  if (members === undefined || !hasOnly(operation, operation.timestamp === undefined ? 2 : 3)) return undefined;
-  if (typeof data !== 'object' || data === null || !hasOnly(data, members.length)) return undefined;
+  const fields = FIELDS_OF.get(type);
+  if (fields === undefined || !hasOnly(operation, operation.timestamp === undefined ? 2 : 3)) return undefined;
+  if (typeof data !== 'object' || data === null || !hasOnly(data, fields.length)) return undefined;
   let text = `["${type as string}"`;
-  for (const name of members) {
+  for (const name of fields) {
     const value = (data as Record<string, unknown>)[name];
     if (value === undefined) return undefined;
     text += typeof value === 'number' ? `,${value}` : `,${JSON.stringify(value)}`;
@@ -83,8 +83,8 @@ function hasOnly(value: object, count: number): boolean {
 
 function operationOf(list: readonly unknown[]): unknown {
   const [type] = list;
-  const members = MEMBERS_OF.get(type);
-  if (list.length !== (members?.length ?? 0) + MEMBERS_BESIDE_DATA || members === undefined) return list;
+  const fields = FIELDS_OF.get(type);
+  if (list.length !== (fields?.length ?? 0) + FIELDS_BESIDE_DATA || fields === undefined) return list;
   const data = DATA_OF[type as ListedType](list);
   return { type, data, timestamp: list.at(-1) };
 }

@@ -1,7 +1,7 @@
 /** One request to the registry's API as its handlers see it, and what its path and query select. */
 import { DEFAULT_CONTEXT, GLOBAL_CONTEXT, inContext, splitSubject } from './contexts.js';
 import { RegistryError, subjectNotFound } from './errors.js';
-import { isNumber, type Change, type Members, type Version } from './records.js';
+import { isNumber, type Change, type Fields, type Version } from './records.js';
 import { isRetired, RETIRED, type RegistryState } from './state.js';
 
 export interface Surroundings {
@@ -31,7 +31,7 @@ export interface Call extends Surroundings {
   readonly version: string;
   readonly id: string;
   readonly query: URLSearchParams;
-  readonly body: Members;
+  readonly body: Fields;
 }
 
 /** The response is sent once the changes are committed. */

@@ -6,10 +6,10 @@ import { withFullReferences } from './contexts.js';
 import { InvalidSchema, UnfitData, type ParsedSchema, type SchemaType } from './formats/format.js';
 import { MAX_REFERENCES } from './formats/limits.js';
 import { parseSchema, type Reference, type SchemaText } from './formats/parse-schema.js';
-import { guidText, readContent, type Members } from './records.js';
+import { guidText, readContent, type Fields } from './records.js';
 
 /** Sends a GET to a registry. Resolves with its JSON, or with the message of a response that says "not found". */
-export type AskRegistry = (path: string) => Promise<Members | string>;
+export type AskRegistry = (path: string) => Promise<Fields | string>;
 
 export interface UsedSchema {
   id: number;
@@ -109,7 +109,7 @@ export class SchemaCodec {
 
   async #idOf(guidPath: string): Promise<unknown> {
     const ids = await this.#ask(`${guidPath}/ids`);
-    return (Array.isArray(ids) ? (ids[0] as Members | undefined) : undefined)?.['id'] ?? 0;
+    return (Array.isArray(ids) ? (ids[0] as Fields | undefined) : undefined)?.['id'] ?? 0;
   }
 
   /** Loads the referenced schemas, by path. Missing ones are left for the parser to report. */
@@ -129,7 +129,7 @@ export class SchemaCodec {
 }
 
 /** A schema's references are in its subject's context, unless they name another. */
-function readText(described: Members): SchemaText | string {
+function readText(described: Fields): SchemaText | string {
   const text = readContent(described);
   const { subject } = described;
   return typeof text === 'string' ? text : withFullReferences(text, typeof subject === 'string' ? subject : '');

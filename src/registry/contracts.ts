@@ -4,11 +4,11 @@
  */
 import { isObject } from '../input/objects.js';
 
-export type Members = Readonly<Record<string, unknown>>;
+export type Fields = Readonly<Record<string, unknown>>;
 
 export interface Contract {
-  readonly metadata?: Members | undefined;
-  readonly ruleSet?: Members | undefined;
+  readonly metadata?: Fields | undefined;
+  readonly ruleSet?: Fields | undefined;
 }
 
 /** This metadata property holds the version number, which makes an earlier schema count as a new one. */
@@ -22,30 +22,30 @@ const RULE_MODES = {
 };
 const RULE_NAME = /^[\p{L}_][\p{L}\p{Nd}_-]{0,255}$/u;
 
-const membersOf = (given: unknown): Members => (isObject(given) ? given : {});
+const fieldsOf = (given: unknown): Fields => (isObject(given) ? given : {});
 const itemsOf = (given: unknown): readonly unknown[] => (Array.isArray(given) ? given : []);
 const textOf = (given: unknown): string => (typeof given === 'string' ? given : JSON.stringify(given ?? null));
 const sortedTexts = (given: unknown): string[] => [...new Set(itemsOf(given).map(textOf))].sort();
 const sortedEntries = (given: unknown): [string, unknown][] =>
-  Object.entries(membersOf(given)).sort(([one], [other]) => (one < other ? -1 : 1));
+  Object.entries(fieldsOf(given)).sort(([one], [other]) => (one < other ? -1 : 1));
 
 export function propertyOf({ metadata }: Contract, name: string): string | undefined {
-  const properties = membersOf(metadata?.['properties']);
+  const properties = fieldsOf(metadata?.['properties']);
   return Object.hasOwn(properties, name) ? textOf(properties[name]) : undefined;
 }
 
 /** Undefined removes the property. */
 export function withVersion(contract: Contract, version: number | undefined): Contract {
-  const { [VERSION_PROPERTY]: _, ...others } = membersOf(contract.metadata?.['properties']);
+  const { [VERSION_PROPERTY]: _, ...others } = fieldsOf(contract.metadata?.['properties']);
   const properties = version === undefined ? others : { ...others, [VERSION_PROPERTY]: String(version) };
   return { ruleSet: contract.ruleSet, metadata: mergeMetadata([{ ...contract.metadata, properties }]) };
 }
 
 /** Later values win. The result is sorted, contains only strings, and omits empty parts. */
-export function mergeMetadata(given: readonly unknown[]): Members | undefined {
+export function mergeMetadata(given: readonly unknown[]): Fields | undefined {
   const all = given.filter(isObject);
   const entries = (name: string): [string, unknown][] =>
-    sortedEntries(Object.fromEntries(all.flatMap((each) => Object.entries(membersOf(each[name])))));
+    sortedEntries(Object.fromEntries(all.flatMap((each) => Object.entries(fieldsOf(each[name])))));
   const merged = {
     tags: Object.fromEntries(entries('tags').map(([path, tags]) => [path, sortedTexts(tags)])),
     properties: Object.fromEntries(entries('properties').map(([name, value]) => [name, textOf(value)])),
@@ -56,7 +56,7 @@ export function mergeMetadata(given: readonly unknown[]): Members | undefined {
 }
 
 /** A later rule replaces an earlier one of its name. */
-export function mergeRuleSets(given: readonly unknown[]): Members | undefined {
+export function mergeRuleSets(given: readonly unknown[]): Fields | undefined {
   const all = given.filter(isObject);
   if (all.length <= 1) return all[0];
   const lists = Object.keys(RULE_MODES).map((list) => {
@@ -70,11 +70,11 @@ export function mergeRuleSets(given: readonly unknown[]): Members | undefined {
   return { ...Object.fromEntries(lists), enableAt: all.findLast(({ enableAt }) => enableAt)?.['enableAt'] };
 }
 
-function rulesIn(ruleSet: Members | undefined, list: string): Members[] {
-  return itemsOf(ruleSet?.[list]).map(membersOf);
+function rulesIn(ruleSet: Fields | undefined, list: string): Fields[] {
+  return itemsOf(ruleSet?.[list]).map(fieldsOf);
 }
 
-export function rulesOf({ ruleSet }: Contract): Members[] {
+export function rulesOf({ ruleSet }: Contract): Fields[] {
   return Object.keys(RULE_MODES).flatMap((list) => rulesIn(ruleSet, list));
 }
 
@@ -106,7 +106,7 @@ export function identityOf(contract: Contract): string {
 }
 
 /** Null: all rules are valid. */
-export function findInvalidRule(ruleSet: Members | undefined): string | null {
+export function findInvalidRule(ruleSet: Fields | undefined): string | null {
   const names = new Set<unknown>();
   for (const [list, modes] of Object.entries(RULE_MODES)) {
     for (const rule of rulesIn(ruleSet, list)) {
@@ -118,10 +118,7 @@ export function findInvalidRule(ruleSet: Members | undefined): string | null {
   return null;
 }
 
-function problemOf(
-  { name, type, mode: given, onSuccess, onFailure }: Members,
-  modes: readonly string[],
-): string | null {
+function problemOf({ name, type, mode: given, onSuccess, onFailure }: Fields, modes: readonly string[]): string | null {
   const mode = textOf(given ?? 'WRITEREAD');
   if (typeof name !== 'string' || !RULE_NAME.test(name)) return 'needs a name of letters, digits, _ and -';
   if (typeof type !== 'string') return 'needs a type';

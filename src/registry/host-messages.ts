@@ -3,7 +3,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { AskRegistry } from './codec.js';
 import type { RegistryCall, RegistryDisturbance } from './faults.js';
 import type { Listening } from './http.js';
-import type { Change, Members } from './records.js';
+import type { Change, Fields } from './records.js';
 import type { RegistryFinding } from './call.js';
 
 export interface RegistryConfig extends Listening {
@@ -27,7 +27,7 @@ export type RegistryNotice =
 export type SendToRegistry = (
   method: string,
   path: string,
-  body?: Members,
+  body?: Fields,
 ) => Promise<{ readonly status: number; readonly body: unknown }>;
 
 export interface RegistryControl {

@@ -2,7 +2,7 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import { isIP } from 'node:net';
 import { RegistryError } from './errors.js';
-import { readObject, type Members } from './records.js';
+import { readObject, type Fields } from './records.js';
 import type { RegistryRequest } from './routes.js';
 
 const MAX_BODY_BYTES = 4 * 1024 * 1024;
@@ -73,7 +73,7 @@ function checkCaller(
   throw new RegistryError('FORBIDDEN', 'The Host header does not name this registry. Use its address instead.');
 }
 
-async function readBody(request: IncomingMessage): Promise<Members> {
+async function readBody(request: IncomingMessage): Promise<Fields> {
   const [type = ''] = (request.headers['content-type'] ?? MEDIA_TYPE).split(';');
   if (!ACCEPTED.includes(type.trim().toLowerCase())) {
     throw new RegistryError('WRONG_MEDIA_TYPE', `The Content-Type must be ${MEDIA_TYPE} or application/json.`);

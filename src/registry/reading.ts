@@ -3,7 +3,7 @@ import { inAnyContext, isSet, pageOf, respond, versionOf, versionsOf, type Call,
 import { contextOf, fullSubject, splitSubject, withFullReferences } from './contexts.js';
 import { propertyOf, rulesOf } from './contracts.js';
 import { RegistryError } from './errors.js';
-import { describeVersion, type Members, type Version } from './records.js';
+import { describeVersion, type Fields, type Version } from './records.js';
 import { aliasedBy } from './settings.js';
 import { isRetired } from './state.js';
 
@@ -42,7 +42,7 @@ export function listSchemas(call: Call): Outcome {
     .filter((subject) => hasPrefix(subject) || aliases.has(subject))
     .flatMap((subject) => state.versions(subject, isSet(call, 'deleted')).slice(isSet(call, 'latestOnly') ? -1 : 0))
     .filter((version) => ruleType === '' || rulesOf(version).some(({ type }) => type === ruleType));
-  const show = (each: Version): Members => ({
+  const show = (each: Version): Fields => ({
     ...showVersion(call, each),
     aliases: aliases.get(each.subject)?.sort(),
   });
@@ -134,7 +134,7 @@ export function showSchema(call: Call, [holder]: readonly [Version, ...Version[]
   return respond({ ...schema, maxId });
 }
 
-export function showVersion(call: Call, version: Version): Members {
+export function showVersion(call: Call, version: Version): Fields {
   const isQualified = call.query.get('referenceFormat') === 'qualified' && version.references.length > 0;
   return {
     ...describeVersion(version),

@@ -4,14 +4,14 @@
  */
 import { createHash } from 'node:crypto';
 import { isObject } from '../input/objects.js';
-import { identityOf, type Contract, type Members } from './contracts.js';
+import { identityOf, type Contract, type Fields } from './contracts.js';
 import type { Reference, SchemaText } from './formats/parse-schema.js';
 
 export const SCHEMAS_TOPIC = '_schemas';
 
 export const SETTING_KINDS = ['CONTEXT', 'CONFIG', 'MODE'] as const;
 
-export type { Members };
+export type { Fields };
 
 /** What an id stands for. */
 export type SchemaContent = SchemaText & Contract;
@@ -41,7 +41,7 @@ export type Change =
   | {
       readonly keytype: (typeof SETTING_KINDS)[number];
       readonly subject: string | null;
-      readonly value: Members | null;
+      readonly value: Fields | null;
     }
   | { readonly keytype: 'NOOP'; readonly subject: null; readonly value: null };
 
@@ -70,7 +70,7 @@ export function writeRecord(change: Change): { readonly key: string; readonly va
 }
 
 /** A version in the form that both records and responses use. */
-export function describeVersion(version: Version): Members {
+export function describeVersion(version: Version): Fields {
   const { subject, id, schemaType, references, metadata, ruleSet, schema } = version;
   const content = { schemaType, references: references.length > 0 ? references : undefined, metadata, ruleSet, schema };
   return { subject, version: version.version, id, guid: guidOf(version), ...content };
@@ -91,7 +91,7 @@ export function readRecord(keyBytes: Uint8Array | null, valueBytes: Uint8Array |
 function readSubjectRecord(
   keytype: unknown,
   { subject, version }: { readonly subject: string; readonly version: unknown },
-  value: Members | null,
+  value: Fields | null,
 ): Change | null {
   const last = value?.['version'];
   if (keytype === 'DELETE_SUBJECT' && isNumber(last)) return { keytype, subject, value: { version: last } };
@@ -104,12 +104,12 @@ function readSubjectRecord(
   return storing({ ...content, ...known, subject, version, id, deleted: deleted === true });
 }
 
-function settingsIn({ subject: _subject, offset: _offset, ts: _ts, ...settings }: Members): Members {
+function settingsIn({ subject: _subject, offset: _offset, ts: _ts, ...settings }: Fields): Fields {
   return Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== null));
 }
 
 /** Reads the fields that a record and a request share. Returns an error string if one is malformed. */
-export function readContent(given: Members): SchemaContent | string {
+export function readContent(given: Fields): SchemaContent | string {
   const schema = given['schema'] ?? '';
   const schemaType = given['schemaType'] || 'AVRO';
   const references = given['references'] ?? [];
@@ -149,7 +149,7 @@ export function isNumber(given: unknown): given is number {
 }
 
 /** Null: the bytes are not a JSON object. */
-export function readObject(bytes: Uint8Array | null): Members | null {
+export function readObject(bytes: Uint8Array | null): Fields | null {
   try {
     const parsed: unknown = JSON.parse(Buffer.from(bytes ?? []).toString());
     // What is nested too deeply to be written again must not be stored.

@@ -15,7 +15,7 @@ import {
   removing,
   storing,
   type Change,
-  type Members,
+  type Fields,
   type SchemaContent,
   type Version,
 } from './records.js';
@@ -64,7 +64,7 @@ export function register(call: Call): Outcome {
   return respond(showRegistered(call, stored), changes);
 }
 
-function showRegistered(call: Call, version: Version): Members {
+function showRegistered(call: Call, version: Version): Fields {
   const { ts: _ts, deleted: _deleted, ...shown } = showVersion(call, version);
   return shown;
 }

@@ -9,7 +9,7 @@ import { SCHEMA_TYPES } from './formats/parse-schema.js';
 import { lookUp } from './lookup.js';
 import * as reading from './reading.js';
 import { holdersOfGuid, holdersOfId, namedVersion } from './reading.js';
-import type { Members } from './records.js';
+import type { Fields } from './records.js';
 import { register } from './registration.js';
 import { aliasedBy, deleteSettings, readSettings, updateConfig, updateMode } from './settings.js';
 
@@ -17,7 +17,7 @@ export interface RegistryRequest {
   readonly method: string;
   /** The path with its query. */
   readonly url: string;
-  readonly body: Members;
+  readonly body: Fields;
 }
 
 type Handlers = Readonly<Partial<Record<string, (call: Call) => Outcome>>>;
@@ -105,9 +105,9 @@ function takeContext(all: readonly string[], query: URLSearchParams): { scope: s
   const name = given.replace(/^:?\.?|:$/g, '');
   if (name.includes(':')) throw new RegistryError('BAD_REQUEST', 'The name of a context cannot have a colon.');
   const scope = inContext(`.${name}`);
-  for (const member of ['subject', 'subjectPrefix']) {
-    const subject = query.get(member) ?? '';
-    query.set(member, /^:[.*]/.test(subject) ? subject : scope + subject);
+  for (const field of ['subject', 'subjectPrefix']) {
+    const subject = query.get(field) ?? '';
+    query.set(field, /^:[.*]/.test(subject) ? subject : scope + subject);
   }
   return { scope, parts: parts.length > 0 ? parts : [first, `:.${name}:`] };
 }

@@ -4,7 +4,7 @@ import { checkSubject, isSet, refusesLikeConfluent, respond, type Call, type Out
 import { contextOf, fullSubject, GLOBAL_CONTEXT, inContext, splitSubject } from './contexts.js';
 import { findInvalidRule, mergeMetadata } from './contracts.js';
 import { RegistryError, subjectNotFound } from './errors.js';
-import { removing, type Change, type Members } from './records.js';
+import { removing, type Change, type Fields } from './records.js';
 import type { RegistryState } from './state.js';
 
 const LEVELS = ['NONE', ...['BACKWARD', 'FORWARD', 'FULL'].flatMap((level) => [level, `${level}_TRANSITIVE`])];
@@ -41,14 +41,14 @@ const READERS = new Map<string, Reader>(
 );
 
 /** Here and below, a `subject` without a name stands for its context. It is empty for the default context. */
-function ownOf({ settings }: RegistryState, kind: Kind, subject: string): Members | undefined {
+function ownOf({ settings }: RegistryState, kind: Kind, subject: string): Fields | undefined {
   return settings[kind].get(subject || null);
 }
 
 /**
  * As in Confluent's registry, a subject with a configuration inherits no metadata or rules, and none inherits an alias.
  */
-function inScope(state: RegistryState, kind: Kind, subject: string): Members {
+function inScope(state: RegistryState, kind: Kind, subject: string): Fields {
   const own = ownOf(state, kind, subject);
   const outer = { ...ownOf(state, kind, EVERYWHERE), ...ownOf(state, kind, inContext(contextOf(subject))) };
   const inherited = Object.entries(outer).filter(
@@ -57,7 +57,7 @@ function inScope(state: RegistryState, kind: Kind, subject: string): Members {
   return { ...DEFAULTS[kind], ...Object.fromEntries(inherited), ...own };
 }
 
-export function configOf({ state, subject }: Call): Members {
+export function configOf({ state, subject }: Call): Fields {
   return inScope(state, 'CONFIG', subject);
 }
 
@@ -83,7 +83,7 @@ export function checkWritable(call: Call): void {
 }
 
 /** Returns the rule set, or undefined if the value is not one. */
-export function checkRules(call: Call, given: unknown): Members | undefined {
+export function checkRules(call: Call, given: unknown): Fields | undefined {
   const rules = isObject(given) ? given : undefined;
   const problem = findInvalidRule(rules);
   if (problem !== null && refusesLikeConfluent(call, 'invalid-rule', `took what Confluent's refuses: ${problem}`))
@@ -92,7 +92,7 @@ export function checkRules(call: Call, given: unknown): Members | undefined {
 }
 
 /** The subject's own settings, with the effective level or mode. Undefined if it has none. */
-function describe(kind: Kind, { state, subject }: Call): Members | undefined {
+function describe(kind: Kind, { state, subject }: Call): Fields | undefined {
   const own = ownOf(state, kind, subject);
   const all = inScope(state, kind, subject);
   if (subject === '' || subject === EVERYWHERE) return all;

@@ -8,7 +8,7 @@ import {
   SETTING_KINDS,
   storing,
   type Change,
-  type Members,
+  type Fields,
   type SchemaContent,
   type Version,
 } from './records.js';
@@ -37,9 +37,9 @@ interface Subject {
 export class RegistryState {
   /** By subject, or by the name of a context. Null: the default context. */
   readonly settings = {
-    CONFIG: new Map<string | null, Members>(),
-    MODE: new Map<string | null, Members>(),
-    CONTEXT: new Map<string | null, Members>(),
+    CONFIG: new Map<string | null, Fields>(),
+    MODE: new Map<string | null, Fields>(),
+    CONTEXT: new Map<string | null, Fields>(),
   };
   /** Counts the changes. */
   revision = 0;

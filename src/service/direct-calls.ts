@@ -7,7 +7,7 @@ import { clearTimeout, setImmediate, setTimeout } from '../time/real-time.js';
 import { checkLength, parseBody } from './body.js';
 import { errorBody, errorStatus, noRoute } from './error-response.js';
 import type { ServiceLimits } from './limits.js';
-import { checkMembers, checkQuery } from './parameters.js';
+import { checkFields, checkQuery } from './parameters.js';
 import type { Context, Route } from './route-table.js';
 
 export interface ServiceRequest {
@@ -67,7 +67,7 @@ function respond(
   checkLength(path, limits, bytes.length);
   checkQuery(route, Object.fromEntries(Array.from(query.keys(), (name) => [name, query.getAll(name)])));
   const body = { ...(bytes.length > 0 && parseBody(path, bytes)), ...request.callbacks };
-  checkMembers(route, body);
+  checkFields(route, body);
   const values = Object.fromEntries(query);
   return route.handle<ServiceAnswer>({
     req: {

@@ -110,8 +110,8 @@ function addStateRoutes(app: RouteTable, { served: { cluster } }: Parts): void {
     return context.json({ broker: await withBrokers(cluster).moveLeader({ topic, partition }, broker) });
   });
   app.post('/v1/groups/:id/evict', async (context) => {
-    const member = context.var.body['member'] as string | undefined;
-    return context.json({ memberId: await withBrokers(cluster).evictMember(context.req.param('id'), member) });
+    const field = context.var.body['member'] as string | undefined;
+    return context.json({ memberId: await withBrokers(cluster).evictMember(context.req.param('id'), field) });
   });
   app.post('/v1/groups/:id/rebalance', async (context) => {
     await withBrokers(cluster).rebalanceGroup(context.req.param('id'), longWaitOf(context));

@@ -9,7 +9,7 @@ import { EventStreams } from './event-streams.js';
 import { addGuards } from './guards.js';
 import { readBody } from './http-body.js';
 import { LongAnswers } from './long-answers.js';
-import { checkMembers, checkQuery } from './parameters.js';
+import { checkFields, checkQuery } from './parameters.js';
 import type { Parts } from './parts.js';
 import { DashboardBuilder } from './dashboard-builder.js';
 import type { Route } from './route-table.js';
@@ -55,7 +55,7 @@ function addParameters(app: App, { limits }: Parts): void {
     if (route !== undefined && route.method !== 'ALL') {
       checkQuery(route, context.req.queries());
       const body = await readBody(context, limits);
-      checkMembers(route, body);
+      checkFields(route, body);
       context.set('body', body);
     }
     await next();

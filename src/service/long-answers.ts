@@ -70,18 +70,18 @@ export function* jsonPieces(value: object): Generator<string, void, void> {
     return;
   }
   let before = '{';
-  for (const [name, member] of Object.entries(value) as [string, unknown][]) {
+  for (const [name, field] of Object.entries(value) as [string, unknown][]) {
     yield `${before}${JSON.stringify(name)}:`;
     before = ',';
-    if (typeof member === 'object' && member !== null) yield* memberPieces(member as Record<string, unknown>);
-    else yield JSON.stringify(member);
+    if (typeof field === 'object' && field !== null) yield* fieldPieces(field as Record<string, unknown>);
+    else yield JSON.stringify(field);
   }
   yield before === '{' ? '{}' : '}';
 }
 
-function* memberPieces(member: Readonly<Record<string, unknown>>): Generator<string, void, void> {
-  if (Array.isArray(member)) yield* jsonPieces(member);
-  else yield* joined('{', Object.keys(member), (key) => `${JSON.stringify(key)}:${JSON.stringify(member[key])}`, '}');
+function* fieldPieces(field: Readonly<Record<string, unknown>>): Generator<string, void, void> {
+  if (Array.isArray(field)) yield* jsonPieces(field);
+  else yield* joined('{', Object.keys(field), (key) => `${JSON.stringify(key)}:${JSON.stringify(field[key])}`, '}');
 }
 
 function* joined<Element>(

@@ -17,7 +17,7 @@ export function checkQuery({ method, path }: Named, given: Readonly<Record<strin
   }
 }
 
-export function checkMembers({ method, path }: Named, body: object): void {
-  const { body: members = {}, isPassedOn } = OPERATIONS.get(`${method} ${path}`) ?? {};
-  if (isPassedOn !== true) refuseUnknown(body, Object.keys(members), 'body field');
+export function checkFields({ method, path }: Named, body: object): void {
+  const { body: fields = {}, isPassedOn } = OPERATIONS.get(`${method} ${path}`) ?? {};
+  if (isPassedOn !== true) refuseUnknown(body, Object.keys(fields), 'body field');
 }

@@ -12,15 +12,15 @@ const LEFT_OUT: ReadonlySet<string> = new Set(['undefined', 'function', 'symbol'
 
 /** Returns the known fields of an argument, each read once. Throws `InvalidArgument` for an unknown one. */
 export function pick(given: unknown, shape: Shape): Record<string, unknown> {
-  const members = checkNames(given, shape);
-  return Object.fromEntries(shape.names.map((name) => [name, members[name]]));
+  const fields = checkNames(given, shape);
+  return Object.fromEntries(shape.names.map((name) => [name, fields[name]]));
 }
 
-function checkNames(given: unknown, { members, names, returned }: Shape): Readonly<Record<string, unknown>> {
+function checkNames(given: unknown, { fields, names, returned }: Shape): Readonly<Record<string, unknown>> {
   if (typeof given !== 'object' || given === null || Array.isArray(given))
     throw invalid('An argument must be an object.');
   for (const name of Object.keys(given)) {
-    if (Object.hasOwn(members, name) || returned.has(name)) continue;
+    if (Object.hasOwn(fields, name) || returned.has(name)) continue;
     if (LEFT_OUT.has(typeof (given as Record<string, unknown>)[name])) continue;
     throw invalid(unknownName(name, names, 'field'));
   }
@@ -64,7 +64,7 @@ class Copier {
   #copyObject(value: object, depth: number, shape: Shape | null): unknown {
     if (depth === clientLimits.maxArgumentDepth) throw invalid('An argument is cyclic or nested too deeply.');
     this.#spend(2);
-    return Array.isArray(value) ? this.#copyList(value, depth, shape) : this.#copyMembers(value, depth, shape);
+    return Array.isArray(value) ? this.#copyList(value, depth, shape) : this.#copyFields(value, depth, shape);
   }
 
   #copyList(list: readonly unknown[], depth: number, shape: Shape | null): unknown[] {
@@ -74,17 +74,17 @@ class Copier {
     return copy;
   }
 
-  #copyMembers(value: object, depth: number, shape: Shape | null): Record<string, unknown> {
-    const members = shape === null ? (value as Record<string, unknown>) : checkNames(value, shape);
+  #copyFields(value: object, depth: number, shape: Shape | null): Record<string, unknown> {
+    const fields = shape === null ? (value as Record<string, unknown>) : checkNames(value, shape);
     const copy: Record<string, unknown> = {};
-    for (const name of shape?.names ?? Object.keys(members)) {
-      const given = members[name];
+    for (const name of shape?.names ?? Object.keys(fields)) {
+      const given = fields[name];
       if (given === undefined) continue;
       this.#spend(name.length);
-      const taken = shape?.members[name] ?? null;
+      const taken = shape?.fields[name] ?? null;
       const isMade = typeof taken === 'function';
-      const member = this.copy(isMade ? taken(given) : given, depth + 1, isMade ? null : taken);
-      if (member !== undefined) define(copy, name, member);
+      const field = this.copy(isMade ? taken(given) : given, depth + 1, isMade ? null : taken);
+      if (field !== undefined) define(copy, name, field);
     }
     return copy;
   }

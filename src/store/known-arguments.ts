@@ -29,7 +29,7 @@ import type { ProducerEpoch } from '../metadata/transactions/transaction.js';
 type Taken = Shape | null | ((value: unknown) => unknown);
 
 export interface Shape {
-  readonly members: Readonly<Record<string, Taken>>;
+  readonly fields: Readonly<Record<string, Taken>>;
   readonly names: readonly string[];
   /** Fields of returned records. They are accepted, since callers pass these records back, and then omitted. */
   readonly returned: ReadonlySet<string>;
@@ -39,7 +39,7 @@ function shape<Given extends object>(
   members: { readonly [Name in keyof Required<Given>]: Taken },
   returned: readonly string[] = [],
 ): Shape {
-  return { members, names: Object.keys(members), returned: new Set(returned) };
+  return { fields: members, names: Object.keys(members), returned: new Set(returned) };
 }
 
 /** The fields of a broker, topic, partition and group in any result. */

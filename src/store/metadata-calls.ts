@@ -53,7 +53,7 @@ const topicResults: ValueOf = (_index, result) => {
 
 /** A read that follows a write. */
 export interface Sequel {
-  readonly query: { readonly type: QueryType; readonly [member: string]: unknown };
+  readonly query: { readonly type: QueryType; readonly [field: string]: unknown };
   /** The error for the caller if the write has succeeded but the read has not. */
   readonly failed: (error: ClusterError) => ClusterError;
 }
@@ -113,11 +113,11 @@ export class MetadataCalls {
   /** `more`: see `readCallArguments`. */
   read<Value>(
     type: QueryType | ControllerRequestType,
-    members: () => object,
+    fields: () => object,
     options: unknown,
     more: readonly string[] = [],
   ): Promise<Value> {
-    return this.#ask(() => ({ ...members(), type }), options, 'valueAlone', more);
+    return this.#ask(() => ({ ...fields(), type }), options, 'valueAlone', more);
   }
 
   /**

@@ -25,7 +25,7 @@ export function parseJson(text: string): unknown {
 /** As `JSON.stringify`, but writes the digits of a `bigint`. Throws `InvalidArgument` for what would be lost. */
 export function writeJson(value: unknown): string {
   try {
-    return JSON.stringify(value, checkMember).replace(MARKED, '$1');
+    return JSON.stringify(value, checkField).replace(MARKED, '$1');
   } catch (error) {
     if (error instanceof ClusterError) throw error;
     throw invalid(`Cannot serialize the value as JSON: ${String((error as Error | null)?.message).split('\n')[0]}`);
@@ -36,15 +36,15 @@ export function writeJson(value: unknown): string {
  * Writes a value that was decoded with a schema. Bytes become Base64, and numbers that JSON lacks become their names.
  */
 export function decodedJson(value: unknown): string {
-  const json = JSON.stringify(value, (_, member: unknown) => {
-    if (types.isUint8Array(member)) return Buffer.from(member).toString('base64');
-    if (typeof member === 'bigint') return `${MARK}${member}`;
-    return typeof member === 'number' && !Number.isFinite(member) ? String(member) : member;
+  const json = JSON.stringify(value, (_, field: unknown) => {
+    if (types.isUint8Array(field)) return Buffer.from(field).toString('base64');
+    if (typeof field === 'bigint') return `${MARK}${field}`;
+    return typeof field === 'number' && !Number.isFinite(field) ? String(field) : field;
   });
   return json.replace(MARKED, '$1');
 }
 
-function checkMember(this: Readonly<Record<string, unknown>>, name: string, value: unknown): unknown {
+function checkField(this: Readonly<Record<string, unknown>>, name: string, value: unknown): unknown {
   if (typeof value === 'bigint') return `${MARK}${value}`;
   const isOmitted = ['undefined', 'function', 'symbol'].includes(typeof value);
   // An object omits such a field, as everyone expects. An array would get `null` instead.

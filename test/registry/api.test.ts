@@ -1,7 +1,7 @@
 /** The registry's API on its pure core: responses, error codes, and the records that rebuild the same state. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Members } from '../../src/registry/records.js';
+import type { Fields } from '../../src/registry/records.js';
 import { Api, optional, record } from './pure-api.js';
 
 const test = suite('the API of the registry');
@@ -142,7 +142,7 @@ test('a soft deletion keeps the id and the numbers, and a permanent one must fol
 
 const money = JSON.stringify({ type: 'record', name: 'shop.Money', fields: [{ name: 'cents', type: 'long' }] });
 const priced = record({ name: 'price', type: 'shop.Money' });
-const toMoney = (version: number): Members => ({ references: [{ name: 'shop.Money', subject: 'money', version }] });
+const toMoney = (version: number): Fields => ({ references: [{ name: 'shop.Money', subject: 'money', version }] });
 
 test('a reference must exist, and then cannot be deleted', () => {
   const api = new Api();

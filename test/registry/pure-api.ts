@@ -1,7 +1,7 @@
 /** The registry's pure core, called like its API. */
 import type { Surroundings } from '../../src/registry/call.js';
 import { RegistryError } from '../../src/registry/errors.js';
-import { readRecord, writeRecord, type Members } from '../../src/registry/records.js';
+import { readRecord, writeRecord, type Fields } from '../../src/registry/records.js';
 import { decide } from '../../src/registry/routes.js';
 import { RegistryState } from '../../src/registry/state.js';
 
@@ -20,7 +20,7 @@ export class Api {
   readonly records: ReturnType<typeof writeRecord>[] = [];
 
   /** Returns the body, or the code of the error. */
-  ask(call: string, body: Members = {}): unknown {
+  ask(call: string, body: Fields = {}): unknown {
     const [method = '', url = ''] = call.split(' ');
     try {
       const { json, changes } = decide(
@@ -36,13 +36,13 @@ export class Api {
     }
   }
 
-  member(name: string, call: string, body: Members = {}): unknown {
+  member(name: string, call: string, body: Fields = {}): unknown {
     const answer = this.ask(call, body);
-    return typeof answer === 'number' ? answer : (answer as Members)[name];
+    return typeof answer === 'number' ? answer : (answer as Fields)[name];
   }
 
   /** Returns the id, or the code of the error. */
-  register(subject: string, schema: string, more: Members = {}): unknown {
+  register(subject: string, schema: string, more: Fields = {}): unknown {
     return this.member('id', `POST /subjects/${subject}/versions`, { schema, ...more });
   }
 

@@ -71,11 +71,11 @@ function usersInJaas(text: string, path: string): Record<string, string> {
 
 /** `JSON.parse` would quote passwords in its errors, name no line, and overlook a user who appears twice. */
 function entriesInJson(text: string, { refuse }: Report): Entry[] {
-  const member = new RegExp(`(?:^\\s*\\{|\\s*,)\\s*(${JSON_TEXT})\\s*:\\s*(${JSON_TEXT})`, 'guy');
+  const field = new RegExp(`(?:^\\s*\\{|\\s*,)\\s*(${JSON_TEXT})\\s*:\\s*(${JSON_TEXT})`, 'guy');
   const entries: Entry[] = [];
   let line = 1;
   let end = 0;
-  for (const [whole, name = '', password = ''] of text.matchAll(member)) {
+  for (const [whole, name = '', password = ''] of text.matchAll(field)) {
     line = line + whole.split('\n').length - 1;
     end = end + whole.length;
     entries.push([JSON.parse(name) as string, JSON.parse(password) as string, line]);

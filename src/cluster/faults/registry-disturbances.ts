@@ -42,7 +42,7 @@ interface Begun {
   first: RegistryCall | null;
 }
 
-const MEMBERS: readonly (keyof RegistryFault)[] = [
+const FIELDS: readonly (keyof RegistryFault)[] = [
   'method',
   'path',
   'status',
@@ -111,7 +111,7 @@ function handleOf(begun: Begun, until: Until): DisturbedRegistry {
 
 function readFault(fault: RegistryFault): Omit<RegistryDisturbance, 'id'> {
   if (!isObject(fault)) throw invalid('A fault must be an object, such as { status: 503, count: 4 }.');
-  refuseUnknown(fault, MEMBERS, 'registry fault field');
+  refuseUnknown(fault, FIELDS, 'registry fault field');
   const given: RegistryFault = fault;
   const status = given.status === undefined ? null : integer(given.status, 'status', 0, [400, 599]);
   const disconnects = readFlag(given, 'disconnect');

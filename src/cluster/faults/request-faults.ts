@@ -18,7 +18,7 @@ export interface CheckedFault {
 
 const SELECTORS = ['api', 'broker', 'clientId', 'group', 'transactionalId', 'topic', 'partition', 'offset'] as const;
 const ACTIONS = ['hold', 'delayMs', 'error', 'disconnect', 'endFetchAt'] as const;
-const MEMBERS: readonly (keyof RequestFault)[] = [
+const FIELDS: readonly (keyof RequestFault)[] = [
   ...SELECTORS,
   'when',
   ...ACTIONS,
@@ -32,7 +32,7 @@ const MAX_INT32 = 2 ** 31 - 1;
 export async function readFault(given: unknown): Promise<CheckedFault> {
   if (typeof given !== 'object' || given === null)
     throw invalid('A fault must be an object, such as { error, count }.');
-  refuseUnknown(given, MEMBERS, 'fault field');
+  refuseUnknown(given, FIELDS, 'fault field');
   const fault = { ...given } as RequestFault;
   checkActions(fault);
   const { checkSelectable, findApi, findError } = await import('../../broker/faults/known-faults.js');

@@ -16,7 +16,7 @@ type Raw = Pick<TopicMessage, 'rawKey' | 'rawValue' | 'rawHeaders'>;
 const MESSAGE: readonly (keyof NewMessage)[] = ['key', 'value', 'headers', 'partition', 'timestamp'];
 /** Additional fields of a message that was read. They are accepted so that it can be sent again. */
 const DECODED = ['schema', 'undecodable', 'decodedKey', 'keySchema', 'undecodableKey'];
-const MEMBERS = [...MESSAGE, 'offset', 'rawKey', 'rawValue', 'rawHeaders', ...DECODED];
+const FIELDS = [...MESSAGE, 'offset', 'rawKey', 'rawValue', 'rawHeaders', ...DECODED];
 
 /** Which of key and value are encoded with a schema. */
 type Encoded = Readonly<Record<'key' | 'value', object | null>>;
@@ -42,7 +42,7 @@ export function readMessages(given: unknown, encoded: Encoded): PlainMessage[] {
 function readMessage(given: unknown, encoded: Encoded): PlainMessage {
   if (isField(given)) return readPlainMessage({ value: given }, encoded);
   if (!isPlainObject(given)) throw invalid('A message must be a string, bytes, or an object with a value.');
-  const unknown = Object.entries(given).find(([name, member]) => member !== undefined && !MEMBERS.includes(name));
+  const unknown = Object.entries(given).find(([name, field]) => field !== undefined && !FIELDS.includes(name));
   if (unknown === undefined) return readPlainMessage(given as object as NewMessage, encoded);
   const advice = 'value' in given ? '' : ' To send an object as JSON, write { value: … }.';
   throw invalid(`${unknownName(unknown[0], MESSAGE, 'message field')}${advice}`);
@@ -112,9 +112,9 @@ function readHeaders(headers: unknown, rawHeaders: unknown = {}): [string, Uint8
 }
 
 /** The raw bytes that were read, unless the caller has since replaced the string that was decoded from them. */
-function unlessChanged(bytes: unknown, value: Field, member: string): Field {
+function unlessChanged(bytes: unknown, value: Field, field: string): Field {
   if (bytes === undefined) return value;
-  if (!types.isUint8Array(bytes)) throw invalid(`${member} must be bytes.`);
+  if (!types.isUint8Array(bytes)) throw invalid(`${field} must be bytes.`);
   return textOf(bytes) === value ? bytes : value;
 }
 

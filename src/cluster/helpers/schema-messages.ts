@@ -41,7 +41,7 @@ export class SchemaMessages {
     checkDeadline(this.#deadline);
     const shown = shownMessage<unknown>(message, 'bytes');
     const [key, value] = partsOf(message);
-    if (key !== null && namesSchema(key[0], key[1])) Object.assign(shown, keyMembers(await this.#codec.decode(...key)));
+    if (key !== null && namesSchema(key[0], key[1])) Object.assign(shown, keyFields(await this.#codec.decode(...key)));
     if (value === null) return shown;
     return { ...shown, rawValue: shown.value as Uint8Array, ...(await this.#codec.decode(...value)) };
   }
@@ -91,7 +91,7 @@ function partsOf({ topic, key, value, headers }: ReadMessage): readonly [key: Pa
   ];
 }
 
-function keyMembers(decoded: Decoded): Partial<TopicMessage> {
+function keyFields(decoded: Decoded): Partial<TopicMessage> {
   return 'schema' in decoded
     ? { keySchema: decoded.schema, decodedKey: decoded.value }
     : { undecodableKey: decoded.undecodable };
@@ -99,5 +99,5 @@ function keyMembers(decoded: Decoded): Partial<TopicMessage> {
 
 function countValues(value: unknown): number {
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return 1;
-  return Object.values(value).reduce((sum: number, member) => sum + countValues(member), 1);
+  return Object.values(value).reduce((sum: number, field) => sum + countValues(field), 1);
 }

@@ -32,17 +32,17 @@ interface Form {
 
 /** `idShift`: the ids of brokers are lower by this in the bytes than in the messages. */
 export function codecOf<Members extends Fields>(
-  members: Members,
+  fields: Members,
   version: number,
   flexible: boolean,
   idShift = 0,
 ): MessageCodec<Members> {
-  return structure(members, { version, flexible, idShift }) as unknown as MessageCodec<Members>;
+  return structure(fields, { version, flexible, idShift }) as unknown as MessageCodec<Members>;
 }
 
-function structure(members: Fields, form: Form): Codec<Record<string, unknown>> {
-  const codec = plainStructure(members, form);
-  const withIds = form.idShift === 0 ? [] : Object.keys(members).filter(mayHaveBrokerIds);
+function structure(fields: Fields, form: Form): Codec<Record<string, unknown>> {
+  const codec = plainStructure(fields, form);
+  const withIds = form.idShift === 0 ? [] : Object.keys(fields).filter(mayHaveBrokerIds);
   if (withIds.length === 0) return codec;
   return {
     read: (from) => withShiftedIds(codec.read(from), withIds, form.idShift),
@@ -50,12 +50,12 @@ function structure(members: Fields, form: Form): Codec<Record<string, unknown>> 
   };
 }
 
-function plainStructure(members: Fields, form: Form): Codec<Record<string, unknown>> {
+function plainStructure(fields: Fields, form: Form): Codec<Record<string, unknown>> {
   const { version, flexible } = form;
   const absent: [string, unknown][] = [];
   const slots: Slot[] = [];
   const tags = new Map<number, Slot>();
-  for (const [name, field] of Object.entries(members)) {
+  for (const [name, field] of Object.entries(fields)) {
     absent.push([name, field.absent]);
     if (version < field.since || version > field.until) continue;
     const slot = { name, field, codec: codecOfField(field, form) };
@@ -109,8 +109,8 @@ function codecOfField(field: Field<unknown>, form: Form): Codec {
   const { flexible } = form;
   switch (field.kind) {
     case 'structure': {
-      const members = structure(must(field.members, 'members'), form) as Codec;
-      return field.nullable && field.tag === undefined ? orNull(members) : members;
+      const fields = structure(must(field.members, 'members'), form) as Codec;
+      return field.nullable && field.tag === undefined ? orNull(fields) : fields;
     }
     case 'list': {
       const { element, members = {} } = field;

@@ -94,17 +94,17 @@ export function bytesOrNull(versions = '0+'): OptionalField<Uint8Array | null> {
 }
 
 export function list<Members extends Fields>(
-  members: Members,
+  fields: Members,
   versions = '0+',
 ): Field<readonly Message<Members>[], readonly Draft<Members>[]> {
-  return { kind: 'list', ...range(versions), nullable: false, absent: [], members };
+  return { kind: 'list', ...range(versions), nullable: false, absent: [], members: fields };
 }
 
 export function listOrNull<Members extends Fields>(
-  members: Members,
+  fields: Members,
   versions = '0+',
 ): OptionalField<readonly Message<Members>[] | null, readonly Draft<Members>[] | null> {
-  return { kind: 'list', ...range(versions), nullable: true, absent: null, members, optional: true };
+  return { kind: 'list', ...range(versions), nullable: true, absent: null, members: fields, optional: true };
 }
 
 export function numbers(type: 'int8' | 'int16' | 'int32' | 'int64', versions = '0+'): Field<readonly number[]> {
@@ -144,25 +144,25 @@ export function tagged<Value, Given>(tag: number, field: Field<Value, Given>): O
 /** Null if the structure is not in the message. */
 export function taggedStructure<Members extends Fields>(
   tag: number,
-  members: Members,
+  fields: Members,
   versions: string,
 ): OptionalField<Message<Members> | null, Draft<Members> | null> {
-  return { kind: 'structure', ...range(versions), nullable: true, absent: null, members, tag, optional: true };
+  return { kind: 'structure', ...range(versions), nullable: true, absent: null, members: fields, tag, optional: true };
 }
 
 export function structure<Members extends Fields>(
-  members: Members,
+  fields: Members,
   versions = '0+',
 ): Field<Message<Members>, Draft<Members>> {
-  return { kind: 'structure', ...range(versions), nullable: false, absent: {} as Message<Members>, members };
+  return { kind: 'structure', ...range(versions), nullable: false, absent: {} as Message<Members>, members: fields };
 }
 
 /** A structure that may be null, and is preceded by a byte that tells this. */
 export function structureOrNull<Members extends Fields>(
-  members: Members,
+  fields: Members,
   versions = '0+',
 ): OptionalField<Message<Members> | null, Draft<Members> | null> {
-  return { kind: 'structure', ...range(versions), nullable: true, absent: null, members, optional: true };
+  return { kind: 'structure', ...range(versions), nullable: true, absent: null, members: fields, optional: true };
 }
 
 function scalar<Value>(kind: ScalarType, none: Value): ScalarOr<Value> {

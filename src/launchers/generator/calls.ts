@@ -15,7 +15,7 @@ import {
   described,
   int32,
   enumOf,
-  type Members,
+  type Fields,
   type RecordShape,
   type Shape,
 } from '../../service/api/shape.js';
@@ -26,7 +26,7 @@ export interface Handle {
   readonly name: string;
   readonly about: string;
   /** The parameters in its path. */
-  readonly fields: Members;
+  readonly fields: Fields;
   readonly isOpened: boolean;
   /** Whether the launcher adds hand-written methods. */
   readonly isExtended: boolean;
@@ -44,7 +44,7 @@ export interface Method {
   /** Whether the body also has all fields of the `message` argument. */
   readonly isSpread: boolean;
   /** Positional arguments: first the path parameters, then body fields. */
-  readonly args: Members;
+  readonly args: Fields;
   /** Named options. Null if there are none. */
   readonly options: RecordShape | null;
   readonly sends: Readonly<Record<string, boolean>>;
@@ -147,9 +147,9 @@ function methodOf(given: string, operation: Operation, call: Call): Method & { h
   };
 }
 
-function optionsOf(call: string, members: Members, { waits = false }: Operation): RecordShape | null {
-  if (Object.keys(members).length === 0) return waits ? record('WaitOptions', TIMEOUT) : null;
-  return record<Members>(`${capital(call)}Options`, { ...members, ...(waits && TIMEOUT) });
+function optionsOf(call: string, fields: Fields, { waits = false }: Operation): RecordShape | null {
+  if (Object.keys(fields).length === 0) return waits ? record('WaitOptions', TIMEOUT) : null;
+  return record<Fields>(`${capital(call)}Options`, { ...fields, ...(waits && TIMEOUT) });
 }
 
 /** A response without a described form is of no use to a test, so the call returns nothing. */
@@ -158,7 +158,7 @@ function resultOf({ gives }: Operation, { picks, opens }: Call): Pick<Method, 'r
   if (opens !== undefined)
     return { result: null, picks: null, opens: { handle: opens, by: shape && (shape.kind === 'list' ? 'ids' : 'id') } };
   if (picks !== undefined && shape?.kind === 'record')
-    return { result: { ...must(shape.members[picks], `it has ${picks}`), isOptional: false }, picks, opens: null };
+    return { result: { ...must(shape.fields[picks], `it has ${picks}`), isOptional: false }, picks, opens: null };
   return { result: shape !== null && recordsIn([shape]).length > 0 ? shape : null, picks: null, opens: null };
 }
 

@@ -1,5 +1,5 @@
 /** Writes the calls for Go. `gofmt` lays them out. */
-import type { Members, RecordShape, Shape } from '../../service/api/shape.js';
+import type { Fields, RecordShape, Shape } from '../../service/api/shape.js';
 import { capital, listOptions, listResults, NOTICE, pathOf, type Handle, type Method } from './calls.js';
 
 const PLAIN = {
@@ -42,14 +42,14 @@ function typeOf(shape: Shape, isOptional = false): string {
   return isPointer && !['string', '[]byte', 'any'].includes(type) ? `*${type}` : type;
 }
 
-function parameters(members: Members): string[] {
-  return Object.entries(members).map(([name, shape]) => `${local(name)} ${typeOf(shape)}`);
+function parameters(fields: Fields): string[] {
+  return Object.entries(fields).map(([name, shape]) => `${local(name)} ${typeOf(shape)}`);
 }
 
-function struct({ name, members }: RecordShape, about: string, tag: string): string {
-  const fields = Object.entries(members).flatMap(([member, shape]) => [
+function struct({ name, fields: members }: RecordShape, about: string, tag: string): string {
+  const fields = Object.entries(members).flatMap(([field, shape]) => [
     ...(shape.about === undefined ? [] : [`// ${shape.about}`]),
-    `${exported(member)} ${typeOf(shape, tag !== '')} \`json:"${member}${tag}"\``,
+    `${exported(field)} ${typeOf(shape, tag !== '')} \`json:"${field}${tag}"\``,
   ]);
   return [`// ${name} ${about}.`, `type ${name} struct {`, ...fields, '}'].join('\n');
 }
@@ -69,12 +69,12 @@ function handleType({ name, about, fields, isOpened }: Handle): string {
 
 function methodOf(handle: Handle, method: Method): string {
   const { name, does, route, args, inBody, options, sends, isWrapped } = method;
-  const members = [
-    ...inBody.map((member) => `"${member}": ${member}`),
-    ...Object.entries(sends).map(([member, value]) => `"${member}": ${String(value)}`),
+  const fields = [
+    ...inBody.map((field) => `"${field}": ${field}`),
+    ...Object.entries(sends).map(([field, value]) => `"${field}": ${String(value)}`),
   ];
   const path = pathOf(method, (field) => `h.${exported(field)}`, local);
-  const body = method.isSpread ? 'message' : `members{${members.join(', ')}}`;
+  const body = method.isSpread ? 'message' : `members{${fields.join(', ')}}`;
   const request = `request{"${route}", []any{${path}}, ${body}, ${options ? 'options' : 'nil'}}`;
   const [types, ...statements] = returned(method, (type) => `call[${type}](h.client, ${request})`);
   const taken = [...parameters(args), ...(options ? [`options ...${options.name}`] : [])];
@@ -97,6 +97,6 @@ function returned({ result, picks, opens }: Method, call: (type: string) => stri
   if (result === null) return ['error', `_, err := ${call('any')}`, 'return err'];
   const type = typeOf(result);
   if (picks === null) return [`(${type}, error)`, `return ${call(type)}`];
-  const member = exported(picks);
-  return [`(${type}, error)`, `got, err := ${call(`struct{ ${member} ${type} }`)}`, `return got.${member}, err`];
+  const field = exported(picks);
+  return [`(${type}, error)`, `got, err := ${call(`struct{ ${field} ${type} }`)}`, `return got.${field}, err`];
 }

@@ -1,5 +1,5 @@
 /** Writes the calls for Java. */
-import type { Members, RecordShape, Shape } from '../../service/api/shape.js';
+import type { Fields, RecordShape, Shape } from '../../service/api/shape.js';
 import { capital, listOptions, listResults, NOTICE, pathOf, type Handle, type Method } from './calls.js';
 
 const PLAIN = {
@@ -50,25 +50,25 @@ function typeOf(shape: Shape, isBoxed = shape.isNullable === true || shape.isOpt
   return isBoxed ? boxed : plain;
 }
 
-function parameters(members: Members): string[] {
-  return Object.entries(members).map(([name, shape]) => `${typeOf(shape)} ${name}`);
+function parameters(fields: Fields): string[] {
+  return Object.entries(fields).map(([name, shape]) => `${typeOf(shape)} ${name}`);
 }
 
-function resultRecord({ name, members }: RecordShape): string[] {
-  const described = Object.entries(members).flatMap(([member, { about }]) =>
-    about ? [` * @param ${member} ${about}`] : [],
+function resultRecord({ name, fields }: RecordShape): string[] {
+  const described = Object.entries(fields).flatMap(([field, { about }]) =>
+    about ? [` * @param ${field} ${about}`] : [],
   );
   return [
     ...(described.length === 0 ? [] : ['/**', ' * A result of a call.', ' *', ...described, ' */']),
-    `public record ${name}(${parameters(members).join(', ')}) {}`,
+    `public record ${name}(${parameters(fields).join(', ')}) {}`,
   ];
 }
 
-function optionsClass({ name, members }: RecordShape): string[] {
-  const setters = Object.entries(members).flatMap(([member, shape]) => [
+function optionsClass({ name, fields }: RecordShape): string[] {
+  const setters = Object.entries(fields).flatMap(([field, shape]) => [
     ...(shape.about === undefined ? [] : [`  /** ${shape.about} */`]),
     ...formsOf(shape).map(
-      ([type, value]) => `  public ${name} ${member}(${type} value) { set("${member}", ${value}); return this; }`,
+      ([type, value]) => `  public ${name} ${field}(${type} value) { set("${field}", ${value}); return this; }`,
     ),
   ]);
   return [`public static final class ${name} extends Options {`, ...setters, '}'];
@@ -107,11 +107,11 @@ function handleClass({ name, about, fields, methods, isExtended }: Handle, all: 
 
 function overloadsOf(method: Method): string[][] {
   const { name, does, route, args, inBody, options, sends, isWrapped } = method;
-  const members = [
-    ...inBody.map((member) => `"${member}", ${member}`),
-    ...Object.entries(sends).map(([member, value]) => `"${member}", ${String(value)}`),
+  const fields = [
+    ...inBody.map((field) => `"${field}", ${field}`),
+    ...Object.entries(sends).map(([field, value]) => `"${field}", ${String(value)}`),
   ];
-  const fixed = method.isSpread ? 'message' : `Map.of(${members.join(', ')})`;
+  const fixed = method.isSpread ? 'message' : `Map.of(${fields.join(', ')})`;
   const body = options ? `Options.of(new ${options.name}(), options, ${fixed})` : fixed;
   const path = pathOf(method, String, String);
   const [type, ...statements] = returned(method, `client.call("${route}", List.of(${path}), ${body})`);

@@ -1,5 +1,5 @@
 /** Writes the calls for Node. */
-import type { Members, RecordShape, Shape } from '../../service/api/shape.js';
+import type { Fields, RecordShape, Shape } from '../../service/api/shape.js';
 import { capital, listOptions, listResults, NOTICE, pathOf, type Handle, type Method } from './calls.js';
 
 const PLAIN = {
@@ -84,19 +84,19 @@ function typeOf(shape: Shape, isGiven: boolean): string {
   }
 }
 
-function interfaceOf({ name, members }: RecordShape, isGiven: boolean): string {
-  const lines = Object.entries(members).flatMap(([member, shape]) => [
+function interfaceOf({ name, fields }: RecordShape, isGiven: boolean): string {
+  const lines = Object.entries(fields).flatMap(([field, shape]) => [
     ...(shape.about === undefined ? [] : [`  /** ${shape.about} */`]),
-    `  ${member}${isGiven || shape.isOptional === true ? '?' : ''}: ${typeOf(shape, isGiven)}${isGiven && member === 'time' ? ' | Date' : ''};`,
-    ...(isGiven && member === 'timeoutMs'
+    `  ${field}${isGiven || shape.isOptional === true ? '?' : ''}: ${typeOf(shape, isGiven)}${isGiven && field === 'time' ? ' | Date' : ''};`,
+    ...(isGiven && field === 'timeoutMs'
       ? ['  /** Ends the call with the error Aborted. */', '  signal?: AbortSignal;']
       : []),
   ]);
   return [`export interface ${name} {`, ...lines, '}'].join('\n');
 }
 
-function parameters(members: Members): string[] {
-  return Object.entries(members).map(([name, shape]) => `${name}: ${typeOf(shape, true)}`);
+function parameters(fields: Fields): string[] {
+  return Object.entries(fields).map(([name, shape]) => `${name}: ${typeOf(shape, true)}`);
 }
 
 function handleClass({ name, about, fields, methods, isExtended }: Handle, all: readonly Handle[]): string {
@@ -124,14 +124,14 @@ function methodLines(method: Method): string[] {
   const { name, does, route, args, inBody, options, sends } = method;
   const optionTypes = [options?.name, LIBRARY_OPTIONS[name]].filter((type) => type !== undefined).join(' & ');
   const taken = [...parameters(args), ...(optionTypes === '' ? [] : [`options?: ${optionTypes}`])].join(', ');
-  const members = [
+  const fields = [
     ...(optionTypes === '' ? [] : ['...options']),
     ...(method.isSpread ? ['...message'] : []),
     ...inBody,
-    ...Object.entries(sends).map(([member, value]) => `${member}: ${String(value)}`),
+    ...Object.entries(sends).map(([field, value]) => `${field}: ${String(value)}`),
   ];
   const path = pathOf(method, (field) => `this.${field}`, String);
-  const body = members.length === 0 ? '{}' : `{ ${members.join(', ')} }`;
+  const body = fields.length === 0 ? '{}' : `{ ${fields.join(', ')} }`;
   const call = (type: string): string => `await this.client.call<${type}>('${route}', [${path}], ${body})`;
   const [type, ...statements] = returned(method, call);
   const [head, ...checks] = opening(method, taken, optionTypes, `Promise<${type}>`);
@@ -144,7 +144,7 @@ function opening(method: Method, taken: string, optionTypes: string, type: strin
   // Node's launcher returns the library's message type, so reading messages is hand-written too.
   if (method.isWrapped || name === 'messages') return [[`protected async ${name}Encoded(${taken}): ${type} {`]];
   const names = [...Object.keys(args), ...(optionTypes === '' ? [] : ['options'])].join(', ');
-  const waits = optionTypes.includes('WaitOptions') || options?.members['timeoutMs'] !== undefined;
+  const waits = optionTypes.includes('WaitOptions') || options?.fields['timeoutMs'] !== undefined;
   const check = (given: string): string => `checkArguments('${name}(${names})', ${given}${waits ? ", 'waits'" : ''})`;
   const form = LIBRARY_FORMS[name];
   if (form === undefined) return [[`async ${name}(${taken}): ${type} {`], check('arguments')];

@@ -1,5 +1,5 @@
 /** Writes the calls for Python. */
-import type { Members, RecordShape, Shape } from '../../service/api/shape.js';
+import type { Fields, RecordShape, Shape } from '../../service/api/shape.js';
 import { capital, listOptions, listResults, NOTICE, pathOf, type Handle, type Method } from './calls.js';
 
 const PLAIN = {
@@ -61,8 +61,8 @@ function typeOf(shape: Shape, isGiven: boolean): string {
   }
 }
 
-function membersOf({ name: owner, members }: RecordShape, isGiven: boolean): string[] {
-  return Object.entries(members).flatMap(([name, shape]) => [
+function fieldsOf({ name: owner, fields }: RecordShape, isGiven: boolean): string[] {
+  return Object.entries(fields).flatMap(([name, shape]) => [
     // The option as_ decides what a value is.
     `    ${snake(name)}: ${owner === 'Message' && name === 'value' ? 'Any' : typeOf(shape, isGiven)}`,
     ...(shape.about === undefined ? [] : [`    """${shape.about}"""`]),
@@ -70,15 +70,15 @@ function membersOf({ name: owner, members }: RecordShape, isGiven: boolean): str
 }
 
 function resultClass(shape: RecordShape): string {
-  return ['@dataclass(frozen=True)', `class ${shape.name}:`, ...membersOf(shape, false)].join('\n');
+  return ['@dataclass(frozen=True)', `class ${shape.name}:`, ...fieldsOf(shape, false)].join('\n');
 }
 
 function optionsClass(shape: RecordShape): string {
-  return [`class ${shape.name}(TypedDict, total=False):`, ...membersOf(shape, true)].join('\n');
+  return [`class ${shape.name}(TypedDict, total=False):`, ...fieldsOf(shape, true)].join('\n');
 }
 
-function parameters(members: Members): string[] {
-  return Object.entries(members).map(([name, shape]) => `${snake(name)}: ${typeOf(shape, true)}`);
+function parameters(fields: Fields): string[] {
+  return Object.entries(fields).map(([name, shape]) => `${snake(name)}: ${typeOf(shape, true)}`);
 }
 
 function handleClass({ name, about, fields, methods, isExtended }: Handle, all: readonly Handle[]): string {
@@ -105,8 +105,8 @@ function methodLines(method: Method): string[] {
   const { name, does, route, args, inBody, options, sends, picks, isWrapped } = method;
   const taken = ['self', ...parameters(args), ...(options ? [`**options: Unpack[${options.name}]`] : [])];
   const body = [
-    ...inBody.map((member) => `"${member}": ${snake(member)}`),
-    ...Object.entries(sends).map(([member, value]) => `"${member}": ${capital(String(value))}`),
+    ...inBody.map((field) => `"${field}": ${snake(field)}`),
+    ...Object.entries(sends).map(([field, value]) => `"${field}": ${capital(String(value))}`),
     ...(method.isSpread ? ['**message'] : []),
     ...(options ? ['**options'] : []),
   ];

@@ -18,8 +18,8 @@ export function blameCallerOf(entry: Callable): (error: unknown) => never {
 
 /** Applies `blameCallerOf` to each method and getter of the class. */
 export function hideOwnFrames({ prototype }: { prototype: object }): void {
-  const members: Record<string, { value?: Callable; get?: Callable }> = Object.getOwnPropertyDescriptors(prototype);
-  for (const [name, { value, get }] of Object.entries(members)) {
+  const fields: Record<string, { value?: Callable; get?: Callable }> = Object.getOwnPropertyDescriptors(prototype);
+  for (const [name, { value, get }] of Object.entries(fields)) {
     if (get !== undefined) Object.defineProperty(prototype, name, { get: blaming(get) });
     if (value !== undefined && name !== 'constructor')
       Object.defineProperty(prototype, name, { value: blaming(value) });

@@ -25,18 +25,18 @@ export class Client {
   }
 
   /** Calls a route that the launcher knows. `gaps` fill its `{}` placeholders. */
-  call<Result>(route: string, gaps: Gaps, members: object): Promise<Result> {
+  call<Result>(route: string, gaps: Gaps, fields: object): Promise<Result> {
     // An empty name gives a path that no release serves, so a missing route then does not indicate an older command.
-    return this.#call(route, gaps, members, !gaps.includes(''));
+    return this.#call(route, gaps, fields, !gaps.includes(''));
   }
 
   /** Calls a route that the test names itself, which may not exist. */
-  callAny<Result>(route: string, members: object): Promise<Result> {
-    return this.#call(route, [], members, false);
+  callAny<Result>(route: string, fields: object): Promise<Result> {
+    return this.#call(route, [], fields, false);
   }
 
-  async #call<Result>(route: string, gaps: Gaps, members: object, isKnown: boolean): Promise<Result> {
-    const { signal, ...others } = members as { signal?: unknown };
+  async #call<Result>(route: string, gaps: Gaps, fields: object, isKnown: boolean): Promise<Result> {
+    const { signal, ...others } = fields as { signal?: unknown };
     if (signal !== undefined && !(signal instanceof AbortSignal)) throw invalid('signal must be an AbortSignal.');
     const request = this.#prepare(route, gaps, others);
     const reached = await this.#reach();
@@ -55,16 +55,16 @@ export class Client {
     }
   }
 
-  #prepare(route: string, gaps: Gaps, members: object): ServiceRequest {
+  #prepare(route: string, gaps: Gaps, fields: object): ServiceRequest {
     const [method = '', pattern = ''] = route.split(' ');
     const path = gaps.reduce<string>((filled, gap) => filled.replace('{}', encodeURIComponent(gap)), pattern);
     const isShortened = (DEFAULT_WAITS_MS[route] ?? 0) > this.longestWaitMs;
-    const { timeoutMs = isShortened ? this.longestWaitMs : undefined, ...rest } = members as { timeoutMs?: number };
+    const { timeoutMs = isShortened ? this.longestWaitMs : undefined, ...rest } = fields as { timeoutMs?: number };
     const headers = timeoutMs === undefined ? {} : { 'conclave-timeout-ms': String(Math.ceil(timeoutMs)) };
     const isCallback = ([name, value]: [string, unknown]): boolean =>
       method === 'POST' && CALLBACKS.includes(name) && typeof value === 'function';
     const all = Object.entries(rest);
-    const body = JSON.stringify(Object.fromEntries(all.filter((member) => !isCallback(member))), plainValue);
+    const body = JSON.stringify(Object.fromEntries(all.filter((field) => !isCallback(field))), plainValue);
     if (method !== 'GET') return { method, path, headers, body, callbacks: Object.fromEntries(all.filter(isCallback)) };
     const query = new URLSearchParams(JSON.parse(body) as Record<string, string>).toString();
     return { method, path: query === '' ? path : `${path}?${query}`, headers, body: '' };

@@ -188,8 +188,8 @@ export class Fixture {
 
   /** The report and the trace begin here. */
   async #mark(betweenTests: string): Promise<void> {
-    const members = { betweenTests, clearOption: "betweenTests to 'clear'", keepsTrace: this.#traces !== '' };
-    const { notes } = await this.#ownClient.call<{ notes: string[] }>('POST /v1/tests', [], members);
+    const fields = { betweenTests, clearOption: "betweenTests to 'clear'", keepsTrace: this.#traces !== '' };
+    const { notes } = await this.#ownClient.call<{ notes: string[] }>('POST /v1/tests', [], fields);
     for (const note of notes) process.stderr.write(`${note}\n`);
   }
 
@@ -199,11 +199,11 @@ export class Fixture {
   }
 
   /** Calls with a time limit: a hung cluster must not keep the runner from showing the test's own error. */
-  async #askInTime<Result>(route: string, members: object): Promise<Result> {
+  async #askInTime<Result>(route: string, fields: object): Promise<Result> {
     const late = new AbortController();
     const timer = setTimeout(() => late.abort(), REPORT_TIMEOUT_MS);
     try {
-      return await this.#ownClient.call<Result>(route, [], { ...members, signal: late.signal });
+      return await this.#ownClient.call<Result>(route, [], { ...fields, signal: late.signal });
     } catch (error) {
       throw late.signal.aborted
         ? new Error(`The cluster did not respond within ${REPORT_TIMEOUT_MS / 1_000} s.`)

@@ -96,7 +96,7 @@ export class TestCluster extends ClusterCalls {
   }
 
   /** Calls any route of the HTTP service, such as 'GET /v1/metadata', and resolves with its JSON. */
-  call<Result = unknown>(route: string, members: object = {}): Promise<Result> {
-    return this.client.callAny(route, members);
+  call<Result = unknown>(route: string, fields: object = {}): Promise<Result> {
+    return this.client.callAny(route, fields);
   }
 }

@@ -101,7 +101,7 @@ const DOCKER_FIELDS = [
 /**
  * One broker that creates topics with one partition. It keeps its messages until `stop()` or the end of the process.
  */
-export class KafkaContainer extends withMembers(IGNORED, REFUSED_BEFORE_START) {
+export class KafkaContainer extends withProperties(IGNORED, REFUSED_BEFORE_START) {
   static {
     hideOwnFrames(this);
   }
@@ -190,7 +190,7 @@ export class KafkaContainer extends withMembers(IGNORED, REFUSED_BEFORE_START) {
   }
 }
 
-export class StartedKafkaContainer extends withMembers([], REFUSED_WHEN_STARTED) implements AsyncDisposable {
+export class StartedKafkaContainer extends withProperties([], REFUSED_WHEN_STARTED) implements AsyncDisposable {
   static {
     hideOwnFrames(this);
   }
@@ -277,19 +277,19 @@ export class StartedKafkaContainer extends withMembers([], REFUSED_WHEN_STARTED)
 }
 
 /** Creates a base class with these methods. As instance fields, they would hide the methods of a subclass. */
-function withMembers<Ignored extends string, Name extends string>(
+function withProperties<Ignored extends string, Name extends string>(
   ignored: readonly Ignored[],
   advice: Readonly<Record<Name, string>>,
 ): new () => Record<Ignored, <Self>(this: Self, ...given: unknown[]) => Self> & Record<Name, Refused> {
   // oxlint-disable-next-line typescript/no-extraneous-class -- its prototype gets the methods
-  class Members {}
+  class Properties {}
   function withoutEffect(this: unknown): unknown {
     return this;
   }
-  for (const name of ignored) Object.assign(Members.prototype, { [name]: withoutEffect });
+  for (const name of ignored) Object.assign(Properties.prototype, { [name]: withoutEffect });
   for (const [name, text] of Object.entries<string>(advice))
-    Object.assign(Members.prototype, { [name]: refused(name, text) });
-  return Members as never;
+    Object.assign(Properties.prototype, { [name]: refused(name, text) });
+  return Properties as never;
 }
 
 function numberOf(port: Port): number {

@@ -101,8 +101,8 @@ function readTopic(topic: InputReader): KcatTopic {
 
 function readPartition(partition: InputReader): KcatPartition {
   const leader = partition.integer('leader', NO_BROKER, MAX_BROKER_ID);
-  const idsOf = (member: 'replicas' | 'isrs'): number[] =>
-    partition.readers(member, MAX_REPLICATION_FACTOR).map((broker) => broker.integer('id', 0, MAX_BROKER_ID));
+  const idsOf = (field: 'replicas' | 'isrs'): number[] =>
+    partition.readers(field, MAX_REPLICATION_FACTOR).map((broker) => broker.integer('id', 0, MAX_BROKER_ID));
   return {
     partition: partition.integer('partition', 0, MAX_PARTITIONS_PER_TOPIC),
     leader: leader === NO_BROKER ? null : leader,

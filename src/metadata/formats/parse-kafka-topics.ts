@@ -38,7 +38,7 @@ const NOT_TEXT: ReadonlySet<string> = new Set(
 
 const KIND = 'KafkaTopic';
 const API_GROUP = 'kafka.strimzi.io';
-const SPEC_MEMBERS = ['topicName', 'partitions', 'replicas', 'config'];
+const SPEC_FIELDS = ['topicName', 'partitions', 'replicas', 'config'];
 /** A kind with at most this many wrong letters counts as misspelt. */
 const MAX_MISSPELT = 2;
 
@@ -137,7 +137,7 @@ function resourcesIn(document: Document): Resource[] {
   document.toJS({ mapAsMap: true });
   const plain = (node: YAMLMap, key?: string): unknown => {
     const value: unknown = node.toJS(document, { mapAsMap: true });
-    return key === undefined ? value : memberOf(value, key);
+    return key === undefined ? value : fieldOf(value, key);
   };
   const collect = (given: unknown, outer: Parameters): Resource[] => {
     const node = isAlias(given) ? given.resolve(document) : given;
@@ -148,9 +148,9 @@ function resourcesIn(document: Document): Resource[] {
     checkKind(kind, node.has('spec'), offset);
     const isTemplate = kind === 'Template';
     if (!isTemplate && !(typeof kind === 'string' && kind.endsWith('List'))) return [];
-    const members = node.get(isTemplate ? 'objects' : 'items');
+    const fields = node.get(isTemplate ? 'objects' : 'items');
     const parameters = isTemplate ? parametersOf(plain(node, 'parameters')) : outer;
-    return isSeq(members) ? members.items.flatMap((member) => collect(member, parameters)) : [];
+    return isSeq(fields) ? fields.items.flatMap((field) => collect(field, parameters)) : [];
   };
   // `jq .items` prints a list without a resource around it.
   const { contents } = document;
@@ -161,8 +161,8 @@ function resourcesIn(document: Document): Resource[] {
 function parametersOf(given: unknown): Map<string, string> {
   const parameters = new Map<string, string>();
   for (const parameter of Array.isArray(given) ? given : []) {
-    const name = memberOf(parameter, 'name');
-    const value = memberOf(parameter, 'value');
+    const name = fieldOf(parameter, 'name');
+    const value = fieldOf(parameter, 'value');
     if (typeof name === 'string' && isSingleValue(value)) parameters.set(name, String(value));
   }
   return parameters;
@@ -170,7 +170,7 @@ function parametersOf(given: unknown): Map<string, string> {
 
 function topicOf({ value: resource, parameters }: Resource, line: number): RequestedTopic {
   const text = (group: string, key: string): string | undefined => {
-    const value = memberOf(memberOf(resource, group), key) ?? undefined;
+    const value = fieldOf(fieldOf(resource, group), key) ?? undefined;
     if (value === undefined) return undefined;
     if (!isSingleValue(value)) throw new Error(`${group}.${key} must be a single value.`);
     return substitute(String(value), parameters);
@@ -178,15 +178,15 @@ function topicOf({ value: resource, parameters }: Resource, line: number): Reque
   const name = text('spec', 'topicName') ?? text('metadata', 'name');
   if (name === undefined || name === '') throw new Error('A KafkaTopic has neither metadata.name nor spec.topicName.');
   const subject = `Topic "${name}"`;
-  const version = memberOf(resource, 'apiVersion');
+  const version = fieldOf(resource, 'apiVersion');
   if (typeof version === 'string' && version.split('/')[0] !== API_GROUP) {
     throw new Error(`${subject} is a ${KIND} of ${version}, but only ${API_GROUP} is supported.`);
   }
-  const spec = memberOf(resource, 'spec');
+  const spec = fieldOf(resource, 'spec');
   const unknown =
-    spec instanceof Map ? [...spec.keys()].map(String).find((key) => !SPEC_MEMBERS.includes(key)) : undefined;
-  if (unknown !== undefined) throw new Error(`${subject}: ${unknownName(unknown, SPEC_MEMBERS, 'spec field')}`);
-  const config = memberOf(spec, 'config') ?? new Map<unknown, unknown>();
+    spec instanceof Map ? [...spec.keys()].map(String).find((key) => !SPEC_FIELDS.includes(key)) : undefined;
+  if (unknown !== undefined) throw new Error(`${subject}: ${unknownName(unknown, SPEC_FIELDS, 'spec field')}`);
+  const config = fieldOf(spec, 'config') ?? new Map<unknown, unknown>();
   if (!(config instanceof Map)) throw new Error(`${subject}: spec.config must be a mapping.`);
   const settings = [...config].map(([key, value]: [unknown, unknown]): [string, string] => {
     const setting = String(key);
@@ -209,7 +209,7 @@ function configOf(settings: Iterable<readonly [string, string]>, subject: string
   }
 }
 
-function memberOf(value: unknown, key: string): unknown {
+function fieldOf(value: unknown, key: string): unknown {
   return value instanceof Map ? (value.get(key) as unknown) : undefined;
 }
 

@@ -23,7 +23,7 @@ export function topicConfigOf(settings: Iterable<readonly [name: string, value: 
   for (const [name, field] of TYPED_FIELDS) if (given.has(name)) Object.assign(config, { [field]: typed[field] });
   if (Object.keys(extra).length > 0) config.extra = extra;
   if (exactValues !== undefined) config.exactValues = exactValues;
-  if (setToDefault !== undefined && isWholeConfig((member) => member in config)) config.setToDefault = setToDefault;
+  if (setToDefault !== undefined && isWholeConfig((field) => field in config)) config.setToDefault = setToDefault;
   return config;
 }
 

@@ -142,7 +142,7 @@ function readSetting(input: InputReader): string {
   return input.text('setting', 'the name of a setting', (text) => SETTING.test(text));
 }
 
-function readValue(input: InputReader, member: string): string {
+function readValue(input: InputReader, field: string): string {
   const wanted = `a string of at most ${MAX_SETTING_LENGTH} characters`;
-  return input.text(member, wanted, ({ length }) => length <= MAX_SETTING_LENGTH);
+  return input.text(field, wanted, ({ length }) => length <= MAX_SETTING_LENGTH);
 }

@@ -39,14 +39,14 @@ export function mergeConfig(base: Readonly<TopicConfig>, input: InputReader, rul
   if (rules >= RULES_WITH_EXACT_VALUES) putExactValues(config, input);
   if (!has(rules, 'kafkaTopicSettings')) return config;
   const listed = readSetToDefault(input);
-  const isWhole = isWholeConfig((member) => input.has(member));
+  const isWhole = isWholeConfig((field) => input.has(field));
   const isGiven = (field: TypedField): boolean => input.has(field) && input.value(field) !== 'none';
   const wasSet = (field: TypedField): boolean => !input.has(field) && base.setToDefault?.includes(field) === true;
   return withSetFields(config, (field) => listed.includes(field) || (!isWhole && (isGiven(field) || wasSet(field))));
 }
 
 /** A whole record, as a query returns it, lists in `setToDefault` which of its fields were set. */
-export function isWholeConfig(isGiven: (member: keyof TopicConfig) => boolean): boolean {
+export function isWholeConfig(isGiven: (field: keyof TopicConfig) => boolean): boolean {
   return isGiven('extra') && FIELDS.every(isGiven);
 }
 

@@ -5,8 +5,8 @@
 import { InvalidSchema } from './format.js';
 import { MAX_DECODED_VALUES, MAX_DEPTH } from './limits.js';
 
-export type Json = null | boolean | string | Numeral | Json[] | Members;
-export type Members = Map<string, Json>;
+export type Json = null | boolean | string | Numeral | Json[] | Fields;
+export type Fields = Map<string, Json>;
 
 /** A number as it was written. */
 export class Numeral {
@@ -22,7 +22,7 @@ export class Numeral {
   }
 }
 
-export function isMembers(value: unknown): value is Members {
+export function isFields(value: unknown): value is Fields {
   return value instanceof Map;
 }
 
@@ -114,14 +114,14 @@ export interface Layout {
 export function printJson(value: Json, layout: Layout = {}): string {
   if (value instanceof Numeral) return layout.spell?.(value) ?? value.text;
   if (Array.isArray(value)) return `[${value.map((item) => printJson(item, layout)).join(',')}]`;
-  if (!isMembers(value))
+  if (!isFields(value))
     return JSON.stringify(value).replace(/\\(?:u(00..)|.)/g, (all, code?: string) =>
       code === undefined ? all : `\\u${code.toUpperCase()}`,
     );
-  const members = [...(layout.isSorted === true ? sortKeys(value) : value)];
-  return `{${members.map(([key, member]) => `${printJson(key)}:${printJson(member, layout)}`).join(',')}}`;
+  const fields = [...(layout.isSorted === true ? sortKeys(value) : value)];
+  return `{${fields.map(([key, field]) => `${printJson(key)}:${printJson(field, layout)}`).join(',')}}`;
 }
 
-export function sortKeys(members: Members): Members {
-  return new Map([...members].sort(([one], [other]) => (one < other ? -1 : 1)));
+export function sortKeys(fields: Fields): Fields {
+  return new Map([...fields].sort(([one], [other]) => (one < other ? -1 : 1)));
 }

@@ -1,7 +1,7 @@
 /** Describes the table of operations in OpenAPI 3.1. */
 import type { ErrorBody } from '../error-response.js';
 import { OPERATIONS, parametersOf, SUBJECTS, type Operation } from './operations.js';
-import { boolean, object, record, recordsIn, string, described, int32, type Members, type Shape } from './shape.js';
+import { boolean, object, record, recordsIn, string, described, int32, type Fields, type Shape } from './shape.js';
 
 const FAILURE = record<ErrorBody>('Failure', {
   error: record<ErrorBody['error']>('Error', { code: string, message: string, retryable: boolean, details: object }),
@@ -38,9 +38,9 @@ export function openApiDocument(version: string): object {
     ...Object.values(body),
     ...(typeof gives === 'object' ? [gives] : []),
   ]);
-  const schemas = recordsIn([...shapes, FAILURE]).map(({ name, members }) => {
-    const required = Object.keys(members).filter((member) => members[member]?.isOptional !== true);
-    return [name, objectOf(members, required)] as const;
+  const schemas = recordsIn([...shapes, FAILURE]).map(({ name, fields }) => {
+    const required = Object.keys(fields).filter((field) => fields[field]?.isOptional !== true);
+    return [name, objectOf(fields, required)] as const;
   });
   return {
     openapi: '3.1.0',
@@ -57,8 +57,8 @@ export function openApiDocument(version: string): object {
 
 function withDescription(path: string, operation: Operation): object {
   const { does, query = {}, body, needs = [], isPassedOn = false, waits = false, gives, status = 200 } = operation;
-  const parameters = (members: Members, place: string): object[] =>
-    Object.entries(members).map(([name, shape]) => {
+  const parameters = (fields: Fields, place: string): object[] =>
+    Object.entries(fields).map(([name, shape]) => {
       return { name, in: place, required: place === 'path', schema: schemaOf(shape) };
     });
   const json = (schema: object): object => ({ 'application/json': { schema } });
@@ -83,8 +83,8 @@ function withDescription(path: string, operation: Operation): object {
   };
 }
 
-function objectOf(members: Members, required: readonly string[]): object {
-  const properties = Object.entries(members).map(([name, shape]) => [name, schemaOf(shape)] as const);
+function objectOf(fields: Fields, required: readonly string[]): object {
+  const properties = Object.entries(fields).map(([name, shape]) => [name, schemaOf(shape)] as const);
   return { type: 'object', properties: Object.fromEntries(properties), required };
 }
 

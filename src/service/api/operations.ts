@@ -20,16 +20,16 @@ import {
   described,
   int32,
   enumOf,
-  type Members,
-  type MembersOf,
+  type Fields,
+  type FieldsOf,
   type Shape,
 } from './shape.js';
 
 export interface Operation {
   /** Continues a sentence that begins with the name of the call. */
   readonly does: string;
-  readonly query?: Members;
-  readonly body?: Members;
+  readonly query?: Fields;
+  readonly body?: Fields;
   /** The query or body fields that a call takes by position. */
   readonly needs?: readonly string[];
   /** The whole body becomes the argument of a library call, which itself refuses unknown fields. */
@@ -54,20 +54,20 @@ export interface Call {
   /** Body fields that the call neither sends nor takes. */
   readonly omits?: readonly string[];
   /** The call takes these body fields as one argument, `message`. */
-  readonly spreads?: Members;
+  readonly spreads?: Fields;
   /** Returns only this field of the response. */
   readonly picks?: string;
   /** Returns a handle of this kind for the response, or an array of them. */
   readonly opens?: string;
 }
 
-const some = (name: string, members: Members): Shape => record(name, members);
+const some = (name: string, members: Fields): Shape => record(name, members);
 const list = listOf(object);
 const page = { find: string, offset: int32, limit: int32 };
 const from = described(int32, 'Only the messages from this node.');
 const broker = described(int32, 'Default: the next one that can.');
 const consistency = described(enumOf('linearizable', 'local'), 'A local read needs no leader. Default: linearizable.');
-const TEST_OPTIONS: MembersOf<TestOptions> = {
+const TEST_OPTIONS: FieldsOf<TestOptions> = {
   quietMs: described(orZero(int32), "For how long nothing must be written. Default: the cluster's, or 100."),
   keptTopics: described(
     listOf(string),
@@ -83,7 +83,7 @@ const SCHEMA = {
     'Each has a name, a subject and a version. Default: the subjects with the names that it needs.',
   ),
 };
-const NEW_BROKER: MembersOf<NewBroker> = {
+const NEW_BROKER: FieldsOf<NewBroker> = {
   id: int32,
   addr: string,
   rack: string,
@@ -92,7 +92,7 @@ const NEW_BROKER: MembersOf<NewBroker> = {
   logsId: string,
   takesOver: boolean,
 };
-const BROKER_CHANGE: MembersOf<BrokerChange> = {
+const BROKER_CHANGE: FieldsOf<BrokerChange> = {
   addr: string,
   rack: string,
   status: string,
@@ -683,7 +683,7 @@ export const SUBJECTS: Readonly<Record<string, Readonly<Record<string, Operation
 export const OPERATIONS = new Map(Object.values(SUBJECTS).flatMap((operations) => Object.entries(operations)));
 
 /** The parameters in a path. Group and transactional ids are strings, and all other ids are numbers. */
-export function parametersOf(path: string): Members {
+export function parametersOf(path: string): Fields {
   const isNumbered = /^\/v1\/(brokers|nodes|(registry-)?disturbances|scopes|set-ups|links|broker-links)\//.test(path);
   return Object.fromEntries(
     Array.from(path.matchAll(/:(\w+)/g), ([, name = '']) => [name, isNumbered ? int32 : string]),

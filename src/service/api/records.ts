@@ -19,11 +19,11 @@ import {
   described,
   int32,
   enumOf,
-  type MembersOf,
+  type FieldsOf,
 } from './shape.js';
 
 /** The options without `Wait`, whose timeout is sent in a header. */
-type Options<Type> = MembersOf<Omit<Type, keyof Library.Wait>>;
+type Options<Type> = FieldsOf<Omit<Type, keyof Library.Wait>>;
 type Inside<Type> = Type extends readonly (infer Element)[] ? Element : NonNullable<Type>;
 
 const texts = listOf(string);
@@ -107,7 +107,7 @@ export const OFFSETS = record<Library.PartitionOffsets>('PartitionOffsets', {
 
 // ------------------------------------------------------------ topics and brokers
 
-export const NEW_TOPIC: MembersOf<Library.NewTopic> = {
+export const NEW_TOPIC: FieldsOf<Library.NewTopic> = {
   partitions: described(int32, 'Default: num.partitions if it was given, or 1.'),
   replicationFactor: described(int32, 'Default: default.replication.factor if it was given, or 1.'),
   config: described(object, "Such as retentionMs, with Kafka's other settings by their names in the member extra."),
@@ -308,7 +308,7 @@ export const CLIENT = record<Library.ClientInfo>('ClientInfo', {
 
 // ------------------------------------------------------------ faults
 
-export const REQUEST_FAULT: MembersOf<Omit<Library.RequestFault, 'when' | 'hold'>> = {
+export const REQUEST_FAULT: FieldsOf<Omit<Library.RequestFault, 'when' | 'hold'>> = {
   api: described(either(string, texts), "Kafka's name, such as 'Produce', or a list of them. Default: any."),
   broker: int32,
   clientId: string,
@@ -326,7 +326,7 @@ export const REQUEST_FAULT: MembersOf<Omit<Library.RequestFault, 'when' | 'hold'
   durationMs: described(int32, 'The fault ends this long after its first hit.'),
 };
 
-export const REGISTRY_FAULT: MembersOf<Library.RegistryFault> = {
+export const REGISTRY_FAULT: FieldsOf<Library.RegistryFault> = {
   method: described(string, "Such as 'GET'. Default: any."),
   path: described(string, "Without the query, such as '/subjects/orders-*'. Default: any."),
   status: described(int32, 'From 400 to 599.'),
@@ -341,7 +341,7 @@ export const REGISTRY_CALL = record<Library.RegistryCall>('RegistryCall', { at: 
 const disturbance = { id: int32, left: either(int32, enumOf('all')), hits: optional(int32) };
 export const DISTURBANCE = record<typeof disturbance>('Disturbance', disturbance);
 
-export const LINK_FAULTS: MembersOf<Library.LinkFaults> = {
+export const LINK_FAULTS: FieldsOf<Library.LinkFaults> = {
   delayMs: described(either(int32, listOf(int32)), 'A time, or the least and the most.'),
   dropRate: number,
   duplicateRate: number,

@@ -9,12 +9,12 @@ interface Marks {
   readonly about?: string;
 }
 
-export type Members = Readonly<Record<string, Shape>>;
+export type Fields = Readonly<Record<string, Shape>>;
 
 export interface RecordShape extends Marks {
   readonly kind: 'record';
   readonly name: string;
-  readonly members: Members;
+  readonly fields: Fields;
 }
 
 export type Shape =
@@ -47,16 +47,16 @@ export const described = (shape: Shape, about: string): Shape => ({ ...shape, ab
 export const object = mapOf(any);
 
 /** Makes the compiler demand a shape for each field of the type. */
-export type MembersOf<Type> = Readonly<Record<keyof Type, Shape>>;
+export type FieldsOf<Type> = Readonly<Record<keyof Type, Shape>>;
 
-export function record<Type>(name: string, members: MembersOf<Type>): RecordShape {
-  return { kind: 'record', name, members };
+export function record<Type>(name: string, fields: FieldsOf<Type>): RecordShape {
+  return { kind: 'record', name, fields };
 }
 
 /** All records in these shapes, each listed once and after the records that it contains. */
 export function recordsIn(shapes: readonly Shape[]): RecordShape[] {
   const found = shapes.flatMap((shape) => {
-    if (shape.kind === 'record') return [...recordsIn(Object.values(shape.members)), shape];
+    if (shape.kind === 'record') return [...recordsIn(Object.values(shape.fields)), shape];
     return recordsIn('of' in shape ? [shape.of] : 'choices' in shape ? shape.choices : []);
   });
   return [...new Map(found.map((shape) => [shape.name, shape])).values()];

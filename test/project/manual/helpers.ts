@@ -24,7 +24,7 @@ function describeMethod({ name, args, options, does }: Method): string {
   const call = `**\`${name}(${Object.keys(args).join(', ')})\`**`;
   const isOneWord = snake(name) === name && exported(name) === capital(name);
   const names = isOneWord ? call : `${call}, \`${snake(name)}\`, \`${exported(name)}\``;
-  const optionNames = Object.keys(options?.members ?? {});
+  const optionNames = Object.keys(options?.fields ?? {});
   const own = optionNames.filter((option) => option !== 'timeoutMs').map((option) => `\`${option}\``);
   const clock = own.length < optionNames.length ? '⏱' : '';
   return `- ${names}${clock} ${does}.${own.length === 0 ? '' : ` Options: ${own.join(', ')}.`}`;

@@ -1,7 +1,7 @@
 /** The defaults of fields: whether they have their types, and how Java spells their numbers. */
 import { parseJson } from '../../../text/exact-json.js';
 import type { ValidationError } from '../format.js';
-import { isMembers, Numeral, type Json } from '../json-text.js';
+import { isFields, Numeral, type Json } from '../json-text.js';
 import { MAX_DEPTH } from '../limits.js';
 import { isWhole, NOT_FINITE, type AvroType, type Field } from './types.js';
 
@@ -63,10 +63,10 @@ function fitsParts(type: AvroType, value: Json | undefined, fits: Fits): boolean
   if (type.typeName === 'union') return type.types.some((branch) => fits(branch, value));
   if (type.typeName === 'array') return Array.isArray(value) && value.every((item) => fits(type.itemsType, item));
   if (type.typeName === 'map')
-    return isMembers(value) && [...value.values()].every((item) => fits(type.valuesType, item));
+    return isFields(value) && [...value.values()].every((item) => fits(type.valuesType, item));
   if (type.typeName !== 'record') return undefined;
   return (
-    isMembers(value) &&
+    isFields(value) &&
     type.fields.every((field) => fits(field.type, value.has(field.name) ? value.get(field.name) : field.default))
   );
 }
@@ -92,7 +92,7 @@ function convert(type: AvroType, value: Json): Json | undefined {
     return ['string', 'enum', 'bytes', 'fixed'].includes(type.typeName) ? value : undefined;
   if (Array.isArray(value))
     return value.map((item) => (type.typeName === 'array' ? convert(type.itemsType, item) : item) ?? item);
-  return isMembers(value) ? convertMembers(type, value) : value;
+  return isFields(value) ? convertMembers(type, value) : value;
 }
 
 function convertMembers(type: AvroType, members: ReadonlyMap<string, Json>): Json {

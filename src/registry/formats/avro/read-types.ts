@@ -2,7 +2,7 @@
  * Reads the types of Avro schemas as Apache Avro for Java does, but goes on after a flaw that leaves the data readable.
  */
 import { InvalidSchema, type ValidationError } from '../format.js';
-import { isInt, isMembers, Numeral, readJson, type Json, type Members } from '../json-text.js';
+import { isInt, isFields, Numeral, readJson, type Json, type Fields } from '../json-text.js';
 import { findDefaultValidationErrors, readDefault } from './defaults.js';
 import { definitionKey } from './text.js';
 import {
@@ -52,7 +52,7 @@ export class TypeReader {
   #type(json: Json | undefined, space: string): AvroType {
     if (typeof json === 'string') return this.#find(json, space);
     if (Array.isArray(json)) return this.#union(json, space);
-    if (!isMembers(json)) return fail('a type must be a name, an array or an object');
+    if (!isFields(json)) return fail('a type must be a name, an array or an object');
     const typeName = textOf(json, 'type') ?? fail('an object that defines a type must have a string as its "type"');
     const properties = without(json, KEYWORDS);
     if (isPrimitive(typeName)) return { typeName, properties };
@@ -84,7 +84,7 @@ export class TypeReader {
     return { typeName: 'union', types, properties: new Map() };
   }
 
-  #define(json: Members, outer: string): NamedType {
+  #define(json: Fields, outer: string): NamedType {
     const written = textOf(json, 'name') ?? fail('a record, an enum or a fixed type must have a name');
     const name = qualify(written, textOf(json, 'namespace') ?? outer);
     const [space, simple] = splitName(name);
@@ -110,7 +110,7 @@ export class TypeReader {
     return type;
   }
 
-  #withContent(named: Named, json: Members): NamedType {
+  #withContent(named: Named, json: Fields): NamedType {
     const kind = json.get('type');
     const { name } = named;
     if (kind === 'fixed') return { ...named, typeName: kind, size: this.#size(json.get('size'), name) };
@@ -142,8 +142,8 @@ export class TypeReader {
   }
 
   #field(json: Json, space: string): Field {
-    const name = isMembers(json) ? textOf(json, 'name') : undefined;
-    if (!isMembers(json) || name === undefined) return fail('a field must be an object with a name and a type');
+    const name = isFields(json) ? textOf(json, 'name') : undefined;
+    if (!isFields(json) || name === undefined) return fail('a field must be an object with a name and a type');
     this.#checkName(name);
     const type = this.#type(json.get('type'), space);
     const order = json.has('order') ? (textOf(json, 'order')?.toLowerCase() ?? '') : 'ascending';
@@ -160,7 +160,7 @@ export class TypeReader {
     return field;
   }
 
-  #aliases(json: Members): string[] {
+  #aliases(json: Fields): string[] {
     const aliases = json.has('aliases') ? json.get('aliases') : [];
     if (Array.isArray(aliases) && aliases.every((alias) => typeof alias === 'string')) return [...new Set(aliases)];
     this.#note(aliases === null ? 'strict' : 'always', 'aliases must be an array of names');
@@ -190,12 +190,12 @@ function isPrimitive(name: string): name is (typeof PRIMITIVES)[number] {
 }
 
 /** Java ignores a field that is not a string. */
-function textOf(json: Members, keyword: string): string | undefined {
+function textOf(json: Fields, keyword: string): string | undefined {
   const value = json.get(keyword);
   return typeof value === 'string' ? value : undefined;
 }
 
-function without(json: Members, keywords: readonly string[]): Members {
+function without(json: Fields, keywords: readonly string[]): Fields {
   return new Map([...json].filter(([key]) => !keywords.includes(key)));
 }
 

@@ -1,7 +1,7 @@
 /** Writes an Avro schema as Confluent's registry stores it, and as the keys by which schemas are compared. */
 import { parseJson, writeJson } from '../../../text/exact-json.js';
 import { InvalidSchema } from '../format.js';
-import { isMembers, Numeral, printJson, sortKeys, type Json, type Members } from '../json-text.js';
+import { isFields, Numeral, printJson, sortKeys, type Json, type Fields } from '../json-text.js';
 import { MAX_DEPTH } from '../limits.js';
 import { isDecimal } from './decimals.js';
 import { normalizeDefault, spellDouble } from './defaults.js';
@@ -89,7 +89,7 @@ class SchemaWriter {
       : nameIn(space, type.name);
   }
 
-  define(type: NamedType, space: string): Members {
+  define(type: NamedType, space: string): Fields {
     this.#known.add(type.name);
     const [own, name] = splitName(type.name);
     const isError = type.typeName === 'record' && type.isError && this.#form === 'stored';
@@ -115,7 +115,7 @@ class SchemaWriter {
     return { size: new Numeral(String(type.size)) };
   }
 
-  #field(field: Field, space: string): Members {
+  #field(field: Field, space: string): Fields {
     const { name, type, doc, default: given } = field;
     const isNormalized = this.#isNormalized;
     const normal = isNormalized && given !== undefined ? normalizeDefault(type, given) : given;
@@ -128,7 +128,7 @@ class SchemaWriter {
         default: isNormalized && value !== undefined ? sortDeeply(value) : value,
       },
       { order: field.order === 'ascending' ? undefined : field.order, aliases: orNone(this.#aliases(field.aliases)) },
-      isNormalized ? (sortDeeply(field.properties) as Members) : field.properties,
+      isNormalized ? (sortDeeply(field.properties) as Fields) : field.properties,
     );
     if (this.#form === 'bare key') for (const keyword of ['doc', 'aliases']) json.delete(keyword);
     return json;
@@ -139,7 +139,7 @@ class SchemaWriter {
   }
 
   /** Normalizing sorts the properties, after those of a valid logical type. */
-  #properties(type: AvroType): Members {
+  #properties(type: AvroType): Fields {
     const { properties } = type;
     if (this.#form !== 'normalized') return properties;
     const [logicalType, precision, scale] = ['logicalType', 'precision', 'scale'].map((key) => properties.get(key));
@@ -147,21 +147,21 @@ class SchemaWriter {
       typeof logicalType === 'string' &&
       LOGICAL_TYPES.test(`${logicalType} ${type.typeName}${'size' in type ? type.size : ''}`);
     const decimal = { logicalType, precision, scale: scale instanceof Numeral && scale.value > 0 ? scale : undefined };
-    return join(isKnown ? { logicalType } : {}, isDecimal(type) ? decimal : {}, sortDeeply(properties) as Members);
+    return join(isKnown ? { logicalType } : {}, isDecimal(type) ? decimal : {}, sortDeeply(properties) as Fields);
   }
 }
 
 type Parts = Readonly<Record<string, Json | undefined>>;
 
 /** Leaves out what is undefined. A key keeps its first place. */
-function join(...groups: readonly (Parts | Members)[]): Members {
-  const entries = groups.flatMap((group) => (isMembers(group) ? [...group] : Object.entries(group)));
+function join(...groups: readonly (Parts | Fields)[]): Fields {
+  const entries = groups.flatMap((group) => (isFields(group) ? [...group] : Object.entries(group)));
   return new Map(entries.filter((entry): entry is [string, Json] => entry[1] !== undefined));
 }
 
 function sortDeeply(value: Json): Json {
   if (Array.isArray(value)) return value.map(sortDeeply);
-  return isMembers(value) ? new Map([...sortKeys(value)].map(([key, member]) => [key, sortDeeply(member)])) : value;
+  return isFields(value) ? new Map([...sortKeys(value)].map(([key, member]) => [key, sortDeeply(member)])) : value;
 }
 
 function orNone(names: string[]): string[] | undefined {

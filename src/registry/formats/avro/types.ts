@@ -1,5 +1,5 @@
 /** The types of an Avro schema. Named types can form cycles. */
-import type { Json, Members } from '../json-text.js';
+import type { Json, Fields } from '../json-text.js';
 
 export const PRIMITIVES = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'] as const;
 
@@ -14,7 +14,7 @@ export type NamedType = RecordType | EnumType | (Named & { readonly typeName: 'f
 
 interface Annotated {
   /** The fields that are not keywords of Avro, such as `logicalType`. */
-  readonly properties: Members;
+  readonly properties: Fields;
 }
 
 export interface Named extends Annotated {

@@ -1,5 +1,5 @@
 /** Finds the target of a `$ref` where Confluent's registry finds it. That is not always where the drafts say. */
-import { isMembers, type Json, type Members } from '../json-text.js';
+import { isFields, type Json, type Fields } from '../json-text.js';
 import { MAX_STEP_LENGTH, MAX_URL_LENGTH } from '../limits.js';
 
 /** Confluent reads the drafts 2019-09 and 2020-12 alike, and with another library than the older ones. */
@@ -27,7 +27,7 @@ export class Locator {
   readonly #targets = new Map<string, Json>();
 
   constructor(root: Json, documents: ReadonlyMap<string, Json>) {
-    const url = isMembers(root) ? root.get('$schema') : undefined;
+    const url = isFields(root) ? root.get('$schema') : undefined;
     this.dialect = typeof url === 'string' && MODERN_META_SCHEMA.test(url) ? 'modern' : oldDraftOf(root, 7);
     const isModern = this.dialect === 'modern';
     this.#open(root, isModern ? MODERN_BASE : '', '#');
@@ -77,13 +77,13 @@ export class Locator {
   }
 
   #visit(json: Json, outer: Place): void {
-    if (!isMembers(json) && !Array.isArray(json)) return;
-    const place = isMembers(json) ? this.#enter(json, outer) : outer;
+    if (!isFields(json) && !Array.isArray(json)) return;
+    const place = isFields(json) ? this.#enter(json, outer) : outer;
     for (const [step, inner] of json.entries())
       this.#visit(inner, { ...place, path: `${place.path}/${String(step).slice(0, MAX_STEP_LENGTH)}` });
   }
 
-  #enter(json: Members, outer: Place): Place {
+  #enter(json: Fields, outer: Place): Place {
     const id = json.get(outer.dialect === 4 ? 'id' : '$id');
     const hasId = typeof id === 'string' && id.length + outer.base.length <= 2 * MAX_URL_LENGTH;
     const place = hasId ? { ...outer, base: addressOf(resolve(id, outer.base)) } : outer;
@@ -97,7 +97,7 @@ export class Locator {
 }
 
 function oldDraftOf(document: Json, otherwise: 4 | 6 | 7): 4 | 6 | 7 {
-  const url = isMembers(document) ? document.get('$schema') : undefined;
+  const url = isFields(document) ? document.get('$schema') : undefined;
   const match = typeof url === 'string' ? OLD_META_SCHEMA.exec(url) : null;
   return match === null ? otherwise : (Number(match[1] ?? 4) as 4 | 6 | 7);
 }
@@ -124,7 +124,7 @@ function follow(document: Json, pointer: string): Json | undefined {
   const [first, ...steps] = new URLSearchParams(`=${pointer.replaceAll('&', '%26')}`).get('')?.split('/') ?? [];
   const walk = (way: readonly string[]): Json | undefined =>
     way.reduce((json: Json | undefined, step) => {
-      if (isMembers(json)) return json.get(step.replaceAll('~1', '/').replaceAll('~0', '~'));
+      if (isFields(json)) return json.get(step.replaceAll('~1', '/').replaceAll('~0', '~'));
       return Array.isArray(json) ? json[Number(step)] : undefined;
     }, document);
   if (first !== '' || document === null) return undefined;

@@ -4,7 +4,7 @@ import { validate, type OutputUnit, type Schema } from '@cfworker/json-schema';
 import { parseJson, writeJson } from '../../../text/exact-json.js';
 import { Undecidable, UnfitData } from '../format.js';
 import type { ValidationError, Incompatibility, ParsedSchema, SchemaSource } from '../format.js';
-import { findExcess, isMembers, Numeral, printJson, readJson, type Json } from '../json-text.js';
+import { findExcess, isFields, Numeral, printJson, readJson, type Json } from '../json-text.js';
 import { findIncompatibilities } from './compatibility.js';
 import { compile, type Compiled } from './compile.js';
 import { isIncluded } from './inclusion.js';
@@ -22,7 +22,7 @@ export function parseJsonSchema({ schema, resolved }: SchemaSource): ParsedSchem
   const plain = (json: Json): unknown => toPlain(json, copies);
   const targets = new Map([...shapes.targets].map(([holder, target]) => [plain(holder), plain(target)]));
   const compiled = compile(plain(root), new Map([...documents].map(([name, json]) => [name, plain(json)])), targets);
-  const hasPatterns = [...copies.keys()].some((json) => isMembers(json) && json.has('patternProperties'));
+  const hasPatterns = [...copies.keys()].some((json) => isFields(json) && json.has('patternProperties'));
   return new JsonSchema(printJson(root, { spell: spellDecimal }), shapes, compiled, hasPatterns);
 }
 
@@ -30,7 +30,7 @@ export function parseJsonSchema({ schema, resolved }: SchemaSource): ParsedSchem
 function toPlain(json: Json, copies: Map<Json, unknown>): unknown {
   if (json instanceof Numeral) return json.value;
   if (Array.isArray(json)) return json.map((item) => toPlain(item, copies));
-  if (!isMembers(json)) return json;
+  if (!isFields(json)) return json;
   if (!copies.has(json))
     copies.set(json, Object.fromEntries([...json].map(([key, member]) => [key, toPlain(member, copies)])));
   return copies.get(json);

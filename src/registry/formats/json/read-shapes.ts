@@ -3,7 +3,7 @@
  * parts that are used.
  */
 import { must } from '../../../errors/assert.js';
-import { isInt, isMembers, Numeral, printJson, type Json, type Members } from '../json-text.js';
+import { isInt, isFields, Numeral, printJson, type Json, type Fields } from '../json-text.js';
 import { MAX_STEP_LENGTH } from '../limits.js';
 import { isUri, Locator, type Place } from './locate.js';
 import { isJavaPattern } from './patterns.js';
@@ -73,7 +73,7 @@ export function readShapes(root: Json, documents: ReadonlyMap<string, Json>): Sh
 interface Entry extends Place {
   readonly keyword: string;
   readonly value: Json;
-  readonly schema: Members;
+  readonly schema: Fields;
 }
 
 class ShapeReader {
@@ -88,7 +88,7 @@ class ShapeReader {
     this.#locator = new Locator(root, documents);
     for (const [name, document] of documents) {
       if (!isUri(name)) this.#refusals.push(`the name of its reference ${name} must be a valid URL`);
-      if (!isMembers(document) && this.#locator.dialect !== 'modern')
+      if (!isFields(document) && this.#locator.dialect !== 'modern')
         this.#refusals.push(`its reference ${name} must be an object`);
     }
   }
@@ -120,7 +120,7 @@ class ShapeReader {
 
   #read(schema: Json, path: string): Shape {
     if (typeof schema === 'boolean') return { kind: `${schema}`, path, source: new Map([['', schema]]) };
-    if (!isMembers(schema)) {
+    if (!isFields(schema)) {
       this.#refusals.push(`${path} must be a schema: an object, true or false`);
       return { kind: 'any', path, source: new Map() };
     }
@@ -130,7 +130,7 @@ class ShapeReader {
     return shape;
   }
 
-  #readObject(schema: Members, place: Place): Shape {
+  #readObject(schema: Fields, place: Place): Shape {
     const all = [...schema].map(([keyword, value]) => ({ ...place, keyword, value, schema }));
     const entries = all.filter(({ keyword }) => !IGNORED[place.dialect].test(keyword));
     for (const entry of entries) this.#checkAnnotation(entry);
@@ -155,7 +155,7 @@ class ShapeReader {
   }
 
   /** Up to draft 7, the keywords of a type form one shape, and those beside a `$ref` are ignored. */
-  #readOld(entries: readonly Entry[], schema: Members): readonly Shape[] {
+  #readOld(entries: readonly Entry[], schema: Fields): readonly Shape[] {
     const reference = entries.find(({ keyword }) => keyword === '$ref');
     if (reference !== undefined) return [this.#refer(reference)];
     const groups = new Map<Kind, Shape>();
@@ -169,14 +169,14 @@ class ShapeReader {
     return parts.length === 1 && parts[0]?.kind === 'array' ? [{ ...parts[0], ...containsBounds(schema) }] : parts;
   }
 
-  #readModern(entries: readonly Entry[], schema: Members): readonly Shape[] {
+  #readModern(entries: readonly Entry[], schema: Fields): readonly Shape[] {
     const given = entries[0]?.document === this.#root ? inHashOrder(entries, schema.size) : entries;
     const inOrder = given.toSorted((one, other) => LAST.indexOf(one.keyword) - LAST.indexOf(other.keyword));
     const [first, ...others] = inOrder.flatMap((entry) => this.#readModernKeyword(entry) ?? []);
     const parts = first === undefined ? [] : flatten(others.reduce(join, first));
     const isKnown = ([keyword, value]: [string, Json]): boolean =>
       keyword === '$defs'
-        ? isMembers(value) && value.size === 0
+        ? isFields(value) && value.size === 0
         : ANNOTATIONS.test(keyword) || (KINDS.has(keyword) && !IGNORED.modern.test(keyword));
     if (parts.length !== 1 || [...schema].every(isKnown)) return parts;
     // Confluent keeps these beside the unknown keywords and the definitions, which replace them.
@@ -187,7 +187,7 @@ class ShapeReader {
     const { keyword, value, path, schema, document } = entry;
     if (keyword === '$ref') return this.#refer(entry);
     if (keyword === '$dynamicRef') this.#refer(entry);
-    if (keyword === '$defs' || (keyword === 'definitions' && schema === document && isMembers(value)))
+    if (keyword === '$defs' || (keyword === 'definitions' && schema === document && isFields(value)))
       this.#readNamed(entry);
     if (keyword === 'type')
       return Array.isArray(value) ? implied('anyOf', this.#readTypes(entry), path) : this.#readTypes(entry)[0];
@@ -341,14 +341,14 @@ class ShapeReader {
   #readNamed(entry: Entry): Map<string, Shape> {
     const { keyword, path, dialect } = entry;
     const id = keyword === 'properties' && dialect !== 'modern' && (dialect === 4 ? 'id' : '$id');
-    const members = this.#members(entry).filter(([name, value]) => name !== id || isMembers(value));
+    const members = this.#members(entry).filter(([name, value]) => name !== id || isFields(value));
     return new Map(
       members.map(([name, value]) => [name, this.#read(value, `${path}/${keyword}/${name.slice(0, MAX_STEP_LENGTH)}`)]),
     );
   }
 
   #members(entry: Entry): [string, Json][] {
-    return this.#expect(isMembers(entry.value), entry, 'an object') ? [...(entry.value as Members)] : [];
+    return this.#expect(isFields(entry.value), entry, 'an object') ? [...(entry.value as Fields)] : [];
   }
 
   #list(entry: Entry): Json[] {
@@ -375,7 +375,7 @@ function inHashOrder(entries: readonly Entry[], size: number): Entry[] {
     .map(([, entry]) => entry);
 }
 
-function containsBounds(schema: Members): Partial<Shape> {
+function containsBounds(schema: Fields): Partial<Shape> {
   const bounds = ['minContains', 'maxContains'].map((keyword) => [keyword, schema.get(keyword)] as const);
   return Object.fromEntries(
     bounds.flatMap(([keyword, bound]) => (bound instanceof Numeral ? [[keyword, bound.value]] : [])),
