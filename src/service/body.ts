@@ -34,7 +34,7 @@ function parse(bytes: Buffer, keepsDigits: boolean): unknown {
 /** The time that the client allows for the response. Without the header, a call has the cluster's default deadline. */
 export function waitOf(context: Context): { timeoutMs?: number } {
   const text = context.req.header('conclave-timeout-ms');
-  return text === undefined ? {} : { timeoutMs: readWhole(text, 'Conclave-Timeout-Ms') };
+  return text === undefined ? {} : { timeoutMs: readInteger(text, 'Conclave-Timeout-Ms') };
 }
 
 /** Options for a read that may work without a leader. The cluster validates `consistency`. */
@@ -49,7 +49,7 @@ export function longWaitOf(context: Context): { timeoutMs?: number; signal: Abor
 }
 
 /** `what`: names the value in the error. */
-export function readWhole(text: string | undefined, what: string): number {
+export function readInteger(text: string | undefined, what: string): number {
   if (text !== undefined && /^\d{1,15}$/.test(text)) return Number(text);
   throw invalid(`${what} must be an integer.`);
 }

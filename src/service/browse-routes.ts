@@ -1,6 +1,6 @@
 /** Pages of brokers, topics, partitions and groups, as the responding node has applied them. Works without a leader. */
 import type { BrowsedTopic, BrowsePage, ConsumerGroup, GroupListing } from '../index.js';
-import { readFlag, readWhole } from './body.js';
+import { readFlag, readInteger } from './body.js';
 import { invalid } from './error-response.js';
 import type { Parts } from './parts.js';
 import type { Context, RouteTable } from './route-table.js';
@@ -80,7 +80,7 @@ function readWanted(context: Context): Wanted {
   }
   for (const name of ['offset', 'limit'] as const) {
     const text = context.req.query(name);
-    if (text !== undefined) wanted[name] = readWhole(text, name);
+    if (text !== undefined) wanted[name] = readInteger(text, name);
   }
   const onlyProblems = readFlag(context, 'onlyProblems');
   return onlyProblems === undefined ? wanted : { ...wanted, onlyProblems };

@@ -2,7 +2,7 @@
  * The routes that disturb requests, and those that change groups, transactions, leaders and coordinators under clients.
  */
 import type { Cluster } from '../index.js';
-import { longWaitOf, readWhole } from './body.js';
+import { longWaitOf, readInteger } from './body.js';
 import { withBrokers } from './brokers.js';
 import { invalid } from './error-response.js';
 import { faultsInForce } from './faults-in-force.js';
@@ -44,7 +44,7 @@ function addDisturbanceRoutes(app: RouteTable, { served: { cluster }, limits }: 
   const { path, disturbances } = kind;
   let lastId = 0;
   const idOf = (context: Context): number => {
-    const id = readWhole(context.req.param('id'), 'The disturbance id');
+    const id = readInteger(context.req.param('id'), 'The disturbance id');
     if (id < 1 || id > lastId) throw invalid(`Disturbance ${id} does not exist.`);
     return id;
   };

@@ -1,6 +1,6 @@
 /** The routes of the test helpers, besides those for messages. Each calls the library with the same options. */
 import type { BrokerLinkHandle } from '../index.js';
-import { longWaitOf, readOf, readWhole, waitOf } from './body.js';
+import { longWaitOf, readOf, readInteger, waitOf } from './body.js';
 import { linksOf } from '../cluster/faults/faults-in-force.js';
 import { ownCluster, withBrokers } from './brokers.js';
 import { invalid } from './error-response.js';
@@ -40,7 +40,7 @@ function addClusterRoutes(app: RouteTable, { served: { cluster } }: Parts): void
   app.get('/v1/clients', async (context) => context.json(await ownCluster(cluster).clients()));
   app.get('/v1/acls', async (context) => context.json(await withBrokers(cluster).acls()));
   app.get('/v1/brokers/:id/configs', async (context) => {
-    const id = readWhole(context.req.param('id'), 'The broker id');
+    const id = readInteger(context.req.param('id'), 'The broker id');
     return context.json(await ownCluster(cluster).broker(id).settings());
   });
   app.get('/v1/groups/:id/rebalances', async (context) =>
@@ -127,5 +127,5 @@ function addBrokerLinkRoutes(app: RouteTable, { served: { cluster } }: Parts): v
 }
 
 function endOf(context: Context, name: string): number {
-  return readWhole(context.req.param(name), 'Each end of a link');
+  return readInteger(context.req.param(name), 'Each end of a link');
 }

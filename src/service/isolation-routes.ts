@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { Cleared, ClearOptions, Cluster, ResetOptions, TestWatch } from '../index.js';
 import { baselinesOf } from './baselines.js';
-import { longWaitOf, readWhole } from './body.js';
+import { longWaitOf, readInteger } from './body.js';
 import { invalid, Refusal } from './error-response.js';
 import type { AroundReset, Parts } from './parts.js';
 import { optionNames, TestNotes } from './test-notes.js';
@@ -139,13 +139,13 @@ function addBaselineRoutes(app: RouteTable, { served: { cluster } }: Parts): voi
   app.post('/v1/set-ups/:id/end', async (context) => {
     const { isTeardown = false } = context.var.body;
     if (typeof isTeardown !== 'boolean') throw invalid('isTeardown must be true or false.');
-    const id = readWhole(context.req.param('id'), 'The set-up id');
+    const id = readInteger(context.req.param('id'), 'The set-up id');
     await baselinesOf(resettable(cluster)).endSetUp(id, isTeardown);
     return context.noContent();
   });
   app.post('/v1/scopes', (context) => context.json({ id: baselinesOf(resettable(cluster)).open() }, 201));
   app.delete('/v1/scopes/:id', async (context) => {
-    await baselinesOf(resettable(cluster)).close(readWhole(context.req.param('id'), 'The scope id'));
+    await baselinesOf(resettable(cluster)).close(readInteger(context.req.param('id'), 'The scope id'));
     return context.noContent();
   });
 }

@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { parseJson } from '../text/exact-json.js';
 import type { MessagePage, NewMessage, PageOptions, TopicHandle } from '../index.js';
 import { isObject } from '../input/objects.js';
-import { longWaitOf, readFlag, readWhole, waitOf } from './body.js';
+import { longWaitOf, readFlag, readInteger, waitOf } from './body.js';
 import { withBrokers } from './brokers.js';
 import { invalid } from './error-response.js';
 import type { ServiceLimits } from './limits.js';
@@ -79,7 +79,7 @@ function readSelection(context: Context): PageOptions {
   const selection: PageOptions = { partial: readFlag(context, 'partial') ?? false };
   for (const name of ['partition', 'offset', 'time', 'limit', 'last', 'atLeast'] as const) {
     const text = context.req.query(name);
-    if (text !== undefined) selection[name] = readWhole(text, name);
+    if (text !== undefined) selection[name] = readInteger(text, name);
   }
   const { key, keyBase64, contains, cursor } = context.req.query();
   if (cursor !== undefined) selection.cursor = cursor;

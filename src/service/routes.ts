@@ -23,7 +23,7 @@ import {
   type Wait,
 } from '../index.js';
 import { performance } from '../time/real-time.js';
-import { readFlag, readOf, readWhole, waitOf } from './body.js';
+import { readFlag, readOf, readInteger, waitOf } from './body.js';
 import { describeBroker } from './brokers.js';
 import { addBrowseRoutes, summaryOf } from './browse-routes.js';
 import { Refusal } from './error-response.js';
@@ -206,19 +206,19 @@ function addBrokerRoutes(app: RouteTable, { served: { cluster }, store }: Parts)
     return context.json(await store.registerBroker(broker as unknown as NewBroker, waitOf(context)), 201);
   });
   app.get('/v1/brokers/:id', async (context) => {
-    const id = readWhole(context.req.param('id'), BROKER_ID);
+    const id = readInteger(context.req.param('id'), BROKER_ID);
     return context.json(await describeBroker(cluster, await knownBroker(store, id)));
   });
   app.patch('/v1/brokers/:id', async (context) => {
-    const id = readWhole(context.req.param('id'), BROKER_ID);
+    const id = readInteger(context.req.param('id'), BROKER_ID);
     return context.json(await store.updateBroker(id, context.var.body, waitOf(context)));
   });
   app.delete('/v1/brokers/:id', async (context) => {
-    await store.unregisterBroker(readWhole(context.req.param('id'), BROKER_ID), waitOf(context));
+    await store.unregisterBroker(readInteger(context.req.param('id'), BROKER_ID), waitOf(context));
     return context.noContent();
   });
   app.post('/v1/brokers/:id/drain', async (context) => {
-    const id = readWhole(context.req.param('id'), BROKER_ID);
+    const id = readInteger(context.req.param('id'), BROKER_ID);
     return context.json(await store.updateBroker(id, { status: 'draining' }, waitOf(context)));
   });
 }
@@ -300,7 +300,7 @@ function addNodeRoutes(app: RouteTable, cluster: Cluster, limits: ServiceLimits)
     return context.json(await node.status(), 201);
   });
   app.delete('/v1/nodes/:id', async (context) => {
-    await cluster.removeNode(readWhole(context.req.param('id'), 'The node id'), patience(context));
+    await cluster.removeNode(readInteger(context.req.param('id'), 'The node id'), patience(context));
     return context.noContent();
   });
   app.get('/v1/log', async (context) => context.json(await lastEntries(cluster, limits, context)));
@@ -337,8 +337,8 @@ async function lastEntries(
   const nodes = (await cluster.status()).nodes;
   const running = nodes.filter(({ role }) => role !== 'stopped');
   const end = Math.max(...running.map(({ lastLogIndex }) => lastLogIndex), 0) + 1;
-  const to = before === undefined ? end : Math.min(end, readWhole(before, 'before'));
-  const limit = readWhole(count, 'limit');
+  const to = before === undefined ? end : Math.min(end, readInteger(before, 'before'));
+  const limit = readInteger(count, 'limit');
   const from = Math.max(1, to - limit);
   if (running.some(({ firstLogIndex }) => Math.max(1, firstLogIndex) < from)) linkNext(context, { before: `${from}` });
   return Promise.all(
@@ -358,7 +358,7 @@ function noneFrom(error: unknown): null {
 function addRunningBrokerRoutes(app: RouteTable, { served: { cluster }, store }: Parts): void {
   for (const [name, action] of Object.entries(memberActions)) {
     app.post(`/v1/brokers/:id/${name}`, async (context) => {
-      const id = readWhole(context.req.param('id'), BROKER_ID);
+      const id = readInteger(context.req.param('id'), BROKER_ID);
       if (cluster === null) throw new ClusterError('BrokerNotFound', 'Brokers are not available with the etcd engine.');
       await action(cluster.broker(id), { ...context.var.body, ...waitOf(context) });
       return context.json(await describeBroker(cluster, await knownBroker(store, id)));
@@ -368,7 +368,7 @@ function addRunningBrokerRoutes(app: RouteTable, { served: { cluster }, store }:
 
 /** Throws `NodeNotFound`. */
 function nodeOf(cluster: Cluster, context: Context): NodeHandle {
-  return cluster.node(readWhole(context.req.param('id'), 'The node id'));
+  return cluster.node(readInteger(context.req.param('id'), 'The node id'));
 }
 
 type LinkAction = (link: LinkHandle, body: Readonly<Record<string, unknown>>) => Promise<void>;
@@ -401,7 +401,7 @@ function addLinkRoutes(app: RouteTable, cluster: Cluster): void {
 
 /** Throws `NodeNotFound`, or `InvalidArgument` if both ids are the same. */
 function linkOf(cluster: Cluster, context: Context): LinkHandle {
-  const [a, b] = ['a', 'b'].map((end) => readWhole(context.req.param(end), 'Each end of a link'));
+  const [a, b] = ['a', 'b'].map((end) => readInteger(context.req.param(end), 'Each end of a link'));
   return cluster.link(a as number, b as number);
 }
 

@@ -6,7 +6,7 @@ import { bodyOf, findConflicts, register, subjectPath, withReferences } from '..
 import type { Reference, SchemaText } from '../registry/formats/parse-schema.js';
 import type { SendToRegistry } from '../registry/host-messages.js';
 import { withoutMark } from '../input/text-input.js';
-import { readFlag, readWhole } from './body.js';
+import { readFlag, readInteger } from './body.js';
 import { MAX_ROWS, DEFAULT_ROWS } from './browse-routes.js';
 import { invalid, Refusal } from './error-response.js';
 import type { Parts } from './parts.js';
@@ -63,8 +63,8 @@ function addReading(app: RouteTable, send: SendToRegistry): void {
   const ask = async <Answer>(path: string): Promise<Answer> => answerOf(await send('GET', path)) as Answer;
   app.get('/v1/schemas', async (context) => {
     const { find = '', topic, offset = '0', limit = String(DEFAULT_ROWS) } = context.req.query();
-    const first = readWhole(offset, 'offset');
-    const count = Math.min(MAX_ROWS, readWhole(limit, 'limit'));
+    const first = readInteger(offset, 'offset');
+    const count = Math.min(MAX_ROWS, readInteger(limit, 'limit'));
     const found = (await ask<string[]>('/subjects?subjectPrefix=:*:'))
       .filter((name) => name.toLowerCase().includes(find.toLowerCase()))
       .filter((name) => topic === undefined || name === `${topic}-key` || name === `${topic}-value`);
@@ -81,7 +81,7 @@ function addReading(app: RouteTable, send: SendToRegistry): void {
     const subject = context.req.param('subject');
     const version = context.req.query('version');
     const name = encodeURIComponent(subject);
-    const number = version === undefined ? 'latest' : readWhole(version, 'version');
+    const number = version === undefined ? 'latest' : readInteger(version, 'version');
     const [shown, versions, { compatibilityLevel: compatibility }, { mode }] = await Promise.all([
       ask<SchemaVersion>(`/subjects/${name}/versions/${number}`),
       ask<number[]>(`/subjects/${name}/versions`),
@@ -114,7 +114,7 @@ function addChanging(app: RouteTable, send: SendToRegistry): void {
   app.delete('/v1/schemas/:subject', async (context) => {
     const subject = context.req.param('subject');
     const version = context.req.query('version');
-    const path = subjectPath(subject) + (version === undefined ? '' : `/versions/${readWhole(version, 'version')}`);
+    const path = subjectPath(subject) + (version === undefined ? '' : `/versions/${readInteger(version, 'version')}`);
     const isPermanent = readFlag(context, 'permanent') === true;
     // The registry permanently deletes only what is soft-deleted, which an earlier call may already have done.
     const soft = await send('DELETE', path);

@@ -1,6 +1,6 @@
 /** The routes whose responses stay open. Only HTTP has them. */
 import { RESPONSE_ALREADY_SENT } from '@hono/node-server/utils/response';
-import { readWhole } from './body.js';
+import { readInteger } from './body.js';
 import { invalid, Refusal } from './error-response.js';
 import { topics, type EventStreams, type Topic } from './event-streams.js';
 import type { Parts } from './parts.js';
@@ -37,9 +37,9 @@ function addEventRoutes(app: App, streams: EventStreams): void {
 /** A client that reconnects uses its original URL, so its last received event counts instead. */
 function readFromIndex(context: Context): number | null {
   const last = context.env.incoming.headers['last-event-id'];
-  if (typeof last === 'string' && last !== '') return readWhole(last, 'Last-Event-ID');
+  if (typeof last === 'string' && last !== '') return readInteger(last, 'Last-Event-ID');
   const from = context.req.query('fromIndex');
-  return from === undefined ? null : readWhole(from, 'fromIndex');
+  return from === undefined ? null : readInteger(from, 'fromIndex');
 }
 
 function readTopics(context: Context): ReadonlySet<Topic> {

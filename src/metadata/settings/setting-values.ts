@@ -24,7 +24,7 @@ export const MAX_INT = 2n ** 31n - 1n;
 export const MAX_LONG = 2n ** 63n - 1n;
 export const MIN_LONG = -(2n ** 63n);
 
-const WHOLE_NUMBER = /^([+-]?)0*(\d{1,19})$/;
+const INTEGER = /^([+-]?)0*(\d{1,19})$/;
 const DECIMAL = /^[+-]?(\d+(\.\d*)?|\.\d+)([eE][+-]?\d{1,3})?$/;
 const REPLICA = /^\d{1,10}:\d{1,10}$/;
 const VERSION = /^\d{1,3}(\.\d{1,3}){1,3}(-IV\d{1,3})?$/;
@@ -38,7 +38,7 @@ export function canonicalText(rule: ValueRule, text: string, keepsRepeats = fals
   switch (rule.type) {
     case 'int':
     case 'long':
-      return wholeNumber(rule, trimmed);
+      return integer(rule, trimmed);
     case 'double':
       return decimal(rule, rule.mayHaveSuffix ? trimmed.replace(/[df]$/i, '') : trimmed);
     case 'boolean':
@@ -90,8 +90,8 @@ export function elementsOf(text: string, keepsRepeats = false): string[] {
   return keepsRepeats ? elements : [...new Set(elements)];
 }
 
-function wholeNumber(rule: ValueRule & { type: 'int' | 'long' }, text: string): string | undefined {
-  const [, sign, digits] = WHOLE_NUMBER.exec(text) ?? [];
+function integer(rule: ValueRule & { type: 'int' | 'long' }, text: string): string | undefined {
+  const [, sign, digits] = INTEGER.exec(text) ?? [];
   if (digits === undefined) return undefined;
   const value = sign === '-' ? -BigInt(digits) : BigInt(digits);
   return (value >= rule.from && value <= rule.to) || value === rule.also ? String(value) : undefined;

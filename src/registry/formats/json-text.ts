@@ -13,12 +13,12 @@ export class Numeral {
   readonly text: string;
   readonly value: number;
   /** Whether the number has neither a decimal point nor an exponent. */
-  readonly isWhole: boolean;
+  readonly isInteger: boolean;
 
   constructor(text: string) {
     this.text = text === '-0' ? '0' : text;
     this.value = Number(text);
-    this.isWhole = !/[.e]/i.test(text);
+    this.isInteger = !/[.e]/i.test(text);
   }
 }
 
@@ -28,7 +28,7 @@ export function isFields(value: unknown): value is Fields {
 
 /** Whether Java reads it as an `int`. */
 export function isInt(value: unknown): value is Numeral {
-  return value instanceof Numeral && value.isWhole && value.value >= -(2 ** 31) && value.value < 2 ** 31;
+  return value instanceof Numeral && value.isInteger && value.value >= -(2 ** 31) && value.value < 2 ** 31;
 }
 
 /** Returns the limit that the text exceeds, if any. It does not build the values, so it can run before a parser. */

@@ -64,20 +64,20 @@ function interpret(words: readonly string[]): Arguments {
   }
   const seeds = values.seeds ?? (values.minutes === undefined ? '1000' : String(LARGEST_SEED));
   return {
-    seeds: wholeNumber('seeds', seeds, 1, LARGEST_SEED),
-    from: wholeNumber('from', values.from, 0, LARGEST_SEED),
+    seeds: integer('seeds', seeds, 1, LARGEST_SEED),
+    from: integer('from', values.from, 0, LARGEST_SEED),
     minutes: values.minutes === undefined ? Number.POSITIVE_INFINITY : minutesOf(values.minutes),
     nodes: values.nodes === undefined ? null : rangeOf(values.nodes),
-    threads: wholeNumber('threads', values.threads, 1, 64),
+    threads: integer('threads', values.threads, 1, 64),
     json: values.output === 'json',
     help: values.help,
-    replay: values.replay === undefined ? null : wholeNumber('replay', values.replay, 0, LARGEST_SEED),
+    replay: values.replay === undefined ? null : integer('replay', values.replay, 0, LARGEST_SEED),
     only: values.only === undefined ? null : numbersOf(values.only),
-    lines: wholeNumber('lines', values.lines, 0, 10_000_000),
+    lines: integer('lines', values.lines, 0, 10_000_000),
   };
 }
 
-function wholeNumber(name: string, text: string, minimum: number, maximum: number): number {
+function integer(name: string, text: string, minimum: number, maximum: number): number {
   const value = Number(text);
   if (/^\d+$/.test(text) && value >= minimum && value <= maximum) return value;
   throw new RangeError(`--${name} must be an integer from ${minimum} to ${maximum}, but got "${text}".`);

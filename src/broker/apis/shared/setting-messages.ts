@@ -26,7 +26,7 @@ function validationErrorOf(name: string, rule: ValueRule, text: string, release:
   switch (rule.type) {
     case 'int':
     case 'long':
-      return validationErrorOfWholeNumber(rule, text);
+      return validationErrorOfInteger(rule, text);
     case 'double': {
       const value = canonicalText(ANY_DOUBLE, text);
       if (value === undefined) return [text, 'Not a number of type DOUBLE'];
@@ -52,7 +52,7 @@ function validationErrorOf(name: string, rule: ValueRule, text: string, release:
   }
 }
 
-function validationErrorOfWholeNumber(rule: ValueRule & { type: 'int' | 'long' }, text: string): ValidationError {
+function validationErrorOfInteger(rule: ValueRule & { type: 'int' | 'long' }, text: string): ValidationError {
   const to = rule.type === 'int' ? MAX_INT : MAX_LONG;
   const value = canonicalText({ type: rule.type, from: -to - 1n, to }, text);
   if (value === undefined) return [text, `Not a number of type ${rule.type.toUpperCase()}`];

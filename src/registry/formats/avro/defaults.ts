@@ -3,7 +3,7 @@ import { parseJson } from '../../../text/exact-json.js';
 import type { ValidationError } from '../format.js';
 import { isFields, Numeral, type Json } from '../json-text.js';
 import { MAX_DEPTH } from '../limits.js';
-import { isWhole, NOT_FINITE, type AvroType, type Field } from './types.js';
+import { isInteger, NOT_FINITE, type AvroType, type Field } from './types.js';
 
 const isFloating = ({ typeName }: AvroType): boolean => typeName === 'float' || typeName === 'double';
 
@@ -75,7 +75,7 @@ function fitsSimple(type: AvroType, value: Json | undefined, isExact: boolean): 
   const { typeName } = type;
   if (isFloating(type)) return value instanceof Numeral || (!isExact && NOT_FINITE.includes(value));
   if (typeName === 'int' || typeName === 'long')
-    return value instanceof Numeral && (value.isWhole || !isExact) && isWhole(parseJson(value.text), typeName);
+    return value instanceof Numeral && (value.isInteger || !isExact) && isInteger(parseJson(value.text), typeName);
   return typeName === 'null' ? value === null : typeof value === (typeName === 'boolean' ? typeName : 'string');
 }
 
@@ -106,12 +106,12 @@ function convertMembers(type: AvroType, members: ReadonlyMap<string, Json>): Jso
 }
 
 function convertNumber({ typeName }: AvroType, number: Numeral): Numeral | undefined {
-  if (typeName === 'int' || typeName === 'long') return number.isWhole ? number : undefined;
+  if (typeName === 'int' || typeName === 'long') return number.isInteger ? number : undefined;
   if (typeName !== 'float' && typeName !== 'double') return undefined;
   const float = Math.fround(number.value);
   const shortest = [2, 3, 4, 5, 6, 7, 8, 9]
     .map((digits) => Number(float.toPrecision(digits)))
     .find((each) => Math.fround(each) === float);
   const value = typeName === 'float' && Number.isFinite(float) ? (shortest ?? float) : number.value;
-  return value === number.value && !number.isWhole ? number : new Numeral(value.toExponential());
+  return value === number.value && !number.isInteger ? number : new Numeral(value.toExponential());
 }

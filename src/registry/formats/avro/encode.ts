@@ -6,7 +6,7 @@ import { UnfitData } from '../format.js';
 import { printJson } from '../json-text.js';
 import { MAX_DECODED_VALUES, MAX_DEPTH } from '../limits.js';
 import { decimalBytes, scaleOf } from './decimals.js';
-import { isWhole, nameOf, NOT_FINITE, type AvroType, type RecordType, type UnionType } from './types.js';
+import { isInteger, nameOf, NOT_FINITE, type AvroType, type RecordType, type UnionType } from './types.js';
 
 interface Scope {
   readonly path: string;
@@ -97,7 +97,7 @@ function simpleBytes(type: AvroType, value: unknown, context: Scope): Uint8Array
       return typeof value === 'boolean' ? Uint8Array.of(Number(value)) : null;
     case 'int':
     case 'long':
-      return isWhole(value, type.typeName) ? longBytes(value) : null;
+      return isInteger(value, type.typeName) ? longBytes(value) : null;
     case 'float':
     case 'double':
       return floatBytes(value, type.typeName);

@@ -17,7 +17,7 @@ type Form = 'stored' | 'normalized' | 'key' | 'loose key' | 'bare key';
 const LOGICAL_TYPES =
   /^((date|time-millis) int|(time-micros|(local-)?timestamp-(millis|micros|nanos)) long|big-decimal bytes|uuid (string|fixed16)|duration fixed12)$/;
 
-const spellAsJava = (number: Numeral): string => (number.isWhole ? number.text : spellDouble(number.value));
+const spellAsJava = (number: Numeral): string => (number.isInteger ? number.text : spellDouble(number.value));
 /** `1.0` and `1` become the same. */
 const spellByValue = ({ text, value }: Numeral): string =>
   Number.isFinite(value) ? writeJson(parseJson(text)) : `"${value}"`;

@@ -58,7 +58,7 @@ export function nameOf(type: AvroType): string {
 /** JSON has these numbers only as strings. */
 export const NOT_FINITE: readonly unknown[] = ['NaN', 'Infinity', '-Infinity'];
 
-export function isWhole(value: unknown, kind: 'int' | 'long'): value is number | bigint {
+export function isInteger(value: unknown, kind: 'int' | 'long'): value is number | bigint {
   if (typeof value !== 'bigint' && !Number.isInteger(value)) return false;
   const whole = BigInt(value as number | bigint);
   return BigInt.asIntN(kind === 'int' ? 32 : 64, whole) === whole;
