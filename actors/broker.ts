@@ -10,7 +10,7 @@ import { must } from '../src/errors/assert.js';
 import type { Broker } from '../src/broker/broker.js';
 import { ControlledBroker } from '../src/broker/control/controlled-broker.js';
 import {
-  answer,
+  result,
   type BrokerConfig,
   type BrokerControl,
   type BrokerCounts,
@@ -197,8 +197,8 @@ class BrokerActor implements BrokerControl {
     });
   }
 
-  ask(...[question, parameters]: Parameters<BrokerControl['ask']>): unknown {
-    return answer(this.#controlled, question, parameters);
+  ask(...[request, parameters]: Parameters<BrokerControl['ask']>): unknown {
+    return result(this.#controlled, request, parameters);
   }
 
   attachRegistry(port: MessagePort): void {
@@ -248,10 +248,10 @@ class BrokerActor implements BrokerControl {
 
   // ------------------------------------------------------------ other threads
 
-  #awaitStore<Value>(call: Promise<StoreAnswer<Value>>, done: (answer: StoreAnswer<Value>) => void): void {
-    const answered = (answer: StoreAnswer<Value>): void => {
+  #awaitStore<Value>(call: Promise<StoreAnswer<Value>>, done: (response: StoreAnswer<Value>) => void): void {
+    const answered = (response: StoreAnswer<Value>): void => {
       this.#flushSoon();
-      done(answer);
+      done(response);
     };
     const failed = (error: unknown): void => {
       this.#report(error);

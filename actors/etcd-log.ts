@@ -5,7 +5,7 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { AnsweredReads, HostToEngine, StoreToEngine } from '../src/consensus/engine.js';
-import type { EtcdAnswers, EtcdLogConfigMessage, EtcdLogControl, EtcdLogReport } from '../src/etcd/etcd-messages.js';
+import type { EtcdResponses, EtcdLogConfigMessage, EtcdLogControl, EtcdLogReport } from '../src/etcd/etcd-messages.js';
 import { unreachable } from '../src/errors/assert.js';
 import { EtcdClient } from '../src/etcd/etcd-client.js';
 import { EtcdLog } from '../src/etcd/log/etcd-log.js';
@@ -61,7 +61,7 @@ class EtcdLogShell implements EtcdLogControl {
     return { ...this.#log.status(), endpoint: this.#client.endpoint };
   }
 
-  async askEtcd(): Promise<EtcdAnswers> {
+  async askEtcd(): Promise<EtcdResponses> {
     const asFailure = (failure: unknown): KvFailure => failure as KvFailure;
     const [member, alarms] = await Promise.all([
       this.#client.status().catch(asFailure),

@@ -12,7 +12,7 @@ import type {
   Input,
   MembershipChange,
   RaftMessage,
-  ReadAnswer,
+  ReadResponse,
   RefusalReason,
   TimerCommand,
   TimerName,
@@ -363,7 +363,7 @@ class RaftNode implements RaftNodeControl {
     else this.#deadlines.start(command.timer, delayMs);
   }
 
-  #answerReads(answers: readonly ReadAnswer[]): void {
+  #answerReads(answers: readonly ReadResponse[]): void {
     for (const { id, index } of answers) {
       const { batch, broker } = must(this.#reads.get(id), `read ${id}`);
       this.#reads.delete(id);

@@ -29,7 +29,7 @@ import type { Candidate } from './replication/comparison.js';
 import { FollowerSession } from './replication/follower-session.js';
 import { Following } from './replication/following.js';
 import type { Registrations } from './replication/leadership.js';
-import type { FetchedPartition, PeerEndTransaction, PeerMessage, Question } from './replication/peer-messages.js';
+import type { FetchedPartition, PeerEndTransaction, PeerMessage, CorrelationId } from './replication/peer-messages.js';
 import { Replica } from './replication/replica.js';
 import { ReplicationThrottle } from './replication/replication-throttle.js';
 import { UnprovenLeaders, type IsrChange } from './replication/unproven-leaders.js';
@@ -131,8 +131,8 @@ export class Broker {
   #nextTickAt = 0;
   #producerIds = 0;
   /** For each request to the peers, the brokers that have not responded yet. */
-  readonly #questions = new Map<Question, Set<number>>();
-  #lastQuestion = 0;
+  readonly #pendingRequests = new Map<CorrelationId, Set<number>>();
+  #lastCorrelationId = 0;
   #nextBeatAt = 0;
   #brokerEpoch = 0;
   readonly #registrations: Registrations = {
@@ -324,7 +324,7 @@ export class Broker {
         return;
       }
       case 'reached':
-        this.#questions.get(message.question)?.delete(id);
+        this.#pendingRequests.get(message.correlationId)?.delete(id);
         this.#pollImageWaits();
         return;
       case 'endTransaction':
@@ -345,9 +345,9 @@ export class Broker {
     }
   }
 
-  newQuestion(): Question {
-    this.#lastQuestion += 1;
-    return `${this.options.incarnationId} ${this.#lastQuestion}`;
+  nextCorrelationId(): CorrelationId {
+    this.#lastCorrelationId += 1;
+    return `${this.options.incarnationId} ${this.#lastCorrelationId}`;
   }
 
   askLeader(id: number, message: PeerEndTransaction): void {
@@ -356,7 +356,7 @@ export class Broker {
   }
 
   /** `from`: the requesting broker. It retries the partitions that this broker does not lead. */
-  #endTransaction(from: number, { question, partitions, commits, number, writer }: PeerEndTransaction): void {
+  #endTransaction(from: number, { correlationId, partitions, commits, number, writer }: PeerEndTransaction): void {
     for (const named of partitions) {
       const record = this.#image.findTopic(named.topic);
       const replica = record === undefined ? undefined : this.replicaOf(record.info, named.partition);
@@ -368,7 +368,7 @@ export class Broker {
       const deadline = this.shell.now() + MAX_COMMIT_WAIT_MS;
       leadership.whenCommitted(replica.log.endOffset - 1, this.deadlines, deadline, (error) => {
         if (error !== ErrorCode.NONE) return;
-        const ended = { kind: 'ended', question, partitions: [named] } as const;
+        const ended = { kind: 'ended', correlationId, partitions: [named] } as const;
         if (from === this.options.id) this.transactionEnds.onEnded(ended);
         else this.shell.sendToBroker(from, ended);
       });
@@ -469,14 +469,14 @@ export class Broker {
   whenAllKnow(isSo: () => boolean, done: () => void, timeoutMs: number): void {
     const deadline = this.shell.now() + timeoutMs;
     const askOthers = (): void => {
-      const question = this.newQuestion();
+      const correlationId = this.nextCorrelationId();
       const others = this.#image.listBrokers().filter(({ id, status }) => status === 'alive' && this.#peers.has(id));
       const open = new Set(others.map(({ id }) => id));
-      this.#questions.set(question, open);
-      for (const id of open) this.shell.sendToBroker(id, { kind: 'reach', question, index: this.#imageIndex });
+      this.#pendingRequests.set(correlationId, open);
+      for (const id of open) this.shell.sendToBroker(id, { kind: 'reach', correlationId, index: this.#imageIndex });
       const isAnswered = (): boolean => [...open].every((id) => this.#image.brokers.get(id)?.status !== 'alive');
       const finish = (): void => {
-        this.#questions.delete(question);
+        this.#pendingRequests.delete(correlationId);
         done();
       };
       this.awaitImage(isAnswered, finish, deadline - this.shell.now());
@@ -500,15 +500,15 @@ export class Broker {
     }
     for (const [id, { session }] of this.#peers) {
       if (isTick) session.sendHighWatermarks();
-      const answer = session.takeAnswer(now);
-      if (answer !== null) this.shell.sendToBroker(id, answer);
+      const response = session.nextFetchResponse(now);
+      if (response !== null) this.shell.sendToBroker(id, response);
     }
     // Write checkpoints before fetching, since a leader relies on the offsets that a fetch reports.
     this.logs.writeCheckpoints();
     for (const [id, { following }] of this.#peers) {
       // A leader admits a follower to the ISR only if the request names the follower's registration.
-      const question = this.#brokerEpoch === 0 ? null : following.takeQuestion(this.#brokerEpoch);
-      if (question !== null) this.shell.sendToBroker(id, question);
+      const request = this.#brokerEpoch === 0 ? null : following.nextFetchRequest(this.#brokerEpoch);
+      if (request !== null) this.shell.sendToBroker(id, request);
     }
     return Math.min(this.deadlines.earliest, this.#nextTickAt, this.cleaner.work(now));
   }
@@ -672,8 +672,8 @@ export class Broker {
     this.shell.callStore(
       'alterIsr',
       [{ ...sender, topic, partition, leaderEpoch, partitionEpoch, ...change }],
-      (answer) => {
-        if ('error' in answer) failed(answer.error.code);
+      (response) => {
+        if ('error' in response) failed(response.error.code);
       },
     );
   }

@@ -28,12 +28,12 @@ export function abortHanging(broker: Host, newLeaders: Set<Replica>): void {
   });
   for (const replica of newLeaders) if (replica.isWhole) newLeaders.delete(replica);
   if (open.length === 0) return;
-  broker.shell.callStore('query', [{ type: 'list_transactions' }], (answer) => {
-    if ('error' in answer) {
+  broker.shell.callStore('query', [{ type: 'list_transactions' }], (response) => {
+    if ('error' in response) {
       for (const { replica } of open) newLeaders.add(replica);
       return;
     }
-    const running = new Set((answer.value.value as DescribedTransaction[]).flatMap(runningPartitions));
+    const running = new Set((response.value.value as DescribedTransaction[]).flatMap(runningPartitions));
     for (const { replica, leadership, start, writer } of open) {
       const { state, log } = replica;
       if (replica.leadership !== leadership || log.transactions.startOf(writer.producerId) !== start) continue;

@@ -146,8 +146,8 @@ export class OffsetsTopic {
   #ask(done: () => void): void {
     const written = this.#written;
     const query = { type: 'offsets_topic_news', ...(written && { afterIndex: written.index }) };
-    this.#broker.shell.callStore('query', [query], (answer) => {
-      const changes = 'error' in answer ? null : (answer.value.value as OffsetsTopicChanges);
+    this.#broker.shell.callStore('query', [query], (response) => {
+      const changes = 'error' in response ? null : (response.value.value as OffsetsTopicChanges);
       if (changes === null || !this.#leads) done();
       else if (written === this.#written && isSame(written?.state ?? changes, changes)) this.#take(changes, done);
       else {
@@ -177,9 +177,9 @@ export class OffsetsTopic {
     };
     if (written !== null && counts.every((count) => count === 0)) write(changes);
     else {
-      this.#broker.shell.callStore('propose', [{ type: 'reserve_records', data: { counts } }], (answer) => {
-        if ('error' in answer) done();
-        else write(answer.value.value as OffsetsTopicState);
+      this.#broker.shell.callStore('propose', [{ type: 'reserve_records', data: { counts } }], (response) => {
+        if ('error' in response) done();
+        else write(response.value.value as OffsetsTopicState);
       });
     }
   }

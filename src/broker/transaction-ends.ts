@@ -9,7 +9,7 @@ import type { DescribedTransaction } from '../metadata/transactions/queries.js';
 import type { TransactionPartition } from '../metadata/transactions/transaction.js';
 import type { ViewImage } from '../metadata/watching/view-image.js';
 import type { Deadlines } from './deadlines.js';
-import type { PeerEnded, PeerEndTransaction, Question } from './replication/peer-messages.js';
+import type { PeerEnded, PeerEndTransaction, CorrelationId } from './replication/peer-messages.js';
 import type { CallStore } from '../store/broker-calls.js';
 import { agedSince } from '../metadata/ages.js';
 
@@ -25,14 +25,14 @@ export interface TransactionEndsHost {
   readonly deadlines: Deadlines;
   readonly image: ViewImage;
   readonly shell: { now(): number; unixMs(): number; readonly callStore: CallStore };
-  newQuestion(): Question;
+  nextCorrelationId(): CorrelationId;
   /** `id`: may be this broker itself. */
   askLeader(id: number, message: PeerEndTransaction): void;
 }
 
 interface Ending {
   readonly transactionalId: string;
-  readonly question: Question;
+  readonly correlationId: CorrelationId;
   readonly number: number;
   /** After a reset of the cluster, another producer uses the same transactional id and numbers. */
   readonly producerId: number;
@@ -74,7 +74,7 @@ export class TransactionEnds {
     const waiting = [...(known?.done.splice(0) ?? []), done];
     const next = {
       transactionalId,
-      question: this.#host.newQuestion(),
+      correlationId: this.#host.nextCorrelationId(),
       number,
       producerId,
       open,
@@ -85,9 +85,9 @@ export class TransactionEnds {
     this.#ask(next, ending);
   }
 
-  onEnded({ question, partitions }: PeerEnded): void {
+  onEnded({ correlationId, partitions }: PeerEnded): void {
     for (const ending of this.#endings.values()) {
-      if (ending.question !== question) continue;
+      if (ending.correlationId !== correlationId) continue;
       for (const { topic, partition } of partitions) ending.open.delete(partitionId(topic, partition));
       this.#completeIfDone(ending);
     }
@@ -123,9 +123,9 @@ export class TransactionEnds {
 
   /** Takes over the transactions that another broker may have left unfinished. */
   resumeAll(): void {
-    this.#host.shell.callStore('query', [{ type: 'list_transactions' }], (answer) => {
-      if (!('error' in answer)) {
-        for (const transaction of answer.value.value as DescribedTransaction[]) this.#take(transaction);
+    this.#host.shell.callStore('query', [{ type: 'list_transactions' }], (response) => {
+      if (!('error' in response)) {
+        for (const transaction of response.value.value as DescribedTransaction[]) this.#take(transaction);
         return;
       }
       this.#host.deadlines.add(this.#host.shell.now() + ASK_STORE_AGAIN_MS, () => this.resumeAll());
@@ -143,16 +143,16 @@ export class TransactionEnds {
     if (leftMs > 0) this.watch(transactionalId, leftMs);
     else {
       const abort = { type: 'abort_late_transaction', data: { transactionalId, number } };
-      this.#host.shell.callStore('propose', [abort], (answer) => {
-        this.watch(transactionalId, 'error' in answer ? ASK_STORE_AGAIN_MS : 0);
+      this.#host.shell.callStore('propose', [abort], (response) => {
+        this.watch(transactionalId, 'error' in response ? ASK_STORE_AGAIN_MS : 0);
       });
     }
   }
 
   /** `done` is called with null if the metadata store did not respond. */
   #read(transactionalId: string, done: (found: Found | null) => void): void {
-    this.#host.shell.callStore('query', [{ type: 'get_transaction', transactionalId }], (answer) => {
-      done('error' in answer ? null : { transaction: answer.value.value as Found['transaction'] });
+    this.#host.shell.callStore('query', [{ type: 'get_transaction', transactionalId }], (response) => {
+      done('error' in response ? null : { transaction: response.value.value as Found['transaction'] });
     });
   }
 
@@ -165,9 +165,9 @@ export class TransactionEnds {
       byLeader.get(leader)?.push(named);
     }
     byLeader.delete(0);
-    const { question } = ending;
+    const { correlationId } = ending;
     for (const [leader, partitions] of byLeader) {
-      this.#host.askLeader(leader, { kind: 'endTransaction', question, partitions, commits, number, writer });
+      this.#host.askLeader(leader, { kind: 'endTransaction', correlationId, partitions, commits, number, writer });
     }
     this.#completeIfDone(ending);
     if (ending.open.size > 0) this.#askLater(ending);
@@ -201,9 +201,9 @@ export class TransactionEnds {
     if (open.size > 0 || ending.isCompleting) return;
     ending.isCompleting = true;
     const complete = { type: 'complete_transaction', data: { transactionalId, number } };
-    this.#host.shell.callStore('propose', [complete], (answer) => {
+    this.#host.shell.callStore('propose', [complete], (response) => {
       ending.isCompleting = false;
-      if ('error' in answer) this.#askLater(ending);
+      if ('error' in response) this.#askLater(ending);
       else this.#finished(ending);
     });
   }

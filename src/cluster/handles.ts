@@ -66,16 +66,16 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
       const { lastLogIndex } = await endsBy(raft.call('status', [], remainingMs(deadline)), deadline);
       const defaultFrom = Math.max(1, lastLogIndex - limit + 1);
       const from = integer(wantedFrom, 'from', defaultFrom, [1, Number.MAX_SAFE_INTEGER]);
-      const answer = raft.call('entries', [from, from + limit - 1], remainingMs(deadline));
-      const { commitIndex, entries } = await endsBy(answer, deadline);
+      const response = raft.call('entries', [from, from + limit - 1], remainingMs(deadline));
+      const { commitIndex, entries } = await endsBy(response, deadline);
       return entries.map(({ index, term, payload }) => describeEntry({ index, term }, payload, commitIndex));
     },
     async dump(given) {
       const deadline = wait(given, `a dump of node ${node.id}`, ['state']);
       const withState = readFlag(given, 'state', true);
       if (node.paused) throw new ClusterError('Timeout', `Node ${node.id} is paused.`);
-      const answer = node.running().store.call('dump', [withState], remainingMs(deadline));
-      const { appliedIndex, stateHash, state } = await endsBy(answer, deadline);
+      const response = node.running().store.call('dump', [withState], remainingMs(deadline));
+      const { appliedIndex, stateHash, state } = await endsBy(response, deadline);
       return { appliedIndex, stateHash, state };
     },
   };

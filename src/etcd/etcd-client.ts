@@ -16,7 +16,7 @@ import {
   encodeWatch,
   etcdPaths,
   type MemberStatus,
-  type WatchAnswer,
+  type WatchResponse,
 } from './etcd-protocol.js';
 import type { KeyChange, KvFailure, Txn, TxnResult } from './log/kv.js';
 import { watchedKeys } from './log/layout.js';
@@ -61,7 +61,7 @@ export class EtcdClient {
   /** Rejects with a `KvFailure`, like all requests here. */
   txn(txn: Txn): Promise<TxnResult> {
     const { prefix } = this.#access;
-    return this.#call(etcdPaths.txn, encodeTxn(txn, prefix), (answer) => decodeTxn(answer, prefix));
+    return this.#call(etcdPaths.txn, encodeTxn(txn, prefix), (response) => decodeTxn(response, prefix));
   }
 
   /** Watches all keys from `fromRevision` on. Replaces the previous watch. */
@@ -81,14 +81,14 @@ export class EtcdClient {
       fail(toFailure(error));
     };
     const take = (message: Buffer): void => {
-      let answer: WatchAnswer;
+      let response: WatchResponse;
       try {
-        answer = decodeWatch(message, prefix);
+        response = decodeWatch(message, prefix);
       } catch (error) {
         lose(error);
         return;
       }
-      const { cancelReason, isCompacted, changes } = answer;
+      const { cancelReason, isCompacted, changes } = response;
       if (cancelReason !== null) {
         fail({ kind: isCompacted ? 'compacted' : 'unavailable', message: `watch: ${cancelReason}` });
       } else if (changes.length > 0) listener.changed(changes);
@@ -132,7 +132,7 @@ export class EtcdClient {
     return new GrpcConnection(this.endpoint, this.#tls);
   }
 
-  async #call<Answer>(path: string, request: Uint8Array, decode: (answer: Buffer) => Answer): Promise<Answer> {
+  async #call<Answer>(path: string, request: Uint8Array, decode: (response: Buffer) => Answer): Promise<Answer> {
     const connection = this.#connection;
     try {
       return decode(await this.#ask(connection, path, request));

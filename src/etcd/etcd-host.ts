@@ -120,12 +120,12 @@ export class EtcdHost {
   async report(): Promise<EtcdReport> {
     this.checkRuns();
     const { endpoints, prefix } = this.#options.access;
-    const [log, appliedIndex, answers] = await Promise.all([
+    const [log, appliedIndex, responses] = await Promise.all([
       this.#log.call('status', [], CALL_TIMEOUT_MS),
       this.#store.call('appliedIndex', [], CALL_TIMEOUT_MS),
       this.#log.call('askEtcd', [], CALL_TIMEOUT_MS),
     ]);
-    return { endpoints, prefix, ...log, appliedIndex, answers };
+    return { endpoints, prefix, ...log, appliedIndex, answers: responses };
   }
 
   /** Resolves with null if the store's thread does not respond. */

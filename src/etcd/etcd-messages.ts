@@ -22,7 +22,7 @@ export interface EtcdLogReport extends EtcdLogStatus {
  * What etcd reports about itself. Each value is requested separately, since a user may have access to only some of
  * them.
  */
-export interface EtcdAnswers {
+export interface EtcdResponses {
   readonly member: MemberStatus | KvFailure;
   /** The alarms of all members. */
   readonly alarms: readonly string[] | KvFailure;
@@ -31,7 +31,7 @@ export interface EtcdAnswers {
 }
 
 export interface EtcdLogControl extends EngineControl<EtcdLogReport> {
-  askEtcd(): Promise<EtcdAnswers>;
+  askEtcd(): Promise<EtcdResponses>;
   /** Lets another process become the controller at once. */
   resign(): Promise<void>;
 }

@@ -19,7 +19,7 @@ const COMPARE_VALUE = 3;
 const EVENT_DELETE = 1;
 const ALARMS = ['NONE', 'NOSPACE', 'CORRUPT'];
 
-export interface WatchAnswer {
+export interface WatchResponse {
   /** Why the watch has ended. Null if it continues. */
   readonly cancelReason: string | null;
   /** The requested start is older than the history that etcd keeps. */
@@ -54,11 +54,11 @@ function encodeOperation(operation: KvOperation, prefix: string): Buffer {
 }
 
 export function decodeTxn(bytes: Buffer, prefix: string): TxnResult {
-  const answer = new Message(bytes);
-  const ranges = answer.messages(3).filter((each) => each.has(1));
+  const response = new Message(bytes);
+  const ranges = response.messages(3).filter((each) => each.has(1));
   return {
-    succeeded: answer.number(2) === 1,
-    revision: answer.message(1).number(3),
+    succeeded: response.number(2) === 1,
+    revision: response.message(1).number(3),
     found: ranges.map((range) =>
       range
         .message(1)
@@ -76,12 +76,12 @@ export function encodeWatch(range: { from: string; to: string }, fromRevision: n
   return encodeMessage([1, encodeMessage([1, prefix + range.from], [2, prefix + range.to], [3, fromRevision])]);
 }
 
-export function decodeWatch(bytes: Buffer, prefix: string): WatchAnswer {
-  const answer = new Message(bytes);
+export function decodeWatch(bytes: Buffer, prefix: string): WatchResponse {
+  const response = new Message(bytes);
   return {
-    cancelReason: answer.number(4) === 1 ? answer.text(6) : null,
-    isCompacted: answer.number(5) > 0,
-    changes: answer.messages(11).map((event) => {
+    cancelReason: response.number(4) === 1 ? response.text(6) : null,
+    isCompacted: response.number(5) > 0,
+    changes: response.messages(11).map((event) => {
       const { key, value } = decodeKeyValue(event.message(2), prefix);
       return { key, value: event.number(1) === EVENT_DELETE ? null : value };
     }),
@@ -94,8 +94,8 @@ export function encodeCompaction(revision: number): Buffer {
 }
 
 export function decodeStatus(bytes: Buffer): MemberStatus {
-  const answer = new Message(bytes);
-  return { version: answer.text(2), databaseBytes: answer.number(3) };
+  const response = new Message(bytes);
+  return { version: response.text(2), databaseBytes: response.number(3) };
 }
 
 /** Each alarm once, whichever member raised it. An empty request asks for all of them. */

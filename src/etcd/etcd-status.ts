@@ -1,6 +1,6 @@
 /** The status of a store in etcd, and the judgement whether it is healthy. Pure. */
 import type { HealthProblem, MetadataHealth } from '../metadata/queries/health.js';
-import type { EtcdAnswers, EtcdLogReport } from './etcd-messages.js';
+import type { EtcdResponses, EtcdLogReport } from './etcd-messages.js';
 
 /**
  * The reasons why a store in etcd is not healthy. `noEngine`: etcd does not respond, or refuses writes. `notJoined`:
@@ -54,7 +54,7 @@ export interface EtcdStatus extends StoreFacts {
 }
 
 export interface EtcdReport extends StoreFacts {
-  readonly answers: EtcdAnswers;
+  readonly answers: EtcdResponses;
 }
 
 export function judgeStore({ answers, ...facts }: EtcdReport, metadata: MetadataHealth | null): EtcdStatus {
@@ -71,7 +71,7 @@ export function judgeStore({ answers, ...facts }: EtcdReport, metadata: Metadata
   };
 }
 
-function healthIn({ member, alarms }: EtcdAnswers, endpoint: string): EtcdStatus['etcd'] {
+function healthIn({ member, alarms }: EtcdResponses, endpoint: string): EtcdStatus['etcd'] {
   if ('kind' in member) return { unknown: member.message };
   return 'kind' in alarms ? { unknown: alarms.message } : { endpoint, ...member, alarms };
 }
@@ -97,11 +97,11 @@ const REFUSED = {
   status: "see etcd's version and size",
 };
 
-function refusalsIn({ member, alarms, compaction }: EtcdAnswers): EtcdRefusal[] {
-  const answers = { compaction, alarms, status: member };
+function refusalsIn({ member, alarms, compaction }: EtcdResponses): EtcdRefusal[] {
+  const responses = { compaction, alarms, status: member };
   return (['compaction', 'alarms', 'status'] as const).flatMap((request) => {
-    const answer = answers[request];
-    const isRefused = answer !== null && 'kind' in answer && answer.kind === 'refused';
+    const response = responses[request];
+    const isRefused = response !== null && 'kind' in response && response.kind === 'refused';
     return isRefused ? [{ request, detail: `this user of etcd may not ${REFUSED[request]}` }] : [];
   });
 }

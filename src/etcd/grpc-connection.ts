@@ -73,14 +73,14 @@ export class GrpcConnection {
   /** Rejects with a `GrpcError`. */
   call(path: string, request: Uint8Array, timeoutMs: number, metadata: GrpcMetadata = {}): Promise<Buffer> {
     return new Promise((resolve, reject) => {
-      let answer: Buffer | null = null;
+      let response: Buffer | null = null;
       const message = (received: Buffer): void => {
-        answer = received;
+        response = received;
       };
       const ended = (error: GrpcError | null): void => {
         clearTimeout(timer);
-        if (answer === null || error !== null) reject(error ?? unavailable('the response was empty'));
-        else resolve(answer);
+        if (response === null || error !== null) reject(error ?? unavailable('the response was empty'));
+        else resolve(response);
       };
       const stream = this.#open(path, metadata, { message, ended });
       stream?.end(framed(request));

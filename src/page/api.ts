@@ -69,8 +69,11 @@ function withBody(method: string, body: object): RequestInit {
 
 /** Rejects with an `ApiFailure` if the request is refused, and with the browser's error if there is no response. */
 export async function ask(path: string, init: RequestInit): Promise<Response> {
-  const answer = await fetch(path, { ...init, cache: 'no-store' });
-  if (answer.ok) return answer;
-  const reported = (await answer.json().catch(() => null)) as { error?: { code?: string; message?: string } } | null;
-  throw new ApiFailure(reported?.error?.code ?? `HTTP ${answer.status}`, reported?.error?.message ?? answer.statusText);
+  const response = await fetch(path, { ...init, cache: 'no-store' });
+  if (response.ok) return response;
+  const reported = (await response.json().catch(() => null)) as { error?: { code?: string; message?: string } } | null;
+  throw new ApiFailure(
+    reported?.error?.code ?? `HTTP ${response.status}`,
+    reported?.error?.message ?? response.statusText,
+  );
 }

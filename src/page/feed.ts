@@ -64,8 +64,8 @@ export class Feed {
     });
     try {
       silence.broken();
-      const answer = await ask(PATH, { headers: authorization(), signal });
-      const reader = answer.body?.pipeThrough(new TextDecoderStream()).getReader();
+      const response = await ask(PATH, { headers: authorization(), signal });
+      const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
       const take = createEventReader();
       for (;;) {
         const value = (await reader?.read())?.value;

@@ -22,14 +22,14 @@ export interface ServiceRequest {
   readonly callbacks?: Readonly<Record<string, unknown>>;
 }
 
-export interface ServiceAnswer {
+export interface ServiceResponse {
   readonly status: number;
   readonly text: string;
   readonly isJson: boolean;
 }
 
 /** `signal` tells the route that its caller has gone away. */
-export type SendToService = (request: ServiceRequest, signal: AbortSignal) => Promise<ServiceAnswer>;
+export type SendToService = (request: ServiceRequest, signal: AbortSignal) => Promise<ServiceResponse>;
 
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
@@ -58,7 +58,7 @@ function respond(
   limits: ServiceLimits,
   request: ServiceRequest,
   signal: AbortSignal,
-): ServiceAnswer | Promise<ServiceAnswer> {
+): ServiceResponse | Promise<ServiceResponse> {
   const url = new URL(`http://localhost${request.path}`);
   const { pathname: path, searchParams: query } = url;
   const segments = path.split('/');
@@ -69,7 +69,7 @@ function respond(
   const body = { ...(bytes.length > 0 && parseBody(path, bytes)), ...request.callbacks };
   checkFields(route, body);
   const values = Object.fromEntries(query);
-  return route.handle<ServiceAnswer>({
+  return route.handle<ServiceResponse>({
     req: {
       url: url.href,
       param: (name) => decodeURIComponent(segments[route.path.split('/').indexOf(`:${name}`)] ?? ''),
@@ -98,6 +98,6 @@ function findRoute(routes: readonly Route[], method: string, segments: readonly 
   return route;
 }
 
-function json(value: object, status = 200): ServiceAnswer {
+function json(value: object, status = 200): ServiceResponse {
   return { status, text: JSON.stringify(value), isJson: true };
 }

@@ -138,8 +138,8 @@ export class EventStreams {
   /** Null if no node responds. */
   async #currentIndex(): Promise<number | null> {
     const options = { consistency: 'local', timeoutMs: 1_000 } as const;
-    const answer = await this.#served.store.query({ type: 'health' }, options).catch(() => null);
-    return answer?.index ?? null;
+    const response = await this.#served.store.query({ type: 'health' }, options).catch(() => null);
+    return response?.index ?? null;
   }
 
   #textOf(change: WatchedChange): string {

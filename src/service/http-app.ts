@@ -8,7 +8,7 @@ import { errorBody, errorResponse, invalid, noRoute } from './error-response.js'
 import { EventStreams } from './event-streams.js';
 import { addGuards } from './guards.js';
 import { readBody } from './http-body.js';
-import { LongAnswers } from './long-answers.js';
+import { LongResponses } from './long-responses.js';
 import { checkFields, checkQuery } from './parameters.js';
 import type { Parts } from './parts.js';
 import { DashboardBuilder } from './dashboard-builder.js';
@@ -33,7 +33,7 @@ export function createHttpApp(parts: Parts, routes: readonly Route[]): HttpApp {
     methodNotAllowed({ app, onMethodNotAllowed: (context, methods) => errorResponse(context, noRoute(methods)) }),
   );
   addParameters(app, parts);
-  addTable(app, routes, new LongAnswers(limits));
+  addTable(app, routes, new LongResponses(limits));
   addStreamRoutes(app, parts, streams);
   const answer = getRequestListener((request, bindings) => app.fetch(request, bindings), {
     // The service must not replace global types of the whole process.
@@ -62,7 +62,7 @@ function addParameters(app: App, { limits }: Parts): void {
   });
 }
 
-function addTable(app: App, routes: readonly Route[], longAnswers: LongAnswers): void {
+function addTable(app: App, routes: readonly Route[], longResponses: LongResponses): void {
   for (const { method, path, handle } of routes) {
     app.on(method, path as '/:name', (context) =>
       handle<Response>({
@@ -71,7 +71,7 @@ function addTable(app: App, routes: readonly Route[], longAnswers: LongAnswers):
         signal: () => context.req.raw.signal,
         header: (name, value) => context.header(name, value),
         json: (value, status) => context.json(value, status),
-        longJson: (read) => longAnswers.send(context, read),
+        longJson: (read) => longResponses.send(context, read),
         text: (text, status, headers) => context.text(text, status, headers),
         noContent: () => context.body(null, 204),
       }),

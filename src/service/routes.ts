@@ -82,8 +82,8 @@ function addStatusRoutes(app: RouteTable, { served, store, options, startedAtMs 
     ]);
     const { brokers } = metrics;
     const faults = faultsInForce(served, status, metrics);
-    const answer = { version, upMs, readOnly, status, brokers, groups: groups.map(summaryOf) };
-    return context.json(faults.length === 0 ? answer : { ...answer, faults });
+    const response = { version, upMs, readOnly, status, brokers, groups: groups.map(summaryOf) };
+    return context.json(faults.length === 0 ? response : { ...response, faults });
   });
   app.get('/v1/openapi.json', async (context) => {
     const { openApiDocument } = await import('./api/openapi.js');

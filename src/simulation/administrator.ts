@@ -4,7 +4,7 @@
  */
 import { drawChance, drawInteger } from '../random/random.js';
 import { includesMember, sameMember } from '../consensus/raft/configuration.js';
-import type { Configuration, Member, MembershipChange, RequestAnswer } from '../consensus/raft/messages.js';
+import type { Configuration, Member, MembershipChange, RequestResponse } from '../consensus/raft/messages.js';
 import { noteAction, repeat, type Action } from './actions.js';
 import { demand } from './checks/violation.js';
 import { countFault } from './faults.js';
@@ -85,7 +85,7 @@ export function noteRequestAnswer(
   world: World,
   administrator: Administrator,
   node: SimulatedNode,
-  answer: RequestAnswer,
+  answer: RequestResponse,
 ): void {
   const request = administrator.open.get(answer.id);
   demand(

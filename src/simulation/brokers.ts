@@ -11,7 +11,7 @@ import { isFenced } from '../metadata/broker-states.js';
 import { findBroker, listBrokers } from '../metadata/image.js';
 import type { BrokerHeartbeat, HeartbeatAnswer } from '../metadata/model.js';
 import type { FenceBroker } from '../metadata/operations.js';
-import type { ReadAnswer } from '../consensus/raft/messages.js';
+import type { ReadResponse } from '../consensus/raft/messages.js';
 import { noteAction, repeat, type Action } from './actions.js';
 import { beginLeadership, checkCommand, noteHeartbeat, type SessionWatch } from './checks/session-checks.js';
 import { demand } from './checks/violation.js';
@@ -142,7 +142,7 @@ export function areAllFenced(world: World): boolean {
 }
 
 /** Returns false if the read does not belong to a broker. */
-export function noteBeatConfirmed(world: World, brokers: Brokers, node: SimulatedNode, answer: ReadAnswer): boolean {
+export function noteBeatConfirmed(world: World, brokers: Brokers, node: SimulatedNode, answer: ReadResponse): boolean {
   const sent = brokers.sent.get(answer.id);
   if (sent === undefined) return false;
   if (answer.index === null) brokers.sent.delete(answer.id);

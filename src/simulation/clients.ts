@@ -5,7 +5,7 @@
 import { must } from '../errors/assert.js';
 import { drawChance, drawInteger, type Random } from '../random/random.js';
 import { packPayloads } from '../consensus/raft/entries.js';
-import type { ReadAnswer } from '../consensus/raft/messages.js';
+import type { ReadResponse } from '../consensus/raft/messages.js';
 import { sealOpening } from '../consensus/state-machine/envelope.js';
 import { noteAction, repeat, type Action } from './actions.js';
 import { demand } from './checks/violation.js';
@@ -200,7 +200,7 @@ export function noteApplied(clients: Clients, node: SimulatedNode, proposal: num
   clients.acknowledged.add(proposal);
 }
 
-export function noteReadAnswer(world: World, clients: Clients, node: SimulatedNode, answer: ReadAnswer): void {
+export function noteReadAnswer(world: World, clients: Clients, node: SimulatedNode, answer: ReadResponse): void {
   const asked = clients.reading.get(answer.id);
   demand(
     asked?.position === node.position && asked.instanceId === node.instanceId,

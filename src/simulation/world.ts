@@ -1,7 +1,7 @@
 /** The complete state of one simulation, and the trace of its events. */
 import type { Random } from '../random/random.js';
 import type { StoreToHost } from '../ports/messages.js';
-import type { ReadAnswer, RequestAnswer } from '../consensus/raft/messages.js';
+import type { ReadResponse, RequestResponse } from '../consensus/raft/messages.js';
 import { digestText, extendDigest } from './digest.js';
 import type { EventQueue } from './event-queue.js';
 import type { FaultCounts } from './faults.js';
@@ -20,8 +20,8 @@ export interface ProposedCommand {
 /** The users of the nodes, who receive their responses. */
 export interface Client {
   applied(node: SimulatedNode, proposal: number, index: number): void;
-  readAnswered(node: SimulatedNode, answer: ReadAnswer): void;
-  requestAnswered(node: SimulatedNode, answer: RequestAnswer): void;
+  readAnswered(node: SimulatedNode, answer: ReadResponse): void;
+  requestAnswered(node: SimulatedNode, answer: RequestResponse): void;
   /** Called by the read queue of a node's store. */
   controllerAnswered(node: SimulatedNode, message: StoreToHost): void;
   /** Called when a node's controller has started or stopped leading. */

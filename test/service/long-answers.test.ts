@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { jsonPieces, LongAnswers } from '../../src/service/long-answers.js';
+import { jsonPieces, LongResponses } from '../../src/service/long-responses.js';
 import type { Context } from '../../src/service/web.js';
 import { eventually, withDeadline } from '../support/deadline.js';
 
@@ -26,7 +26,7 @@ test('the text equals that of JSON.stringify, in pieces', () => {
 });
 
 test('a client that reads nothing is disconnected, and the number of open answers is limited', async () => {
-  const answers = new LongAnswers({ longAnswers: 2, drainMs: 100 });
+  const answers = new LongResponses({ longAnswers: 2, drainMs: 100 });
   let held = 0;
   const read = (): Promise<object> => {
     held += 1;
@@ -48,7 +48,7 @@ test('a client that reads nothing is disconnected, and the number of open answer
 });
 
 test('a failed read makes room for others', async () => {
-  const answers = new LongAnswers({ longAnswers: 1, drainMs: 100 });
+  const answers = new LongResponses({ longAnswers: 1, drainMs: 100 });
   const failed = answers.send(client().context, () => Promise.reject(new Error('no leader')));
   const { context, socket } = client();
   const next = answers.send(context, () => Promise.resolve({}));

@@ -184,8 +184,8 @@ function alter(
   const refusal = refuseGroup(context, data.groupId);
   if (refusal !== undefined) done(refusal);
   else {
-    context.broker.shell.callStore('propose', [{ type: 'alter_share_offsets', data }], (answer) =>
-      done('error' in answer ? groupErrorOf(answer.error, 'commitOffsets') : ErrorCode.NONE),
+    context.broker.shell.callStore('propose', [{ type: 'alter_share_offsets', data }], (response) =>
+      done('error' in response ? groupErrorOf(response.error, 'commitOffsets') : ErrorCode.NONE),
     );
   }
 }

@@ -49,17 +49,17 @@ function send(exchange: Heartbeat): void {
   const { broker, request, respond } = exchange;
   const beat = (callback: Callback<StreamsHeartbeatAnswer>): void =>
     callWithClaims(exchange, 'streamsHeartbeat', [heartbeatOf(exchange)], callback);
-  callAsMember(broker, { ...request, groupInstanceId: request.instanceId }, beat, (errorCode, answer, error) => {
-    if (answer === null) respond({ errorCode, errorMessage: error?.message ?? null });
-    else if (answer.missingTopics.length === 0) respond(responseOf(exchange, answer));
+  callAsMember(broker, { ...request, groupInstanceId: request.instanceId }, beat, (errorCode, response, error) => {
+    if (response === null) respond({ errorCode, errorMessage: error?.message ?? null });
+    else if (response.missingTopics.length === 0) respond(responseOf(exchange, response));
     else {
-      createInternalTopics(exchange, answer.missingTopics, (failure) => {
-        const status = answer.status.map((each) =>
+      createInternalTopics(exchange, response.missingTopics, (failure) => {
+        const status = response.status.map((each) =>
           each.statusCode === Status.MISSING_INTERNAL_TOPICS
             ? { ...each, statusDetail: each.statusDetail + failure }
             : each,
         );
-        respond(responseOf(exchange, { ...answer, status }));
+        respond(responseOf(exchange, { ...response, status }));
       });
     }
   });

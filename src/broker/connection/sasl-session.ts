@@ -10,7 +10,7 @@ import { framed, writeResponse, type Request, type RequestHeader } from '../../k
 import { saslAuthenticate, saslHandshake } from '../../kafka/protocol/schemas/authentication.js';
 import { apiVersions } from '../../kafka/protocol/schemas/cluster.js';
 import { isValidRequest } from '../apis/api-versions.js';
-import { INVALID_TOKEN, beginExchange, type SaslAnswer, type SaslExchange } from '../security/sasl-exchange.js';
+import { INVALID_TOKEN, beginExchange, type SaslResponse, type SaslExchange } from '../security/sasl-exchange.js';
 import { WrongCredentials } from '../security/wrong-credentials.js';
 import type { SaslMechanism, SaslUsers } from '../security/sasl-users.js';
 import { ClientRefused, type Authentication, type HandleFrame } from './connection.js';
@@ -165,15 +165,15 @@ export class SaslSession implements Authentication {
   }
 
   /** `refusal`: the response to wrong credentials. */
-  #take(begun: Begun, received: Uint8Array, refusal: (message: string) => readonly Uint8Array[]): SaslAnswer {
+  #take(begun: Begun, received: Uint8Array, refusal: (message: string) => readonly Uint8Array[]): SaslResponse {
     const { mechanism, exchange } = begun;
     if (mechanism !== (this.#login?.mechanism ?? mechanism)) {
       throw new ClientRefused('the client authenticates again with another mechanism', []);
     }
     try {
-      const answer = exchange(Buffer.from(received).toString());
-      if (answer.user !== null) this.#complete(begun, answer.user, answer);
-      return answer;
+      const response = exchange(Buffer.from(received).toString());
+      if (response.user !== null) this.#complete(begun, response.user, response);
+      return response;
     } catch (error) {
       if (!(error instanceof WrongCredentials)) throw error;
       throw new ClientRefused(
@@ -189,8 +189,8 @@ export class SaslSession implements Authentication {
     return this.#login?.isAccessKey === true ? this.#login.user : key;
   }
 
-  #complete({ mechanism, header }: Begun, named: string, answer: SaslAnswer): void {
-    const { expiresAt, repeatsNonce = false, isAccessKey = false } = answer;
+  #complete({ mechanism, header }: Begun, named: string, response: SaslResponse): void {
+    const { expiresAt, repeatsNonce = false, isAccessKey = false } = response;
     const user = isAccessKey ? this.#userOfKey(named) : named;
     const describe = (): string =>
       'repeated its part of the nonce in SCRAM, like librdkafka before 2.6.1; Apache Kafka refuses the login';

@@ -26,7 +26,7 @@ export function endsToAsk(partitions: readonly Readonly<PartitionInfo>[]): LogEn
 export function agedTopics(
   topics: readonly Readonly<TopicInfo>[],
   partitions: readonly Readonly<PartitionInfo>[],
-  answers: readonly (number | null)[],
+  responses: readonly (number | null)[],
   runs: (brokerId: number) => boolean,
 ): AgeMessages['topics'] | null {
   const byName = new Map(
@@ -36,12 +36,12 @@ export function agedTopics(
     }),
   );
   for (const [index, info] of partitions.entries()) {
-    const end = answers[2 * index + 1] ?? (runs(info.leader) ? null : -1);
+    const end = responses[2 * index + 1] ?? (runs(info.leader) ? null : -1);
     if (end === null) return null;
     const known = byName.get(info.topic);
     if (known === undefined) continue;
     known.ends[info.partition] = end;
-    known.starts[info.partition] = answers[2 * index] ?? 0;
+    known.starts[info.partition] = responses[2 * index] ?? 0;
     known.leaderEpochs[info.partition] = kafkaEpochOf(info);
   }
   return [...byName.values()].filter(({ ends }) => ends.some((end) => end !== 0));

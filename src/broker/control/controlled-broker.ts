@@ -25,7 +25,7 @@ import type { BrokerOptions, BrokerShell } from '../shell.js';
 import type { ClearedOffsets } from '../shortcuts/cleared-offsets.js';
 import { cleanUp } from './clean-up.js';
 import { CopyRecords, type CopiedMessage } from './copy-records.js';
-import type { BrokerNotice, BrokerQuestions } from './host-messages.js';
+import type { BrokerNotice, BrokerQueries } from './host-messages.js';
 import { logEndsOf, writtenSince, type LogEnds, type Written } from './written-since.js';
 import { takeBrokerSnapshot, type BrokerSnapshot } from './broker-snapshot.js';
 import type { ReadPosition } from '../shortcuts/former-topics.js';
@@ -41,7 +41,7 @@ export interface ControlShell extends Omit<BrokerShell, 'sendReason' | 'onSettin
   readonly drainStore: () => Promise<boolean>;
 }
 
-export class ControlledBroker implements BrokerQuestions {
+export class ControlledBroker implements BrokerQueries {
   readonly broker: Broker;
   readonly connections: Connections;
   readonly limits: ConnectionLimits;
@@ -87,12 +87,12 @@ export class ControlledBroker implements BrokerQuestions {
     this.serving = { broker, guard, faults: this.faults, observers, flushSoon, resets: 0, connections: 0 };
   }
 
-  #counted<Answer extends object>(done: (answer: Answer) => void): (answer: Answer) => void {
+  #counted<Answer extends object>(done: (response: Answer) => void): (response: Answer) => void {
     this.#openCalls += 1;
-    return (answer) => {
+    return (response) => {
       this.#openCalls -= 1;
-      this.#hasFailedCall ||= 'error' in answer;
-      done(answer);
+      this.#hasFailedCall ||= 'error' in response;
+      done(response);
     };
   }
 

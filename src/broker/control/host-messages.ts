@@ -93,7 +93,7 @@ export type BrokerNotice =
   | FaultNotice;
 
 /** The calls that the host can make to any broker, whether it runs in a thread or in the simulator. */
-export interface BrokerQuestions {
+export interface BrokerQueries {
   /**
    * Begins the requests that are held back, so that none takes effect after a reset. Resolves with true once their
    * writes to the metadata are applied, and with false if there is no quorum.
@@ -144,15 +144,15 @@ export interface BrokerQuestions {
   takeRecord(isLast: boolean): readonly ClientRequest[];
 }
 
-export type Question = keyof BrokerQuestions;
-export type Answer<Asked extends Question> = Awaited<ReturnType<BrokerQuestions[Asked]>>;
+export type QueryName = keyof BrokerQueries;
+export type QueryResult<Asked extends QueryName> = Awaited<ReturnType<BrokerQueries[Asked]>>;
 
-export function answer<Asked extends Question>(
-  broker: BrokerQuestions,
-  question: Asked,
-  parameters: Parameters<BrokerQuestions[Asked]>,
-): Answer<Asked> | Promise<Answer<Asked>> {
-  return (broker[question] as (...given: unknown[]) => Answer<Asked>)(...parameters);
+export function result<Asked extends QueryName>(
+  broker: BrokerQueries,
+  query: Asked,
+  parameters: Parameters<BrokerQueries[Asked]>,
+): QueryResult<Asked> | Promise<QueryResult<Asked>> {
+  return (broker[query] as (...given: unknown[]) => QueryResult<Asked>)(...parameters);
 }
 
 /** The calls that the host can make to a broker thread. */
@@ -169,6 +169,6 @@ export interface BrokerControl {
   metrics(): BrokerCounts;
   /** Serves the schema registry's requests on this port, like `exchange`. */
   attachRegistry(port: MessagePort): void;
-  ask(question: Question, parameters: Parameters<BrokerQuestions[Question]>): unknown;
+  ask(query: QueryName, parameters: Parameters<BrokerQueries[QueryName]>): unknown;
   stop(): void;
 }

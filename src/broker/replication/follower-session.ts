@@ -87,7 +87,7 @@ export class FollowerSession {
   }
 
   /** Returns the next fetch response, or null if there is nothing new or no request is pending. */
-  takeAnswer(now: number): PeerFetched | null {
+  nextFetchResponse(now: number): PeerFetched | null {
     if (!this.#isWaiting || this.#changes.size === 0) return null;
     const partitions: FetchedPartition[] = [];
     const held: PartitionKey[] = [];
@@ -136,8 +136,8 @@ function answerTo(replica: Replica, asked: FollowedPartition, maxBytes: number):
   const continues = diverging === null && offset >= log.startOffset;
   const records = continues ? log.read(offset, maxBytes, Infinity) : NOTHING;
   const fetched = { key, leaderEpoch, offset, highWatermark, logStartOffset: log.startOffset, records };
-  const answer = asked.condition === 'whole' ? fetched : { ...fetched, wholeAt: log.endOffset };
-  return diverging === null ? answer : { ...answer, diverging };
+  const response = asked.condition === 'whole' ? fetched : { ...fetched, wholeAt: log.endOffset };
+  return diverging === null ? response : { ...response, diverging };
 }
 
 /** Null: the leader's log continues the follower's. */

@@ -36,7 +36,7 @@ export class Following {
   }
 
   /** Returns the next fetch request, or null if everything has already been requested. */
-  takeQuestion(brokerEpoch: number): PeerFetch | null {
+  nextFetchRequest(brokerEpoch: number): PeerFetch | null {
     if (this.#changed.size === 0 && this.#left.size === 0) return null;
     const followed: FollowedPartition[] = [];
     for (const key of this.#changed) {
@@ -44,9 +44,9 @@ export class Following {
       if (replica === undefined) continue;
       followed.push(replica.position);
     }
-    const question: PeerFetch = { kind: 'fetch', brokerEpoch, followed, left: [...this.#left] };
+    const request: PeerFetch = { kind: 'fetch', brokerEpoch, followed, left: [...this.#left] };
     this.#changed.clear();
     this.#left.clear();
-    return question;
+    return request;
   }
 }

@@ -8,7 +8,7 @@ import type { ProducerEpoch, TransactionPartition } from '../../metadata/transac
 import type { PartitionKey } from '../log/partition-state.js';
 
 /** A request id that is unique across a broker's incarnations, since a response may arrive after a restart. */
-export type Question = string;
+export type CorrelationId = string;
 
 export interface LogPosition {
   /** The end of the log. */
@@ -69,14 +69,14 @@ export interface PeerFetched {
 /** Asks another broker to respond once its metadata has reached this index. */
 export interface PeerReach {
   readonly kind: 'reach' | 'reached';
-  readonly question: Question;
+  readonly correlationId: CorrelationId;
   readonly index: number;
 }
 
 /** Asks the leader of these partitions to write the outcome of a transaction into their logs. */
 export interface PeerEndTransaction extends Marker {
   readonly kind: 'endTransaction';
-  readonly question: Question;
+  readonly correlationId: CorrelationId;
   readonly partitions: readonly TransactionPartition[];
   readonly writer: ProducerEpoch;
 }
@@ -84,20 +84,20 @@ export interface PeerEndTransaction extends Marker {
 /** All in-sync replicas of these partitions have the outcome. */
 export interface PeerEnded {
   readonly kind: 'ended';
-  readonly question: Question;
+  readonly correlationId: CorrelationId;
   readonly partitions: readonly TransactionPartition[];
 }
 
 /** Asks a partition's leader for its high watermark, after appending the batch if there is one. */
 export interface PeerCall extends TransactionPartition {
   readonly kind: 'call';
-  readonly question: Question;
+  readonly correlationId: CorrelationId;
   readonly batch?: Uint8Array;
 }
 
 export interface PeerCalled {
   readonly kind: 'called';
-  readonly question: Question;
+  readonly correlationId: CorrelationId;
   /** Null: the broker does not lead, or the batch may not be committed. */
   readonly end: number | null;
 }

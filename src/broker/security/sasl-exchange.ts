@@ -8,7 +8,7 @@ import { MSK_VERSION, readMskMessage, readMskToken } from './msk-login.js';
 import { readUnsignedToken, type TokenOwner } from './unsigned-token.js';
 import { WrongCredentials } from './wrong-credentials.js';
 
-export interface SaslAnswer extends Pick<TokenOwner, 'isAccessKey'> {
+export interface SaslResponse extends Pick<TokenOwner, 'isAccessKey'> {
   readonly token: Uint8Array;
   /** The client has authenticated as this user. Null: more tokens follow. */
   readonly user: string | null;
@@ -20,7 +20,7 @@ export interface SaslAnswer extends Pick<TokenOwner, 'isAccessKey'> {
 
 export interface SaslExchange {
   /** Responds to the next token. Throws `WrongCredentials`. */
-  (token: string): SaslAnswer;
+  (token: string): SaslResponse;
   /** If present, it must be awaited for each token before the token is handled. It never rejects. */
   readonly prepare?: (token: string) => Promise<void>;
 }
@@ -99,7 +99,7 @@ function bearer(users: SaslUsers): SaslExchange {
     if (isOfMsk(token)) return readMskToken(token, users);
     return checkSigned === null ? readUnsignedToken(token, users.unixMs()) : signedOwner();
   };
-  const exchange = (message: string): SaslAnswer => {
+  const exchange = (message: string): SaslResponse => {
     if (problem !== null && message === SEPARATOR) throw new WrongCredentials(`wrong token: ${problem}`, INVALID_TOKEN);
     const { actingFor, token } = readBearerMessage(message);
     const owner = ownerOf(token);
@@ -130,8 +130,8 @@ function mskIam(users: SaslUsers): SaslExchange {
     checkLength(message);
     const owner = readMskMessage(message, users);
     if (typeof owner === 'string') throw new WrongCredentials(`wrong login: ${owner}`, `wrong login: ${owner}`);
-    const answer = { version: MSK_VERSION, 'request-id': users.randomBytes().toString('hex') };
-    return { token: Buffer.from(JSON.stringify(answer)), ...owner };
+    const response = { version: MSK_VERSION, 'request-id': users.randomBytes().toString('hex') };
+    return { token: Buffer.from(JSON.stringify(response)), ...owner };
   };
 }
 

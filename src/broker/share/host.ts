@@ -3,7 +3,7 @@ import type { TopicInfo } from '../../metadata/model.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
 import type { Deadlines } from '../deadlines.js';
 import type { LogFolder } from '../log-folder.js';
-import type { Question } from '../replication/peer-messages.js';
+import type { CorrelationId } from '../replication/peer-messages.js';
 import type { Replica } from '../replication/replica.js';
 import type { SettingsInForce } from '../settings/in-force.js';
 import type { BrokerOptions, BrokerShell } from '../shell.js';
@@ -15,7 +15,7 @@ export interface ShareHost {
   readonly settings: SettingsInForce;
   readonly logs: LogFolder;
   readonly deadlines: Deadlines;
-  newQuestion(): Question;
+  nextCorrelationId(): CorrelationId;
   replicaOf(topic: Readonly<TopicInfo>, partition: number): Replica | undefined;
   /** Also wakes the requests that wait for the partition. */
   grew(replica: Replica, bytes: number): void;

@@ -1,13 +1,13 @@
 /** Asks the leader of a partition, which may be this broker, where the partition ends or to append a batch. */
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
-import type { PeerCall, PeerCalled, Question } from '../replication/peer-messages.js';
+import type { PeerCall, PeerCalled, CorrelationId } from '../replication/peer-messages.js';
 import type { ShareHost } from './host.js';
 
 const MAX_WAIT_MS = 5_000;
 
 export class LeaderCalls {
   readonly #host: ShareHost;
-  readonly #open = new Map<Question, (end: number | null) => void>();
+  readonly #open = new Map<CorrelationId, (end: number | null) => void>();
 
   constructor(host: ShareHost) {
     this.#host = host;
@@ -17,27 +17,27 @@ export class LeaderCalls {
   ask(call: Pick<PeerCall, 'topic' | 'partition' | 'batch'>, done: (end: number | null) => void): void {
     const { image, deadlines, shell, options } = this.#host;
     const leader = image.findPartition(call.topic, call.partition)?.leader ?? 0;
-    const question = this.#host.newQuestion();
-    const stopClock = deadlines.add(shell.now() + MAX_WAIT_MS, () => this.#open.get(question)?.(null));
-    this.#open.set(question, (end) => {
-      this.#open.delete(question);
+    const correlationId = this.#host.nextCorrelationId();
+    const stopClock = deadlines.add(shell.now() + MAX_WAIT_MS, () => this.#open.get(correlationId)?.(null));
+    this.#open.set(correlationId, (end) => {
+      this.#open.delete(correlationId);
       stopClock();
       done(end);
     });
-    const message = { kind: 'call', question, ...call } as const;
+    const message = { kind: 'call', correlationId, ...call } as const;
     if (leader === 0 || leader === options.id) this.onMessage(options.id, message);
     else shell.sendToBroker(leader, message);
   }
 
   onMessage(from: number, message: PeerCall | PeerCalled): void {
     if (message.kind === 'called') {
-      this.#open.get(message.question)?.(message.end);
+      this.#open.get(message.correlationId)?.(message.end);
       return;
     }
     this.#serve(message, (end) => {
-      const answer = { kind: 'called', question: message.question, end } as const;
-      if (from === this.#host.options.id) this.onMessage(from, answer);
-      else this.#host.shell.sendToBroker(from, answer);
+      const response = { kind: 'called', correlationId: message.correlationId, end } as const;
+      if (from === this.#host.options.id) this.onMessage(from, response);
+      else this.#host.shell.sendToBroker(from, response);
     });
   }
 

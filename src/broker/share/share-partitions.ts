@@ -166,8 +166,8 @@ export class SharePartitions {
     }
     const data = { writes: taken.map(({ write }) => write) };
     const clears = this.#clears;
-    this.#host.shell.callStore('propose', [{ type: 'write_share_state', data }], (answer) => {
-      const results = 'error' in answer ? [] : (answer.value.value as ShareWritten[]);
+    this.#host.shell.callStore('propose', [{ type: 'write_share_state', data }], (response) => {
+      const results = 'error' in response ? [] : (response.value.value as ShareWritten[]);
       // A clear may have rewound the state since a claim read it, in which case the claim is repeated.
       const codes = taken.map(({ partition, write }, index) =>
         write.claim === undefined && clears !== this.#clears
@@ -177,7 +177,7 @@ export class SharePartitions {
       for (const [index, { partition, waiting }] of taken.entries())
         for (const done of codes[index] === null ? waiting.splice(0) : []) this.#queue(this.#claims, partition, done);
       this.#isWriting = false;
-      if (this.#writes.size + this.#claims.size > 0) this.#writeSoon('error' in answer ? RETRY_MS : 0);
+      if (this.#writes.size + this.#claims.size > 0) this.#writeSoon('error' in response ? RETRY_MS : 0);
       for (const [index, { waiting }] of taken.entries())
         for (const done of waiting) done(codes[index] ?? ErrorCode.NONE);
     });

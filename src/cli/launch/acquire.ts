@@ -3,7 +3,7 @@
 import type { Cluster } from '../../index.js';
 import type { ErrorBody } from '../../service/error-response.js';
 import { messageOf } from '../../errors/errors.js';
-import type { SendToService, ServiceAnswer } from '../../service/direct-calls.js';
+import type { SendToService, ServiceResponse } from '../../service/direct-calls.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
 import type { Terminal } from '../output/terminal.js';
 import { explainRefusal } from './older-command.js';
@@ -74,19 +74,19 @@ async function borrow(url: string, request: LaunchRequest, terminal: Terminal, b
   try {
     const headers = headersWith(request.cluster.token, { 'conclave-borrower': borrower });
     const loan = { method: 'POST', path: '/v1/loans', headers, body: JSON.stringify(request.wanted) };
-    const answer = await requester.send(url, loan, terminal.interrupt).catch((error: unknown) => {
+    const response = await requester.send(url, loan, terminal.interrupt).catch((error: unknown) => {
       const problem = `The cluster in ${GIVEN_VARIABLE} cannot be reached: ${messageOf(error)}`;
       throw new CommandError(
         `${asSentence(problem)} Only conclave run and drill should set that variable.`,
         ExitCode.failure,
       );
     });
-    if (answer.status !== 200) throw usageError(refusalOf(answer));
-    const launched = JSON.parse(answer.text) as Launched;
+    if (response.status !== 200) throw usageError(refusalOf(response));
+    const launched = JSON.parse(response.text) as Launched;
     return {
       launched,
       cluster: null,
-      lost: answer.closed,
+      lost: response.closed,
       mayHaveClients: () => true,
       send: (sent, signal) =>
         requester.send(launched.url, { ...sent, headers: headersWith(launched.token, sent.headers) }, signal),
@@ -102,7 +102,7 @@ function headersWith(token: string | null, others: Readonly<Record<string, strin
   return { 'content-type': 'application/json', ...(token !== null && { authorization: `Bearer ${token}` }), ...others };
 }
 
-function refusalOf({ status, text, isJson }: ServiceAnswer): string {
+function refusalOf({ status, text, isJson }: ServiceResponse): string {
   if (!isJson) return `${GIVEN_VARIABLE} names a server that is not Conclave: it responds with status ${status}.`;
   return explainRefusal('POST /v1/loans', (JSON.parse(text) as ErrorBody).error.message);
 }

@@ -2,7 +2,7 @@
 import { Agent, request, type IncomingMessage } from 'node:http';
 import { parentPort, type MessagePort } from 'node:worker_threads';
 import { causeOf } from '../../errors/system-errors.js';
-import type { ServiceAnswer, ServiceRequest } from '../../service/direct-calls.js';
+import type { ServiceResponse, ServiceRequest } from '../../service/direct-calls.js';
 
 export interface Posted extends Omit<ServiceRequest, 'callbacks'> {
   readonly url: string;
@@ -11,7 +11,7 @@ export interface Posted extends Omit<ServiceRequest, 'callbacks'> {
 }
 
 /** The response, or a string that says why there is none. */
-export type Outcome = ServiceAnswer | string;
+export type Outcome = ServiceResponse | string;
 
 parentPort?.on('message', ({ url, method, path, headers, body, port }: Posted) => {
   const fail = (error: unknown): void => {

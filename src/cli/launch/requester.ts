@@ -5,7 +5,7 @@
 import { fileURLToPath } from 'node:url';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import { messageOf } from '../../errors/errors.js';
-import type { ServiceAnswer, ServiceRequest } from '../../service/direct-calls.js';
+import type { ServiceResponse, ServiceRequest } from '../../service/direct-calls.js';
 import type { Outcome, Posted } from './request-thread.js';
 
 const THREAD_FILE = new URL('../../../threads/request-thread.cjs', import.meta.url);
@@ -33,7 +33,7 @@ export class Requester {
     url: string,
     { method, path, headers, body }: ServiceRequest,
     signal: AbortSignal,
-  ): Promise<ServiceAnswer & { readonly closed: Promise<void> }> {
+  ): Promise<ServiceResponse & { readonly closed: Promise<void> }> {
     if (this.#hasEnded || signal.aborted) return Promise.reject(new Error(this.#reason));
     const { port1, port2: port } = new MessageChannel();
     const abort = (): void => port1.close();

@@ -4,7 +4,7 @@ import { InvalidArgumentError, Option, type Command } from 'commander';
 import type { BrokerMetrics, ClusterEvent, ClusterStatus, EtcdStatus, HealthProblem } from '../../index.js';
 import { whyNoBrokerServes } from '../../cluster/broker-health.js';
 import { printable, printableJson } from '../../text/printable.js';
-import { sections, type Answer } from './answer.js';
+import { sections, type Response } from './response.js';
 import { RUNNING_BROKER_COLUMNS } from '../output/broker-table.js';
 import { engineFacts, processText, type ReportedRefusals } from '../output/engine-text.js';
 import { CommandError, ExitCode } from '../errors.js';
@@ -65,9 +65,9 @@ export function clusterCommands(ask: AskRemote): Command[] {
   const status = readingVerb('status', 'show a summary: health, faults, nodes, brokers, groups').action(
     (options: ParsedRemoteOptions) => {
       ask(options, async (remote) => {
-        const answer = (await remote.get('/status')) as Status;
-        remote.demandVersion(answer.version);
-        return statusAnswer(remote.url, answer);
+        const response = (await remote.get('/status')) as Status;
+        remote.demandVersion(response.version);
+        return statusResponse(remote.url, response);
       });
     },
   );
@@ -81,8 +81,8 @@ export function clusterCommands(ask: AskRemote): Command[] {
     .action((options: ParsedRemoteOptions & { brokers?: true }) => {
       const path = options.brokers === true ? '/health?brokers=true' : '/health';
       ask(options, async (remote) => {
-        const answer = await (options.exitWhenHealthy === true ? getOnceStarted(remote, path) : remote.get(path));
-        return healthAnswer(answer as Health);
+        const response = await (options.exitWhenHealthy === true ? getOnceStarted(remote, path) : remote.get(path));
+        return healthResponse(response as Health);
       });
     });
   const watch = verb('watch', 'print events of the cluster as they happen')
@@ -116,13 +116,13 @@ async function getOnceStarted(remote: Remote, path: string): Promise<unknown> {
   }
 }
 
-function statusAnswer(url: string, answer: Status): Answer {
-  const { version, upMs, readOnly, status, brokers = [], groups = [], faults = [] } = answer;
+function statusResponse(url: string, response: Status): Response {
+  const { version, upMs, readOnly, status, brokers = [], groups = [], faults = [] } = response;
   const { metadata } = status;
   const problems = [...status.problems, ...whyNoBrokerServes(status).map(({ detail }) => detail)];
   const brokerProblems = 'engine' in status ? [] : (status.brokerProblems ?? []);
   return {
-    json: answer,
+    json: response,
     text: (style) =>
       sections(
         factLines([
@@ -147,21 +147,21 @@ function leadFacts(status: ClusterStatus | EtcdStatus): (readonly [name: string,
   return [['leader', leader === null ? 'none' : `node ${leader}, term ${term}`]];
 }
 
-function leaderName(answer: Health): string | null {
-  if (!('engine' in answer)) return answer.leader === null ? null : `node ${answer.leader}`;
-  const { controller, writer } = answer;
+function leaderName(response: Health): string | null {
+  if (!('engine' in response)) return response.leader === null ? null : `node ${response.leader}`;
+  const { controller, writer } = response;
   return controller === null ? null : processText(controller, writer);
 }
 
-function healthAnswer(answer: Health): Answer {
-  const { healthy, reasons, metadata, brokerProblems = [], faults = [] } = answer;
-  const refused = ('engine' in answer && answer.refused) || [];
+function healthResponse(response: Health): Response {
+  const { healthy, reasons, metadata, brokerProblems = [], faults = [] } = response;
+  const refused = ('engine' in response && response.refused) || [];
   const details = new Set([...reasons, ...refused, ...(metadata?.problems ?? [])].map(({ detail }) => detail));
   return {
-    json: answer,
+    json: response,
     text: ({ colours }) => {
       const colour = healthy ? colours.green : colours.red;
-      const leader = leaderName(answer);
+      const leader = leaderName(response);
       const by = leader === null ? 'no leader' : `${leader} leads`;
       return [
         `${colour(healthy ? 'healthy' : 'unhealthy')}, ${by}`,

@@ -40,7 +40,7 @@ const CALL_TIMEOUT_MS = 60_000;
 /** A stream that has been silent for so long has lost its server. */
 const SILENCE_MS = 300_000;
 /** Time allowed for the response to arrive. */
-const ANSWER_MS = 200;
+const RESPONSE_MS = 200;
 /** Every response of a service has this header. */
 const VERSION_HEADER = 'conclave-version';
 
@@ -165,7 +165,7 @@ class Client implements Remote {
   /** The service gets slightly less time, so that it can still report what it was waiting for. */
   #patience(): Record<string, string> {
     if (this.#limitAtMs === null) return {};
-    const leftMs = Math.round(this.#limitAtMs - performance.now() - ANSWER_MS);
+    const leftMs = Math.round(this.#limitAtMs - performance.now() - RESPONSE_MS);
     return { 'conclave-timeout-ms': String(Math.max(1, leftMs)) };
   }
 

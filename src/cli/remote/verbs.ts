@@ -4,7 +4,7 @@
  */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
-import type { Answer, RemoteFormat } from './answer.js';
+import type { Response, RemoteFormat } from './response.js';
 import { usageError } from '../errors.js';
 import { secretIn } from '../../input/text-input.js';
 import { parseDuration, withScheme } from '../options.js';
@@ -34,7 +34,11 @@ export interface RemoteOptions {
  * Performs a verb. Resolves with null if it has printed everything itself. `takeOver` ends the progress line, for work
  * that uses the streams.
  */
-export type Work = (remote: Remote, print: (line: string) => void, takeOver: () => Terminal) => Promise<Answer | null>;
+export type Work = (
+  remote: Remote,
+  print: (line: string) => void,
+  takeOver: () => Terminal,
+) => Promise<Response | null>;
 
 export type AskRemote = (options: ParsedRemoteOptions, work: Work) => void;
 

@@ -3,7 +3,7 @@
  * everything else to stderr.
  */
 
-import { answerText } from './answer.js';
+import { answerText } from './response.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { blockPainter } from '../output/painters.js';
 import { createProgress } from '../output/progress.js';
@@ -49,14 +49,14 @@ async function poll({ options, work }: RemoteRequest, remote: Remote, terminal: 
     takeOver().stdout.write(`${line}\n`);
   };
   try {
-    const answer = await work(remote, print, takeOver);
-    if (answer === null) return null;
+    const response = await work(remote, print, takeOver);
+    if (response === null) return null;
     const style = {
       colours: coloursFor(stdout, environment),
       wide: options.output === 'wide',
       headers: options.headers,
     };
-    return { text: answerText(answer, options.output, style), exitCode: answer.exitCode ?? ExitCode.ok };
+    return { text: answerText(response, options.output, style), exitCode: response.exitCode ?? ExitCode.ok };
   } catch (error) {
     throw await explained(error, remote);
   } finally {
@@ -71,9 +71,9 @@ async function poll({ options, work }: RemoteRequest, remote: Remote, terminal: 
 async function explained(error: unknown, remote: Remote): Promise<unknown> {
   const isUnexpected = error instanceof NotConclave || (error instanceof ServiceError && error.code === 'NotFound');
   if (error instanceof CommandError && !isUnexpected) return error;
-  const answer = await remote.get('/status').catch(() => null);
-  if (typeof answer === 'object' && answer !== null && 'version' in answer)
-    remote.demandVersion(String(answer.version));
+  const response = await remote.get('/status').catch(() => null);
+  if (typeof response === 'object' && response !== null && 'version' in response)
+    remote.demandVersion(String(response.version));
   return error instanceof CommandError ? error : new NotConclave(remote.url);
 }
 

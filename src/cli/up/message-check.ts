@@ -81,8 +81,8 @@ async function isWritten(address: string, values: readonly string[]): Promise<bo
   const records = batchOf(values, { timestamp: Date.now() });
   const topicData = [{ name: TOPIC, topicId: NO_UUID, partitionData: [{ index: 0, records }] }];
   const request = { transactionalId: null, acks: -1, timeoutMs: ACK_TIMEOUT_MS, topicData };
-  const answer = await askBroker(address, produce, request, PRODUCE_VERSION).catch(() => null);
-  return answer?.responses[0]?.partitionResponses[0]?.errorCode === 0;
+  const response = await askBroker(address, produce, request, PRODUCE_VERSION).catch(() => null);
+  return response?.responses[0]?.partitionResponses[0]?.errorCode === 0;
 }
 
 async function readAll(address: string, count: number): Promise<string[]> {
@@ -95,8 +95,8 @@ async function readAll(address: string, count: number): Promise<string[]> {
       topics: [{ topic: TOPIC, topicId: NO_UUID, partitions }],
       forgottenTopicsData: [],
     };
-    const answer = await askBroker(address, fetch, request, FETCH_VERSION);
-    const records = answer.responses[0]?.partitions[0]?.records ?? new Uint8Array(0);
+    const response = await askBroker(address, fetch, request, FETCH_VERSION);
+    const records = response.responses[0]?.partitions[0]?.records ?? new Uint8Array(0);
     const found = [...readRecords(records)].filter(({ offset }) => offset >= values.length);
     if (found.length === 0) return values;
     values.push(...found.map(({ value }) => Buffer.from(value ?? []).toString()));

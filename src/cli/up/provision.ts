@@ -236,8 +236,8 @@ function rehearsalStore(): FilledStore {
   let index = 0;
   const apply = (type: string, data: object): Promise<never> => {
     index += 1;
-    const answer = machine.apply(encoder.encode(JSON.stringify({ type, data })), { index, term: 1 });
-    const { value, error } = answer as { value: never; error?: { code: ErrorCode; message: string } };
+    const response = machine.apply(encoder.encode(JSON.stringify({ type, data })), { index, term: 1 });
+    const { value, error } = response as { value: never; error?: { code: ErrorCode; message: string } };
     return error === undefined ? Promise.resolve(value) : Promise.reject(new ClusterError(error.code, error.message));
   };
   return {

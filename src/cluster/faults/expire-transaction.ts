@@ -24,9 +24,9 @@ export async function expireTransaction(
       if (now.state === 'CompleteCommit')
         throw invalid(`The transaction of producer "${transactionalId}" was committed before it could expire.`);
       if (now.state === 'CompleteAbort' || now.state === 'Empty') return;
-      const answer =
+      const response =
         now.state === 'Ongoing' ? await abortTransaction(client, now) : 'the transaction markers are being written';
-      await client.pause(answer);
+      await client.pause(response);
     }
   });
 }

@@ -40,8 +40,8 @@ export async function age(cluster: AgedCluster, ms: number): Promise<void> {
 async function endsOf({ store, brokers }: AgedCluster): Promise<AgeMessages['topics'] | null> {
   const { topics, partitions } = await store.metadata();
   const stored = Object.values(partitions).filter(({ replicas }) => replicas.some((id) => brokers.ids.includes(id)));
-  const answers = await brokers.endOffsets(endsToAsk(stored));
-  return agedTopics(Object.values(topics), stored, answers, (id) => brokers.ids.includes(id));
+  const responses = await brokers.endOffsets(endsToAsk(stored));
+  return agedTopics(Object.values(topics), stored, responses, (id) => brokers.ids.includes(id));
 }
 
 export async function compact(

@@ -22,9 +22,9 @@ export function askOtherRegistry(url: URL | null, deadline: Deadline): AskRegist
     const { status, body } = await fetchJson(`${base}${path}`, { headers, signal }).catch((cause: unknown) => {
       throw new ClusterError('Timeout', `The schema registry at ${base} does not respond.`, {}, { cause });
     });
-    const answer = typeof body === 'object' ? (body as Readonly<Record<string, unknown>> | null) : null;
-    if (status >= 200 && status < 300 && answer !== null) return answer;
-    if (status === 404 && typeof answer?.['message'] === 'string') return answer['message'];
+    const response = typeof body === 'object' ? (body as Readonly<Record<string, unknown>> | null) : null;
+    if (status >= 200 && status < 300 && response !== null) return response;
+    if (status === 404 && typeof response?.['message'] === 'string') return response['message'];
     throw invalid(`The schema registry at ${base} responded with status ${status} and no schema.`);
   };
 }

@@ -8,13 +8,13 @@ import { must } from '../../errors/assert.js';
 import { addressText, advertisedText, type BrokerListener, type Endpoint } from '../../broker/endpoints.js';
 import type { ClearedOffsets } from '../../broker/shortcuts/cleared-offsets.js';
 import type {
-  Answer,
+  QueryResult,
   BrokerConfig,
   BrokerControl,
   BrokerNotice,
-  BrokerQuestions,
+  BrokerQueries,
   Listener,
-  Question,
+  QueryName,
 } from '../../broker/control/host-messages.js';
 import { wipeLogs } from '../../broker/log/checkpoints.js';
 import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
@@ -37,7 +37,7 @@ import type { NodeHost } from './node-host.js';
 import { randomUuid } from '../../random/random-uuid.js';
 
 /** The longest delay that an unresponsive broker can cause. */
-const ANSWER_TIMEOUT_MS = 1_000;
+const RESPONSE_TIMEOUT_MS = 1_000;
 /** Longer than any request of the host waits at a broker. */
 const EXCHANGE_TIMEOUT_MS = 35_000;
 
@@ -96,7 +96,7 @@ export class BrokerHost {
   /** Another broker tried to connect while this one was paused. */
   #hasMissedLinks = false;
   /** The arguments that `disturb` received while the broker was paused. */
-  #missedFaults: Parameters<BrokerQuestions['disturb']> | null = null;
+  #missedFaults: Parameters<BrokerQueries['disturb']> | null = null;
   /** Settles once the cluster knows that the previous incarnation has ended. */
   #fenced: Promise<void> = Promise.resolve();
 
@@ -267,22 +267,22 @@ export class BrokerHost {
    * Calls the broker. Resolves with `fallback` if it is not serving clients, or does not respond in time. The broker
    * catches up on missed changes when it comes back.
    */
-  async ask<Asked extends Question, Fallback>(
-    question: Asked,
-    parameters: Parameters<BrokerQuestions[Asked]>,
+  async ask<Asked extends QueryName, Fallback>(
+    query: Asked,
+    parameters: Parameters<BrokerQueries[Asked]>,
     fallback: Fallback,
-    timeoutMs = ANSWER_TIMEOUT_MS,
-  ): Promise<Answer<Asked> | Fallback> {
-    return this.isServing ? this.demand(question, parameters, timeoutMs).catch(() => fallback) : fallback;
+    timeoutMs = RESPONSE_TIMEOUT_MS,
+  ): Promise<QueryResult<Asked> | Fallback> {
+    return this.isServing ? this.demand(query, parameters, timeoutMs).catch(() => fallback) : fallback;
   }
 
   /** Calls the broker, and rejects if it does not respond. A paused broker responds when it resumes. */
-  async demand<Asked extends Question>(
-    question: Asked,
-    parameters: Parameters<BrokerQuestions[Asked]>,
+  async demand<Asked extends QueryName>(
+    query: Asked,
+    parameters: Parameters<BrokerQueries[Asked]>,
     timeoutMs = this.#options.callTimeoutMs,
-  ): Promise<Answer<Asked>> {
-    return (await this.#running().call('ask', [question, parameters], timeoutMs)) as Answer<Asked>;
+  ): Promise<QueryResult<Asked>> {
+    return (await this.#running().call('ask', [query, parameters], timeoutMs)) as QueryResult<Asked>;
   }
 
   /** A paused broker gets the call when it resumes, and an ended one when it starts. */
@@ -376,7 +376,7 @@ export class BrokerHost {
 
   async metrics(): Promise<BrokerMetrics> {
     const counts = await this.#answering()
-      ?.call('metrics', [], ANSWER_TIMEOUT_MS)
+      ?.call('metrics', [], RESPONSE_TIMEOUT_MS)
       .catch(() => null);
     return { broker: this.id, address: this.address, state: this.#state, counts: counts ?? null };
   }

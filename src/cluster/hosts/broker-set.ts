@@ -8,9 +8,9 @@ import { Findings, type Finding } from '../../broker/findings/findings.js';
 import { GivenReasons } from '../../broker/findings/given-reasons.js';
 import type {
   BrokerNotice,
-  BrokerQuestions,
+  BrokerQueries,
   ChangedTopicDefaults,
-  Question,
+  QueryName,
 } from '../../broker/control/host-messages.js';
 import type { Activity } from '../../broker/clients/activity.js';
 import type { LogEnd } from '../../broker/apis/list-offsets.js';
@@ -148,11 +148,11 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
 
   /** The state of the brokers once they have applied the metadata up to this index. */
   async takeSnapshot(index: number): Promise<BrokerSnapshots> {
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       this.each(async (host) => [host.id, await host.ask('takeSnapshot', [index], null)] as const),
     );
-    const silent = new Set(answers.flatMap(([id, takeSnapshot]) => (takeSnapshot === null ? id : [])));
-    const all = answers.flatMap(([, takeSnapshot]) => takeSnapshot ?? []);
+    const silent = new Set(responses.flatMap(([id, takeSnapshot]) => (takeSnapshot === null ? id : [])));
+    const all = responses.flatMap(([, takeSnapshot]) => takeSnapshot ?? []);
     const logs = all.flatMap((each) => each.touched);
     const touched = await this.#rangesOf(logs);
     const { ends } = this.cleared;
@@ -215,13 +215,13 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
   }
 
   /** Calls all serving brokers. One that ends or pauses during the call catches up when it comes back. */
-  async #demandOfServing<Asked extends Question>(
-    question: Asked,
-    parameters: Parameters<BrokerQuestions[Asked]>,
+  async #demandOfServing<Asked extends QueryName>(
+    query: Asked,
+    parameters: Parameters<BrokerQueries[Asked]>,
     timeoutMs?: number,
   ): Promise<void> {
     const demand = (host: Host): Promise<unknown> =>
-      host.demand(question, parameters, timeoutMs).catch((error: unknown) => {
+      host.demand(query, parameters, timeoutMs).catch((error: unknown) => {
         if (host.isServing) throw error;
       });
     await Promise.all(this.servingIds.map((id) => demand(this.hostOf(id))));

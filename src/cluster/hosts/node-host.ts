@@ -176,12 +176,12 @@ export class NodeHost {
   /** Resolves once the node's files are read and both threads serve. Rejects with the error that ended the node. */
   async serving(timeoutMs: number): Promise<RaftStatus> {
     const instance = this.running();
-    const answers = Promise.all([
+    const responses = Promise.all([
       instance.raft.call('status', [], timeoutMs),
       instance.store.call('appliedIndex', [], timeoutMs),
     ]);
     try {
-      const [status] = await answers;
+      const [status] = await responses;
       return status;
     } catch (error) {
       if (!(error instanceof ClusterError) || error.code !== 'Stopped') throw error;
@@ -252,12 +252,12 @@ export class NodeHost {
   async status(timeoutMs: number): Promise<NodeStatus> {
     const instance = this.#instance;
     if (instance !== null && !this.#paused) {
-      const answers = Promise.all([
+      const responses = Promise.all([
         instance.raft.call('status', [], timeoutMs),
         instance.store.call('appliedIndex', [], timeoutMs),
       ]);
-      const known = await answers.catch(() => null);
-      if (known !== null && this.#instance === instance) this.#lastKnown = fromAnswers(...known);
+      const known = await responses.catch(() => null);
+      if (known !== null && this.#instance === instance) this.#lastKnown = fromResponses(...known);
     }
     if (this.#instance === null) {
       return { id: this.id, ...this.#lastKnown, role: 'stopped', leader: null, stopReason: this.#stopReason };
@@ -298,8 +298,8 @@ function crashMessage(end: ActorEnd): string | null {
   return end.kind === 'crashed' ? end.message : null;
 }
 
-function fromAnswers(answer: RaftStatus, appliedIndex: number): Omit<NodeStatus, 'id'> {
-  const { role, voter, term, leader, commitIndex, firstLogIndex, lastLogIndex, snapshotIndex } = answer;
+function fromResponses(response: RaftStatus, appliedIndex: number): Omit<NodeStatus, 'id'> {
+  const { role, voter, term, leader, commitIndex, firstLogIndex, lastLogIndex, snapshotIndex } = response;
   const indexes = { commitIndex, appliedIndex, firstLogIndex, lastLogIndex, snapshotIndex };
   return { role, voter, paused: false, term, leader, ...indexes };
 }

@@ -65,14 +65,14 @@ function requestVotes(state: RaftState, leadershipTransfer: boolean): void {
 
 export function receivePreVoteResponse(state: RaftState, response: VoteResponse): void {
   const awaited = !response.granted || response.term === state.term + 1;
-  if (state.role === 'preCandidate' && awaited) receiveAnswer(state, response);
+  if (state.role === 'preCandidate' && awaited) receiveResponse(state, response);
 }
 
 export function receiveVoteResponse(state: RaftState, response: VoteResponse): void {
-  if (state.role === 'candidate') receiveAnswer(state, response);
+  if (state.role === 'candidate') receiveResponse(state, response);
 }
 
-function receiveAnswer(state: RaftState, response: VoteResponse): void {
+function receiveResponse(state: RaftState, response: VoteResponse): void {
   const peer = findPeer(state, response.from);
   if (peer === undefined) return;
   peer.vote = response.granted;

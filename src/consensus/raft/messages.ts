@@ -203,7 +203,7 @@ export type TimerCommand =
  * A read may be answered from a state that has applied `index`. A null `index` refuses the read, since this node cannot
  * confirm it.
  */
-export interface ReadAnswer {
+export interface ReadResponse {
   readonly id: number;
   readonly index: number | null;
 }
@@ -219,7 +219,7 @@ export type RefusalReason =
   | 'timeout';
 
 /** Outcome of a `changeMembership` (committed) or `transferLeadership` (another node leads). */
-export interface RequestAnswer {
+export interface RequestResponse {
   readonly id: number;
   readonly refused: RefusalReason | null;
 }
@@ -273,8 +273,8 @@ export interface Ready {
    * node has synced.
    */
   readonly apply: readonly EntryRun[];
-  readonly reads: readonly ReadAnswer[];
-  readonly answers: readonly RequestAnswer[];
+  readonly reads: readonly ReadResponse[];
+  readonly answers: readonly RequestResponse[];
   /** In order. Only the last command for each timer counts. */
   readonly timers: readonly TimerCommand[];
   readonly snapshotReads: readonly SnapshotRead[];

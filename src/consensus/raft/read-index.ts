@@ -73,8 +73,14 @@ function answerRead(state: RaftState, read: WaitingRead, index: number | null): 
     state.outputs.readAnswers.push({ id: read.id, index });
     return;
   }
-  const answer = { kind: 'readIndexResponse', to: read.from, from: state.self, term: state.term, id: read.id } as const;
-  send(state, index === null ? answer : { ...answer, index });
+  const response = {
+    kind: 'readIndexResponse',
+    to: read.from,
+    from: state.self,
+    term: state.term,
+    id: read.id,
+  } as const;
+  send(state, index === null ? response : { ...response, index });
 }
 
 /** Refuses the waiting reads, since this node no longer leads and cannot confirm them. */

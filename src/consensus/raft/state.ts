@@ -11,8 +11,8 @@ import type {
   Leadership,
   Member,
   RaftMessage,
-  ReadAnswer,
-  RequestAnswer,
+  ReadResponse,
+  RequestResponse,
   Role,
   SnapshotDescription,
   SnapshotRead,
@@ -84,8 +84,8 @@ export interface ReceivingSnapshot {
 /** What has accumulated for the next `Ready`, and what the previous one said. */
 export interface Outputs {
   messages: RaftMessage[];
-  readAnswers: ReadAnswer[];
-  answers: RequestAnswer[];
+  readAnswers: ReadResponse[];
+  answers: RequestResponse[];
   /** The last command for each timer, in the order in which the timers were first used. */
   timers: TimerCommand[];
   snapshotReads: SnapshotRead[];

@@ -226,7 +226,7 @@ function dispatch(state: RaftState, message: RaftMessage): void {
     case 'appendResponse':
     case 'heartbeatResponse':
     case 'installSnapshotResponse':
-      receiveFollowerAnswer(state, message);
+      receiveFollowerResponse(state, message);
       return;
     case 'timeoutNow':
       if (state.role === 'follower' && isVoter(state)) startElection(state, true);
@@ -242,12 +242,12 @@ function dispatch(state: RaftState, message: RaftMessage): void {
   }
 }
 
-type FollowerAnswer = Extract<
+type FollowerResponse = Extract<
   RaftMessage,
   { kind: 'appendResponse' | 'heartbeatResponse' | 'installSnapshotResponse' }
 >;
 
-function receiveFollowerAnswer(state: RaftState, message: FollowerAnswer): void {
+function receiveFollowerResponse(state: RaftState, message: FollowerResponse): void {
   const peer = state.role === 'leader' ? findPeer(state, message.from) : undefined;
   if (peer === undefined) return;
   peer.active = true;

@@ -21,9 +21,9 @@ import type {
   Leadership,
   Persist,
   RaftMessage,
-  ReadAnswer,
+  ReadResponse,
   Ready,
-  RequestAnswer,
+  RequestResponse,
   Role,
   SnapshotRead,
   SnapshotWrite,
@@ -38,8 +38,8 @@ export type TurnEffect =
   | { readonly kind: 'send'; readonly messages: readonly RaftMessage[] }
   | { readonly kind: 'persist'; readonly persist: Persist }
   | { readonly kind: 'apply'; readonly runs: readonly EntryRun[] }
-  | { readonly kind: 'reads'; readonly reads: readonly ReadAnswer[] }
-  | { readonly kind: 'answers'; readonly answers: readonly RequestAnswer[] }
+  | { readonly kind: 'reads'; readonly reads: readonly ReadResponse[] }
+  | { readonly kind: 'answers'; readonly answers: readonly RequestResponse[] }
   | { readonly kind: 'timers'; readonly timers: readonly TimerCommand[] }
   | { readonly kind: 'snapshotReads'; readonly snapshotReads: readonly SnapshotRead[] }
   | { readonly kind: 'snapshotWrites'; readonly snapshotWrites: readonly SnapshotWrite[] }

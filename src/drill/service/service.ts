@@ -220,9 +220,9 @@ export class Service {
     if (readyCheck === null) return null;
     let refusal = 'it did not respond';
     while (!signal.aborted && Date.now() < deadline) {
-      const answer = await readyCheck.ask(signal).catch(() => refusal);
-      if (answer === null) return null;
-      refusal = answer;
+      const response = await readyCheck.ask(signal).catch(() => refusal);
+      if (response === null) return null;
+      refusal = response;
       await sleep(ASKING_INTERVAL_MS, signal).catch(() => undefined);
     }
     return refusal;

@@ -32,9 +32,9 @@ export async function authenticate(connection: Connection, credentials: Credenti
     throw refusal(`The broker does not accept the SASL mechanism ${mechanism}. Enabled mechanisms: ${known}.`);
   }
   const send = async (token: string): Promise<string> => {
-    const answer = await connection.ask(saslAuthenticate, { authBytes: Buffer.from(token) }, 1);
-    if (answer.errorCode === ErrorCode.NONE) return Buffer.from(answer.authBytes).toString();
-    throw refusal(answer.errorMessage ?? 'Wrong user name or password.');
+    const response = await connection.ask(saslAuthenticate, { authBytes: Buffer.from(token) }, 1);
+    if (response.errorCode === ErrorCode.NONE) return Buffer.from(response.authBytes).toString();
+    throw refusal(response.errorMessage ?? 'Wrong user name or password.');
   };
   if (mechanism === 'PLAIN') await send(`\0${credentials.username}\0${credentials.password}`);
   else await proveWithScram(send, credentials, mechanism);
@@ -48,8 +48,8 @@ async function proveWithScram(
   const ownNonce = randomBytes(NONCE_BYTES).toString('base64');
   const name = username.replaceAll('=', '=3D').replaceAll(',', '=2C');
   const first = `n=${name},r=${ownNonce}`;
-  const answer = await send(`n,,${first}`);
-  const [, nonce = '', salt = '', count = ''] = /^r=([^,]+),s=([^,]+),i=(\d+)/.exec(answer) ?? [];
+  const response = await send(`n,,${first}`);
+  const [, nonce = '', salt = '', count = ''] = /^r=([^,]+),s=([^,]+),i=(\d+)/.exec(response) ?? [];
   const parameters = { salt: Buffer.from(salt, 'base64'), iterations: Number(count) };
   if (!nonce.startsWith(ownNonce) || parameters.iterations < 1 || parameters.iterations > MAX_ITERATIONS) {
     throw refusal(`The broker's response is not valid for ${mechanism}.`);
@@ -57,7 +57,7 @@ async function proveWithScram(
   const salted = saltPassword(password, mechanism, parameters);
   const keys = keysOfSalted(salted, mechanism, parameters);
   const last = `c=${NO_BINDING},r=${nonce}`;
-  const signed = `${first},${answer},${last}`;
+  const signed = `${first},${response},${last}`;
   const verdict = await send(`${last},p=${makeProof(salted, signed, keys).toString('base64')}`);
   if (verdict !== `v=${serverSignature(signed, keys)}`)
     throw refusal("The broker's SCRAM signature is wrong, so it does not know the password.");

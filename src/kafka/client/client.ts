@@ -135,16 +135,16 @@ export class KafkaClient {
   ): Promise<Message<Answer>> {
     const version = versionOf(api);
     const request = Buffer.concat(writeRequest(api, version, message)).subarray(LENGTH_BYTES);
-    const answer = await this.#transport.exchange(broker, request);
-    return readResponse(api as unknown as Api<Fields, Answer>, version, answer);
+    const response = await this.#transport.exchange(broker, request);
+    return readResponse(api as unknown as Api<Fields, Answer>, version, response);
   }
 
   /** Describes the brokers and all topics. */
   async describe(): Promise<ClusterDescription> {
     const request = { topics: null, allowAutoTopicCreation: false };
-    const answer = await this.askAny('the list of topics', () => this.ask(null, metadata, request));
-    this.#transport.update?.(answer.brokers);
-    return answer;
+    const response = await this.askAny('the list of topics', () => this.ask(null, metadata, request));
+    this.#transport.update?.(response.brokers);
+    return response;
   }
 
   /**
@@ -191,8 +191,8 @@ export class KafkaClient {
     if (id === undefined) return false;
     const configurationKeys = ['auto.create.topics.enable'];
     const resources = [{ resourceType: BROKER_RESOURCE, resourceName: String(id), configurationKeys }];
-    const answer = await this.ask(id, describeConfigs, { resources }).catch(() => null);
-    return answer?.results[0]?.configs[0]?.value === 'false';
+    const response = await this.ask(id, describeConfigs, { resources }).catch(() => null);
+    return response?.results[0]?.configs[0]?.value === 'false';
   }
 
   /**
@@ -206,13 +206,13 @@ export class KafkaClient {
     const { topic, partition } = topicPartition;
     for (;;) {
       const leader = await this.#findLeader(topicPartition);
-      const answer = leader === NO_LEADER ? undefined : await ask(leader).catch(() => undefined);
-      const code = answer?.errorCode ?? ErrorCode.LEADER_NOT_AVAILABLE;
+      const response = leader === NO_LEADER ? undefined : await ask(leader).catch(() => undefined);
+      const code = response?.errorCode ?? ErrorCode.LEADER_NOT_AVAILABLE;
       const reason = `partition ${partition} of topic ${topic}: ${errorName(code)}`;
-      if (answer !== undefined) this.#responders.add(leader);
+      if (response !== undefined) this.#responders.add(leader);
       else if (!this.waitsForLeaders) throw new MissingLeader(reason);
-      if (answer?.errorCode === ErrorCode.NONE) return answer;
-      if (!PASSING.has(code)) throw refusal(code, reason, answer?.errorMessage);
+      if (response?.errorCode === ErrorCode.NONE) return response;
+      if (!PASSING.has(code)) throw refusal(code, reason, response?.errorMessage);
       this.forget(topic);
       await this.#transport.pause(reason);
     }
@@ -253,10 +253,11 @@ export class KafkaClient {
     ask: () => Promise<Answer>,
   ): Promise<Answer> {
     for (;;) {
-      const answer = await ask().catch(() => null);
-      if (answer?.errorCode === ErrorCode.NONE) return answer;
-      const reason = `${what}: ${answer === null ? 'no broker responds' : errorName(answer.errorCode)}`;
-      if (answer !== null && !PASSING.has(answer.errorCode)) throw new KafkaError(errorName(answer.errorCode), reason);
+      const response = await ask().catch(() => null);
+      if (response?.errorCode === ErrorCode.NONE) return response;
+      const reason = `${what}: ${response === null ? 'no broker responds' : errorName(response.errorCode)}`;
+      if (response !== null && !PASSING.has(response.errorCode))
+        throw new KafkaError(errorName(response.errorCode), reason);
       await this.#transport.pause(reason);
     }
   }
@@ -269,10 +270,10 @@ export class KafkaClient {
   ): Promise<FoundTopic | string | null> {
     const topics = [{ topicId: NO_UUID, name: topic }];
     const request = { topics, allowAutoTopicCreation: creates };
-    const answer = await this.ask(broker, metadata, request).catch(() => null);
-    if (answer === null) return 'no broker responds';
-    this.#transport.update?.(answer.brokers);
-    const found = answer.topics[0];
+    const response = await this.ask(broker, metadata, request).catch(() => null);
+    if (response === null) return 'no broker responds';
+    this.#transport.update?.(response.brokers);
+    const found = response.topics[0];
     const code = found?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     if (found === undefined || (code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && !creates)) return null;
     if (PASSING.has(code)) return `topic ${topic}: ${errorName(code)}`;

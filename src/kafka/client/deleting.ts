@@ -12,7 +12,7 @@ export async function emptyPartition(client: KafkaClient, topicPartition: TopicP
     { name: topicPartition.topic, partitions: [{ partitionIndex: topicPartition.partition, offset: before }] },
   ];
   await client.askLeader(topicPartition, async (leader) => {
-    const answer = await client.ask(leader, deleteRecords, { topics, timeoutMs: FOLLOWERS_TIMEOUT_MS });
-    return answer.topics[0]?.partitions[0];
+    const response = await client.ask(leader, deleteRecords, { topics, timeoutMs: FOLLOWERS_TIMEOUT_MS });
+    return response.topics[0]?.partitions[0];
   });
 }

@@ -103,8 +103,8 @@ export async function commitOffsets(
     return { name, topicId: NO_UUID, partitions };
   });
   await client.askCoordinator(groupId, async (coordinator) => {
-    const answer = await client.ask(coordinator, offsetCommit, { groupId, topics });
-    const codes = answer.topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode));
+    const response = await client.ask(coordinator, offsetCommit, { groupId, topics });
+    const codes = response.topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode));
     return { errorCode: codes.find((code) => code !== ErrorCode.NONE) ?? ErrorCode.NONE };
   });
 }

@@ -28,7 +28,7 @@ export interface NetworkOptions extends Security {
 
 const BETWEEN_ATTEMPTS_MS = 200;
 /** How long brokers may take to respond after the abort signal. */
-const LAST_ANSWERS_MS = 3_000;
+const LAST_RESPONSES_MS = 3_000;
 /** The longest time to keep retrying for the same reason. */
 const LONGEST_WAIT_MS = 60_000;
 /** A retry reason that has not recurred for this long counts as resolved. */
@@ -59,7 +59,7 @@ export class Network implements Transport {
     this.#options = options;
     setMaxListeners(0, this.#ended.signal);
     const endSoon = (): void => {
-      setTimeout(() => this.#ended.abort(), LAST_ANSWERS_MS).unref();
+      setTimeout(() => this.#ended.abort(), LAST_RESPONSES_MS).unref();
     };
     options.signal.addEventListener('abort', endSoon, { once: true });
   }
@@ -121,9 +121,9 @@ export class Network implements Transport {
       const idle = this.#idle.get(address ?? '')?.pop();
       idle?.setIdle(false);
       connection = idle ?? (address === null ? await this.#openAny() : await this.#open(address));
-      const answer = await connection.exchange(request);
+      const response = await connection.exchange(request);
       this.#release(connection);
-      return answer;
+      return response;
     } catch (error) {
       connection?.close();
       if (broker === null) this.#preferred = null;

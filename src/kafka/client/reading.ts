@@ -52,8 +52,8 @@ export async function findOffset(
   const topics = [{ name: topicPartition.topic, partitions: [asked] }];
   const request = { replicaId: -1, isolationLevel, topics, timeoutMs: 0 };
   const found = await client.askLeader(topicPartition, async (leader) => {
-    const answer = await client.ask(leader, listOffsets, request);
-    return answer.topics[0]?.partitions[0];
+    const response = await client.ask(leader, listOffsets, request);
+    return response.topics[0]?.partitions[0];
   });
   return found.offset;
 }
@@ -144,8 +144,8 @@ async function fetchFrom(
     forgottenTopicsData: [],
   };
   return client.askLeader(topicPartition, async (leader) => {
-    const answer = await client.ask(leader, fetch, request);
-    return answer.responses[0]?.partitions[0];
+    const response = await client.ask(leader, fetch, request);
+    return response.responses[0]?.partitions[0];
   });
 }
 

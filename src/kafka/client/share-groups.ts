@@ -33,8 +33,8 @@ export async function setStartOffsets(
     };
   });
   await client.askCoordinator(groupId, async (coordinator) => {
-    const answer = await client.ask(coordinator, alterShareGroupOffsets, { groupId, topics });
-    const all = [answer, ...answer.responses.flatMap(({ partitions }) => partitions)];
+    const response = await client.ask(coordinator, alterShareGroupOffsets, { groupId, topics });
+    const all = [response, ...response.responses.flatMap(({ partitions }) => partitions)];
     return { errorCode: all.find(({ errorCode }) => errorCode !== ErrorCode.NONE)?.errorCode ?? ErrorCode.NONE };
   });
 }

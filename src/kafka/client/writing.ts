@@ -46,8 +46,8 @@ export function createBatchWriter(
     const topicData = [{ name: topicPartition.topic, topicId: NO_UUID, partitionData }];
     const request = { transactionalId: null, acks: ALL_REPLICAS, timeoutMs: ACK_TIMEOUT_MS, topicData };
     const { baseOffset } = await client.askLeader(topicPartition, async (leader) => {
-      const answer = await client.ask(leader, produce, request);
-      return answer.responses[0]?.partitionResponses[0];
+      const response = await client.ask(leader, produce, request);
+      return response.responses[0]?.partitionResponses[0];
     });
     baseSequence = (baseSequence + count) % SEQUENCE_NUMBERS;
     return baseOffset;

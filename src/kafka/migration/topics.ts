@@ -50,8 +50,8 @@ export async function readSettings(
     const some = topics.slice(first, first + TOPICS_AT_ONCE);
     const resources = some.map(({ name }) => ({ resourceType: TOPIC_RESOURCE, resourceName: name }));
     const { results } = await client.askAny('the settings of the topics', async () => {
-      const answer = await client.ask(broker, describeConfigs, { resources });
-      return { ...answer, errorCode: firstError(answer.results) };
+      const response = await client.ask(broker, describeConfigs, { resources });
+      return { ...response, errorCode: firstError(response.results) };
     });
     for (const { resourceName, configs } of results) {
       const own = configs.filter(({ configSource, value }) => configSource === OF_THE_TOPIC && value !== null);
@@ -89,8 +89,8 @@ export async function createTopic(
   const topics = [{ name, numPartitions, replicationFactor, assignments: [], configs }];
   const { created } = await client.askAny(`topic ${name}`, async () => {
     const request = { topics, timeoutMs: TIMEOUT_MS, validateOnly };
-    const answer = await client.ask(controller, createTopics, request);
-    const result = answer.topics[0];
+    const response = await client.ask(controller, createTopics, request);
+    const result = response.topics[0];
     const isPassing = result === undefined || result.errorCode === ErrorCode.REQUEST_TIMED_OUT;
     return { errorCode: isPassing ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.NONE, created: result };
   });

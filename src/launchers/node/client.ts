@@ -3,7 +3,7 @@ import { types } from 'node:util';
 import type { Acquired } from '../../cli/launch/acquire.js';
 import { explainRefusal } from '../../cli/launch/older-command.js';
 import { ClusterError, invalid, messageOf, type ErrorValue } from '../../errors/errors.js';
-import type { ServiceAnswer, ServiceRequest } from '../../service/direct-calls.js';
+import type { ServiceResponse, ServiceRequest } from '../../service/direct-calls.js';
 import { setTimeout } from '../../time/real-time.js';
 import { DEFAULT_WAITS_MS } from './default-waits.js';
 
@@ -44,11 +44,11 @@ export class Client {
     if (isBorrowed) refuseCallbacks(request);
     for (;;) {
       const { status, text, isJson } = await exchange(reached, request, signal);
-      const answer: unknown = isJson ? JSON.parse(text) : text;
-      if (status < 400) return answer as Result;
+      const response: unknown = isJson ? JSON.parse(text) : text;
+      if (status < 400) return response as Result;
       if (!isJson) throw new ClusterError('Stopped', `The cluster responded with status ${status}: ${text}`);
       if (status !== TOO_MANY_REQUESTS) {
-        const { code, message, details } = (answer as { error: ErrorValue }).error;
+        const { code, message, details } = (response as { error: ErrorValue }).error;
         throw new ClusterError(code, isBorrowed && isKnown ? explainRefusal(route, message) : message, details);
       }
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
@@ -85,7 +85,7 @@ function plainValue(this: Record<string, unknown>, name: string, value: unknown)
 }
 
 /** Not every route observes its signal, so an abort ends the call here. */
-function exchange({ send }: Reached, request: ServiceRequest, signal?: AbortSignal): Promise<ServiceAnswer> {
+function exchange({ send }: Reached, request: ServiceRequest, signal?: AbortSignal): Promise<ServiceResponse> {
   const gone = new AbortController();
   return new Promise((resolve, reject) => {
     const abort = (): void => {

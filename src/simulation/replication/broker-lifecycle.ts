@@ -50,7 +50,7 @@ export function startInstance(world: BrokerWorld, slot: Slot): void {
     sendToBroker: (id, message) => sendToBroker(world, instance, id, message),
     callGroups: () => undefined,
     callStore: (method, [given], done) => {
-      callStore(world, instance, { method, given }, done as (answer: StoreAnswer) => void);
+      callStore(world, instance, { method, given }, done as (response: StoreAnswer) => void);
     },
   });
   const { broker } = controlled;
@@ -106,7 +106,7 @@ interface Call {
  * The broker may never receive the response to a report or an operation, which may take effect before or after that, or
  * not at all.
  */
-function callStore(world: BrokerWorld, instance: Instance, call: Call, done: (answer: StoreAnswer) => void): void {
+function callStore(world: BrokerWorld, instance: Instance, call: Call, done: (response: StoreAnswer) => void): void {
   if (!['alterIsr', 'propose', 'query'].includes(call.method)) return;
   const { random, queue, plan } = world;
   const isLost = world.phase === 'faults' && drawChance(random, plan.lostAnswerRate);
@@ -133,6 +133,6 @@ function callStore(world: BrokerWorld, instance: Instance, call: Call, done: (an
 
 function answerTo({ metadata }: BrokerWorld, { method, given }: Call): StoreAnswer {
   if (method === 'alterIsr') return metadata.apply('alter_isr', given as AlterIsr);
-  const answer = method === 'query' ? metadata.query(given) : metadata.propose(given as Proposed);
-  return 'error' in answer ? answer : { value: { index: metadata.index, value: answer.value } };
+  const response = method === 'query' ? metadata.query(given) : metadata.propose(given as Proposed);
+  return 'error' in response ? response : { value: { index: metadata.index, value: response.value } };
 }

@@ -77,7 +77,7 @@ export function ask<Asked extends Fields, Answer extends Fields>(
     readonly message: Draft<Asked>;
     readonly version?: number;
   },
-  answered: (answer: Draft<Answer>) => void,
+  answered: (response: Draft<Answer>) => void,
 ): void {
   const { queue, random, plan } = world;
   const after = (lastMs: number): number =>
@@ -85,9 +85,9 @@ export function ask<Asked extends Fields, Answer extends Fields>(
   connection.lastArrivalMs = after(connection.lastArrivalMs);
   schedule(queue, connection.lastArrivalMs - queue.nowMs, () => {
     deliver(world, connection.instance, () => {
-      dispatch(connection.instance.broker, { header: { ...HEADER, version }, ...request }, (answer) => {
+      dispatch(connection.instance.broker, { header: { ...HEADER, version }, ...request }, (response) => {
         connection.lastResponseMs = after(connection.lastResponseMs);
-        schedule(queue, connection.lastResponseMs - queue.nowMs, () => answered(answer as Draft<Answer>));
+        schedule(queue, connection.lastResponseMs - queue.nowMs, () => answered(response as Draft<Answer>));
       });
     });
   });

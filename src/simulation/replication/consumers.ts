@@ -105,18 +105,18 @@ function read(world: BrokerWorld, consumer: Consumer, connection: Connection): v
     forgottenTopicsData: [],
   };
   ask(world, connection, { api: fetch, message }, ({ responses }) => {
-    const answer = responses[0]?.partitions[0];
-    if (answer === undefined || consumer.connection !== connection) return;
+    const response = responses[0]?.partitions[0];
+    if (response === undefined || consumer.connection !== connection) return;
     consumer.askedAtMs = null;
     const key = partitionKey(topicId, target.partition);
     demand(
-      answer.errorCode !== ErrorCode.OFFSET_OUT_OF_RANGE,
+      response.errorCode !== ErrorCode.OFFSET_OUT_OF_RANGE,
       'read message stays',
       () => `${key}: a consumer has read up to offset ${offset}, which is out of range now`,
     );
-    demand(!answer.divergingEpoch, 'consumer keeps its position', () => `${key}: the log diverges before ${offset}`);
-    const batches = [...splitBatches(answer.records ?? new Uint8Array(0))];
-    const aborted = new Set(answer.abortedTransactions);
+    demand(!response.divergingEpoch, 'consumer keeps its position', () => `${key}: the log diverges before ${offset}`);
+    const batches = [...splitBatches(response.records ?? new Uint8Array(0))];
+    const aborted = new Set(response.abortedTransactions);
     for (const placed of batches) {
       follow(world, consumer, key, placed);
       see(consumer, placed, aborted);
@@ -183,12 +183,12 @@ function askForEnd(world: BrokerWorld, consumer: Consumer, connection: Connectio
   const isolationLevel = consumer.visible === null ? 0 : 1;
   const message = { replicaId: -1, isolationLevel, topics: [{ name: topic, partitions }] };
   ask(world, connection, { api: listOffsets, message }, ({ topics }) => {
-    const answer = topics[0]?.partitions[0];
-    if (answer === undefined || consumer.connection !== connection) return;
+    const response = topics[0]?.partitions[0];
+    if (response === undefined || consumer.connection !== connection) return;
     consumer.askedAtMs = null;
     // The request contains no topic id, so a deleted and recreated topic would seem to shrink.
-    if (answer.errorCode !== ErrorCode.NONE || world.plan.faultWeights.recreateTopic > 0) return;
-    const { offset = 0 } = answer;
+    if (response.errorCode !== ErrorCode.NONE || world.plan.faultWeights.recreateTopic > 0) return;
+    const { offset = 0 } = response;
     const { latest } = consumer;
     demand(offset >= latest, 'end never goes back', () => `${topic}-${partition}: ends at ${offset} after ${latest}`);
     consumer.latest = offset;

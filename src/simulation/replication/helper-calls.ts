@@ -162,8 +162,13 @@ function age(run: Run, ms: number, done: () => void): void {
   const attempt = (): void => {
     const topics = metadata.image.listTopics();
     const partitions = metadata.partitions();
-    askLeaders(world, endsToAsk(partitions), (answers) => {
-      const found = agedTopics(topics, partitions, answers, (id) => id !== 0 && world.seats[id - 1]?.instance !== null);
+    askLeaders(world, endsToAsk(partitions), (responses) => {
+      const found = agedTopics(
+        topics,
+        partitions,
+        responses,
+        (id) => id !== 0 && world.seats[id - 1]?.instance !== null,
+      );
       if (found === null) {
         schedule(world.queue, RETRY_MS, attempt);
         return;
@@ -205,14 +210,14 @@ function endOf({ state, leadership, log, isWhole }: Replica, ends: ReadonlyMap<s
   return isWhole ? Math.min(ends.get(state.key) ?? 0, leadership?.highWatermark ?? log.endOffset) : 0;
 }
 
-function askLeaders(world: BrokerWorld, asked: readonly LogEnd[], done: (answers: (number | null)[]) => void): void {
-  const answers = asked.map((): number | null => null);
+function askLeaders(world: BrokerWorld, asked: readonly LogEnd[], done: (responses: (number | null)[]) => void): void {
+  const responses = asked.map((): number | null => null);
   const answer = ({ broker }: Instance, answered: () => void): void => {
-    for (const [index, end] of asked.entries()) answers[index] = findLogEnd(broker, end) ?? answers[index] ?? null;
+    for (const [index, end] of asked.entries()) responses[index] = findLogEnd(broker, end) ?? responses[index] ?? null;
     answered();
   };
   onAllBrokers(world, answer, () =>
-    schedule(world.queue, drawDelayMs(world.random, world.plan.metadataMs), () => done(answers)),
+    schedule(world.queue, drawDelayMs(world.random, world.plan.metadataMs), () => done(responses)),
   );
 }
 

@@ -123,9 +123,9 @@ function send(world: BrokerWorld, producer: Producer, batch: Batch): void {
   const topicData = [{ name: target.topic, topicId, partitionData: [{ index: target.partition, records }] }];
   const message = { acks, timeoutMs: TIMEOUT_MS, topicData };
   ask(world, connection, { api: produce, message }, ({ responses }) => {
-    const answer = responses[0]?.partitionResponses[0];
-    if (answer === undefined || producer.connection !== connection || producer.isLost) return;
-    const { errorCode, baseOffset } = answer;
+    const response = responses[0]?.partitionResponses[0];
+    if (response === undefined || producer.connection !== connection || producer.isLost) return;
+    const { errorCode, baseOffset } = response;
     happened(world, 'produced', id, errorCode);
     log(world, () => `producer ${id} hears of ${content}: error ${errorCode}, offset ${baseOffset}`);
     if (errorCode === ErrorCode.NONE) acknowledge(world, producer, batch, baseOffset);

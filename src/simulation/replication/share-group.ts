@@ -151,8 +151,8 @@ export class ShareGroup {
     }
     const fetch = { ...message, ...drawLimits(random) };
     ask(world, connection, { api: shareFetch, version: VERSION, message: fetch }, ({ errorCode, responses }) => {
-      const answer = responses[0]?.partitions[0];
-      answered(errorCode, answer?.acknowledgeErrorCode, answer?.acquiredRecords);
+      const response = responses[0]?.partitions[0];
+      answered(errorCode, response?.acknowledgeErrorCode, response?.acquiredRecords);
     });
   }
 

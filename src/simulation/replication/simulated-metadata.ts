@@ -44,7 +44,7 @@ export class SimulatedMetadata {
     const timestamp = Math.floor(this.#nowMs());
     this.machine.begin();
     const operation = encoder.encode(JSON.stringify({ type, data, timestamp, placementSeed: this.index }));
-    const answer = this.machine.apply(operation, { index: this.index });
+    const response = this.machine.apply(operation, { index: this.index });
     this.machine.end();
     const draft = new ViewDraft(this.image, true);
     for (const step of stepsToImage(this.machine.image())) draft.take(step);
@@ -53,7 +53,7 @@ export class SimulatedMetadata {
       this.image = image;
       this.changed();
     }
-    return answer;
+    return response;
   }
 
   propose({ type, data }: Proposed): OperationAnswer {
@@ -62,9 +62,9 @@ export class SimulatedMetadata {
 
   /** Only for queries that can be answered at once. */
   query(query: unknown): OperationAnswer {
-    const answer = this.machine.query(query);
-    assert(!(answer instanceof NotYet), 'an answer at once');
-    return answer;
+    const response = this.machine.query(query);
+    assert(!(response instanceof NotYet), 'an answer at once');
+    return response;
   }
 
   committedOffset(groupId: string, partition: Readonly<PartitionInfo>): number | undefined {

@@ -124,15 +124,15 @@ function request<Asked extends Fields, Answer extends Fields>(
   world: BrokerWorld,
   transactor: Transactor,
   { connection, ...asked }: Request<Asked, Answer>,
-  answered: (answer: Draft<Answer>) => void,
+  answered: (response: Draft<Answer>) => void,
 ): void {
   if (connection === null) return;
   const pending = { connection, askedAtMs: world.queue.nowMs };
   transactor.pending = pending;
-  ask(world, connection, asked, (answer) => {
+  ask(world, connection, asked, (response) => {
     if (transactor.pending !== pending) return;
     transactor.pending = null;
-    answered(answer);
+    answered(response);
   });
 }
 
@@ -212,8 +212,8 @@ function end(world: BrokerWorld, transactor: Transactor, open: SimulatedTransact
   open.isEnding = true;
   const message = { transactionalId, ...must(transactor.identity, 'a producer'), committed: open.commits };
   const asked = { connection, api: endTxn, message, version: isOld ? 4 : 5 };
-  request(world, transactor, asked, (answer) => {
-    const { errorCode, producerId = -1, producerEpoch = -1 } = answer;
+  request(world, transactor, asked, (response) => {
+    const { errorCode, producerId = -1, producerEpoch = -1 } = response;
     log(
       world,
       () => `transactor ${id} hears of the end of transaction ${transactor.transactions.length - 1}: ${errorCode}`,

@@ -127,9 +127,9 @@ test('a broker that lost its log enters the ISR with the messages that it has no
 
 test('a restarted broker repeats no question of its earlier life, whose answer may still arrive', () => {
   const network = new BrokerNetwork(1);
-  const earlier = network.broker(1).newQuestion();
+  const earlier = network.broker(1).nextCorrelationId();
   network.restartAll();
-  assert.is.not(network.broker(1).newQuestion(), earlier);
+  assert.is.not(network.broker(1).nextCorrelationId(), earlier);
 });
 
 test.run();

@@ -1,10 +1,10 @@
 /** The host's set of brokers, with simulated lives in the place of threads. */
 import {
-  answer,
-  type Answer,
+  result,
+  type QueryResult,
   type BrokerNotice,
-  type BrokerQuestions,
-  type Question,
+  type BrokerQueries,
+  type QueryName,
 } from '../../../src/broker/control/host-messages.js';
 import type { Disturbance, FaultReply } from '../../../src/broker/faults/fault-messages.js';
 import { wipeLogs } from '../../../src/broker/log/checkpoints.js';
@@ -174,32 +174,32 @@ class SimulatedBroker implements ReachedBroker {
     return true;
   }
 
-  demand<Asked extends Question>(question: Asked, parameters: Parameters<BrokerQuestions[Asked]>) {
+  demand<Asked extends QueryName>(question: Asked, parameters: Parameters<BrokerQueries[Asked]>) {
     const { instance } = this;
-    return new Promise<Answer<Asked>>((resolve, reject) => {
+    return new Promise<QueryResult<Asked>>((resolve, reject) => {
       const stopped = () => reject(new ClusterError('Stopped', `broker ${this.id} is stopped`));
       if (instance === null) {
         stopped();
         return;
       }
       instance.endings.add(stopped);
-      const reply = (value: Answer<Asked>) => {
+      const reply = (value: QueryResult<Asked>) => {
         instance.endings.delete(stopped);
         this.#answers(() => resolve(value));
       };
       this.#calls(() =>
         instance.input(
-          () => void Promise.resolve(answer(instance.controlled, question, parameters)).then(reply, reject),
+          () => void Promise.resolve(result(instance.controlled, question, parameters)).then(reply, reject),
         ),
       );
     });
   }
 
-  async ask<Asked extends Question, Fallback>(
+  async ask<Asked extends QueryName, Fallback>(
     question: Asked,
-    parameters: Parameters<BrokerQuestions[Asked]>,
+    parameters: Parameters<BrokerQueries[Asked]>,
     fallback: Fallback,
-  ): Promise<Answer<Asked> | Fallback> {
+  ): Promise<QueryResult<Asked> | Fallback> {
     return this.isServing ? this.demand(question, parameters).catch(() => fallback) : fallback;
   }
 

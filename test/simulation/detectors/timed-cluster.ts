@@ -11,8 +11,8 @@ import type {
   Member,
   RaftMessage,
   TimerName,
-  ReadAnswer,
-  RequestAnswer,
+  ReadResponse,
+  RequestResponse,
   TimerCommand,
 } from '../../../src/consensus/raft/messages.js';
 import { timerDelayMs } from '../../../src/consensus/raft/timers.js';
@@ -31,8 +31,8 @@ export interface TimedNode {
   up: boolean;
   /** The number of the latest start of each armed timer. */
   readonly armed: Map<TimerName, number>;
-  readonly answers: RequestAnswer[];
-  readonly reads: ReadAnswer[];
+  readonly answers: RequestResponse[];
+  readonly reads: ReadResponse[];
   /** The number of appends that the node refused, by the term of the leader. */
   readonly refusals: Map<number, number>;
 }

@@ -3,7 +3,7 @@
  * answers.
  */
 import * as assert from 'uvu/assert';
-import { answerText } from '../../../src/cli/remote/answer.js';
+import { answerText } from '../../../src/cli/remote/response.js';
 import { parseCommandLine } from '../../../src/cli/command-line.js';
 import { CommandError } from '../../../src/cli/errors.js';
 import type { Remote } from '../../../src/cli/remote/remote.js';

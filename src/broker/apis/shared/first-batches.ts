@@ -24,13 +24,13 @@ const LEADER_ADDS = 12;
 /** A confirmed partition, with the sequence number of its transaction. */
 type Confirmed = { readonly number: number } | ErrorNumber;
 
-interface Question {
+interface Request {
   readonly partition: TransactionPartition;
   readonly done: (result: Confirmed) => void;
 }
 
 /** The partitions of a Produce request share one call to the metadata. */
-const gathered = new WeakMap<RequestHeader, { readonly producer: Producer; readonly questions: Question[] }>();
+const gathered = new WeakMap<RequestHeader, { readonly producer: Producer; readonly pendingRequests: Request[] }>();
 
 /** The lowest sequence number that a producer has tried under its newest epoch. */
 interface Attempts {
@@ -135,29 +135,29 @@ function confirmPartition(
   const known = gathered.get(header);
   if (producer.transactionalId === '') done(ErrorCode.INVALID_REQUEST);
   else if (known === undefined) {
-    const questions = [{ partition, done }];
-    gathered.set(header, { producer, questions });
+    const pendingRequests = [{ partition, done }];
+    gathered.set(header, { producer, pendingRequests });
     broker.deadlines.add(broker.shell.now(), () => {
       gathered.delete(header);
-      (header.version >= LEADER_ADDS ? addAll : verifyAll)(exchange, producer, questions);
+      (header.version >= LEADER_ADDS ? addAll : verifyAll)(exchange, producer, pendingRequests);
     });
-  } else if (isSameProducer(producer, known.producer)) known.questions.push({ partition, done });
+  } else if (isSameProducer(producer, known.producer)) known.pendingRequests.push({ partition, done });
   else done(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
 }
 
-function addAll(exchange: RequestContext, producer: Producer, questions: readonly Question[]): void {
+function addAll(exchange: RequestContext, producer: Producer, pendingRequests: readonly Request[]): void {
   const partitions = onceEach(
-    questions.map(({ partition }) => partition),
+    pendingRequests.map(({ partition }) => partition),
     idOf,
   );
   addToTransaction(exchange, producer, { partitions }, (error, begun) => {
     // Every client repeats its request after this error.
     const refusal = error === ErrorCode.COORDINATOR_NOT_AVAILABLE ? ErrorCode.NOT_ENOUGH_REPLICAS : error;
-    for (const { done } of questions) done(begun ?? refusal);
+    for (const { done } of pendingRequests) done(begun ?? refusal);
   });
 }
 
-function verifyAll({ broker, header }: RequestContext, producer: Producer, questions: readonly Question[]): void {
+function verifyAll({ broker, header }: RequestContext, producer: Producer, pendingRequests: readonly Request[]): void {
   const { transactionalId, producerId, producerEpoch } = producer;
   broker.shell.callStore('query', [{ type: 'get_transaction', transactionalId }], (result) => {
     const found = 'error' in result ? 'failed' : (result.value.value as DescribedTransaction | undefined);
@@ -170,6 +170,6 @@ function verifyAll({ broker, header }: RequestContext, producer: Producer, quest
       if (findPartition(topic, partition) !== undefined) return { number: found.number };
       return header.version >= KNOWS_ABORTABLE ? ErrorCode.TRANSACTION_ABORTABLE : ErrorCode.INVALID_TXN_STATE;
     };
-    for (const { partition, done } of questions) done(judge(partition));
+    for (const { partition, done } of pendingRequests) done(judge(partition));
   });
 }

@@ -63,8 +63,8 @@ export class PartitionReservation {
     return null;
   }
 
-  noteOutcome(answer: StoreAnswer): void {
-    this.#isOutcomeUnknown ||= 'error' in answer && answer.error.code === 'OutcomeUnknown';
+  noteOutcome(response: StoreAnswer): void {
+    this.#isOutcomeUnknown ||= 'error' in response && response.error.code === 'OutcomeUnknown';
   }
 
   /** Must be called once, when the response is sent. */

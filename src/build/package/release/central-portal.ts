@@ -21,8 +21,8 @@ async function call(method: string, path: string, body: FormData | null = null):
 }
 
 export async function isPublished(namespace: string, name: string, version: string): Promise<boolean> {
-  const answer = await call('GET', `published?${new URLSearchParams({ namespace, name, version }).toString()}`);
-  return (JSON.parse(answer) as { published: boolean }).published;
+  const response = await call('GET', `published?${new URLSearchParams({ namespace, name, version }).toString()}`);
+  return (JSON.parse(response) as { published: boolean }).published;
 }
 
 /** Resolves to the id of the deployment once the Portal has validated it. */

@@ -32,12 +32,12 @@ async function logIn(): Promise<(...words: string[]) => Promise<string>> {
 async function isNew(name: string, version: string): Promise<boolean> {
   const run = await logIn();
   const user = (await run('whoami')).trim();
-  const answer = await run('view', name, 'versions', 'maintainers', '--json').catch((error: unknown) => {
+  const response = await run('view', name, 'versions', 'maintainers', '--json').catch((error: unknown) => {
     if ((error as Error).message.includes('E404')) return null;
     throw error;
   });
-  if (answer === null) return true;
-  const { versions, maintainers } = JSON.parse(answer) as Partial<Known>;
+  if (response === null) return true;
+  const { versions, maintainers } = JSON.parse(response) as Partial<Known>;
   if (![maintainers ?? []].flat().some((maintainer) => maintainer.split(' ')[0] === user)) {
     throw new Error(
       `The name ${name} belongs to somebody else on npm. Set "publishedAs.npm" in package.json to a free one, ` +

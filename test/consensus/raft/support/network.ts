@@ -22,8 +22,8 @@ import type {
   TimerName,
   Leadership,
   Persist,
-  ReadAnswer,
-  RequestAnswer,
+  ReadResponse,
+  RequestResponse,
   SnapshotRead,
   SnapshotWrite,
 } from '../../../../src/consensus/raft/messages.js';
@@ -35,8 +35,8 @@ export interface TestNode {
   stored: StoredState;
   /** The text of each application entry handed over, by index; other kinds as `<kind>`. */
   applied: Map<number, string>;
-  readonly reads: ReadAnswer[];
-  readonly answers: RequestAnswer[];
+  readonly reads: ReadResponse[];
+  readonly answers: RequestResponse[];
   readonly timers: Set<TimerName>;
   readonly snapshotReads: SnapshotRead[];
   readonly snapshotWrites: SnapshotWrite[];

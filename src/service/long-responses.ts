@@ -13,7 +13,7 @@ import type { Context } from './web.js';
 /** A piece ends with the record that takes it to this length. */
 const PIECE_LENGTH = 256 * 1024;
 
-export class LongAnswers {
+export class LongResponses {
   readonly #limits: Pick<ServiceLimits, 'longAnswers' | 'drainMs'>;
   #held = 0;
   readonly #waiting: (() => void)[] = [];
@@ -29,9 +29,9 @@ export class LongAnswers {
     const { outgoing } = context.env;
     try {
       if (outgoing.destroyed) return RESPONSE_ALREADY_SENT;
-      const answer = await read();
+      const response = await read();
       outgoing.writeHead(200, { 'Content-Type': 'application/json' });
-      await this.#write(outgoing, answer);
+      await this.#write(outgoing, response);
       return RESPONSE_ALREADY_SENT;
     } finally {
       const next = this.#waiting.shift();
@@ -40,10 +40,10 @@ export class LongAnswers {
     }
   }
 
-  async #write(outgoing: ServerResponse, answer: object): Promise<void> {
+  async #write(outgoing: ServerResponse, response: object): Promise<void> {
     const gone = new AbortController();
     outgoing.on('close', () => gone.abort());
-    for (const text of jsonPieces(answer)) {
+    for (const text of jsonPieces(response)) {
       if (outgoing.destroyed) return;
       if (outgoing.write(text)) {
         await new Promise((resolve) => setImmediate(resolve));

@@ -8,7 +8,7 @@ import { listing, type Column, type Style } from '../output/tables.js';
 
 export type RemoteFormat = 'table' | 'wide' | 'json';
 
-export interface Answer {
+export interface Response {
   json: unknown;
   text: (style: Style) => string;
   /** Default: 0. */
@@ -16,11 +16,11 @@ export interface Answer {
 }
 
 /** A result that one line describes. */
-export function done(json: unknown, line: string): Answer {
+export function done(json: unknown, line: string): Response {
   return { json, text: () => printable(line) };
 }
 
-export function rowsOf<Row>(rows: readonly Row[], columns: readonly Column<Row>[]): Answer {
+export function rowsOf<Row>(rows: readonly Row[], columns: readonly Column<Row>[]): Response {
   return { json: rows, text: (style) => listing(columns, rows, style) };
 }
 
@@ -29,6 +29,6 @@ export function sections(...texts: readonly string[]): string {
   return texts.filter((text) => text !== '').join('\n\n');
 }
 
-export function answerText({ json, text }: Answer, format: RemoteFormat, style: Style): string {
+export function answerText({ json, text }: Response, format: RemoteFormat, style: Style): string {
   return format === 'json' ? printableJson(json) : text(style);
 }
