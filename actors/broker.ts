@@ -40,7 +40,7 @@ import { freeMemory } from '../src/runtime/free-memory.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import { certificateOf, readChunks, SocketServer, writeChunks } from '../src/runtime/socket-server.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
-import type { StoreAnswer } from '../src/store/broker-calls.js';
+import type { StoreResult } from '../src/store/broker-calls.js';
 import { BrokerStore } from '../src/store/broker-store.js';
 
 const SALT_BYTES = 16;
@@ -248,8 +248,8 @@ class BrokerActor implements BrokerControl {
 
   // ------------------------------------------------------------ other threads
 
-  #awaitStore<Value>(call: Promise<StoreAnswer<Value>>, done: (response: StoreAnswer<Value>) => void): void {
-    const answered = (response: StoreAnswer<Value>): void => {
+  #awaitStore<Value>(call: Promise<StoreResult<Value>>, done: (response: StoreResult<Value>) => void): void {
+    const answered = (response: StoreResult<Value>): void => {
       this.#flushSoon();
       done(response);
     };

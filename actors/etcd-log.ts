@@ -94,8 +94,8 @@ class EtcdLogShell implements EtcdLogControl {
   #perform(effects: readonly EtcdLogEffect[]): Promise<void>[] {
     const asked: Promise<void>[] = [];
     for (const effect of effects) {
-      const answer = this.#performEffect(effect);
-      if (answer !== undefined) asked.push(answer);
+      const result = this.#performEffect(effect);
+      if (result !== undefined) asked.push(result);
     }
     return asked;
   }

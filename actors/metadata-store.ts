@@ -15,7 +15,7 @@ import type {
 import { unreachable } from '../src/errors/assert.js';
 import { ClusterError } from '../src/errors/errors.js';
 import { buffersToMove } from '../src/ports/messages.js';
-import { packedIfMany } from '../src/store/packed-answers.js';
+import { packedIfMany } from '../src/store/packed-results.js';
 import { createMetadataMachine } from '../src/metadata/metadata-state-machine.js';
 import { createController } from '../src/metadata/controller/controller.js';
 import { Publisher } from '../src/metadata/watching/publisher.js';
@@ -27,7 +27,7 @@ import type { SnapshotWrite } from '../src/consensus/raft/messages.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
-import { toAnswerRuns, type AnswerRun } from '../src/consensus/state-machine/answer-runs.js';
+import { toResultRuns, type ResultRun } from '../src/consensus/state-machine/result-runs.js';
 import { ControllerHolder } from '../src/consensus/state-machine/controller-holder.js';
 import { createReplicatedState, type ReplicatedState } from '../src/consensus/state-machine/exactly-once.js';
 import type { HostedController, Moment } from '../src/consensus/state-machine/hosted-controller.js';
@@ -199,10 +199,10 @@ class StateStore implements StateStoreControl {
   }
 
   #apply({ runs, answer }: Extract<EngineToStore, { kind: 'committed' }>): void {
-    const answers = this.#state.applyRuns(runs);
+    const results = this.#state.applyRuns(runs);
     // Publish before responding, so that views have reached a response's index by the time it arrives.
     this.#publisher?.applied(this.#state.appliedIndex);
-    if (answer && answers.length > 0) this.#postAnswers(toAnswerRuns(answers));
+    if (answer && results.length > 0) this.#postResults(toResultRuns(results));
     const bytes = runs.reduce((sum, run) => sum + payloadBytes(run), 0);
     this.#consumedBytes += bytes;
     if (this.#consumedBytes >= PULL_AGAIN_BYTES) {
@@ -258,8 +258,8 @@ class StateStore implements StateStoreControl {
     this.#control();
   }
 
-  #postAnswers(all: readonly AnswerRun[]): void {
-    const byClient = new Map<Client, AnswerRun[]>();
+  #postResults(all: readonly ResultRun[]): void {
+    const byClient = new Map<Client, ResultRun[]>();
     for (const run of all) {
       const client = this.#sessions.get(run.session) ?? this.#host;
       const runs = byClient.get(client);

@@ -363,8 +363,8 @@ class RaftNode implements RaftNodeControl {
     else this.#deadlines.start(command.timer, delayMs);
   }
 
-  #answerReads(answers: readonly ReadResponse[]): void {
-    for (const { id, index } of answers) {
+  #answerReads(results: readonly ReadResponse[]): void {
+    for (const { id, index } of results) {
       const { batch, broker } = must(this.#reads.get(id), `read ${id}`);
       this.#reads.delete(id);
       if (index === null) this.#postClient(broker, { kind: 'readsRefused', batches: [batch.id] });
@@ -402,10 +402,10 @@ class RaftNode implements RaftNodeControl {
 function splitByOrigin(runs: readonly EntryRun[], leaderTerm: number): { runs: EntryRun[]; answer: boolean }[] {
   const groups: { runs: EntryRun[]; answer: boolean }[] = [];
   for (const run of runs) {
-    const answer = run.term === leaderTerm;
+    const result = run.term === leaderTerm;
     const last = groups.at(-1);
-    if (last?.answer === answer) last.runs.push(run);
-    else groups.push({ runs: [run], answer });
+    if (last?.answer === result) last.runs.push(run);
+    else groups.push({ runs: [run], answer: result });
   }
   return groups;
 }

@@ -80,9 +80,9 @@ export type StoreToEngine = Extract<
 
 // ---------------------------------------------------------------- answers to reads
 
-export type AnsweredReads = ({ readonly kind: 'readAnswers' } & ReadAnswers) | ParkedAnswers;
+export type AnsweredReads = ({ readonly kind: 'readAnswers' } & ReadResults) | ParkedResults;
 
-export interface ReadAnswers {
+export interface ReadResults {
   /** The id of the batch. */
   readonly batch: number;
   /** The applied index at which the values hold. */
@@ -96,10 +96,10 @@ export interface ReadAnswers {
 }
 
 /** Results of parked reads. `index` is the applied index at which the values hold. */
-export interface ParkedAnswers {
+export interface ParkedResults {
   readonly kind: 'parkedAnswers';
   readonly index: number;
-  readonly answers: readonly ParkedAnswer[];
+  readonly answers: readonly ParkedResult[];
 }
 
 /** A read that had no result yet when its batch was answered, identified by its position in the batch. */
@@ -108,7 +108,7 @@ export interface ParkedRead {
   readonly position: number;
 }
 
-export type ParkedAnswer = ParkedRead & ({ readonly value: unknown } | { readonly error: ErrorValue });
+export type ParkedResult = ParkedRead & ({ readonly value: unknown } | { readonly error: ErrorValue });
 
 /**
  * One piece of a parked read's result. The next one is sent when the host requests `more`, so that little is in flight

@@ -1,7 +1,7 @@
 /** The two operations of `cluster.age()`. Messages come second, so that the markers of aborted transactions age too. */
 import { has } from '../versions/rules.js';
 import { agesIn, agesKey, MAX_AGE_MS, withMark, type AgedMetadata, type AgeMark } from './ages.js';
-import { malformed, type OperationAnswer } from './answer.js';
+import { malformed, type OperationResult } from './operation-result.js';
 import { compareCodeUnits } from './code-units.js';
 import { listGroups } from './groups/group-image.js';
 import { expireGroup } from './groups/retention.js';
@@ -23,7 +23,7 @@ import { topicIdOf } from './topic-id.js';
 import { forgetExpiredIds } from './transactions/expiry.js';
 import { abortLateTransactions } from './transactions/transaction-handlers.js';
 
-export function ageMetadata(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
+export function ageMetadata(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationResult {
   const ms = input.integer('ms', 1, MAX_AGE_MS);
   if (input.problem !== undefined) return malformed(input.problem);
   const before = timestamp + 1;
@@ -34,7 +34,7 @@ export function ageMetadata(draft: ImageDraft, input: InputReader, { timestamp }
   return { value: { before, transactionalIds } satisfies AgedMetadata };
 }
 
-export function ageMessages(draft: ImageDraft, input: InputReader): OperationAnswer {
+export function ageMessages(draft: ImageDraft, input: InputReader): OperationResult {
   const ms = input.integer('ms', 1, MAX_AGE_MS);
   const namesEpochs = has(draft.rules, 'agesOfEpochs');
   const readOptional = (topic: InputReader, name: string): number[] =>
@@ -91,9 +91,9 @@ function olderMark({ leader, leaderEpoch }: PartitionInfo, end: number, ms: numb
 export function bindingOlderAges(register: OperationHandler): OperationHandler {
   return (draft, input, context) => {
     const bound = has(draft.rules, 'agesOfEpochs') ? bindOlderAges(draft) : [];
-    const answer = register(draft, input, context);
-    if ('value' in answer) for (const stored of bound) putSettings(draft, stored);
-    return answer;
+    const result = register(draft, input, context);
+    if ('value' in result) for (const stored of bound) putSettings(draft, stored);
+    return result;
   };
 }
 

@@ -6,7 +6,7 @@
 import { assert } from '../errors/assert.js';
 import type { ErrorValue } from '../errors/errors.js';
 import { addPartitions } from './partitions/add-partitions.js';
-import { malformed, rejected, type OperationAnswer } from './answer.js';
+import { malformed, rejected, type OperationResult } from './operation-result.js';
 import {
   beginControlledShutdown,
   fenceBroker,
@@ -96,12 +96,12 @@ const MAX_SHOWN_TYPE = 40;
 type LogEntry = Pick<OperationContext, 'index' | 'indexes'>;
 
 /** The draft's `changes` must be empty. Afterwards they are those of this operation. */
-export function applyCommand(draft: ImageDraft, command: Uint8Array, entry: LogEntry): OperationAnswer {
+export function applyCommand(draft: ImageDraft, command: Uint8Array, entry: LogEntry): OperationResult {
   return applyOperation(draft, decodeOperation(command), entry, true);
 }
 
 /** `given` is untrusted JSON data. `isStored`: word validation errors as they are stored for log entries. */
-function applyOperation(draft: ImageDraft, given: unknown, entry: LogEntry, isStored: boolean): OperationAnswer {
+function applyOperation(draft: ImageDraft, given: unknown, entry: LogEntry, isStored: boolean): OperationResult {
   const operation = new InputReader(given, 'operation.', { problem: undefined, isStored });
   const type = operation.text('type', 'a string', () => true);
   const timestamp = operation.has('timestamp')
@@ -121,15 +121,15 @@ function applyOperation(draft: ImageDraft, given: unknown, entry: LogEntry, isSt
   const { index, indexes } = entry;
   const context = { index: uniqueIndex(draft, index), timestamp, placementSeed, indexes };
   const input = new InputReader(operation.value('data'), '', { problem: undefined, rules: draft.rules, isStored });
-  const answer = handler(draft, input, context);
+  const result = handler(draft, input, context);
   if (draft.changes.length > 0) {
-    assert('value' in answer, `a refused ${type} changes nothing`);
+    assert('value' in result, `a refused ${type} changes nothing`);
     if (has(draft.rules, 'kafkaReplicationFactors')) followReplicas(draft, timestamp);
     noteGroups(draft);
     draft.version += 1;
     draft.lastModified = Math.max(draft.lastModified, timestamp);
   }
-  return answer;
+  return result;
 }
 
 /** For operations that can be tried out: with `validateOnly` they work on a copy, which is discarded. */
@@ -145,7 +145,7 @@ function orValidateOnly(handler: OperationHandler): OperationHandler {
 const NO_INDEX = 0;
 
 /** Returns the result that an operation would have, without changing the state. `operation` is untrusted JSON data. */
-export function dryRun(image: Image, indexes: Indexes, operation: unknown): OperationAnswer {
+export function dryRun(image: Image, indexes: Indexes, operation: unknown): OperationResult {
   return applyOperation(draftOf(image), operation, { index: NO_INDEX, indexes }, false);
 }
 
@@ -162,9 +162,9 @@ let unusedDraft: ImageDraft | null = null;
 export function refuseMalformed(operation: unknown): ErrorValue | null {
   const draft = unusedDraft ?? draftOf(nothing);
   unusedDraft = null;
-  const answer = applyOperation(draft, operation, { index: NO_INDEX, indexes: noIndexes }, false);
-  if (!('error' in answer)) return null;
+  const result = applyOperation(draft, operation, { index: NO_INDEX, indexes: noIndexes }, false);
+  if (!('error' in result)) return null;
   unusedDraft = draft;
-  const { code } = answer.error;
-  return code === 'InvalidArgument' || code === 'UnknownOperation' ? answer.error : null;
+  const { code } = result.error;
+  return code === 'InvalidArgument' || code === 'UnknownOperation' ? result.error : null;
 }

@@ -3,7 +3,7 @@
  * `broker-status.ts` applies a status to the partitions.
  */
 import { has } from '../versions/rules.js';
-import { malformed, rejected, type OperationAnswer } from './answer.js';
+import { malformed, rejected, type OperationResult } from './operation-result.js';
 import { isActive, isFenced } from './broker-states.js';
 import { placeBroker, withdrawBroker } from './broker-status.js';
 import { putBroker } from './image-draft.js';
@@ -36,7 +36,7 @@ const RESOURCE_NAMES = Object.keys(NO_RESOURCES) as (keyof BrokerResources)[];
 const ADDRESS = /^(?:[A-Za-z0-9_](?:[A-Za-z0-9._-]*)|\[[0-9A-Fa-f:.]+(?:%[A-Za-z0-9._-]+)?\]):([0-9]{1,5})$/;
 const MAX_PORT = 65_535;
 
-export function registerBroker(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function registerBroker(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const { index, timestamp } = context;
   const id = input.integer('id', 1, MAX_BROKER_ID);
   const info: BrokerInfo = {
@@ -73,7 +73,7 @@ function registeredAgain(
   known: Readonly<BrokerInfo>,
   wanted: BrokerInfo,
   resources: Partial<BrokerResources>,
-): OperationAnswer<BrokerInfo> {
+): OperationResult<BrokerInfo> {
   const { id, addr, rack, incarnationId } = wanted;
   if (incarnationId === undefined) return rejected('BrokerExists', `broker ${id} is already registered`);
   if (incarnationId === known.incarnationId) {
@@ -95,7 +95,7 @@ function replaced(
   known: Readonly<BrokerInfo>,
   next: BrokerInfo,
   context: OperationContext,
-): OperationAnswer {
+): OperationResult {
   if (next.brokerEpoch === known.brokerEpoch && equalBrokers(next, known)) return { value: known };
   placeBroker(draft, next, context);
   return { value: next };
@@ -118,7 +118,7 @@ export function readBrokerInfo(input: InputReader): BrokerInfo {
   };
 }
 
-export function unregisterBroker(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function unregisterBroker(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const id = input.integer('id', 1, MAX_BROKER_ID);
   if (input.problem !== undefined) return malformed(input.problem);
   const broker = findBroker(draft, id);
@@ -129,7 +129,7 @@ export function unregisterBroker(draft: ImageDraft, input: InputReader, context:
   return { value: null };
 }
 
-export function updateBroker(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function updateBroker(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const id = input.integer('id', 1, MAX_BROKER_ID);
   const change = input.nested('change');
   const known = findBroker(draft, id);
@@ -227,7 +227,7 @@ export function recordHeartbeats(
   draft: ImageDraft,
   input: InputReader,
   { timestamp }: OperationContext,
-): OperationAnswer {
+): OperationResult {
   const beats = input.readers('brokers', MAX_BROKERS_PER_OPERATION).map((beat) => ({
     ...readRegistration(beat),
     agoMs: beat.integer('agoMs', 0, Number.MAX_SAFE_INTEGER),
@@ -268,7 +268,7 @@ function readRegistration(input: InputReader): Registration {
 export function findRegistration(
   draft: ImageDraft,
   { brokerId, brokerEpoch }: Registration,
-): OperationAnswer<Readonly<BrokerInfo>> {
+): OperationResult<Readonly<BrokerInfo>> {
   const known = findBroker(draft, brokerId);
   if (known === undefined) return rejected('BrokerNotFound', `broker ${brokerId} is not registered`);
   if (brokerEpoch === known.brokerEpoch) return { value: known };

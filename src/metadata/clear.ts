@@ -1,6 +1,6 @@
 /** The two operations of `cluster.clear()`. They do what a reset does, but keep what connected clients depend on. */
 import { has } from '../versions/rules.js';
-import { malformed, type OperationAnswer } from './answer.js';
+import { malformed, type OperationResult } from './operation-result.js';
 import { readBaseline } from './baseline.js';
 import { refusePartition } from './groups/commit.js';
 import { findGroup, listGroups, putGroup, putOffsets, removeGroup } from './groups/group-image.js';
@@ -18,7 +18,7 @@ import { eachTransaction } from './transactions/transaction-image.js';
 import { decodeDeliveries, decodeRuns } from './groups/share/stored-deliveries.js';
 import { dropPending } from './transactions/pending-offsets.js';
 
-export function clearMetadata(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function clearMetadata(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const topics = readNames(input, 'topics');
   const groups = readNames(input, 'groups');
   const transactionalIds = readNames(input, 'transactionalIds');
@@ -48,7 +48,7 @@ function readNames(input: InputReader, member: string): ReadonlySet<unknown> {
   return new Set(names);
 }
 
-export function advanceOffsets(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function advanceOffsets(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const groupId = readGroupId(input);
   const restores = has(draft.rules, 'clearRestores');
   const given = input.readers('offsets', MAX_OFFSETS_PER_COMMIT).map((each) => ({

@@ -1,6 +1,6 @@
 /**
  * The metadata as a state machine. Commands are `Operation`s in the encoding of `operation-codec.ts`, requests are
- * `Query`s, and every result is an `OperationAnswer`. It holds an image, and a draft with the changes since. The draft
+ * `Query`s, and every result is an `OperationResult`. It holds an image, and a draft with the changes since. The draft
  * becomes the next image only when it is read, which on a follower is mostly for a snapshot. It knows nothing of
  * sessions or Raft.
  */
@@ -15,16 +15,16 @@ import type {
   HostedStateMachine,
   StateMachine,
 } from '../consensus/state-machine/state-machine.js';
-import type { OperationAnswer } from './answer.js';
-import { rejected } from './answer.js';
-import { answerInPieces } from './queries/answer-pieces.js';
+import type { OperationResult } from './operation-result.js';
+import { rejected } from './operation-result.js';
+import { answerInPieces } from './queries/result-pieces.js';
 import { answerQuery } from './queries/answer-query.js';
 import { applyCommand } from './apply.js';
 import { brokerKey } from './broker-key.js';
 import type { MetadataDump } from './dump.js';
 import { dumpImage } from './dump.js';
 import { findGroup } from './groups/group-image.js';
-import { keysOfDueAnswers } from './groups/held-answers.js';
+import { keysOfDueResults } from './groups/held-results.js';
 import type { GroupHeartbeat } from './groups/queries.js';
 import { RebalanceHistory } from './groups/rebalance-history.js';
 import type { Image, ImageDraft, MutableImage } from './image.js';
@@ -46,14 +46,14 @@ import type { Group } from './groups/group-record.js';
 const immer = new Immer({ autoFreeze: false });
 
 export interface MetadataMachine extends HostedStateMachine {
-  apply(command: Uint8Array, context: Pick<ApplyContext, 'index'>): OperationAnswer;
+  apply(command: Uint8Array, context: Pick<ApplyContext, 'index'>): OperationResult;
   useRules(version: number): void;
   /** Sets a function that changes the image for queries, since a controller knows more about brokers than the log. */
   showThrough(show: (image: Image) => Image): void;
   /** Lets queries see the changes that a publisher keeps. */
   lookBackThrough(ring: ChangeRing<KeptChange>): void;
   /** Accepts a `Query`, or one as JSON. */
-  query(request: unknown): OperationAnswer | NotYet;
+  query(request: unknown): OperationResult | NotYet;
   readonly changedKeys: () => ReadonlySet<string>;
   /** The changes of the last batch, in log order. They are returned once, and dropped when the next batch begins. */
   takeChanges(): readonly MetadataChange[];
@@ -92,13 +92,13 @@ export function createMetadataMachine(): MetadataMachine {
     },
     apply(command, { index }) {
       assert(isInBatch && draft !== null, 'operations are applied within a batch');
-      const answer = applyCommand(draft, command, { index, indexes });
-      if (draft.changes.length === 0) return answer;
+      const result = applyCommand(draft, command, { index, indexes });
+      if (draft.changes.length === 0) return result;
       followChanges(indexes, draft.changes);
       rebalances.follow(draft, command);
       changes.push(new MetadataChange(index, draft.changes));
       draft.changes = [];
-      return answer;
+      return result;
     },
     useRules: (version) => raiseRules(isInBatch ? draft : null, version),
     end() {
@@ -161,7 +161,7 @@ function keysOf(draft: ImageDraft, changes: readonly MetadataChange[]): Readonly
   const regrouped = new Map<string, Group>();
   for (const { records } of changes) for (const record of records) noteRecord(record, keys, regrouped);
   for (const [groupId, before] of regrouped) {
-    for (const key of keysOfDueAnswers(before, findGroup(draft, groupId)?.group)) keys.add(key);
+    for (const key of keysOfDueResults(before, findGroup(draft, groupId)?.group)) keys.add(key);
   }
   return keys;
 }
@@ -186,13 +186,13 @@ export function createMetadataStateMachine({ rules = 0 }: { rules?: number } = {
   return {
     apply(entry, context) {
       machine.begin();
-      const answer = machine.apply(entry, context);
+      const result = machine.apply(entry, context);
       machine.end();
-      return answer;
+      return result;
     },
     query(request) {
-      const answer = machine.query(request);
-      return answer instanceof NotYet ? rejected('RebalanceInProgress', 'The group is still rebalancing.') : answer;
+      const result = machine.query(request);
+      return result instanceof NotYet ? rejected('RebalanceInProgress', 'The group is still rebalancing.') : result;
     },
     snapshot: () => joinBytes(machine.capture().serialize()),
     restore(snapshot) {

@@ -1,6 +1,6 @@
 /** What the handler of an operation receives, what it must promise, and the rule that introduced it. */
 import { has, type RuleName } from '../versions/rules.js';
-import { rejected, type OperationAnswer } from './answer.js';
+import { rejected, type OperationResult } from './operation-result.js';
 import type { ImageDraft } from './image.js';
 import type { InputReader } from './input-reader.js';
 import type { Indexes } from './indexes.js';
@@ -24,7 +24,7 @@ export interface OperationContext {
  * A handler must validate everything before it changes anything, since the draft is shared by a batch and cannot be
  * rolled back. It must not replace a record with an equal one, since every replacement counts as a change.
  */
-export type OperationHandler = (draft: ImageDraft, input: InputReader, context: OperationContext) => OperationAnswer;
+export type OperationHandler = (draft: ImageDraft, input: InputReader, context: OperationContext) => OperationResult;
 
 /** Under older rules the operation does not exist, and keeps its old result of UnknownOperation. */
 export function sinceRule(rule: RuleName, handler: OperationHandler): OperationHandler {

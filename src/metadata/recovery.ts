@@ -3,7 +3,7 @@
  * registrations of brokers. But the epochs and ids from that time still exist in the logs of brokers and in the memory
  * of clients. To avoid assigning them again, a recovery writes `begin_after_recovery` if brokers store messages.
  */
-import type { OperationAnswer } from './answer.js';
+import type { OperationResult } from './operation-result.js';
 import type { ImageDraft } from './image.js';
 import { eachTopicRecord, listPartitionsOf } from './image.js';
 import { putPartitions } from './image-draft.js';
@@ -20,7 +20,7 @@ export function beginAfterRecovery(
   draft: ImageDraft,
   _: InputReader,
   { timestamp }: OperationContext,
-): OperationAnswer {
+): OperationResult {
   draft.recoveries += 1;
   for (const record of [...eachTopicRecord(draft)]) {
     const raised = listPartitionsOf(record).map((partition) =>

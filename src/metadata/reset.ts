@@ -3,7 +3,7 @@
  * join or commit in the middle. Members and producers from before are unknown afterwards, which fences them.
  */
 import { has } from '../versions/rules.js';
-import { malformed, type OperationAnswer } from './answer.js';
+import { malformed, type OperationResult } from './operation-result.js';
 import { readBaseline, type MetadataBaseline } from './baseline.js';
 import { compareCodeUnits } from './code-units.js';
 import { listGroups, removeGroup } from './groups/group-image.js';
@@ -25,7 +25,7 @@ export interface ResetMetadata {
   baseline?: MetadataBaseline;
 }
 
-export function resetMetadata(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function resetMetadata(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const readId = (broker: InputReader): number => broker.integer('brokerId', 1, MAX_BROKER_ID);
   const kept = input.has('brokers') ? new Set(input.readers('brokers', MAX_BROKERS_PER_OPERATION).map(readId)) : null;
   const hasBaseline = has(draft.rules, 'resetBaseline') && input.has('baseline');

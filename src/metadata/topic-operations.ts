@@ -5,7 +5,7 @@
 import type { ErrorValue } from '../errors/errors.js';
 import { isObject } from '../input/objects.js';
 import { has } from '../versions/rules.js';
-import { malformed, rejected, type OperationAnswer } from './answer.js';
+import { malformed, rejected, type OperationResult } from './operation-result.js';
 import { checkCount } from './partitions/assignment.js';
 import { beginOn } from './broker-states.js';
 import { beginAsGiven, readGivenPlace } from './partitions/given-partition.js';
@@ -38,7 +38,7 @@ interface GivenAssignment {
   readonly isDescribed: boolean;
 }
 
-export function createTopic(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function createTopic(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const { timestamp, placementSeed: seed, index } = context;
   const name = readTopicName(input, 'name');
   const shape = readTopicShape(input);
@@ -75,7 +75,7 @@ function collisionText(name: string, existing: string): string {
   return `topic ${name} collides with ${existing}: '.' and '_' are the same in metric names`;
 }
 
-export function deleteTopic(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function deleteTopic(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const name = readTopicName(input, 'name');
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findTopic(draft, name);
@@ -112,7 +112,7 @@ function beginPartitions(
   image: ReadableImage,
   request: PlacementRequest,
   assignment: WantedAssignment,
-): OperationAnswer<BeginningPartition[]> {
+): OperationResult<BeginningPartition[]> {
   const { topic } = request;
   if (assignment === 'none') return { value: [] };
   if (assignment !== 'auto') return beginAt(image, request, assignment);
@@ -135,7 +135,7 @@ function beginAt(
   image: ReadableImage,
   { topic, partitions, replicationFactor }: PlacementRequest,
   { places, isDescribed }: GivenAssignment,
-): OperationAnswer<BeginningPartition[]> {
+): OperationResult<BeginningPartition[]> {
   if (places.length !== partitions) {
     return rejected('InvalidAssignment', `the replicas of ${places.length} partitions are given, not of ${partitions}`);
   }
@@ -157,7 +157,7 @@ type Result = { readonly name: string } & ({ readonly topic: unknown } | { reado
  * Creates several topics in one operation, each with its own result, like Kafka's CreateTopics. A refused topic does
  * not stop the others. Topics are created in the order of the request, so later ones are checked against earlier ones.
  */
-export function createTopics(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function createTopics(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const given = input.list('topics', MAX_TOPICS_PER_OPERATION);
   const names = input
     .readers('topics', MAX_TOPICS_PER_OPERATION)
@@ -173,8 +173,8 @@ export function createTopics(draft: ImageDraft, input: InputReader, context: Ope
     const name = names[position] ?? '';
     if (repeated.has(name)) return { name, ...malformed(`topic ${name} is listed more than once`) };
     // Each topic has its own reader, so that malformed input affects only that topic.
-    const answer = createTopic(draft, new InputReader(topic, '', { problem: undefined, isStored: true }), context);
-    return 'error' in answer ? { name, error: answer.error } : { name, topic: answer.value };
+    const result = createTopic(draft, new InputReader(topic, '', { problem: undefined, isStored: true }), context);
+    return 'error' in result ? { name, error: result.error } : { name, topic: result.value };
   });
   return { value: results };
 }

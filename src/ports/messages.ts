@@ -11,7 +11,7 @@ import type {
   EngineToHost,
   EngineToStore,
   HostToEngine,
-  ParkedAnswers,
+  ParkedResults,
   ParkedRead,
   PostedPiece,
   ReadBatch,
@@ -20,7 +20,7 @@ import type { CopiedEntry } from '../consensus/raft/copy-entries.js';
 import type { RaftLimits } from '../consensus/raft/limits.js';
 import type { Configuration, Member, MembershipChange, RefusalReason } from '../consensus/raft/messages.js';
 import type { RaftStatus } from '../consensus/raft/status.js';
-import type { AnswerRun } from '../consensus/state-machine/answer-runs.js';
+import type { ResultRun } from '../consensus/state-machine/result-runs.js';
 import type { NodeFiles } from '../consensus/storage/storage.js';
 import type { DirectionReport, Hello, LinkFaultSettings, LinkReport } from '../consensus/transport/messages.js';
 import type { StoreToSubscriber, SubscriberToStore } from '../metadata/watching/messages.js';
@@ -88,16 +88,16 @@ export type HostToStore =
   | { readonly kind: 'more'; readonly read: ParkedRead }
   | SubscriberToStore;
 
-export type StoreToHost = ListedAnswers | PackedAnswers | ParkedAnswers | PostedPiece | StoreToSubscriber;
+export type StoreToHost = ListedResults | PackedResults | ParkedResults | PostedPiece | StoreToSubscriber;
 
-export type ListedAnswers =
-  | { readonly kind: 'answers'; readonly runs: readonly AnswerRun[] }
-  | Exclude<AnsweredReads, ParkedAnswers>;
+export type ListedResults =
+  | { readonly kind: 'answers'; readonly runs: readonly ResultRun[] }
+  | Exclude<AnsweredReads, ParkedResults>;
 
-/** See `store/packed-answers.ts`. `frame`: the message with its arrays emptied. */
-export interface PackedAnswers {
+/** See `store/packed-results.ts`. `frame`: the message with its arrays emptied. */
+export interface PackedResults {
   readonly kind: 'packedAnswers';
-  readonly frame: ListedAnswers;
+  readonly frame: ListedResults;
   readonly records: PackedRecords;
 }
 

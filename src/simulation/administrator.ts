@@ -81,21 +81,21 @@ export function goneMember({ voters, learners }: Configuration, nodes: readonly 
   return [...voters, ...learners].find((member) => !nodes.some((node) => sameMember(node.member, member)));
 }
 
-export function noteRequestAnswer(
+export function noteRequestResult(
   world: World,
   administrator: Administrator,
   node: SimulatedNode,
-  answer: RequestResponse,
+  result: RequestResponse,
 ): void {
-  const request = administrator.open.get(answer.id);
+  const request = administrator.open.get(result.id);
   demand(
     request?.position === node.position && request.instanceId === node.instanceId,
     'honest answer',
-    () => `node ${node.member.id} answers request ${answer.id}, which waits for no answer there`,
+    () => `node ${node.member.id} answers request ${result.id}, which waits for no answer there`,
   );
-  administrator.open.delete(answer.id);
-  log(world, () => `node ${node.member.id} answers request ${answer.id}: ${answer.refused ?? 'done'}`);
-  if (answer.refused !== null) return;
+  administrator.open.delete(result.id);
+  log(world, () => `node ${node.member.id} answers request ${result.id}: ${result.refused ?? 'done'}`);
+  if (result.refused !== null) return;
   const { change } = request;
   if (change === null) {
     administrator.transfersMade += 1;

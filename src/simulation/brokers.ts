@@ -6,7 +6,7 @@
 import { must } from '../errors/assert.js';
 import { drawChance, drawFraction, drawInteger, type Random } from '../random/random.js';
 import type { StoreToHost } from '../ports/messages.js';
-import type { OperationAnswer } from '../metadata/answer.js';
+import type { OperationResult } from '../metadata/operation-result.js';
 import { isFenced } from '../metadata/broker-states.js';
 import { findBroker, listBrokers } from '../metadata/image.js';
 import type { BrokerHeartbeat, HeartbeatAnswer } from '../metadata/model.js';
@@ -142,10 +142,10 @@ export function areAllFenced(world: World): boolean {
 }
 
 /** Returns false if the read does not belong to a broker. */
-export function noteBeatConfirmed(world: World, brokers: Brokers, node: SimulatedNode, answer: ReadResponse): boolean {
-  const sent = brokers.sent.get(answer.id);
+export function noteBeatConfirmed(world: World, brokers: Brokers, node: SimulatedNode, result: ReadResponse): boolean {
+  const sent = brokers.sent.get(result.id);
   if (sent === undefined) return false;
-  if (answer.index === null) brokers.sent.delete(answer.id);
+  if (result.index === null) brokers.sent.delete(result.id);
   else {
     sent.heard = {
       position: node.position,
@@ -153,27 +153,27 @@ export function noteBeatConfirmed(world: World, brokers: Brokers, node: Simulate
       admission: node.leadership?.admission ?? null,
     };
     noteHeartbeat(world, brokers.watch, node, sent.beat);
-    const batch = { id: answer.id, requests: [{ type: 'broker_heartbeat', ...sent.beat }] };
-    askController(world, node, batch, answer.index);
+    const batch = { id: result.id, requests: [{ type: 'broker_heartbeat', ...sent.beat }] };
+    askController(world, node, batch, result.index);
   }
   return true;
 }
 
-export function noteControllerAnswer(brokers: Brokers, message: StoreToHost): void {
+export function noteControllerResult(brokers: Brokers, message: StoreToHost): void {
   if (message.kind === 'readAnswers' && message.parked.length === 0) {
     noteReported(brokers, message.batch, message.values[0]);
   } else if (message.kind === 'parkedAnswers') {
-    for (const answer of message.answers) if ('value' in answer) noteReported(brokers, answer.batch, answer.value);
+    for (const result of message.answers) if ('value' in result) noteReported(brokers, result.batch, result.value);
   }
 }
 
 function noteReported({ sent, accepted }: Brokers, id: number, value: unknown): void {
   const known = must(sent.get(id), 'an answer to a heartbeat');
   sent.delete(id);
-  const answer = value as OperationAnswer<HeartbeatAnswer>;
-  if ('error' in answer) return;
+  const result = value as OperationResult<HeartbeatAnswer>;
+  if ('error' in result) return;
   const { brokerId } = known.beat;
-  if (answer.value.fenced) accepted.delete(brokerId);
+  if (result.value.fenced) accepted.delete(brokerId);
   else if (known.sentMs >= (accepted.get(brokerId)?.sentMs ?? 0)) accepted.set(brokerId, known);
 }
 

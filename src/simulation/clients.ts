@@ -200,16 +200,16 @@ export function noteApplied(clients: Clients, node: SimulatedNode, proposal: num
   clients.acknowledged.add(proposal);
 }
 
-export function noteReadAnswer(world: World, clients: Clients, node: SimulatedNode, answer: ReadResponse): void {
-  const asked = clients.reading.get(answer.id);
+export function noteReadResult(world: World, clients: Clients, node: SimulatedNode, result: ReadResponse): void {
+  const asked = clients.reading.get(result.id);
   demand(
     asked?.position === node.position && asked.instanceId === node.instanceId,
     'honest answer',
-    () => `node ${node.member.id} answers read ${answer.id}, which waits for no answer there`,
+    () => `node ${node.member.id} answers read ${result.id}, which waits for no answer there`,
   );
-  clients.reading.delete(answer.id);
-  const { index } = answer;
-  log(world, () => `node ${node.member.id} answers read ${answer.id} with ${index ?? 'no'}`);
+  clients.reading.delete(result.id);
+  const { index } = result;
+  log(world, () => `node ${node.member.id} answers read ${result.id} with ${index ?? 'no'}`);
   if (index === null) return;
   clients.readsConfirmed += 1;
   demand(

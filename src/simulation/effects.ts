@@ -35,10 +35,10 @@ export function performEffect(world: World, node: SimulatedNode, effect: TurnEff
       applyRuns(world, node, effect.runs);
       return 'done';
     case 'reads':
-      for (const answer of effect.reads) world.client.readAnswered(node, answer);
+      for (const result of effect.reads) world.client.readAnswered(node, result);
       return 'done';
     case 'answers':
-      for (const answer of effect.answers) world.client.requestAnswered(node, answer);
+      for (const result of effect.answers) world.client.requestAnswered(node, result);
       return 'done';
     case 'timers':
       for (const command of effect.timers) setTimer(world, node, command);

@@ -1,5 +1,5 @@
 /** Checks that a consumer that was fenced or has left its group commits no offsets until it joins again. */
-import type { OperationAnswer } from '../metadata/answer.js';
+import type { OperationResult } from '../metadata/operation-result.js';
 import { LEAVES } from '../metadata/groups/consumer/consumer-input.js';
 import type { GroupOperationData } from '../metadata/groups/operations.js';
 import { decodeOperation } from '../metadata/operation-codec.js';
@@ -15,11 +15,11 @@ export class FencedMembers {
   readonly #commits: { readonly name: string; readonly isGone: boolean }[] = [];
 
   /** `command`: an operation of the log that was just applied, and `answer` its result. */
-  follow(command: Uint8Array, answer: OperationAnswer): void {
-    if ('error' in answer) return;
+  follow(command: Uint8Array, result: OperationResult): void {
+    if ('error' in result) return;
     const operation = decodeOperation(command) as Operation;
     if (operation.type === 'fence_consumers') {
-      for (const memberId of answer.value as readonly string[]) this.#gone.add(nameOf({ ...operation.data, memberId }));
+      for (const memberId of result.value as readonly string[]) this.#gone.add(nameOf({ ...operation.data, memberId }));
     } else if (operation.type === 'consumer_group_heartbeat') {
       const { data } = operation;
       if (data.memberEpoch === LEAVES) this.#gone.add(nameOf(data));

@@ -6,7 +6,7 @@ import { must } from '../errors/assert.js';
 import { EntryKind, payloadAt, sliceRun, type EntryRun } from '../consensus/raft/entries.js';
 import type { Configuration } from '../consensus/raft/messages.js';
 import { canonicalJson, joinBytes } from '../consensus/state-machine/canonical-json.js';
-import { openUnaddressed, type Answer } from '../consensus/state-machine/envelope.js';
+import { openUnaddressed, type Result } from '../consensus/state-machine/envelope.js';
 import { ControllerHolder } from '../consensus/state-machine/controller-holder.js';
 import { createReplicatedState, type ReplicatedState } from '../consensus/state-machine/exactly-once.js';
 import { toJson } from '../consensus/state-machine/plain-data.js';
@@ -106,31 +106,31 @@ export function applyRun(machine: Machine, run: EntryRun, outcomes: Outcomes): v
 }
 
 function applyPart(machine: Machine, run: EntryRun, outcomes: Outcomes): void {
-  const answers = machine.replicated.applyRuns([run]);
+  const results = machine.replicated.applyRuns([run]);
   machine.appliedIndex = machine.replicated.appliedIndex;
   let answered = 0;
   for (let position = 0; position < run.count; position += 1) {
     const payload = payloadAt(run, position);
     if (payload[0] !== EntryKind.application || openUnaddressed(payload) !== null) continue;
-    compareAnswers(outcomes, run.firstIndex + position, must(answers[answered], 'an answer'));
+    compareResults(outcomes, run.firstIndex + position, must(results[answered], 'an answer'));
     answered += 1;
   }
   machine.inner.check();
   if (machine.appliedIndex % COMPARED_EVERY === 0) compareStates(machine, outcomes);
 }
 
-function compareAnswers({ answers }: Outcomes, index: number, answer: Answer): void {
-  const digest = digestValue(answer);
+function compareResults({ answers }: Outcomes, index: number, result: Result): void {
+  const digest = digestValue(result);
   const expected = answers.get(index);
   if (expected === undefined) answers.set(index, digest);
   demand(
     expected === undefined || expected === digest,
     'equal answers',
-    () => `entry ${index} is answered ${describeAnswer(answer)}, and otherwise elsewhere`,
+    () => `entry ${index} is answered ${describeResult(result)}, and otherwise elsewhere`,
   );
 }
 
-function describeAnswer({ result, refusal }: Answer): string {
+function describeResult({ result, refusal }: Result): string {
   return refusal ?? canonicalJson(toJson(result));
 }
 

@@ -5,14 +5,14 @@
 import { drawFraction, createRandom } from '../random/random.js';
 import type { Configuration, Member } from '../consensus/raft/messages.js';
 import { randomOf } from './actions.js';
-import { createAdministrator, noteRequestAnswer, startAdministrator, type Administrator } from './administrator.js';
+import { createAdministrator, noteRequestResult, startAdministrator, type Administrator } from './administrator.js';
 import {
   areAllFenced,
   checkFence,
   createBrokers,
   noteBeatConfirmed,
   noteCommand,
-  noteControllerAnswer,
+  noteControllerResult,
   noteLeadership,
   startBrokers,
   type Brokers,
@@ -24,7 +24,7 @@ import {
   createClients,
   nextNumbers,
   noteApplied,
-  noteReadAnswer,
+  noteReadResult,
   startClients,
   startLastWriter,
   type Clients,
@@ -164,11 +164,11 @@ function createCast(options: SimulationOptions): Cast {
         noteApplied(clients, node, proposal);
         checkFence(world, brokers, proposal);
       },
-      readAnswered: (node, answer) => {
-        if (!noteBeatConfirmed(world, brokers, node, answer)) noteReadAnswer(world, clients, node, answer);
+      readAnswered: (node, result) => {
+        if (!noteBeatConfirmed(world, brokers, node, result)) noteReadResult(world, clients, node, result);
       },
-      requestAnswered: (node, answer) => noteRequestAnswer(world, administrator, node, answer),
-      controllerAnswered: (_, message) => noteControllerAnswer(brokers, message),
+      requestAnswered: (node, result) => noteRequestResult(world, administrator, node, result),
+      controllerAnswered: (_, message) => noteControllerResult(brokers, message),
       controllerChanged: (node) => noteLeadership(world, brokers, node),
       commandProposed: (node, command) => noteCommand(world, brokers, node, command),
       nextNumbers: () => nextNumbers(clients),

@@ -20,8 +20,8 @@ export interface ProposedCommand {
 /** The users of the nodes, who receive their responses. */
 export interface Client {
   applied(node: SimulatedNode, proposal: number, index: number): void;
-  readAnswered(node: SimulatedNode, answer: ReadResponse): void;
-  requestAnswered(node: SimulatedNode, answer: RequestResponse): void;
+  readAnswered(node: SimulatedNode, result: ReadResponse): void;
+  requestAnswered(node: SimulatedNode, result: RequestResponse): void;
   /** Called by the read queue of a node's store. */
   controllerAnswered(node: SimulatedNode, message: StoreToHost): void;
   /** Called when a node's controller has started or stopped leading. */

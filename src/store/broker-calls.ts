@@ -42,18 +42,18 @@ export type GroupMethod = keyof GroupApi;
 
 export type StoreValue<Method extends StoreMethod> = Awaited<ReturnType<StoreCalls[Method]>>;
 export type GroupValue<Method extends GroupMethod> = Awaited<ReturnType<GroupApi[Method]>>;
-export type StoreAnswer<Value = unknown> = { readonly value: Value } | { readonly error: ErrorValue };
+export type StoreResult<Value = unknown> = { readonly value: Value } | { readonly error: ErrorValue };
 
 /** `done` is called exactly once. */
 export type CallStore = <Method extends StoreMethod>(
   method: Method,
   parameters: Parameters<StoreCalls[Method]>,
-  done: (answer: StoreAnswer<StoreValue<Method>>) => void,
+  done: (result: StoreResult<StoreValue<Method>>) => void,
 ) => void;
 
 /** Like `CallStore`, for the methods of `store.groups`. */
 export type CallGroups = <Method extends GroupMethod>(
   method: Method,
   parameters: Parameters<GroupApi[Method]>,
-  done: (answer: StoreAnswer<GroupValue<Method>>) => void,
+  done: (result: StoreResult<GroupValue<Method>>) => void,
 ) => void;

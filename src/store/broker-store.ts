@@ -8,7 +8,7 @@ import type {
   GroupValue,
   Quorum,
   QuorumNode,
-  StoreAnswer,
+  StoreResult,
   StoreCalls,
   StoreMethod,
   StoreValue,
@@ -68,7 +68,7 @@ export class BrokerStore {
   call<Method extends StoreMethod>(
     method: Method,
     parameters: Parameters<StoreCalls[Method]>,
-  ): Promise<StoreAnswer<StoreValue<Method>>> {
+  ): Promise<StoreResult<StoreValue<Method>>> {
     const store: StoreTable = this.#store;
     return answerOf(() => store[method](...parameters));
   }
@@ -77,7 +77,7 @@ export class BrokerStore {
   callGroups<Method extends GroupMethod>(
     method: Method,
     parameters: Parameters<GroupApi[Method]>,
-  ): Promise<StoreAnswer<GroupValue<Method>>> {
+  ): Promise<StoreResult<GroupValue<Method>>> {
     const groups: GroupTable = this.#store.groups;
     return answerOf(() => groups[method](...parameters));
   }
@@ -113,7 +113,7 @@ export class BrokerStore {
   }
 }
 
-async function answerOf<Value>(call: () => Promise<Value>): Promise<StoreAnswer<Value>> {
+async function answerOf<Value>(call: () => Promise<Value>): Promise<StoreResult<Value>> {
   try {
     return { value: await call() };
   } catch (error) {

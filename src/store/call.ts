@@ -13,7 +13,7 @@ export type Interruption = 'Timeout' | 'Aborted' | 'Stopped';
  * Turns a response into the caller's value, or a promise of it. An instance of ClusterError rejects the call. There is
  * one function for each kind of call and store.
  */
-export type AnswerForm<Asked extends Call = Call> = (index: number, result: unknown, call: Asked) => unknown;
+export type ResultForm<Asked extends Call = Call> = (index: number, result: unknown, call: Asked) => unknown;
 
 /** Options of one call, validated. */
 export interface CallLimits {

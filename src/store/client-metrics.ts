@@ -42,7 +42,7 @@ const BUCKETS = 81;
 const GROWTH = 2 ** 0.25;
 
 /** Counts completed calls, and measures the latency of a sample. */
-export class AnswerMeter {
+export class ResultMeter {
   readonly #seconds = new Histogram(FIRST_BOUND_SECONDS, BUCKETS, GROWTH);
   #answered = 0;
   #samples = 0;
@@ -72,7 +72,7 @@ export class AnswerMeter {
 
 interface Counted {
   readonly pending: number;
-  readonly answers: AnswerMeter;
+  readonly answers: ResultMeter;
 }
 
 export function readClientMetrics(

@@ -138,9 +138,9 @@ async function endsFor(found: readonly FoundGroup[], findEnds: FindEnds): Promis
   );
   const all = new Map([...read, ...unread]);
   const starts = Array.from(unread.values(), ({ topic, partition }) => ({ topic, partition, side: 'start' }) as const);
-  const answers = await findEnds([...all.values(), ...starts]);
+  const results = await findEnds([...all.values(), ...starts]);
   const byId = (ids: Iterable<string>, from: number): Ends['ends'] =>
-    new Map(Array.from(ids, (id, at) => [id, answers[from + at] ?? null]));
+    new Map(Array.from(ids, (id, at) => [id, results[from + at] ?? null]));
   return { ends: byId(all.keys(), 0), starts: byId(unread.keys(), all.size) };
 }
 

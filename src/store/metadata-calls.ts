@@ -6,13 +6,13 @@
 import { AssertionError } from '../errors/assert.js';
 import type { ErrorValue } from '../errors/errors.js';
 import { ClusterError, toClusterError } from '../errors/errors.js';
-import type { OperationAnswer } from '../metadata/answer.js';
+import type { OperationResult } from '../metadata/operation-result.js';
 import type { TopicInfo } from '../metadata/model.js';
 import type { PlainOperation } from '../metadata/operation-codec.js';
 import type { OperationType } from '../metadata/operations.js';
 import type { ControllerRequestType, QueryType } from '../metadata/queries/queries.js';
 import { Date } from '../time/real-time.js';
-import type { AnswerForm, Call } from './call.js';
+import type { ResultForm, Call } from './call.js';
 import { drawPlacementSeed, encodeOperation, type Encoding } from './encode-operation.js';
 import type { MetadataView } from './metadata-view.js';
 import { readCallArguments, readFlag, readWatchOptions, unreadable } from './options.js';
@@ -33,16 +33,16 @@ export type TopicResult = { name: string; topic: TopicInfo } | { name: string; e
 type ValueOf = (index: number, result: unknown) => unknown;
 
 const valueAlone: ValueOf = (_index, result) => {
-  const answer = result as OperationAnswer;
+  const answer = result as OperationResult;
   return 'error' in answer ? toClusterError(answer.error) : answer.value;
 };
 const valueWithIndex: ValueOf = (index, result) => {
-  const answer = result as OperationAnswer;
+  const answer = result as OperationResult;
   return 'error' in answer ? toClusterError(answer.error) : { index, value: answer.value };
 };
 
 const topicResults: ValueOf = (_index, result) => {
-  const answer = result as OperationAnswer;
+  const answer = result as OperationResult;
   if ('error' in answer) return toClusterError(answer.error);
   const results = answer.value as readonly ({ name: string } & ({ topic: TopicInfo } | { error: ErrorValue }))[];
   return results.map((each): TopicResult => {
@@ -70,9 +70,9 @@ const holdingWrites: Holding<Write> = {
 };
 
 interface Forms<Asked extends Call> {
-  readonly valueAlone: AnswerForm<Asked>;
-  readonly valueWithIndex: AnswerForm<Asked>;
-  readonly topicResults: AnswerForm<Asked>;
+  readonly valueAlone: ResultForm<Asked>;
+  readonly valueWithIndex: ResultForm<Asked>;
+  readonly topicResults: ResultForm<Asked>;
 }
 
 export class MetadataCalls {
@@ -197,7 +197,7 @@ export class MetadataCalls {
   }
 
   #forms<Asked extends Call>(holding: Holding<Asked>): Forms<Asked> {
-    const form = (valueOf: ValueOf): AnswerForm<Asked> => {
+    const form = (valueOf: ValueOf): ResultForm<Asked> => {
       return (index, result, call) => this.#views.settle({ index, call, value: valueOf(index, result) }, holding);
     };
     return {

@@ -9,10 +9,10 @@
 import { must } from '../errors/assert.js';
 import type { ClusterError } from '../errors/errors.js';
 import { packPayloads, payloadAt, type PackedPayloads } from '../consensus/raft/entries.js';
-import type { AnswerRun } from '../consensus/state-machine/answer-runs.js';
+import type { ResultRun } from '../consensus/state-machine/result-runs.js';
 import { openEnvelope, sealEnvelope, sealOpening } from '../consensus/state-machine/envelope.js';
-import type { AbortWatch, AnswerForm, Interruption } from './call.js';
-import { AnswerMeter, FailureCounts } from './client-metrics.js';
+import type { AbortWatch, ResultForm, Interruption } from './call.js';
+import { ResultMeter, FailureCounts } from './client-metrics.js';
 import { clientLimits } from './limits.js';
 import { notLeader, otherOperation, outcomeUnknown, overloaded } from './outcomes.js';
 import type { Target } from './attached-node.js';
@@ -41,7 +41,7 @@ export interface ProposalsHost {
 export class Proposals {
   /** Refusals by the state machine do not count as failures. */
   readonly failures = new FailureCounts();
-  readonly answers = new AnswerMeter();
+  readonly answers = new ResultMeter();
   readonly #host: ProposalsHost;
   readonly #list = new WriteList();
   readonly #window = new SendWindow();
@@ -74,7 +74,7 @@ export class Proposals {
     writer: Writer,
     command: EncodedCommand,
     options: PendingWriteOptions,
-    form: AnswerForm<Write>,
+    form: ResultForm<Write>,
   ): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const bytes = this.#list.bytes + command.bytes.length;
@@ -126,7 +126,7 @@ export class Proposals {
     });
   }
 
-  answered(runs: readonly AnswerRun[]): void {
+  answered(runs: readonly ResultRun[]): void {
     for (const run of runs) this.#takeRun(run);
     if (this.#list.cursor !== null) this.#host.scheduleFlush();
   }
@@ -221,7 +221,7 @@ export class Proposals {
     return batch;
   }
 
-  #takeRun({ session, firstSequence, firstIndex, results, refusal }: AnswerRun): void {
+  #takeRun({ session, firstSequence, firstIndex, results, refusal }: ResultRun): void {
     this.#knownIndex = Math.max(this.#knownIndex, firstIndex + results.length - 1);
     const pending = this.#sessions.get(session)?.pending;
     if (pending === undefined || results.length === 0) return;
@@ -233,7 +233,7 @@ export class Proposals {
     }
   }
 
-  #take(write: Write, index: number, result: unknown, refusal: AnswerRun['refusal']): void {
+  #take(write: Write, index: number, result: unknown, refusal: ResultRun['refusal']): void {
     this.#window.giveBack(write.batch, write.payload.length);
     if (write.settled) {
       this.#expired.delete(write);

@@ -7,7 +7,7 @@ import { crc32 } from 'node:zlib';
 import { AssertionError } from '../errors/assert.js';
 import { invalid } from '../errors/errors.js';
 import { tooLarge } from './arguments.js';
-import type { AnswerForm } from './call.js';
+import type { ResultForm } from './call.js';
 import { clientLimits } from './limits.js';
 import { readCallArguments, unreadable, type CallOptions, type ReadOptions } from './options.js';
 import type { Router } from './router.js';
@@ -20,8 +20,8 @@ export interface Proposer {
   query(request: Uint8Array, options?: ReadOptions): Promise<unknown>;
 }
 
-const withIndex: AnswerForm = (index, result) => ({ index, result });
-const resultAlone: AnswerForm = (_index, result) => result;
+const withIndex: ResultForm = (index, result) => ({ index, result });
+const resultAlone: ResultForm = (_index, result) => result;
 
 export function createProposer(router: Router): Proposer {
   const writer: Writer = { nodeId: null, session: null };

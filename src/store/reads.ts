@@ -7,17 +7,17 @@ import { must } from '../errors/assert.js';
 import {
   nameOfParked,
   type AnsweredReads,
-  type ParkedAnswers,
+  type ParkedResults,
   type ParkedRead,
   type PostedPiece,
-  type ReadAnswers,
+  type ReadResults,
   type ReadBatch,
 } from '../consensus/engine.js';
 import { ClusterError, toClusterError } from '../errors/errors.js';
-import { CollectedAnswer, type AnswerPiece } from '../metadata/queries/answer-pieces.js';
+import { CollectedResult, type ResultPiece } from '../metadata/queries/result-pieces.js';
 import { clearTimeout, setImmediate, setTimeout } from '../time/real-time.js';
-import type { AbortWatch, AnswerForm, Call, CallLimits, Interruption } from './call.js';
-import { AnswerMeter } from './client-metrics.js';
+import type { AbortWatch, ResultForm, Call, CallLimits, Interruption } from './call.js';
+import { ResultMeter } from './client-metrics.js';
 import { clientLimits } from './limits.js';
 import { notLeader, overloaded } from './outcomes.js';
 
@@ -54,24 +54,24 @@ export interface ReadLane {
 
 export interface PendingReadOptions extends CallLimits {
   readonly calledAtMs: number;
-  readonly form: AnswerForm<Read>;
+  readonly form: ResultForm<Read>;
 }
 
 export interface Read extends Call {
   readonly calledAtMs: number;
   readonly request: unknown;
   readonly lane: ReadLane;
-  readonly form: AnswerForm<Read>;
+  readonly form: ResultForm<Read>;
   /** The node that was asked. Null while the read waits. */
   link: ReadLink | null;
   /** The read's identifier at the node while it is parked there. */
   parked: ParkedRead | null;
   /** The chunks of the result that have arrived. Null if there are none. */
-  collected: CollectedAnswer | null;
+  collected: CollectedResult | null;
 }
 
 export class Reads {
-  readonly answers = new AnswerMeter();
+  readonly answers = new ResultMeter();
   readonly #host: ReadsHost;
   readonly #pending = new Set<Read>();
   readonly #lanes = new Map<string, ReadLane>();
@@ -151,7 +151,7 @@ export class Reads {
     else this.#parkedAnswered(link, message);
   }
 
-  #answered(link: ReadLink, { batch, index, values, errors, parked }: ReadAnswers): void {
+  #answered(link: ReadLink, { batch, index, values, errors, parked }: ReadResults): void {
     const reads = takeBatch(link, batch);
     const sampled = reads.length === 0 ? undefined : reads[this.answers.answer(reads.length)];
     if (sampled !== undefined && this.#pending.has(sampled)) this.answers.sample(sampled.calledAtMs);
@@ -168,14 +168,14 @@ export class Reads {
     this.#host.scheduleFlush();
   }
 
-  #parkedAnswered(link: ReadLink, { index, answers }: ParkedAnswers): void {
-    for (const answer of answers) {
-      const read = link.parked.get(nameOfParked(answer));
+  #parkedAnswered(link: ReadLink, { index, answers }: ParkedResults): void {
+    for (const result of answers) {
+      const read = link.parked.get(nameOfParked(result));
       if (read === undefined) continue;
-      link.parked.delete(nameOfParked(answer));
+      link.parked.delete(nameOfParked(result));
       read.parked = null;
-      if ('error' in answer) this.#fail(read, toClusterError(answer.error));
-      else this.#resolve(link, read, index, answer.value);
+      if ('error' in result) this.#fail(read, toClusterError(result.error));
+      else this.#resolve(link, read, index, result.value);
     }
   }
 
@@ -192,12 +192,12 @@ export class Reads {
     if (read === undefined) return;
     // Requested first, so that the next piece is made while this one is read.
     if (!last) link.askForMore({ batch, position });
-    read.collected ??= new CollectedAnswer();
-    read.collected.take(piece as AnswerPiece);
+    read.collected ??= new CollectedResult();
+    read.collected.take(piece as ResultPiece);
     if (!last) return;
     link.parked.delete(name);
     read.parked = null;
-    this.#resolve(link, read, index, read.collected.finish(piece as AnswerPiece));
+    this.#resolve(link, read, index, read.collected.finish(piece as ResultPiece));
   }
 
   refused(link: ReadLink, batches: readonly number[]): void {

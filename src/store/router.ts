@@ -7,10 +7,10 @@ import type { MessagePort } from 'node:worker_threads';
 import { toClusterError, type ClusterError, type ErrorValue } from '../errors/errors.js';
 import { isControllerRequest } from '../metadata/controller-requests.js';
 import type { NodeToHost, StoreToHost } from '../ports/messages.js';
-import { unpackAnswers } from './packed-answers.js';
+import { unpackResults } from './packed-results.js';
 import type { Encoding } from './encode-operation.js';
 import { nextTick, performance, setImmediate } from '../time/real-time.js';
-import { AbortWatch, type AnswerForm, type CallLimits, type Interruption, DeadlineWatch } from './call.js';
+import { AbortWatch, type ResultForm, type CallLimits, type Interruption, DeadlineWatch } from './call.js';
 import { readClientMetrics, type ClientMetrics } from './client-metrics.js';
 import { leaderLostForGood, neverSent, stopped } from './outcomes.js';
 import { AttachedNode, type Target, NodeEvent } from './attached-node.js';
@@ -139,7 +139,7 @@ export class Router {
   }
 
   /** Settles with the value that `form` makes of the response, or rejects with a ClusterError. */
-  propose(writer: Writer, command: EncodedCommand, call: CallArguments, form: AnswerForm<Write>): Promise<unknown> {
+  propose(writer: Writer, command: EncodedCommand, call: CallArguments, form: ResultForm<Write>): Promise<unknown> {
     const refusal = this.#refusal(call, false);
     if (refusal !== null) return Promise.reject(refusal);
     const outcome = this.#proposals.submit(writer, command, call, form);
@@ -148,7 +148,7 @@ export class Router {
   }
 
   /** `nodeId`: only this node is asked. */
-  read(nodeId: number | null, request: unknown, call: CallArguments, form: AnswerForm<Read>): Promise<unknown> {
+  read(nodeId: number | null, request: unknown, call: CallArguments, form: ResultForm<Read>): Promise<unknown> {
     const refusal = this.#refusal(call, call.local);
     if (refusal !== null) return Promise.reject(refusal);
     const { calledAtMs, deadline, signal, local } = call;
@@ -255,7 +255,7 @@ export class Router {
   }
 
   #receiveFromStore(link: AttachedNode, message: StoreToHost): void {
-    if (message.kind === 'packedAnswers') this.#receiveFromStore(link, unpackAnswers(message));
+    if (message.kind === 'packedAnswers') this.#receiveFromStore(link, unpackResults(message));
     else if (message.kind === 'answers') this.#proposals.answered(message.runs);
     else if (message.kind === 'readAnswers' || message.kind === 'parkedAnswers') this.#reads.received(link, message);
     else if (message.kind === 'answerPiece') this.#reads.receivedPiece(link, message);

@@ -3,7 +3,7 @@
  * call order.
  */
 import { assert } from '../errors/assert.js';
-import type { AnswerForm, Call, CallLimits, Interruption } from './call.js';
+import type { ResultForm, Call, CallLimits, Interruption } from './call.js';
 import { clientLimits } from './limits.js';
 import { ClusterError } from '../errors/errors.js';
 import { generatedRequestId, sessionOfUuid } from '../consensus/state-machine/request-id.js';
@@ -30,7 +30,7 @@ export interface Writer {
 }
 
 export interface Settlement {
-  readonly form: AnswerForm<Write>;
+  readonly form: ResultForm<Write>;
   readonly resolve: (value: unknown) => void;
   readonly reject: (error: ClusterError) => void;
 }
@@ -59,7 +59,7 @@ export class Write implements Call {
   readonly sequence: number;
   readonly payload: Uint8Array;
   readonly options: PendingWriteOptions;
-  readonly form: AnswerForm<Write>;
+  readonly form: ResultForm<Write>;
   readonly deadline: number;
   readonly resolve: (value: unknown) => void;
   readonly reject: (error: ClusterError) => void;
@@ -86,7 +86,7 @@ export class Write implements Call {
     return this.sequence === 0;
   }
 
-  /** `value`: what the call's `AnswerForm` returned. */
+  /** `value`: what the call's `ResultForm` returned. */
   conclude(value: unknown): void {
     if (value instanceof ClusterError) this.reject(value);
     else this.resolve(value);

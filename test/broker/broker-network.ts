@@ -8,7 +8,7 @@ import type { Broker } from '../../src/broker/broker.js';
 import { flatten, unflatten } from '../../src/broker/replication/flat-messages.js';
 import type { PeerMessage } from '../../src/broker/replication/peer-messages.js';
 import { dispatch } from '../../src/broker/connection/dispatch.js';
-import type { StoreAnswer } from '../../src/store/broker-calls.js';
+import type { StoreResult } from '../../src/store/broker-calls.js';
 import type { Replica } from '../../src/broker/replication/replica.js';
 import type { Api } from '../../src/kafka/protocol/api.js';
 import { produce } from '../../src/kafka/protocol/schemas/records.js';
@@ -283,7 +283,7 @@ export class BrokerNetwork {
     );
   }
 
-  #propose(operation: Operation): StoreAnswer {
+  #propose(operation: Operation): StoreResult {
     const answer = this.metadata.applyAny({ ...operation, timestamp: this.now });
     return 'error' in answer ? answer : { value: { index: this.metadata.index, value: answer.value } };
   }

@@ -14,7 +14,7 @@ import {
   sealEnvelope,
   sealOpening,
   sealUnaddressed,
-  type Answer,
+  type Result,
   type Envelope,
 } from '../../src/consensus/state-machine/envelope.js';
 import { createReplicatedState, type ReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
@@ -183,13 +183,13 @@ function createState(): ReplicatedState {
 }
 
 /** Undefined if the payload was not an envelope. */
-function applyOne(state: ReplicatedState, payload: Uint8Array): Answer | undefined {
+function applyOne(state: ReplicatedState, payload: Uint8Array): Result | undefined {
   const [answer] = state.applyRuns([run(state.appliedIndex + 1, 1, [payload])]);
   JSON.stringify(answer);
   return answer;
 }
 
-function isAccepted(answer: Answer | undefined): boolean {
+function isAccepted(answer: Result | undefined): boolean {
   return answer !== undefined && answer.refusal === undefined;
 }
 

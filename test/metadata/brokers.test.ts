@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
-import type { OperationAnswer } from '../../src/metadata/answer.js';
+import type { OperationResult } from '../../src/metadata/operation-result.js';
 import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
 import type { BrokerInfo } from '../../src/metadata/model.js';
 import { isAlive } from '../../src/metadata/model.js';
@@ -159,7 +159,7 @@ test('replicas of an unregistered broker stay offline until it is registered aga
 
 test('earlier rules do not unregister a broker that has replicas', () => {
   const machine = createMetadataMachine();
-  const apply = (index: number, type: string, data: object): OperationAnswer => {
+  const apply = (index: number, type: string, data: object): OperationResult => {
     machine.begin();
     const answer = machine.apply(encodeJson({ type, data }), { index });
     machine.end();

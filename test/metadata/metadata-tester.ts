@@ -3,7 +3,7 @@
  * folder.
  */
 import * as assert from 'uvu/assert';
-import type { OperationAnswer } from '../../src/metadata/answer.js';
+import type { OperationResult } from '../../src/metadata/operation-result.js';
 import type { MetadataMachine } from '../../src/metadata/metadata-state-machine.js';
 import type { OperationData, OperationType } from '../../src/metadata/operations.js';
 import { NotYet } from '../../src/consensus/state-machine/state-machine.js';
@@ -22,8 +22,8 @@ export interface MetadataTester {
   /** The index of the last applied log entry. The first is 1, whether it was accepted or not. */
   readonly index: number;
   /** Applies any value as a batch of one at the next index. The image must satisfy the invariants afterwards. */
-  applyAny(operation: unknown): OperationAnswer;
-  apply<Type extends OperationType>(type: Type, data: OperationData[Type], timestamp?: number): OperationAnswer;
+  applyAny(operation: unknown): OperationResult;
+  apply<Type extends OperationType>(type: Type, data: OperationData[Type], timestamp?: number): OperationResult;
   /** The operation must be accepted. */
   accept<Type extends OperationType>(type: Type, data: OperationData[Type], timestamp?: number): unknown;
   /** The operation must be rejected, and change nothing. Returns the error code. */
@@ -36,7 +36,7 @@ export const TIME = 1_000;
 export function createTester(brokers = 0, rules?: number): MetadataTester {
   const machine = createNewestMachine(rules);
   let index = 0;
-  const applyAny = (operation: unknown): OperationAnswer => {
+  const applyAny = (operation: unknown): OperationResult => {
     index += 1;
     machine.begin();
     const answer = machine.apply(encodeJson(operation), { index });

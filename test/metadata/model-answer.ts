@@ -1,9 +1,9 @@
 /** Answers of the state machine in the form of the naive model, which has only the codes of errors. */
 import type { ErrorValue } from '../../src/errors/errors.js';
-import type { OperationAnswer } from '../../src/metadata/answer.js';
+import type { OperationResult } from '../../src/metadata/operation-result.js';
 import type { NaiveAnswer } from './naive-model.js';
 
-export function modelAnswerOf(answer: OperationAnswer): NaiveAnswer {
+export function modelAnswerOf(answer: OperationResult): NaiveAnswer {
   if ('error' in answer) return { code: answer.error.code };
   if (!Array.isArray(answer.value)) return answer;
   // Topics and offsets that were sent together have separate errors.

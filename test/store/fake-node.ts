@@ -5,15 +5,15 @@
 import type { MessagePort } from 'node:worker_threads';
 import { MessageChannel } from 'node:worker_threads';
 import { must } from '../../src/errors/assert.js';
-import type { HostToEngine, ParkedAnswer, ParkedRead, ReadAnswers, ReadBatch } from '../../src/consensus/engine.js';
+import type { HostToEngine, ParkedResult, ParkedRead, ReadResults, ReadBatch } from '../../src/consensus/engine.js';
 import { packPayloads, payloadAt } from '../../src/consensus/raft/entries.js';
-import { toAnswerRuns } from '../../src/consensus/state-machine/answer-runs.js';
-import { openEnvelope, type Answer, type OpenedEnvelope } from '../../src/consensus/state-machine/envelope.js';
+import { toResultRuns } from '../../src/consensus/state-machine/result-runs.js';
+import { openEnvelope, type Result, type OpenedEnvelope } from '../../src/consensus/state-machine/envelope.js';
 import type { ReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
 import { NotYet } from '../../src/consensus/state-machine/state-machine.js';
 import type { ErrorValue } from '../../src/errors/errors.js';
 import type { HostToStore, NodeToHost, StoreToHost } from '../../src/ports/messages.js';
-import type { AnswerPiece } from '../../src/metadata/queries/answer-pieces.js';
+import type { ResultPiece } from '../../src/metadata/queries/result-pieces.js';
 import type { SubscriberToStore } from '../../src/metadata/watching/messages.js';
 import type { Router } from '../../src/store/router.js';
 import { Replica } from '../metadata/watching/replica.js';
@@ -95,8 +95,8 @@ export class FakeNode {
     return this.#announce({ role: 'follower', term, leader, admission: null, committedInTerm: false });
   }
 
-  postAnswers(answers: readonly Answer[]): void {
-    this.#storePort.postMessage({ kind: 'answers', runs: toAnswerRuns(answers) } satisfies StoreToHost);
+  postAnswers(answers: readonly Result[]): void {
+    this.#storePort.postMessage({ kind: 'answers', runs: toResultRuns(answers) } satisfies StoreToHost);
   }
 
   /** Answers each write with its own text as the result. */
@@ -108,7 +108,7 @@ export class FakeNode {
     );
   }
 
-  refuse(refusal: NonNullable<Answer['refusal']>, ...writes: readonly OpenedEnvelope[]): void {
+  refuse(refusal: NonNullable<Result['refusal']>, ...writes: readonly OpenedEnvelope[]): void {
     this.postAnswers(writes.map(({ session, sequence }) => ({ session, sequence, index: 1, refusal })));
   }
 
@@ -136,12 +136,12 @@ export class FakeNode {
   }
 
   /** Answers parked reads. */
-  answerParked(index: number, answers: readonly ParkedAnswer[]): void {
+  answerParked(index: number, answers: readonly ParkedResult[]): void {
     this.#storePort.postMessage({ kind: 'parkedAnswers', index, answers } satisfies StoreToHost);
   }
 
   /** Posts a piece of the answer to a parked read. */
-  postPiece(index: number, { batch, position }: ParkedRead, piece: AnswerPiece, last: boolean): void {
+  postPiece(index: number, { batch, position }: ParkedRead, piece: ResultPiece, last: boolean): void {
     this.#storePort.postMessage({ kind: 'answerPiece', batch, position, index, piece, last } satisfies StoreToHost);
   }
 
@@ -223,7 +223,7 @@ export class FakeNode {
     this.#postReads({ batch: batch.id, index: state.appliedIndex, values, errors: [], parked });
   }
 
-  #postReads(answers: ReadAnswers): void {
+  #postReads(answers: ReadResults): void {
     this.#storePort.postMessage({ kind: 'readAnswers', ...answers } satisfies StoreToHost);
   }
 }

@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
 import type { ParkedRead } from '../../src/consensus/engine.js';
-import { answerInPieces, type AnswerPiece } from '../../src/metadata/queries/answer-pieces.js';
+import { answerInPieces, type ResultPiece } from '../../src/metadata/queries/result-pieces.js';
 import { createTester, type MetadataTester } from '../metadata/metadata-tester.js';
 import { eventually } from '../support/deadline.js';
 import { rejection, withBench } from './client-suite.js';
@@ -156,7 +156,7 @@ test(
     const [first, second] = node.parkedReads as unknown as [ParkedRead, ParkedRead];
     const tester = createTester(1);
     tester.accept('create_topic', { name: 't', partitions: 2_000, replicationFactor: 1 });
-    const [piece, last] = [...piecesOf(tester)] as unknown as [AnswerPiece, AnswerPiece];
+    const [piece, last] = [...piecesOf(tester)] as unknown as [ResultPiece, ResultPiece];
     for (const read of [first, second]) node.postPiece(5, read, piece, false);
     await eventually(() => node.asked.length === 2, 'the next pieces are asked for');
     controller.abort();
@@ -172,7 +172,7 @@ test(
   }),
 );
 
-function* piecesOf({ machine }: MetadataTester): Generator<AnswerPiece, void, void> {
+function* piecesOf({ machine }: MetadataTester): Generator<ResultPiece, void, void> {
   const pieces = must(answerInPieces(machine.image(), { type: 'list_partitions', topic: 't' }), 'pieces');
   yield yield* pieces;
 }

@@ -15,7 +15,7 @@ import {
   sealOpening,
   sealRules,
   sealUnaddressed,
-  type Answer,
+  type Result,
 } from '../../src/consensus/state-machine/envelope.js';
 import { createReplicatedState, type ReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
 import { sessionOfUuid } from '../../src/consensus/state-machine/request-id.js';
@@ -33,7 +33,7 @@ const opened = (): ReplicatedState => {
   return state;
 };
 
-function apply(state: ReplicatedState, payloads: readonly Uint8Array[]): Answer[] {
+function apply(state: ReplicatedState, payloads: readonly Uint8Array[]): Result[] {
   return state.applyRuns([{ firstIndex: state.appliedIndex + 1, term: 1, ...packPayloads(payloads) }]);
 }
 
@@ -67,7 +67,7 @@ test('wherever the rules change, other batches and any snapshot give the same an
         const expected = apply(whole, entries);
 
         let cut = opened();
-        const answers: Answer[] = [];
+        const answers: Result[] = [];
         for (let start = 0, batch = 0; start < entries.length; batch += 1) {
           const size = sizes[batch % sizes.length] ?? 1;
           answers.push(...apply(cut, entries.slice(start, start + size)));
@@ -87,7 +87,7 @@ test('wherever the rules change, other batches and any snapshot give the same an
   assert.ok(changed > 0, 'in some of them the place of the change matters');
 });
 
-function codeOf({ result }: Answer): string {
+function codeOf({ result }: Result): string {
   return (result as { error?: { code: string } }).error?.code ?? '';
 }
 

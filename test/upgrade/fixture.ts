@@ -16,7 +16,7 @@ interface KeptFile {
 
 export interface KeptAnswer {
   readonly index: number;
-  /** An `OperationAnswer`; absent when refused. */
+  /** An `OperationResult`; absent when refused. */
   readonly result?: unknown;
   readonly refusal?: string;
 }

@@ -184,7 +184,7 @@ export class EnvelopeReader {
 }
 
 /** The outcome of one enveloped command, addressed to the session that sent it. */
-export interface Answer {
+export interface Result {
   readonly session: string;
   readonly sequence: number;
   /** The index at which the command took effect for the first time. */

@@ -10,14 +10,14 @@ import { endsOf, EntryKind, lastIndexOf, payloadBytes } from '../raft/entries.js
 import type { Configuration, SnapshotDescription } from '../raft/messages.js';
 import { readConfiguration } from '../raft/well-formed.js';
 import { digestOf } from './digest.js';
-import type { Answer, Envelope, OpenedEnvelope } from './envelope.js';
+import type { Result, Envelope, OpenedEnvelope } from './envelope.js';
 import { EnvelopeReader, knownIndexOf, openRules, openUnaddressed } from './envelope.js';
 import { outcomeToDigest, type Outcome } from './outcome.js';
 import { decodeSnapshot, encodeSnapshot } from './replicated-snapshot.js';
 import type { WritePosition } from './request-id.js';
 import { parseGeneratedRequestId } from './request-id.js';
 import { requestIdDigests, RequestIdTable } from './request-id-table.js';
-import { MAX_ANSWERS, MAX_SESSIONS, sessionLines, SessionTable } from './session-table.js';
+import { MAX_RESULTS, MAX_SESSIONS, sessionLines, SessionTable } from './session-table.js';
 import type { ApplyContext, CapturedState, HostedStateMachine } from './state-machine.js';
 
 export interface CapturedReplicatedState extends CapturedState {
@@ -35,7 +35,7 @@ export interface ReplicatedState {
    * order. Unaddressed commands have no answer, and entries of any other form have no effect. Throws
    * `UnsupportedVersion` if a newer program wrote the log, and cannot be used after that. Any other throw is a bug.
    */
-  applyRuns(runs: readonly EntryRun[]): Answer[];
+  applyRuns(runs: readonly EntryRun[]): Result[];
   query(request: unknown): unknown;
   capture(): CapturedReplicatedState;
   /**
@@ -54,9 +54,9 @@ export function createReplicatedState(
   machine: HostedStateMachine,
   bootstrap: Configuration,
   maxSessions = MAX_SESSIONS,
-  maxAnswers = MAX_ANSWERS,
+  maxResults = MAX_RESULTS,
 ): ReplicatedState {
-  return new ExactlyOnceState(machine, bootstrap, new SessionTable(maxSessions, maxAnswers));
+  return new ExactlyOnceState(machine, bootstrap, new SessionTable(maxSessions, maxResults));
 }
 
 class ExactlyOnceState implements ReplicatedState {
@@ -81,17 +81,17 @@ class ExactlyOnceState implements ReplicatedState {
     return this.#appliedTerm;
   }
 
-  applyRuns(runs: readonly EntryRun[]): Answer[] {
-    const answers: Answer[] = [];
+  applyRuns(runs: readonly EntryRun[]): Result[] {
+    const results: Result[] = [];
     this.#machine.begin();
     for (const run of runs) {
       assert(run.firstIndex === this.#appliedIndex + 1, `entry ${run.firstIndex} follows ${this.#appliedIndex}`);
-      this.#applyRun(run, answers);
+      this.#applyRun(run, results);
       this.#appliedIndex = lastIndexOf(run);
       this.#appliedTerm = run.term;
     }
     this.#machine.end();
-    return answers;
+    return results;
   }
 
   query(request: unknown): unknown {
@@ -142,7 +142,7 @@ class ExactlyOnceState implements ReplicatedState {
     ]);
   }
 
-  #applyRun(run: EntryRun, answers: Answer[]): void {
+  #applyRun(run: EntryRun, results: Result[]): void {
     const { firstIndex, term, data } = run;
     const envelopes = new EnvelopeReader(data);
     const ends = endsOf(run);
@@ -154,7 +154,7 @@ class ExactlyOnceState implements ReplicatedState {
       if (kind === EntryKind.application) {
         const envelope = envelopes.open(start, end);
         const context = { index: firstIndex + position, term };
-        if (envelope !== null) answers.push(this.#applyEnvelope(envelope, context));
+        if (envelope !== null) results.push(this.#applyEnvelope(envelope, context));
         else this.#applyUnaddressed(data.subarray(start, end), context);
       } else if (kind === EntryKind.configuration) {
         this.#configuration = must(readConfiguration(data.subarray(start, end)), 'a configuration in its entry');
@@ -163,7 +163,7 @@ class ExactlyOnceState implements ReplicatedState {
     }
   }
 
-  #applyEnvelope(envelope: OpenedEnvelope, context: ApplyContext): Answer {
+  #applyEnvelope(envelope: OpenedEnvelope, context: ApplyContext): Result {
     const { session: id, sequence, fingerprint } = envelope;
     const session = envelope.opensSession
       ? this.#sessions.open(id, context.index, knownIndexOf(envelope))
@@ -236,6 +236,6 @@ function refused(refusal: NonNullable<Outcome['refusal']>, fingerprint: number, 
   return { fingerprint, index, refusal };
 }
 
-function addressed({ session, sequence }: Envelope, { index, result, refusal }: Outcome): Answer {
+function addressed({ session, sequence }: Envelope, { index, result, refusal }: Outcome): Result {
   return refusal === undefined ? { session, sequence, index, result } : { session, sequence, index, refusal };
 }

@@ -7,10 +7,10 @@ import type { ErrorValue } from '../../errors/errors.js';
 import {
   nameOfParked,
   type AnsweredReads,
-  type ParkedAnswer,
+  type ParkedResult,
   type ParkedRead,
   type PostedPiece,
-  type ReadAnswers,
+  type ReadResults,
   type ReadBatch,
 } from '../engine.js';
 import { NotYet, type HostedStateMachine } from './state-machine.js';
@@ -111,7 +111,7 @@ export class ReadQueue {
 
   #answer({ id, requests }: ReadBatch, confirmed: boolean): void {
     const values: unknown[] = [];
-    const errors: ReadAnswers['errors'][number][] = [];
+    const errors: ReadResults['errors'][number][] = [];
     const parked: number[] = [];
     const begun: Unfinished[] = [];
     const index = this.#options.appliedIndex();
@@ -161,15 +161,16 @@ export class ReadQueue {
   }
 
   #answerParked(reads: readonly Parked[]): void {
-    const answers: ParkedAnswer[] = [];
+    const results: ParkedResult[] = [];
     for (const read of reads) {
       const answered = this.#ask(read.request, read.confirmed);
       // The new `NotYet` comes from the same request, so it has the same key.
       if (answered instanceof NotYet) continue;
       this.#unpark(read);
-      answers.push({ batch: read.batch, position: read.position, ...answered });
+      results.push({ batch: read.batch, position: read.position, ...answered });
     }
-    if (answers.length > 0) this.#options.post({ kind: 'parkedAnswers', index: this.#options.appliedIndex(), answers });
+    if (results.length > 0)
+      this.#options.post({ kind: 'parkedAnswers', index: this.#options.appliedIndex(), answers: results });
   }
 
   #ask(request: unknown, confirmed: boolean): Answered {

@@ -9,11 +9,11 @@ import { isIndexOrTerm } from '../raft/well-formed.js';
 import { canonicalJson } from './canonical-json.js';
 import type { Outcome } from './outcome.js';
 import { outcomeFromJson, outcomeToJson } from './outcome.js';
-import { KeptAnswers, type ReadonlyAnswers } from './kept-answers.js';
+import { KeptResults, type ReadonlyResults } from './kept-results.js';
 
 export const MAX_SESSIONS = 10_000;
 /** Counted over all sessions together. */
-export const MAX_ANSWERS = 100_000;
+export const MAX_RESULTS = 100_000;
 /** The fraction of the limit that is kept after it was exceeded. */
 const KEPT_SHARE = 0.9;
 
@@ -25,13 +25,13 @@ export interface Session {
   readonly usedIndex: number;
   /** Outcomes of lower sequences are dropped, and writes with lower sequences are never executed. */
   readonly lowestUnanswered: number;
-  readonly answers: ReadonlyAnswers;
+  readonly answers: ReadonlyResults;
 }
 
 interface KeptSession extends Session {
   usedIndex: number;
   lowestUnanswered: number;
-  readonly answers: KeptAnswers;
+  readonly answers: KeptResults;
   /** The generation of captures that may share this object. */
   readonly generation: number;
 }
@@ -46,20 +46,20 @@ export interface SessionRecords {
 
 export class SessionTable {
   readonly #maxSessions: number;
-  readonly #maxAnswers: number;
+  readonly #maxResults: number;
   /** Sorted by `usedIndex`. */
   readonly #sessions = new Map<string, KeptSession>();
   /** The last one in `#sessions`. Most entries belong to it. */
   #latest: KeptSession | undefined;
   #horizon = 0;
   /** Counted over all sessions together. */
-  #answersKept = 0;
+  #resultsKept = 0;
   /** The number of captures so far. Objects of an earlier generation may be shared with one. */
   #generation = 0;
 
-  constructor(maxSessions: number, maxAnswers: number) {
+  constructor(maxSessions: number, maxResults: number) {
     this.#maxSessions = maxSessions;
-    this.#maxAnswers = maxAnswers;
+    this.#maxResults = maxResults;
   }
 
   /**
@@ -92,17 +92,17 @@ export class SessionTable {
       this.#append(session);
     }
     session.usedIndex = index;
-    this.#answersKept -= dropBelow(session, lowestUnanswered);
+    this.#resultsKept -= dropBelow(session, lowestUnanswered);
     return session;
   }
 
   /** The session must be known. */
   remember(id: string, sequence: number, outcome: Outcome): void {
     const { answers } = must(this.#writable(id), 'answers are remembered for known sessions');
-    this.#answersKept -= answers.size;
+    this.#resultsKept -= answers.size;
     answers.set(sequence, outcome);
-    this.#answersKept += answers.size;
-    if (this.#answersKept > this.#maxAnswers) this.#dropOldestAnswers();
+    this.#resultsKept += answers.size;
+    if (this.#resultsKept > this.#maxResults) this.#dropOldestResults();
   }
 
   /** Reflects later changes. */
@@ -120,10 +120,10 @@ export class SessionTable {
     this.#horizon = horizon;
     this.#sessions.clear();
     this.#latest = undefined;
-    this.#answersKept = 0;
+    this.#resultsKept = 0;
     for (const session of sessions) {
       this.#append(this.#own(session));
-      this.#answersKept += session.answers.size;
+      this.#resultsKept += session.answers.size;
     }
   }
 
@@ -131,20 +131,20 @@ export class SessionTable {
     const oldest = must(this.#sessions.values().next().value, 'oldest');
     this.#sessions.delete(oldest.id);
     this.#horizon = oldest.usedIndex;
-    this.#answersKept -= oldest.answers.size;
+    this.#resultsKept -= oldest.answers.size;
   }
 
   /**
    * Drops more outcomes than necessary, so that few writes pay for it. Skips the session in use, which comes last and
    * is limited by its client. The sessions themselves stay open, since writes above their outcomes were never executed.
    */
-  #dropOldestAnswers(): void {
+  #dropOldestResults(): void {
     const inUse = must(this.#latest, 'the session in use');
-    const enough = Math.max(inUse.answers.size, Math.floor(this.#maxAnswers * KEPT_SHARE));
+    const enough = Math.max(inUse.answers.size, Math.floor(this.#maxResults * KEPT_SHARE));
     for (const session of this.#sessions.values()) {
-      if (this.#answersKept <= enough) return;
+      if (this.#resultsKept <= enough) return;
       if (session.answers.size === 0) continue;
-      this.#answersKept -= session.answers.size;
+      this.#resultsKept -= session.answers.size;
       const lowestUnanswered = session.answers.highest + 1;
       // A new object instead of a changed one, so it does not matter whether a capture shares the old one.
       this.#sessions.set(session.id, this.#own({ ...session, lowestUnanswered, answers: [] }));
@@ -157,8 +157,8 @@ export class SessionTable {
    */
   #own(session: Omit<Session, 'answers'> & { readonly answers: Iterable<[number, Outcome]> }): KeptSession {
     const { id, openedIndex, usedIndex, lowestUnanswered } = session;
-    const answers = new KeptAnswers(session.answers);
-    return { id, openedIndex, usedIndex, lowestUnanswered, answers, generation: this.#generation };
+    const results = new KeptResults(session.answers);
+    return { id, openedIndex, usedIndex, lowestUnanswered, answers: results, generation: this.#generation };
   }
 
   #append(session: KeptSession): void {
@@ -188,26 +188,26 @@ const LINE_LENGTH = 1 << 26;
  */
 export function* sessionLines(sessions: Iterable<Session>, toJson = outcomeToJson): Generator<string, void, void> {
   for (const session of sessions) {
-    let answers: string[] = [];
+    let results: string[] = [];
     let length = 0;
     for (const [sequence, outcome] of session.answers) {
       if (length >= LINE_LENGTH) {
-        yield lineOf(session, answers);
-        answers = [];
+        yield lineOf(session, results);
+        results = [];
         length = 0;
       }
       const text = canonicalJson([sequence, toJson(outcome)]);
-      answers.push(text);
+      results.push(text);
       length += text.length;
     }
-    yield lineOf(session, answers);
+    yield lineOf(session, results);
   }
 }
 
 /** Canonical JSON, which puts the answers first. */
-function lineOf({ id, openedIndex, usedIndex, lowestUnanswered }: Session, answers: readonly string[]): string {
+function lineOf({ id, openedIndex, usedIndex, lowestUnanswered }: Session, results: readonly string[]): string {
   const rest = canonicalJson({ id, openedIndex, usedIndex, lowestUnanswered });
-  return `{"answers":[${answers.join(',')}],${rest.slice(1)}`;
+  return `{"answers":[${results.join(',')}],${rest.slice(1)}`;
 }
 
 /** Throws on anything that `sessionLines` did not write. */
@@ -215,8 +215,8 @@ export function sessionsFromLines(lines: Iterable<string>): Session[] {
   const sessions = new Map<string, Session>();
   for (const line of lines) {
     const session = sessionFromLine(line);
-    const answers = [...(sessions.get(session.id)?.answers ?? []), ...session.answers];
-    sessions.set(session.id, { ...session, answers: new KeptAnswers(answers) });
+    const results = [...(sessions.get(session.id)?.answers ?? []), ...session.answers];
+    sessions.set(session.id, { ...session, answers: new KeptResults(results) });
   }
   return [...sessions.values()];
 }
@@ -224,10 +224,10 @@ export function sessionsFromLines(lines: Iterable<string>): Session[] {
 function sessionFromLine(line: string): Session {
   const json = JSON.parse(line) as Omit<Session, 'answers'> & { answers: [number, unknown][] };
   const { id, openedIndex, usedIndex, lowestUnanswered } = json;
-  const answers = json.answers.map(([sequence, outcome]) => [sequence, outcomeFromJson(outcome)] as const);
-  const counts = [openedIndex, usedIndex, lowestUnanswered, ...answers.map(([sequence]) => sequence)];
+  const results = json.answers.map(([sequence, outcome]) => [sequence, outcomeFromJson(outcome)] as const);
+  const counts = [openedIndex, usedIndex, lowestUnanswered, ...results.map(([sequence]) => sequence)];
   assert(typeof id === 'string' && counts.every(isIndexOrTerm), 'a session has an id and counts');
-  return { id, openedIndex, usedIndex, lowestUnanswered, answers: new KeptAnswers(answers) };
+  return { id, openedIndex, usedIndex, lowestUnanswered, answers: new KeptResults(results) };
 }
 
 /** Drops the answers below `lowest`, and returns their number. */

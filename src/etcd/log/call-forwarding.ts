@@ -5,7 +5,7 @@
  */
 import { nameOfParked, type AnsweredReads, type ParkedRead, type ReadBatch } from '../../consensus/engine.js';
 import { isIndexOrTerm } from '../../consensus/raft/well-formed.js';
-import { rejected } from '../../metadata/answer.js';
+import { rejected } from '../../metadata/operation-result.js';
 import { put, unconditional, type KeyValue, type KvFailure } from './kv.js';
 import { answersKey, callKey, decodeJson, encodeJson, readCallKey } from './layout.js';
 import type { Outbox } from './outbox.js';
@@ -56,15 +56,15 @@ export class CallForwarding {
    * elsewhere.
    */
   takeAnswer(stored: KeyValue): void {
-    const answer = decodeJson(stored) as unknown as AnsweredReads;
-    if (answer.kind === 'parkedAnswers') {
-      for (const read of answer.answers) this.#parked.delete(nameOfParked(read));
+    const result = decodeJson(stored) as unknown as AnsweredReads;
+    if (result.kind === 'parkedAnswers') {
+      for (const read of result.answers) this.#parked.delete(nameOfParked(read));
     } else {
-      const { batch, parked } = answer;
+      const { batch, parked } = result;
       if (!this.#asked.delete(batch)) return;
       for (const position of parked) this.#parked.set(nameOfParked({ batch, position }), { batch, position });
     }
-    this.#options.outbox.toHost(answer);
+    this.#options.outbox.toHost(result);
   }
 
   /** Refuses all open calls, which must be retried since a former controller will not respond any more. */
@@ -72,8 +72,8 @@ export class CallForwarding {
     const { outbox } = this.#options;
     if (this.#asked.size > 0) outbox.toHost({ kind: 'readsRefused', batches: [...this.#asked] });
     const value = rejected('NotLeader', 'Another process is the controller now.');
-    const answers = [...this.#parked.values()].map((read) => ({ ...read, value }));
-    if (answers.length > 0) outbox.toHost({ kind: 'parkedAnswers', index: 0, answers });
+    const results = [...this.#parked.values()].map((read) => ({ ...read, value }));
+    if (results.length > 0) outbox.toHost({ kind: 'parkedAnswers', index: 0, answers: results });
     this.#asked.clear();
     this.#parked.clear();
     this.#callers.clear();
@@ -93,25 +93,25 @@ export class CallForwarding {
   }
 
   /** Sends the store's results to the calling process. */
-  answer(answers: AnsweredReads): void {
-    if (answers.kind === 'parkedAnswers') {
-      for (const answer of answers.answers) {
-        const caller = this.#callers.get(answer.batch);
+  answer(results: AnsweredReads): void {
+    if (results.kind === 'parkedAnswers') {
+      for (const result of results.answers) {
+        const caller = this.#callers.get(result.batch);
         if (caller === undefined) continue;
-        this.#put(caller, { ...answers, answers: [{ ...answer, batch: caller.call }] });
+        this.#put(caller, { ...results, answers: [{ ...result, batch: caller.call }] });
       }
       return;
     }
-    const caller = this.#callers.get(answers.batch);
+    const caller = this.#callers.get(results.batch);
     if (caller === undefined) return;
-    if (answers.parked.length === 0) this.#callers.delete(answers.batch);
-    this.#put(caller, { ...answers, batch: caller.call });
+    if (results.parked.length === 0) this.#callers.delete(results.batch);
+    this.#put(caller, { ...results, batch: caller.call });
   }
 
-  #put({ writer, call }: Caller, answers: AnsweredReads): void {
+  #put({ writer, call }: Caller, results: AnsweredReads): void {
     const { outbox, failed } = this.#options;
-    const answer = put(answersKey(writer), encodeJson(answers));
+    const result = put(answersKey(writer), encodeJson(results));
     const done = { kind: 'delete', key: callKey(writer, call) } as const;
-    outbox.request(unconditional(answer, done), { answered: () => undefined, failed });
+    outbox.request(unconditional(result, done), { answered: () => undefined, failed });
   }
 }

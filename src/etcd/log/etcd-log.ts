@@ -236,10 +236,10 @@ export class EtcdLog {
       else this.#perform(head);
     }
     const { term } = this.#tail.head;
-    const answers = this.#joined && term > 0;
-    const takes = answers && !this.#failureTracker.pausesWrites;
+    const results = this.#joined && term > 0;
+    const takes = results && !this.#failureTracker.pausesWrites;
     if (takes && this.#leadership.open()) this.#failureTracker.over();
-    this.#leadership.send({ answers, leads: this.#leads(), term });
+    this.#leadership.send({ answers: results, leads: this.#leads(), term });
     this.#delivery.flush();
   }
 

@@ -54,10 +54,10 @@ export class StoreDelivery {
   /** Sends as much as the credit allows. The last batch may exceed it, so that a large one can still be sent. */
   flush(): void {
     let runs: EntryRun[] = [];
-    let answer = false;
+    let result = false;
     let taken = 0;
     const send = (): void => {
-      if (runs.length > 0) this.#outbox.toStore({ kind: 'committed', runs, answer });
+      if (runs.length > 0) this.#outbox.toStore({ kind: 'committed', runs, answer: result });
       runs = [];
     };
     for (const item of this.#items) {
@@ -68,8 +68,8 @@ export class StoreDelivery {
         if (this.#credit <= 0) break;
         this.#credit -= item.bytes;
         this.#waitingBytes -= item.bytes;
-        if (item.answer !== answer) send();
-        answer = item.answer;
+        if (item.answer !== result) send();
+        result = item.answer;
         runs.push(item.run);
       }
       taken += 1;

@@ -6,7 +6,7 @@
  */
 import { must } from '../../errors/assert.js';
 import type { ControllerPart } from './controller-part.js';
-import { rejected, type OperationAnswer } from '../answer.js';
+import { rejected, type OperationResult } from '../operation-result.js';
 import { brokerKey } from '../broker-key.js';
 import { isFenced } from '../broker-states.js';
 import { eachTopicRecord, findBroker, listBrokers, type Image } from '../image.js';
@@ -68,7 +68,7 @@ export class BrokerSessions implements ControllerPart {
   }
 
   /** Returns a `NotYet` while the broker's state is about to change, so that the response shows the new state. */
-  answer(image: Image, beat: BrokerHeartbeat, moment: Moment): OperationAnswer<HeartbeatAnswer> | NotYet {
+  answer(image: Image, beat: BrokerHeartbeat, moment: Moment): OperationResult<HeartbeatAnswer> | NotYet {
     const { brokerId, brokerEpoch, shuttingDown = false } = beat;
     const info = findBroker(image, brokerId);
     if (info === undefined) return rejected('BrokerNotFound', `Broker ${brokerId} is not registered.`);

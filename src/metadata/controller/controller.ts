@@ -8,7 +8,7 @@ import { PeriodicElections, balanceLeaders, electLeaderless } from './elections.
 import { GroupTimers } from './group-timers.js';
 import { TransactionExpiry } from './transaction-expiry.js';
 import { clusterSetting } from '../settings/cluster-settings.js';
-import { malformed, rejected, type OperationAnswer } from '../answer.js';
+import { malformed, rejected, type OperationResult } from '../operation-result.js';
 import { readResources } from '../broker-operations.js';
 import { isControllerRequest } from '../controller-requests.js';
 import { readClaims } from '../groups/claims.js';
@@ -93,7 +93,7 @@ class Controller implements HostedController {
     }
   }
 
-  answer(request: unknown, moment: Moment): OperationAnswer | NotYet | undefined {
+  answer(request: unknown, moment: Moment): OperationResult | NotYet | undefined {
     const read = readControllerRequest(request);
     if (read === undefined || 'error' in read) return read;
     if (!this.#leads) return rejected('NotLeader', 'This node is not the leader.');
@@ -121,7 +121,7 @@ class Controller implements HostedController {
     return moment.now + Math.min(Math.max(0, dueAt - this.#time.at(moment.now)), this.#tickIntervalMs);
   }
 
-  #answer({ type, beat }: ControllerRequest, moment: Moment): OperationAnswer | NotYet {
+  #answer({ type, beat }: ControllerRequest, moment: Moment): OperationResult | NotYet {
     if (type === 'broker_heartbeat') {
       return this.#brokers.answer(this.#machine.image(), beat, this.#observed(moment));
     }
@@ -165,7 +165,7 @@ type ControllerRequest = {
 }[ControllerRequestType];
 
 /** Undefined: the request is not for the controller. */
-function readControllerRequest(request: unknown): OperationAnswer<ControllerRequest> | undefined {
+function readControllerRequest(request: unknown): OperationResult<ControllerRequest> | undefined {
   if (!isControllerRequest(request)) return undefined;
   const input = new InputReader(request, 'heartbeat.');
   const read = readHeartbeat(request.type, input);

@@ -1,7 +1,7 @@
 /** Evaluates every query of `queries.ts` against one image. Some results must wait until the group has changed. */
 import { unreachable } from '../../errors/assert.js';
 import { NotYet } from '../../consensus/state-machine/state-machine.js';
-import type { OperationAnswer } from '../answer.js';
+import type { OperationResult } from '../operation-result.js';
 import { compareCodeUnits } from '../code-units.js';
 import type { Image } from '../image.js';
 import type { InputReader } from '../input-reader.js';
@@ -20,7 +20,7 @@ import {
 } from './group-input.js';
 import { metadataOf, usesClassicProtocol, type GroupMember } from './group-member.js';
 import { hasEpochs, type Group, type GroupRecord } from './group-record.js';
-import { memberKey } from './held-answers.js';
+import { memberKey } from './held-results.js';
 import { listOffsets } from './offsets.js';
 import type {
   GroupDescription,
@@ -53,7 +53,7 @@ export function answerGroupQuery(
   { image, rebalances }: { readonly image: Image; readonly rebalances: RebalanceHistory },
   type: GroupQueryType,
   input: InputReader,
-): OperationAnswer | NotYet {
+): OperationResult | NotYet {
   switch (type) {
     case 'list_groups':
       return { value: onlyReaders(groupsAsked(image, input), input).map(({ group }) => listingOf(group)) };
@@ -150,7 +150,7 @@ function listGroupTopics(image: Image, groupId: string): GroupTopic[] {
 }
 
 /** Returns Kafka's delayed response to a JoinGroup. A member that is not ready has missed a whole generation. */
-function awaitJoin(image: Image, groupId: string, memberId: string): OperationAnswer<JoinedGroup> | NotYet {
+function awaitJoin(image: Image, groupId: string, memberId: string): OperationResult<JoinedGroup> | NotYet {
   const found = memberOf(findGroup(image, groupId)?.group, memberId);
   if (found === undefined) return unknownMember(groupId, memberId);
   const { group, member } = found;
@@ -171,7 +171,7 @@ function awaitSync(
   image: Image,
   { groupId, memberId }: { groupId: string; memberId: string },
   generation: number,
-): OperationAnswer<{ assignment: string }> | NotYet {
+): OperationResult<{ assignment: string }> | NotYet {
   const found = memberOf(findGroup(image, groupId)?.group, memberId);
   if (found === undefined) return unknownMember(groupId, memberId);
   const { group, member } = found;

@@ -4,7 +4,7 @@
  * claims.
  */
 import { has } from '../../versions/rules.js';
-import { rejected } from '../answer.js';
+import { rejected } from '../operation-result.js';
 import type { Refusal } from '../partitions/assignment.js';
 import type { InputReader } from '../input-reader.js';
 import { readInstanceId, readName } from './group-input.js';

@@ -3,7 +3,7 @@
  * generation. Anyone else can commit only while the group has no members.
  */
 import { has, NEWEST_RULES } from '../../versions/rules.js';
-import { malformed, rejected, type OperationAnswer } from '../answer.js';
+import { malformed, rejected, type OperationResult } from '../operation-result.js';
 import type { Refusal } from '../partitions/assignment.js';
 import { findPartition, type ImageDraft, type ReadableImage } from '../image.js';
 import { maxOffsetMetadataLength } from '../settings/cluster-settings.js';
@@ -46,7 +46,7 @@ interface Committer {
   readonly image: ReadableImage;
 }
 
-export function commitOffsets(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
+export function commitOffsets(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationResult {
   const groupId = readGroupId(input);
   const committer = readCommitter(draft, input);
   const offsets = readOffsets(input, draft, timestamp);
@@ -184,7 +184,7 @@ export function readLeaderEpoch(input: InputReader): Pick<CommittedOffset, 'lead
 /**
  * As in Kafka's OffsetDelete, a topic that members are reading is refused, since they would commit its offsets again.
  */
-export function deleteOffsets(draft: ImageDraft, input: InputReader): OperationAnswer {
+export function deleteOffsets(draft: ImageDraft, input: InputReader): OperationResult {
   const groupId = readGroupId(input);
   const removed = input.readers('offsets', MAX_OFFSETS_PER_COMMIT).map(readTopicPartition);
   const byGeneration = has(draft.rules, 'offsetDeletionByGeneration') && input.flag('byGeneration');

@@ -1,6 +1,6 @@
 /** Reads the ids in operations and queries on groups, and refuses unknown ones. */
 import { has } from '../../versions/rules.js';
-import { rejected } from '../answer.js';
+import { rejected } from '../operation-result.js';
 import type { Refusal } from '../partitions/assignment.js';
 import type { InputReader } from '../input-reader.js';
 import { MAX_GENERATION, MAX_GROUP_NAME_LENGTH, MIN_SESSION_TIMEOUT_MS } from '../limits.js';

@@ -1,5 +1,5 @@
 /** The type-specific behaviour that the operations shared by all groups need. */
-import { rejected } from '../answer.js';
+import { rejected } from '../operation-result.js';
 import type { ReadableImage } from '../image.js';
 import type { Refusal } from '../partitions/assignment.js';
 import { CLASSIC_CONDITIONS } from './classic/conditions.js';

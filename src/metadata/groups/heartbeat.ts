@@ -2,7 +2,7 @@
  * `consumer_group_heartbeat` and `streams_group_heartbeat`, by which members with epochs join, change and leave. One
  * that changes nothing is handled by the controller and does not enter the log.
  */
-import { malformed, type OperationAnswer } from '../answer.js';
+import { malformed, type OperationResult } from '../operation-result.js';
 import type { ImageDraft, ReadableImage } from '../image.js';
 import type { InputReader } from '../input-reader.js';
 import type { OperationContext } from '../operation-handler.js';
@@ -23,7 +23,7 @@ type Apply<Beat, Answer> = (
   known: Group | undefined,
   beat: Beat,
   timestamp: number,
-) => OperationAnswer<{ readonly group: Group; readonly answer: Answer }>;
+) => OperationResult<{ readonly group: Group; readonly answer: Answer }>;
 
 const applyByType: Apply<HeartbeatRead, ConsumerHeartbeatAnswer> = (image, known, beat, timestamp) =>
   APPLY[beat.groupType](image, known, beat, timestamp);
@@ -36,7 +36,7 @@ export const answerUnwrittenStreams = unwritten(applyStreamsHeartbeat);
 function written<Beat extends HeartbeatRead, Answer>(
   read: (input: InputReader, maxSessionMs: number) => Beat,
   apply: Apply<Beat, Answer>,
-): (draft: ImageDraft, input: InputReader, context: OperationContext) => OperationAnswer<Answer> {
+): (draft: ImageDraft, input: InputReader, context: OperationContext) => OperationResult<Answer> {
   return (draft, input, { timestamp }) => {
     const beat = read(input, maxSessionMs(draft));
     if (input.problem !== undefined) return malformed(input.problem);
@@ -55,7 +55,7 @@ function written<Beat extends HeartbeatRead, Answer>(
  */
 function unwritten<Beat extends HeartbeatRead, Answer>(
   apply: Apply<Beat, Answer>,
-): (image: ReadableImage, beat: Beat, timestamp?: number) => OperationAnswer<Answer | null> {
+): (image: ReadableImage, beat: Beat, timestamp?: number) => OperationResult<Answer | null> {
   return (image, beat, timestamp = 0) => {
     const group = findGroup(image, beat.groupId)?.group;
     const result = apply(image, group, beat, timestamp);

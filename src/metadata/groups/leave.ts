@@ -3,8 +3,8 @@
  * after a rebalance timeout (`complete_rebalance`). The controller proposes the last two.
  */
 import { has } from '../../versions/rules.js';
-import type { OperationAnswer } from '../answer.js';
-import { malformed } from '../answer.js';
+import type { OperationResult } from '../operation-result.js';
+import { malformed } from '../operation-result.js';
 import type { ImageDraft } from '../image.js';
 import type { InputReader } from '../input-reader.js';
 import { MAX_GROUP_MEMBERS } from '../limits.js';
@@ -26,7 +26,7 @@ import type { Removal } from './operations.js';
 import { withoutLate, withoutMembers } from './classic/rebalance.js';
 import { withoutLeavers } from './group-types.js';
 
-export function leaveGroup(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
+export function leaveGroup(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationResult {
   const groupId = readGroupId(input);
   const memberId = readMemberId(input);
   if (input.problem !== undefined) return malformed(input.problem);
@@ -37,7 +37,7 @@ export function leaveGroup(draft: ImageDraft, input: InputReader, { timestamp }:
 }
 
 /** `remove_members`. The members leave together, so the group rebalances only once. */
-export function removeNamedMembers(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function removeNamedMembers(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const groupId = readGroupId(input);
   const named = input
     .readers('members', Number.MAX_SAFE_INTEGER)
@@ -64,7 +64,7 @@ export function removeNamedMembers(draft: ImageDraft, input: InputReader, contex
 }
 
 /** As in Kafka, a member that waits for others does not expire, since it sends nothing until they have joined. */
-export function expireGroupMembers(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function expireGroupMembers(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const silent = readMemberIds(input);
   return removeMembers(draft, input, context, {
     goes: ({ state }, { memberId, ready }) => silent.has(memberId) && (state === 'Stable' || !ready),
@@ -75,7 +75,7 @@ export function expireGroupMembers(draft: ImageDraft, input: InputReader, contex
  * Phase 'join': the generation begins without the dynamic members that have not joined. 'sync': members that have not
  * synced are removed.
  */
-export function completeRebalance(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function completeRebalance(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const phase = input.choice('phase', ['join', 'sync']);
   const keepsStatic = phase === 'join' && has(draft.rules, 'keepLateStaticMembers');
   return removeMembers(draft, input, context, {
@@ -96,7 +96,7 @@ function removeMembers(
   input: InputReader,
   { timestamp }: OperationContext,
   { goes, endsJoining = false }: { goes: (group: Group, member: GroupMember) => boolean; endsJoining?: boolean },
-): OperationAnswer {
+): OperationResult {
   const groupId = readGroupId(input);
   const generation = readGeneration(input);
   if (input.problem !== undefined) return malformed(input.problem);

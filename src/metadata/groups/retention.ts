@@ -2,8 +2,8 @@
  * Removes groups and offsets: `delete_group`, `expire_offsets` (KIP-211), and the offsets of a deleted topic. A group
  * without members and offsets is removed at the next check.
  */
-import type { OperationAnswer } from '../answer.js';
-import { malformed, rejected } from '../answer.js';
+import type { OperationResult } from '../operation-result.js';
+import { malformed, rejected } from '../operation-result.js';
 import type { ImageDraft, ReadableImage } from '../image.js';
 import type { InputReader } from '../input-reader.js';
 import type { TopicInfo } from '../model.js';
@@ -18,7 +18,7 @@ import { offsetsOfTopic } from './offsets.js';
 import { subscribedTopics } from './classic/server-assignment.js';
 import { ageAt } from '../ages.js';
 
-export function deleteGroup(draft: ImageDraft, input: InputReader): OperationAnswer {
+export function deleteGroup(draft: ImageDraft, input: InputReader): OperationResult {
   const groupId = readGroupId(input);
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findGroup(draft, groupId);
@@ -30,7 +30,7 @@ export function deleteGroup(draft: ImageDraft, input: InputReader): OperationAns
   return { value: null };
 }
 
-export function expireOffsets(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
+export function expireOffsets(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationResult {
   const groupId = readGroupId(input);
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findGroup(draft, groupId);

@@ -4,7 +4,7 @@
  * successor never assigns a lower one.
  */
 import { has } from '../../versions/rules.js';
-import { malformed, type OperationAnswer } from '../answer.js';
+import { malformed, type OperationResult } from '../operation-result.js';
 import { findTopic, TopicRecord, PARTITIONS_PER_CHUNK, type ImageDraft, type ReadableImage } from '../image.js';
 import type { InputReader } from '../input-reader.js';
 import { MAX_OFFSETS_PARTITIONS } from '../limits.js';
@@ -55,7 +55,7 @@ function put(draft: ImageDraft, { resets, starts, ends }: OffsetsTopicState): vo
   putSettings(draft, { kind: 'offsetsTopic', name: '', values });
 }
 
-export function reserveRecords(draft: ImageDraft, input: InputReader): OperationAnswer {
+export function reserveRecords(draft: ImageDraft, input: InputReader): OperationResult {
   const counts = input.integers('counts', { from: 0, to: MAX_RESERVED }, MAX_OFFSETS_PARTITIONS);
   if (input.problem !== undefined) return malformed(input.problem);
   const { resets, ...known } = offsetsTopicIn(draft);

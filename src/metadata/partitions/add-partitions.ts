@@ -1,7 +1,7 @@
 /** Adds partitions to an existing topic. Kafka's admin API calls this createPartitions. */
 import { has } from '../../versions/rules.js';
-import type { OperationAnswer } from '../answer.js';
-import { malformed, rejected } from '../answer.js';
+import type { OperationResult } from '../operation-result.js';
+import { malformed, rejected } from '../operation-result.js';
 import { checkAssignment, checkCount } from './assignment.js';
 import { beginOn } from '../broker-states.js';
 import type { ImageDraft, ReadableImage, TopicRecord } from '../image.js';
@@ -16,7 +16,7 @@ import { placeReplicas, type PlacementRequest } from '../placement/place-replica
 import { replicationFactorOf } from './replication-factor.js';
 import { readFirstLeaderEpoch, readTopicName, topicNotFound } from '../topic-operations.js';
 
-export function addPartitions(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function addPartitions(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const { timestamp, placementSeed } = context;
   const topic = readTopicName(input, 'topic');
   const total = input.integer('total', 1, MAX_PARTITIONS_PER_TOPIC);
@@ -52,7 +52,7 @@ function placed(
   image: ReadableImage,
   record: TopicRecord,
   wanted: Pick<PlacementRequest, 'partitions' | 'replicationFactor' | 'seed'>,
-): OperationAnswer<number[][]> {
+): OperationResult<number[][]> {
   const { name: topic, config } = record.info;
   const existing = listPartitionsOf(record).map(({ replicas }) => replicas);
   return placeReplicas(image, { ...wanted, topic, strategy: 'striped', config, existing });
@@ -63,7 +63,7 @@ function checked(
   lists: number[][],
   added: number,
   replicationFactor: number,
-): OperationAnswer<number[][]> {
+): OperationResult<number[][]> {
   if (lists.length !== added) {
     return rejected('InvalidAssignment', `${lists.length} replica lists for ${added} more partitions`);
   }

@@ -3,7 +3,7 @@
  * some or all must be active.
  */
 import type { ErrorValue } from '../../errors/errors.js';
-import { rejected } from '../answer.js';
+import { rejected } from '../operation-result.js';
 import type { ReadableImage } from '../image.js';
 import { findBroker } from '../image.js';
 import type { PartitionInfo } from '../model.js';

@@ -5,8 +5,8 @@
  * changes that follow from rules.
  */
 import { has } from '../../versions/rules.js';
-import type { OperationAnswer } from '../answer.js';
-import { rejected } from '../answer.js';
+import type { OperationResult } from '../operation-result.js';
+import { rejected } from '../operation-result.js';
 import type { Refusal } from './assignment.js';
 import { checkLeader, checkReplicas, checkSubset } from './assignment.js';
 import { brokerStates } from '../broker-states.js';
@@ -37,7 +37,7 @@ export function changeAsAsked(
   current: PartitionInfo,
   wanted: WantedChange,
   timestamp: number,
-): OperationAnswer<PartitionInfo> {
+): OperationResult<PartitionInfo> {
   const lists = wantsLists(wanted) ? changedLists(image, current, wanted) : { value: current };
   if ('error' in lists) return lists;
   const leadership = changedLeadership(image, current, lists.value, wanted);
@@ -57,7 +57,7 @@ function wantsLists({ replicas, isr, offlineReplicas }: WantedChange): boolean {
  * A removed replica also leaves the other lists, unless those are given too. A given list of replicas is final: it ends
  * a reassignment. So does an ISR that contains the whole target.
  */
-function changedLists(image: ReadableImage, current: PartitionInfo, wanted: WantedChange): OperationAnswer<Lists> {
+function changedLists(image: ReadableImage, current: PartitionInfo, wanted: WantedChange): OperationResult<Lists> {
   const replicas = wanted.replicas ?? current.replicas;
   const staying = (ids: number[]): number[] => (wanted.replicas ? ids.filter((id) => replicas.includes(id)) : ids);
   const isr = wanted.isr ?? staying(current.isr);
@@ -98,7 +98,7 @@ function changedLeadership(
   current: PartitionInfo,
   { replicas, isr }: Lists,
   wanted: WantedChange,
-): OperationAnswer<Leadership> {
+): OperationResult<Leadership> {
   const leader = wanted.leader ?? successor(image, current.leader, replicas, isr);
   if (leader === undefined)
     return rejected('InvalidAssignment', 'the leader would be removed, and no other active replica is in sync');

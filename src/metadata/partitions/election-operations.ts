@@ -1,6 +1,6 @@
 /** Explicit elections, requested by an operator or by the controller in its passes. */
-import type { OperationAnswer } from '../answer.js';
-import { malformed } from '../answer.js';
+import type { OperationResult } from '../operation-result.js';
+import { malformed } from '../operation-result.js';
 import { brokerStates } from '../broker-states.js';
 import type { ImageDraft } from '../image.js';
 import type { InputReader } from '../input-reader.js';
@@ -14,7 +14,7 @@ import { electionFor, findElections, needsElection } from './elections.js';
 
 const KINDS: readonly ElectionKind[] = ['preferred', 'unclean', 'online'];
 
-export function electLeaders(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
+export function electLeaders(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationResult {
   const kind = input.choice('kind', KINDS) ?? 'preferred';
   const named = input.has('partitions')
     ? input.readers('partitions', MAX_CHANGES_PER_OPERATION).map(readTopicPartition)

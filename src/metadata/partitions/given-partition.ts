@@ -1,5 +1,5 @@
 /** A new partition with an explicit placement: its replicas, its leader and its ISR. */
-import { rejected, type OperationAnswer } from '../answer.js';
+import { rejected, type OperationResult } from '../operation-result.js';
 import { checkAssignment, checkLeader, checkSubset } from './assignment.js';
 import { beginOn } from '../broker-states.js';
 import type { ReadableImage } from '../image.js';
@@ -29,7 +29,7 @@ export function readLeader(input: InputReader): number {
  * Returns the initial partition for the current state of the brokers, or why it is impossible. The caller checks the
  * number of replicas.
  */
-export function beginAsGiven(image: ReadableImage, wanted: NewPartition): OperationAnswer<BeginningPartition> {
+export function beginAsGiven(image: ReadableImage, wanted: NewPartition): OperationResult<BeginningPartition> {
   const refusal = checkAssignment(image, wanted.replicas);
   if (refusal !== undefined) return refusal;
   const { isr: active, offlineReplicas } = beginOn(image, wanted.replicas);

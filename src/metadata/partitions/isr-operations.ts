@@ -4,7 +4,7 @@
  * the applied log is never older than any assigned epoch.
  */
 import { has } from '../../versions/rules.js';
-import { malformed, rejected, type OperationAnswer } from '../answer.js';
+import { malformed, rejected, type OperationResult } from '../operation-result.js';
 import { checkSubset, type Refusal } from './assignment.js';
 import { findRegistration } from '../broker-operations.js';
 import { brokerStates } from '../broker-states.js';
@@ -20,7 +20,7 @@ import type { AlterIsr } from '../operations.js';
 import { findNamedPartition, readTopicPartition, writePartitions } from './partition-operations.js';
 import { withIsr } from './reassignment.js';
 
-export function alterIsr(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
+export function alterIsr(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationResult {
   const isr = readReplicas(input, 'isr');
   const report: AlterIsr = {
     ...readTopicPartition(input),

@@ -5,7 +5,7 @@
 import { must } from '../../errors/assert.js';
 import type { ErrorValue } from '../../errors/errors.js';
 import { has } from '../../versions/rules.js';
-import { malformed, rejected, type OperationAnswer } from '../answer.js';
+import { malformed, rejected, type OperationResult } from '../operation-result.js';
 import { checkCount } from './assignment.js';
 import { beginAsGiven, readGivenPlace, readLeader, readReplicas } from './given-partition.js';
 import { putPartitions, replacePartition } from '../image-draft.js';
@@ -18,20 +18,20 @@ import { newPartition, type BeginningPartition } from './partition.js';
 import { changeAsAsked, type WantedChange } from './change-as-asked.js';
 import { readTopicName, topicNotFound } from '../topic-operations.js';
 
-export function createPartition(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function createPartition(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const wanted = readNewPartition(input);
   if (input.problem !== undefined) return malformed(input.problem);
   const created = createAll(draft, [wanted], context);
   return 'error' in created ? created : { value: must(created.value[0], 'the partition created') };
 }
 
-export function createPartitions(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function createPartitions(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const wanted = input.readers('partitions', MAX_PARTITIONS_PER_TOPIC).map(readNewPartition);
   if (input.problem !== undefined) return malformed(input.problem);
   return createAll(draft, wanted, context);
 }
 
-export function updatePartition(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function updatePartition(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const change = input.nested('change');
   const wanted: WantedChange = {};
   if (change.has('leader')) wanted.leader = readLeader(change);
@@ -42,16 +42,16 @@ export function updatePartition(draft: ImageDraft, input: InputReader, context: 
   return changeOne(draft, input, wanted, context);
 }
 
-export function updateLeader(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function updateLeader(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const wanted = { leader: readLeader(input), leaderEpoch: readEpoch(input), epochMustGrow: true };
   return changeOne(draft, input, wanted, context);
 }
 
-export function updateIsr(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function updateIsr(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   return changeOne(draft, input, { isr: readReplicas(input, 'isr') }, context);
 }
 
-export function updateReplicas(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function updateReplicas(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   return changeOne(draft, input, { replicas: readReplicas(input, 'replicas') }, context);
 }
 
@@ -60,7 +60,7 @@ function changeOne(
   input: InputReader,
   wanted: WantedChange,
   { timestamp }: OperationContext,
-): OperationAnswer {
+): OperationResult {
   const topicPartition = readTopicPartition(input);
   if (input.problem !== undefined) return malformed(input.problem);
   const found = findNamedPartition(draft, topicPartition);
@@ -79,7 +79,7 @@ function createAll(
   draft: ImageDraft,
   wanted: readonly NewPartition[],
   { timestamp }: OperationContext,
-): OperationAnswer<PartitionInfo[]> {
+): OperationResult<PartitionInfo[]> {
   const seen = new Set<string>();
   const created: PartitionInfo[] = [];
   for (const one of wanted) {
@@ -96,7 +96,7 @@ function createAll(
 const WITH_TOPIC = "; createTopic creates all partitions of a topic, unless you give it assignment: 'none'";
 
 /** Returns the initial partition, or why it cannot be created. */
-function beginningOf(image: ReadableImage, wanted: NewPartition): OperationAnswer<BeginningPartition> {
+function beginningOf(image: ReadableImage, wanted: NewPartition): OperationResult<BeginningPartition> {
   const record = findTopic(image, wanted.topic);
   if (record === undefined) return topicNotFound(wanted.topic);
   const { numPartitions, replicationFactor } = record.info;
@@ -153,7 +153,7 @@ export function readTopicPartition(input: InputReader): TopicPartition {
 export function findNamedPartition(
   image: ReadableImage,
   topicPartition: TopicPartition,
-): OperationAnswer<FoundPartition> {
+): OperationResult<FoundPartition> {
   const record = findTopic(image, topicPartition.topic);
   if (record === undefined) return topicNotFound(topicPartition.topic);
   const isBeyond = !has(image.rules, 'missingPartitionErrors') && topicPartition.partition >= record.info.numPartitions;
@@ -172,7 +172,7 @@ export function findNamedPartition(
 export function findNamedPartitions(
   image: ReadableImage,
   partitions: readonly TopicPartition[],
-): OperationAnswer<FoundPartition[]> {
+): OperationResult<FoundPartition[]> {
   const all: FoundPartition[] = [];
   const seen = new Set<PartitionInfo>();
   for (const topicPartition of partitions) {

@@ -1,6 +1,6 @@
 /** Begins, changes and cancels reassignments. They end by themselves with the ISR that completes them. */
-import type { OperationAnswer } from '../answer.js';
-import { malformed, rejected } from '../answer.js';
+import type { OperationResult } from '../operation-result.js';
+import { malformed, rejected } from '../operation-result.js';
 import { checkReplicas } from './assignment.js';
 import { brokerStates } from '../broker-states.js';
 import type { ImageDraft, ReadableImage } from '../image.js';
@@ -30,7 +30,7 @@ export function alterReassignments(
   draft: ImageDraft,
   input: InputReader,
   { timestamp }: OperationContext,
-): OperationAnswer {
+): OperationResult {
   const wanted = input.readers('changes', MAX_CHANGES_PER_OPERATION).map(readReassignment);
   if (input.problem !== undefined) return malformed(input.problem);
   const found = findNamedPartitions(draft, wanted);
@@ -62,7 +62,7 @@ function begun(
   partition: PartitionInfo,
   target: readonly number[],
   context: ChangeContext,
-): OperationAnswer<PartitionInfo> {
+): OperationResult<PartitionInfo> {
   const refusal = checkReplicas(image, target, target);
   if (refusal !== undefined) return refusal;
   const assignment = reassigned(partition, target);
@@ -76,7 +76,7 @@ function begun(
  * If only new replicas are in sync, the first original replica then counts as in sync, and the data that it lacks is
  * lost.
  */
-function cancelled(partition: PartitionInfo, context: ChangeContext): OperationAnswer<PartitionInfo> {
+function cancelled(partition: PartitionInfo, context: ChangeContext): OperationResult<PartitionInfo> {
   const id = partitionId(partition.topic, partition.partition);
   if (!isReassigning(partition)) return rejected('InvalidAssignment', `partition ${id} is not being reassigned`);
   const { replicas, isr } = reverted(partition);

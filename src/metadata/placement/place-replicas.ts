@@ -2,8 +2,8 @@
  * Places the replicas of new partitions. It checks what every strategy needs, and lets the requested one create the
  * lists. The first replica of each list is the preferred leader. The result depends only on the image and the request.
  */
-import type { OperationAnswer } from '../answer.js';
-import { rejected } from '../answer.js';
+import type { OperationResult } from '../operation-result.js';
+import { rejected } from '../operation-result.js';
 import type { ReadableImage } from '../image.js';
 import { MAX_REPLICAS_PER_OPERATION } from '../limits.js';
 import type { Strategy, TopicConfig } from '../model.js';
@@ -33,7 +33,7 @@ export interface PlacementRequest {
  * Returns a list of replicas for each partition. Errors: NotEnoughBrokers. InvalidArgument if one operation may not
  * place this many.
  */
-export function placeReplicas(image: ReadableImage, request: PlacementRequest): OperationAnswer<number[][]> {
+export function placeReplicas(image: ReadableImage, request: PlacementRequest): OperationResult<number[][]> {
   const { partitions, replicationFactor, strategy, topic, seed } = request;
   if (partitions * replicationFactor > MAX_REPLICAS_PER_OPERATION) {
     return rejected('InvalidArgument', `more than ${MAX_REPLICAS_PER_OPERATION} replicas in one operation`);

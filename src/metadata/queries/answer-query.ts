@@ -4,8 +4,8 @@
  */
 import { unreachable } from '../../errors/assert.js';
 import type { NotYet } from '../../consensus/state-machine/state-machine.js';
-import type { OperationAnswer } from '../answer.js';
-import { malformed, rejected } from '../answer.js';
+import type { OperationResult } from '../operation-result.js';
+import { malformed, rejected } from '../operation-result.js';
 import { baselineOf } from '../baseline.js';
 import { browse } from './browse.js';
 import { dryRun } from '../apply.js';
@@ -71,14 +71,14 @@ interface State {
 }
 
 /** `query` is untrusted. */
-export function answerQuery(state: State, query: unknown): OperationAnswer | NotYet {
+export function answerQuery(state: State, query: unknown): OperationResult | NotYet {
   const input = new InputReader(query, 'query.');
   const wanted = input.text('type', 'a string', () => true);
-  const answer = answerWanted(state, wanted, input);
-  return input.problem === undefined ? answer : malformed(input.problem);
+  const result = answerWanted(state, wanted, input);
+  return input.problem === undefined ? result : malformed(input.problem);
 }
 
-function answerWanted(state: State, wanted: string, input: InputReader): OperationAnswer | NotYet {
+function answerWanted(state: State, wanted: string, input: InputReader): OperationResult | NotYet {
   const type = QUERY_TYPES.find((known) => known === wanted);
   if (type !== undefined) return answerKnown(state, type, input);
   const groupType = GROUP_QUERY_TYPES.find((known) => known === wanted);
@@ -88,11 +88,11 @@ function answerWanted(state: State, wanted: string, input: InputReader): Operati
   return answerTransactionQuery(state.image, transactionType, input);
 }
 
-function unknownQuery(type: string): OperationAnswer {
+function unknownQuery(type: string): OperationResult {
   return rejected('UnknownOperation', `Unknown query "${type.slice(0, MAX_SHOWN_TYPE)}".`);
 }
 
-function answerKnown({ image, indexes, ring }: State, type: RecordQueryType, input: InputReader): OperationAnswer {
+function answerKnown({ image, indexes, ring }: State, type: RecordQueryType, input: InputReader): OperationResult {
   switch (type) {
     case 'get_broker':
       return { value: findBroker(image, input.integer('id', 1, MAX_BROKER_ID)) };
@@ -165,7 +165,7 @@ function getPartition(image: Image, input: InputReader): PartitionInfo | undefin
   return record === undefined ? undefined : findPartition(record, number);
 }
 
-function allocatePartitions(image: Image, input: InputReader): OperationAnswer {
+function allocatePartitions(image: Image, input: InputReader): OperationResult {
   const topic = readTopicName(input, 'topic');
   const shape = readTopicShape(input);
   const seed = input.has('placementSeed') ? input.integer('placementSeed', 0, MAX_PLACEMENT_SEED) : 0;

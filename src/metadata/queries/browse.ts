@@ -2,8 +2,8 @@
  * Returns one page of the brokers, topics or partitions, in order. A page costs time proportional to its size plus
  * recent changes.
  */
-import type { OperationAnswer } from '../answer.js';
-import { malformed } from '../answer.js';
+import type { OperationResult } from '../operation-result.js';
+import { malformed } from '../operation-result.js';
 import { inheritedMinIsr, minIsrOf, partitionCounts, partitionProblems, readDefaultMinIsr } from './health.js';
 import type { HealthMembers, PartitionCounts, PartitionReason } from './health.js';
 import type { Image, TopicRecord } from '../image.js';
@@ -61,7 +61,7 @@ interface Wanted {
   readonly defaultMinIsr: number;
 }
 
-export function* browse(image: Image, input: InputReader): LongWork<OperationAnswer> {
+export function* browse(image: Image, input: InputReader): LongWork<OperationResult> {
   const of = input.choice('of', ['brokers', 'topics', 'partitions']);
   const wanted = readWanted(input);
   if (of === undefined || input.problem !== undefined) return malformed(input.problem ?? '');

@@ -4,7 +4,7 @@
  */
 import { assert } from '../../errors/assert.js';
 import { has } from '../../versions/rules.js';
-import { malformed, type OperationAnswer } from '../answer.js';
+import { malformed, type OperationResult } from '../operation-result.js';
 import { isDraft, type ImageDraft, type ReadableImage } from '../image.js';
 import { InputReader } from '../input-reader.js';
 import { MAX_SETTING_LENGTH, MAX_SETTINGS_PER_RESOURCE } from '../limits.js';
@@ -40,7 +40,7 @@ export function findSettings(image: ReadableImage, key: string): ResourceSetting
   return changed === undefined ? image.base.settings.get(key) : (changed ?? undefined);
 }
 
-export function alterSettings(draft: ImageDraft, input: InputReader): OperationAnswer {
+export function alterSettings(draft: ImageDraft, input: InputReader): OperationResult {
   const resource = readResource(input, KINDS);
   const changes = input.readers('changes', MAX_SETTINGS_PER_RESOURCE).map((change) => ({
     setting: readSetting(change),
@@ -73,7 +73,7 @@ export function alterSettings(draft: ImageDraft, input: InputReader): OperationA
 }
 
 /** Removes everything that `alter_settings` can set, except the startup settings. Result: null. */
-export function clearSettings(draft: ImageDraft): OperationAnswer {
+export function clearSettings(draft: ImageDraft): OperationResult {
   removeSettings(draft, ({ kind }) => KINDS.includes(kind));
   return { value: null };
 }

@@ -2,8 +2,8 @@
  * Changes a topic's settings: merged from our own form, or incrementally by Kafka's names. The result is checked as a
  * whole. A change without effect writes nothing.
  */
-import type { OperationAnswer } from '../answer.js';
-import { malformed } from '../answer.js';
+import type { OperationResult } from '../operation-result.js';
+import { malformed } from '../operation-result.js';
 import type { ImageDraft } from '../image.js';
 import { findTopic } from '../image.js';
 import { replaceTopic } from '../image-draft.js';
@@ -14,11 +14,11 @@ import { alterConfig, equalConfigs, initialConfig, mergeConfig } from './topic-c
 import { conflictIn } from './topic-config-rules.js';
 import { readTopicName, topicNotFound } from '../topic-operations.js';
 
-export function updateTopic(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function updateTopic(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   return changeConfig(draft, input, context, (base) => mergeConfig(base, input.nested('config'), draft.rules));
 }
 
-export function alterTopicConfigs(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function alterTopicConfigs(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   return changeConfig(draft, input, context, (base) => alterConfig(base, input, draft.rules));
 }
 
@@ -31,7 +31,7 @@ function changeConfig(
   input: InputReader,
   { timestamp }: OperationContext,
   change: (base: Readonly<TopicConfig>) => TopicConfig,
-): OperationAnswer {
+): OperationResult {
   const name = readTopicName(input, 'name');
   const record = findTopic(draft, name);
   const config = change(record?.info.config ?? initialConfig(draft.rules));

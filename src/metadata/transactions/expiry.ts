@@ -1,5 +1,5 @@
 /** Forgets transactional ids that no producer has used for `transactional.id.expiration.ms`. */
-import type { OperationAnswer } from '../answer.js';
+import type { OperationResult } from '../operation-result.js';
 import type { ImageDraft, ReadableImage } from '../image.js';
 import type { InputReader } from '../input-reader.js';
 import type { OperationContext } from '../operation-handler.js';
@@ -28,6 +28,6 @@ export function expireTransactionalIds(
   draft: ImageDraft,
   _: InputReader,
   { timestamp }: OperationContext,
-): OperationAnswer {
+): OperationResult {
   return { value: forgetExpiredIds(draft, timestamp) };
 }

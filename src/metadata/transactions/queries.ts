@@ -1,6 +1,6 @@
 /** The transaction queries, their result types, and their evaluation against an image. */
 import { unreachable } from '../../errors/assert.js';
-import type { OperationAnswer } from '../answer.js';
+import type { OperationResult } from '../operation-result.js';
 import { compareCodeUnits } from '../code-units.js';
 import { readGroupId } from '../groups/group-input.js';
 import type { Image } from '../image.js';
@@ -37,7 +37,7 @@ const TYPES: Readonly<Record<TransactionQueryType, true>> = {
 
 export const TRANSACTION_QUERY_TYPES = Object.keys(TYPES) as TransactionQueryType[];
 
-export function answerTransactionQuery(image: Image, type: TransactionQueryType, input: InputReader): OperationAnswer {
+export function answerTransactionQuery(image: Image, type: TransactionQueryType, input: InputReader): OperationResult {
   switch (type) {
     case 'get_transaction': {
       const found = findTransaction(image, readTransactionalId(input));

@@ -4,7 +4,7 @@
  * and commits the offsets.
  */
 import { has } from '../../versions/rules.js';
-import { malformed, rejected, type OperationAnswer } from '../answer.js';
+import { malformed, rejected, type OperationResult } from '../operation-result.js';
 import type { Refusal } from '../partitions/assignment.js';
 import { commitPending, readPendingCommit, refusePartition } from '../groups/commit.js';
 import { readGroupId } from '../groups/group-input.js';
@@ -38,7 +38,7 @@ export const TRANSACTION_HANDLERS: Readonly<Record<keyof TransactionOperationDat
   expire_transactional_ids: sinceRule('brokerSettings', expireTransactionalIds),
 };
 
-function initProducer(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
+function initProducer(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationResult {
   const transactionalId = readTransactionalId(input, draft.rules);
   const timeoutMs = readTimeout(input, draft.rules);
   const unusedProducerId = input.integer('unusedProducerId', 0, Number.MAX_SAFE_INTEGER);
@@ -62,7 +62,7 @@ interface Renewal {
   readonly timestamp: number;
 }
 
-function renew(draft: ImageDraft, known: Transaction, renewal: Renewal): OperationAnswer {
+function renew(draft: ImageDraft, known: Transaction, renewal: Renewal): OperationResult {
   const { current, timeoutMs, unusedProducerId, timestamp } = renewal;
   if (has(draft.rules, 'kafkaProducerEpochs') && known.state === 'Ongoing') return abortToRenew(draft, known, renewal);
   const isRepeated = current !== null && isSameProducer(current, known.previous);
@@ -79,7 +79,7 @@ function abortToRenew(
   draft: ImageDraft,
   known: Transaction,
   { current, abortsAny, timestamp }: Renewal,
-): OperationAnswer {
+): OperationResult {
   if (current !== null && current.producerId !== known.producerId) return producerFenced(known);
   if (current !== null && current.producerEpoch !== known.producerEpoch && !abortsAny) {
     return rejected('InvalidTransaction', `a newer producer has an open transaction of ${known.transactionalId}`);
@@ -110,7 +110,7 @@ function makeRoom(draft: ImageDraft, timestamp: number): boolean {
   return countTransactions(draft) < MAX_TRANSACTIONS || forgetExpiredIds(draft, timestamp) > 0;
 }
 
-function addToTransaction(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
+function addToTransaction(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationResult {
   const producer = readProducer(input, draft.rules);
   const added = readPartitions(input);
   const groupId = has(draft.rules, 'transactionGroups') && input.has('groupId') ? readGroupId(input) : null;
@@ -143,7 +143,7 @@ function addOffsetsToTransaction(
   draft: ImageDraft,
   input: InputReader,
   { timestamp }: OperationContext,
-): OperationAnswer {
+): OperationResult {
   const producer = readProducer(input, draft.rules);
   const commit = readPendingCommit(draft, input, timestamp);
   const needsGroup = has(draft.rules, 'transactionGroups') && input.flag('needsGroup');
@@ -163,7 +163,7 @@ function addOffsetsToTransaction(
   return { value: commit.refused.length === 0 ? null : commit.refused };
 }
 
-function endTransaction(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
+function endTransaction(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationResult {
   const producer = readProducer(input, draft.rules);
   const commits = input.flag('commits');
   const raisesEpoch = input.flag('raisesEpoch');
@@ -228,7 +228,7 @@ function completed(state: TransactionState): TransactionState {
   return state === 'PrepareCommit' ? 'CompleteCommit' : 'CompleteAbort';
 }
 
-function abortLateTransaction(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
+function abortLateTransaction(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationResult {
   const found = readNumbered(draft, input);
   if ('error' in found) return found;
   const { transaction } = found;
@@ -248,7 +248,7 @@ function isLate(draft: ImageDraft, { state, startedAt, timeoutMs }: Transaction,
   return state === 'Ongoing' && ageAt(draft, startedAt, timestamp) >= timeoutMs;
 }
 
-function completeTransaction(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
+function completeTransaction(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationResult {
   const found = readNumbered(draft, input);
   if ('error' in found) return found;
   const { transaction } = found;

@@ -2,7 +2,7 @@
 import { ExceptionGuard } from '../../broker/connection/exception-guard.js';
 import { ControlledBroker } from '../../broker/control/controlled-broker.js';
 import type { BrokerOptions } from '../../broker/shell.js';
-import type { StoreAnswer, StoreMethod } from '../../store/broker-calls.js';
+import type { StoreResult, StoreMethod } from '../../store/broker-calls.js';
 import type { AlterIsr } from '../../metadata/operations.js';
 import { drawChance, drawFraction } from '../../random/random.js';
 import { schedule } from '../event-queue.js';
@@ -50,7 +50,7 @@ export function startInstance(world: BrokerWorld, slot: Slot): void {
     sendToBroker: (id, message) => sendToBroker(world, instance, id, message),
     callGroups: () => undefined,
     callStore: (method, [given], done) => {
-      callStore(world, instance, { method, given }, done as (response: StoreAnswer) => void);
+      callStore(world, instance, { method, given }, done as (response: StoreResult) => void);
     },
   });
   const { broker } = controlled;
@@ -106,7 +106,7 @@ interface Call {
  * The broker may never receive the response to a report or an operation, which may take effect before or after that, or
  * not at all.
  */
-function callStore(world: BrokerWorld, instance: Instance, call: Call, done: (response: StoreAnswer) => void): void {
+function callStore(world: BrokerWorld, instance: Instance, call: Call, done: (response: StoreResult) => void): void {
   if (!['alterIsr', 'propose', 'query'].includes(call.method)) return;
   const { random, queue, plan } = world;
   const isLost = world.phase === 'faults' && drawChance(random, plan.lostAnswerRate);
@@ -114,7 +114,7 @@ function callStore(world: BrokerWorld, instance: Instance, call: Call, done: (re
     ? drawFraction(random) * 2 * PATIENCE * plan.metadataMs
     : drawDelayMs(random, plan.metadataMs);
   const isApplied = !isLost || drawChance(random, 0.7);
-  const answer = (value: StoreAnswer, lateMs: number): void => {
+  const answer = (value: StoreResult, lateMs: number): void => {
     schedule(queue, lateMs, () => {
       deliver(world, instance, () => done(value));
     });
@@ -131,7 +131,7 @@ function callStore(world: BrokerWorld, instance: Instance, call: Call, done: (re
   answer({ error: { code: 'OutcomeUnknown', message: 'nobody knows' } }, plan.metadataMs * PATIENCE);
 }
 
-function answerTo({ metadata }: BrokerWorld, { method, given }: Call): StoreAnswer {
+function answerTo({ metadata }: BrokerWorld, { method, given }: Call): StoreResult {
   if (method === 'alterIsr') return metadata.apply('alter_isr', given as AlterIsr);
   const response = method === 'query' ? metadata.query(given) : metadata.propose(given as Proposed);
   return 'error' in response ? response : { value: { index: metadata.index, value: response.value } };

@@ -3,7 +3,7 @@
  * is applied as soon as it arrives, and each broker learns of the result at its own time.
  */
 import { assert } from '../../errors/assert.js';
-import type { OperationAnswer } from '../../metadata/answer.js';
+import type { OperationResult } from '../../metadata/operation-result.js';
 import { findGroup } from '../../metadata/groups/group-image.js';
 import { findOffset } from '../../metadata/groups/offsets.js';
 import type { Image } from '../../metadata/image.js';
@@ -39,7 +39,7 @@ export class SimulatedMetadata {
     this.machine.end();
   }
 
-  apply<Type extends OperationType>(type: Type, data: OperationData[Type]): OperationAnswer {
+  apply<Type extends OperationType>(type: Type, data: OperationData[Type]): OperationResult {
     this.index += 1;
     const timestamp = Math.floor(this.#nowMs());
     this.machine.begin();
@@ -56,12 +56,12 @@ export class SimulatedMetadata {
     return response;
   }
 
-  propose({ type, data }: Proposed): OperationAnswer {
+  propose({ type, data }: Proposed): OperationResult {
     return this.apply(type, data);
   }
 
   /** Only for queries that can be answered at once. */
-  query(query: unknown): OperationAnswer {
+  query(query: unknown): OperationResult {
     const response = this.machine.query(query);
     assert(!(response instanceof NotYet), 'an answer at once');
     return response;

@@ -40,9 +40,9 @@ function createMachine({ brokerSessionTimeoutMs }: Plan): WorkloadMachine {
   const hosted: MetadataMachine = {
     ...machine,
     apply(command, context) {
-      const answer = machine.apply(command, context);
-      fenced.follow(command, answer);
-      return answer;
+      const result = machine.apply(command, context);
+      fenced.follow(command, result);
+      return result;
     },
   };
   const controller = createController(hosted, { brokerSessionTimeoutMs });

@@ -9,7 +9,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/errors/assert.js';
 import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import type { Answer } from '../../../src/consensus/state-machine/envelope.js';
+import type { Result } from '../../../src/consensus/state-machine/envelope.js';
 import { generatedRequestId } from '../../../src/consensus/state-machine/request-id.js';
 import { runsOf } from '../../support/in-full.js';
 import { createReplicatedTester, opening, seal, sessionOf, type ReplicatedTester } from './replicated-tester.js';
@@ -68,9 +68,9 @@ test('no write is executed twice, and all answers to one are the same', () => {
       let tester = createReplicatedTester(MAX_SESSIONS, maxAnswers);
       const openings: Uint8Array[] = [];
       /** The answers by the id of the requested write. */
-      const answers = new Map<string, Answer>();
+      const answers = new Map<string, Result>();
       let asked = 100;
-      const take = (write: string, answer: Answer): void => {
+      const take = (write: string, answer: Result): void => {
         if (answer.refusal !== undefined) return;
         const { index, result } = answers.get(write) ?? answer;
         assert.equal([answer.index, answer.result], [index, result], write);

@@ -4,7 +4,7 @@
  */
 import { EntryKind, packPayloads } from '../../../src/consensus/raft/entries.js';
 import type { Configuration } from '../../../src/consensus/raft/messages.js';
-import type { Answer, Envelope } from '../../../src/consensus/state-machine/envelope.js';
+import type { Result, Envelope } from '../../../src/consensus/state-machine/envelope.js';
 import { sealEnvelope, sealOpening } from '../../../src/consensus/state-machine/envelope.js';
 import type { ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
 import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
@@ -77,8 +77,8 @@ export interface ReplicatedTester {
   readonly state: ReplicatedState;
   readonly machine: ReturnType<typeof createListMachine>;
   /** Applies the payloads as the next entries, in one batch. */
-  applyAll(payloads: readonly Uint8Array[], term?: number): Answer[];
-  write(write: Write): Answer;
+  applyAll(payloads: readonly Uint8Array[], term?: number): Result[];
+  write(write: Write): Result;
   open(...sessions: number[]): void;
 }
 

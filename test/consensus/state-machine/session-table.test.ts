@@ -1,7 +1,7 @@
 /** The table of sessions. It finds the session used last without a look-up, which must never be one that is gone. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { KeptAnswers } from '../../../src/consensus/state-machine/kept-answers.js';
+import { KeptResults } from '../../../src/consensus/state-machine/kept-results.js';
 import { createRandom, drawInteger } from '../../../src/random/random.js';
 import { SessionTable } from '../../../src/consensus/state-machine/session-table.js';
 
@@ -35,7 +35,7 @@ test('answers remembered after a capture are kept, and are not in the capture', 
 
 test('kept answers are a sorted map, in whatever order they arrive', () => {
   const random = createRandom(1);
-  const kept = new KeptAnswers();
+  const kept = new KeptResults();
   const model = new Map<number, ReturnType<typeof outcome>>();
   for (let step = 1; step <= 500; step += 1) {
     const sequence = step + drawInteger(random, 0, 20);

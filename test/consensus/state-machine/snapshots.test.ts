@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { packPayloads } from '../../../src/consensus/raft/entries.js';
-import type { Answer } from '../../../src/consensus/state-machine/envelope.js';
+import type { Result } from '../../../src/consensus/state-machine/envelope.js';
 import { createReplicatedState, type ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
 import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
 import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
@@ -51,7 +51,7 @@ test('other batches, and a restored snapshot between any two, give the same answ
       const expected = whole.applyAll(entries);
 
       let cut = createReplicatedTester();
-      const answers: Answer[] = [];
+      const answers: Result[] = [];
       for (let start = 0, batch = 0; start < entries.length; batch += 1) {
         const size = sizes[batch % sizes.length] ?? 1;
         answers.push(...cut.applyAll(entries.slice(start, start + size)));

@@ -6,7 +6,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { clientLimits } from '../../../src/store/limits.js';
-import type { OperationAnswer } from '../../../src/metadata/answer.js';
+import type { OperationResult } from '../../../src/metadata/operation-result.js';
 import { OPERATION_TYPES } from '../../../src/metadata/apply.js';
 import { createNewestMachine } from '../newest-machine.js';
 import { packPayloads } from '../../../src/consensus/raft/entries.js';
@@ -47,14 +47,14 @@ test('every reader accepts the results of operations at their limits', async () 
     const machine = createNewestMachine();
     const state = createReplicatedState(machine, BOOTSTRAP);
     let sequence = 0;
-    const apply = (command: string): OperationAnswer => {
+    const apply = (command: string): OperationResult => {
       sequence += 1;
       // A third of them have an id of the longest kind.
       const requestId =
         sequence % 3 === 0 ? { requestId: `${sequence}`.padEnd(clientLimits.maxRequestIdBytes, '\u0000') } : {};
       const payload = seal({ session: 1, sequence, command, ...requestId });
       const [answer] = state.applyRuns([{ firstIndex: state.appliedIndex + 1, term: 1, ...packPayloads([payload]) }]);
-      return answer?.result as OperationAnswer;
+      return answer?.result as OperationResult;
     };
     state.applyRuns([{ firstIndex: 1, term: 1, ...packPayloads([opening(1)]) }]);
     for (const operation of BEGINNING) assert.ok('value' in apply(JSON.stringify(operation)));

@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/errors/assert.js';
-import { answerInPieces, CollectedAnswer, type AnswerPiece } from '../../../src/metadata/queries/answer-pieces.js';
+import { answerInPieces, CollectedResult, type ResultPiece } from '../../../src/metadata/queries/result-pieces.js';
 import type { ClusterMetadata } from '../../../src/metadata/model.js';
 import { createTester, type MetadataTester } from '../metadata-tester.js';
 
@@ -21,11 +21,11 @@ function filled(): MetadataTester {
 
 /** Collects the pieces as the host receives them. `between` runs after each. */
 function collect(tester: MetadataTester, request: object, between = (): void => undefined): [number, unknown] {
-  const answer = new CollectedAnswer();
+  const answer = new CollectedResult();
   const pieces = must(answerInPieces(tester.machine.image(), request), 'an answer in pieces');
   for (let count = 1; ; count += 1) {
     const next = pieces.next();
-    const piece = structuredClone<AnswerPiece>(next.value);
+    const piece = structuredClone<ResultPiece>(next.value);
     answer.take(piece);
     if (next.done === true) return [count, answer.finish(piece)];
     between();

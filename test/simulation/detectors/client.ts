@@ -11,8 +11,8 @@ import { ClusterError } from '../../../src/errors/errors.js';
 import type { HostToEngine } from '../../../src/consensus/engine.js';
 import { payloadBytes, type PackedPayloads } from '../../../src/consensus/raft/entries.js';
 import { createRandom, drawChance, drawInteger, type Random } from '../../../src/random/random.js';
-import { toAnswerRuns } from '../../../src/consensus/state-machine/answer-runs.js';
-import type { Answer } from '../../../src/consensus/state-machine/envelope.js';
+import { toResultRuns } from '../../../src/consensus/state-machine/result-runs.js';
+import type { Result } from '../../../src/consensus/state-machine/envelope.js';
 import { createReplicatedState, type ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
 import { demand } from './finding.js';
 import { encodeCommand, Recorder } from './recorder.js';
@@ -72,7 +72,7 @@ class ClientRun {
   /** Writes that the leader has received and not committed; null without a leader. */
   #queue: PackedPayloads[] | null = null;
   /** Answers on their way to the host. */
-  #answers: Answer[][] = [];
+  #answers: Result[][] = [];
   #now = 0;
 
   constructor(random: Random) {
@@ -182,7 +182,7 @@ class ClientRun {
 
   #receive(): void {
     const answers = this.#answers.shift();
-    if (answers !== undefined) this.#proposals.answered(toAnswerRuns(answers));
+    if (answers !== undefined) this.#proposals.answered(toResultRuns(answers));
   }
 
   /** The rest of the leader's queue is lost, and so are its last answers. */

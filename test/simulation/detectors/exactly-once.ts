@@ -8,7 +8,7 @@ import { must } from '../../../src/errors/assert.js';
 import { packPayloads, type EntryRun } from '../../../src/consensus/raft/entries.js';
 import { createRandom, drawChance, drawInteger, type Random } from '../../../src/random/random.js';
 import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import { sealEnvelope, sealOpening, type Answer } from '../../../src/consensus/state-machine/envelope.js';
+import { sealEnvelope, sealOpening, type Result } from '../../../src/consensus/state-machine/envelope.js';
 import {
   createReplicatedState,
   type CapturedReplicatedState,
@@ -42,8 +42,8 @@ export function repeatWrites(seed: number): void {
   const bounds = forgets ? ([2, 12] as const) : ([log.length, 2 * log.length] as const);
   const recorder = new Recorder();
   const single = createReplicatedState(recorder, nobody, ...bounds);
-  const answers = new Map<string, Answer>();
-  const given: Answer[] = [];
+  const answers = new Map<string, Result>();
+  const given: Result[] = [];
   log.forEach((entry, position) => {
     const [answer] = single.applyRuns([runOf(position + 1, [entry])]);
     if (answer === undefined) return;
@@ -88,11 +88,11 @@ function drawWrite(random: Random, session: Writing, count: number): LogEntry {
 
 interface Described {
   /** The first answer to each operation. */
-  readonly answers: Map<string, Answer>;
+  readonly answers: Map<string, Result>;
   readonly forgets: boolean;
 }
 
-function checkAnswer({ operation, isFirst }: LogEntry, answer: Answer, { answers, forgets }: Described): void {
+function checkAnswer({ operation, isFirst }: LogEntry, answer: Result, { answers, forgets }: Described): void {
   if (operation === null) return;
   const { index, refusal } = answer;
   demand(
@@ -121,7 +121,7 @@ interface Expected {
   /** The limits for sessions and for answers. */
   readonly bounds: readonly [number, number];
   /** The answers of the other replica, one for each entry. */
-  readonly given: readonly Answer[];
+  readonly given: readonly Result[];
 }
 
 function applyInBatches(log: readonly LogEntry[], random: Random, { bounds, given }: Expected): ReplicatedState {

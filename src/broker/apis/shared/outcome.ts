@@ -1,7 +1,7 @@
 /** The result of a change of the metadata, with Kafka's error code. */
 import type { ErrorValue } from '../../../errors/errors.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
-import type { StoreAnswer } from '../../../store/broker-calls.js';
+import type { StoreResult } from '../../../store/broker-calls.js';
 
 export interface Outcome {
   readonly errorCode: ErrorNumber;
@@ -23,7 +23,7 @@ export function errorNumberOf({ code }: Pick<ErrorValue, 'code'>): ErrorNumber {
   return ERRORS[code] ?? ErrorCode.UNKNOWN_SERVER_ERROR;
 }
 
-export function outcomeOf(reply: StoreAnswer): Outcome {
+export function outcomeOf(reply: StoreResult): Outcome {
   if (!('error' in reply)) return SUCCESS;
   return { errorCode: errorNumberOf(reply.error), errorMessage: reply.error.message };
 }

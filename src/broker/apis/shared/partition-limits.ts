@@ -3,7 +3,7 @@ import { ErrorCode } from '../../../kafka/protocol/error-codes.js';
 import { listPartitionsOf } from '../../../metadata/image.js';
 import type { ViewImage } from '../../../metadata/watching/view-image.js';
 import type { Broker } from '../../broker.js';
-import type { StoreAnswer } from '../../../store/broker-calls.js';
+import type { StoreResult } from '../../../store/broker-calls.js';
 import type { Outcome } from './outcome.js';
 
 export const MAX_REQUEST_PARTITIONS = 10_000;
@@ -63,7 +63,7 @@ export class PartitionReservation {
     return null;
   }
 
-  noteOutcome(response: StoreAnswer): void {
+  noteOutcome(response: StoreResult): void {
     this.#isOutcomeUnknown ||= 'error' in response && response.error.code === 'OutcomeUnknown';
   }
 

@@ -3,8 +3,8 @@
  * rest once the generation is complete.
  */
 import { has } from '../../../versions/rules.js';
-import type { OperationAnswer } from '../../answer.js';
-import { malformed, rejected } from '../../answer.js';
+import type { OperationResult } from '../../operation-result.js';
+import { malformed, rejected } from '../../operation-result.js';
 import type { Refusal } from '../../partitions/assignment.js';
 import type { ImageDraft } from '../../image.js';
 import type { InputReader } from '../../input-reader.js';
@@ -39,7 +39,7 @@ interface JoinRequest extends Omit<GroupMember, 'assignment' | 'ready'> {
   readonly isNew: boolean;
 }
 
-export function joinGroup(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function joinGroup(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const request = readJoin(input, draft);
   const claims = readClaims(input);
   if (input.problem !== undefined) return malformed(input.problem);
@@ -71,7 +71,7 @@ function formerLeaderOf({ rules }: ImageDraft, before: Group, after: Group): { f
 }
 
 /** `reserve_member`. A group of the consumer protocol accepts every id, so it records none. */
-export function reserveMember(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
+export function reserveMember(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationResult {
   if (!input.has('protocols')) return openGroup(draft, input, timestamp);
   const request = { ...readJoin(input, draft), isNew: true };
   if (input.problem !== undefined) return malformed(input.problem);
@@ -88,7 +88,7 @@ export function reserveMember(draft: ImageDraft, input: InputReader, { timestamp
 }
 
 /** Kafka looks for the group before it refuses a join without protocols, and a new member creates it. */
-function openGroup(draft: ImageDraft, input: InputReader, timestamp: number): OperationAnswer {
+function openGroup(draft: ImageDraft, input: InputReader, timestamp: number): OperationResult {
   const groupId = readGroupId(input, { isJoined: true });
   const memberId = readMemberId(input);
   if (input.problem !== undefined) return malformed(input.problem);
@@ -125,7 +125,7 @@ function findKnown(group: Group, request: JoinRequest): GroupMember | undefined 
   return group.members.find(request.memberId) ?? findReplaced(group, request);
 }
 
-function withMember(image: ImageDraft, known: Group, joining: Joining, timestamp: number): OperationAnswer<Group> {
+function withMember(image: ImageDraft, known: Group, joining: Joining, timestamp: number): OperationResult<Group> {
   if (known.type === 'consumer') return withClassicMember(image, known, joining, timestamp);
   const { before, member, protocolType } = joining;
   const group = { ...known, protocolType };

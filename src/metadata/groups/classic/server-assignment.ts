@@ -6,7 +6,7 @@
  */
 import { canonicalJson } from '../../../consensus/state-machine/canonical-json.js';
 import { has } from '../../../versions/rules.js';
-import { rejected, type OperationAnswer } from '../../answer.js';
+import { rejected, type OperationResult } from '../../operation-result.js';
 import { MAX_ASSIGNED_PARTITIONS } from '../../limits.js';
 import { assignRange, assignUniform, type PartitionCount, type Subscriber } from '../assignors.js';
 import { partitionsInJson, topicsInBytes, topicsInJson } from '../consumer-data.js';
@@ -22,7 +22,7 @@ const ASSIGNORS = new Map([
 export function assignByServer(
   group: Group,
   partitionsOf: PartitionCount,
-): OperationAnswer<ReadonlyMap<string, string>> {
+): OperationResult<ReadonlyMap<string, string>> {
   const assign = ASSIGNORS.get(group.protocol);
   if (assign === undefined) return { value: new Map() };
   const subscribers: Subscriber[] = [];

@@ -2,9 +2,9 @@
  * `sync_group`, by the rules of Kafka's SyncGroup. The leader's assignments complete the generation, and calls of other
  * members confirm that they take part. `await_sync` returns a member's assignment once there is one.
  */
-import type { OperationAnswer } from '../../answer.js';
+import type { OperationResult } from '../../operation-result.js';
 import type { Refusal } from '../../partitions/assignment.js';
-import { malformed } from '../../answer.js';
+import { malformed } from '../../operation-result.js';
 import type { ImageDraft, ReadableImage } from '../../image.js';
 import type { InputReader } from '../../input-reader.js';
 import { MAX_GROUP_MEMBERS } from '../../limits.js';
@@ -29,7 +29,7 @@ import { withAssigned, withSynced } from './rebalance.js';
 import { assignByServer } from './server-assignment.js';
 import { findReadTopic } from '../../offsets-topic/state.js';
 
-export function syncGroup(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
+export function syncGroup(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationResult {
   const groupId = readGroupId(input);
   const memberId = readMemberId(input);
   const generation = readGeneration(input);
@@ -55,7 +55,7 @@ interface Syncing {
 }
 
 /** If the leader sends no assignments, the server assigns, provided that it knows the protocol. */
-function sync(image: ReadableImage, { group, member, given }: Syncing, timestamp: number): OperationAnswer<Group> {
+function sync(image: ReadableImage, { group, member, given }: Syncing, timestamp: number): OperationResult<Group> {
   const settles = group.state === 'CompletingRebalance' && member.memberId === group.leader;
   if (!settles) return { value: member.ready ? group : withSynced(group, member) };
   const partitionsOf = (topic: string): number | undefined => findReadTopic(image, topic)?.info.numPartitions;

@@ -4,8 +4,8 @@
  * reconciliation step.
  */
 import { has } from '../../../versions/rules.js';
-import type { OperationAnswer } from '../../answer.js';
-import { rejected } from '../../answer.js';
+import type { OperationResult } from '../../operation-result.js';
+import { rejected } from '../../operation-result.js';
 import type { Refusal } from '../../partitions/assignment.js';
 import type { ReadableImage } from '../../image.js';
 import { topicIdOf } from '../../topic-id.js';
@@ -37,7 +37,7 @@ export function withClassicMember(
   group: Group,
   joining: Joining,
   timestamp: number,
-): OperationAnswer<Group> {
+): OperationResult<Group> {
   const { before, member, protocolType } = joining;
   const others = [...group.members].filter((each) => each !== before);
   const subscription = subscriptionOf(member.protocols, image.rules);

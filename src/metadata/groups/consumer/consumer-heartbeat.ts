@@ -1,7 +1,7 @@
 /** A heartbeat of a member of the consumer protocol, by the rules of Kafka's ConsumerGroupHeartbeat (KIP-848). */
 import { has } from '../../../versions/rules.js';
-import type { OperationAnswer } from '../../answer.js';
-import { malformed, rejected } from '../../answer.js';
+import type { OperationResult } from '../../operation-result.js';
+import { malformed, rejected } from '../../operation-result.js';
 import type { Refusal } from '../../partitions/assignment.js';
 import type { ReadableImage } from '../../image.js';
 import { MAX_REBALANCE_TIMEOUT_MS } from '../../limits.js';
@@ -41,7 +41,7 @@ export function applyHeartbeat(
   known: Group | undefined,
   beat: HeartbeatRead,
   timestamp: number,
-): OperationAnswer<HeartbeatResult> {
+): OperationResult<HeartbeatResult> {
   const group = beat.memberEpoch === 0 ? groupToJoin(image, known, beat.groupId, timestamp) : known;
   // A reset deletes groups that have members. Clients join again after this error, but give up after GroupNotFound.
   if (group === undefined && beat.memberEpoch > 0 && has(image.rules, 'resetOperation'))
@@ -185,11 +185,11 @@ function refuseEpoch({ memberId, consumer }: Consumer, { memberEpoch, owned }: H
 
 function left({ image, group, beat, before, timestamp }: HeartbeatContext): HeartbeatResult {
   const { memberId, memberEpoch } = beat;
-  const answer = { memberId, memberEpoch, assignment: null };
+  const result = { memberId, memberEpoch, assignment: null };
   if (memberEpoch === LEAVES || before === undefined) {
-    return { group: withoutConsumers(image, group, [memberId], timestamp), answer };
+    return { group: withoutConsumers(image, group, [memberId], timestamp), answer: result };
   }
-  return { group: withConsumer(group, pausedMember(before, image.rules), timestamp), answer };
+  return { group: withConsumer(group, pausedMember(before, image.rules), timestamp), answer: result };
 }
 
 /** The state of a static member that has left temporarily. */

@@ -2,8 +2,8 @@
  * `fence_consumers`: removes timed-out members from a group with member epochs. A member whose epoch has changed since
  * the controller's check stays.
  */
-import type { OperationAnswer } from '../../answer.js';
-import { malformed } from '../../answer.js';
+import type { OperationResult } from '../../operation-result.js';
+import { malformed } from '../../operation-result.js';
 import type { ImageDraft } from '../../image.js';
 import type { InputReader } from '../../input-reader.js';
 import { MAX_GENERATION, MAX_GROUP_MEMBERS } from '../../limits.js';
@@ -17,7 +17,7 @@ export function fenceConsumers(
   draft: ImageDraft,
   input: InputReader,
   { timestamp }: OperationContext,
-): OperationAnswer {
+): OperationResult {
   const groupId = readGroupId(input);
   const fenced = input.readers('members', MAX_GROUP_MEMBERS).map((each) => ({
     memberId: readMemberId(each),

@@ -1,6 +1,6 @@
 /** A heartbeat of a member of a share group, by the rules of Kafka's ShareGroupHeartbeat. */
 import { has } from '../../../versions/rules.js';
-import { rejected, type OperationAnswer } from '../../answer.js';
+import { rejected, type OperationResult } from '../../operation-result.js';
 import type { ReadableImage } from '../../image.js';
 import type { Refusal } from '../../partitions/assignment.js';
 import type { Consumer } from '../consumer/consumer-groups.js';
@@ -17,7 +17,7 @@ export function applyShareHeartbeat(
   known: Group | undefined,
   beat: HeartbeatRead,
   timestamp: number,
-): OperationAnswer<HeartbeatResult> {
+): OperationResult<HeartbeatResult> {
   const { groupId, memberId, memberEpoch, isDelayed } = beat;
   const refusal = refuseGroup(image, known, beat);
   if (refusal !== undefined) return refusal;
@@ -26,8 +26,8 @@ export function applyShareHeartbeat(
   const wrong = refuseMember(image, group, beat, before);
   if (wrong !== undefined) return wrong;
   if (memberEpoch === LEAVES) {
-    const answer = { memberId, memberEpoch, assignment: null };
-    return { value: { group: withoutShareMembers(image, group, [memberId], timestamp), answer } };
+    const result = { memberId, memberEpoch, assignment: null };
+    return { value: { group: withoutShareMembers(image, group, [memberId], timestamp), answer: result } };
   }
   const next = withShareMember(
     image,

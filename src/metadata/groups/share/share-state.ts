@@ -2,7 +2,7 @@
  * Stores the state of share partitions. An offset names the leader epoch that has claimed it, and only that leader can
  * replace it. So neither a former leader nor one that has missed an administrator's change overwrites newer state.
  */
-import { malformed, rejected, type OperationAnswer } from '../../answer.js';
+import { malformed, rejected, type OperationResult } from '../../operation-result.js';
 import { findPartition, findTopic, type ImageDraft } from '../../image.js';
 import type { InputReader } from '../../input-reader.js';
 import { LONGEST_OFFSET_METADATA, MAX_LEADER_EPOCH, MAX_OFFSETS_PER_COMMIT } from '../../limits.js';
@@ -21,7 +21,7 @@ import { decodeDeliveries, encodeDeliveries, STORED_RUNS, type StoredDeliveries 
 /** Leaves room for the two sequence numbers that precede the runs. */
 const LONGEST_RUNS = LONGEST_OFFSET_METADATA - 40;
 
-export function writeShareState(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function writeShareState(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const writes = input.readers('writes', MAX_OFFSETS_PER_COMMIT).map(readWrite);
   if (input.problem !== undefined) return malformed(input.problem);
   return { value: writes.map((write) => store(draft, write, context.timestamp)) };
@@ -90,7 +90,7 @@ function isAdded(draft: ImageDraft, { offsets }: GroupRecord, topic: string, cre
   return offsetsOfTopic(offsets, topic, info.numPartitions).some(({ committedAt }) => committedAt < createdAt);
 }
 
-export function alterShareOffsets(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+export function alterShareOffsets(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const groupId = readGroupId(input);
   const given = input
     .readers('offsets', MAX_OFFSETS_PER_COMMIT)

@@ -2,7 +2,7 @@
  * `streams_group_heartbeat`, by the rules of Kafka's StreamsGroupHeartbeat (KIP-1071). Members are found, fenced and
  * replaced as under the consumer protocol.
  */
-import { rejected, type OperationAnswer } from '../../answer.js';
+import { rejected, type OperationResult } from '../../operation-result.js';
 import type { ReadableImage } from '../../image.js';
 import { MAX_GENERATION } from '../../limits.js';
 import { findReadTopic } from '../../offsets-topic/state.js';
@@ -42,7 +42,7 @@ export function applyStreamsHeartbeat(
   known: Group | undefined,
   given: StreamsBeat,
   timestamp: number,
-): OperationAnswer<Result> {
+): OperationResult<Result> {
   const found = groupFor(known, given, timestamp);
   if ('error' in found) return found;
   const group = found.value;
@@ -61,7 +61,7 @@ export function applyStreamsHeartbeat(
 }
 
 /** The first member creates the group, or takes over an empty classic one with its offsets. */
-function groupFor(known: Group | undefined, beat: StreamsBeat, timestamp: number): OperationAnswer<StreamsGroup> {
+function groupFor(known: Group | undefined, beat: StreamsBeat, timestamp: number): OperationResult<StreamsGroup> {
   const { groupId, memberId, memberEpoch, topology } = beat;
   if (known !== undefined && isStreamsGroup(known)) return { value: known };
   const refusal = refuseType(known, 'streams');
@@ -93,11 +93,11 @@ function refuseTasks({ group, beat: { tasks } }: Context, { taskCounts, problem 
 
 function left({ image, group: known, beat, before, timestamp }: Context): Result {
   const { memberId, memberEpoch } = beat;
-  const answer = { memberEpoch, tasks: null, status: [], missingTopics: [], endpointEpoch: 0, hosts: null };
+  const result = { memberEpoch, tasks: null, status: [], missingTopics: [], endpointEpoch: 0, hosts: null };
   const group = withShutdown(known, beat);
   if (memberEpoch === LEAVES || before === undefined)
-    return { group: withoutStreamers(image, group, [memberId], timestamp), answer };
-  return { group: finished(withMember(group, pausedMember(before, image.rules)), timestamp), answer };
+    return { group: withoutStreamers(image, group, [memberId], timestamp), answer: result };
+  return { group: finished(withMember(group, pausedMember(before, image.rules)), timestamp), answer: result };
 }
 
 /** As in Kafka, a group does not remember the hosts' epoch or a shutdown from the heartbeat that creates it. */
@@ -111,7 +111,7 @@ function stayed(context: Context, plan: TopicPlan, known: Group | undefined): Re
   const endpointEpoch = hasNewHosts ? (formerEpoch % MAX_GENERATION) + 1 : formerEpoch;
   const next = hasNewHosts && existed ? withStreams(moved, { endpointEpoch }) : moved;
   const group = next === context.group ? next : finished(next, timestamp);
-  const answer = {
+  const result = {
     memberEpoch: member.consumer.memberEpoch,
     tasks: beat.memberEpoch === 0 || hasNewTasks ? tasksOf(topology, member.consumer.assigned) : null,
     status: statusesOf(withShutdown(group, beat), member, plan, beat.requiredTags),
@@ -119,7 +119,7 @@ function stayed(context: Context, plan: TopicPlan, known: Group | undefined): Re
     endpointEpoch: known === undefined ? 0 : endpointEpoch,
     hosts: endpointEpoch === beat.endpointEpoch ? null : hostsOf(group),
   };
-  return { group, answer };
+  return { group, answer: result };
 }
 
 function differences(before: Consumer | undefined, member: Consumer): { hasNewTasks: boolean; hasNewHosts: boolean } {

@@ -2,7 +2,7 @@
  * Derives from a topology and the existing topics how many tasks there are, and which internal topics they need. The
  * messages are those of Kafka, since Kafka Streams shows them to its users.
  */
-import { malformed, type OperationAnswer } from '../../answer.js';
+import { malformed, type OperationResult } from '../../operation-result.js';
 import { compareCodeUnits } from '../../code-units.js';
 import { inputsOf, Status, type InternalTopic, type StreamsStatus, type Subtopology, type Topology } from './model.js';
 
@@ -19,7 +19,7 @@ type Counts = Map<string, number>;
 
 const MOST_NAMED = 3;
 
-export function planTopics({ subtopologies }: Topology, existing: SizeOf): OperationAnswer<TopicPlan> {
+export function planTopics({ subtopologies }: Topology, existing: SizeOf): OperationResult<TopicPlan> {
   const absent = subtopologies.flatMap(({ sourceTopics }) => sourceTopics).filter((name) => !existing(name));
   if (absent.length > 0) return stopped(Status.MISSING_SOURCE_TOPICS, `Source topics ${named(absent)} are missing.`);
   const counts = countRepartitions(subtopologies, existing);
@@ -41,7 +41,7 @@ function invalidTopology(message: string): ReturnType<typeof malformed> {
   return { error: { ...malformed(message).error, details: { isTopology: true } } };
 }
 
-function compared(wanted: InternalTopic[], existing: SizeOf, taskCounts: number[]): OperationAnswer<TopicPlan> {
+function compared(wanted: InternalTopic[], existing: SizeOf, taskCounts: number[]): OperationResult<TopicPlan> {
   const wrong = wanted.find(({ name, partitions }) => (existing(name) ?? partitions) !== partitions);
   if (wrong !== undefined) {
     const numbers = `expected ${wrong.partitions}, found ${existing(wrong.name) ?? 0}`;

@@ -1,21 +1,21 @@
 /** Every answer is the same after it was packed for another thread. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { toAnswerRuns } from '../../src/consensus/state-machine/answer-runs.js';
-import { rejected, type OperationAnswer } from '../../src/metadata/answer.js';
-import type { ListedAnswers } from '../../src/ports/messages.js';
-import { packedIfMany, unpackAnswers } from '../../src/store/packed-answers.js';
+import { toResultRuns } from '../../src/consensus/state-machine/result-runs.js';
+import { rejected, type OperationResult } from '../../src/metadata/operation-result.js';
+import type { ListedResults } from '../../src/ports/messages.js';
+import { packedIfMany, unpackResults } from '../../src/store/packed-results.js';
 import { createTester } from '../metadata/metadata-tester.js';
 
 /** Returns the number of answers that were cloned as objects. */
-function assertReceived(message: ListedAnswers): number {
+function assertReceived(message: ListedResults): number {
   const posted = structuredClone(packedIfMany(message));
   if (posted.kind !== 'packedAnswers') throw new Error('the answers were not packed');
-  assert.equal(unpackAnswers(posted), message);
+  assert.equal(unpackResults(posted), message);
   return posted.records.objects.length;
 }
 
-const toReads = (values: readonly unknown[]): ListedAnswers => {
+const toReads = (values: readonly unknown[]): ListedResults => {
   return { kind: 'readAnswers', batch: 1, index: 9, values, errors: [], parked: [] };
 };
 
@@ -25,7 +25,7 @@ test('packed answers are received as they were', () => {
     [1, 2],
     [2, 3],
   ];
-  const answers: OperationAnswer[] = [
+  const answers: OperationResult[] = [
     { value: tester.accept('create_topic', { name: 'orders', partitions: 2, replicationFactor: 2, assignment }) },
     { value: tester.accept('update_leader', { topic: 'orders', partition: 1, leader: 3, leaderEpoch: 7 }, 5_000) },
     { value: tester.accept('update_isr', { topic: 'orders', partition: 1, isr: [3] }, 6_000) },
@@ -42,7 +42,7 @@ test('packed answers are received as they were', () => {
   const written = answers.map((result, sequence) => ({ session: 'a', sequence, index: 4 + sequence, result }));
   const opened = { session: 'b', sequence: 0, index: 40 };
   const refused = { session: 'b', sequence: 1, index: 41, refusal: 'forgotten' } as const;
-  assertReceived({ kind: 'answers', runs: toAnswerRuns([opened, ...written, refused]) });
+  assertReceived({ kind: 'answers', runs: toResultRuns([opened, ...written, refused]) });
 });
 
 test('a single answer is not packed', () => {

@@ -2,40 +2,40 @@
  * Results on their way to the host. Results with consecutive sequence numbers and log indexes share one object, since
  * cloning each alone would cost more than everything else.
  */
-import type { Answer } from './envelope.js';
+import type { Result } from './envelope.js';
 
 /** The results for consecutive sequence numbers of one session, applied at consecutive indexes. */
-export interface AnswerRun {
+export interface ResultRun {
   readonly session: string;
   readonly firstSequence: number;
   readonly firstIndex: number;
   /** One item for each sequence number. Undefined if the command returned nothing. */
   readonly results: readonly unknown[];
   /** A refusal applies to all commands of the run. */
-  readonly refusal: Answer['refusal'] | null;
+  readonly refusal: Result['refusal'] | null;
 }
 
-export function toAnswerRuns(answers: readonly Answer[]): AnswerRun[] {
-  const runs: AnswerRun[] = [];
+export function toResultRuns(answers: readonly Result[]): ResultRun[] {
+  const runs: ResultRun[] = [];
   let results: unknown[] = [];
-  let previous: Answer | null = null;
-  for (const answer of answers) {
-    if (previous === null || !follows(answer, previous)) {
+  let previous: Result | null = null;
+  for (const result of answers) {
+    if (previous === null || !follows(result, previous)) {
       results = [];
-      const { session, sequence, index, refusal = null } = answer;
+      const { session, sequence, index, refusal = null } = result;
       runs.push({ session, firstSequence: sequence, firstIndex: index, results, refusal });
     }
-    results.push(answer.result);
-    previous = answer;
+    results.push(result.result);
+    previous = result;
   }
   return runs;
 }
 
-function follows(answer: Answer, previous: Answer): boolean {
+function follows(result: Result, previous: Result): boolean {
   return (
-    answer.sequence === previous.sequence + 1 &&
-    answer.index === previous.index + 1 &&
-    answer.session === previous.session &&
-    answer.refusal === previous.refusal
+    result.sequence === previous.sequence + 1 &&
+    result.index === previous.index + 1 &&
+    result.session === previous.session &&
+    result.refusal === previous.refusal
   );
 }

@@ -4,7 +4,7 @@
  */
 import type { ErrorCode, ErrorValue } from '../errors/errors.js';
 
-export type OperationAnswer<Value = unknown> = { readonly value: Value } | { readonly error: ErrorValue };
+export type OperationResult<Value = unknown> = { readonly value: Value } | { readonly error: ErrorValue };
 
 export function rejected(code: ErrorCode, message: string): { readonly error: ErrorValue } {
   return { error: { code, message } };

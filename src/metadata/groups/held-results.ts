@@ -10,7 +10,7 @@ export function memberKey(groupId: string, memberId: string): string {
 }
 
 /** The keys of the members of `before` whose responses may be due now. */
-export function keysOfDueAnswers(before: Group, after: Group | undefined): string[] {
+export function keysOfDueResults(before: Group, after: Group | undefined): string[] {
   const isSamePhase = after?.state === before.state && after.generation === before.generation;
   const due = isSamePhase
     ? after.members.changesSince(before.members).gone

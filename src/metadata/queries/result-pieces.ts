@@ -2,7 +2,7 @@
  * Sends large query results from a metadata store's thread to the host in small pieces, so that both threads can
  * process writes in between. All pieces come from the same image, so the result is consistent.
  */
-import type { OperationAnswer } from '../answer.js';
+import type { OperationResult } from '../operation-result.js';
 import { browse } from './browse.js';
 import { healthOf, readDefaultMinIsr } from './health.js';
 import type { Image, TopicRecord } from '../image.js';
@@ -17,21 +17,21 @@ import type { ImageStep } from '../watching/image-steps.js';
 import { RecordPacker, type PackedRecords } from '../watching/packed-records.js';
 import { packSteps, readSteps } from '../watching/posted-image.js';
 
-export interface AnswerPiece extends Pick<Image, 'version' | 'lastModified'> {
+export interface ResultPiece extends Pick<Image, 'version' | 'lastModified'> {
   readonly isMetadata: boolean;
   readonly steps: PackedRecords;
   /** Set in the last piece, if the result is not assembled from the records in the pieces. */
-  readonly answer?: OperationAnswer;
+  readonly answer?: OperationResult;
 }
 
 /** Incremental work that yields records for the host, or returns a result. */
-type Steps = Generator<ImageStep | null, OperationAnswer | undefined, void>;
+type Steps = Generator<ImageStep | null, OperationResult | undefined, void>;
 
 /**
  * Yields at least one piece, and returns the last. Returns null if this request's result is sent in one piece.
  * `request` is untrusted.
  */
-export function answerInPieces(image: Image, request: unknown): Generator<AnswerPiece, AnswerPiece, void> | null {
+export function answerInPieces(image: Image, request: unknown): Generator<ResultPiece, ResultPiece, void> | null {
   const { type, topic } = (request ?? {}) as { readonly type?: unknown; readonly topic?: unknown };
   const steps = type === 'list_partitions' && typeof topic !== 'string' ? null : stepsOf(image, type, request);
   return steps === null ? null : piecesOf(image, type === 'metadata', steps);
@@ -40,13 +40,13 @@ export function answerInPieces(image: Image, request: unknown): Generator<Answer
 function stepsOf(image: Image, type: unknown, request: unknown): Steps | null {
   switch (type) {
     case 'metadata':
-      return withoutAnswer(stepsToAll(image));
+      return withoutResult(stepsToAll(image));
     case 'list_topics':
-      return withoutAnswer(stepsToTopics(image));
+      return withoutResult(stepsToTopics(image));
     case 'list_partitions':
-      return withoutAnswer(stepsToPartitions(findTopic(image, (request as { readonly topic: string }).topic)));
+      return withoutResult(stepsToPartitions(findTopic(image, (request as { readonly topic: string }).topic)));
     case 'list_reassignments':
-      return withoutAnswer(stepsToReassignments(image));
+      return withoutResult(stepsToReassignments(image));
     case 'health':
       return answered(healthOf(image, readDefaultMinIsr(new InputReader(request, 'query.'))));
     case 'balance':
@@ -62,22 +62,22 @@ function* piecesOf(
   { version, lastModified }: Image,
   isMetadata: boolean,
   steps: Steps,
-): Generator<AnswerPiece, AnswerPiece, void> {
-  let answer: OperationAnswer | undefined;
+): Generator<ResultPiece, ResultPiece, void> {
+  let result: OperationResult | undefined;
   const taken = (function* (): Generator<ImageStep | null, void, void> {
-    answer = yield* steps;
+    result = yield* steps;
   })();
   const slices = packSteps(new RecordPacker(), taken);
   for (;;) {
     const slice = slices.next();
     const piece = { isMetadata, version, lastModified, steps: slice.value };
-    if (slice.done === true) return answer === undefined ? piece : { ...piece, answer };
+    if (slice.done === true) return result === undefined ? piece : { ...piece, answer: result };
     yield piece;
   }
 }
 
 /** For a query whose result consists of the yielded records. */
-function* withoutAnswer(steps: Generator<ImageStep | null, unknown, void>): Steps {
+function* withoutResult(steps: Generator<ImageStep | null, unknown, void>): Steps {
   yield* steps;
   return undefined;
 }
@@ -114,7 +114,7 @@ function* stepsToReassignments(image: Image): Generator<ImageStep | null, void, 
 }
 
 /** Assembles the pieces on the host. The result equals that of `answer-query.ts`, and belongs to the caller. */
-export class CollectedAnswer {
+export class CollectedResult {
   readonly #records: Pick<ClusterMetadata, 'brokers' | 'topics' | 'partitions'> = {
     brokers: {},
     topics: {},
@@ -122,7 +122,7 @@ export class CollectedAnswer {
   };
   readonly #list: unknown[] = [];
 
-  take({ isMetadata, steps }: AnswerPiece): void {
+  take({ isMetadata, steps }: ResultPiece): void {
     for (const step of readSteps(steps, 'own')) {
       if (!('info' in step)) continue;
       if (isMetadata) this.#put(step);
@@ -131,7 +131,7 @@ export class CollectedAnswer {
   }
 
   /** `last`: the last piece taken. */
-  finish({ isMetadata, version, lastModified, answer }: AnswerPiece): OperationAnswer {
+  finish({ isMetadata, version, lastModified, answer }: ResultPiece): OperationResult {
     if (answer !== undefined) return answer;
     return { value: isMetadata ? { ...this.#records, version, lastModified } : this.#list };
   }

@@ -7,16 +7,16 @@ import { must } from '../../errors/assert.js';
 import type { Outcome } from './outcome.js';
 
 /** Iterates in the order of the sequence numbers. */
-export type ReadonlyAnswers = Pick<KeptAnswers, 'size' | 'get'> & Iterable<[number, Outcome]>;
+export type ReadonlyResults = Pick<KeptResults, 'size' | 'get'> & Iterable<[number, Outcome]>;
 
-export class KeptAnswers {
+export class KeptResults {
   #sequences: number[] = [];
   #outcomes: (Outcome | undefined)[] = [];
   /** The array index of the first kept outcome. Earlier ones are dropped. */
   #first = 0;
 
-  constructor(answers: Iterable<readonly [number, Outcome]> = []) {
-    for (const [sequence, outcome] of answers) this.set(sequence, outcome);
+  constructor(results: Iterable<readonly [number, Outcome]> = []) {
+    for (const [sequence, outcome] of results) this.set(sequence, outcome);
   }
 
   get size(): number {
