@@ -38,7 +38,7 @@ function changeOf(before: Answer | undefined, answer: Answer, thresholdPercent: 
   const was = valueOf(before);
   const is = valueOf(answer);
   const changePercent = was === null || is === null || was === 0 ? null : (is / was - 1) * 100;
-  const verdict = changePercent === null ? '' : judge(changePercent * sign(answer), thresholdPercent);
+  const verdict = changePercent === null ? '' : check(changePercent * sign(answer), thresholdPercent);
   return { question, name, unit, before: was, now: is, changePercent, verdict };
 }
 
@@ -53,7 +53,7 @@ function valueOf(answer: Answer | undefined): number | null {
   return value === undefined || value === null || Number.isNaN(value) ? null : value;
 }
 
-function judge(gainPercent: number, thresholdPercent: number): Change['verdict'] {
+function check(gainPercent: number, thresholdPercent: number): Change['verdict'] {
   if (gainPercent < -thresholdPercent) return 'worse';
   return gainPercent > thresholdPercent ? 'better' : '';
 }

@@ -10,19 +10,19 @@ interface Problem {
   detail: string;
 }
 
-interface Judged {
+interface Checked {
   readonly brokers?: { readonly started: readonly number[]; readonly serving: readonly number[] };
   readonly metadata: { readonly problems: readonly Problem[] } | null;
 }
 
 /** Empty unless brokers were started and no Kafka client can be served. */
-export function whyNoBrokerServes({ brokers }: Judged): Problem[] {
+export function whyNoBrokerServes({ brokers }: Checked): Problem[] {
   if (brokers === undefined || brokers.serving.length > 0) return [];
   return [problem('noServingBroker', brokers.started, 'no broker is serving Kafka clients')];
 }
 
 /** Empty if every broker that was started serves, and every partition has a leader and all replicas in sync. */
-export function whyBrokersLack({ brokers = { started: [], serving: [] }, metadata }: Judged): Problem[] {
+export function whyBrokersLack({ brokers = { started: [], serving: [] }, metadata }: Checked): Problem[] {
   const { started, serving } = brokers;
   const ofMetadata = (...reasons: string[]): Problem[] =>
     metadata?.problems.filter(({ reason }) => reasons.includes(reason)) ?? [];

@@ -13,7 +13,7 @@ const MIN_INTERVAL_MS = 100;
 const INTERVAL_MS = 250;
 
 /** The health of a cluster, or of a store in etcd. */
-interface Judged {
+interface Checked {
   readonly healthy: boolean;
   readonly reasons: readonly HealthProblem[];
   readonly metadata: MetadataHealth | null;
@@ -29,7 +29,7 @@ export class HealthMonitor {
   #changedAt = Number.NEGATIVE_INFINITY;
   #closed = false;
   #begun = 0;
-  #lastJudged = 0;
+  #lastChecked = 0;
 
   constructor(events: EventFeed, check: () => Promise<unknown>) {
     this.#events = events;
@@ -40,12 +40,12 @@ export class HealthMonitor {
    * Call this before gathering a status, and pass the result to the returned function. A result is ignored if a newer
    * one has already arrived.
    */
-  begin(): (status: Judged) => void {
+  begin(): (status: Checked) => void {
     this.#begun += 1;
     const number = this.#begun;
     return (status) => {
-      if (number < this.#lastJudged) return;
-      this.#lastJudged = number;
+      if (number < this.#lastChecked) return;
+      this.#lastChecked = number;
       this.#publish(status);
     };
   }
@@ -78,7 +78,7 @@ export class HealthMonitor {
     }
   }
 
-  #publish({ healthy, reasons, metadata }: Judged): void {
+  #publish({ healthy, reasons, metadata }: Checked): void {
     const all = [...reasons, ...(metadata?.problems ?? [])];
     const kinds = all.map(({ reason }) => reason);
     this.#events.emitState('health', kinds.join(), { healthy, reasons: all });

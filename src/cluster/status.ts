@@ -83,7 +83,7 @@ interface Gathered {
   readonly metadata: MetadataHealth | null;
 }
 
-export function judge({ leader, nodes, links, failures, metadata }: Gathered): ClusterStatus {
+export function check({ leader, nodes, links, failures, metadata }: Gathered): ClusterStatus {
   const term = Math.max(0, ...nodes.map((node) => node.term));
   const committed = Math.max(0, ...nodes.map((node) => node.commitIndex));
   const findings: Finding[] = leader === null ? [{ reason: 'noLeader', name: '', line: 'no leader' }] : [];

@@ -21,7 +21,7 @@ import { notTried } from './plan/not-tried.js';
 import {
   descriptionOf,
   isBroken,
-  judge,
+  check,
   resultOfGap,
   withRun,
   type Background,
@@ -263,10 +263,10 @@ class Course {
     const { namings, outageMs } = this.#background;
     const trial = await job.run(limitsOf(options, this.#quietMs), { step, namings, outageMs });
     const earlier = this.#results.get(planned);
-    const judged = withRemarks(judge(step, trial, this.#background), trial);
-    const isFirstBreak = isBroken(judged) && (earlier === undefined || !isBroken(earlier));
-    const traceFile = isFirstBreak ? (runner.traceOf?.(judged, trial, this.#background) ?? null) : null;
-    const result = earlier === undefined ? { ...judged, traceFile } : withRun(earlier, { ...judged, traceFile });
+    const checked = withRemarks(check(step, trial, this.#background), trial);
+    const isFirstBreak = isBroken(checked) && (earlier === undefined || !isBroken(earlier));
+    const traceFile = isFirstBreak ? (runner.traceOf?.(checked, trial, this.#background) ?? null) : null;
+    const result = earlier === undefined ? { ...checked, traceFile } : withRun(earlier, { ...checked, traceFile });
     this.#results.set(planned, result);
     runner.onReport?.(this.report(false));
     return result;

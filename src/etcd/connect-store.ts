@@ -16,7 +16,7 @@ import { openHostLogger } from '../runtime/logger.js';
 import { resolveConnectOptions, type ConnectOptions, type ResolvedConnectOptions } from './connect-options.js';
 import { readCredentials } from './etcd-access.js';
 import { EtcdHost, ONLY_NODE } from './etcd-host.js';
-import { judgeStore, type EtcdStatus } from './etcd-status.js';
+import { checkStore, type EtcdStatus } from './etcd-status.js';
 
 const HEALTH_TIMEOUT_MS = 1_000;
 
@@ -84,7 +84,7 @@ class StoreInEtcd extends RoutedStore implements ConnectedStore {
   async status(): Promise<EtcdStatus> {
     const publish = this.#monitor.begin();
     const [report, metadata] = await Promise.all([this.#host.report(), this.#metadataHealth()]);
-    const status = judgeStore(report, metadata);
+    const status = checkStore(report, metadata);
     this.#publishController(status);
     publish(status);
     return status;

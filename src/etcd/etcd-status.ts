@@ -57,7 +57,7 @@ export interface EtcdReport extends StoreFacts {
   readonly answers: EtcdResponses;
 }
 
-export function judgeStore({ answers, ...facts }: EtcdReport, metadata: MetadataHealth | null): EtcdStatus {
+export function checkStore({ answers, ...facts }: EtcdReport, metadata: MetadataHealth | null): EtcdStatus {
   const reasons = reasonsOf(facts, 'kind' in answers.alarms ? [] : answers.alarms);
   return {
     engine: 'etcd',

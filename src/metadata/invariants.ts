@@ -31,21 +31,21 @@ export type MetadataRule =
   | 'version only grows';
 
 /** Called for each rule that was checked. */
-export type Judge = (holds: boolean, rule: MetadataRule, describe: () => string) => void;
+export type Check = (holds: boolean, rule: MetadataRule, describe: () => string) => void;
 
 /** An index that followed every change must equal one that is built from the image. */
-export function judgeIndexes(image: Image, indexes: Indexes, judge: Judge): void {
+export function checkIndexes(image: Image, indexes: Indexes, check: Check): void {
   const [followed, rebuilt] = [indexes, indexesOf(image)].map((index) => JSON.stringify(index));
-  judge(followed === rebuilt, 'indexes fit the image', () => `the index ${followed} is not ${rebuilt}`);
+  check(followed === rebuilt, 'indexes fit the image', () => `the index ${followed} is not ${rebuilt}`);
 }
 
 /** `before`: an earlier valid image of the same history. Null: check all of `image`. */
-export function judgeImage(image: Image, before: Image | null, judge: Judge): void {
+export function checkImage(image: Image, before: Image | null, check: Check): void {
   if (image === before) return;
   if (before !== null) {
     const { version, lastModified } = before;
     const grows = image.version >= version && image.lastModified >= lastModified;
-    judge(grows, 'version only grows', () => `version ${image.version} follows ${version}`);
+    check(grows, 'version only grows', () => `version ${image.version} follows ${version}`);
   }
   const brokersStay = before !== null && image.brokers.every((bucket, at) => bucket === before.brokers[at]);
   image.topics.forEach((bucket, at) => {
@@ -54,48 +54,48 @@ export function judgeImage(image: Image, before: Image | null, judge: Judge): vo
     for (const [key, record] of bucket) {
       const known = earlier?.get(key);
       if (brokersStay && known === record) continue;
-      judgeTopic(image, record, judge);
-      for (const partition of listPartitionsOf(record)) judgePartition(image, partition, judge);
-      if (known !== undefined) judgeEpochs(known, record, judge);
+      checkTopic(image, record, check);
+      for (const partition of listPartitionsOf(record)) checkPartition(image, partition, check);
+      if (known !== undefined) checkEpochs(known, record, check);
     }
   });
-  judgeGroups(image, before, judge);
-  judgeBrokers(image, before, judge);
+  checkGroups(image, before, check);
+  checkBrokers(image, before, check);
 }
 
-function judgeBrokers(image: Image, before: Image | null, judge: Judge): void {
+function checkBrokers(image: Image, before: Image | null, check: Check): void {
   for (const broker of listBrokers(image)) {
     const { id, brokerEpoch } = broker;
-    judge(findBroker(image, id) === broker, 'broker is found by its id', () => `broker ${id} is found by its id`);
+    check(findBroker(image, id) === broker, 'broker is found by its id', () => `broker ${id} is found by its id`);
     const known = before === null ? undefined : findBroker(before, id)?.brokerEpoch;
     if (known === undefined) continue;
-    judge(brokerEpoch >= known, 'broker epoch only grows', () => `broker ${id}: epoch ${brokerEpoch} follows ${known}`);
+    check(brokerEpoch >= known, 'broker epoch only grows', () => `broker ${id}: epoch ${brokerEpoch} follows ${known}`);
   }
 }
 
 /** Includes offsets, since partitions and their offsets are only deleted with their topic. */
-function judgeGroups(image: Image, before: Image | null, judge: Judge): void {
+function checkGroups(image: Image, before: Image | null, check: Check): void {
   image.groups.forEach((bucket, at) => {
     for (const [groupId, record] of bucket) {
       const known = before?.groups[at]?.get(groupId);
       if (known === record && image.topics === before?.topics) continue;
       const problem = findGroup(image, groupId) === record ? findRecordProblem(image, record) : 'it is found by its id';
-      judge(problem === undefined, 'groups are sound', () => `group ${groupId}: ${problem ?? ''}`);
+      check(problem === undefined, 'groups are sound', () => `group ${groupId}: ${problem ?? ''}`);
       const leap = known === undefined ? undefined : findGenerationProblem(known.group, record.group);
-      judge(leap === undefined, 'generation only grows', () => `group ${groupId}: ${leap ?? ''}`);
+      check(leap === undefined, 'generation only grows', () => `group ${groupId}: ${leap ?? ''}`);
     }
   });
 }
 
-function judgeTopic(image: Image, record: TopicRecord, judge: Judge): void {
+function checkTopic(image: Image, record: TopicRecord, check: Check): void {
   const { name, numPartitions, createdAt, modifiedAt } = record.info;
-  judge(
+  check(
     findTopic(image, name) === record && modifiedAt >= createdAt,
     'topic and partitions agree',
     () => `topic ${name} is found by its name and is modified after it was created`,
   );
   const places = record.chunks.reduce((sum, chunk) => sum + chunk.length, 0);
-  judge(
+  check(
     places === numPartitions,
     'partition count of the topic',
     () => `topic ${name} has a place for each of its ${numPartitions} partitions, not ${places}`,
@@ -103,7 +103,7 @@ function judgeTopic(image: Image, record: TopicRecord, judge: Judge): void {
   record.chunks.forEach((chunk, position) => {
     chunk.forEach((partition, index) => {
       if (partition === null) return;
-      judge(
+      check(
         partition.topic === name && partition.partition === position * PARTITIONS_PER_CHUNK + index,
         'topic and partitions agree',
         () => `partition ${partitionId(partition.topic, partition.partition)} stands in its place`,
@@ -112,42 +112,42 @@ function judgeTopic(image: Image, record: TopicRecord, judge: Judge): void {
   });
 }
 
-function judgePartition(image: Image, partition: PartitionInfo, judge: Judge): void {
+function checkPartition(image: Image, partition: PartitionInfo, check: Check): void {
   const { topic, leader, leaderEpoch, replicas, isr, offlineReplicas } = partition;
   const describe = (rule: string) => (): string => `${partitionId(topic, partition.partition)}: ${rule}`;
   const areReplicas = (ids: readonly number[]): boolean =>
     isDistinct(ids) && ids.every((broker) => replicas.includes(broker));
-  judge(
+  check(
     replicas.length > 0 &&
       isDistinct(replicas) &&
       replicas.every((id) => findBroker(image, id) !== undefined || offlineReplicas.includes(id)),
     'replicas are registered brokers',
     describe('its replicas are distinct, and registered or offline'),
   );
-  judge(areReplicas(isr), 'ISR of the replicas', describe('its ISR is of its replicas'));
-  judge(
+  check(areReplicas(isr), 'ISR of the replicas', describe('its ISR is of its replicas'));
+  check(
     areReplicas(offlineReplicas),
     'offline replicas of the replicas',
     describe('its offline replicas are of its replicas'),
   );
   const { isFenced } = brokerStates(image);
-  judge(
+  check(
     replicas.every((id) => offlineReplicas.includes(id) || !isFenced(id)),
     'replicas on fenced brokers are offline',
     describe('its replicas on fenced brokers are offline'),
   );
-  judge(
+  check(
     checkReassignment(partition) === undefined,
     'reassigned replicas of the replicas',
     describe('a reassignment adds or removes some of its replicas'),
   );
-  judge(leader === 0 || isr.includes(leader), 'leader in the ISR', describe('its leader is in its ISR'));
-  judge(
+  check(leader === 0 || isr.includes(leader), 'leader in the ISR', describe('its leader is in its ISR'));
+  check(
     Number.isSafeInteger(leaderEpoch) && leaderEpoch >= 0,
     'leader epoch only grows',
     describe('its epoch is not negative'),
   );
-  judge(
+  check(
     partition.modifiedAt >= partition.createdAt,
     'topic and partitions agree',
     describe('it is modified after it was created'),
@@ -155,7 +155,7 @@ function judgePartition(image: Image, partition: PartitionInfo, judge: Judge): v
 }
 
 /** A topic that was deleted and recreated counts as another one. */
-function judgeEpochs(before: TopicRecord, after: TopicRecord, judge: Judge): void {
+function checkEpochs(before: TopicRecord, after: TopicRecord, check: Check): void {
   if (before.info.createdAt !== after.info.createdAt) return;
   after.chunks.forEach((chunk, position) => {
     chunk.forEach((partition, index) => {
@@ -163,12 +163,12 @@ function judgeEpochs(before: TopicRecord, after: TopicRecord, judge: Judge): voi
       if (partition === null || partition === known || known === undefined || known === null) return;
       const epoch = partition.leaderEpoch;
       const grows = partition.leader === known.leader ? epoch >= known.leaderEpoch : epoch > known.leaderEpoch;
-      judge(
+      check(
         grows,
         'leader epoch only grows',
         () => `${partitionId(partition.topic, partition.partition)}: epoch ${epoch} follows ${known.leaderEpoch}`,
       );
-      judge(
+      check(
         partition.partitionEpoch > known.partitionEpoch,
         'partition epoch grows with each change',
         () =>

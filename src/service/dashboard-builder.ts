@@ -34,7 +34,7 @@ export class DashboardBuilder {
   readonly #sources: Sources;
   #status: ServedStatus | null = null;
   #statusAtMs = 0;
-  #judgedStates = '';
+  #checkedStates = '';
   #writeSeconds: HistogramCounts | null = null;
   #readSeconds: HistogramCounts | null = null;
   /** The last known state of nodes that are not responding. */
@@ -83,17 +83,17 @@ export class DashboardBuilder {
     const now = performance.now();
     const states = statesOf(metrics);
     const isOld = now - this.#statusAtMs >= this.#sources.limits.pictureHealthMs;
-    if (this.#status === null || isOld || states !== this.#judgedStates) {
+    if (this.#status === null || isOld || states !== this.#checkedStates) {
       this.#statusAtMs = now;
-      this.#judgedStates = states;
+      this.#checkedStates = states;
       this.#status = await this.#sources.served.status();
     }
     return this.#status;
   }
 
   #describeNode(metrics: NodeMetrics, status: ClusterStatus): DashboardNode {
-    const judged = status.nodes.find(({ id }) => id === metrics.node);
-    const known = describeNode(metrics, judged, this.#lastKnown.get(metrics.node));
+    const checked = status.nodes.find(({ id }) => id === metrics.node);
+    const known = describeNode(metrics, checked, this.#lastKnown.get(metrics.node));
     this.#lastKnown.set(metrics.node, known);
     return known;
   }
@@ -131,7 +131,7 @@ function copyOf({ bounds, counts, sum }: HistogramCounts): HistogramCounts {
 
 function describeNode(
   metrics: NodeMetrics,
-  judged: NodeStatus | undefined,
+  checked: NodeStatus | undefined,
   known: DashboardNode | undefined,
 ): DashboardNode {
   const { node: id, up, paused, raft, store } = metrics;
@@ -151,10 +151,14 @@ function describeNode(
       answers: true,
     };
   }
-  const last = known ?? judged;
+  const last = known ?? checked;
   const silent = { ...NOTHING_KNOWN, ...(last === undefined ? {} : countsOf(last)), id, paused, answers: false };
   if (up) return { ...silent, role: last === undefined || last.role === 'stopped' ? 'follower' : last.role };
-  return { ...silent, role: 'stopped', ...(judged?.stopReason === undefined ? {} : { stopReason: judged.stopReason }) };
+  return {
+    ...silent,
+    role: 'stopped',
+    ...(checked?.stopReason === undefined ? {} : { stopReason: checked.stopReason }),
+  };
 }
 
 const NOTHING_KNOWN = { voter: false, term: 0, commitIndex: 0, appliedIndex: 0, lastLogIndex: 0, snapshotIndex: 0 };
@@ -177,8 +181,8 @@ function describeBroker({ broker: id, state, counts }: BrokerMetrics): Dashboard
 }
 
 /** If the link's thread does not respond, the state from the last status is shown. */
-function describeLink(judged: ClusterStatus['links'][number], { links }: ClusterMetrics): DashboardLink {
-  const { ends, state, reconnects, lastError } = judged;
+function describeLink(checked: ClusterStatus['links'][number], { links }: ClusterMetrics): DashboardLink {
+  const { ends, state, reconnects, lastError } = checked;
   const [a, b] = ends;
   const reported = links.find((link) => link.ends[0] === a && link.ends[1] === b);
   return {

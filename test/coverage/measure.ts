@@ -72,14 +72,14 @@ function sumByFolder(summary: string): FolderCoverage[] {
     const sum = sums.get(folder) ?? { lines: { total: 0, covered: 0 }, branches: { total: 0, covered: 0 } };
     sums.set(folder, { lines: added(sum.lines, lines), branches: added(sum.branches, branches) });
   }
-  return [...sums].sort(([a], [b]) => (a < b ? -1 : 1)).map(([folder, sum]) => judged(folder, sum));
+  return [...sums].sort(([a], [b]) => (a < b ? -1 : 1)).map(([folder, sum]) => checked(folder, sum));
 }
 
 function added(a: Counts, b: Counts): Counts {
   return { total: a.total + b.total, covered: a.covered + b.covered };
 }
 
-function judged(folder: string, sum: { readonly lines: Counts; readonly branches: Counts }): FolderCoverage {
+function checked(folder: string, sum: { readonly lines: Counts; readonly branches: Counts }): FolderCoverage {
   const percent = ({ total, covered }: Counts): number => (total === 0 ? 100 : (100 * covered) / total);
   const lines = percent(sum.lines);
   const branches = percent(sum.branches);

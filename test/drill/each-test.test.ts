@@ -11,7 +11,7 @@ import { failureLines } from '../../src/drill/output/report-text.js';
 import { TestMarks } from '../../src/drill/runs/test-marks.js';
 import { testNameAt } from '../../src/drill/places/test-spans.js';
 import type { Recording } from '../../src/drill/recording.js';
-import { judge } from '../../src/drill/verdicts/verdict.js';
+import { check } from '../../src/drill/verdicts/verdict.js';
 import type { ClientRequest, DrillResult } from '../../src/index.js';
 import { idsOf, plan, recordingOf, write } from './records.js';
 
@@ -84,18 +84,18 @@ test('marks hide passwords, number a name that comes again, and prefer a subtest
 });
 
 /** The first write is doubled, and the run fails. */
-function judged(quiet: QuietRuns, begun: string[]): DrillResult {
+function checked(quiet: QuietRuns, begun: string[]): DrillResult {
   const { steps, namings } = plan(quiet, { only: ['ack-lost'] });
   const requests = [write(110, 'a', { offset: 0 }, { fault: 1, closed: true }), write(120, 'a', { offset: 1 })];
   const who = { faultId: 1, broker: 1, clientId: 'billing', listener: 'PLAINTEXT', subject: 'bills', group: null };
   const hit = { ...who, at: 110, overAt: 110, killedAt: null, ended: [], planted: [] };
   const trial = { end: 'failed', output: '', recording: withTests(begun, requests), hit, problem: null } as const;
   const background = { quiet: quiet[1], earlier: quiet[0], namings, outageMs: 0, replayOf: String };
-  return judge(must(steps[0], 'step'), trial, background);
+  return check(must(steps[0], 'step'), trial, background);
 }
 
 test('a test that did not begin misses nothing, and the reports name the one that was struck', () => {
-  const result = judged(THREE, ['a.py::one']);
+  const result = checked(THREE, ['a.py::one']);
   assert.equal([result.permitted, result.test], ['duplicates', 'a.py::one']);
   assert.is(result.evidence.at(-1), 'The accounts leave out 2 tests that did not begin.');
   assert.match(failureLines(result).join('\n'), /In test +a.py::one/);
@@ -106,11 +106,11 @@ test('what is missing in a test that began, just after it, or in the teardown is
   const lateAt = (at: number): QuietRuns =>
     twice(withTests(['one', 'two'], [write(110, 'a', { offset: 0 }), write(at, 'b', { offset: 1 })]));
   assert.equal(
-    [180, 195, 300, 210].map((at) => judged(lateAt(at), ['one']).permitted),
+    [180, 195, 300, 210].map((at) => checked(lateAt(at), ['one']).permitted),
     [null, null, null, 'duplicates'],
   );
-  assert.is(judged(THREE, ['a.py::one', 'a.py::three']).permitted, null);
-  assert.is(judged(THREE, ['a.py::one', 'renamed']).permitted, null);
+  assert.is(checked(THREE, ['a.py::one', 'a.py::three']).permitted, null);
+  assert.is(checked(THREE, ['a.py::one', 'renamed']).permitted, null);
 });
 
 test.run();

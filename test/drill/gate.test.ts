@@ -26,12 +26,12 @@ const writers = (...ids: string[]): ClientRequest[] =>
 
 test('only a failure that neither repeats nor has evidence is flaky', () => {
   const results = [{ failures: 1 }, { failures: 2 }, { failures: 1, hasEvidence: true }, { failures: 1, runs: 1 }];
-  const judged = gated(
+  const checked = gated(
     results.map((more) => result('a', more)),
     { failOn: 'any', known: new Set() },
   );
   assert.equal(
-    judged.map((each) => [each.outcome, fails(each)]),
+    checked.map((each) => [each.outcome, fails(each)]),
     [
       ['flaky', false],
       ['failed', true],

@@ -8,7 +8,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
 import type { Recording } from '../../src/drill/recording.js';
-import { judge } from '../../src/drill/verdicts/verdict.js';
+import { check } from '../../src/drill/verdicts/verdict.js';
 import type { ClientRequest, DrillResult } from '../../src/index.js';
 import { isInFull } from '../support/in-full.js';
 import { commit, fetch, plan, request, recordingOf, write } from './records.js';
@@ -188,7 +188,7 @@ function verdictOn(world: World, bug: Bug): DrillResult {
     hit,
     problem: null,
   } as const;
-  return judge(step, trial, { quiet, earlier, namings, outageMs: OUTAGE_MS, replayOf: String });
+  return check(step, trial, { quiet, earlier, namings, outageMs: OUTAGE_MS, replayOf: String });
 }
 
 const test = suite('the judge, on generated services');

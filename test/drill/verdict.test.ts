@@ -9,7 +9,7 @@ import { fails, gated } from '../../src/drill/verdicts/gate.js';
 import { SERVICE_LISTENER } from '../../src/drill/service/service.js';
 import { reportText } from '../../src/drill/output/report-text.js';
 import type { Hit, Recording } from '../../src/drill/recording.js';
-import { judge, withRun, type Trial } from '../../src/drill/verdicts/verdict.js';
+import { check, withRun, type Trial } from '../../src/drill/verdicts/verdict.js';
 import type { ClientRequest, DrillResult } from '../../src/index.js';
 import { commit, fetch, plan, QUIET, request, recordingOf, write } from './records.js';
 
@@ -21,7 +21,7 @@ const READ = QUIET.requests.slice(0, 2);
 const ASKING = request(0, 'OffsetFetch', { request: { groupId: 'g', topics: [{ name: 'orders' }] } });
 const WORKED = QUIET.requests.slice(0, 4);
 
-function judged(
+function checked(
   fault: string,
   requests: ClientRequest[],
   more: {
@@ -66,7 +66,7 @@ function judged(
     hit,
     problem: null,
   };
-  return judge(step, trial, { quiet, earlier, namings, outageMs: 4_000, replayOf: (id) => `again ${id}` });
+  return check(step, trial, { quiet, earlier, namings, outageMs: 4_000, replayOf: (id) => `again ${id}` });
 }
 
 function compacted(name: string): Recording['topics'] {
@@ -88,8 +88,8 @@ test('a duplicate is permitted, and the repetition of an idempotent producer is 
     write(30, 'b', { offset: offset + 1 }),
     commit(31, 2),
   ];
-  assertSeen(judged('ack-lost', run(1)), '1 message was written twice to bills', 'duplicates');
-  assert.equal(judged('ack-lost', run(0)).evidence, []);
+  assertSeen(checked('ack-lost', run(1)), '1 message was written twice to bills', 'duplicates');
+  assert.equal(checked('ack-lost', run(0)).evidence, []);
 });
 
 test('what was written in an aborted transaction is no duplicate, and in a committed one it is not permitted', () => {
@@ -104,15 +104,15 @@ test('what was written in an aborted transaction is no duplicate, and in a commi
     end(21, true),
     commit(22, 2),
   ];
-  assert.equal(judged('ack-lost', run(false)).evidence, []);
-  assertSeen(judged('ack-lost', run(false).slice(0, 4)), 'in a transaction that was not committed', null);
+  assert.equal(checked('ack-lost', run(false)).evidence, []);
+  assertSeen(checked('ack-lost', run(false).slice(0, 4)), 'in a transaction that was not committed', null);
 
-  assertSeen(judged('ack-lost', run(true)), '2 messages were written twice', null);
+  assertSeen(checked('ack-lost', run(true)), '2 messages were written twice', null);
 });
 
 test('the remedy for a write with acks=0 names no change of leader, since a refusal has none', () => {
   const unheard = write(10, 'ab', {}, { ...HIT, request: { acks: 0 }, closed: true });
-  const { remedy } = judged('write-refused', [...READ, unheard]);
+  const { remedy } = checked('write-refused', [...READ, unheard]);
   assert.match(remedy ?? '', 'acks=all');
   assert.not.match(remedy ?? '', 'leader');
 });
@@ -120,38 +120,38 @@ test('the remedy for a write with acks=0 names no change of leader, since a refu
 test('losses and a changed order are not permitted', () => {
   const dropped = [...READ, write(10, 'a', REFUSED, HIT), write(11, 'b', { offset: 0 }), commit(12, 2)];
   assertSeen(
-    judged('write-refused', dropped),
+    checked('write-refused', dropped),
     '1 message was refused and never stored, although the input was committed',
     null,
   );
   const late = [write(10, 'a', REFUSED, HIT), write(11, 'b', { offset: 0 }), write(12, 'a', { offset: 1 })];
-  assertSeen(judged('write-refused', late), 'The order changed in topic bills', null);
+  assertSeen(checked('write-refused', late), 'The order changed in topic bills', null);
   const lost = [
     write(10, 'a', { offset: 0 }, { ...HIT, request: { acks: 1 } }),
     write(99, 'b', { offset: 0 }, { broker: 2 }),
   ];
-  assertSeen(judged('leader-lost', lost, { hit: { killedAt: 50 } }), '1 message was acknowledged and lost', null);
+  assertSeen(checked('leader-lost', lost, { hit: { killedAt: 50 } }), '1 message was acknowledged and lost', null);
 });
 
 test('a message that is still tried during the fault is late, but only if nothing else is missing', () => {
   const attempts = [10, 1_000, 3_000].map((at) => write(at, 'a', REFUSED, HIT));
   const during = { at: 3_500, hit: { overAt: null }, quiet: recordingOf([write(10, 'a', { offset: 0 })]) };
   assertSeen(
-    judged('outage', attempts, during),
+    checked('outage', attempts, during),
     'still trying. It was for partition 0. The last attempt got NOT_ENOUGH_REPLICAS, 3 s after',
     'delay',
   );
   assertSeen(
-    judged('outage', [...READ, ...attempts], { ...during, quiet: QUIET }),
+    checked('outage', [...READ, ...attempts], { ...during, quiet: QUIET }),
     'bills has 0 messages, and 2 without',
     null,
   );
-  assertSeen(judged('outage', attempts, { ...during, hit: { overAt: 3_400 } }), 'had not been stored', null);
+  assertSeen(checked('outage', attempts, { ...during, hit: { overAt: 3_400 } }), 'had not been stored', null);
   const calls = [{ name: 'messages', subject: 'bills', at: 3_200, endedAt: 3_300, error: null }];
-  assertSeen(judged('outage', attempts, { ...during, calls }), '1 message was refused', null);
+  assertSeen(checked('outage', attempts, { ...during, calls }), '1 message was refused', null);
   const silent = { at: 15_000, hit: { overAt: null } };
-  assertSeen(judged('outage', attempts, { ...during, ...silent }), '12 s before the run ended', null);
-  assertSeen(judged('outage', [...READ, ...attempts, commit(4_000, 2)], silent), 'never stored', null);
+  assertSeen(checked('outage', attempts, { ...during, ...silent }), '12 s before the run ended', null);
+  assertSeen(checked('outage', [...READ, ...attempts, commit(4_000, 2)], silent), 'never stored', null);
 });
 
 test('a consumer that has left for good is never permitted, although it worked on for a while', () => {
@@ -161,12 +161,16 @@ test('a consumer that has left for good is never permitted, although it worked o
     fetch(600, 0, 2),
     request(2_500, 'LeaveGroup'),
   ];
-  const result = judged('evicted', [...WORKED, ...closing], { at: 15_000 });
+  const result = checked('evicted', [...WORKED, ...closing], { at: 15_000 });
   assertSeen(result, 'Its last member left 2.5 s after the fault began, and 12.5 s before the run ended', null);
-  assertSeen(judged('evicted', [...WORKED, ...closing], { at: 4_500 }), 'delivered again', 'duplicates');
+  assertSeen(checked('evicted', [...WORKED, ...closing], { at: 4_500 }), 'delivered again', 'duplicates');
   const ofService = (all: readonly ClientRequest[]) => all.map((each) => ({ ...each, listener: SERVICE_LISTENER }));
   const quiet = recordingOf(ofService(QUIET.requests));
-  assertSeen(judged('evicted', ofService([...WORKED, ...closing]), { at: 4_500, quiet }), 'Its last member left', null);
+  assertSeen(
+    checked('evicted', ofService([...WORKED, ...closing]), { at: 4_500, quiet }),
+    'Its last member left',
+    null,
+  );
 });
 
 test('a group that begins again at the end for lack of an offset is named as that', () => {
@@ -180,7 +184,7 @@ test('a group that begins again at the end for lack of an offset is named as tha
     request(65, 'Fetch', { request: { topics: [{ partitions: [{ partition: 0, fetchOffset }] }] } });
   // Sarama asks for both ends.
   const asking = [...killed, listing(-1, 2), listing(-2, 0)];
-  const result = judged('evicted', [...asking, fetchAt(2)], { hit });
+  const result = checked('evicted', [...asking, fetchAt(2)], { hit });
   assertSeen(
     result,
     'Group g asked for the end of the log and went on from there, without a commit of 2 messages of topic orders',
@@ -188,7 +192,7 @@ test('a group that begins again at the end for lack of an offset is named as tha
   );
   assert.match(result.remedy ?? '', 'auto.offset.reset=earliest');
   for (const others of [[fetchAt(0)], [fetch(70, 0, 2), fetchAt(2)]])
-    assert.not.match(judged('evicted', [...asking, ...others], { hit }).evidence.join(), 'the end of');
+    assert.not.match(checked('evicted', [...asking, ...others], { hit }).evidence.join(), 'the end of');
 });
 
 test('one request in flight is advised only if two were in flight together', () => {
@@ -199,7 +203,7 @@ test('one request in flight is advised only if two were in flight together', () 
       write(20, 'b', { offset: 0 }),
       write(200, 'a', { offset: 1 }),
     ];
-    return judged('write-refused', run, { quiet }).remedy ?? '';
+    return checked('write-refused', run, { quiet }).remedy ?? '';
   };
   assert.match(remedyOf(160), 'one request in flight');
   assert.is(remedyOf(11), '');
@@ -208,7 +212,7 @@ test('one request in flight is advised only if two were in flight together', () 
 test('a lost message fails the gate harm, although the test has passed or ended early', () => {
   const quiet = recordingOf([write(10, 'a', { offset: 0 })]);
   const taken = write(10, 'a', { offset: 0 }, { ...HIT, request: { acks: 1 } });
-  const result = judged('leader-lost', [taken], { quiet, hit: { killedAt: 50 }, end: 'passed' });
+  const result = checked('leader-lost', [taken], { quiet, hit: { killedAt: 50 }, end: 'passed' });
   const outcomes = (['any', 'harm'] as const).map((failOn) => gated([result], { failOn, known: new Set() }).map(fails));
   assert.equal([result.outcome, outcomes], ['ended-before-recovery', [[false], [true]]]);
   assertSeen(result, 'acknowledged and lost', null);
@@ -216,38 +220,38 @@ test('a lost message fails the gate harm, although the test has passed or ended 
 
 test('a permitted run does not stand for a later one in which something is missing', () => {
   const refused = [...WORKED, commit(12, 2, 'UNKNOWN_MEMBER_ID')];
-  const permitted = judged('evicted', [...refused, request(20, 'JoinGroup'), fetch(30, 0, 2), commit(40, 2)]);
-  assert.equal([permitted.permitted, withRun(permitted, judged('evicted', refused)).permitted], ['duplicates', null]);
+  const permitted = checked('evicted', [...refused, request(20, 'JoinGroup'), fetch(30, 0, 2), commit(40, 2)]);
+  assert.equal([permitted.permitted, withRun(permitted, checked('evicted', refused)).permitted], ['duplicates', null]);
 });
 
 test('the evidence distinguishes a consumer that returns, one that leaves, and one that is stuck', () => {
   const refused = commit(12, 2, 'UNKNOWN_MEMBER_ID');
   const again = [...WORKED, refused, request(20, 'JoinGroup'), fetch(30, 0, 2), commit(40, 2)];
-  assertSeen(judged('evicted', again), '2 messages were delivered again', 'duplicates');
-  assertSeen(judged('evicted', [...WORKED, refused, request(20, 'LeaveGroup')]), 'Its last member left', null);
+  assertSeen(checked('evicted', again), '2 messages were delivered again', 'duplicates');
+  assertSeen(checked('evicted', [...WORKED, refused, request(20, 'LeaveGroup')]), 'Its last member left', null);
   const alive = (offset: number): ClientRequest[] => [
     ...WORKED,
     commit(12, offset, 'NOT_COORDINATOR'),
     request(8_000, 'Heartbeat'),
   ];
-  assertSeen(judged('coordinator-moved', alive(2), { at: 9_000 }), 'got NOT_COORDINATOR for OffsetCommit', 'delay');
+  assertSeen(checked('coordinator-moved', alive(2), { at: 9_000 }), 'got NOT_COORDINATOR for OffsetCommit', 'delay');
   const inVain = [
     ...alive(2),
     ...[8_001, 8_002].map((at) => ({ ...commit(at, 2, 'NOT_COORDINATOR'), fault: null })),
     fetch(8_003, 0, 2),
   ];
-  assertSeen(judged('coordinator-moved', inVain, { at: 9_000 }), 'left 2 messages uncommitted', null);
-  assertSeen(judged('coordinator-moved', alive(1), { at: 9_000 }), 'left 2 messages uncommitted', null);
+  assertSeen(checked('coordinator-moved', inVain, { at: 9_000 }), 'left 2 messages uncommitted', null);
+  assertSeen(checked('coordinator-moved', alive(1), { at: 9_000 }), 'left 2 messages uncommitted', null);
 });
 
 test('nothing is late once everything is committed, and duplicates do not excuse a hang', () => {
   const done = [...WORKED, commit(12, 2, 'NOT_COORDINATOR'), commit(3_000, 2)];
-  assertSeen(judged('coordinator-moved', done, { at: 3_100 }), 'got NOT_COORDINATOR for OffsetCommit', null);
-  assertSeen(judged('evicted', [...done, fetch(3_001, 0, 2)], { end: 'timed-out' }), 'delivered again', null);
+  assertSeen(checked('coordinator-moved', done, { at: 3_100 }), 'got NOT_COORDINATOR for OffsetCommit', null);
+  assertSeen(checked('evicted', [...done, fetch(3_001, 0, 2)], { end: 'timed-out' }), 'delivered again', null);
 });
 
 test('the remedy follows from the cause of a duplicate, and there is none without evidence', () => {
-  const remedyOf = (...given: Parameters<typeof judged>): string => judged(...given).remedy ?? 'none';
+  const remedyOf = (...given: Parameters<typeof checked>): string => checked(...given).remedy ?? 'none';
   const lostAck = (first: object, second: object): ClientRequest[] => [
     ...READ,
     write(10, 'a', { offset: 0, ...first }, { ...HIT, closed: true }),
@@ -263,7 +267,7 @@ test('the remedy follows from the cause of a duplicate, and there is none withou
     write(31, 'ab', { offset: 2 }),
     commit(40, 2),
   ];
-  assertSeen(judged('evicted', again), 'written twice to bills by client billing.', 'duplicates');
+  assertSeen(checked('evicted', again), 'written twice to bills by client billing.', 'duplicates');
   const repeated = [write(10, 'a', { offset: 0 }, HIT), write(99, 'ab', { offset: 0 }, { broker: 2 })];
   assert.is(remedyOf('leader-lost', repeated, { hit: { killedAt: 50 } }), 'none');
 });
@@ -276,9 +280,9 @@ test('two readers get a message once each, also if they share an id', () => {
     ['rdkafka', 'rdkafka'],
   ]) {
     const quiet = recordingOf([...QUIET.requests, ...readers(ids, 2)]);
-    const { evidence } = judged('ack-lost', [...QUIET.requests, ...readers(ids, 3)], { quiet });
+    const { evidence } = checked('ack-lost', [...QUIET.requests, ...readers(ids, 3)], { quiet });
     assert.equal(evidence, []);
-    const twice = judged('ack-lost', [...QUIET.requests, ...readers([...ids, ids[0] ?? ''], 2)], { quiet });
+    const twice = checked('ack-lost', [...QUIET.requests, ...readers([...ids, ids[0] ?? ''], 2)], { quiet });
     assertSeen(twice, `2 messages were delivered again from orders to client ${ids[0] ?? ''}`, 'duplicates');
   }
 });
@@ -286,7 +290,7 @@ test('two readers get a message once each, also if they share an id', () => {
 test('a further delivery counts although the test itself reads one message twice', () => {
   const quiet = recordingOf([...READ, commit(12, 1), fetch(20, 1, 2)]);
   const run = [...READ, commit(12, 1, 'UNKNOWN_MEMBER_ID'), fetch(20, 0, 2), commit(30, 1)];
-  assertSeen(judged('evicted', run, { quiet }), '1 message was delivered again', 'duplicates');
+  assertSeen(checked('evicted', run, { quiet }), '1 message was delivered again', 'duplicates');
 });
 
 test('commits that come before the writes are a finding, unless another client or an earlier test made them', () => {
@@ -313,10 +317,10 @@ test('a refused write is no delay once the test has come to read it', () => {
   };
   const quiet = recordingOf([write(10, 'a', { offset: 0 }), reader(20, 1)]);
   const attempts = [10, 300, 700].map((at) => write(at, 'a', REFUSED, HIT));
-  const after = judged('outage', [...attempts, reader(1_300, 0)], { quiet, at: 1_400, hit: { overAt: null } });
+  const after = checked('outage', [...attempts, reader(1_300, 0)], { quiet, at: 1_400, hit: { overAt: null } });
   assertSeen(after, '1 message was refused', null);
   assertSeen(
-    judged('outage', [reader(5, 0), ...attempts], { quiet, at: 1_400, hit: { overAt: null } }),
+    checked('outage', [reader(5, 0), ...attempts], { quiet, at: 1_400, hit: { overAt: null } }),
     'still trying',
     'delay',
   );
@@ -324,15 +328,15 @@ test('a refused write is no delay once the test has come to read it', () => {
 
 test('a consumer whose record ends at a refused commit is not late, with either protocol', () => {
   const refused = [...WORKED, commit(12, 2, 'NOT_COORDINATOR')];
-  const died = judged('coordinator-moved', [
+  const died = checked('coordinator-moved', [
     ...refused,
     { ...commit(400, 2, 'COORDINATOR_LOAD_IN_PROGRESS'), fault: 2 },
   ]);
   assertSeen(died, 'The last sign of life of a member came before the fault', null);
   const beat = (at: number, memberEpoch: number): ClientRequest =>
     request(at, 'ConsumerGroupHeartbeat', { request: { groupId: 'g', memberEpoch } });
-  assertSeen(judged('coordinator-moved', [...refused, beat(20, 3)]), 'uncommitted', null);
-  assertSeen(judged('coordinator-moved', [...refused, beat(20, 0)]), 'uncommitted', 'delay');
+  assertSeen(checked('coordinator-moved', [...refused, beat(20, 3)]), 'uncommitted', null);
+  assertSeen(checked('coordinator-moved', [...refused, beat(20, 0)]), 'uncommitted', 'delay');
 });
 
 test('the loss of one among equal messages is named, and is no delay', () => {
@@ -340,14 +344,14 @@ test('the loss of one among equal messages is named, and is no delay', () => {
   const rest = [write(2_000, 'a', { offset: 0 }, { broker: 2 }), write(2_001, 'a', { offset: 1 }, { broker: 2 })];
   const taken = write(10, 'a', { offset: 0 }, { ...HIT, request: { acks: 1 } });
   const hit = { killedAt: 50 };
-  assertSeen(judged('leader-lost', [taken, ...rest], { quiet, hit }), '1 message was acknowledged and lost', null);
-  assertSeen(judged('outage', [write(10, 'a', REFUSED, HIT), ...rest], { quiet }), '1 message was refused', null);
+  assertSeen(checked('leader-lost', [taken, ...rest], { quiet, hit }), '1 message was acknowledged and lost', null);
+  assertSeen(checked('outage', [write(10, 'a', REFUSED, HIT), ...rest], { quiet }), '1 message was refused', null);
 });
 
 test('only an acknowledged write that the fault has held is known to be lost with its leader', () => {
   const held = write(10, 'a', {}, { ...HIT, closed: true });
   const seen = (more: Partial<ClientRequest>): string =>
-    judged(
+    checked(
       'leader-lost',
       [...READ, held, write(11, 'b', { offset: 0, partition: 1 }, more), write(90, 'a', { offset: 0 }), commit(99, 2)],
       {
@@ -361,7 +365,7 @@ test('only an acknowledged write that the fault has held is known to be lost wit
 test('a message that goes to a dead-letter topic is not called lost', () => {
   const denied = [...READ, write(10, 'a', { error: 'TOPIC_AUTHORIZATION_FAILED' }, HIT)];
   const rest = [write(12, 'b', { offset: 0 }), commit(13, 2)];
-  const result = judged('write-denied', [...denied, write(11, 'x', { topic: 'dead', offset: 0 }), ...rest]);
+  const result = checked('write-denied', [...denied, write(11, 'x', { topic: 'dead', offset: 0 }), ...rest]);
   assertSeen(result, 'Topic dead has 1 message, and 0 without the fault', null);
   assert.is(result.remedy, null);
 });
@@ -370,7 +374,7 @@ test('duplicates do not excuse missing output of a producer that has another id 
   const apart = (requests: readonly ClientRequest[]): ClientRequest[] =>
     requests.map((each) => (each.api === 'Produce' ? { ...each, clientId: 'producer-1' } : each));
   const run = [...WORKED.slice(0, 3), commit(12, 1, 'UNKNOWN_MEMBER_ID'), fetch(20, 0, 2), commit(30, 2)];
-  const result = judged('evicted', apart(run), { quiet: recordingOf(apart(QUIET.requests)) });
+  const result = checked('evicted', apart(run), { quiet: recordingOf(apart(QUIET.requests)) });
   assertSeen(result, 'Topic bills has 1 message, and 2 without the fault.', null);
 });
 
@@ -384,7 +388,7 @@ test('a transactional service is not blamed for a duplicate in its input', () =>
   ];
   const run = [feed(1, 0, { ...HIT, closed: true }), feed(2, 1), ...bill('aa')];
   assertSeen(
-    judged('ack-lost', run, { quiet: recordingOf([feed(1, 0), ...bill('a')]) }),
+    checked('ack-lost', run, { quiet: recordingOf([feed(1, 0), ...bill('a')]) }),
     'twice to bills',
     'duplicates',
   );
@@ -393,8 +397,8 @@ test('a transactional service is not blamed for a duplicate in its input', () =>
 test('a commit past messages that were never delivered is named, unless compaction may have removed them', () => {
   const run = [request(1, 'JoinGroup'), fetch(2, 0, 1), commit(12, 1, 'UNKNOWN_MEMBER_ID'), commit(20, 2)];
   const quiet = recordingOf([...READ, commit(12, 2)]);
-  assertSeen(judged('evicted', run, { quiet }), 'went past 1 message of topic orders that it never got', null);
-  assert.not.match(judged('evicted', run, { quiet, topics: compacted('orders') }).evidence.join(), 'went past');
+  assertSeen(checked('evicted', run, { quiet }), 'went past 1 message of topic orders that it never got', null);
+  assert.not.match(checked('evicted', run, { quiet, topics: compacted('orders') }).evidence.join(), 'went past');
 });
 
 test('a recreated topic has new messages at its old offsets', () => {
@@ -407,7 +411,7 @@ test('a recreated topic has new messages at its old offsets', () => {
     [1, 0],
   ] as const) {
     const quiet = recordingOf([...round(10, 0), ...round(20, usual)]);
-    assert.equal(judged('leader-moved', [...round(10, 0, HIT), ...round(20, now)], { quiet }).evidence, []);
+    assert.equal(checked('leader-moved', [...round(10, 0, HIT), ...round(20, now)], { quiet }).evidence, []);
   }
 });
 
@@ -419,19 +423,19 @@ test('a reader is compared with itself, although a later group with its id is mi
     commits: [{ topic: 'other', partition: 0, offset: 1, error: null }],
   };
   const run = twice.map((each, at) => (at === 2 ? { ...each, ...HIT } : each));
-  assert.equal(judged('leader-moved', run, { quiet: recordingOf([...twice, later]) }).evidence, []);
+  assert.equal(checked('leader-moved', run, { quiet: recordingOf([...twice, later]) }).evidence, []);
 });
 
 test('a record that lacks requests or digests proves nothing', () => {
   const run = [...READ, write(10, 'a', { offset: 0 }, HIT), write(11, 'b', { offset: 1, digests: [] }), commit(12, 2)];
-  assertSeen(judged('leader-moved', run), 'does not have all requests and messages', null);
+  assertSeen(checked('leader-moved', run), 'does not have all requests and messages', null);
   const short = run.filter(({ at }) => at !== 11);
-  assertSeen(judged('leader-moved', short, { quiet: { ...QUIET, isCut: true } }), 'cannot be compared', null);
+  assertSeen(checked('leader-moved', short, { quiet: { ...QUIET, isCut: true } }), 'cannot be compared', null);
 });
 
 test('a hang without a cause in the record still says what the clients last did', () => {
   const run = [...READ, write(10, 'a', {}, { ...HIT, closed: true }), write(600, 'ab', { offset: 0 })];
-  const { evidence, hasEvidence } = judged('ack-lost', run, { end: 'timed-out', at: 20_600 });
+  const { evidence, hasEvidence } = checked('ack-lost', run, { end: 'timed-out', at: 20_600 });
   assert.equal(evidence, [
     'Group g left 2 messages uncommitted. The last sign of life of a member came before the fault, and 20.6 s before the run ended.',
   ]);
@@ -453,7 +457,7 @@ test('a duplicate elsewhere does not explain a group that waited in vain for a m
     write(2, 'a', { offset: 1 }),
   ];
   const leavingAt = (at: number): DrillResult =>
-    judged('ack-lost', [...twice, feed, request(at, 'LeaveGroup')], { quiet, at });
+    checked('ack-lost', [...twice, feed, request(at, 'LeaveGroup')], { quiet, at });
   const missed = leavingAt(10_000);
   assertSeen(missed, 'Group g did not get 1 message that', null);
   assert.equal(missed.remedy, null);
@@ -463,7 +467,7 @@ test('the evidence stays short for a test with many topics', () => {
   const round = (at: number, offset: number): ClientRequest[] =>
     Array.from({ length: 50 }, (_, number) => write(at, 'a', { topic: `t${number}`, offset }, offset === 0 ? {} : HIT));
   assert.is(
-    judged('ack-lost', [...round(1, 0), ...round(2, 1)], { quiet: recordingOf(round(1, 0)) }).evidence.length,
+    checked('ack-lost', [...round(1, 0), ...round(2, 1)], { quiet: recordingOf(round(1, 0)) }).evidence.length,
     5,
   );
 });
@@ -476,9 +480,9 @@ test('a write that dies with its service was not refused, and the early commit i
     write(50, 'b', { offset: 0 }),
     commit(60, 2),
   ];
-  const result = judged('ack-lost', run, { hit: { ended: [{ at: 20, how: 'killed' }] } });
+  const result = checked('ack-lost', run, { hit: { ended: [{ at: 20, how: 'killed' }] } });
   assertSeen(result, '1 message was sent and never stored', null);
-  assertSeen(judged('ack-lost', run), 'although the input was committed', null);
+  assertSeen(checked('ack-lost', run), 'although the input was committed', null);
 });
 
 test('a service that commits its offsets in the transaction is not told to do so', () => {
@@ -488,7 +492,7 @@ test('a service that commits its offsets in the transaction is not told to do so
     request(at + 2, 'EndTxn', { request: { transactionalId: 't', committed: true } }),
   ];
   const remedyOf = (memberId: string): string =>
-    judged('evicted', [...READ, ...ofTransaction(10, 0, 'm'), ...ofTransaction(20, 3, memberId)]).remedy ?? 'none';
+    checked('evicted', [...READ, ...ofTransaction(10, 0, 'm'), ...ofTransaction(20, 3, memberId)]).remedy ?? 'none';
   assert.match(remedyOf(''), 'current group metadata');
   assert.is(remedyOf('m'), 'none');
 });
@@ -496,16 +500,16 @@ test('a service that commits its offsets in the transaction is not told to do so
 test('messages that differ between the quiet runs permit nothing, and the report says why', () => {
   const earlier = recordingOf([...READ, write(10, 'pq', { offset: 0 }), commit(12, 2)]);
   const run = [...READ, write(10, 'xy', { offset: 0 }, { ...HIT, closed: true }), write(20, 'xy', { offset: 2 })];
-  const result = judged('ack-lost', [...run, commit(30, 2)], { earlier });
+  const result = checked('ack-lost', [...run, commit(30, 2)], { earlier });
   assertSeen(result, 'cannot be compared, since the messages of topic bills', null);
   assert.ok(result.hasEvidence, 'such a failure is not flaky if it does not repeat');
   const dropped = [...READ, write(10, 'x', REFUSED, HIT), write(20, 'y', { offset: 0 }), commit(30, 2)];
-  assertSeen(judged('write-refused', dropped, { earlier }), '1 message was refused and had not been stored', null);
+  assertSeen(checked('write-refused', dropped, { earlier }), '1 message was refused and had not been stored', null);
 });
 
 test('a repeated delivery does not permit messages that no quiet run has', () => {
   const again = [...WORKED, commit(12, 2, 'UNKNOWN_MEMBER_ID'), request(20, 'JoinGroup'), fetch(30, 0, 2)];
-  const result = judged('evicted', [...again, write(31, 'x', { topic: 'dead', offset: 0 }), commit(40, 2)]);
+  const result = checked('evicted', [...again, write(31, 'x', { topic: 'dead', offset: 0 }), commit(40, 2)]);
   assertSeen(result, 'Topic dead has 1 message, and 0 without the fault. No quiet run has 1 of them.', null);
 });
 
@@ -513,7 +517,7 @@ test('the order counts for each key, also among equal messages, and not between 
   const keyed = (letters: string, more = {}): ClientRequest =>
     write(10, letters, { offset: 0, keyDigests: Array.from(letters, (each) => (each < 'x' ? 'tea' : 'jam')) }, more);
   const verdicts = (usual: string, ...runs: string[]): unknown[] =>
-    runs.map((run) => judged('ack-lost', [keyed(run, HIT)], { quiet: recordingOf([keyed(usual)]) }).permitted);
+    runs.map((run) => checked('ack-lost', [keyed(run, HIT)], { quiet: recordingOf([keyed(usual)]) }).permitted);
   assert.equal(verdicts('abxy', 'xyaab', 'abxyab', 'baaxy', 'aabyx'), ['duplicates', 'duplicates', null, null]);
   assert.equal(verdicts('aba', 'aaba', 'aabb'), ['duplicates', null]);
 });
@@ -521,7 +525,7 @@ test('the order counts for each key, also among equal messages, and not between 
 test('a beginning is a delay while its group is at work, and not after a gap or a long pause', () => {
   const back = [commit(12, 1, 'UNKNOWN_MEMBER_ID'), request(20, 'JoinGroup'), fetch(30, 0, 2)];
   const verdictOn = (letter: string, at: number): DrillResult =>
-    judged('evicted', [...READ, write(10, letter, { offset: 0 }), ...back, request(at, 'Heartbeat')], { at });
+    checked('evicted', [...READ, write(10, letter, { offset: 0 }), ...back, request(at, 'Heartbeat')], { at });
   assertSeen(verdictOn('a', 1_500), 'Topic bills has 1 message, and 2 without', 'delay');
   assertSeen(verdictOn('b', 1_500), 'They are not the first ones', null);
   assertSeen(verdictOn('a', 15_000), 'Topic bills has 1 message, and 2 without', null);
@@ -529,7 +533,7 @@ test('a beginning is a delay while its group is at work, and not after a gap or 
 
 test('a passed test loses a refused message only if its input is committed, and nothing may stand for it', () => {
   const hasLoss = (...rest: ClientRequest[]): boolean =>
-    judged('write-refused', [...READ, write(10, 'a', REFUSED, HIT), write(11, 'b', { offset: 0 }), ...rest], {
+    checked('write-refused', [...READ, write(10, 'a', REFUSED, HIT), write(11, 'b', { offset: 0 }), ...rest], {
       end: 'passed',
     }).hasLoss;
   assert.ok(hasLoss(commit(20, 2)));
@@ -539,7 +543,7 @@ test('a passed test loses a refused message only if its input is committed, and 
 });
 
 test('larger batches are a difference in numbers, and no loss', () => {
-  const result = judged(
+  const result = checked(
     'outage',
     [...READ, write(10, 'x', REFUSED, HIT), write(900, 'x', { offset: 0 }), commit(901, 2)],
     { end: 'passed' },
@@ -554,9 +558,12 @@ test('a delivery belongs to no group if two with its client id read the topic', 
   const ofOther = (each: ClientRequest): ClientRequest => ({ ...each, connection: '2', request: { groupId: 'h' } });
   const other = [request(1, 'JoinGroup'), fetch(3, 0, 2), commit(13, 2)].map(ofOther);
   const run = [...WORKED, ...other, commit(14, 2, 'UNKNOWN_MEMBER_ID'), fetch(20, 0, 2), commit(30, 2)];
-  const result = judged('evicted', run, { quiet: recordingOf([...QUIET.requests, ...other]) });
+  const result = checked('evicted', run, { quiet: recordingOf([...QUIET.requests, ...other]) });
   assertSeen(result, '2 messages were delivered again from orders to client billing', 'duplicates');
-  const silent = judged('evicted', run.slice(0, -1), { quiet: recordingOf([...QUIET.requests, ...other]), at: 15_000 });
+  const silent = checked('evicted', run.slice(0, -1), {
+    quiet: recordingOf([...QUIET.requests, ...other]),
+    at: 15_000,
+  });
   assertSeen(silent, 'Group g left 2 messages uncommitted', null);
   const row = { test: null, topic: 'orders', step: 'delivered', party: 'client billing' };
   assert.equal(
@@ -567,7 +574,7 @@ test('a delivery belongs to no group if two with its client id read the topic', 
 
 test('a group that fetches again over a new connection keeps its commits, and shows no false zero', () => {
   const run = [...WORKED, { ...fetch(20, 0, 2), connection: '2', ...HIT }, commit(30, 2)];
-  const rows = judged('leader-lost', run).accounts?.map(({ step, party, count, quiet }) =>
+  const rows = checked('leader-lost', run).accounts?.map(({ step, party, count, quiet }) =>
     [step, party, count, quiet[0]].join(),
   );
   assert.equal(rows, ['written,client billing,2,2', 'delivered,client billing,4,2', 'committed,group g,2,2']);
@@ -576,7 +583,7 @@ test('a group that fetches again over a new connection keeps its commits, and sh
 test('a message with the sequence number of another is acknowledged and lost', () => {
   const numbered = { offset: 0, producerId: 7, sequence: 0 };
   const run = [...READ, write(10, 'a', numbered, { ...HIT, closed: true }), write(20, 'b', numbered)];
-  const result = judged('ack-lost', [...run, write(30, 'a', { ...numbered, offset: 1, sequence: 1 }), commit(40, 2)]);
+  const result = checked('ack-lost', [...run, write(30, 'a', { ...numbered, offset: 1, sequence: 1 }), commit(40, 2)]);
   assertSeen(result, '1 message was acknowledged and lost: the producer had used that sequence number', null);
   assert.equal([result.hasLoss, result.remedy], [true, null]);
 });
@@ -585,24 +592,24 @@ test('a copy in one test does not make up for an equal message that another test
   const tests = ['one', 'two'].map((name, at) => ({ name, startedAt: 100 * at, endedAt: 100 * at + 99 }));
   const quiet = { ...recordingOf([write(10, 'a', { offset: 0 }), write(110, 'a', { offset: 1 })]), tests };
   const run = [write(10, 'a', { offset: 0 }, { ...HIT, closed: true }), write(20, 'a', { offset: 1 })];
-  assertSeen(judged('ack-lost', run, { quiet, tests }), 'Topic bills in the test two has 0 messages, and 1', null);
+  assertSeen(checked('ack-lost', run, { quiet, tests }), 'Topic bills in the test two has 0 messages, and 1', null);
 });
 
 test('a test passes only if the fault struck and the client went on', () => {
   const refused = [...WORKED, commit(12, 2, 'UNKNOWN_MEMBER_ID')];
   const outcomes = [
-    judged('evicted', [...refused, commit(40, 2)], { end: 'passed' }),
-    judged('evicted', refused, { end: 'passed' }),
-    judged('evicted', WORKED, { end: 'passed', hit: null }),
-    judged('evicted', WORKED, { end: 'failed', hit: null }),
-    judged('evicted', refused, { end: 'timed-out' }),
+    checked('evicted', [...refused, commit(40, 2)], { end: 'passed' }),
+    checked('evicted', refused, { end: 'passed' }),
+    checked('evicted', WORKED, { end: 'passed', hit: null }),
+    checked('evicted', WORKED, { end: 'failed', hit: null }),
+    checked('evicted', refused, { end: 'timed-out' }),
   ].map(({ outcome }) => outcome);
   assert.equal(outcomes, ['passed', 'ended-before-recovery', 'not-reached', 'not-reached', 'timed-out']);
 });
 
 test('the text explains a failure, keeps escapes out of the terminal, and claims no more than was shown', () => {
   const failed = {
-    ...judged('outage', [write(10, 'a', REFUSED, HIT), write(11, 'b', { offset: 0 })]),
+    ...checked('outage', [write(10, 'a', REFUSED, HIT), write(11, 'b', { offset: 0 })]),
     output: 'one\n\u001b]0;two',
   };
   const text = (result: DrillResult): string =>
@@ -629,7 +636,7 @@ test('the text explains a failure, keeps escapes out of the terminal, and claims
   }
   assert.not.match(text(failed), '\u001b');
   assert.not.match(text({ ...failed, outcome: 'flaky' }), 'The test accepted');
-  const unreached = text(judged('outage', WORKED, { end: 'passed', hit: null }));
+  const unreached = text(checked('outage', WORKED, { end: 'passed', hit: null }));
   assert.match(unreached, 'this drill shows nothing');
   assert.not.match(unreached, 'passed');
 });

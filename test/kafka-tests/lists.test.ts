@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FAILURE_REASONS, judge, kindOf, methodsToRun, parseList, type Result } from './lists.js';
+import { FAILURE_REASONS, check, kindOf, methodsToRun, parseList, type Result } from './lists.js';
 import { FOLDER } from './suites.js';
 
 const test = suite("the lists of Kafka's tests");
@@ -28,7 +28,7 @@ test('a failure that is not listed is unexpected, and a listed test that passes 
     failure,
   });
   const unexpected = [result('one', 1, 'no'), result('one', 21, 'no'), result('twoMore', 1, 'no')];
-  assert.equal(judge([...unexpected, result('one', 2, 'no'), result('two', 1, '')], expected), {
+  assert.equal(check([...unexpected, result('one', 2, 'no'), result('two', 1, '')], expected), {
     passed: 1,
     excused: { wording: 1 },
     unexpected,

@@ -59,7 +59,7 @@ export interface Verdict {
   readonly outdated: readonly Entry[];
 }
 
-export function judge(results: readonly Result[], expected: readonly Entry[]): Verdict {
+export function check(results: readonly Result[], expected: readonly Entry[]): Verdict {
   const failed = results.filter(({ failure }) => failure !== '');
   const excused: Record<string, number> = {};
   const unexpected = failed.filter((result) => {

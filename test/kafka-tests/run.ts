@@ -6,7 +6,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { GateOptions, GateRow } from '../proof/gate.js';
-import { covers, judge, nameOf, parseList, type Result } from './lists.js';
+import { covers, check, nameOf, parseList, type Result } from './lists.js';
 import { CURRENT, findTestJars, FOLDER, SUITES } from './suites.js';
 
 export interface RunOptions {
@@ -44,7 +44,7 @@ async function collect(plan: Plan, { progress, tell }: Output): Promise<Result[]
       const { result } = message;
       results.push(result);
       appendFileSync(join(plan.logs, 'results.jsonl'), `${JSON.stringify(result)}\n`);
-      if (judge([result], expected).unexpected.length > 0) tell(`${nameOf(result)}: ${result.failure.slice(0, 500)}`);
+      if (check([result], expected).unexpected.length > 0) tell(`${nameOf(result)}: ${result.failure.slice(0, 500)}`);
       progress(`${results.length} tests run, ${left.size} classes left: ${nameOf(result)}`);
     }
   });
@@ -54,7 +54,7 @@ async function collect(plan: Plan, { progress, tell }: Output): Promise<Result[]
 }
 
 function rowOf(suite: string, results: readonly Result[], { onKafka }: Plan, { tell }: Output): GateRow {
-  const { passed, excused, unexpected, outdated } = judge(results, expected);
+  const { passed, excused, unexpected, outdated } = check(results, expected);
   // Most of the expected failures pass on Kafka.
   const stale = onKafka ? [] : outdated;
   for (const { pattern } of stale) tell(`${pattern} passes: remove it from expected-failures.txt`);

@@ -1,15 +1,15 @@
 /** The invariants of the metadata as a list of what breaks them. */
 import type { Image } from '../../src/metadata/image.js';
-import { judgeImage, judgeIndexes, type Judge } from '../../src/metadata/invariants.js';
+import { checkImage, checkIndexes, type Check } from '../../src/metadata/invariants.js';
 import type { Indexes } from '../../src/metadata/indexes.js';
 
 /** Returns one sentence for each broken rule. Empty if all hold. */
 export function findViolations(image: Image, indexes: Indexes): string[] {
   const violations: string[] = [];
-  const judge: Judge = (holds, _, describe) => {
+  const check: Check = (holds, _, describe) => {
     if (!holds) violations.push(describe());
   };
-  judgeImage(image, null, judge);
-  judgeIndexes(image, indexes, judge);
+  checkImage(image, null, check);
+  checkIndexes(image, indexes, check);
   return violations;
 }

@@ -4,7 +4,7 @@ import { parseNumbers } from '../../src/simulation/shrink.js';
 import type { Difference } from './pair.js';
 import { drawPlan, keepOnly, type Plan } from './plan.js';
 import { RealStages, REAL_PAIRS_AT_ONCE } from './real/stage.js';
-import { judgeSafely, report, search, shrink } from './search.js';
+import { checkSafely, report, search, shrink } from './search.js';
 import { onSimulatedStage } from './simulated/stage.js';
 
 const { values } = parseArgs({
@@ -38,7 +38,7 @@ if (values.replay === undefined) {
   const whole = drawPlan(Number(values.replay));
   const only = values.only === undefined ? undefined : parseNumbers(values.only);
   const plan = only === undefined ? whole : keepOnly(whole, only);
-  const difference = await judgeSafely(onStage, plan);
+  const difference = await checkSafely(onStage, plan);
   if (difference === null) console.log('no difference');
   else await found(plan, difference);
 }

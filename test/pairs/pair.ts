@@ -25,7 +25,7 @@ const FAULTS: ReadonlySet<Action['kind']> = new Set(['kill', 'bounce', 'evict', 
 const RESHAPING: ReadonlySet<Action['kind']> = new Set(['create', 'recreate', 'delete', 'grow', 'empty', 'age']);
 const FAILS = 'fails with ';
 
-export async function judge(onStage: OnStage, plan: Plan): Promise<Difference | null> {
+export async function check(onStage: OnStage, plan: Plan): Promise<Difference | null> {
   const { results, kept } = await runAfterFirst(onStage, plan);
   const alone = await onScene(onStage, plan, async (scene) => {
     await scene.setUp(kept);

@@ -5,13 +5,13 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { judgeReal } from './reports.js';
+import { checkReal } from './reports.js';
 
 const test = suite('pairs of tests with real clients');
 
 test('the second test gets the results that it gets alone', async () => {
   // The first resets three brokers around kafkajs's group, whose fetchers may then each join.
-  assert.is((await judgeReal(21, 2)).join('\n'), '');
+  assert.is((await checkReal(21, 2)).join('\n'), '');
 });
 
 test.run();

@@ -1,6 +1,6 @@
 /** Judges the pairs of many seeds, and shrinks those with a difference. */
 import { formatNumbers } from '../../src/simulation/shrink.js';
-import { judge, type Difference } from './pair.js';
+import { check, type Difference } from './pair.js';
 import { describePlan, drawPlan, keepOnly, numbersOf, type Plan } from './plan.js';
 import type { OnStage } from './stage.js';
 
@@ -20,7 +20,7 @@ export async function search({ onStage, from, count, atOnce = 1, found }: Search
   const work = async () => {
     for (const seed of seeds) {
       const plan = drawPlan(seed);
-      const difference = await judgeSafely(onStage, plan);
+      const difference = await checkSafely(onStage, plan);
       if (difference === null) continue;
       different.push(seed);
       await found?.(plan, difference);
@@ -30,8 +30,8 @@ export async function search({ onStage, from, count, atOnce = 1, found }: Search
   return different;
 }
 
-export function judgeSafely(onStage: OnStage, plan: Plan): Promise<Difference | null> {
-  return judge(onStage, plan).catch((error: unknown) => ({
+export function checkSafely(onStage: OnStage, plan: Plan): Promise<Difference | null> {
+  return check(onStage, plan).catch((error: unknown) => ({
     what: 'an exception',
     afterFirst: (error as Error).stack ?? String(error),
     alone: 'unknown',
@@ -46,7 +46,7 @@ export async function shrink(onStage: OnStage, whole: Plan, first: Difference) {
     before = numbersOf(plan).length;
     for (const left of numbersOf(plan).reverse()) {
       const smaller = keepOnly(plan, new Set(numbersOf(plan).filter((number) => number !== left)));
-      const found = await judgeSafely(onStage, smaller);
+      const found = await checkSafely(onStage, smaller);
       if (found !== null && kindOf(found) === kindOf(first)) [plan, difference] = [smaller, found];
     }
   }

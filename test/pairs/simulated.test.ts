@@ -8,15 +8,15 @@ import * as assert from 'uvu/assert';
 import { isInFull } from '../support/in-full.js';
 import { runAfterFirst } from './pair.js';
 import { drawPlan, keepOnly } from './plan.js';
-import { judgeSimulated } from './reports.js';
-import { judgeSafely, shrink } from './search.js';
+import { checkSimulated } from './reports.js';
+import { checkSafely, shrink } from './search.js';
 import { onSimulatedStage } from './simulated/stage.js';
 import type { OnStage } from './stage.js';
 
 const test = suite('simulated pairs of tests');
 
 test('the second test gets the results that it gets alone', async () => {
-  assert.is((await judgeSimulated(1, isInFull ? 60 : 15)).join('\n'), '');
+  assert.is((await checkSimulated(1, isInFull ? 60 : 15)).join('\n'), '');
 });
 
 /** Shrunk pairs that have had a difference: the seed, and the numbers of its parts. They change with `drawPlan`. */
@@ -51,7 +51,7 @@ const FOUND: readonly (readonly [string, number, number[]])[] = [
 
 for (const [name, seed, numbers] of FOUND) {
   test(name, async () => {
-    assert.equal(await judgeSafely(onSimulatedStage, keepOnly(drawPlan(seed), new Set(numbers))), null);
+    assert.equal(await checkSafely(onSimulatedStage, keepOnly(drawPlan(seed), new Set(numbers))), null);
   });
 }
 
@@ -72,7 +72,7 @@ test('a clear that does nothing is found, and shrunk to one step', async () => {
       work({ ...stage, cluster: { ...stage.cluster, clear: () => Promise.resolve({ busy: [] }) } }),
     );
   const whole = { ...drawPlan(2), between: 'clear' } as const;
-  const difference = await judgeSafely(withoutClear, whole);
+  const difference = await checkSafely(withoutClear, whole);
   assert.ok(difference);
   const { plan } = await shrink(withoutClear, whole, difference);
   assert.equal([plan.first.length, plan.second.length], [1, 0]);

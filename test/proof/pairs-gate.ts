@@ -1,5 +1,5 @@
 /** Generated pairs of tests: after a clear or a reset, the second must get the results that it gets alone. */
-import { judgeReal, judgeSimulated } from '../pairs/reports.js';
+import { checkReal, checkSimulated } from '../pairs/reports.js';
 import type { Gate, GateRow } from './gate.js';
 import { inThread } from './in-thread.js';
 
@@ -19,10 +19,10 @@ export const gate: Gate = async ({ long, progress, tell }) => {
   };
   progress('simulated pairs');
   const half = simulated / 2;
-  const halves = await Promise.all([1, 1 + half].map((from) => inThread(REPORTS, judgeSimulated, from, half)));
+  const halves = await Promise.all([1, 1 + half].map((from) => inThread(REPORTS, checkSimulated, from, half)));
   progress('pairs with real clients');
   return [
     rowOf(simulated, 'in the simulator', halves.flat()),
-    rowOf(real, 'with real clients', await judgeReal(1, real)),
+    rowOf(real, 'with real clients', await checkReal(1, real)),
   ];
 };

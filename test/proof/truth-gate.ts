@@ -1,13 +1,14 @@
 /** Generated services that know what they did: each verdict of a drill and each statement of a report must be true. */
-import { judgeFaults, judgeMistakes, summaryOf, textOf, type Judged } from '../drill/generated/judge.js';
+import { checkFaults, checkMistakes, summaryOf, textOf, type Checked } from '../drill/generated/oracle.js';
 import type { Gate } from './gate.js';
 
 export const gate: Gate = async ({ long, progress, tell }) => {
   const [faults, mistakes] = long ? [2_000, 1_000] : [188, 112];
-  const onRun = (judged: Judged): void => (judged.errors.length > 0 ? tell(textOf(judged)) : progress(judged.name));
+  const onRun = (checked: Checked): void =>
+    checked.errors.length > 0 ? tell(textOf(checked)) : progress(checked.name);
   const all = [
-    ...(await judgeFaults({ from: 1, runs: faults, atOnce: 4, onRun })),
-    ...(await judgeMistakes({ from: 1, runs: mistakes, atOnce: 4, onRun })),
+    ...(await checkFaults({ from: 1, runs: faults, atOnce: 4, onRun })),
+    ...(await checkMistakes({ from: 1, runs: mistakes, atOnce: 4, onRun })),
   ];
   return [
     {

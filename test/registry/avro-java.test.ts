@@ -142,7 +142,7 @@ function pairOf(seed: number): string[] {
   return seed % 2 === 0 ? [first, make()] : [make(), first];
 }
 
-function judge(pair: readonly string[]): string {
+function check(pair: readonly string[]): string {
   try {
     const [reader, writer] = pair.map((schema) => parseAvro({ schema, references: [], resolved: new Map() }));
     if ([reader, writer].some((schema) => schema?.findValidationErrors().length !== 0)) return 'INVALID';
@@ -171,7 +171,7 @@ test('they agree on generated pairs', async () => {
   });
   const theirs = stdout.trimEnd().split('\n');
   for (const [at, pair] of pairs.entries())
-    assert.ok(judge(pair) === theirs[at], [...pair, judge(pair), theirs[at]].join('\n'));
+    assert.ok(check(pair) === theirs[at], [...pair, check(pair), theirs[at]].join('\n'));
   const counts = ['COMPATIBLE', 'INCOMPATIBLE', 'INVALID'].map(
     (word) => theirs.filter((line) => line.startsWith(word)).length,
   );

@@ -50,7 +50,7 @@ export class Producers {
   survivors: ReadonlySet<number> = new Set();
   readonly #known = new Map<number, Producer>();
 
-  judge(header: BatchHeader): Verdict {
+  check(header: BatchHeader): Verdict {
     const { producerId, producerEpoch, baseSequence } = header;
     if (producerId < 0) return NEW;
     const producer = this.#known.get(producerId);

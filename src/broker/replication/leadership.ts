@@ -201,7 +201,7 @@ export class Leadership {
   append(batch: Uint8Array, { unixMs, transaction }: AppendOptions): Appended | ErrorNumber | 'unconfirmed' {
     const { stampsOnAppend } = this.#state;
     const header = must(readHeader(batch), 'a batch');
-    const verdict = this.#log.producers.judge(header);
+    const verdict = this.#log.producers.check(header);
     if (verdict.kind !== 'new' && !stampsOnAppend) this.#log.offer(header, this.#state);
     if (verdict.kind === 'outOfOrder') return ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
     if (verdict.kind === 'staleEpoch') return ErrorCode.INVALID_PRODUCER_EPOCH;

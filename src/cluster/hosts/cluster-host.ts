@@ -136,7 +136,7 @@ export class ClusterHost {
   restartNode(node: NodeHost, wipe: boolean): void {
     this.#identify(node, wipe);
     this.enlistLater(node, this.#start(node));
-    this.#judgeMajority();
+    this.#checkMajority();
   }
 
   /** Ends a node and deletes its data. */
@@ -261,14 +261,14 @@ export class ClusterHost {
   #applyConfiguration(): void {
     if (!this.membership.follow(this.router.leader()?.id ?? null)) return;
     this.events.emit('membership', { ...this.membership.configuration });
-    this.#judgeMajority();
+    this.#checkMajority();
     this.#changed();
   }
 
   /** Sets the configuration in force until a leader reports another. Empty: only the first one is known. */
   assume(configuration: Configuration): void {
     this.membership.assume(configuration.voters.length === 0 ? this.#storage.bootstrap : configuration);
-    this.#judgeMajority();
+    this.#checkMajority();
   }
 
   #onPeerChanged(id: number, peer: Member, connected: boolean): void {
@@ -278,14 +278,14 @@ export class ClusterHost {
     this.#changed();
   }
 
-  #judgeMajority(): void {
+  #checkMajority(): void {
     this.router.setPermanentlyLost(this.membership.lostForGood());
   }
 
   #noticeEnd(id: number, stopReason: string): void {
     this.events.emit('node', { node: id, change: 'stopped', stopReason });
     this.updateQuiescence();
-    this.#judgeMajority();
+    this.#checkMajority();
     this.#changed();
   }
 

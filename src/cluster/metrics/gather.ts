@@ -9,7 +9,7 @@ import type { RunningBrokers } from '../hosts/running-brokers.js';
 import type { ClusterMetrics } from './metrics.js';
 import type { NodeHost } from '../hosts/node-host.js';
 import { processMetrics } from './process-metrics.js';
-import { judge, type ClusterStatus } from '../status.js';
+import { check, type ClusterStatus } from '../status.js';
 import type { MetadataHealth } from '../../metadata/queries/health.js';
 
 /** How long the host waits for an actor's response. */
@@ -39,7 +39,7 @@ export async function gatherStatus(sources: StatusSources): Promise<ClusterStatu
   ]);
   const brokerProblems = [...ofBrokers, ...sources.registry.problems];
   const failures = new Map([...hosts.values()].map((node) => [node.id, node.crash ?? `it was ${node.stopReason}`]));
-  const status = judge({ leader: router.leader(), nodes, links: linkStatuses, failures, metadata });
+  const status = check({ leader: router.leader(), nodes, links: linkStatuses, failures, metadata });
   return {
     ...status,
     ...(brokerProblems.length === 0 ? {} : { brokerProblems }),

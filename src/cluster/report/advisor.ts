@@ -60,14 +60,14 @@ export class Advisor {
     if (observation.kind === 'keys') this.#seeKeys(observation);
     else if (observation.kind === 'write') this.#seeWrite(observation);
     else {
-      this.#judgeSubscriptions(observation);
-      this.#judgeRebalances(observation);
+      this.#checkSubscriptions(observation);
+      this.#checkRebalances(observation);
     }
   }
 
   /** Also evaluates the producers that have only just written. */
   conclude(): void {
-    for (const [clientId, producers] of this.#clients) this.#judgeProducers(clientId, producers, Infinity);
+    for (const [clientId, producers] of this.#clients) this.#checkProducers(clientId, producers, Infinity);
   }
 
   reset(): void {
@@ -96,10 +96,10 @@ export class Advisor {
     const producers = this.#clients.get(clientId) ?? keep(this.#clients, clientId, new Map() as Producers, MAX_CLIENTS);
     const before = producers.get(producer)?.messages ?? 0;
     keep(producers, producer, { messages: before + messages, unixMs }, MAX_PRODUCERS_OF_CLIENT);
-    this.#judgeProducers(clientId, producers, unixMs - SILENCE_MS);
+    this.#checkProducers(clientId, producers, unixMs - SILENCE_MS);
   }
 
-  #judgeProducers(clientId: string | null, producers: Producers, silentSince: number): void {
+  #checkProducers(clientId: string | null, producers: Producers, silentSince: number): void {
     const silent = [...producers.values()].filter(({ unixMs }) => unixMs <= silentSince);
     const brief = silent.filter(({ messages }) => messages <= FEW_MESSAGES).length;
     if (brief < Math.max(MANY_PRODUCERS, silent.length / 2)) return;
@@ -109,7 +109,7 @@ export class Advisor {
     });
   }
 
-  #judgeSubscriptions({ clientId, groupId, mixed }: SeenGeneration): void {
+  #checkSubscriptions({ clientId, groupId, mixed }: SeenGeneration): void {
     if (mixed === null) return;
     const describe = (): string =>
       `one member of group ${groupId} subscribes to ${mixed[0]}, and another to ${mixed[1]}; ` +
@@ -117,7 +117,7 @@ export class Advisor {
     this.#findings.add('mixed-subscriptions', clientId, describe, groupId);
   }
 
-  #judgeRebalances(seen: SeenGeneration): void {
+  #checkRebalances(seen: SeenGeneration): void {
     const { clientId, groupId, members, unixMs } = seen;
     const known = this.#groups.get(groupId);
     if (known?.last.generation === seen.generation) return;

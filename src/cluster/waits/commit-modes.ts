@@ -19,7 +19,7 @@ interface CommitMode {
   /** Above 0 if the group commits as it processes messages. */
   score: number;
   /** The time of the last commit that was evaluated. */
-  judgedAt: number;
+  checkedAt: number;
   /**
    * Whether the group has ever committed all it received. Some programs commit the last message's offset instead of the
    * next, and never catch up.
@@ -51,7 +51,7 @@ export class CommitModes {
     const present = new Set(groups.map(({ groupId }) => groupId));
     for (const groupId of this.#commitModes.keys()) if (!present.has(groupId)) this.#commitModes.delete(groupId);
     const isNew = ({ groupId, firstAt }: Commit): boolean =>
-      present.has(groupId) && firstAt > this.#commitModeOf(groupId).judgedAt;
+      present.has(groupId) && firstAt > this.#commitModeOf(groupId).checkedAt;
     const commits = findCommits(activity, isNew).sort((one, other) => one.firstAt - other.firstAt);
     if (commits.length === 0) return;
     const written = activity.connections.flatMap(({ partitions }) => partitions.filter(({ topic }) => counts(topic)));
@@ -59,7 +59,7 @@ export class CommitModes {
     for (const [groupId, own] of groupBy(commits, (commit) => commit.groupId)) {
       const commitMode = this.#commitModeOf(groupId);
       for (const [at, request] of groupBy(own, ({ firstAt }) => firstAt)) {
-        commitMode.judgedAt = at;
+        commitMode.checkedAt = at;
         const advancing = request.filter((commit) => coveredBy(commit).length > 0);
         if (advancing.length === 0) continue;
         const hasWritten = writtenAt.some((time) => time <= at && at - time <= PROMPT_MS);
@@ -84,7 +84,7 @@ export class CommitModes {
   #commitModeOf(groupId: string): CommitMode {
     const commitMode = this.#commitModes.get(groupId) ?? {
       score: 0,
-      judgedAt: 0,
+      checkedAt: 0,
       hasCaughtUp: false,
       skipsCommits: false,
     };

@@ -18,9 +18,9 @@ export function isUnproven(result: DrillResult): boolean {
 
 /** Decides which failures count. `results` must include all runs of each place. */
 export function gated(results: readonly DrillResult[], { failOn, known }: Rules): DrillResult[] {
-  const all = results.map((judged): DrillResult => {
-    const isUnnoticed = failOn === 'harm' && judged.hasLoss && !isBroken(judged);
-    const result: DrillResult = isUnnoticed ? { ...judged, outcome: 'failed' } : judged;
+  const all = results.map((checked): DrillResult => {
+    const isUnnoticed = failOn === 'harm' && checked.hasLoss && !isBroken(checked);
+    const result: DrillResult = isUnnoticed ? { ...checked, outcome: 'failed' } : checked;
     if (isUnproven(result) && result.runs > 1) return { ...result, outcome: 'flaky', remedy: null };
     if (!isBroken(result)) return result;
     if (known.has(result.id)) return { ...result, excused: 'known' };

@@ -42,7 +42,7 @@ export function isBroken({ outcome }: Pick<DrillResult, 'outcome'>): boolean {
   return outcome === 'failed' || outcome === 'timed-out';
 }
 
-export function judge(step: Step, trial: Trial, background: Background): DrillResult {
+export function check(step: Step, trial: Trial, background: Background): DrillResult {
   const { fault, place } = step;
   const { recording } = trial;
   const id = idOf(fault.name, place);

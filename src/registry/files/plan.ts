@@ -93,12 +93,12 @@ function sourceOf(file: TextFile): Source {
   const named = /\.(avsc|avro)$/i.test(file.path) ? 'AVRO' : /\.proto$/i.test(file.path) ? 'PROTOBUF' : undefined;
   const found = named ?? recognize(file.text);
   const schemaType = named ?? (found === 'AVRO' ? found : 'JSON');
-  const isSchema = judge(file, found === schemaType);
+  const isSchema = check(file, found === schemaType);
   const text = schemaType === 'JSON' ? withoutOwnName(file) : file.text;
   return { path: file.path, text, ...outlineOf(schemaType, text), schemaType, isSchema };
 }
 
-function judge({ path, text }: TextFile, isRecognized: boolean): Source['isSchema'] {
+function check({ path, text }: TextFile, isRecognized: boolean): Source['isSchema'] {
   if (/\.avro$/i.test(path)) return /^\s*[[{"/]/.test(text) ? 'perhaps' : 'no';
   if (isRecognized || /[.-]schema\.json$|\.jsonschema$/i.test(path)) return 'yes';
   return mayBeJsonSchema(text) ? 'perhaps' : 'no';

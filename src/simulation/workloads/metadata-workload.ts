@@ -6,7 +6,7 @@ import { must } from '../../errors/assert.js';
 import { drawChance, drawFraction, drawInteger, type Random } from '../../random/random.js';
 import { createController } from '../../metadata/controller/controller.js';
 import type { Image } from '../../metadata/image.js';
-import { judgeImage, judgeIndexes } from '../../metadata/invariants.js';
+import { checkImage, checkIndexes } from '../../metadata/invariants.js';
 import { createMetadataMachine, type MetadataMachine } from '../../metadata/metadata-state-machine.js';
 import type { ConfigChange, NewTopic } from '../../metadata/model.js';
 import type { OperationData, OperationType } from '../../metadata/operations.js';
@@ -46,20 +46,20 @@ function createMachine({ brokerSessionTimeoutMs }: Plan): WorkloadMachine {
     },
   };
   const controller = createController(hosted, { brokerSessionTimeoutMs });
-  let judged: Image | null = null;
+  let checked: Image | null = null;
   return {
     hosted,
     controlled: { controller, image: hosted.image },
     check() {
       const image = hosted.image();
       fenced.check();
-      judgeImage(image, judged, demand);
+      checkImage(image, checked, demand);
       // The indexes are expensive to compare, and their mistakes last.
-      if (image.topics !== judged?.topics) judgeIndexes(image, hosted.indexes(), demand);
-      judged = image;
+      if (image.topics !== checked?.topics) checkIndexes(image, hosted.indexes(), demand);
+      checked = image;
     },
     restored() {
-      judged = null;
+      checked = null;
       fenced.forget();
     },
   };

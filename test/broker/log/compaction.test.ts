@@ -172,7 +172,7 @@ test('each batch that a producer may repeat stays known', () => {
   compact(log);
   const { producers } = new PartitionLog(disk, FOLDER);
   for (const sender of sent)
-    assert.is(producers.judge(must(readHeader(batchOf(['a'], sender)), 'a header')).kind, 'repeated');
+    assert.is(producers.check(must(readHeader(batchOf(['a'], sender)), 'a header')).kind, 'repeated');
 });
 
 test('the last committed batch of a producer stays known, since its later ones may be truncated', () => {
@@ -186,7 +186,7 @@ test('the last committed batch of a producer stays known, since its later ones m
   for (const sequence of [2, 3, 4, 5, 6]) write(log, ['c=1'], sender(sequence));
   compact(log, { stableEnd });
   log.truncateTo(stableEnd);
-  assert.is(log.producers.judge(must(readHeader(batchOf(['c'], sender(2))), 'a header')).kind, 'new');
+  assert.is(log.producers.check(must(readHeader(batchOf(['c'], sender(2))), 'a header')).kind, 'new');
 });
 
 test('the sequence numbers of producers and the ends of leader epochs stay known', () => {
@@ -204,11 +204,11 @@ test('the sequence numbers of producers and the ends of leader epochs stay known
   assert.equal(ends(log), before);
   const again = new PartitionLog(disk, FOLDER);
   assert.equal(ends(again), before);
-  const judge = (baseSequence: number, count: number): string => {
+  const check = (baseSequence: number, count: number): string => {
     const texts = Array.from({ length: count }, () => 'text');
-    return again.producers.judge(must(readHeader(batchOf(texts, { ...batch, baseSequence })), 'a header')).kind;
+    return again.producers.check(must(readHeader(batchOf(texts, { ...batch, baseSequence })), 'a header')).kind;
   };
-  assert.equal([judge(2, 3), judge(5, 1), judge(6, 1)], ['repeated', 'new', 'outOfOrder']);
+  assert.equal([check(2, 3), check(5, 1), check(6, 1)], ['repeated', 'new', 'outOfOrder']);
 });
 
 test('messages of aborted transactions disappear, and markers once nothing is left of their transactions', () => {

@@ -148,12 +148,12 @@ test('truncating inside a batch removes the whole batch, and the state of produc
     return batch;
   };
   for (const baseSequence of [0, 2, 4, 6]) log.append(sequence(baseSequence), ROLLING);
-  const judge = (baseSequence: number): string =>
-    log.producers.judge(must(readHeader(sequence(baseSequence)), 'a header')).kind;
-  assert.equal([0, 6, 8, 10].map(judge), ['repeated', 'repeated', 'new', 'outOfOrder']);
+  const check = (baseSequence: number): string =>
+    log.producers.check(must(readHeader(sequence(baseSequence)), 'a header')).kind;
+  assert.equal([0, 6, 8, 10].map(check), ['repeated', 'repeated', 'new', 'outOfOrder']);
   log.truncateTo(5);
   assert.equal([log.endOffset, read(log, 0)], [4, ['s0', 's2']]);
-  assert.equal([2, 4, 6].map(judge), ['repeated', 'new', 'outOfOrder']);
+  assert.equal([2, 4, 6].map(check), ['repeated', 'new', 'outOfOrder']);
 });
 
 test('old segments are deleted by age and by size, but neither a last one that is new here nor uncommitted messages', () => {

@@ -6,7 +6,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { EventFeed, type ClusterEvent } from '../../../src/cluster/events.js';
 import { HealthMonitor } from '../../../src/cluster/health-monitor.js';
-import { judge, type ClusterStatus, type LinkStatus, type NodeStatus } from '../../../src/cluster/status.js';
+import { check, type ClusterStatus, type LinkStatus, type NodeStatus } from '../../../src/cluster/status.js';
 
 const test = suite('health: parts');
 
@@ -22,7 +22,7 @@ function link(a: number, b: number, changes: Partial<LinkStatus> = {}): LinkStat
 const NO_FAILURES = new Map<number, string>();
 
 test('every reason appears once, with all that it names, and each problem has one line', () => {
-  const status = judge({
+  const status = check({
     leader: null,
     nodes: [
       node(1, { role: 'stopped' }),
@@ -63,7 +63,7 @@ test('every reason appears once, with all that it names, and each problem has on
 function statusOf(...reasons: ('fencedBrokers' | 'offlinePartitions')[]): ClusterStatus {
   const problems = reasons.map((reason) => ({ reason, count: 1, names: ['1'], detail: reason }));
   const metadata = { brokers: 1, topics: 1, partitions: 1, problems };
-  return judge({ leader: { id: 1, term: 2 }, nodes: [node(1)], links: [], failures: NO_FAILURES, metadata });
+  return check({ leader: { id: 1, term: 2 }, nodes: [node(1)], links: [], failures: NO_FAILURES, metadata });
 }
 
 test('problems of the metadata leave the cluster healthy', () => {

@@ -64,7 +64,7 @@ function recover(content: Uint8Array): Outcome {
 }
 
 /** Below the synced end damage must be refused; beyond it, only the record that was never synced may be missing. */
-function judge({ entries, refused }: Outcome, damagedAt: number, what: string): void {
+function check({ entries, refused }: Outcome, damagedAt: number, what: string): void {
   if (damagedAt < original.syncedEnd) {
     if (!refused && entries < ACKNOWLEDGED) throw new Error(`${what} at ${damagedAt} lost entries silently`);
     return;
@@ -90,7 +90,7 @@ function createReport(): TailReport {
 
 function tryOne(report: TailReport, damaged: Uint8Array, damagedAt: number, what: string): void {
   const outcome = recover(damaged);
-  judge(outcome, damagedAt, what);
+  check(outcome, damagedAt, what);
   report.tried += 1;
   if (outcome.refused) report.refused += 1;
   else if (outcome.entries === ACKNOWLEDGED) report.acknowledged += 1;

@@ -4,13 +4,13 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { judgeMistakes, judgeService, textOf, type Judged } from './judge.js';
+import { checkMistakes, checkService, textOf, type Checked } from './oracle.js';
 import { MISTAKES } from './mistakes.js';
 import { checkStatements } from './statements.js';
 
 const test = suite('generated services');
 
-function assertTrue(all: readonly Judged[]): void {
+function assertTrue(all: readonly Checked[]): void {
   assert.is(
     all
       .filter(({ errors }) => errors.length > 0)
@@ -26,7 +26,7 @@ test('a false statement is an error, and so is one that no rule knows', () => {
 });
 
 test('the report of each mistake has only true statements, and shows the mistake', async () => {
-  const all = await judgeMistakes({ from: 0, runs: Object.keys(MISTAKES).length, atOnce: 2 });
+  const all = await checkMistakes({ from: 0, runs: Object.keys(MISTAKES).length, atOnce: 2 });
   assertTrue(all);
   assert.ok(all.filter(({ kind }) => kind === 'mistake visible').length >= 12, all.map(textOf).join('\n'));
 });
@@ -34,14 +34,14 @@ test('the report of each mistake has only true statements, and shows the mistake
 test('drills permit no harm, fail no harmless pass, and say only what is true', async () => {
   // 14 and 15 lose what is refused, with a lax and a strict test. 16 repeats its work, and 58 writes a dead letter.
   const drills = await Promise.all(
-    [14, 15, 16, 58].map((seed) => judgeService(seed, seed === 16 ? ['ack-lost', 'evicted'] : ['write-refused'])),
+    [14, 15, 16, 58].map((seed) => checkService(seed, seed === 16 ? ['ack-lost', 'evicted'] : ['write-refused'])),
   );
   assertTrue(drills.flat());
   assert.ok(drills.every((runs) => runs.some(({ checked }) => checked > 0)));
 });
 
 test('a consumer that skips or retries all that it cannot decode fails under one fault, and a careful one under none', async () => {
-  const drills = await Promise.all([13, 34, 30].map((seed) => judgeService(seed, ['unreadable', 'registry-outage'])));
+  const drills = await Promise.all([13, 34, 30].map((seed) => checkService(seed, ['unreadable', 'registry-outage'])));
   assertTrue(drills.flat());
   assert.equal(
     drills.map((runs) => runs.map(({ kind }) => kind.split(' ')[0]).join()),

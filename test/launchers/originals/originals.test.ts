@@ -33,7 +33,7 @@ function verdictsIn(heading: string): Map<string, string> {
 }
 
 /** A member may have its parameters after a blank. `refused`: those that were seen to refuse a call by their name. */
-function judge(heading: string, original: readonly string[], ours: readonly string[], refused?: readonly string[]) {
+function check(heading: string, original: readonly string[], ours: readonly string[], refused?: readonly string[]) {
   const verdicts = verdictsIn(heading);
   const problems = [...new Set(original)].flatMap((member) => {
     const [name = ''] = member.split(' ');
@@ -93,12 +93,12 @@ for (const [version, { artifacts, kinds }] of Object.entries(SPRING)) {
     ]) {
       const names = [[`org.testcontainers.${original}`], [`conclave.testcontainers.${replacement}`]] as const;
       const [theirs = [], ours = []] = await runBoth('Members.java', [...names[0]], [...names[1]]);
-      judge('Containers on the JVM', theirs, ours);
+      check('Containers on the JVM', theirs, ours);
     }
     for (const kind of kinds) {
       const name = `org.springframework.kafka.test.EmbeddedKafka${kind}Broker`;
       const [theirs = [], ours = []] = await runBoth('Members.java', [name]);
-      judge("Spring's brokers", theirs, ours);
+      check("Spring's brokers", theirs, ours);
     }
   });
 
@@ -122,7 +122,7 @@ test("each member of Python's container is accounted for", async () => {
   const path = [inRepository('src/launchers/python'), await installWithPip('testcontainers==4.15.0')].join(delimiter);
   const { stdout } = await runProgram(folder, 'env', [`PYTHONPATH=${path}`, 'python3', '-B', own('members.py')]);
   const { original, ours, refused } = JSON.parse(stdout) as Record<'original' | 'ours' | 'refused', string[]>;
-  judge('Python', original, ours, refused);
+  check('Python', original, ours, refused);
 });
 
 test("each member of Node's containers is accounted for, and ours has the type of a started container", async () => {
@@ -161,7 +161,7 @@ test("each member of Node's containers is accounted for, and ours has the type o
       return true;
     });
   const ours = original.filter((name) => objects.some((object) => name in object));
-  judge('Node', original, ours, original.filter(isRefused));
+  check('Node', original, ours, original.filter(isRefused));
 });
 
 test.run();

@@ -50,7 +50,7 @@ export function needsConfirmation({ broker }: RequestContext, log: PartitionLog,
   const { producerId, producerEpoch, isTransactional } = batch;
   if (!isTransactional || producerId < 0) return false;
   if (log.transactions.isOpen(producerId) && log.producers.epochOf(producerId) === producerEpoch) return false;
-  return broker.options.strict || log.producers.judge(batch).kind !== 'repeated';
+  return broker.options.strict || log.producers.check(batch).kind !== 'repeated';
 }
 
 interface FirstBatch {
@@ -63,7 +63,7 @@ export function confirmBatch(exchange: RequestContext, first: FirstBatch, done: 
   const { transactionalId, replica, batch } = first;
   const { producerId, producerEpoch } = batch;
   const { log, state } = replica;
-  if (log.producers.judge(batch).kind === 'staleEpoch') {
+  if (log.producers.check(batch).kind === 'staleEpoch') {
     done(ErrorCode.INVALID_PRODUCER_EPOCH);
     return;
   }
@@ -83,7 +83,7 @@ export function isHeldUp(exchange: RequestContext, replica: Replica, bytes: Uint
   if (byProducer === undefined) return false;
   const batch = must(readHeader(bytes), 'a batch that was checked');
   const known = byProducer.get(batch.producerId);
-  if (known === undefined || log.producers.judge(batch).kind !== 'new') return false;
+  if (known === undefined || log.producers.check(batch).kind !== 'new') return false;
   const isCurrent = known.progress === progressOf(log, batch);
   if (isCurrent && skipsBatch(log, batch, known) && refusesEarly(exchange, replica, known)) return true;
   if (batch.isTransactional) byProducer.delete(batch.producerId);
@@ -95,7 +95,7 @@ function skipsBatch({ producers }: PartitionLog, batch: BatchHeader, tried: Atte
     tried.followsProtocol2 &&
     !producers.mayHaveLost(batch.producerId) &&
     producers.epochOf(batch.producerId) === undefined;
-  return batch.baseSequence > (mustBeFirst ? 0 : tried.lowestSequence) && producers.judge(batch).kind === 'new';
+  return batch.baseSequence > (mustBeFirst ? 0 : tried.lowestSequence) && producers.check(batch).kind === 'new';
 }
 
 function refusesEarly(exchange: RequestContext, { state }: Replica, tried: Attempts): boolean {
@@ -162,7 +162,7 @@ function verifyAll({ broker, header }: RequestContext, producer: Producer, pendi
   broker.shell.callStore('query', [{ type: 'get_transaction', transactionalId }], (result) => {
     const found = 'error' in result ? 'failed' : (result.value.value as DescribedTransaction | undefined);
     const findPartition = indexByPartition(typeof found === 'object' ? found.partitions : []);
-    const judge = ({ topic, partition }: TransactionPartition): Confirmed => {
+    const check = ({ topic, partition }: TransactionPartition): Confirmed => {
       if (found === 'failed') return ErrorCode.NOT_ENOUGH_REPLICAS;
       if (found?.producerId !== producerId) return ErrorCode.INVALID_PRODUCER_ID_MAPPING;
       if (found.producerEpoch !== producerEpoch) return ErrorCode.INVALID_PRODUCER_EPOCH;
@@ -170,6 +170,6 @@ function verifyAll({ broker, header }: RequestContext, producer: Producer, pendi
       if (findPartition(topic, partition) !== undefined) return { number: found.number };
       return header.version >= KNOWS_ABORTABLE ? ErrorCode.TRANSACTION_ABORTABLE : ErrorCode.INVALID_TXN_STATE;
     };
-    for (const { partition, done } of pendingRequests) done(judge(partition));
+    for (const { partition, done } of pendingRequests) done(check(partition));
   });
 }

@@ -24,8 +24,8 @@ export function readDefault(value: Json | undefined, type: AvroType): Json | und
 }
 
 export function findDefaultValidationErrors(fields: readonly Field[]): ValidationError[] {
-  const fitsLoosely = createJudge(false);
-  const fitsInJava = createJudge(true);
+  const fitsLoosely = createValidator(false);
+  const fitsInJava = createValidator(true);
   return fields.flatMap(({ name, type, default: value }): ValidationError[] => {
     if (value === undefined || (isFloating(type) && NOT_FINITE.includes(value)) || fitsInJava(type, value)) return [];
     const reason = `the default of the field ${name} does not have the type of that field`;
@@ -40,7 +40,7 @@ type Fits = (type: AvroType, value: Json | undefined) => boolean;
  * `isExact`: `0.0` is not an int, and `"NaN"` is not a double. Without memoization, nested unions take exponential
  * time.
  */
-function createJudge(isExact: boolean): Fits {
+function createValidator(isExact: boolean): Fits {
   const known = new Map<unknown, Map<AvroType, boolean>>();
   let depth = 0;
   const fits: Fits = (type, value) => {
@@ -81,7 +81,7 @@ function fitsSimple(type: AvroType, value: Json | undefined, isExact: boolean): 
 
 /** Normalizing gives each number the form of its type. It drops an invalid default that is a string or a number. */
 export function normalizeDefault(type: AvroType, value: Json): Json | undefined {
-  return convert(type, value) ?? (value === null || createJudge(false)(type, value) ? value : undefined);
+  return convert(type, value) ?? (value === null || createValidator(false)(type, value) ? value : undefined);
 }
 
 /** In a union, the first branch decides. */

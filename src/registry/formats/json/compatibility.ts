@@ -32,7 +32,7 @@ class Comparison {
   compare(written: Shape, read: Shape): Findings {
     const writer = written.link?.target ?? written;
     const reader = read.link?.target ?? read;
-    return this.#verdicts.judge(writer, reader, () => {
+    return this.#verdicts.check(writer, reader, () => {
       const findings = this.#fitsPart(writer, reader) ? [] : this.#compareKinds(writer, reader);
       return findings.length === 0 ? NONE : [...new Set(findings)].slice(0, MAX_FINDINGS);
     });

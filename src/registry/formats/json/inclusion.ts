@@ -22,7 +22,7 @@ class Inclusion {
     const writer = unwrap(written);
     const reader = unwrap(read);
     if (acceptsAll(reader) || acceptsNothing(writer)) return true;
-    return this.#verdicts.judge(
+    return this.#verdicts.check(
       writer,
       reader,
       () => this.#sameness.isSame(writer, reader) || this.#takeApart(writer, reader),

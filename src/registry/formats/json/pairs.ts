@@ -39,7 +39,7 @@ export class Verdicts<Part, Verdict> {
    * A pair counts as passed while it is compared. If it then fails, the pairs that passed in the meantime may have
    * relied on it, so they are forgotten.
    */
-  judge(writer: Part, reader: Part, compare: () => Verdict): Verdict {
+  check(writer: Part, reader: Part, compare: () => Verdict): Verdict {
     this.spend(1);
     const known = this.#results.get(writer, reader);
     if (known !== undefined) return known;

@@ -111,12 +111,12 @@ export class LogWitness {
     this.#ends.set(key, firstIndex + count - 1);
     for (let place = 0; place < count; place += 1) {
       const text = textOf(payloadAt({ count, data }, place));
-      this.#judge(text, { term, lastTerm, writer });
+      this.#check(text, { term, lastTerm, writer });
       this.entries.push({ term, text });
     }
   }
 
-  #judge(text: string | null, { term, lastTerm, writer }: { term: number; lastTerm: number; writer: string }): void {
+  #check(text: string | null, { term, lastTerm, writer }: { term: number; lastTerm: number; writer: string }): void {
     if (text === null) {
       demand(term === lastTerm + 1, 'a claim begins a term', () => `${writer} claims ${term} behind ${lastTerm}`);
       demand(!this.#claims.has(term), 'one controller a term', () => `${term} is claimed twice`);

@@ -11,7 +11,7 @@ import { truthOf } from './truth.js';
 import { checkVerdict, countsAsFailure } from './verdicts.js';
 import type { WatchedTest } from './watched-test.js';
 
-export interface Judged {
+export interface Checked {
   /** Such as `seed 7, outage:biller:bills`. */
   readonly name: string;
   /** What the run counts for in the summary. */
@@ -26,10 +26,10 @@ export interface Campaign {
   readonly runs: number;
   /** Runs mostly wait, so several share a core. */
   readonly atOnce: number;
-  readonly onRun?: (judged: Judged) => void;
+  readonly onRun?: (checked: Checked) => void;
 }
 
-export async function judgeService(seed: number, only?: string[]): Promise<Judged[]> {
+export async function checkService(seed: number, only?: string[]): Promise<Checked[]> {
   return (await drillService(planOf(seed), only)).map((drilled) => {
     const { id, outcome, permitted, evidence, remedy } = drilled.result;
     const checks = [
@@ -61,7 +61,7 @@ function checkReports(test: WatchedTest, planted: Planted) {
   });
 }
 
-function totalOf(checks: readonly Pick<Judged, 'checked' | 'errors'>[]) {
+function totalOf(checks: readonly Pick<Checked, 'checked' | 'errors'>[]) {
   return {
     checked: checks.reduce((sum, each) => sum + each.checked, 0),
     errors: checks.flatMap((each) => each.errors),
@@ -78,14 +78,14 @@ function kindOf(drilled: Drilled): string {
 }
 
 /** Each seed gives several runs. It goes on until it has at least `runs`. */
-export async function judgeFaults({ from, runs, atOnce, onRun }: Campaign): Promise<Judged[]> {
-  const all: Judged[] = [];
+export async function checkFaults({ from, runs, atOnce, onRun }: Campaign): Promise<Checked[]> {
+  const all: Checked[] = [];
   let seed = from;
   const serve = async () => {
     while (all.length < runs) {
-      for (const judged of await judgeService(seed++)) {
-        all.push(judged);
-        onRun?.(judged);
+      for (const checked of await checkService(seed++)) {
+        all.push(checked);
+        onRun?.(checked);
       }
     }
   };
@@ -94,8 +94,8 @@ export async function judgeFaults({ from, runs, atOnce, onRun }: Campaign): Prom
 }
 
 /** Each seed gives one run, and the mistakes take turns. */
-export async function judgeMistakes({ from, runs, atOnce, onRun }: Campaign): Promise<Judged[]> {
-  const all: Judged[] = [];
+export async function checkMistakes({ from, runs, atOnce, onRun }: Campaign): Promise<Checked[]> {
+  const all: Checked[] = [];
   const mistakes = Object.entries(MISTAKES);
   const seeds = Array.from({ length: runs }, (_, at) => from + at).values();
   const serve = async () => {
@@ -105,14 +105,14 @@ export async function judgeMistakes({ from, runs, atOnce, onRun }: Campaign): Pr
         const [name, mistake] = mistakes[seed % mistakes.length] as (typeof mistakes)[0];
         const test = await playMistake(cluster, { ...planOf(seed), ...mistake.needs }, mistake);
         const lines = test.said.flatMap((said) => said.lines);
-        const judged = {
+        const checked = {
           name: `seed ${seed}, ${name}`,
           kind: mistake.shows.test(lines.join('\n')) ? 'mistake visible' : `mistake not visible (${name})`,
           ...totalOf(checkReports(test, mistake)),
           lines,
         };
-        all.push(judged);
-        onRun?.(judged);
+        all.push(checked);
+        onRun?.(checked);
         await cluster.reset();
       }
     } finally {
@@ -123,7 +123,7 @@ export async function judgeMistakes({ from, runs, atOnce, onRun }: Campaign): Pr
   return all;
 }
 
-export function summaryOf(all: readonly Judged[]): string {
+export function summaryOf(all: readonly Checked[]): string {
   const kinds = all.map(({ kind }) => kind).sort();
   const counts = Array.from(new Set(kinds), (kind) => `${kinds.filter((each) => each === kind).length} ${kind}`);
   const statements = all.reduce((sum, { checked }) => sum + checked, 0);
@@ -131,7 +131,7 @@ export function summaryOf(all: readonly Judged[]): string {
   return `${all.length} runs, ${statements} statements, ${wrong} runs with an error: ${counts.join('; ')}`;
 }
 
-export function textOf({ name, kind, errors, lines }: Judged): string {
+export function textOf({ name, kind, errors, lines }: Checked): string {
   return [`${name}: ${kind}`, ...errors.map((error) => `  ERROR ${error}`), ...lines.map((line) => `    ${line}`)].join(
     '\n',
   );
