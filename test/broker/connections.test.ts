@@ -13,7 +13,7 @@ import { transportOf } from './connection/fake-socket.js';
 
 const test = suite('the record of connections');
 
-function createScene() {
+function createScenario() {
   const network = new BrokerNetwork(1);
   network.createTopic('orders', 1);
   network.settle();
@@ -60,7 +60,7 @@ const rangesOf = (spans: readonly { from: number; to: number; count: number }[] 
   spans.map(({ from, to, count }) => [from, to, count]);
 
 test('connections with one client id stay apart, and the group of a fetch is unknown', () => {
-  const { network, controlled, connect } = createScene();
+  const { network, controlled, connect } = createScenario();
   const writer = connect();
   const early = connect();
   const late = connect();
@@ -82,7 +82,7 @@ test('connections with one client id stay apart, and the group of a fetch is unk
 });
 
 test('a refused write and an empty fetch move nothing', () => {
-  const client = createScene().connect();
+  const client = createScenario().connect();
   client.write(['a'], 'missing');
   client.read(0);
   assert.equal(client.record()?.partitions, []);
@@ -90,7 +90,7 @@ test('a refused write and an empty fetch move nothing', () => {
 });
 
 test('only accepted commits count, and a repeated offset is one entry', () => {
-  const client = createScene().connect();
+  const client = createScenario().connect();
   client.read(0);
   for (const [groupId, offset] of [
     ['billing', 1],
@@ -110,14 +110,14 @@ test('only accepted commits count, and a repeated offset is one entry', () => {
 });
 
 test('old responses are merged, so the record stays small and loses no message', () => {
-  const client = createScene().connect();
+  const client = createScenario().connect();
   for (let sent = 0; sent < 40; sent += 1) client.write(['a', 'b']);
   const written = rangesOf(client.record()?.partitions[0]?.written);
   assert.equal([written.length, written[0], written.at(-1)], [16, [0, 50, 50], [78, 80, 2]]);
 });
 
 test('the record outlasts its connection until a clear, which leaves an open one only its positions', () => {
-  const { controlled, connect } = createScene();
+  const { controlled, connect } = createScenario();
   const writer = connect();
   const reader = connect();
   writer.write(['a']);

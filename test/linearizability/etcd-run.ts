@@ -33,14 +33,14 @@ const RUN_TIMEOUT_MS = 300_000;
 /** During a fault, this many attempts without an answer are enough. */
 const UNANSWERED_ENOUGH = 12;
 
-interface Scene {
+interface Scenario {
   readonly etcd: EtcdCluster;
   readonly processes: EtcdProcesses;
   readonly random: Random;
 }
 
 /** Starts a fault. Resolves with a function that ends it. */
-type Fault = (scene: Scene) => Promise<() => Promise<unknown>>;
+type Fault = (scenario: Scenario) => Promise<() => Promise<unknown>>;
 
 const FAULTS: Readonly<Record<string, Fault>> = {
   leaderKilled: async ({ etcd }) => kill([await etcd.leader()]),
@@ -74,11 +74,11 @@ async function exercise({
   await clients.prepare();
   const faults = Object.entries(FAULTS);
   const share = Math.ceil(operations / (2 * faults.length));
-  const scene = { etcd, processes, random: createRandom(seed) };
-  for (const [, fault] of shuffled(faults, scene.random)) {
+  const scenario = { etcd, processes, random: createRandom(seed) };
+  for (const [, fault] of shuffled(faults, scenario.random)) {
     clients.grant(share);
     await clients.flow(Math.floor(share / 3), UNANSWERED_ENOUGH);
-    const end = await fault(scene);
+    const end = await fault(scenario);
     clients.grant(share);
     await clients.flow(Math.floor(share / 2), UNANSWERED_ENOUGH);
     await end();

@@ -7,7 +7,7 @@ import type { Cluster, LinkFaults, LinkHandle, LinkStatus } from '../../src/inde
 import { must } from '../../src/errors/assert.js';
 import { drawChance, drawInteger, type Random } from '../../src/random/random.js';
 
-export interface Scene {
+export interface Scenario {
   readonly cluster: Cluster;
   readonly random: Random;
   /** Nodes keep their log. */
@@ -34,30 +34,32 @@ const CHANGE_TIMEOUT_MS = 3_000;
 const LEADER_RATE = 0.5;
 
 const FAULTS = {
-  kill: (scene: Scene) => stopNodes(scene, [victimOf(scene)], 'kill'),
-  restart: (scene: Scene) => stopNodes(scene, [victimOf(scene)], 'stop'),
-  killMajority: (scene: Scene) => {
-    const victims = shuffled(scene).slice(0, Math.floor(scene.cluster.nodeIds.length / 2) + 1);
-    return stopNodes(scene, victims, 'kill');
+  kill: (scenario: Scenario) => stopNodes(scenario, [victimOf(scenario)], 'kill'),
+  restart: (scenario: Scenario) => stopNodes(scenario, [victimOf(scenario)], 'stop'),
+  killMajority: (scenario: Scenario) => {
+    const victims = shuffled(scenario).slice(0, Math.floor(scenario.cluster.nodeIds.length / 2) + 1);
+    return stopNodes(scenario, victims, 'kill');
   },
-  killAll: (scene: Scene) => stopNodes(scene, [...scene.cluster.nodeIds], 'kill'),
-  wipe: (scene: Scene) => stopNodes(scene, [victimOf(scene)], 'wipe'),
+  killAll: (scenario: Scenario) => stopNodes(scenario, [...scenario.cluster.nodeIds], 'kill'),
+  wipe: (scenario: Scenario) => stopNodes(scenario, [victimOf(scenario)], 'wipe'),
   pause,
-  cut: (scene: Scene) => cutOff(scene, () => ({})),
-  oneWayCut(scene: Scene) {
-    const outwards = drawChance(scene.random, 0.5);
-    return cutOff(scene, (victim, other) => ({ from: outwards ? victim : other }));
+  cut: (scenario: Scenario) => cutOff(scenario, () => ({})),
+  oneWayCut(scenario: Scenario) {
+    const outwards = drawChance(scenario.random, 0.5);
+    return cutOff(scenario, (victim, other) => ({ from: outwards ? victim : other }));
   },
   partition,
-  delay: (scene: Scene) => disturb(scene, { delayMs: [0, drawInteger(scene.random, 1, scene.electionTimeoutMs)] }),
-  drop: (scene: Scene) => disturb(scene, { dropRate: drawInteger(scene.random, 5, 50) / 100 }),
-  duplicate: (scene: Scene) => disturb(scene, { duplicateRate: 0.3, delayMs: [0, 5] }),
-  reorder: (scene: Scene) => disturb(scene, { reorderRate: 0.3, delayMs: [0, 5] }),
-  breakConnection: (scene: Scene) => disturb(scene, { closeAfterMessages: drawInteger(scene.random, 1, 20) }),
+  delay: (scenario: Scenario) =>
+    disturb(scenario, { delayMs: [0, drawInteger(scenario.random, 1, scenario.electionTimeoutMs)] }),
+  drop: (scenario: Scenario) => disturb(scenario, { dropRate: drawInteger(scenario.random, 5, 50) / 100 }),
+  duplicate: (scenario: Scenario) => disturb(scenario, { duplicateRate: 0.3, delayMs: [0, 5] }),
+  reorder: (scenario: Scenario) => disturb(scenario, { reorderRate: 0.3, delayMs: [0, 5] }),
+  breakConnection: (scenario: Scenario) =>
+    disturb(scenario, { closeAfterMessages: drawInteger(scenario.random, 1, 20) }),
   transfer,
   addNode,
   removeNode,
-} satisfies Record<string, (scene: Scene) => Promise<ActiveFault>>;
+} satisfies Record<string, (scenario: Scenario) => Promise<ActiveFault>>;
 
 export type FaultKind = keyof typeof FAULTS;
 
@@ -80,13 +82,13 @@ export function losesLog(kind: FaultKind, durable: boolean): boolean {
 }
 
 /** Starts the fault. Rejects where the cluster refuses it or fails to perform it in time. */
-export async function begin(kind: FaultKind, scene: Scene): Promise<ActiveFault> {
-  const leader = await scene.cluster.waitForLeader({ timeoutMs: 1 }).catch(() => null);
-  scene.leader = leader !== null && scene.cluster.nodeIds.includes(leader.id) ? leader.id : null;
-  return FAULTS[kind](scene);
+export async function begin(kind: FaultKind, scenario: Scenario): Promise<ActiveFault> {
+  const leader = await scenario.cluster.waitForLeader({ timeoutMs: 1 }).catch(() => null);
+  scenario.leader = leader !== null && scenario.cluster.nodeIds.includes(leader.id) ? leader.id : null;
+  return FAULTS[kind](scenario);
 }
 
-function shuffled({ cluster, random, busy }: Scene): number[] {
+function shuffled({ cluster, random, busy }: Scenario): number[] {
   const ids = cluster.nodeIds.filter((id) => !busy.has(id));
   for (let last = ids.length - 1; last > 0; last -= 1) {
     const other = drawInteger(random, 0, last + 1);
@@ -96,17 +98,21 @@ function shuffled({ cluster, random, busy }: Scene): number[] {
 }
 
 /** Often chooses the leader, since most failures begin with it. */
-function victimOf(scene: Scene): number {
-  const [any] = shuffled(scene);
-  const { leader, busy, random } = scene;
+function victimOf(scenario: Scenario): number {
+  const [any] = shuffled(scenario);
+  const { leader, busy, random } = scenario;
   const takesLeader = drawChance(random, LEADER_RATE);
   if (takesLeader && leader !== null && !busy.has(leader)) return leader;
   return must(any, 'a node to which nothing is being done');
 }
 
-function stopNodes(scene: Scene, victims: readonly number[], way: 'kill' | 'stop' | 'wipe'): Promise<ActiveFault> {
-  const nodes = victims.map((id) => scene.cluster.node(id));
-  return occupy(scene, victims, async () => {
+function stopNodes(
+  scenario: Scenario,
+  victims: readonly number[],
+  way: 'kill' | 'stop' | 'wipe',
+): Promise<ActiveFault> {
+  const nodes = victims.map((id) => scenario.cluster.node(id));
+  return occupy(scenario, victims, async () => {
     await Promise.all(nodes.map((node) => (way === 'stop' ? node.stop() : node.kill())));
     return {
       target: nodeNames(victims),
@@ -121,10 +127,10 @@ function stopNodes(scene: Scene, victims: readonly number[], way: 'kill' | 'stop
   });
 }
 
-function pause(scene: Scene): Promise<ActiveFault> {
-  const id = victimOf(scene);
-  const node = scene.cluster.node(id);
-  return occupy(scene, [id], async () => {
+function pause(scenario: Scenario): Promise<ActiveFault> {
+  const id = victimOf(scenario);
+  const node = scenario.cluster.node(id);
+  return occupy(scenario, [id], async () => {
     await node.pause();
     return {
       target: nodeNames([id]),
@@ -134,26 +140,29 @@ function pause(scene: Scene): Promise<ActiveFault> {
   });
 }
 
-function cutOff(scene: Scene, direction: (victim: number, other: number) => { from?: number }): Promise<ActiveFault> {
-  const victim = victimOf(scene);
-  return occupy(scene, [victim], async () => {
-    const others = scene.cluster.nodeIds.filter((id) => id !== victim);
+function cutOff(
+  scenario: Scenario,
+  direction: (victim: number, other: number) => { from?: number },
+): Promise<ActiveFault> {
+  const victim = victimOf(scenario);
+  return occupy(scenario, [victim], async () => {
+    const others = scenario.cluster.nodeIds.filter((id) => id !== victim);
     // Cutting only one of its links is a fault of its own kind, since the other nodes still hear both sides.
-    const alone = drawChance(scene.random, 0.3) ? shuffled(scene).find((id) => id !== victim) : undefined;
+    const alone = drawChance(scenario.random, 0.3) ? shuffled(scenario).find((id) => id !== victim) : undefined;
     const ends = alone === undefined ? others : [alone];
-    const links = ends.map((other) => scene.cluster.link(victim, other));
+    const links = ends.map((other) => scenario.cluster.link(victim, other));
     await Promise.all(ends.map((other, place) => must(links[place], 'a link').cut(direction(victim, other))));
     return cutLinks(`${nodeNames([victim])} from ${ends.join(', ')}`, links);
   });
 }
 
-async function partition(scene: Scene): Promise<ActiveFault> {
-  const ids = shuffled(scene);
-  const size = drawInteger(scene.random, 1, ids.length);
+async function partition(scenario: Scenario): Promise<ActiveFault> {
+  const ids = shuffled(scenario);
+  const size = drawInteger(scenario.random, 1, ids.length);
   const groups = [ids.slice(0, size), ids.slice(size)];
-  await scene.cluster.partition(groups);
+  await scenario.cluster.partition(groups);
   const [one = [], other = []] = groups;
-  const links = one.flatMap((a) => other.map((b) => scene.cluster.link(a, b)));
+  const links = one.flatMap((a) => other.map((b) => scenario.cluster.link(a, b)));
   return cutLinks(groups.map((group) => group.join(', ')).join(' | '), links);
 }
 
@@ -169,10 +178,10 @@ function cutLinks(target: string, links: readonly LinkHandle[]): ActiveFault {
 }
 
 /** Disturbs all links of one node, in both directions. The fault has fired once messages were affected. */
-async function disturb(scene: Scene, faults: LinkFaults): Promise<ActiveFault> {
-  const victim = victimOf(scene);
-  const others = scene.cluster.nodeIds.filter((id) => id !== victim);
-  const links = others.map((other) => scene.cluster.link(victim, other));
+async function disturb(scenario: Scenario, faults: LinkFaults): Promise<ActiveFault> {
+  const victim = victimOf(scenario);
+  const others = scenario.cluster.nodeIds.filter((id) => id !== victim);
+  const links = others.map((other) => scenario.cluster.link(victim, other));
   const before = await statusOf(links);
   await Promise.all(links.map((link) => link.setFaults(faults)));
   const shows = faults.dropRate !== undefined ? 'dropped' : 'closeAfterMessages' in faults ? 'reconnects' : 'delivered';
@@ -184,25 +193,25 @@ async function disturb(scene: Scene, faults: LinkFaults): Promise<ActiveFault> {
   };
 }
 
-async function transfer(scene: Scene): Promise<ActiveFault> {
-  const { cluster, leader } = scene;
+async function transfer(scenario: Scenario): Promise<ActiveFault> {
+  const { cluster, leader } = scenario;
   const to = must(
-    shuffled(scene).find((id) => id !== leader),
+    shuffled(scenario).find((id) => id !== leader),
     'a node that does not lead',
   );
   await cluster.transferLeadership(to, { timeoutMs: CHANGE_TIMEOUT_MS });
   return { target: `to node ${to}`, fired: always, end: nothing };
 }
 
-async function addNode(scene: Scene): Promise<ActiveFault> {
-  const { id } = await scene.cluster.addNode({ timeoutMs: CHANGE_TIMEOUT_MS });
-  return { target: nodeNames([id]), fired: always, end: () => remove(scene.cluster, victimOf(scene)) };
+async function addNode(scenario: Scenario): Promise<ActiveFault> {
+  const { id } = await scenario.cluster.addNode({ timeoutMs: CHANGE_TIMEOUT_MS });
+  return { target: nodeNames([id]), fired: always, end: () => remove(scenario.cluster, victimOf(scenario)) };
 }
 
-async function removeNode(scene: Scene): Promise<ActiveFault> {
-  const victim = victimOf(scene);
-  await remove(scene.cluster, victim);
-  return { target: nodeNames([victim]), fired: always, end: () => replace(scene.cluster) };
+async function removeNode(scenario: Scenario): Promise<ActiveFault> {
+  const victim = victimOf(scenario);
+  await remove(scenario.cluster, victim);
+  return { target: nodeNames([victim]), fired: always, end: () => replace(scenario.cluster) };
 }
 
 function remove(cluster: Cluster, id: number): Promise<void> {
@@ -215,7 +224,7 @@ async function replace(cluster: Cluster): Promise<void> {
 
 /** Keeps other faults away from the victims until the end. */
 async function occupy(
-  { busy }: Scene,
+  { busy }: Scenario,
   victims: readonly number[],
   start: () => Promise<ActiveFault>,
 ): Promise<ActiveFault> {

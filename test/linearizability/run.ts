@@ -9,7 +9,7 @@ import { must } from '../../src/errors/assert.js';
 import { equalState } from '../support/clusters.js';
 import { eventually, withDeadline } from '../support/deadline.js';
 import { Clients } from './clients.js';
-import { begin, faultKinds, losesLog, type ActiveFault, type FaultKind, type Scene } from './nemesis.js';
+import { begin, faultKinds, losesLog, type ActiveFault, type FaultKind, type Scenario } from './nemesis.js';
 import { createWorkload } from './workload.js';
 import type { HistoryOperation } from './history.js';
 import type { MetadataCall } from './metadata-model.js';
@@ -73,7 +73,7 @@ async function exercise(cluster: Cluster, options: RunOptions): Promise<Recorded
   const random = createRandom(seed);
   const clients = new Clients(cluster, createWorkload(createRandom(seed + 1)), `run-${seed}`);
   await clients.prepare();
-  const scene: Scene = {
+  const scenario: Scenario = {
     cluster,
     random,
     durable: dataDir !== null,
@@ -81,7 +81,7 @@ async function exercise(cluster: Cluster, options: RunOptions): Promise<Recorded
     busy: new Set(),
     leader: null,
   };
-  const fired = await doHarm(scene, clients, { operations, log });
+  const fired = await doHarm(scenario, clients, { operations, log });
   await clients.flow(Infinity, Infinity);
   await makeWhole(cluster);
   // Calls that certainly had no effect are not in the history, and a slow machine has more of them.
@@ -104,7 +104,7 @@ interface Harm {
 }
 
 /** Causes faults with calls in flight before, during and after each. In total there are at least `operations` calls. */
-export async function doHarm(scene: Scene, clients: Clients, { operations, log }: Harm): Promise<FaultKind[]> {
+export async function doHarm(scenario: Scenario, clients: Clients, { operations, log }: Harm): Promise<FaultKind[]> {
   const fired: FaultKind[] = [];
   const share = Math.ceil(operations / (2 * FAULTS_A_RUN + 1));
   let left = operations;
@@ -116,17 +116,17 @@ export async function doHarm(scene: Scene, clients: Clients, { operations, log }
   };
   await grant();
   for (let episode = 0; episode < MAX_EPISODES && fired.length < FAULTS_A_RUN; episode += 1) {
-    const kinds = drawEpisode(scene);
-    const needsHealth = kinds.some((kind) => losesLog(kind, scene.durable));
-    if (needsHealth) await makeWhole(scene.cluster);
+    const kinds = drawEpisode(scenario);
+    const needsHealth = kinds.some((kind) => losesLog(kind, scenario.durable));
+    if (needsHealth) await makeWhole(scenario.cluster);
     await grant();
     const faults: { kind: FaultKind; fault: ActiveFault }[] = [];
     for (const kind of kinds) {
-      const fault = await begin(kind, scene).catch((error: unknown) => complain(kind, error, log));
+      const fault = await begin(kind, scenario).catch((error: unknown) => complain(kind, error, log));
       if (fault !== null) faults.push({ kind, fault });
     }
     await clients.flow(Math.floor(share / 3), UNANSWERED_ENOUGH);
-    await holdOn(scene);
+    await holdOn(scenario);
     for (const { kind, fault } of faults) {
       const did = await fault.fired();
       if (did) fired.push(kind);
@@ -134,14 +134,14 @@ export async function doHarm(scene: Scene, clients: Clients, { operations, log }
     }
     await grant();
     for (const { kind, fault } of faults) await fault.end().catch((error: unknown) => complain(kind, error, log));
-    if (needsHealth) await makeWhole(scene.cluster);
+    if (needsHealth) await makeWhole(scenario.cluster);
   }
   clients.grant(Math.max(0, left));
   return fired;
 }
 
 /** Draws one fault, or in larger clusters sometimes two at once on different nodes. */
-function drawEpisode({ random, durable, cluster }: Scene): FaultKind[] {
+function drawEpisode({ random, durable, cluster }: Scenario): FaultKind[] {
   // A change that timed out may have left two members. If one of them lost its log, the cluster would be lost.
   const isSmall = cluster.nodeIds.length < 3;
   const kinds = faultKinds(durable).filter((kind) => !isSmall || !(losesLog(kind, durable) || kind === 'removeNode'));
@@ -153,7 +153,7 @@ function drawEpisode({ random, durable, cluster }: Scene): FaultKind[] {
 }
 
 /** Waits for up to two election time-outs, so that some faults end before any node has noticed them. */
-async function holdOn({ random, electionTimeoutMs }: Scene): Promise<void> {
+async function holdOn({ random, electionTimeoutMs }: Scenario): Promise<void> {
   const lengthMs = Math.max(0, drawInteger(random, -electionTimeoutMs, 2 * electionTimeoutMs));
   const until = performance.now() + lengthMs;
   await eventually(() => performance.now() >= until, 'the end of a fault');

@@ -27,9 +27,9 @@ const FAILS = 'fails with ';
 
 export async function check(onStage: OnStage, plan: Plan): Promise<Difference | null> {
   const { results, kept } = await runAfterFirst(onStage, plan);
-  const alone = await onScene(onStage, plan, async (scene) => {
-    await scene.setUp(kept);
-    return scene.runSecond();
+  const alone = await onScenario(onStage, plan, async (scenario) => {
+    await scenario.setUp(kept);
+    return scenario.runSecond();
   });
   for (const what of new Set([...results.keys(), ...alone.keys()])) {
     const afterFirst = results.get(what) ?? 'nothing';
@@ -42,24 +42,24 @@ export async function check(onStage: OnStage, plan: Plan): Promise<Difference | 
 }
 
 export function runAfterFirst(onStage: OnStage, plan: Plan) {
-  return onScene(onStage, plan, async (scene) => {
-    await scene.setUp(new Map());
-    const failure = await scene.runFirst();
+  return onScenario(onStage, plan, async (scenario) => {
+    await scenario.setUp(new Map());
+    const failure = await scenario.runFirst();
     if (failure !== null) return { results: new Map([[plan.between, failure]]), kept: new Map<string, number>() };
-    const kept = await scene.findKeptPartitions();
-    return { results: await scene.runSecond(), kept };
+    const kept = await scenario.findKeptPartitions();
+    return { results: await scenario.runSecond(), kept };
   });
 }
 
-function onScene<Result>(onStage: OnStage, plan: Plan, work: (scene: Scene) => Promise<Result>) {
+function onScenario<Result>(onStage: OnStage, plan: Plan, work: (scenario: Scenario) => Promise<Result>) {
   return onStage(plan, (stage) => {
     const service = new Service();
-    return work(new Scene(stage, plan, service)).finally(() => service.close());
+    return work(new Scenario(stage, plan, service)).finally(() => service.close());
   });
 }
 
 /** One run of a plan. */
-class Scene {
+class Scenario {
   readonly #stage: Stage;
   readonly #plan: Plan;
   readonly #service: Service;

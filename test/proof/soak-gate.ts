@@ -59,9 +59,9 @@ async function killLeaders({ long, progress }: GateOptions): Promise<GateRow> {
 }
 
 function stayInVirtualTime({ tell }: GateOptions): GateRow {
-  const results = STABILITY_CASES.map((scene) => {
-    const result = endureIsolation(scene, TIMEOUTS);
-    if (!isStable(result)) tell(`unstable: ${JSON.stringify({ ...scene, ...result })}`);
+  const results = STABILITY_CASES.map((scenario) => {
+    const result = endureIsolation(scenario, TIMEOUTS);
+    if (!isStable(result)) tell(`unstable: ${JSON.stringify({ ...scenario, ...result })}`);
     return result;
   });
   return stabilityRow(`in virtual time, ${results.length} cases of 3, 5 and 7 nodes`, results);

@@ -5,10 +5,10 @@ import { endureIsolation, STABILITY_CASES } from './leader-stability.js';
 
 const test = suite('leader stability');
 
-for (const scene of STABILITY_CASES) {
-  const { nodes, isolation, fromLeaderOnly } = scene;
+for (const scenario of STABILITY_CASES) {
+  const { nodes, isolation, fromLeaderOnly } = scenario;
   test(`${nodes} nodes, one ${isolation} towards ${fromLeaderOnly ? 'the leader' : 'all'} for 100 time-outs`, () => {
-    assert.equal(endureIsolation(scene, 100), { leaderChanges: 0, termGrowth: 0 });
+    assert.equal(endureIsolation(scenario, 100), { leaderChanges: 0, termGrowth: 0 });
   });
 }
 

@@ -8,7 +8,7 @@ import { createRandom } from '../../src/random/random.js';
 import { checkCertificate, type Position } from '../linearizability/certificate.js';
 import { Clients } from '../linearizability/clients.js';
 import { metadataModel } from '../linearizability/metadata-model.js';
-import type { Scene } from '../linearizability/nemesis.js';
+import type { Scenario } from '../linearizability/nemesis.js';
 import { doHarm, makeWhole } from '../linearizability/run.js';
 import { createWorkload, type Workload } from '../linearizability/workload.js';
 import { equalState } from '../support/clusters.js';
@@ -67,7 +67,7 @@ export async function soak({ durationMs, dataDir, seed, progress }: SoakOptions)
     proposalTimeoutMs: PATIENCE_MS,
     seed,
   });
-  const scene: Scene = {
+  const scenario: Scenario = {
     cluster,
     random: createRandom(seed),
     durable: true,
@@ -84,7 +84,7 @@ export async function soak({ durationMs, dataDir, seed, progress }: SoakOptions)
   let early: Memory | null = null;
   try {
     while (rounds === 0 || (elapsed() < 1 && problems.length === 0)) {
-      const round = await runRound(scene, workload, `soak-${seed}-${rounds}`, position);
+      const round = await runRound(scenario, workload, `soak-${seed}-${rounds}`, position);
       position = round.end;
       problems.push(...round.problems);
       commands += round.commands;
@@ -112,15 +112,15 @@ interface Round {
 }
 
 /** The history of a round is garbage once the round has ended. */
-async function runRound(scene: Scene, workload: Workload, name: string, start: Position<string>): Promise<Round> {
-  const clients = new Clients(scene.cluster, workload, name);
+async function runRound(scenario: Scenario, workload: Workload, name: string, start: Position<string>): Promise<Round> {
+  const clients = new Clients(scenario.cluster, workload, name);
   if (start.states.size === 0) await clients.prepare();
-  const fired = await doHarm(scene, clients, { operations: ROUND_CALLS, log: () => undefined });
+  const fired = await doHarm(scenario, clients, { operations: ROUND_CALLS, log: () => undefined });
   await clients.stop();
-  await makeWhole(scene.cluster);
-  await restoreSize(scene.cluster);
+  await makeWhole(scenario.cluster);
+  await restoreSize(scenario.cluster);
   await clients.conclude();
-  await equalState(scene.cluster);
+  await equalState(scenario.cluster);
   const { verdict, end } = checkCertificate(clients.history, metadataModel, start);
   const problems = [...clients.violations];
   if (verdict.kind !== 'legal') problems.push(`${name}: ${verdict.kind}, ${verdict.reason}`);

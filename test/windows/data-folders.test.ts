@@ -5,11 +5,11 @@
 import { fileURLToPath } from 'node:url';
 import { casesOf } from '../support/in-full.js';
 import { succeeded } from '../support/windows/commands.js';
-import type { Scene } from '../support/windows/storage-program.js';
+import type { Scenario } from '../support/windows/storage-program.js';
 import { runNode, toWindowsPath, windowsSuite } from '../support/wine.js';
 
 const PROGRAM = toWindowsPath(fileURLToPath(new URL('../support/windows/storage-program.js', import.meta.url)));
-const SCENES: Readonly<Record<Scene, string>> = {
+const SCENARIOS: Readonly<Record<Scenario, string>> = {
   oddNames: 'topics with names that Windows reserves or confuses outlast a restart, in a folder with one owner',
   compaction: 'compaction replaces a segment that is open',
   namesake: 'the log of a deleted topic is not taken for that of its successor',
@@ -19,9 +19,9 @@ const SCENES: Readonly<Record<Scene, string>> = {
 
 const { test, run } = windowsSuite('data folders on Windows');
 
-for (const [scene, name] of casesOf(SCENES, 'oddNames', 'compaction', 'scanner')) {
+for (const [scenario, name] of casesOf(SCENARIOS, 'oddNames', 'compaction', 'scanner')) {
   test(name, async (cwd) => {
-    await succeeded(runNode([PROGRAM, scene], { cwd }));
+    await succeeded(runNode([PROGRAM, scenario], { cwd }));
   });
 }
 

@@ -27,7 +27,7 @@ function requestOf(offsets: Readonly<Record<string, number>>, fields: object = {
   return readRequest(Buffer.concat(writeRequest(fetch, 12, message)).subarray(4), APIS);
 }
 
-function createScene() {
+function createScenario() {
   const network = new BrokerNetwork(1);
   for (const name of TOPICS) network.createTopic(name, 1);
   network.settle();
@@ -48,7 +48,7 @@ function topicsIn(response: ResponseOf<typeof fetch> | undefined): string[] {
 }
 
 test('a fetch in a session looks only at partitions that have changed, and a write ends its wait', () => {
-  const { broker, responses, send, write, sessionId } = createScene();
+  const { broker, responses, send, write, sessionId } = createScenario();
   const looked = new Set<string>();
   const replicaOf = broker.replicaOf.bind(broker);
   broker.replicaOf = (topic, partition) => {
@@ -63,7 +63,7 @@ test('a fetch in a session looks only at partitions that have changed, and a wri
 });
 
 test('a fault reaches a partition that only the session names, and ends the session', async () => {
-  const { clients, send, sessionId } = createScene();
+  const { clients, send, sessionId } = createScenario();
   await clients.disturb({ api: 'Fetch', topic: 'b', error: 6 });
   const response = must(send(requestOf({}, { sessionId, sessionEpoch: 1 })), 'a response');
   const errors = response.responses.map(({ topic, partitions }) => `${topic} ${partitions[0]?.errorCode ?? ''}`);
@@ -71,7 +71,7 @@ test('a fault reaches a partition that only the session names, and ends the sess
 });
 
 test('a consumer counts as positioned in all partitions of its session, and a reset ends the session', async () => {
-  const { controlled, send, sessionId } = createScene();
+  const { controlled, send, sessionId } = createScenario();
   const connection = { id: 'only', host: '', listenerInfo: { listener: 'MAIN' }, session: null, isClosed: false };
   controlled.connections.opened(connection);
   const request = requestOf({}, { sessionId, sessionEpoch: 1 });
@@ -97,7 +97,7 @@ test('sessions are bounded, and only one that was unused for two minutes makes r
 });
 
 test('without strict, a response has only whole batches, and a negative limit is a finding', () => {
-  const { broker, send, write } = createScene();
+  const { broker, send, write } = createScenario();
   for (const topic of ['a', 'a']) write(topic);
   const { length } = batchOf(['message']);
   for (const limit of [length + 10, -1]) {

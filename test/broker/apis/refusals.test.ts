@@ -98,7 +98,7 @@ for (const api of APIS.values()) {
   });
 }
 
-function createScene() {
+function createScenario() {
   const network = new BrokerNetwork(1, closed);
   for (const name of ['orders', 'secrets']) {
     network.metadata.accept('create_topic', { name, partitions: 1, replicationFactor: 1 });
@@ -122,7 +122,7 @@ function createScene() {
 }
 
 test('one request may be allowed in part', () => {
-  const { network, allow } = createScene();
+  const { network, allow } = createScenario();
   allow(Operation.Write, 'orders');
   const topicData = ['secrets', 'orders'].map((name) => {
     return { name, topicId: NO_UUID, partitionData: [{ index: 0, records: makeBatch('x') }] };
@@ -143,7 +143,7 @@ test('one request may be allowed in part', () => {
 });
 
 test('a client learns only of the topics and operations that are allowed', () => {
-  const { network, allow } = createScene();
+  const { network, allow } = createScenario();
   allow(Operation.Read, 'orders');
   const asked = { topics: null, includeTopicAuthorizedOperations: true };
   const { topics } = network.ask(1, metadata, asked, { client: alice });
@@ -161,7 +161,7 @@ test('a client learns only of the topics and operations that are allowed', () =>
 });
 
 test('rules are listed and deleted by filters', () => {
-  const { network, allow } = createScene();
+  const { network, allow } = createScenario();
   allow(Operation.Read, 'orders');
   allow(Operation.Write, 'orders');
   allow(Operation.Write, 'orders');

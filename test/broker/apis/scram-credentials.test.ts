@@ -24,7 +24,7 @@ function passwordOf(name: string, password: string, mechanism = SHA_256, iterati
   return { name, mechanism, iterations, salt, saltedPassword: pbkdf2Sync(password, salt, iterations, bytes, hash) };
 }
 
-function createScene() {
+function createScenario() {
   const network = new BrokerNetwork(2);
   network.settle();
   return {
@@ -42,7 +42,7 @@ function createScene() {
 }
 
 test('the keys of a new password are those that the password has, and every broker knows them', () => {
-  const { alter, image, describe, network } = createScene();
+  const { alter, image, describe, network } = createScenario();
   assert.equal(alter([passwordOf('alice', 'pencil'), passwordOf('bob', 'secret', SHA_512)]), [
     ['alice', ErrorCode.NONE],
     ['bob', ErrorCode.NONE],
@@ -64,7 +64,7 @@ test('the keys of a new password are those that the password has, and every brok
 });
 
 test('wrong changes are refused, each with its error', () => {
-  const { alter, describe } = createScene();
+  const { alter, describe } = createScenario();
   const refused = [
     passwordOf('', 'x'),
     { ...passwordOf('unknown', 'x'), mechanism: 3 },
@@ -85,7 +85,7 @@ test('wrong changes are refused, each with its error', () => {
 });
 
 test('a password that a tool has set replaces the one of the options until it is deleted', () => {
-  const { alter, image } = createScene();
+  const { alter, image } = createScenario();
   const users = new SaslUsers(
     { mechanisms: SASL_MECHANISMS, passwords: new Map([['alice', 'of the options']]) },
     { randomBytes: () => salt, unixMs: () => 0, findKeys: (...names) => findScramKeys(image(), ...names) },

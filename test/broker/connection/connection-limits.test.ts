@@ -9,7 +9,7 @@ import { SettingsInForce } from '../../../src/broker/settings/in-force.js';
 
 type Texts = Readonly<Record<string, string>>;
 
-function createScene(givenTexts: Texts) {
+function createScenario(givenTexts: Texts) {
   const lookUps: (() => void)[] = [];
   const broker = {
     settings: new SettingsInForce({ givenTexts }, '1', {}, {}),
@@ -47,7 +47,7 @@ function createScene(givenTexts: Texts) {
 }
 
 test('a client waits until another leaves or the limit rises, and a lower limit closes the idlest', () => {
-  const { limits, connect, change, shown } = createScene({ 'max.connections': '2' });
+  const { limits, connect, change, shown } = createScenario({ 'max.connections': '2' });
   const [first, second] = Array.from({ length: 4 }, () => connect()) as [
     ReturnType<typeof connect>,
     ReturnType<typeof connect>,
@@ -62,7 +62,7 @@ test('a client waits until another leaves or the limit rises, and a lower limit 
 });
 
 test('a listener has its own limit, and only that concerns the one between brokers', () => {
-  const { connect, shown } = createScene({
+  const { connect, shown } = createScenario({
     'max.connections': '1',
     'inter.broker.listener.name': 'INSIDE',
     'listener.name.inside.max.connections': '2',
@@ -73,15 +73,15 @@ test('a listener has its own limit, and only that concerns the one between broke
 
 test('an address with too many connections is refused, once the hosts of the overrides are known', () => {
   const overrides = 'friend:2, 10.0.0.3:0';
-  const scene = createScene({ 'max.connections.per.ip': '1', 'max.connections.per.ip.overrides': overrides });
-  for (const last of [1, 1, 2, 2, 2, 3]) scene.connect('OUTSIDE', `10.0.0.${last}`);
-  assert.not.match(scene.shown(), 'open');
-  for (const answer of scene.lookUps) answer();
-  assert.is(scene.shown(), 'open refused open open refused refused');
+  const scenario = createScenario({ 'max.connections.per.ip': '1', 'max.connections.per.ip.overrides': overrides });
+  for (const last of [1, 1, 2, 2, 2, 3]) scenario.connect('OUTSIDE', `10.0.0.${last}`);
+  assert.not.match(scenario.shown(), 'open');
+  for (const answer of scenario.lookUps) answer();
+  assert.is(scenario.shown(), 'open refused open open refused refused');
 });
 
 test('connections beyond the rate of ten seconds come one after the other', () => {
-  const { broker, connect, shown } = createScene({ 'max.connection.creation.rate': '1' });
+  const { broker, connect, shown } = createScenario({ 'max.connection.creation.rate': '1' });
   for (let count = 0; count < 12; count += 1) connect();
   assert.match(shown(), /^(open ){10}waits waits$/);
   broker.deadlines.endDue(1_000);

@@ -17,7 +17,7 @@ function frameOf(text: string): Uint8Array {
   return frame;
 }
 
-function createScene() {
+function createScenario() {
   const begun: string[] = [];
   const sent: string[] = [];
   const refused: string[] = [];
@@ -59,7 +59,7 @@ function createScene() {
 }
 
 test('a request begins once the client has taken the answer to the one before', () => {
-  const { connection, begun, sent, answer, take } = createScene();
+  const { connection, begun, sent, answer, take } = createScenario();
   connection.receive(Buffer.concat(['a', 'b', 'c'].map(frameOf)));
   assert.equal(begun, ['a']);
   answer();
@@ -74,7 +74,7 @@ test('a request begins once the client has taken the answer to the one before', 
 });
 
 test('the broker stops reading from a client that takes no answers, until it takes them', () => {
-  const { connection, begun, sent, answer, take, isReading } = createScene();
+  const { connection, begun, sent, answer, take, isReading } = createScenario();
   const request = frameOf('x'.repeat(100_000));
   connection.receive(request);
   answer();
@@ -90,13 +90,13 @@ test('the broker stops reading from a client that takes no answers, until it tak
 });
 
 test('a request that no Kafka client sends ends the connection', () => {
-  const { connection, begun, refused } = createScene();
+  const { connection, begun, refused } = createScenario();
   connection.receive(frameOf('noise'));
   assert.equal([begun, refused], [[], ['noise']]);
 });
 
 test('writes that wait together begin together, and their responses keep the order', () => {
-  const { connection, begun, sent, answer, take } = createScene();
+  const { connection, begun, sent, answer, take } = createScenario();
   const [a = '', b = '', c = '', late = ''] = ['a', 'b', 'c', 'late'].map((name) => WRITE + name);
   connection.receive(Buffer.concat([a, b, c].map(frameOf)));
   connection.receive(frameOf(late));
@@ -112,16 +112,16 @@ test('writes that wait together begin together, and their responses keep the ord
 });
 
 test('another request waits for the writes before it, and so does the seventeenth write', () => {
-  const mixed = createScene();
+  const mixed = createScenario();
   mixed.connection.receive(Buffer.concat([WRITE, 'read', WRITE].map(frameOf)));
   assert.equal(mixed.begun, [WRITE]);
-  const many = createScene();
+  const many = createScenario();
   many.connection.receive(Buffer.concat(Array.from({ length: 20 }, () => frameOf(WRITE))));
   assert.is(many.begun.length, 16);
 });
 
 test('a malformed write ends the connection only after the response to the one before', () => {
-  const { connection, begun, sent, refused, answer, take } = createScene();
+  const { connection, begun, sent, refused, answer, take } = createScenario();
   connection.receive(Buffer.concat([WRITE, `${WRITE}noise`, WRITE].map(frameOf)));
   assert.equal(refused, []);
   answer();

@@ -82,7 +82,7 @@ test('PLAIN takes the password of the user, and nothing else', () => {
   for (const token of ['', 'user', '\0user', '\0user\0pencil\0']) assert.match(refusal(token), 'PLAIN requires', token);
 });
 
-function createScene(isStrict = false, known = users) {
+function createScenario(isStrict = false, known = users) {
   const findings: string[] = [];
   const sent: Uint8Array[] = [];
   const served: string[] = [];
@@ -135,7 +135,7 @@ const token = (text: string) => writeRequest(saslAuthenticate, 2, { authBytes: B
 const askMetadata = writeRequest(metadata, 9, { topics: null });
 
 test('a client asks for versions, names a mechanism, authenticates, and is then served', () => {
-  const { receive, served, refusal } = createScene();
+  const { receive, served, refusal } = createScenario();
   receive(writeRequest(apiVersions, 3, { clientSoftwareName: 'a', clientSoftwareVersion: '1' }));
   const known = readResponse(saslHandshake, 1, receive(handshake('PLAIN')));
   assert.equal(known, { errorCode: ErrorCode.NONE, mechanisms });
@@ -146,12 +146,12 @@ test('a client asks for versions, names a mechanism, authenticates, and is then 
 });
 
 test('after the first version of the handshake, tokens have no header', () => {
-  const { receive, served } = createScene();
+  const { receive, served } = createScenario();
   receive(handshake('PLAIN', 0));
   assert.is(receive(framed([Buffer.from('\0user\0pencil')])).length, 0);
   receive(askMetadata);
   assert.equal(served, ['request']);
-  const other = createScene();
+  const other = createScenario();
   other.receive(handshake('PLAIN', 0));
   assert.is(other.receive(framed([Buffer.from('\0user\0wrong')])).length, 0);
   assert.is(other.refusal(), 'authentication failed: the password of user "user" is wrong');
@@ -159,14 +159,14 @@ test('after the first version of the handshake, tokens have no header', () => {
 
 test('a refused client gets the reason, but does not learn which users exist', () => {
   for (const credentials of ['\0user\0wrong', '\0eve\0wrong']) {
-    const { receive, refusal } = createScene();
+    const { receive, refusal } = createScenario();
     receive(handshake('PLAIN'));
     const { errorCode, errorMessage } = readResponse(saslAuthenticate, 2, receive(token(credentials)));
     const reason = 'Authentication failed: Invalid username or password; wrong user name or password (PLAIN)';
     assert.equal([errorCode, errorMessage], [ErrorCode.SASL_AUTHENTICATION_FAILED, reason]);
     assert.match(refusal(), /^authentication failed: /);
   }
-  const { receive, refusal } = createScene();
+  const { receive, refusal } = createScenario();
   const { errorCode } = readResponse(saslHandshake, 1, receive(handshake('GSSAPI')));
   assert.is(errorCode, ErrorCode.UNSUPPORTED_SASL_MECHANISM);
   assert.is(refusal(), `the client asks for "GSSAPI"; known are ${mechanisms.join(', ')}`);
@@ -182,21 +182,21 @@ test('anything else before the authentication ends the connection', () => {
     [[[large]], 'a request of 600000 bytes exceeds the limit of 524288 bytes'],
   ];
   for (const [requests, reason] of cases) {
-    const { receive, served, refusal } = createScene();
+    const { receive, served, refusal } = createScenario();
     for (const request of requests) receive(request);
     assert.equal([served, refusal()], [[], reason]);
   }
 });
 
 test('a request in the middle of the exchange gets ILLEGAL_SASL_STATE', () => {
-  const { receive } = createScene();
+  const { receive } = createScenario();
   receive(handshake('PLAIN'));
   assert.is(readResponse(saslHandshake, 1, receive(handshake('PLAIN'))).errorCode, ErrorCode.ILLEGAL_SASL_STATE);
 });
 
 test('only strict brokers refuse a second ApiVersions', () => {
   for (const isStrict of [false, true]) {
-    const { receive, served, findings } = createScene(isStrict);
+    const { receive, served, findings } = createScenario(isStrict);
     const ask = (name: string) =>
       writeRequest(apiVersions, 3, { clientSoftwareName: name, clientSoftwareVersion: '1' });
     for (const name of ['not valid', 'valid', 'again']) receive(ask(name));
@@ -206,7 +206,7 @@ test('only strict brokers refuse a second ApiVersions', () => {
 
 test('only strict brokers refuse the nonce of older versions of librdkafka', () => {
   for (const isStrict of [false, true]) {
-    const { receive, findings } = createScene(isStrict);
+    const { receive, findings } = createScenario(isStrict);
     const send = (text: string) => readResponse(saslAuthenticate, 2, receive(token(text)));
     receive(handshake('SCRAM-SHA-256'));
     const challenge = Buffer.from(send('n,,n=user,r=mine').authBytes).toString();
@@ -245,25 +245,28 @@ test('OAUTHBEARER takes unsigned tokens with any scope and extensions, and chall
 });
 
 test('a session ends with its token, unless the same user authenticates again', () => {
-  const logIn = ({ receive }: ReturnType<typeof createScene>, sub: string) => {
+  const logIn = ({ receive }: ReturnType<typeof createScenario>, sub: string) => {
     receive(handshake('OAUTHBEARER'));
     return readResponse(saslAuthenticate, 2, receive(token(bearer({ sub, exp: now / 1_000 + 60 }))));
   };
-  const scenes = [createScene(), createScene(), createScene()] as const;
-  const [renewed, silent, changed] = scenes;
-  for (const scene of scenes) assert.is(logIn(scene, 'eve').sessionLifetimeMs, 60_000);
+  const scenarios = [createScenario(), createScenario(), createScenario()] as const;
+  const [renewed, silent, changed] = scenarios;
+  for (const scenario of scenarios) assert.is(logIn(scenario, 'eve').sessionLifetimeMs, 60_000);
   now += 50_000;
   assert.is(logIn(renewed, 'eve').sessionLifetimeMs, 60_000);
   assert.is(logIn(changed, 'bob').errorCode, ErrorCode.SASL_AUTHENTICATION_FAILED);
   now += 20_000;
-  for (const { receive } of scenes) receive(askMetadata);
+  for (const { receive } of scenarios) receive(askMetadata);
   assert.equal([renewed.served, silent.served, changed.served], [['request'], [], []]);
   assert.is(silent.refusal(), 'the login of the client has expired');
 });
 
 test('a client of Amazon MSK renews its login with another key, and stays the same user', () => {
   const sources = { randomBytes: () => salt, unixMs: () => now, findKeys: () => null };
-  const { receive, session } = createScene(false, new SaslUsers({ mechanisms: ['AWS_MSK_IAM'], passwords }, sources));
+  const { receive, session } = createScenario(
+    false,
+    new SaslUsers({ mechanisms: ['AWS_MSK_IAM'], passwords }, sources),
+  );
   const logIn = (key: string): number => {
     const members = {
       version: '2020_10_22',
@@ -288,15 +291,19 @@ test('connections.max.reauth.ms ends a login with a password, and shortens one w
   const lifetimesMs = { PLAIN: 5_000, OAUTHBEARER: 30_000 };
   const sources = { randomBytes: () => salt, unixMs: () => now, findKeys: () => null };
   const limited = new SaslUsers({ mechanisms, passwords, lifetimesMs }, sources);
-  const logIn = ({ receive }: ReturnType<typeof createScene>, mechanism = 'PLAIN', text = '\0user\0pencil'): number => {
+  const logIn = (
+    { receive }: ReturnType<typeof createScenario>,
+    mechanism = 'PLAIN',
+    text = '\0user\0pencil',
+  ): number => {
     receive(handshake(mechanism));
     return readResponse(saslAuthenticate, 2, receive(token(text))).sessionLifetimeMs;
   };
   const withToken = (seconds: number): number =>
-    logIn(createScene(false, limited), 'OAUTHBEARER', bearer({ sub: 'eve', exp: now / 1_000 + seconds }));
+    logIn(createScenario(false, limited), 'OAUTHBEARER', bearer({ sub: 'eve', exp: now / 1_000 + seconds }));
   assert.equal([withToken(60), withToken(10)], [30_000, 10_000]);
-  const renewed = createScene(false, limited);
-  const silent = createScene(false, limited);
+  const renewed = createScenario(false, limited);
+  const silent = createScenario(false, limited);
   assert.equal([logIn(renewed), logIn(silent)], [5_000, 5_000]);
   now += 4_000;
   assert.is(logIn(renewed), 5_000);

@@ -4,7 +4,7 @@ import type { Cluster } from '../../../src/index.js';
 import { ask, findCoordinator } from '../../support/kafka-client.js';
 import type { ServiceProcess } from './service-process.js';
 
-export interface Scene {
+export interface Scenario {
   readonly cluster: Cluster;
   readonly service: ServiceProcess;
   /** The partition to which this leftover applies. */
@@ -13,7 +13,7 @@ export interface Scene {
 
 export interface Leftover {
   readonly name: string;
-  leave(scene: Scene): Promise<void>;
+  leave(scenario: Scenario): Promise<void>;
   /** The clear() after it does not wait, and the service goes on only once the next orders are there. */
   readonly freezes?: true;
   readonly killsBroker?: true;
@@ -21,33 +21,33 @@ export interface Leftover {
 
 export const WAIT = { timeoutMs: 60_000 };
 
-async function sendUnwanted({ cluster, partition }: Scene): Promise<void> {
+async function sendUnwanted({ cluster, partition }: Scenario): Promise<void> {
   await cluster.topic('orders').send(['one', 'two'].map((key) => ({ key, value: `unwanted ${key}`, partition })));
 }
 
-async function delayFetches(scene: Scene): Promise<void> {
-  const { cluster, partition } = scene;
+async function delayFetches(scenario: Scenario): Promise<void> {
+  const { cluster, partition } = scenario;
   const fetches = { api: 'Fetch', topic: 'orders', partition } as const;
   const fault = await cluster.disturbRequests({ ...fetches, delayMs: 600_000, count: Infinity });
   await fault.fired(WAIT);
-  await sendUnwanted(scene);
+  await sendUnwanted(scenario);
 }
 
 /** The service freezes before it gets an empty response, so no fetch is left that could bring it the orders. */
-async function freezeBehind(scene: Scene): Promise<void> {
-  const { cluster, service, partition } = scene;
+async function freezeBehind(scenario: Scenario): Promise<void> {
+  const { cluster, service, partition } = scenario;
   const fetches = { api: 'Fetch', topic: 'orders', partition } as const;
   const fault = await cluster.disturbRequests({ ...fetches, afterEffect: true, hold: () => service.freeze() });
   await fault.answered(WAIT);
-  await sendUnwanted(scene);
+  await sendUnwanted(scenario);
 }
 
-async function killLeader({ cluster, partition }: Scene, topic: string): Promise<void> {
+async function killLeader({ cluster, partition }: Scenario, topic: string): Promise<void> {
   const { leader } = must(await cluster.store().getPartition(topic, partition), 'a partition');
   await cluster.broker(leader).kill();
 }
 
-async function killCoordinator({ cluster }: Scene): Promise<void> {
+async function killCoordinator({ cluster }: Scenario): Promise<void> {
   const request = { key: 'billing', keyType: 0, coordinatorKeys: [] };
   const { nodeId } = await ask(cluster.bootstrapServers[0], findCoordinator, request, 3);
   await cluster.broker(nodeId).kill();
@@ -56,14 +56,14 @@ async function killCoordinator({ cluster }: Scene): Promise<void> {
 export const LEFTOVERS: readonly Leftover[] = [
   { name: 'orders in flight', leave: sendUnwanted },
   { name: 'orders that a frozen service has not read', leave: freezeBehind, freezes: true },
-  { name: 'a dead leader of orders', leave: (scene) => killLeader(scene, 'orders'), killsBroker: true },
+  { name: 'a dead leader of orders', leave: (scenario) => killLeader(scenario, 'orders'), killsBroker: true },
   { name: 'orders behind a delayed fetch', leave: delayFetches },
   { name: 'a dead coordinator', leave: killCoordinator, killsBroker: true },
   {
     name: 'a dead leader of bills, and orders in flight',
-    async leave(scene) {
-      await killLeader(scene, 'bills');
-      await sendUnwanted(scene);
+    async leave(scenario) {
+      await killLeader(scenario, 'bills');
+      await sendUnwanted(scenario);
     },
     killsBroker: true,
   },

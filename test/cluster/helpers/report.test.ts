@@ -15,7 +15,7 @@ const test = suite('cluster: the report of a test');
 const OPTIONS = { nodes: 1, brokers: 2, proposalTimeoutMs: 120_000 };
 const BRIEFLY = { timeoutMs: 300 };
 
-class Scene {
+class Scenario {
   readonly cluster: Cluster;
   readonly clients: { disconnect(): Promise<void> }[] = [];
 
@@ -65,18 +65,18 @@ class Scene {
 }
 
 /** `make` commits the mistake. The report has a line for each of `shown`, and no other cause. */
-function mistake(name: string, shown: readonly RegExp[], make: (scene: Scene) => Promise<unknown>): void {
+function mistake(name: string, shown: readonly RegExp[], make: (scenario: Scenario) => Promise<unknown>): void {
   test(name, () =>
     withSharedCluster(name, OPTIONS, async (cluster) => {
-      const scene = new Scene(cluster);
+      const scenario = new Scenario(cluster);
       const watch = cluster.watchTest();
       try {
-        await make(scene);
+        await make(scenario);
         const report = (await watch.report()).join('\n');
         for (const line of shown) assert.match(report, line, `${String(line)} is not in: ${report}`);
         if (!shown.some(({ source }) => source.startsWith('Cause'))) assert.not.match(report, 'Cause');
       } finally {
-        await Promise.all(scene.clients.map((client) => client.disconnect()));
+        await Promise.all(scenario.clients.map((client) => client.disconnect()));
         await eventually(async () => (await cluster.clients()).every(({ leftAt }) => leftAt !== null), 'all have left');
       }
     }),
@@ -88,11 +88,11 @@ const UNDELIVERED = /Written +orders: 1 message at offset 0, by the test at [\d,
 mistake(
   'the test waits on a misspelt topic',
   [/Waited +for 1 message in topic bils, in vain/, /Written +bills: 1 message/],
-  async (scene) => {
-    await scene.cluster.topic('bills').send('tea');
+  async (scenario) => {
+    await scenario.cluster.topic('bills').send('tea');
     // On a loaded machine, a wait may have no time left for what the brokers saw.
     await eventually(
-      async () => (await scene.awaitBill({}, 'bils')).includes('. Written: bills: 1 message'),
+      async () => (await scenario.awaitBill({}, 'bils')).includes('. Written: bills: 1 message'),
       'the facts in the error',
     );
   },
@@ -101,53 +101,62 @@ mistake(
 mistake(
   'the service reads another topic',
   [UNDELIVERED, /client biller has asked for the messages of purchases$/m],
-  async (scene) => {
-    await scene.consume('purchases');
-    await scene.order();
-    await scene.awaitBill();
+  async (scenario) => {
+    await scenario.consume('purchases');
+    await scenario.order();
+    await scenario.awaitBill();
   },
 );
 
 mistake(
   'the consumer begins after the message',
   [UNDELIVERED, /client biller began to read topic orders at its end/],
-  async (scene) => {
-    await scene.order();
-    await scene.consume('orders');
+  async (scenario) => {
+    await scenario.order();
+    await scenario.consume('orders');
   },
 );
 
-mistake('the service has another address', [UNDELIVERED, /Client +none was connected to 127/], (scene) =>
-  scene.order(),
+mistake('the service has another address', [UNDELIVERED, /Client +none was connected to 127/], (scenario) =>
+  scenario.order(),
 );
 
-mistake('the producer is not flushed', [/Written +nothing$/m, /client shop has neither fetched nor written/], (scene) =>
-  scene.producer(),
+mistake(
+  'the producer is not flushed',
+  [/Written +nothing$/m, /client shop has neither fetched nor written/],
+  (scenario) => scenario.producer(),
 );
 
-mistake('the consumer does not run', [UNDELIVERED, /client biller has neither fetched nor written/], async (scene) => {
-  await scene.order();
-  await scene.consume('orders', { runs: false });
-});
+mistake(
+  'the consumer does not run',
+  [UNDELIVERED, /client biller has neither fetched nor written/],
+  async (scenario) => {
+    await scenario.order();
+    await scenario.consume('orders', { runs: false });
+  },
+);
 
 mistake(
   'the service was stopped early',
   [UNDELIVERED, /client biller has asked .*, and disconnected at/],
-  async (scene) => {
-    await (await scene.consume('orders')).disconnect();
-    await eventually(async () => (await scene.cluster.clients()).every(({ leftAt }) => leftAt !== null), 'it has left');
-    await scene.order();
+  async (scenario) => {
+    await (await scenario.consume('orders')).disconnect();
+    await eventually(
+      async () => (await scenario.cluster.clients()).every(({ leftAt }) => leftAt !== null),
+      'it has left',
+    );
+    await scenario.order();
   },
 );
 
 mistake(
   'the handler fails in silence',
   [/orders: .*; delivered to client biller at [\d,]+ ms; committed by group billing at/],
-  async (scene) => {
-    await scene.consume('orders');
-    await scene.order();
-    await scene.cluster.waitForGroup('billing');
-    await scene.awaitBill();
+  async (scenario) => {
+    await scenario.consume('orders');
+    await scenario.order();
+    await scenario.cluster.waitForGroup('billing');
+    await scenario.awaitBill();
   },
 );
 
@@ -157,22 +166,26 @@ mistake(
     /Read +bills: the test looked at [\d,]+ ms without waiting/,
     /Written +bills: 1 message at offset 0, by client shop/,
   ],
-  async (scene) => {
-    await scene.cluster.store().createTopic('bills', { partitions: 1, replicationFactor: 2 });
-    await scene.cluster.topic('bills').messages();
-    await (await scene.producer()).send({ topic: 'bills', messages: [{ value: 'tea' }] });
+  async (scenario) => {
+    await scenario.cluster.store().createTopic('bills', { partitions: 1, replicationFactor: 2 });
+    await scenario.cluster.topic('bills').messages();
+    await (await scenario.producer()).send({ topic: 'bills', messages: [{ value: 'tea' }] });
   },
 );
 
-mistake('the wait is too short', [/Cause +the wait ran out before client shop wrote to topic bills/], async (scene) => {
-  await scene.awaitBill();
-  await (await scene.producer()).send({ topic: 'bills', messages: [{ value: 'tea' }] });
-});
+mistake(
+  'the wait is too short',
+  [/Cause +the wait ran out before client shop wrote to topic bills/],
+  async (scenario) => {
+    await scenario.awaitBill();
+    await (await scenario.producer()).send({ topic: 'bills', messages: [{ value: 'tea' }] });
+  },
+);
 
-mistake('the test expects offset 0', [/Written +orders: 1 message at offset 1,/], async (scene) => {
-  await scene.order();
-  await scene.cluster.topic('orders').empty();
-  await scene.order();
+mistake('the test expects offset 0', [/Written +orders: 1 message at offset 1,/], async (scenario) => {
+  await scenario.order();
+  await scenario.cluster.topic('orders').empty();
+  await scenario.order();
 });
 
 mistake('the topic is missing', [/Refused .*topic parcels .*UNKNOWN_TOPIC_OR_PARTITION/], async ({ cluster }) => {
@@ -183,22 +196,22 @@ mistake('the topic is missing', [/Refused .*topic parcels .*UNKNOWN_TOPIC_OR_PAR
 mistake(
   'the transaction is not committed',
   [/Cause +topic bills has 1 message of a transaction that is not committed/, /open transaction of payer/],
-  async (scene) => {
+  async (scenario) => {
     const transaction = await (
-      await scene.producer({ transactionalId: 'payer', retry: { retries: 20 } })
+      await scenario.producer({ transactionalId: 'payer', retry: { retries: 20 } })
     ).transaction();
     await transaction.send({ topic: 'bills', messages: [{ value: 'tea' }] });
-    await scene.awaitBill();
+    await scenario.awaitBill();
   },
 );
 
 mistake(
   'each partition refuses a write',
   [/Refused .*MESSAGE_TOO_LARGE \(2 times, in 2 partitions\)/],
-  async (scene) => {
+  async (scenario) => {
     const config = { extra: { 'max.message.bytes': '100' } };
-    await scene.cluster.store().createTopic('bills', { partitions: 2, replicationFactor: 2, config });
-    const producer = await scene.producer();
+    await scenario.cluster.store().createTopic('bills', { partitions: 2, replicationFactor: 2, config });
+    const producer = await scenario.producer();
     for (const partition of [0, 1])
       await producer.send({ topic: 'bills', messages: [{ partition, value: 'x'.repeat(200) }] }).catch(() => undefined);
   },
@@ -207,50 +220,54 @@ mistake(
 mistake(
   'the message is too large',
   [/Cause +Produce for topic bills of client shop was refused with MESSAGE_TOO_LARGE/],
-  async (scene) => {
-    await scene.cluster.store().createTopic('bills', { partitions: 1, replicationFactor: 2 });
+  async (scenario) => {
+    await scenario.cluster.store().createTopic('bills', { partitions: 1, replicationFactor: 2 });
     const messages = [{ value: 'x'.repeat(2_000_000) }];
-    await (await scene.producer()).send({ topic: 'bills', messages }).catch(() => undefined);
-    await scene.awaitBill();
+    await (await scenario.producer()).send({ topic: 'bills', messages }).catch(() => undefined);
+    await scenario.awaitBill();
   },
 );
 
-mistake('the test waits for a misspelt group', [/Cause +there is no group biling, but only billing/], async (scene) => {
-  await scene.consume('orders');
-  await scene.cluster.waitForGroup('biling', BRIEFLY).catch(() => undefined);
-});
+mistake(
+  'the test waits for a misspelt group',
+  [/Cause +there is no group biling, but only billing/],
+  async (scenario) => {
+    await scenario.consume('orders');
+    await scenario.cluster.waitForGroup('biling', BRIEFLY).catch(() => undefined);
+  },
+);
 
 mistake(
   'the test waits for a commit that never comes',
   [/delivered to client biller at [\d,]+ ms; not committed by group billing/],
-  async (scene) => {
-    await scene.consume('orders', { autoCommit: false });
-    await scene.order();
-    await scene.cluster.waitForIdle();
-    await scene.cluster.waitForGroup('billing', BRIEFLY).catch(() => undefined);
+  async (scenario) => {
+    await scenario.consume('orders', { autoCommit: false });
+    await scenario.order();
+    await scenario.cluster.waitForIdle();
+    await scenario.cluster.waitForGroup('billing', BRIEFLY).catch(() => undefined);
   },
 );
 
-mistake('the test reads in the group of its service', [/Group +billing: Stable, 2 members/], async (scene) => {
-  await scene.consume('orders');
-  await scene.consume('orders', { clientId: 'test', members: 2 });
+mistake('the test reads in the group of its service', [/Group +billing: Stable, 2 members/], async (scenario) => {
+  await scenario.consume('orders');
+  await scenario.consume('orders', { clientId: 'test', members: 2 });
 });
 
 mistake(
   'the filter selects nothing',
   [/Waited +for 1 message in topic bills, selected by key/, /Written +bills: 1 message/],
-  async (scene) => {
-    await scene.cluster.topic('bills').send({ key: 'a', value: 'tea' });
-    await scene.awaitBill({ key: 'A' });
+  async (scenario) => {
+    await scenario.cluster.topic('bills').send({ key: 'a', value: 'tea' });
+    await scenario.awaitBill({ key: 'A' });
   },
 );
 
 mistake(
   'a broker is still dead, and has lost its record',
   [/Fault +broker 2 was killed/, /orders: .*; no delivery is on record/],
-  async (scene) => {
-    await scene.order();
-    await scene.cluster.broker(2).kill();
+  async (scenario) => {
+    await scenario.order();
+    await scenario.cluster.broker(2).kill();
   },
 );
 

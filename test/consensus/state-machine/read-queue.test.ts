@@ -9,7 +9,7 @@ import { NotYet } from '../../../src/consensus/state-machine/state-machine.js';
 const test = suite('read desk');
 
 /** Answers a key with its value; one without a value has no answer yet. */
-function createScene() {
+function createScenario() {
   const values = new Map<string, string>();
   let changed = new Set<string>();
   let index = 0;
@@ -54,7 +54,7 @@ const answered = (batch: number, index: number, values: unknown[], parked: numbe
 };
 
 test('a batch waits until its index is applied', () => {
-  const { readQueue: desk, posted, set, apply } = createScene();
+  const { readQueue: desk, posted, set, apply } = createScenario();
   set('a', '1');
   desk.wait(2, { id: 7, requests: ['a'] });
   apply();
@@ -66,7 +66,7 @@ test('a batch waits until its index is applied', () => {
 });
 
 test('a read without an answer is tried again only when the data that it waits for have changed', () => {
-  const { readQueue: desk, asked, posted, set, apply, taken } = createScene();
+  const { readQueue: desk, asked, posted, set, apply, taken } = createScenario();
   set('b', '2');
   desk.answerLocal({ id: 7, requests: ['a', 'b', 'c'] });
   assert.equal(taken(posted), [answered(7, 0, [undefined, '2', undefined], [0, 2])]);
@@ -90,7 +90,7 @@ test('a read without an answer is tried again only when the data that it waits f
 });
 
 test('forgotten reads get no answer', () => {
-  const { readQueue: desk, asked, posted, set, apply, taken } = createScene();
+  const { readQueue: desk, asked, posted, set, apply, taken } = createScenario();
   desk.answerLocal({ id: 7, requests: ['a', 'a'] });
   desk.forget([
     { batch: 7, position: 0 },
@@ -105,7 +105,7 @@ test('forgotten reads get no answer', () => {
 });
 
 test('a restored state may answer all of them', () => {
-  const { readQueue: desk, posted, set, taken } = createScene();
+  const { readQueue: desk, posted, set, taken } = createScenario();
   desk.answerLocal({ id: 7, requests: ['a', 'b'] });
   set('b', '2');
   taken(posted);
@@ -114,7 +114,7 @@ test('a restored state may answer all of them', () => {
 });
 
 test('a query that throws fails without the others', () => {
-  const { readQueue: desk, posted, set } = createScene();
+  const { readQueue: desk, posted, set } = createScenario();
   set('a', '1');
   desk.answerLocal({ id: 7, requests: ['bad', 'a'] });
   const error = { code: 'InvalidArgument', message: 'The query failed: Error: no such thing' };
@@ -122,7 +122,7 @@ test('a query that throws fails without the others', () => {
 });
 
 test('after the store has stopped, no read is answered', () => {
-  const { readQueue: desk, posted, set, apply, taken } = createScene();
+  const { readQueue: desk, posted, set, apply, taken } = createScenario();
   desk.wait(1, { id: 6, requests: ['a'] });
   desk.answerLocal({ id: 7, requests: ['a'] });
   taken(posted);
@@ -133,7 +133,7 @@ test('after the store has stopped, no read is answered', () => {
 });
 
 test('only confirmed reads go to the controller, and those that it answers never reach the machine', () => {
-  const { readQueue: desk, posted, asked, set, apply, takeControl } = createScene();
+  const { readQueue: desk, posted, asked, set, apply, takeControl } = createScenario();
   set('a', '1');
   set('control', 'a record of that name');
   let answer: unknown = new NotYet('control');

@@ -6,7 +6,17 @@ import { LinkLimits } from '../../../src/consensus/transport/limits.js';
 import { report } from '../../../src/consensus/transport/link-state.js';
 import { receive, setFaults } from '../../../src/consensus/transport/link.js';
 import { estimateBytes, groupByPeer } from '../../../src/consensus/transport/packing.js';
-import { advance, connectedScene, giveCredit, heartbeat, nodeOf, restart, rounds, send, settle } from './scene.js';
+import {
+  advance,
+  connectedScenario,
+  giveCredit,
+  heartbeat,
+  nodeOf,
+  restart,
+  rounds,
+  send,
+  settle,
+} from './scenario.js';
 
 const bounds = suite('transport: bounds');
 const { maxUncreditedFrames, maxQueuedMessages, maxQueuedBytes, maxMessagesPerFrame, creditBatchFrames } = LinkLimits;
@@ -19,59 +29,59 @@ function appendOf(bytes: number): RaftMessage {
 }
 
 bounds('a paused receiver gets frames up to its credit, and the rest in order once it continues', () => {
-  const scene = connectedScene();
-  const receiver = nodeOf(scene, 2);
+  const scenario = connectedScenario();
+  const receiver = nodeOf(scenario, 2);
   receiver.paused = true;
-  for (let round = 1; round <= maxUncreditedFrames + 1_000; round += 1) send(scene, 1, [round]);
+  for (let round = 1; round <= maxUncreditedFrames + 1_000; round += 1) send(scenario, 1, [round]);
   assert.is(receiver.frames.length, maxUncreditedFrames);
   receiver.paused = false;
-  giveCredit(scene, 2, maxUncreditedFrames);
+  giveCredit(scenario, 2, maxUncreditedFrames);
   assert.equal(receiver.received, rounds(1, maxUncreditedFrames + 1_000));
   assert.ok(Math.max(...receiver.frames) <= maxMessagesPerFrame);
 });
 
 bounds('the other direction of a paused receiver continues', () => {
-  const scene = connectedScene();
-  nodeOf(scene, 2).paused = true;
-  for (let round = 1; round <= 2 * maxUncreditedFrames; round += 1) send(scene, 1, [round]);
-  for (let round = 1; round <= 2 * maxUncreditedFrames; round += 1) send(scene, 2, [round]);
-  assert.is(nodeOf(scene, 1).frames.length, 2 * maxUncreditedFrames);
+  const scenario = connectedScenario();
+  nodeOf(scenario, 2).paused = true;
+  for (let round = 1; round <= 2 * maxUncreditedFrames; round += 1) send(scenario, 1, [round]);
+  for (let round = 1; round <= 2 * maxUncreditedFrames; round += 1) send(scenario, 2, [round]);
+  assert.is(nodeOf(scenario, 1).frames.length, 2 * maxUncreditedFrames);
 });
 
 bounds('a full queue drops its oldest messages and counts them', () => {
-  const scene = connectedScene();
-  const receiver = nodeOf(scene, 2);
+  const scenario = connectedScenario();
+  const receiver = nodeOf(scenario, 2);
   receiver.paused = true;
   const last = maxUncreditedFrames + maxQueuedMessages + 500;
-  for (let round = 1; round <= last; round += 1) send(scene, 1, [round]);
-  assert.is(scene.link.ends[0].outgoing.queue.length, maxQueuedMessages);
-  assert.is(report(scene.link).dropped, 500);
+  for (let round = 1; round <= last; round += 1) send(scenario, 1, [round]);
+  assert.is(scenario.link.ends[0].outgoing.queue.length, maxQueuedMessages);
+  assert.is(report(scenario.link).dropped, 500);
   receiver.paused = false;
-  giveCredit(scene, 2, maxUncreditedFrames);
+  giveCredit(scenario, 2, maxUncreditedFrames);
   assert.equal(receiver.received, [...rounds(1, maxUncreditedFrames), ...rounds(maxUncreditedFrames + 501, last)]);
 });
 
 bounds('a queue is bounded in bytes too, but a message larger than the bound still passes', () => {
-  const scene = connectedScene();
-  setFaults(scene.link, { delayMs: 10 }, null, scene.now);
+  const scenario = connectedScenario();
+  setFaults(scenario.link, { delayMs: 10 }, null, scenario.now);
   const mebibyte = 1024 * 1024;
   const messages = Array.from({ length: 40 }, () => appendOf(mebibyte));
-  receive(scene.link, { end: 1, instanceId: 10 }, { kind: 'frame', toInstanceId: 20, messages }, scene.now);
-  const { outgoing } = scene.link.ends[0];
+  receive(scenario.link, { end: 1, instanceId: 10 }, { kind: 'frame', toInstanceId: 20, messages }, scenario.now);
+  const { outgoing } = scenario.link.ends[0];
   assert.ok(outgoing.queuedBytes <= maxQueuedBytes && outgoing.queuedBytes > maxQueuedBytes - 2 * mebibyte);
   const huge = { kind: 'frame', toInstanceId: 20, messages: [appendOf(maxQueuedBytes + 1)] } as const;
-  receive(scene.link, { end: 1, instanceId: 10 }, huge, scene.now);
+  receive(scenario.link, { end: 1, instanceId: 10 }, huge, scenario.now);
   assert.is(outgoing.queue.length, 1);
-  advance(scene, 10);
-  settle(scene);
-  assert.is(nodeOf(scene, 2).received.length, 1);
+  advance(scenario, 10);
+  settle(scenario);
+  assert.is(nodeOf(scenario, 2).received.length, 1);
   assert.is(outgoing.queuedBytes, 0);
 });
 
 bounds('the sender gets credit for every frame it sent, in batches', () => {
-  const scene = connectedScene();
-  for (let round = 1; round <= 3 * creditBatchFrames + 1; round += 1) send(scene, 1, [round]);
-  const credits = nodeOf(scene, 1).events.filter((message) => message.kind === 'credit');
+  const scenario = connectedScenario();
+  for (let round = 1; round <= 3 * creditBatchFrames + 1; round += 1) send(scenario, 1, [round]);
+  const credits = nodeOf(scenario, 1).events.filter((message) => message.kind === 'credit');
   assert.equal(
     credits,
     Array.from({ length: 3 }, () => ({ kind: 'credit', frames: creditBatchFrames })),
@@ -79,12 +89,12 @@ bounds('the sender gets credit for every frame it sent, in batches', () => {
 });
 
 bounds('a new life starts with its full credit', () => {
-  const scene = connectedScene();
-  nodeOf(scene, 2).paused = true;
-  for (let round = 1; round <= maxUncreditedFrames; round += 1) send(scene, 1, [round]);
-  restart(scene, 2, 21);
-  send(scene, 1, [1_000], { from: 10, to: 21 });
-  assert.is(nodeOf(scene, 2).received.at(-1), 1_000);
+  const scenario = connectedScenario();
+  nodeOf(scenario, 2).paused = true;
+  for (let round = 1; round <= maxUncreditedFrames; round += 1) send(scenario, 1, [round]);
+  restart(scenario, 2, 21);
+  send(scenario, 1, [1_000], { from: 10, to: 21 });
+  assert.is(nodeOf(scenario, 2).received.at(-1), 1_000);
 });
 
 bounds('messages of a turn are grouped by receiver and keep their order', () => {

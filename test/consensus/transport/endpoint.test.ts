@@ -5,7 +5,7 @@ import type { RaftMessage } from '../../../src/consensus/raft/messages.js';
 import { createEndpoint, type Endpoint } from '../../../src/consensus/transport/endpoint.js';
 import { LinkLimits } from '../../../src/consensus/transport/limits.js';
 import type { NodeToLink } from '../../../src/consensus/transport/messages.js';
-import { heartbeat, helloOf } from './scene.js';
+import { heartbeat, helloOf } from './scenario.js';
 
 const suiteOfEndpoint = suite('transport: endpoint');
 

@@ -3,7 +3,7 @@ import { drill, type Cluster, type DrillProgress, type DrillResult } from '../..
 import { pause } from '../../support/pause.js';
 import type { Interval, Ledger } from './ledger.js';
 import { WAVES, type Plan } from './plan.js';
-import { PATIENT } from './scene.js';
+import { PATIENT } from './scenario.js';
 import { chainsOf, fulfilledBy } from './truth.js';
 import { WatchedTest } from './watched-test.js';
 
@@ -62,30 +62,30 @@ export async function drillService(plan: Plan, only = faultsOf(plan)) {
   return drilled.filter(({ result }) => result.outcome !== 'not-reached');
 }
 
-async function runTest(scene: WatchedTest, hasFault: boolean): Promise<Run> {
-  const { ledger, plan } = scene;
-  const isOver = () => ledger.hasStopped || (hasFault && givesUp(scene));
+async function runTest(scenario: WatchedTest, hasFault: boolean): Promise<Run> {
+  const { ledger, plan } = scenario;
+  const isOver = () => ledger.hasStopped || (hasFault && givesUp(scenario));
   let results;
   try {
-    await scene.createTopics();
-    await scene.begin();
-    await scene.start();
-    await scene.send(WAVES[0]);
-    await scene.until(() => scene.isDone() || isOver() || problemAt(ledger) < Infinity);
-    await scene.send(WAVES[1]);
-    await scene.until(() => scene.isDone() || isOver());
-    results = fulfilledBy(await scene.read());
-    if (hasFault) await scene.report();
+    await scenario.createTopics();
+    await scenario.begin();
+    await scenario.start();
+    await scenario.send(WAVES[0]);
+    await scenario.until(() => scenario.isDone() || isOver() || problemAt(ledger) < Infinity);
+    await scenario.send(WAVES[1]);
+    await scenario.until(() => scenario.isDone() || isOver());
+    results = fulfilledBy(await scenario.read());
+    if (hasFault) await scenario.report();
   } finally {
-    await scene.service?.stop();
+    await scenario.service?.stop();
   }
-  ledger.stored = await scene.read();
+  ledger.stored = await scenario.read();
   ledger.notePlanted();
   const isExact = (chain: string[]) => results.filter((duty) => chain.includes(duty)).join() === chain.join();
   const hasPassed = plan.isStrict ? chainsOf(plan).every(isExact) : results.length > 0;
   const end = { began: Date.now(), ended: Infinity };
   void pause(0).then(() => (end.ended = Date.now()));
-  return { test: scene, ledger, hasPassed, end };
+  return { test: scenario, ledger, hasPassed, end };
 }
 
 function problemAt(ledger: Ledger): number {

@@ -1,7 +1,7 @@
 /** The mistakes of test writers. Each is played with the service of a plan, and ends with the report of the test. */
 import type { Cluster } from '../../../src/index.js';
 import { ORDERS, OUTPUT_TOPICS, WAVES, type Plan } from './plan.js';
-import { PATIENT } from './scene.js';
+import { PATIENT } from './scenario.js';
 import { GROUP } from './service.js';
 import { WatchedTest } from './watched-test.js';
 

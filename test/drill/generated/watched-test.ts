@@ -2,7 +2,7 @@
 import { ClusterError } from '../../../src/index.js';
 import type { Interval } from './ledger.js';
 import { ORDERS } from './plan.js';
-import { Scene } from './scene.js';
+import { Scenario } from './scenario.js';
 
 const IN_VAIN = { timeoutMs: 600 };
 
@@ -11,7 +11,7 @@ export interface Said extends Interval {
   readonly lines: readonly string[];
 }
 
-export class WatchedTest extends Scene {
+export class WatchedTest extends Scenario {
   beginning: Interval = { began: 0, ended: 0 };
   /** The last wait that has run out. */
   wait: (Interval & { readonly subject: string; readonly atLeast: number | null }) | null = null;

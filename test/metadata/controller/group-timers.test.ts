@@ -7,7 +7,7 @@ import * as assert from 'uvu/assert';
 import { GroupTimers } from '../../../src/metadata/controller/group-timers.js';
 import { createGroupTester, GROUP, REBALANCE_MS, SESSION_MS, type GroupTester } from '../groups/group-tester.js';
 
-interface Scene {
+interface Scenario {
   readonly group: GroupTester;
   /**
    * Lets time pass, with heartbeats of these members in between. Applies all proposals that are then due, and returns
@@ -24,7 +24,7 @@ interface Scene {
 /** The calendar time at the start, in Unix ms. The clock of the timers is independent of it. */
 const STARTED_AT = 1_700_000_000_000;
 
-function createScene(): Scene {
+function createScenario(): Scenario {
   const group = createGroupTester();
   let now = 50;
   let timers = new GroupTimers(now);
@@ -61,7 +61,7 @@ function createScene(): Scene {
 const sessions = suite('group timers: sessions');
 
 sessions('a member that was silent for its session is removed, and others stay', () => {
-  const { group, pass } = createScene();
+  const { group, pass } = createScenario();
   const [first = '', second = ''] = group.settle(2);
   assert.equal(pass(0), []);
   assert.equal(pass(SESSION_MS - 1, [first]), []);
@@ -70,7 +70,7 @@ sessions('a member that was silent for its session is removed, and others stay',
 });
 
 sessions('each member has its own session', () => {
-  const { group, pass } = createScene();
+  const { group, pass } = createScenario();
   const { metadata } = group;
   const data = { groupId: GROUP, memberId: '', rebalanceTimeoutMs: REBALANCE_MS, protocolType: 'consumer' };
   const protocols = [{ name: 'text', metadata: '' }];
@@ -87,7 +87,7 @@ sessions('each member has its own session', () => {
 });
 
 sessions('a new leader gives every member a full session', () => {
-  const { group, pass, changeLeader } = createScene();
+  const { group, pass, changeLeader } = createScenario();
   const [first = ''] = group.settle(1);
   pass(0);
   pass(SESSION_MS - 1);
@@ -98,7 +98,7 @@ sessions('a new leader gives every member a full session', () => {
 });
 
 sessions('members that wait for others do not expire before the rebalance time-out', () => {
-  const { group, pass } = createScene();
+  const { group, pass } = createScenario();
   const [first = '', second = ''] = group.settle(2);
   pass(0);
   const third = group.join();
@@ -113,7 +113,7 @@ sessions('members that wait for others do not expire before the rebalance time-o
 });
 
 sessions('a member that waits for its assignment does not expire, but a leader that has not sent it does', () => {
-  const { group, pass } = createScene();
+  const { group, pass } = createScenario();
   const leader = group.join();
   const follower = group.join();
   group.join(leader);
@@ -124,7 +124,7 @@ sessions('a member that waits for its assignment does not expire, but a leader t
 });
 
 sessions('the assignment starts every session again, and so does a sync', () => {
-  const { group, pass } = createScene();
+  const { group, pass } = createScenario();
   const leader = group.join();
   const follower = group.join();
   group.join(leader);
@@ -139,7 +139,7 @@ sessions('the assignment starts every session again, and so does a sync', () => 
 });
 
 sessions('a proposal is repeated only after a while, and not once it had an effect', () => {
-  const { group, poll, pass } = createScene();
+  const { group, poll, pass } = createScenario();
   group.settle(1);
   poll(0);
   assert.is(poll(SESSION_MS).length, 1);
@@ -156,7 +156,7 @@ sessions.run();
 const rebalances = suite('group timers: rebalances');
 
 rebalances('a rebalance waits as long as any member allows, and then continues without the missing ones', () => {
-  const { group, pass } = createScene();
+  const { group, pass } = createScenario();
   const [first = '', second = ''] = group.settle(2);
   pass(0);
   const third = group.join();
@@ -172,7 +172,7 @@ rebalances('a rebalance waits as long as any member allows, and then continues w
 });
 
 rebalances('the longest rebalance time-out counts, not that of the member who started it', () => {
-  const { group, pass } = createScene();
+  const { group, pass } = createScenario();
   const { metadata } = group;
   const [first = ''] = group.settle(1);
   pass(0);
@@ -186,7 +186,7 @@ rebalances('the longest rebalance time-out counts, not that of the member who st
 
 rebalances('a member that sends heartbeats but never syncs is removed', () => {
   for (const isStable of [false, true]) {
-    const { group, pass } = createScene();
+    const { group, pass } = createScenario();
     const leader = group.join();
     const follower = group.join();
     group.join(leader);
@@ -201,14 +201,14 @@ rebalances('a member that sends heartbeats but never syncs is removed', () => {
 });
 
 rebalances('a group in which every member has synced has no time-out', () => {
-  const { group, pass } = createScene();
+  const { group, pass } = createScenario();
   const members = group.settle(2);
   pass(0);
   assert.equal(pass(REBALANCE_MS * 10, members), []);
 });
 
 rebalances('a new leader gives a rebalance its full time', () => {
-  const { group, pass, changeLeader } = createScene();
+  const { group, pass, changeLeader } = createScenario();
   const [first = ''] = group.settle(1);
   group.join();
   pass(0);
@@ -220,7 +220,7 @@ rebalances('a new leader gives a rebalance its full time', () => {
 });
 
 rebalances('the next rebalance has its own time', () => {
-  const { group, pass } = createScene();
+  const { group, pass } = createScenario();
   const [first = ''] = group.settle(1);
   const second = group.join();
   pass(0);
@@ -238,7 +238,7 @@ rebalances.run();
 const beats = suite('group timers: heartbeats');
 
 beats('heartbeats are answered as Kafka answers them', () => {
-  const { group, beat } = createScene();
+  const { group, beat } = createScenario();
   assert.is(beat('stranger', 1), 'UnknownMember');
   const [first = '', second = ''] = group.settle(2);
   assert.is(beat('stranger', 9), 'UnknownMember');
@@ -256,7 +256,7 @@ beats('heartbeats are answered as Kafka answers them', () => {
 });
 
 beats('heartbeats of another generation do not count', () => {
-  const { group, pass, beat } = createScene();
+  const { group, pass, beat } = createScenario();
   const [first = ''] = group.settle(1);
   pass(0);
   pass(SESSION_MS - 1);
@@ -323,7 +323,7 @@ const WEEK_MS = 604_800_000;
 const CHECK_MS = 600_000;
 
 retention('every ten minutes, groups with something to expire are named, and no others', () => {
-  const { group, pass } = createScene();
+  const { group, pass } = createScenario();
   const { metadata } = group;
   const offsets = [{ topic: 'orders', partition: 0, offset: 1 }];
   metadata.accept('commit_offsets', { groupId: 'old', offsets }, STARTED_AT);

@@ -109,6 +109,6 @@ async function scanner(): Promise<void> {
   assert.equal(fs.existsSync('logs'), false);
 }
 
-const scenes = { oddNames, compaction, namesake, lostSegment, scanner };
-export type Scene = keyof typeof scenes;
-await scenes[process.argv[2] as Scene]();
+const scenarios = { oddNames, compaction, namesake, lostSegment, scanner };
+export type Scenario = keyof typeof scenarios;
+await scenarios[process.argv[2] as Scenario]();

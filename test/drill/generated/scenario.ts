@@ -9,7 +9,7 @@ import { Service, type Wiring } from './service.js';
 export const PATIENT = { timeoutMs: 120_000 };
 const TOPICS = ['orders', ...OUTPUT_TOPICS];
 
-export class Scene {
+export class Scenario {
   readonly ledger = new Ledger();
   readonly cluster: Cluster;
   readonly plan: Plan;

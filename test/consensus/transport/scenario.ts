@@ -21,7 +21,7 @@ export interface StandIn {
   events: LinkToNode[];
 }
 
-export interface Scene {
+export interface Scenario {
   readonly link: Link;
   readonly nodes: ReadonlyMap<number, StandIn>;
   now: number;
@@ -33,7 +33,7 @@ export function helloOf(id: number, instanceId: number): Hello {
 }
 
 /** Nodes 1 and 2, in the lives 10 and 20, not attached yet. */
-export function createScene(seed = 1): Scene {
+export function createScenario(seed = 1): Scenario {
   const standIn = (id: number): [number, StandIn] => [
     id,
     { hello: helloOf(id, id * 10), paused: false, received: [], frames: [], events: [] },
@@ -41,31 +41,31 @@ export function createScene(seed = 1): Scene {
   return { link: createLink({ ends: [1, 2], seed }), nodes: new Map([standIn(1), standIn(2)]), now: 0 };
 }
 
-export function connectedScene(seed = 1): Scene {
-  const scene = createScene(seed);
-  attachInstance(scene, 1, 10);
-  attachInstance(scene, 2, 20);
-  return scene;
+export function connectedScenario(seed = 1): Scenario {
+  const scenario = createScenario(seed);
+  attachInstance(scenario, 1, 10);
+  attachInstance(scenario, 2, 20);
+  return scenario;
 }
 
-export function nodeOf(scene: Scene, id: number): StandIn {
-  return must(scene.nodes.get(id), `node ${id}`);
+export function nodeOf(scenario: Scenario, id: number): StandIn {
+  return must(scenario.nodes.get(id), `node ${id}`);
 }
 
-export function attachInstance(scene: Scene, id: number, instanceId: number): void {
-  attach(scene.link, helloOf(id, instanceId), scene.now);
-  settle(scene);
+export function attachInstance(scenario: Scenario, id: number, instanceId: number): void {
+  attach(scenario.link, helloOf(id, instanceId), scenario.now);
+  settle(scenario);
 }
 
 /** Starts a new life, which also announces itself. */
-export function restart(scene: Scene, id: number, instanceId: number): void {
-  nodeOf(scene, id).hello = helloOf(id, instanceId);
-  attachInstance(scene, id, instanceId);
+export function restart(scenario: Scenario, id: number, instanceId: number): void {
+  nodeOf(scenario, id).hello = helloOf(id, instanceId);
+  attachInstance(scenario, id, instanceId);
 }
 
-export function end(scene: Scene, id: number, instanceId: number): void {
-  detached(scene.link, { end: id, instanceId });
-  settle(scene);
+export function end(scenario: Scenario, id: number, instanceId: number): void {
+  detached(scenario.link, { end: id, instanceId });
+  settle(scenario);
 }
 
 export function heartbeat(from: number, round: number): RaftMessage {
@@ -75,35 +75,35 @@ export function heartbeat(from: number, round: number): RaftMessage {
 
 /** Sends a frame of heartbeats with these rounds, from one life to another. By default they are the first lives. */
 export function send(
-  scene: Scene,
+  scenario: Scenario,
   from: number,
   rounds: readonly number[],
   instances = { from: from * 10, to: 30 - from * 10 },
 ): void {
   const messages = rounds.map((round) => heartbeat(from, round));
   receive(
-    scene.link,
+    scenario.link,
     { end: from, instanceId: instances.from },
     { kind: 'frame', toInstanceId: instances.to, messages },
-    scene.now,
+    scenario.now,
   );
-  settle(scene);
+  settle(scenario);
 }
 
-export function giveCredit(scene: Scene, id: number, frames: number): void {
-  receive(scene.link, { end: id, instanceId: id * 10 }, { kind: 'credit', frames }, scene.now);
-  settle(scene);
+export function giveCredit(scenario: Scenario, id: number, frames: number): void {
+  receive(scenario.link, { end: id, instanceId: id * 10 }, { kind: 'credit', frames }, scenario.now);
+  settle(scenario);
 }
 
 /** Lets time pass; every wake-up happens at its own time. */
-export function advance(scene: Scene, durationMs: number): void {
-  const until = scene.now + durationMs;
-  for (let next = nextWakeUp(scene.link); next !== null && next <= until; next = nextWakeUp(scene.link)) {
-    scene.now = Math.max(scene.now, next);
-    wake(scene.link, scene.now);
-    settle(scene);
+export function advance(scenario: Scenario, durationMs: number): void {
+  const until = scenario.now + durationMs;
+  for (let next = nextWakeUp(scenario.link); next !== null && next <= until; next = nextWakeUp(scenario.link)) {
+    scenario.now = Math.max(scenario.now, next);
+    wake(scenario.link, scenario.now);
+    settle(scenario);
   }
-  scene.now = until;
+  scenario.now = until;
 }
 
 /** Rounds from..to, inclusive. */
@@ -112,23 +112,23 @@ export function rounds(from: number, to: number): number[] {
 }
 
 /** The stand-ins take everything posted to them and answer. */
-export function settle(scene: Scene): void {
-  for (let posts = takePosts(scene.link); posts.length > 0; posts = takePosts(scene.link)) {
-    for (const post of posts) take(scene, post.end, post.message);
+export function settle(scenario: Scenario): void {
+  for (let posts = takePosts(scenario.link); posts.length > 0; posts = takePosts(scenario.link)) {
+    for (const post of posts) take(scenario, post.end, post.message);
   }
 }
 
-function take(scene: Scene, id: number, message: LinkToNode): void {
-  const node = nodeOf(scene, id);
+function take(scenario: Scenario, id: number, message: LinkToNode): void {
+  const node = nodeOf(scenario, id);
   const sender = { end: id, instanceId: node.hello?.instanceId ?? id * 10 };
   if (message.kind !== 'frame') {
     node.events.push(message);
     if (message.kind === 'dial' && node.hello !== null) {
-      receive(scene.link, sender, { kind: 'hello', attempt: message.attempt, hello: node.hello }, scene.now);
+      receive(scenario.link, sender, { kind: 'hello', attempt: message.attempt, hello: node.hello }, scenario.now);
     }
     return;
   }
   for (const carried of message.messages) node.received.push(carried.kind === 'heartbeat' ? carried.round : -1);
   node.frames.push(message.messages.length);
-  if (!node.paused) receive(scene.link, sender, { kind: 'credit', frames: 1 }, scene.now);
+  if (!node.paused) receive(scenario.link, sender, { kind: 'credit', frames: 1 }, scenario.now);
 }
