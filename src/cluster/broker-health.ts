@@ -22,7 +22,7 @@ export function whyNoBrokerServes({ brokers }: Checked): Problem[] {
 }
 
 /** Empty if every broker that was started serves, and every partition has a leader and all replicas in sync. */
-export function whyBrokersLack({ brokers = { started: [], serving: [] }, metadata }: Checked): Problem[] {
+export function findBrokerProblems({ brokers = { started: [], serving: [] }, metadata }: Checked): Problem[] {
   const { started, serving } = brokers;
   const ofMetadata = (...reasons: string[]): Problem[] =>
     metadata?.problems.filter(({ reason }) => reasons.includes(reason)) ?? [];

@@ -39,7 +39,7 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
         host.restartNode(node, isWiped);
         await endsBy(node.serving(remainingMs(deadline)), deadline);
       } catch (error) {
-        throw withWayBack(error, node.id, host.membership.lostForGood());
+        throw withRecoveryAdvice(error, node.id, host.membership.lostForGood());
       }
     },
     async pause() {
@@ -100,7 +100,7 @@ function describeEntry(
  * Adds recovery advice to an error about a node's files. A wiped node can be refilled only by a majority of the other
  * nodes.
  */
-function withWayBack(error: unknown, id: number, majorityLost: boolean): unknown {
+function withRecoveryAdvice(error: unknown, id: number, majorityLost: boolean): unknown {
   if (!(error instanceof ClusterError) || error.code !== 'CorruptLog') return error;
   const advice = majorityLost
     ? 'Stop the cluster and run `conclave repair` on its data folder.'

@@ -40,7 +40,7 @@ import { gatherMetrics } from './metrics/gather.js';
 import { createLinkHandle, createNodeHandle } from './handles.js';
 import { contentOf, noteInForce, takeBaseline, type BaselineContent } from './isolation/baseline.js';
 import type { TopicDefaults } from './helpers/effective-settings.js';
-import type { ReachedCluster } from './helpers/helper-client.js';
+import type { HelperContext } from './helpers/helper-client.js';
 import { dismiss, enlist } from './hosts/membership.js';
 import type { ClusterMetrics } from './metrics/metrics.js';
 import { ownRegistries } from './own-registry.js';
@@ -66,7 +66,7 @@ const ERROR_GRACE_MS = 100;
 export class RunningCluster implements Cluster {
   readonly #host: ClusterHost;
   readonly #proposer: Proposer;
-  readonly #reached: ReachedCluster;
+  readonly #reached: HelperContext;
   /** Only one membership change at a time is allowed. */
   #changingMembers = false;
   /** Resets and changes of the baseline run one after the other. Never rejects. */

@@ -1,5 +1,5 @@
 /** `cluster.waitForHealthy`: waits for the Raft nodes, and on request for the brokers and their replicas too. */
-import { whyBrokersLack } from './broker-health.js';
+import { findBrokerProblems } from './broker-health.js';
 import { ClusterError, invalid } from '../errors/errors.js';
 import { readFlag, type Wait } from '../store/options.js';
 import { timeoutMessage, callerDeadline, type Deadline } from '../store/waiting.js';
@@ -24,7 +24,7 @@ export async function waitForHealthy(
   const poll = async (): Promise<ClusterStatus | null> => {
     let status = await host.status(false);
     if (status.healthy) status = await host.status();
-    lacking = status.healthy && withBrokers ? whyBrokersLack(status).map(({ detail }) => detail) : status.problems;
+    lacking = status.healthy && withBrokers ? findBrokerProblems(status).map(({ detail }) => detail) : status.problems;
     return lacking.length === 0 ? status : null;
   };
   return until(poll, deadline).catch((error: unknown) => {

@@ -1,5 +1,5 @@
 /** The health checks. Unlike `healthy` in the library, they also fail if brokers were started and none serves. */
-import { whyBrokersLack, whyNoBrokerServes } from '../cluster/broker-health.js';
+import { findBrokerProblems, whyNoBrokerServes } from '../cluster/broker-health.js';
 import { invalid } from './error-response.js';
 import { faultsBesideHealth } from '../cluster/faults/faults-in-force.js';
 import type { Parts } from './parts.js';
@@ -32,7 +32,7 @@ function whyNotReady(status: ServedStatus): string | null {
 /** Includes the current leader: a node, or a process. */
 function healthOf(status: ServedStatus, needsAllBrokers: boolean): object {
   const { metadata } = status;
-  const ofBrokers = needsAllBrokers ? whyBrokersLack(status) : whyNoBrokerServes(status);
+  const ofBrokers = needsAllBrokers ? findBrokerProblems(status) : whyNoBrokerServes(status);
   const healthy = status.healthy && ofBrokers.length === 0;
   const reasons = [...status.reasons, ...ofBrokers];
   if (!isEtcd(status))

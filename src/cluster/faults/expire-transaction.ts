@@ -4,10 +4,10 @@ import { abortTransaction } from '../../kafka/client/transactions.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { deadlineIn } from '../../store/waiting.js';
-import { withClient, type ReachedCluster } from '../helpers/helper-client.js';
+import { withClient, type HelperContext } from '../helpers/helper-client.js';
 
 export async function expireTransaction(
-  cluster: ReachedCluster,
+  cluster: HelperContext,
   store: MetadataStore,
   transactionalId: unknown,
 ): Promise<void> {

@@ -12,7 +12,7 @@ import type { Wait } from '../../store/options.js';
 import { textOption } from '../../store/start-options.js';
 import { callerDeadline, checkDeadline, type Deadline } from '../../store/waiting.js';
 import { checkGroupId } from '../waits/group-waits.js';
-import type { ReachedCluster } from '../helpers/helper-client.js';
+import type { HelperContext } from '../helpers/helper-client.js';
 import { CLIENT_WAIT_TIMEOUT_MS } from '../../time/default-timeouts.js';
 
 /** Session timeout of the temporary members, so that they expire if the process ends before they leave. */
@@ -40,7 +40,7 @@ export async function evictMember(store: MetadataStore, groupId: string, given: 
 }
 
 interface Rebalance {
-  readonly cluster: ReachedCluster;
+  readonly cluster: HelperContext;
   readonly store: MetadataStore;
   readonly groupId: string;
   readonly deadline: Deadline;
@@ -51,7 +51,7 @@ interface Rebalance {
  * would.
  */
 export async function rebalanceGroup(
-  cluster: ReachedCluster,
+  cluster: HelperContext,
   store: MetadataStore,
   groupId: string,
   options: Wait | undefined,

@@ -10,7 +10,7 @@ import {
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { readOptions } from '../../store/options.js';
 import { deadlineIn } from '../../store/waiting.js';
-import { withClient, type ReachedCluster } from '../helpers/helper-client.js';
+import { withClient, type HelperContext } from '../helpers/helper-client.js';
 
 export interface Move {
   readonly target: unknown;
@@ -19,7 +19,7 @@ export interface Move {
   readonly brokerIds: readonly number[];
 }
 
-export function moveCoordinator(cluster: ReachedCluster, store: MetadataStore, move: Move): Promise<number> {
+export function moveCoordinator(cluster: HelperContext, store: MetadataStore, move: Move): Promise<number> {
   const [kind, key] = readTarget(move.target);
   /** Null if that broker does not respond. */
   const findAt = (client: KafkaClient, id: number | null): Promise<number | null> =>

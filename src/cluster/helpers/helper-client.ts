@@ -23,7 +23,7 @@ export type WaitedFor =
     }
   | { readonly kind: 'commits' | 'consumers'; readonly groupId: string };
 
-export interface ReachedCluster extends Pick<Transport, 'exchange' | 'update'> {
+export interface HelperContext extends Pick<Transport, 'exchange' | 'update'> {
   /** The default for calls without a `timeoutMs` option. */
   readonly timeoutMs: number;
   /** Returns a function that waits before each retry of one call. It rejects once no retry can succeed. */
@@ -69,7 +69,7 @@ export type PositionWatch = (
 
 /** Repeats `findMissing` until it returns null, also while the metadata has no quorum. */
 export function waitWithClient(
-  cluster: ReachedCluster,
+  cluster: HelperContext,
   deadline: Deadline,
   findMissing: (client: KafkaClient) => Promise<string | null>,
 ): Promise<void> {
@@ -87,7 +87,7 @@ export function waitWithClient(
 
 /** `late`: the code of the error if the time runs out. */
 export async function withClient<Result>(
-  cluster: ReachedCluster,
+  cluster: HelperContext,
   deadline: Deadline,
   late: 'OutcomeUnknown' | 'Timeout',
   work: (client: KafkaClient) => Promise<Result>,

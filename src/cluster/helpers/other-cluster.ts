@@ -18,7 +18,7 @@ import { partitionId } from '../../metadata/model.js';
 import { performance, setTimeout } from '../../time/real-time.js';
 import { endsBy, remainingMs, type Deadline } from '../../store/waiting.js';
 import { codeOf } from '../../errors/system-errors.js';
-import type { GroupFacts, PositionWatch, ReachedCluster } from './helper-client.js';
+import type { GroupFacts, PositionWatch, HelperContext } from './helper-client.js';
 import { askOtherRegistry } from './other-registry.js';
 import { asSentence } from '../../text/words.js';
 
@@ -32,7 +32,7 @@ export async function connectOtherCluster(
   options: Options,
   timeoutMs: number,
   deadline: Deadline,
-): Promise<ReachedCluster & { close(): void }> {
+): Promise<HelperContext & { close(): void }> {
   const network = new Network({ ...options, signal: new AbortController().signal });
   await endsBy(network.check(), deadline).catch((error: unknown) => {
     network.close();

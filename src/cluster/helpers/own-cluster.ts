@@ -4,11 +4,11 @@ import { isSettled, readersOf, subscriptionOf } from '../../metadata/groups/read
 import type { GroupApi } from '../../store/group-calls.js';
 import { REAL_CLOCK } from '../../time/clock.js';
 import type { ClusterHost } from '../hosts/cluster-host.js';
-import type { ReachedCluster } from './helper-client.js';
+import type { HelperContext } from './helper-client.js';
 import { createPollDelay } from '../waits/poll-delay.js';
 
 /** `groups` is called only when needed, since a cluster with another state machine has none. */
-export function connectOwnCluster(host: ClusterHost, groups: () => GroupApi, clock = REAL_CLOCK): ReachedCluster {
+export function connectOwnCluster(host: ClusterHost, groups: () => GroupApi, clock = REAL_CLOCK): HelperContext {
   const { brokers, changes, options } = host;
   return {
     timeoutMs: options.proposalTimeoutMs,

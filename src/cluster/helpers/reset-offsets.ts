@@ -9,7 +9,7 @@ import { integer } from '../../store/start-options.js';
 import { callerDeadline, remainingMs } from '../../store/waiting.js';
 import type { MovedOffset, OffsetReset } from '../cluster.js';
 import { checkGroupId, readTopics } from '../waits/group-waits.js';
-import { withClient, type ReachedCluster } from './helper-client.js';
+import { withClient, type HelperContext } from './helper-client.js';
 import { findOffsets } from './topic-calls.js';
 import { PARTITIONS, readTime, type PartitionOffsets } from './topic-messages.js';
 
@@ -21,7 +21,7 @@ type Found = PartitionOffsets & Omit<MovedOffset, 'offset'>;
 type Target = (found: Found, client: KafkaClient) => number | Promise<number>;
 
 export async function resetOffsets(
-  cluster: ReachedCluster,
+  cluster: HelperContext,
   store: MetadataStore,
   groupId: string,
   options: OffsetReset,

@@ -7,7 +7,7 @@ import type { ReadMessage } from '../../kafka/client/reading.js';
 import type { SentMessage } from '../../kafka/client/sending.js';
 import { namesSchema, SchemaCodec, type Decoded, type Encoding } from '../../registry/codec.js';
 import { checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
-import type { ReachedCluster } from './helper-client.js';
+import type { HelperContext } from './helper-client.js';
 import type { PlainMessage } from './new-messages.js';
 import { shownMessage, type TopicMessage } from './topic-messages.js';
 
@@ -18,7 +18,7 @@ export class SchemaMessages {
   readonly #codec: SchemaCodec;
   readonly #deadline: Deadline;
 
-  constructor(cluster: ReachedCluster, deadline: Deadline) {
+  constructor(cluster: HelperContext, deadline: Deadline) {
     const ask = cluster.reachRegistry(deadline);
     this.#codec = new SchemaCodec((path) => endsBy(ask(path), deadline));
     this.#deadline = deadline;

@@ -7,7 +7,7 @@ import { findEnd, findStart } from '../../kafka/client/reading.js';
 import { choosePartitions, sendMessages, type Sending, type SentMessage } from '../../kafka/client/sending.js';
 import type { Encoding } from '../../registry/codec.js';
 import type { Deadline } from '../../store/waiting.js';
-import { withClient, type ReachedCluster } from './helper-client.js';
+import { withClient, type HelperContext } from './helper-client.js';
 import type { PlainMessage } from './new-messages.js';
 import type { RunningBrokers } from '../hosts/running-brokers.js';
 import type { SchemaMessages } from './schema-messages.js';
@@ -23,7 +23,7 @@ import {
 } from './topic-messages.js';
 
 export interface TopicCall {
-  readonly cluster: ReachedCluster;
+  readonly cluster: HelperContext;
   readonly topic: string;
   readonly deadline: Deadline;
 }

@@ -9,7 +9,7 @@ import { readFlag, readOptions, type Wait } from '../../store/options.js';
 import { integer, textOption } from '../../store/start-options.js';
 import { callerDeadline } from '../../store/waiting.js';
 import type { TopicHelpers, TopicHandle } from '../cluster.js';
-import type { ReachedCluster } from './helper-client.js';
+import type { HelperContext } from './helper-client.js';
 import { readMessages } from './new-messages.js';
 import type { RunningBrokers } from '../hosts/running-brokers.js';
 import type { PlainSending, TopicCall } from './topic-calls.js';
@@ -28,7 +28,7 @@ import { plantings } from '../report/call-log.js';
 const SENDING: readonly (keyof SendOptions)[] = ['partitioner', 'subject', 'version', 'messageType', 'keySubject'];
 
 /** `more`: what the caller has passed after the name. */
-export function createTopic(cluster: ReachedCluster, name: string, more: readonly unknown[]): TopicHelpers {
+export function createTopic(cluster: HelperContext, name: string, more: readonly unknown[]): TopicHelpers {
   if (typeof name !== 'string' || name === '') throw invalid('The topic name must be a non-empty string.');
   if (typeof more[0] === 'object')
     throw invalid('topic() takes only a name. To give a topic settings, create it first.');
@@ -62,7 +62,7 @@ export function createTopic(cluster: ReachedCluster, name: string, more: readonl
 }
 
 async function readPage<Value>(
-  cluster: ReachedCluster,
+  cluster: HelperContext,
   topic: string,
   options: PageOptions | undefined,
   isPaged: boolean,
@@ -81,14 +81,14 @@ async function readPage<Value>(
   return noteOf(cluster)({ name: 'messages', subject: topic }, page, ({ messages }) => ({ count: messages.length }));
 }
 
-function noteOf({ note = (_, work) => work }: ReachedCluster): NoteCall {
+function noteOf({ note = (_, work) => work }: HelperContext): NoteCall {
   return note;
 }
 
 /** Adds the methods that need brokers in this process. */
 export function withTrace(
   topic: TopicHelpers,
-  cluster: ReachedCluster,
+  cluster: HelperContext,
   brokers: RunningBrokers,
 ): Omit<TopicHandle, 'compact'> {
   return {

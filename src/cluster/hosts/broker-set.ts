@@ -34,7 +34,7 @@ import type { LogRange, BrokerSnapshot, TouchedLog } from '../../broker/control/
 import type { ChangedSince } from '../../metadata/queries/changed-since.js';
 
 /** The interface that the set needs from each broker, real or simulated. */
-export type ReachedBroker = Pick<
+export type BrokerAccess = Pick<
   BrokerHost,
   | 'id'
   | 'isServing'
@@ -58,7 +58,7 @@ export interface BrokerSnapshots extends Pick<BrokerSnapshot, 'activity' | 'last
   readonly touchedTopics: ReadonlySet<string> | null;
 }
 
-export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
+export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
   protected readonly hosts = new Map<number, Host>();
   readonly #findings = new Findings();
   readonly #reasons = new GivenReasons();
@@ -436,7 +436,7 @@ export abstract class BrokerSet<Host extends ReachedBroker = ReachedBroker> {
   }
 }
 
-async function prepareReset(host: ReachedBroker, deletesTopics: boolean): Promise<void> {
+async function prepareReset(host: BrokerAccess, deletesTopics: boolean): Promise<void> {
   const isDrained = await host.demand('prepareReset', [deletesTopics]);
   if (!isDrained) throw new ClusterError('Timeout', `Broker ${host.id} cannot reach the metadata store.`);
 }

@@ -11,7 +11,7 @@ import { readOptions } from '../../store/options.js';
 import { integer } from '../../store/start-options.js';
 import { callerDeadline } from '../../store/waiting.js';
 import type { ConsumersWait } from '../cluster.js';
-import { waitWithClient, type GroupFacts, type PositionWatch, type ReachedCluster } from '../helpers/helper-client.js';
+import { waitWithClient, type GroupFacts, type PositionWatch, type HelperContext } from '../helpers/helper-client.js';
 import { topicNotFound } from '../helpers/topic-calls.js';
 import type { GroupWait } from '../helpers/topic-messages.js';
 
@@ -20,7 +20,7 @@ const SUBSCRIPTION_TIMEOUT_MS = 5_000;
 
 /** Resolves once the group has committed offsets past all messages of its topics. */
 export async function waitForGroup(
-  cluster: ReachedCluster,
+  cluster: HelperContext,
   groupId: string,
   options: GroupWait | undefined,
 ): Promise<void> {
@@ -77,7 +77,7 @@ function whyUnread({ members, topics }: GroupFacts, topic: string): string {
 
 /** Resolves once the group is stable, and its consumers get every message that is sent from then on. */
 export async function waitForConsumers(
-  cluster: ReachedCluster,
+  cluster: HelperContext,
   groupId: string,
   options: ConsumersWait | undefined,
 ): Promise<void> {
@@ -111,7 +111,7 @@ export async function waitForConsumers(
  * Starts a new watch when the topic ids change, since a position in a deleted topic says nothing about a new topic of
  * that name.
  */
-function watchByTopics(cluster: ReachedCluster, groupId: string): (topicIds: string) => Promise<PositionWatch> {
+function watchByTopics(cluster: HelperContext, groupId: string): (topicIds: string) => Promise<PositionWatch> {
   let begin: (() => PositionWatch) | undefined;
   let known: { readonly topicIds: string; readonly watch: PositionWatch } | undefined;
   return async (topicIds) => {

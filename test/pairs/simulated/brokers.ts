@@ -10,7 +10,7 @@ import type { Disturbance, FaultReply } from '../../../src/broker/faults/fault-m
 import { wipeLogs } from '../../../src/broker/log/checkpoints.js';
 import type { PeerMessage } from '../../../src/broker/replication/peer-messages.js';
 import { HEARTBEATS_PER_SESSION } from '../../../src/broker/shell.js';
-import { BrokerSet, type ReachedBroker } from '../../../src/cluster/hosts/broker-set.js';
+import { BrokerSet, type BrokerAccess } from '../../../src/cluster/hosts/broker-set.js';
 import { ClusterError, type MetadataStore } from '../../../src/index.js';
 import { NO_RESOURCES } from '../../../src/metadata/broker-operations.js';
 import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
@@ -55,7 +55,7 @@ export class SimulatedBrokers extends BrokerSet<SimulatedBroker> {
   }
 }
 
-class SimulatedBroker implements ReachedBroker {
+class SimulatedBroker implements BrokerAccess {
   readonly id: number;
   instance: BrokerInstance | null = null;
   readonly #world: World;

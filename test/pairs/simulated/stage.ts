@@ -7,7 +7,7 @@ import '../../../src/cluster/waits/consumer-positions.js';
 import { evictMember } from '../../../src/cluster/faults/group-faults.js';
 import { moveLeader } from '../../../src/cluster/faults/move-leader.js';
 import { age } from '../../../src/cluster/helpers/ageing.js';
-import type { ReachedCluster } from '../../../src/cluster/helpers/helper-client.js';
+import type { HelperContext } from '../../../src/cluster/helpers/helper-client.js';
 import { connectOwnCluster } from '../../../src/cluster/helpers/own-cluster.js';
 import { createTopic, withTrace } from '../../../src/cluster/helpers/topic-handle.js';
 import type { BaselineContent } from '../../../src/cluster/isolation/baseline.js';
@@ -78,7 +78,7 @@ async function startCluster(plan: Plan, time: VirtualTime) {
     () => store.groups,
     time,
   );
-  const reach = (timeoutMs?: number): ReachedCluster => {
+  const reach = (timeoutMs?: number): HelperContext => {
     const deadline = within(timeoutMs, 'result');
     return {
       ...own,
