@@ -41,7 +41,7 @@ import { createLinkHandle, createNodeHandle } from './handles.js';
 import { contentOf, noteInForce, takeBaseline, type BaselineContent } from './isolation/baseline.js';
 import type { TopicDefaults } from './helpers/effective-settings.js';
 import type { HelperContext } from './helpers/helper-client.js';
-import { dismiss, enlist } from './hosts/membership.js';
+import { removeMember, addVoter } from './hosts/membership.js';
 import type { ClusterMetrics } from './metrics/metrics.js';
 import { ownRegistries } from './own-registry.js';
 import { MAX_NODES } from './options/options.js';
@@ -458,7 +458,7 @@ export class RunningCluster implements Cluster {
       host.leaving.add(id);
       try {
         const deadline = this.#deadline(options, `node ${id} to be removed`);
-        await dismiss(host, id, deadline, () => !host.stopped);
+        await removeMember(host, id, deadline, () => !host.stopped);
         this.#checkRuns();
         await host.discardNode(id);
       } finally {
@@ -537,7 +537,7 @@ export class RunningCluster implements Cluster {
     const added = host.addNode();
     const instance = added.running();
     try {
-      await enlist(host, instance.hello.member, deadline, () => added.instance === instance);
+      await addVoter(host, instance.hello.member, deadline, () => added.instance === instance);
       // The new node learns of its promotion after the others. Its own status must not contradict the result of this
       // call.
       await host.changes.until(
@@ -552,8 +552,8 @@ export class RunningCluster implements Cluster {
     } catch (error) {
       // A half-joined member would count for majorities, so the node is removed again, as far as the cluster still can.
       const undo = deadlineIn(host.options.proposalTimeoutMs, null, 'the new node to be removed');
-      const undone = dismiss(host, added.id, undo, () => !host.stopped);
-      await undone.catch(() => host.dismissLater(added.id));
+      const undone = removeMember(host, added.id, undo, () => !host.stopped);
+      await undone.catch(() => host.removeMemberLater(added.id));
       await host.discardNode(added.id);
       throw error;
     }

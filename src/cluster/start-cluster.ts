@@ -167,12 +167,12 @@ function checkEnoughRun(host: ClusterHost): void {
 async function reconcile(host: ClusterHost): Promise<void> {
   const { voters, learners } = host.membership.configuration;
   const ids = new Set([...voters, ...learners].map(({ id }) => id));
-  for (const id of ids) if (!host.nodes.has(id)) host.dismissLater(id);
+  for (const id of ids) if (!host.nodes.has(id)) host.removeMemberLater(id);
   for (const node of [...host.nodes.values()]) {
     // The node never finished joining, or had left and was not yet deleted.
     if (!ids.has(node.id)) await host.discardNode(node.id);
     // The node still has to join, or was wiped. If it is a voter already, that is found at once.
-    else if (node.instance !== null) host.enlistLater(node, node.instance);
+    else if (node.instance !== null) host.addVoterLater(node, node.instance);
   }
 }
 

@@ -6,7 +6,7 @@ import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../store/
 import { RoutedStore } from '../store/routed-store.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import { readFlag, readOptions, readSignal } from '../store/options.js';
-import { checkDeadline, patienceMs, StartDeadline } from '../store/waiting.js';
+import { checkDeadline, stepTimeoutMs, StartDeadline } from '../store/waiting.js';
 import { EventFeed, type ClusterEvent } from '../cluster/events.js';
 import { processMetrics } from '../cluster/metrics/process-metrics.js';
 import { HealthMonitor } from '../cluster/health-monitor.js';
@@ -47,7 +47,7 @@ export interface ConnectedStore extends MetadataStore {
  */
 export async function connectStore(options: ConnectOptions): Promise<ConnectedStore> {
   const resolved = resolveConnectOptions(options);
-  const deadline = new StartDeadline(resolved.startTimeoutMs, patienceMs(0), resolved.signal, 'the log in etcd');
+  const deadline = new StartDeadline(resolved.startTimeoutMs, stepTimeoutMs(0), resolved.signal, 'the log in etcd');
   return connectBy(deadline, resolved).finally(() => deadline.end());
 }
 

@@ -33,7 +33,7 @@ const LATE: readonly ErrorCode[] = ['Timeout', 'NoLeader'];
 const SHORTEST_ATTEMPT_MS = 100;
 
 /** How long a start may take for one step. A thread responds only after it has read all its files. */
-export function patienceMs(storedBytes: number): number {
+export function stepTimeoutMs(storedBytes: number): number {
   return Math.max(PATIENCE_MS, storedBytes / RESTORED_BYTES_A_MS);
 }
 
@@ -77,7 +77,7 @@ export class StartDeadline implements Deadline {
  * For a step of a start that may be repeated. If `attempt` runs out of time although the process could not run for a
  * part of it, it gets that part again.
  */
-export async function patiently<T>(limitMs: number, attempt: (timeoutMs: number) => Promise<T>): Promise<T> {
+export async function retryAfterStall<T>(limitMs: number, attempt: (timeoutMs: number) => Promise<T>): Promise<T> {
   const allowance = new Allowance(limitMs);
   try {
     for (let timeoutMs = limitMs; ;) {

@@ -1,7 +1,7 @@
 /** How long a start may take: progress extends the default deadline, but not a limit that the caller sets. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { endsBy, patienceMs, StartDeadline } from '../../src/store/waiting.js';
+import { endsBy, stepTimeoutMs, StartDeadline } from '../../src/store/waiting.js';
 import { codeOf } from '../support/clusters.js';
 import { withDeadline } from '../support/deadline.js';
 
@@ -27,9 +27,9 @@ test('a limit is not extended', async () => {
 });
 
 test('a step has ten seconds, and more while a large snapshot is read', () => {
-  assert.is(patienceMs(0), 10_000);
-  assert.is(patienceMs(20_000_000), 10_000);
-  assert.ok(patienceMs(600_000_000) > 100_000);
+  assert.is(stepTimeoutMs(0), 10_000);
+  assert.is(stepTimeoutMs(20_000_000), 10_000);
+  assert.ok(stepTimeoutMs(600_000_000) > 100_000);
 });
 
 test.run();

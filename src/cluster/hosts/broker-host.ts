@@ -21,7 +21,7 @@ import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
 import type { Disturbance, FaultReply } from '../../broker/faults/fault-messages.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
-import { patiently } from '../../store/waiting.js';
+import { retryAfterStall } from '../../store/waiting.js';
 import { ClusterError } from '../../errors/errors.js';
 import { NO_RESOURCES } from '../../metadata/broker-operations.js';
 import type { BrokerInfo } from '../../metadata/model.js';
@@ -215,7 +215,7 @@ export class BrokerHost {
     if (!this.#isReady) await ended();
     this.#isRegistered = true;
     const broker = { id, addr, rack, incarnationId, logsId, takesOver: true };
-    const { brokerEpoch } = await patiently(limitMs, (timeoutMs) => store.registerBroker(broker, { timeoutMs }));
+    const { brokerEpoch } = await retryAfterStall(limitMs, (timeoutMs) => store.registerBroker(broker, { timeoutMs }));
     this.#brokerEpoch = brokerEpoch;
     // The broker first reads its messages, which can take minutes after a crash. The start has its own deadline.
     await actor.call('register', [brokerEpoch], MAX_DELAY_MS).catch(ended);

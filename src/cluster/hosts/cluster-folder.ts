@@ -26,7 +26,7 @@ import { createLogFiles } from '../../consensus/storage/log-files.js';
 import { createNodeDisk } from '../../consensus/storage/node-disk.js';
 import type { NodeFiles } from '../../consensus/storage/storage.js';
 import { invalid, type ClusterError } from '../../errors/errors.js';
-import { patienceMs } from '../../store/waiting.js';
+import { stepTimeoutMs } from '../../store/waiting.js';
 import type { ClusterStorage } from './cluster-storage.js';
 import { DEFAULT_NODES, type FileOptions } from '../options/options.js';
 import { randomUuid } from '../../random/random-uuid.js';
@@ -42,7 +42,7 @@ const BLOCK_BYTES = 512;
 
 /** How long one step of a start from these files may take. Unreadable files are refused when they are opened. */
 export function stepMs(files: FileOptions | null): number {
-  return patienceMs(files === null ? 0 : writtenBytes(files.dataDir));
+  return stepTimeoutMs(files === null ? 0 : writtenBytes(files.dataDir));
 }
 
 /** Counts blocks, since a log file has its full size from the beginning. */

@@ -24,7 +24,7 @@ import { NodeHost, type NodeInstance } from './node-host.js';
 import type { ResolvedOptions } from '../options/options.js';
 import { RegistryHost } from './registry-host.js';
 import type { ClusterStatus } from '../status.js';
-import { keepDismissing, keepEnlisting } from './membership.js';
+import { keepRemovingMember, keepAddingVoter } from './membership.js';
 import { RunningBrokers } from './running-brokers.js';
 import { Changes } from '../../store/waiting.js';
 
@@ -135,7 +135,7 @@ export class ClusterHost {
    */
   restartNode(node: NodeHost, wipe: boolean): void {
     this.#identify(node, wipe);
-    this.enlistLater(node, this.#start(node));
+    this.addVoterLater(node, this.#start(node));
     this.#checkMajority();
   }
 
@@ -319,13 +319,13 @@ export class ClusterHost {
   // ------------------------------------------------------------ background
 
   /** In the background, removes a member whose node no longer exists. */
-  dismissLater(id: number): void {
-    void keepDismissing(this, id, () => !this.stopped);
+  removeMemberLater(id: number): void {
+    void keepRemovingMember(this, id, () => !this.stopped);
   }
 
   /** Makes the node a voter, unless it is one already. */
-  enlistLater(node: NodeHost, instance: NodeInstance): void {
+  addVoterLater(node: NodeHost, instance: NodeInstance): void {
     const wanted = (): boolean => node.instance === instance && !this.stopped && !this.leaving.has(node.id);
-    void keepEnlisting(this, instance.hello.member, wanted);
+    void keepAddingVoter(this, instance.hello.member, wanted);
   }
 }

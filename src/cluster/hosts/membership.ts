@@ -25,7 +25,7 @@ export interface MembershipHost {
  * Continues until this member votes and no other has its id. `stillWanted` returns false if the member has ended in the
  * meantime.
  */
-export async function enlist(
+export async function addVoter(
   host: MembershipHost,
   member: Member,
   deadline: Deadline,
@@ -42,7 +42,7 @@ export async function enlist(
 }
 
 /** Continues until no member has this id. */
-export async function dismiss(
+export async function removeMember(
   host: MembershipHost,
   id: number,
   deadline: Deadline,
@@ -114,20 +114,20 @@ const SPAN_MS = 60_000;
  * Continues until this member votes. For members that lost their log, and for interrupted joins. Ends at once if it is
  * a voter.
  */
-export function keepEnlisting(host: MembershipHost, member: Member, wanted: () => boolean): Promise<void> {
-  return persevere(wanted, (deadline) => enlist(host, member, deadline, wanted));
+export function keepAddingVoter(host: MembershipHost, member: Member, wanted: () => boolean): Promise<void> {
+  return retryInBackground(wanted, (deadline) => addVoter(host, member, deadline, wanted));
 }
 
 /** Continues until no member has this id. For members whose node no longer exists. */
-export function keepDismissing(host: MembershipHost, id: number, wanted: () => boolean): Promise<void> {
-  return persevere(wanted, (deadline) => dismiss(host, id, deadline, wanted));
+export function keepRemovingMember(host: MembershipHost, id: number, wanted: () => boolean): Promise<void> {
+  return retryInBackground(wanted, (deadline) => removeMember(host, id, deadline, wanted));
 }
 
 /**
  * Repeats attempts in the background as long as they are wanted. No caller waits for it, and it keeps trying without a
  * quorum.
  */
-async function persevere(wanted: () => boolean, attempt: (deadline: Deadline) => Promise<void>): Promise<void> {
+async function retryInBackground(wanted: () => boolean, attempt: (deadline: Deadline) => Promise<void>): Promise<void> {
   while (wanted()) {
     try {
       await attempt(deadlineIn(SPAN_MS, null, 'the membership change'));

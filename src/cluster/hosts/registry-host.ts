@@ -10,7 +10,7 @@ import type { Change } from '../../registry/records.js';
 import { nextInstance, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
 import { endError } from '../../runtime/end-error.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
-import { patiently } from '../../store/waiting.js';
+import { retryAfterStall } from '../../store/waiting.js';
 import type { Until } from '../faults/active-fault.js';
 import type { DisturbedRegistry, RegistryDisturbances, RegistryFault } from '../faults/registry-disturbances.js';
 import { isLoopback } from '../options/listener-options.js';
@@ -97,7 +97,7 @@ export class RegistryHost {
     folder: string | undefined,
     onProgress: () => void,
   ): Promise<string> {
-    await patiently(OPEN_TIMEOUT_MS, (timeoutMs) => open(actor, timeoutMs));
+    await retryAfterStall(OPEN_TIMEOUT_MS, (timeoutMs) => open(actor, timeoutMs));
     const observer = { onProgress, onWarning: this.#options.brokers.onWarning };
     const loaded = folder === undefined ? this.#loaded : await load(actor, folder, observer);
     const { host, isLocal, validateNewSchemas } = config;

@@ -12,7 +12,7 @@ import type { ActorSystem } from '../../runtime/actor-system.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { readFlag, readOptions, type Wait } from '../../store/options.js';
 import { integer, MAX_DELAY_MS, textOption } from '../../store/start-options.js';
-import { callerDeadline, patiently, endsBy } from '../../store/waiting.js';
+import { callerDeadline, retryAfterStall, endsBy } from '../../store/waiting.js';
 import type { TopicDefaults } from '../helpers/effective-settings.js';
 import { BrokerHost, type BrokerHostOptions } from './broker-host.js';
 import { BrokerLinks } from './broker-links.js';
@@ -123,7 +123,7 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
       store,
       options: { proposalTimeoutMs },
     } = this.#options;
-    const known = (await patiently(proposalTimeoutMs, (timeoutMs) => store.listBrokers({ timeoutMs }))).map(
+    const known = (await retryAfterStall(proposalTimeoutMs, (timeoutMs) => store.listBrokers({ timeoutMs }))).map(
       ({ id }) => id,
     );
     const { plans } = this.#options.options.brokers;

@@ -4,7 +4,7 @@ import type { MetadataBaseline } from '../../metadata/baseline.js';
 import type { Change } from '../../registry/records.js';
 import { clientLimits } from '../../store/limits.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
-import { patiently } from '../../store/waiting.js';
+import { retryAfterStall } from '../../store/waiting.js';
 import type { Baseline, Cluster } from '../cluster.js';
 import type { ClusterHost } from '../hosts/cluster-host.js';
 
@@ -21,7 +21,7 @@ const inForce = new WeakMap<Cluster, Baseline | null>();
 
 export async function takeBaseline(host: ClusterHost, store: MetadataStore): Promise<Baseline> {
   const ask = (timeoutMs: number): Promise<{ value: unknown }> => store.query({ type: 'baseline' }, { timeoutMs });
-  const { value } = await patiently(host.options.proposalTimeoutMs, ask).finally(() => store.close());
+  const { value } = await retryAfterStall(host.options.proposalTimeoutMs, ask).finally(() => store.close());
   return makeBaseline({ metadata: value as MetadataBaseline, schemas: await host.registry.describe() });
 }
 
