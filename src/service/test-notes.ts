@@ -2,14 +2,14 @@
 import type { ClientInfo, Cluster } from '../index.js';
 import { printable } from '../text/printable.js';
 
-interface Casualty {
+interface BrokenClientKind {
   is(client: ClientInfo): boolean;
   /** Continues a sentence that begins with the client. */
   readonly outcome: string;
 }
 
 /** The kinds of clients that do not survive a reset. A client is reported under the first kind that matches. */
-const CASUALTIES: readonly Casualty[] = [
+const BROKEN_CLIENT_KINDS: readonly BrokenClientKind[] = [
   {
     is: ({ roles, software }) => software?.name === 'kgo' && roles.length > 0,
     outcome: 'uses franz-go, which stops working when a reset replaces its topics',
@@ -32,7 +32,7 @@ export class TestNotes {
   async afterReset(cluster: Cluster, clearOption: string): Promise<string[]> {
     if (this.#hasNamedCasualty) return [];
     const sentences = (await cluster.clients()).flatMap((client) => {
-      const casualty = CASUALTIES.find((each) => each.is(client));
+      const casualty = BROKEN_CLIENT_KINDS.find((each) => each.is(client));
       return casualty === undefined ? [] : `The client ${JSON.stringify(client.clientId ?? '')} ${casualty.outcome}.`;
     });
     if (sentences.length === 0) return [];

@@ -4,7 +4,7 @@
 import { counted } from '../../text/words.js';
 import type { WaitedFor } from '../helpers/helper-client.js';
 import type { MessageTimeline } from './message-timelines.js';
-import type { Seen } from './seen.js';
+import type { TestActivity } from './test-activity.js';
 import { listed, refusalTexts, timeOf } from './words.js';
 
 export interface UnmetWait {
@@ -14,7 +14,7 @@ export interface UnmetWait {
 }
 
 export function findCause(
-  seen: Seen,
+  seen: TestActivity,
   timelines: readonly MessageTimeline[],
   { awaited, endedAt }: UnmetWait,
 ): string | null {
@@ -33,14 +33,14 @@ export function findCause(
   return `the wait timed out before ${first.who} wrote to topic ${topic}, at ${timeOf(seen, first.firstAt)}`;
 }
 
-function findMissingGroup({ groups }: Seen, groupId: string): string | null {
+function findMissingGroup({ groups }: TestActivity, groupId: string): string | null {
   const others = groups?.map((each) => each.groupId);
   if (others === undefined || others.includes(groupId)) return null;
   return `group "${groupId}" does not exist${others.length === 0 ? '' : ` (existing groups: ${listed(others)})`}`;
 }
 
 /** Looks for a refused write, when nothing was written to the topic. */
-function findRefusal({ clients, isComplete }: Seen, topic: string): string | null {
+function findRefusal({ clients, isComplete }: TestActivity, topic: string): string | null {
   const refusals = clients.flatMap((client) =>
     refusalTexts(
       client,

@@ -6,7 +6,7 @@ import type { ConnectionRecord, Span } from '../../broker/clients/activity.js';
 import type { Written } from '../../broker/control/written-since.js';
 import { groupBy } from '../../collections/group-by.js';
 import { partitionId } from '../../metadata/model.js';
-import type { Seen } from './seen.js';
+import type { TestActivity } from './test-activity.js';
 import { nameOf } from './words.js';
 
 /** What one party has done with the messages of a topic. Times are in Unix ms. */
@@ -40,7 +40,7 @@ export interface MessageTimeline {
 }
 
 /** One timeline per topic, in the order of their first writes. */
-export function followMessages(seen: Seen): MessageTimeline[] {
+export function followMessages(seen: TestActivity): MessageTimeline[] {
   const passages = groupBy(seen.connections.flatMap(passagesOf), ({ topic }) => topic);
   const timelines = Array.from(
     groupBy(seen.written, ({ topic }) => topic),
@@ -58,7 +58,7 @@ function passagesOf(connection: ConnectionRecord): Passage[] {
 }
 
 function follow(
-  seen: Seen,
+  seen: TestActivity,
   partitions: readonly Written[],
   topic: string,
   passages: readonly Passage[],
@@ -131,7 +131,7 @@ function countCovered(written: Written, spans: readonly Span[]): number {
 }
 
 function findCommits(
-  { groups }: Seen,
+  { groups }: TestActivity,
   partitions: readonly Written[],
   passages: readonly Passage[],
 ): MessageTimeline['commits'] {

@@ -4,7 +4,7 @@ import { printable } from '../../text/printable.js';
 import { asSentence, counted } from '../../text/words.js';
 import { findCause, type UnmetWait } from './causes.js';
 import { followMessages, type MessageTimeline, type Step } from './message-timelines.js';
-import type { Seen, SeenGroup } from './seen.js';
+import type { TestActivity, SeenGroup } from './test-activity.js';
 import { listed, nameOf, refusalTexts, timeOf } from './words.js';
 
 /** A launcher may add one more line for a set-up, and one for a trace. */
@@ -16,7 +16,7 @@ const QUOTED = { Fault: 1, Refused: 1, Written: 2, Client: 2 };
 type Sections = Record<string, readonly string[]>;
 
 /** `wait`: the last wait that is still pending, or has timed out. */
-export function reportLines(seen: Seen, wait: UnmetWait | null): string[] {
+export function reportLines(seen: TestActivity, wait: UnmetWait | null): string[] {
   const sections = Object.entries(sectionsOf(seen, wait));
   const lengths = shareLines(
     sections.map(([, lines]) => lines.length),
@@ -29,14 +29,14 @@ export function reportLines(seen: Seen, wait: UnmetWait | null): string[] {
 }
 
 /** Whether the report has nothing to say but that nothing was written and no client was connected. */
-export function isUnused(seen: Seen, wait: UnmetWait | null): boolean {
+export function isUnused(seen: TestActivity, wait: UnmetWait | null): boolean {
   if (!seen.isComplete || seen.clients.length > 0 || followMessages(seen).length > 0) return false;
   const { Written: _written, Client: _client, ...others } = sectionsOf(seen, wait);
   return Object.values(others).every((lines) => lines.length === 0);
 }
 
 /** The explanation that is appended to a wait's timeout error. */
-export function explainWait(seen: Seen, wait: UnmetWait): string {
+export function explainWait(seen: TestActivity, wait: UnmetWait): string {
   const sections = sectionsOf(seen, wait);
   const [cause] = firstOf(sections['Cause'] ?? [], 1);
   const facts = Object.entries(QUOTED).flatMap(([label, most]) =>
@@ -45,7 +45,7 @@ export function explainWait(seen: Seen, wait: UnmetWait): string {
   return printable((cause === undefined ? facts : [`Cause: ${cause}`]).map(asSentence).join(' '));
 }
 
-function sectionsOf(seen: Seen, wait: UnmetWait | null): Sections {
+function sectionsOf(seen: TestActivity, wait: UnmetWait | null): Sections {
   const timelines = followMessages(seen);
   const cause = wait && findCause(seen, timelines, wait);
   const nothing = seen.isComplete ? 'nothing' : 'nothing is on record, but the record is incomplete';
@@ -83,14 +83,14 @@ function firstOf(lines: readonly string[], most: number): string[] {
   return lines.slice(0, most).map((line, index) => shortened(line) + (index === most - 1 ? more : ''));
 }
 
-function waitText(seen: Seen, { awaited, endedAt }: UnmetWait): string {
+function waitText(seen: TestActivity, { awaited, endedAt }: UnmetWait): string {
   const end = endedAt === null ? '' : `, timed out at ${timeOf(seen, endedAt)}`;
   if (awaited.kind !== 'messages') return `for the ${awaited.kind} of group ${awaited.groupId}${end}`;
   const filters = awaited.filters.length === 0 ? '' : `, selected by ${listed(awaited.filters)}`;
   return `for ${counted(awaited.atLeast, 'message')} in topic ${awaited.topic}${filters}${end}`;
 }
 
-function timelineText(seen: Seen, timeline: MessageTimeline): string {
+function timelineText(seen: TestActivity, timeline: MessageTimeline): string {
   const { topic, messages, aborted, undecided, writes, deliveries, commits } = timeline;
   const stepText = ({ who, firstAt, lastAt }: Step): string =>
     `${who} ${firstAt === lastAt ? 'at' : 'until'} ${timeOf(seen, lastAt)}`;
@@ -126,7 +126,7 @@ function placeText({ partitions }: MessageTimeline): string {
 }
 
 /** The last read of each topic. */
-function readLines(seen: Seen): string[] {
+function readLines(seen: TestActivity): string[] {
   const reads = seen.calls.filter(({ name, count }) => name === 'messages' && count !== undefined);
   return Array.from(
     new Map(reads.map((call) => [call.subject, call])).values(),
@@ -137,7 +137,7 @@ function readLines(seen: Seen): string[] {
   );
 }
 
-function clientLines(seen: Seen): string[] {
+function clientLines(seen: TestActivity): string[] {
   const { clients, lateStarts, written, bootstrapServers, isComplete } = seen;
   const [address] = bootstrapServers;
   if (clients.length === 0)
@@ -156,7 +156,7 @@ function clientLines(seen: Seen): string[] {
 }
 
 /** Describes a client. Its writes are reported with the messages instead. */
-function clientText(seen: Seen, client: ClientInfo): string[] {
+function clientText(seen: TestActivity, client: ClientInfo): string[] {
   const { clientId, leftAt } = client;
   // A fetch that still waits has no response, so the client's list may lack its topics.
   const own = seen.connections.filter((each) => each.clientId === (clientId ?? ''));
@@ -172,7 +172,7 @@ function clientText(seen: Seen, client: ClientInfo): string[] {
   return facts.length === 0 ? [] : [`${nameOf(client)} ${facts.join(', and ')}`];
 }
 
-function refusalLines({ clients, connections, beganAt }: Seen): string[] {
+function refusalLines({ clients, connections, beganAt }: TestActivity): string[] {
   const known = new Set(
     clients.flatMap((client) => client.errors.map(({ api, topic }) => `${nameOf(client)} ${api} ${topic}`)),
   );

@@ -7,7 +7,7 @@ import { Date } from '../../time/real-time.js';
 import type { TestWatch } from '../cluster.js';
 import type { WaitedFor } from '../helpers/helper-client.js';
 import type { UnmetWait } from './causes.js';
-import type { Beginning, ReportedCluster } from './seen.js';
+import type { TestStart, ReportedCluster } from './test-activity.js';
 import type { CallLog } from './call-log.js';
 
 /** Time limit for finding the cause, since a wait must end soon after its deadline. */
@@ -38,8 +38,8 @@ export class TestReports {
     this.#calls.lists.add(beginning.calls);
     const review: TestWatch['review'] = async () => {
       const wait = [...this.#waits].at(-1) ?? this.#lastUnmet;
-      const [{ gatherSeen }, { reportLines, isUnused }] = await Promise.all([
-        import('./seen.js'),
+      const [{ gatherTestActivity: gatherSeen }, { reportLines, isUnused }] = await Promise.all([
+        import('./test-activity.js'),
         import('./report-lines.js'),
       ]);
       const seen = await gatherSeen(reported, beginning, REPORT_LIMIT_MS);
@@ -59,7 +59,10 @@ export class TestReports {
       if (!(error instanceof ClusterError) || error.code !== 'Timeout' || waits !== this.#waits) throw error;
       const unmet = (this.#lastUnmet = { awaited, endedAt: Date.now() });
       waits.delete(wait);
-      const [{ gatherSeen }, { explainWait }] = await Promise.all([import('./seen.js'), import('./report-lines.js')]);
+      const [{ gatherTestActivity: gatherSeen }, { explainWait }] = await Promise.all([
+        import('./test-activity.js'),
+        import('./report-lines.js'),
+      ]);
       const seen = await gatherSeen(this.#reach(), this.#beginning, CAUSE_LIMIT_MS);
       throw seen.isComplete || seen.faults.length + seen.written.length > 0
         ? new ClusterError('Timeout', `${error.message} ${explainWait(seen, unmet)}`)
@@ -69,7 +72,7 @@ export class TestReports {
     }
   }
 
-  #begin(beginning: Beginning): void {
+  #begin(beginning: TestStart): void {
     this.#calls.lists.delete(this.#beginning.calls);
     this.#beginning = beginning;
     this.#waits = new Set();
@@ -77,6 +80,6 @@ export class TestReports {
   }
 }
 
-function emptyBeginning(): Beginning {
+function emptyBeginning(): TestStart {
   return { unixMs: Date.now(), ends: Promise.resolve(new Map()), calls: [] };
 }

@@ -13,7 +13,7 @@ import type { WatchedCluster } from '../waits/cluster-snapshot.js';
 import type { HelperCall } from './call-log.js';
 
 /** The moment at which a test began. */
-export interface Beginning {
+export interface TestStart {
   readonly unixMs: number;
   readonly ends: Promise<LogEnds>;
   /** The helper calls since then. */
@@ -24,7 +24,7 @@ export interface SeenGroup extends ConsumerGroup {
   readonly subscribed: readonly string[];
 }
 
-export interface Seen {
+export interface TestActivity {
   /** In Unix ms. */
   readonly beganAt: number;
   readonly calls: readonly HelperCall[];
@@ -52,7 +52,11 @@ export interface ReportedCluster extends WatchedCluster {
 }
 
 /** A part that takes longer than `limitMs` is left out, since a fault may have stopped its source. */
-export async function gatherSeen(reported: ReportedCluster, since: Beginning, limitMs: number): Promise<Seen> {
+export async function gatherTestActivity(
+  reported: ReportedCluster,
+  since: TestStart,
+  limitMs: number,
+): Promise<TestActivity> {
   const { cluster, brokers } = reported;
   const deadline = deadlineIn(limitMs, null, 'report');
   const orNull = <Part>(part: Promise<Part>): Promise<Part | null> =>
