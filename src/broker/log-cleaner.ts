@@ -87,14 +87,14 @@ export class LogCleaner {
 
 /** Null: there is nothing to do. */
 function plan(replica: Replica, { unixMs, producerExpiryMs }: Moment, forced: Forced | null): Cleaning | null {
-  const { log, state, stableEnd, isWhole } = replica;
+  const { log, state, lastStableOffset, isWhole } = replica;
   if (state.compaction === null || !isWhole || log.isClosed) return null;
   const options: CompactionOptions = {
     ...state.compaction,
     ...(forced?.ignoresRatio === true && { minDirtyRatio: 0 }),
     unixMs,
     producerExpiryMs,
-    stableEnd,
+    stableEnd: lastStableOffset,
     cleanedTo: log.compactedTo,
     agedMs: (offset) => log.agedMs(offset),
   };

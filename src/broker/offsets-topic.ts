@@ -201,7 +201,7 @@ export class OffsetsTopic {
     const written = this.#written;
     for (const info of listPartitionsOf(record)) this.#broker.open(stateOf(record.info, info), 'new');
     for (const [partition, start] of state.starts.entries())
-      if (start > 0) this.#change(partition, ({ log }) => log.startAnew(start));
+      if (start > 0) this.#change(partition, ({ log }) => log.truncateFullyAndStartAt(start));
     return written;
   }
 

@@ -130,7 +130,7 @@ function findTime(log: Replica['log'], timestamp: number): TimedOffset | null {
 
 function visibleEnd({ replicaId, isolationLevel }: ListExchange['request'], replica: Replica): number {
   if (replicaId !== CONSUMER) return replica.log.endOffset;
-  return isolationLevel === READ_COMMITTED ? replica.stableEnd : replica.highWatermark;
+  return isolationLevel === READ_COMMITTED ? replica.lastStableOffset : replica.highWatermark;
 }
 
 function errorOfUnknownEnd({ request, header }: ListExchange, { leadership }: Replica): Position | null {

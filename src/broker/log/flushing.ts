@@ -12,7 +12,7 @@ interface FlushedLog {
   readonly endOffset: number;
 }
 
-export class Flushing {
+export class FlushPolicy {
   readonly #log: FlushedLog;
   readonly #syncFolders: () => void;
   /** The first offset that was written since the last sync. Null: nothing was. */

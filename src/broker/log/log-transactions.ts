@@ -72,7 +72,7 @@ export class LogTransactions {
   }
 
   /** The end of the messages whose outcome is known and committed: Kafka's last stable offset. */
-  stableEnd(highWatermark: number): number {
+  lastStableOffset(highWatermark: number): number {
     let end = highWatermark;
     for (const firstOffset of this.#open.values()) end = Math.min(end, firstOffset);
     for (let index = this.#ended.length - 1; index >= 0; index -= 1) {

@@ -7,11 +7,11 @@ import { readHeader, readMarker, type BatchHeader } from '../../kafka/protocol/r
 import { findTimeIn, type TimedOffset } from '../../kafka/protocol/stored-records.js';
 import { closingOnFailure, type Disk } from '../../consensus/storage/disk.js';
 import { countBefore } from './binary-search.js';
-import { Flushing, type FlushSettings } from './flushing.js';
+import { FlushPolicy, type FlushSettings } from './flushing.js';
 import { COPY, findDamage, openSegments, rescueSegments, type Damage, type Opening } from './log-recovery.js';
 import { LogTransactions } from './log-transactions.js';
-import { Producers } from './producers.js';
-import { Rolling, type RollingSettings } from './rolling.js';
+import { ProducerStates } from './producers.js';
+import { RollPolicy, type RollSettings } from './rolling.js';
 import { isIntact, offsetName, Segment, type Extent } from './segment.js';
 import { messageAgedMs, NO_MESSAGE_AGES } from '../../metadata/message-ages.js';
 
@@ -34,7 +34,7 @@ export interface LogExtent extends Extent {
   readonly isBehind: boolean;
 }
 
-export type WriteSettings = RollingSettings & FlushSettings;
+export type WriteSettings = RollSettings & FlushSettings;
 
 export interface LogOptions extends Opening {
   /** Called before the log loses messages on purpose, so that a crash in the middle is not taken for damage. */
@@ -56,7 +56,7 @@ type Mark = 'start' | 'compacted';
 const MARK = /^(\d{20})\.(start|compacted)$/;
 
 export class PartitionLog {
-  readonly producers = new Producers();
+  readonly producers = new ProducerStates();
   readonly transactions = new LogTransactions();
   /** How much `cluster.age()` has aged the messages. This is stored in the metadata. */
   ages = NO_MESSAGE_AGES;
@@ -74,8 +74,8 @@ export class PartitionLog {
   #damage: Damage | null = null;
   #isHalfChanged = false;
   #isClosed = false;
-  #rolling: Rolling | null = null;
-  readonly #flushing = new Flushing(this, () => {
+  #rolling: RollPolicy | null = null;
+  readonly #flushing = new FlushPolicy(this, () => {
     for (const folder of [this.#folder, this.#folder.replace(/\/[^/]*$/, '')]) this.#disk.syncFolder(folder);
   });
 
@@ -103,7 +103,7 @@ export class PartitionLog {
     this.#compactedTo = this.#markOf('compacted');
     // Deleted messages stay deleted, even if a mark is missing.
     const start = Math.max(this.#startOffset, this.#options.expected?.startOffset ?? 0);
-    if (start > this.#endOffset) this.startAnew(start);
+    if (start > this.#endOffset) this.truncateFullyAndStartAt(start);
     else this.deleteBefore(start);
   }
 
@@ -124,7 +124,7 @@ export class PartitionLog {
   discardDamage(): void {
     const { wholeSegments } = must(this.#damage, 'damage');
     this.#shrink(() => {
-      if (wholeSegments === 0) this.startAnew(0);
+      if (wholeSegments === 0) this.truncateFullyAndStartAt(0);
       while (this.#segments.length > wholeSegments) this.#dropLast();
       this.#load();
       this.#damage = null;
@@ -215,7 +215,7 @@ export class PartitionLog {
   }
 
   /** Whether ageing has made the newest segment so old that the next message would close it. */
-  hasAged(unixMs: number, { segmentMs }: RollingSettings): boolean {
+  hasAged(unixMs: number, { segmentMs }: RollSettings): boolean {
     const last = this.#segments.at(-1);
     const aged = last === undefined ? 0 : this.agedMs(last.baseOffset);
     return last !== undefined && aged > 0 && unixMs + aged - last.firstTimestamp > segmentMs;
@@ -228,7 +228,7 @@ export class PartitionLog {
   }
 
   /** See `Rolling.offer`. */
-  offer(header: BatchHeader, settings: RollingSettings): void {
+  offer(header: BatchHeader, settings: RollSettings): void {
     this.#rolling?.offer(header, settings);
   }
 
@@ -307,12 +307,12 @@ export class PartitionLog {
       this.#forgetAll();
       this.#countAll();
       const end = Math.min(offset, this.#endOffset);
-      if (this.#startOffset > end) this.startAnew(end);
+      if (this.#startOffset > end) this.truncateFullyAndStartAt(end);
     });
   }
 
   /** Empties the log and restarts it at this offset, since the leader has nothing older. */
-  startAnew(offset: number): void {
+  truncateFullyAndStartAt(offset: number): void {
     this.#shrink(() => {
       this.compactedTo = 0;
       while (this.#segments.length > 0) this.#dropLast();
@@ -461,15 +461,15 @@ export class PartitionLog {
     return Math.max(0, countBefore(this.#segments, ({ baseOffset }) => baseOffset <= offset) - 1);
   }
 
-  #rollFor(header: BatchHeader, settings: RollingSettings): Rolling {
+  #rollFor(header: BatchHeader, settings: RollSettings): RollPolicy {
     const last = this.#segments.at(-1);
     if (last === undefined) this.#disk.makeFolder(this.#folder);
     else {
-      if (this.#rolling?.segment !== last) this.#rolling = new Rolling(last, settings);
+      if (this.#rolling?.segment !== last) this.#rolling = new RollPolicy(last, settings);
       const gapMs = this.agedMs(last.baseOffset) - messageAgedMs(this.ages, header.baseOffset, header.leaderEpoch);
       if (this.#rolling.hasRoomFor(header, settings, gapMs)) return this.#rolling;
     }
-    this.#rolling = new Rolling(Segment.create(this.#disk, this.#folder, this.#endOffset), settings);
+    this.#rolling = new RollPolicy(Segment.create(this.#disk, this.#folder, this.#endOffset), settings);
     this.#segments.push(this.#rolling.segment);
     return this.#rolling;
   }

@@ -5,7 +5,7 @@ import type { PartitionInfo, TopicInfo } from '../../metadata/model.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import { TOPIC_SETTINGS } from '../../metadata/settings/topic-settings.js';
 import type { FlushSettings } from './flushing.js';
-import type { RollingSettings } from './rolling.js';
+import type { RollSettings } from './rolling.js';
 
 export interface NamedPartition {
   readonly topic: string;
@@ -41,7 +41,7 @@ export interface ValidationSettings {
   readonly gzipLevel: number;
 }
 
-export interface PartitionState extends RollingSettings, FlushSettings {
+export interface PartitionState extends RollSettings, FlushSettings {
   readonly key: PartitionKey;
   readonly topicId: string;
   readonly topic: string;

@@ -33,14 +33,14 @@ export interface DescribedProducer extends Pick<Producer, 'epoch' | 'lastTimesta
   readonly lastSequence: number;
 }
 
-export type Verdict =
+export type SequenceCheck =
   | { readonly kind: 'new' }
   | ({ readonly kind: 'repeated' } & Pick<KnownBatch, 'baseOffset' | 'lastOffset' | 'maxTimestamp'>)
   | { readonly kind: 'outOfOrder' | 'staleEpoch' };
 
-const NEW: Verdict = { kind: 'new' };
+const NEW: SequenceCheck = { kind: 'new' };
 
-export class Producers {
+export class ProducerStates {
   /**
    * Whether the start of the log was already deleted when the producer state was rebuilt from it. Kafka avoids this
    * with producer snapshots.
@@ -50,7 +50,7 @@ export class Producers {
   survivors: ReadonlySet<number> = new Set();
   readonly #known = new Map<number, Producer>();
 
-  check(header: BatchHeader): Verdict {
+  check(header: BatchHeader): SequenceCheck {
     const { producerId, producerEpoch, baseSequence } = header;
     if (producerId < 0) return NEW;
     const producer = this.#known.get(producerId);

@@ -7,7 +7,7 @@ import type { Segment } from './segment.js';
 const OFFSET_ENTRY_BYTES = 8;
 const TIME_ENTRY_BYTES = 12;
 
-export interface RollingSettings {
+export interface RollSettings {
   readonly segmentBytes: number;
   readonly segmentMs: number;
   /** Each segment rolls up to this much earlier than `segmentMs`. */
@@ -20,7 +20,7 @@ export interface RollingSettings {
  * This broker has no index files, so it counts the entries that Kafka would write. After a restart, the count and the
  * age begin again.
  */
-export class Rolling {
+export class RollPolicy {
   readonly segment: Segment;
   /** A factor from 0 to 1. It is the same on all replicas, and differs between partitions and segments. */
   readonly #jitter: number;
@@ -34,7 +34,7 @@ export class Rolling {
   #isFull = false;
 
   /** As in Kafka, a change of the index settings applies from the next segment on. */
-  constructor(segment: Segment, { index = { bytes: Infinity, intervalBytes: Infinity } }: RollingSettings) {
+  constructor(segment: Segment, { index = { bytes: Infinity, intervalBytes: Infinity } }: RollSettings) {
     this.segment = segment;
     this.#jitter = crc32(segment.path.split('/').slice(-2).join()) / 2 ** 32;
     this.#intervalBytes = index.intervalBytes;
@@ -44,7 +44,7 @@ export class Rolling {
   }
 
   /** `gapMs`: by how much the segment was aged before the batch came. */
-  hasRoomFor({ bytes, maxTimestamp }: BatchHeader, settings: RollingSettings, gapMs = 0): boolean {
+  hasRoomFor({ bytes, maxTimestamp }: BatchHeader, settings: RollSettings, gapMs = 0): boolean {
     const { segment } = this;
     if (segment.bytes === 0) return true;
     if (this.#isFull) return false;
@@ -55,7 +55,7 @@ export class Rolling {
   }
 
   /** Kafka rolls the segment before it checks sequence numbers, so a batch that is not appended may roll it too. */
-  offer(header: BatchHeader, settings: RollingSettings): void {
+  offer(header: BatchHeader, settings: RollSettings): void {
     this.#isFull = !this.hasRoomFor(header, settings);
   }
 

@@ -13,7 +13,7 @@ import {
   type BatchHeader,
   type Marker,
 } from '../../kafka/protocol/record-batch.js';
-import { mendMaxTimestamp } from '../../kafka/protocol/stored-records.js';
+import { repairMaxTimestamp } from '../../kafka/protocol/stored-records.js';
 import type { Deadlines } from '../deadlines.js';
 import { defaultOf } from '../settings/catalog.js';
 import type { EpochEnd, PartitionLog } from '../log/partition-log.js';
@@ -210,7 +210,7 @@ export class Leadership {
     if (refusal !== null) return refusal;
     const baseOffset = this.#log.endOffset;
     if (stampsOnAppend) stampBatch(batch, unixMs);
-    else mendMaxTimestamp(batch);
+    else repairMaxTimestamp(batch);
     placeBatch(batch, baseOffset, this.epoch);
     this.#log.append(batch, this.#state);
     this.#advance();

@@ -66,8 +66,8 @@ export class Replica {
   }
 
   /** The last stable offset, up to which read_committed consumers can read. */
-  get stableEnd(): number {
-    return Math.max(this.log.startOffset, this.log.transactions.stableEnd(this.highWatermark));
+  get lastStableOffset(): number {
+    return Math.max(this.log.startOffset, this.log.transactions.lastStableOffset(this.highWatermark));
   }
 
   get isWhole(): boolean {
@@ -142,11 +142,11 @@ export class Replica {
       // That epoch may end earlier in this log. The leader is then asked again from there.
       this.log.truncateTo(Math.min(diverging.endOffset, this.log.endOf(diverging.epoch).endOffset));
     }
-    if (logStartOffset > this.log.endOffset) this.log.startAnew(logStartOffset);
+    if (logStartOffset > this.log.endOffset) this.log.truncateFullyAndStartAt(logStartOffset);
     for (let at = 0; isContinued && at < records.length;) {
       const { bytes, baseOffset } = must(readHeader(records, at), 'whole batches');
       // The first message that the leader keeps may be in the middle of a batch.
-      if (baseOffset < this.log.endOffset && this.log.isEmpty) this.log.startAnew(baseOffset);
+      if (baseOffset < this.log.endOffset && this.log.isEmpty) this.log.truncateFullyAndStartAt(baseOffset);
       // Compaction has removed what is missing in between.
       if (baseOffset < this.log.endOffset) break;
       this.log.append(records.subarray(at, at + bytes), this.#state);

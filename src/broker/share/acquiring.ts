@@ -67,7 +67,7 @@ function findRead(host: Host, partition: SharePartition, deliveries: Deliveries,
     host.sharePartitions.store(partition);
   }
   const next = deliveries.nextRead(limits.maxRecords, host.sharePartitions.rulesOf(groupId));
-  const end = readsCommitted(host, groupId) ? replica.stableEnd : replica.highWatermark;
+  const end = readsCommitted(host, groupId) ? replica.lastStableOffset : replica.highWatermark;
   const extent = next !== null && next.firstOffset < end ? log.find(next.firstOffset, limits.maxBytes, end) : null;
   return next && extent && { ...next, extent };
 }

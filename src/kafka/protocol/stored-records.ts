@@ -131,7 +131,7 @@ export function findUnkeyed(batch: Uint8Array): readonly number[] | null {
  * that of the records and a new checksum in place. Unreadable records count as having the first timestamp, and records
  * without timestamps give -1. The batch must have passed `faultOf`.
  */
-export function mendMaxTimestamp(batch: Uint8Array): void {
+export function repairMaxTimestamp(batch: Uint8Array): void {
   const { baseTimestamp, maxTimestamp, hasAppendTime } = must(readHeader(batch), 'a batch');
   if (hasAppendTime || (maxTimestamp >= 0 && maxTimestamp >= baseTimestamp)) return;
   let latest = -1;

@@ -244,7 +244,7 @@ test('messages of aborted transactions disappear, and markers once nothing is le
   assert.equal(markers(), [5], 'of the message that stays');
   assert.equal(log.transactions.abortedWithin(0, 9), [], 'without a marker, readers would skip later messages too');
   const again = new PartitionLog(disk, FOLDER);
-  assert.is(again.transactions.stableEnd(again.endOffset), again.endOffset);
+  assert.is(again.transactions.lastStableOffset(again.endOffset), again.endOffset);
 });
 
 test('a log that loses segments meanwhile is left alone, and its copies are removed', () => {

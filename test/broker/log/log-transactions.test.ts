@@ -27,12 +27,12 @@ test('readers get a transaction once its outcome is committed, not as soon as th
   for (const commits of [true, false]) {
     const transactions = new LogTransactions();
     transactions.count(messageAt(3), null);
-    assert.is(transactions.stableEnd(4), 3, 'the transaction is open');
+    assert.is(transactions.lastStableOffset(4), 3, 'the transaction is open');
     const marker = markerBatch({ commits, number: 1 }, WRITER, 0);
     transactions.count(placed(marker, 5), readMarker(marker));
-    assert.is(transactions.stableEnd(4), 3, 'another leader may not have the marker');
-    assert.is(transactions.stableEnd(5), 3, 'the marker is the next to be committed');
-    assert.is(transactions.stableEnd(6), 6, 'the marker is committed');
+    assert.is(transactions.lastStableOffset(4), 3, 'another leader may not have the marker');
+    assert.is(transactions.lastStableOffset(5), 3, 'the marker is the next to be committed');
+    assert.is(transactions.lastStableOffset(6), 6, 'the marker is committed');
   }
 });
 

@@ -175,9 +175,9 @@ test('a transaction whose marker is lost does not block its readers', () => {
     isTransactional: true,
   });
   partition.replica(1, 't')?.leadership?.append(batch, { unixMs: 1, transaction: 1 });
-  assert.is(partition.replica(1, 't')?.stableEnd, 9);
+  assert.is(partition.replica(1, 't')?.lastStableOffset, 9);
   partition.restartAll();
-  assert.is(partition.replica(1, 't')?.stableEnd, 11);
+  assert.is(partition.replica(1, 't')?.lastStableOffset, 11);
 });
 
 test('a disk that refuses writes costs these requests, is named, and is used again when it works', () => {

@@ -9,7 +9,7 @@ import { problemOf, readHeader, setMaxTimestamp } from '../../../src/kafka/proto
 import { batchOf, makeBatch } from '../../../src/kafka/protocol/records.js';
 import { describeGroups, offsetFetch, syncGroup } from '../../../src/kafka/protocol/schemas/groups.js';
 import { produce } from '../../../src/kafka/protocol/schemas/records.js';
-import { findUnkeyed, mendMaxTimestamp } from '../../../src/kafka/protocol/stored-records.js';
+import { findUnkeyed, repairMaxTimestamp } from '../../../src/kafka/protocol/stored-records.js';
 import { decompressZstd } from '../../../src/kafka/protocol/zstd.js';
 
 const test = suite('limits of requests and batches');
@@ -70,11 +70,11 @@ test('a missing or impossible maximum timestamp is computed from the records', (
   for (const given of [-1, 0, 999, 3_000]) {
     const batch = Buffer.from(whole);
     setMaxTimestamp(batch, given);
-    mendMaxTimestamp(batch);
+    repairMaxTimestamp(batch);
     assert.ok(batch.equals(whole), `from ${given}`);
   }
   const unreadable = makeBatch('noise', { timestamp: 7, maxTimestamp: -1 });
-  mendMaxTimestamp(unreadable);
+  repairMaxTimestamp(unreadable);
   assert.equal([readHeader(unreadable)?.maxTimestamp, problemOf(unreadable)], [7, null]);
 });
 

@@ -154,7 +154,7 @@ function describeNegativeSize(): string {
 }
 
 function endFor(replica: Replica, isCommitted: boolean): number {
-  return isCommitted ? replica.stableEnd : replica.highWatermark;
+  return isCommitted ? replica.lastStableOffset : replica.highWatermark;
 }
 
 /**
@@ -177,7 +177,7 @@ export function carryOut(context: RequestContext, read: PlannedRead, isCommitted
   const { broker } = context;
   const { wanted, replica, extent, bytes, diverging } = read;
   if (replica === undefined) return refusalOf(context, read);
-  const { log, highWatermark, stableEnd } = replica;
+  const { log, highWatermark, lastStableOffset } = replica;
   const { partition } = wanted.request;
   const fetchOffset = read.skipsTo ?? wanted.request.fetchOffset;
   const readLog = (found: LogExtent): Uint8Array => {
@@ -195,14 +195,14 @@ export function carryOut(context: RequestContext, read: PlannedRead, isCommitted
   if (records === undefined) return refusalOf(context, { ...read, errorCode: broker.logs.errorOf(replica) });
   const listsAborted = isCommitted && !sendsElsewhere(read) && read.isCrowdedOut !== true;
   const aborted =
-    !listsAborted || fetchOffset >= stableEnd
+    !listsAborted || fetchOffset >= lastStableOffset
       ? []
       : log.transactions.abortedWithin(fetchOffset, endOfBatches(records, fetchOffset));
   return {
     partitionIndex: partition,
     errorCode: ErrorCode.NONE,
     highWatermark,
-    lastStableOffset: stableEnd,
+    lastStableOffset,
     logStartOffset: log.startOffset,
     divergingEpoch: diverging ?? null,
     preferredReadReplica: read.preferred,
