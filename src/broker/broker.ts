@@ -27,19 +27,19 @@ import { RetentionChecks } from './log/retention.js';
 import { ProducerExpiry } from './producer-expiry.js';
 import type { Candidate } from './replication/comparison.js';
 import { FollowerSession } from './replication/follower-session.js';
-import { Following } from './replication/following.js';
+import { ReplicaFetcher } from './replication/replica-fetcher.js';
 import type { Registrations } from './replication/leadership.js';
 import type { FetchedPartition, PeerEndTransaction, PeerMessage, CorrelationId } from './replication/peer-messages.js';
 import { Replica } from './replication/replica.js';
 import { ReplicationThrottle } from './replication/replication-throttle.js';
-import { UnprovenLeaders, type IsrChange } from './replication/unproven-leaders.js';
+import { UnverifiedLeaders, type IsrChange } from './replication/unverified-leaders.js';
 import type { BrokerOptions, BrokerShell } from './shell.js';
 import { Observations } from './findings/observations.js';
 import { brokerSetting } from './settings/catalog.js';
 import { SettingsInForce } from './settings/in-force.js';
 import { TopicDefaults } from './settings/topic-defaults.js';
 import { Traffic } from './traffic.js';
-import { TransactionEnds } from './transaction-ends.js';
+import { TransactionCompleter } from './transaction-completer.js';
 import { OffsetsTopic } from './offsets-topic.js';
 import { agedSince, agesKey } from '../metadata/ages.js';
 import { messageAgesIn } from '../metadata/message-ages.js';
@@ -68,7 +68,7 @@ export type Waiting = () => boolean;
 type Origin = 'new' | 'stored' | 'again';
 
 interface Peer {
-  readonly following: Following;
+  readonly following: ReplicaFetcher;
   session: FollowerSession;
 }
 
@@ -79,7 +79,7 @@ export class Broker {
   readonly deadlines = new Deadlines();
   /** Counts the messages that Kafka clients have written and read. */
   readonly traffic = new Traffic();
-  readonly transactionEnds = new TransactionEnds(this);
+  readonly transactionEnds = new TransactionCompleter(this);
   readonly coordinators = new Coordinators(this);
   readonly offsetsTopic = new OffsetsTopic(this);
   readonly sharePartitions = new SharePartitions(this);
@@ -109,7 +109,7 @@ export class Broker {
   readonly #retention: RetentionChecks;
   readonly #producerExpiry = new ProducerExpiry();
   readonly cleaner: LogCleaner;
-  readonly #unproven = new UnprovenLeaders(this);
+  readonly #unproven = new UnverifiedLeaders(this);
   /** Partitions whose logs could not be opened because of a disk error. */
   readonly #unopened = new Map<PartitionKey, PartitionState>();
   /** Followed partitions whose last append failed on disk. They are fetched again at the next tick. */
@@ -306,7 +306,7 @@ export class Broker {
     this.runningIds.add(id);
     const peer = this.#peer(id);
     peer.session = this.#openSession(id);
-    peer.following.beginAnew();
+    peer.following.resendAll();
   }
 
   onPeerMessage(id: number, message: PeerMessage): void {
@@ -689,7 +689,7 @@ export class Broker {
   #peer(id: number): Peer {
     const known = this.#peers.get(id);
     if (known !== undefined) return known;
-    const peer = { following: new Following(), session: this.#openSession(id) };
+    const peer = { following: new ReplicaFetcher(), session: this.#openSession(id) };
     this.#peers.set(id, peer);
     return peer;
   }

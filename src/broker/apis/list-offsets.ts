@@ -134,7 +134,7 @@ function visibleEnd({ replicaId, isolationLevel }: ListExchange['request'], repl
 }
 
 function errorOfUnknownEnd({ request, header }: ListExchange, { leadership }: Replica): Position | null {
-  if (request.replicaId !== CONSUMER || leadership?.knowsItsEnd === true) return null;
+  if (request.replicaId !== CONSUMER || leadership?.hasReliableHighWatermark === true) return null;
   return {
     errorCode:
       header.version >= KNOWS_OFFSET_NOT_AVAILABLE ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.LEADER_NOT_AVAILABLE,
@@ -169,6 +169,6 @@ export function findLogEnd(broker: Broker, { topic, partition, side, leaderEpoch
   const leaderReplica = findLeaderReplica(broker, { name: topic, topicId: NO_UUID }, partition, leaderEpoch);
   if (typeof leaderReplica === 'number') return null;
   if (side === 'written') return leaderReplica.replica.log.endOffset;
-  if (!leaderReplica.leadership.knowsItsEnd) return null;
+  if (!leaderReplica.leadership.hasReliableHighWatermark) return null;
   return side === 'start' ? leaderReplica.replica.log.startOffset : leaderReplica.replica.highWatermark;
 }

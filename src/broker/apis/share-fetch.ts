@@ -98,7 +98,7 @@ function fetch(exchange: FetchExchange, session: ShareSession, done: (fetched: r
     if (typeof leaderReplica === 'number') claimed(leaderReplica);
     else if (wanted.isClaimed === true && find()?.deliveries) claimed(ErrorCode.NONE);
     // A group that begins at the end must not begin before it.
-    else if (!leaderReplica.leadership.knowsItsEnd) claimed(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    else if (!leaderReplica.leadership.hasReliableHighWatermark) claimed(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     else sharePartitions.claim(session.groupId, leaderReplica.replica, leaderReplica.leadership, claimed);
   };
   mapConcurrently(session.partitions, open, (sources) => awaitMessages(exchange, session, { sources, deadline }, done));

@@ -45,7 +45,7 @@ function isAsCleared({ cleared }: Broker, { log, state }: Replica): boolean {
 }
 
 function rangeOf({ log, leadership, highWatermark }: Replica): LogRange | null {
-  return leadership?.knowsItsEnd === true
+  return leadership?.hasReliableHighWatermark === true
     ? { start: log.startOffset, committed: highWatermark, written: log.endOffset }
     : null;
 }

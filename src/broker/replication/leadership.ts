@@ -140,7 +140,7 @@ export class Leadership {
    * Whether the high watermark is reliable in this epoch. Until then, a client could get an end offset that later moves
    * back.
    */
-  get knowsItsEnd(): boolean {
+  get hasReliableHighWatermark(): boolean {
     return this.#highWatermark >= this.startOffset;
   }
 

@@ -97,7 +97,7 @@ export class Replica {
   }
 
   /** Starts leading with the current log, since no replica has a better one. */
-  prevail(now: number): void {
+  leadWithOwnLog(now: number): void {
     const { highWatermark } = this.position;
     if (this.log.damage !== null) this.log.rescue();
     this.#highWatermark = Math.max(this.log.startOffset, Math.min(highWatermark, this.log.endOffset));

@@ -47,7 +47,7 @@ export class LeaderCalls {
     const replica = info && host.replicaOf(info, partition);
     const leadership = replica?.leadership ?? null;
     if (replica === undefined || leadership === null) answer(null);
-    else if (batch === undefined) answer(leadership.knowsItsEnd ? leadership.highWatermark : null);
+    else if (batch === undefined) answer(leadership.hasReliableHighWatermark ? leadership.highWatermark : null);
     else {
       const append = () => leadership.append(batch, { unixMs: host.shell.unixMs(), transaction: null });
       const appended = host.logs.hasRoom(batch.length) ? host.logs.attempt(replica, append) : undefined;

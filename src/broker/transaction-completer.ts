@@ -21,7 +21,7 @@ const REPEAT_EVERY_MS = 100;
 /** The retry delay after the metadata store failed to respond. */
 const ASK_STORE_AGAIN_MS = 1_000;
 
-export interface TransactionEndsHost {
+export interface TransactionCompleterHost {
   readonly deadlines: Deadlines;
   readonly image: ViewImage;
   readonly shell: { now(): number; unixMs(): number; readonly callStore: CallStore };
@@ -46,14 +46,14 @@ interface Found {
   readonly transaction: DescribedTransaction | undefined;
 }
 
-export class TransactionEnds {
-  readonly #host: TransactionEndsHost;
+export class TransactionCompleter {
+  readonly #host: TransactionCompleterHost;
   /** By transactional id. */
   readonly #endings = new Map<string, Ending>();
   /** By transactional id: when this broker checks it again. */
   readonly #watched = new Map<string, number>();
 
-  constructor(host: TransactionEndsHost) {
+  constructor(host: TransactionCompleterHost) {
     this.#host = host;
   }
 

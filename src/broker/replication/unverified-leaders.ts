@@ -32,7 +32,7 @@ interface Unproven {
   nextAt: number;
 }
 
-export class UnprovenLeaders {
+export class UnverifiedLeaders {
   readonly #broker: Host;
   readonly #waiting = new Map<PartitionKey, Unproven>();
 
@@ -81,7 +81,7 @@ export class UnprovenLeaders {
 
   #lead(replica: Replica, now: number): void {
     this.#broker.logs.attempt(replica, () => {
-      replica.prevail(now);
+      replica.leadWithOwnLog(now);
       this.#broker.logs.report(replica.state, null);
       this.#waiting.delete(replica.state.key);
     });

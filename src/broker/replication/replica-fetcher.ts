@@ -6,7 +6,7 @@ import type { PartitionKey } from '../log/partition-state.js';
 import type { FollowedPartition, PeerFetch } from './peer-messages.js';
 import type { Replica } from './replica.js';
 
-export class Following {
+export class ReplicaFetcher {
   readonly #replicas = new Map<PartitionKey, Replica>();
   readonly #changed = new Set<PartitionKey>();
   readonly #left = new Set<PartitionKey>();
@@ -25,7 +25,7 @@ export class Following {
   }
 
   /** Resends all partitions, since the leader has forgotten the earlier requests. */
-  beginAnew(): void {
+  resendAll(): void {
     this.#left.clear();
     for (const key of this.#replicas.keys()) this.#changed.add(key);
   }
