@@ -150,7 +150,7 @@ class BrokerActor implements BrokerControl {
     };
     const users = sasl === null ? null : new SaslUsers(sasl, sources);
     const refused = (socket: Socket, reason: string): void => {
-      this.#controlled.connections.turnedAway(hostOf(socket.remoteAddress, bound), name, reason);
+      this.#controlled.connections.recordRefusal(hostOf(socket.remoteAddress, bound), name, reason);
       this.#logClosed(socket, reason);
     };
     return new SocketServer({

@@ -36,7 +36,7 @@ import { UnverifiedLeaders, type IsrChange } from './replication/unverified-lead
 import type { BrokerOptions, BrokerShell } from './shell.js';
 import { Observations } from './findings/observations.js';
 import { brokerSetting } from './settings/catalog.js';
-import { SettingsInForce } from './settings/in-force.js';
+import { EffectiveSettings } from './settings/effective-settings.js';
 import { TopicDefaults } from './settings/topic-defaults.js';
 import { Traffic } from './traffic.js';
 import { TransactionCompleter } from './transaction-completer.js';
@@ -104,7 +104,7 @@ export class Broker {
   /** The listeners of these brokers. */
   readonly endpoints = new Map<number, readonly Endpoint[]>();
   /** The effective settings. The object is replaced on every change. */
-  settings: SettingsInForce;
+  settings: EffectiveSettings;
   #topicDefaults: TopicDefaults;
   readonly #retention: RetentionChecks;
   readonly #producerExpiry = new ProducerExpiry();
@@ -150,7 +150,7 @@ export class Broker {
     this.shell = shell;
     this.activityTracker = new ActivityTracker(this);
     this.#retention = new RetentionChecks(options.config ?? {}, shell.now());
-    this.settings = SettingsInForce.of(options, this.#image, String(options.id));
+    this.settings = EffectiveSettings.of(options, this.#image, String(options.id));
     this.#topicDefaults = new TopicDefaults(this.settings.topicDefaults, this.settings.release);
     this.fetchSessions = new FetchSessions(`${options.id} ${options.incarnationId}`);
     this.logsId = this.logs.id;
@@ -232,7 +232,7 @@ export class Broker {
   }
 
   #applySettings(): void {
-    this.settings = SettingsInForce.of(this.options, this.#image, String(this.options.id));
+    this.settings = EffectiveSettings.of(this.options, this.#image, String(this.options.id));
     this.#topicDefaults = new TopicDefaults(this.settings.topicDefaults, this.settings.release);
     this.shell.onSettings?.(this.#imageIndex);
   }

@@ -1,13 +1,13 @@
 /** Expires producers that have been inactive for `producer.id.expiration.ms`, if that is configured. */
 import { checkIntervalMs } from '../metadata/settings/cluster-settings.js';
 import type { Replica } from './replication/replica.js';
-import type { SettingsInForce } from './settings/in-force.js';
+import type { EffectiveSettings } from './settings/effective-settings.js';
 
 export class ProducerExpiry {
   #checkedAt: number | undefined;
 
   /** As in Kafka, inactivity is measured from the timestamp of the producer's last message. */
-  check(replicas: Iterable<Replica>, settings: SettingsInForce, unixMs: number): void {
+  check(replicas: Iterable<Replica>, settings: EffectiveSettings, unixMs: number): void {
     if (!settings.isSet('producer.id.expiration.ms')) return;
     const lifetimeMs = settings.number('producer.id.expiration.ms');
     const intervalMs = checkIntervalMs(settings.number('producer.id.expiration.check.interval.ms'), lifetimeMs);

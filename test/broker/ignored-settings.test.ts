@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { groupSetting } from '../../src/broker/settings/group-settings.js';
 import { settingsWith } from '../../src/broker/settings/catalog.js';
 import { isIgnoredSetting } from '../../src/broker/settings/ignored-settings.js';
-import { SettingsInForce } from '../../src/broker/settings/in-force.js';
+import { EffectiveSettings } from '../../src/broker/settings/effective-settings.js';
 import { brokerOptions } from '../../src/cluster/options/broker-options.js';
 import type { ViewImage } from '../../src/metadata/watching/view-image.js';
 
@@ -55,7 +55,7 @@ test("streams groups take the brokers' defaults", () => {
     'group.streams.rack.aware.assignment.tags': 'zone',
   };
   assert.equal(warningsOf(config), []);
-  const settings = new SettingsInForce(brokerOptions({ config }).settings, '1', {}, {});
+  const settings = new EffectiveSettings(brokerOptions({ config }).settings, '1', {}, {});
   const broker = { settings, image: { settings: new Map() } as unknown as ViewImage };
   assert.is(groupSetting(broker, 'g', 'streams.acceptable.recovery.lag'), 5);
   assert.is(groupSetting(broker, 'g', 'streams.task.offset.interval.ms'), 20_000);

@@ -61,7 +61,7 @@ export const alterClientQuotasHandler = defineHandler({
         done({ ...(repeated.length > 0 ? invalidRequest(twice) : outcome), entity: entry.entity });
       const entity = Object.fromEntries(entry.entity.map(({ entityType, entityName }) => [entityType, entityName]));
       const quotas = 'ip' in entity ? OF_ADDRESSES : OF_CLIENTS;
-      const doubt = doubtAbout(entry);
+      const doubt = findStrictProblem(entry);
       const problem =
         problemOfEntity(entity) ?? problemOfValues(entry, quotas) ?? (doubt !== null && refuses(doubt) ? doubt : null);
       const known = entry.ops.filter(({ key }) => quotas.has(key));
@@ -98,7 +98,7 @@ function problemOfValues({ ops }: Entry, quotas: Quotas): string | null {
 }
 
 /** Returns a problem that only strict brokers refuse, or null. */
-function doubtAbout({ entity, ops }: Entry): string | null {
+function findStrictProblem({ entity, ops }: Entry): string | null {
   if (entity.some(({ entityName }) => entityName === '')) return 'The entity name is empty.';
   const host = entity.find(({ entityType }) => entityType === 'ip')?.entityName ?? null;
   if (host !== null && !mayNameHost(host)) return `${keptText(host)} is not a valid IP address or host name.`;

@@ -90,7 +90,7 @@ export class Connections implements ConnectionObserver {
   }
 
   /** Records a client that was refused by the TLS handshake or a connection limit. */
-  turnedAway(host: string, listener: string, reason: string): void {
+  recordRefusal(host: string, listener: string, reason: string): void {
     const origin = { id: '', host, listenerInfo: { listener }, session: null, isClosed: true };
     this.opened(origin);
     this.refused(origin, reason);

@@ -20,7 +20,7 @@ const MAX_SHOWN = 40;
 /** Kafka treats a sooner reauthentication attempt like one from a client whose session does not expire. */
 const MIN_RENEWAL_PAUSE_MS = 1_000;
 
-interface Begun {
+interface PendingExchange {
   readonly mechanism: SaslMechanism;
   readonly exchange: SaslExchange;
   readonly header: RequestHeader;
@@ -57,7 +57,7 @@ export class SaslSession implements Authentication {
   readonly #disturb: DisturbLogin;
   #knowsVersions = false;
   /** Null: no exchange is under way. */
-  #begun: Begun | null = null;
+  #begun: PendingExchange | null = null;
   #login: Login | null = null;
   #renewedAt = Number.NEGATIVE_INFINITY;
 
@@ -150,7 +150,7 @@ export class SaslSession implements Authentication {
     return response;
   }
 
-  #goOn(begun: Begun, request: Request): ResponseOf<typeof saslAuthenticate> {
+  #goOn(begun: PendingExchange, request: Request): ResponseOf<typeof saslAuthenticate> {
     const write = (response: ResponseOf<typeof saslAuthenticate>): readonly Uint8Array[] =>
       writeResponse(request, response);
     const { authBytes } = request.message as RequestOf<typeof saslAuthenticate>;
@@ -165,7 +165,11 @@ export class SaslSession implements Authentication {
   }
 
   /** `refusal`: the response to wrong credentials. */
-  #take(begun: Begun, received: Uint8Array, refusal: (message: string) => readonly Uint8Array[]): SaslResponse {
+  #take(
+    begun: PendingExchange,
+    received: Uint8Array,
+    refusal: (message: string) => readonly Uint8Array[],
+  ): SaslResponse {
     const { mechanism, exchange } = begun;
     if (mechanism !== (this.#login?.mechanism ?? mechanism)) {
       throw new ClientRefused('the client authenticates again with another mechanism', []);
@@ -189,7 +193,7 @@ export class SaslSession implements Authentication {
     return this.#login?.isAccessKey === true ? this.#login.user : key;
   }
 
-  #complete({ mechanism, header }: Begun, named: string, response: SaslResponse): void {
+  #complete({ mechanism, header }: PendingExchange, named: string, response: SaslResponse): void {
     const { expiresAt, repeatsNonce = false, isAccessKey = false } = response;
     const user = isAccessKey ? this.#userOfKey(named) : named;
     const describe = (): string =>

@@ -23,7 +23,7 @@ const AUTHENTICATION_TIMEOUT_MS = 10_000;
 const INSTANCE_DIGITS = 8;
 
 /** What all connections of a broker share. */
-export interface Serving {
+export interface ServerContext {
   readonly broker: Broker;
   readonly guard: ExceptionGuard;
   readonly faults: Interceptor;
@@ -57,7 +57,7 @@ export class ServedConnection implements Connection {
   readonly session: SaslSession | null;
   /** The user named by the client certificate. As in Kafka, it applies only on listeners without SASL. */
   certified: CertifiedUser | null = null;
-  readonly #serving: Serving;
+  readonly #serving: ServerContext;
   readonly #socket: Transport;
   readonly #requests: ClientConnection;
   readonly #cancelLoginTimeout: (() => void) | null;
@@ -66,7 +66,7 @@ export class ServedConnection implements Connection {
   #resetsAtClose = Number.POSITIVE_INFINITY;
 
   /** `users` null: the listener asks for no password. */
-  constructor(serving: Serving, socket: Transport, users: SaslUsers | null) {
+  constructor(serving: ServerContext, socket: Transport, users: SaslUsers | null) {
     const { broker } = serving;
     const { id, incarnationId, config = {} } = broker.options;
     this.id = `${id}-${incarnationId.slice(0, INSTANCE_DIGITS)}-${(serving.connections += 1)}`;

@@ -15,7 +15,7 @@ import { LoneStarts } from '../clients/lone-starts.js';
 import { ConnectionLimits } from '../connection/connection-limits.js';
 import { dispatch } from '../connection/dispatch.js';
 import type { ExceptionGuard } from '../connection/exception-guard.js';
-import type { Serving } from '../connection/served-connection.js';
+import type { ServerContext } from '../connection/served-connection.js';
 import { DisturbedClients } from '../faults/disturbance.js';
 import type { Disturbance } from '../faults/fault-messages.js';
 import type { ClientRequest } from '../faults/recorded-requests.js';
@@ -47,7 +47,7 @@ export class ControlledBroker implements BrokerQueries {
   readonly limits: ConnectionLimits;
   readonly faults: DisturbedClients;
   /** The state shared by every `ServedConnection`. */
-  readonly serving: Serving;
+  readonly serving: ServerContext;
   readonly #shell: ControlShell;
   readonly #copies: CopyRecords;
   /** The number of pending calls to the metadata store. */

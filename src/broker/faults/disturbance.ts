@@ -35,7 +35,7 @@ interface DisturbedCall extends Call {
   readonly firstOf: number[];
 }
 
-interface Catch {
+interface FaultHit {
   readonly call: DisturbedCall;
   readonly fault: Disturbance;
   readonly partitions: readonly CaughtPartition[];
@@ -127,7 +127,7 @@ export class DisturbedClients implements Interceptor {
     this.#ask(caught, disturb, pass);
   }
 
-  #disturbBeforeEffect(caught: Catch): void {
+  #disturbBeforeEffect(caught: FaultHit): void {
     const { call, fault } = caught;
     if (fault.disconnects) this.#disconnect(call);
     else if (fault.errorCode === null) this.#run(call, call.request, (response) => this.#respond(call, response));
@@ -146,7 +146,7 @@ export class DisturbedClients implements Interceptor {
     }
   }
 
-  #disturbAfterEffect(caught: Catch): void {
+  #disturbAfterEffect(caught: FaultHit): void {
     const { call, fault } = caught;
     const path = responsePath(call.request);
     this.#run(call, call.request, (response) => {
@@ -170,7 +170,7 @@ export class DisturbedClients implements Interceptor {
     });
   }
 
-  #refusalOf(caught: Catch, errorCode: number): object {
+  #refusalOf(caught: FaultHit, errorCode: number): object {
     const { request } = caught.call;
     const message = (request.message ?? {}) as Values;
     const selected = selectsPartitions(caught.fault)
@@ -180,7 +180,7 @@ export class DisturbedClients implements Interceptor {
   }
 
   /** Copies a message with only the partitions that the fault has selected, or with only the others. */
-  #part(caught: Catch, message: object, path: ReturnType<typeof requestPath>, isSelected: boolean): Values {
+  #part(caught: FaultHit, message: object, path: ReturnType<typeof requestPath>, isSelected: boolean): Values {
     const ids = idsOf(caught);
     return changeEntries(this.#broker, message, path, ({ id, fields }) => (ids.has(id) === isSelected ? fields : null));
   }
@@ -214,7 +214,7 @@ export class DisturbedClients implements Interceptor {
   }
 
   /** Asks the host to evaluate the fault's `when` callback. */
-  #ask(caught: Catch, disturb: () => void, pass: () => void): void {
+  #ask(caught: FaultHit, disturb: () => void, pass: () => void): void {
     if (!caught.fault.asks) {
       disturb();
       return;
@@ -224,7 +224,7 @@ export class DisturbedClients implements Interceptor {
   }
 
   /** Counts the hit, and calls `disturb` after the fault's hold and delay. Calls `pass` if the fault has ended. */
-  #fire(caught: Catch, disturb: () => void, pass: () => void): void {
+  #fire(caught: FaultHit, disturb: () => void, pass: () => void): void {
     const { call, fault } = caught;
     const hit = takeHit(fault.counts, this.#broker.shell.unixMs(), fault.durationMs);
     if (hit === null) {
@@ -239,7 +239,7 @@ export class DisturbedClients implements Interceptor {
     if (ticket === null) goOn();
   }
 
-  #report(kind: 'asked' | 'firedFirst' | 'fired', { call, fault, partitions }: Catch, ticket: number | null): void {
+  #report(kind: 'asked' | 'firedFirst' | 'fired', { call, fault, partitions }: FaultHit, ticket: number | null): void {
     this.#sendToHost({
       kind,
       fault: fault.id,
@@ -291,10 +291,10 @@ export class DisturbedClients implements Interceptor {
   }
 }
 
-function idsOf({ partitions }: Catch): ReadonlySet<string> {
+function idsOf({ partitions }: FaultHit): ReadonlySet<string> {
   return new Set(partitions.map(({ topic, partition }) => partitionId(topic, partition)));
 }
 
-function isOfSharedPartitions({ call, fault }: Catch): boolean {
+function isOfSharedPartitions({ call, fault }: FaultHit): boolean {
   return isShareRequest(call.request) && selectsPartitions(fault);
 }

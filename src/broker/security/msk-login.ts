@@ -28,7 +28,7 @@ const MAX_AHEAD_MS = 15 * 60_000;
 const MAX_SECONDS = 7 * 86_400;
 
 /** The login's fields by lower-case name, including `host`. */
-type Members = Readonly<Record<string, unknown>>;
+type Fields = Readonly<Record<string, unknown>>;
 
 /** This function and the next return the reason if the login is invalid. */
 export function readMskToken(token: string, users: SaslUsers): TokenOwner | string {
@@ -52,7 +52,7 @@ export function readMskMessage(message: string, users: SaslUsers): TokenOwner | 
 
 type Get = (name: string) => string;
 
-function ownerOf(members: Members, users: SaslUsers): TokenOwner | string {
+function ownerOf(members: Fields, users: SaslUsers): TokenOwner | string {
   const get: Get = (name) => {
     const value = members[name.toLowerCase()];
     return typeof value === 'string' ? value : '';

@@ -21,9 +21,9 @@ export function readUnsignedToken(token: string, unixMs: number): TokenOwner | s
   return ownerOf(claims, unixMs);
 }
 
-type Members = Readonly<Record<string, unknown>>;
+type Claims = Readonly<Record<string, unknown>>;
 
-function ownerOf({ sub, exp, iat = 0, scope }: Members, unixMs: number): TokenOwner | string {
+function ownerOf({ sub, exp, iat = 0, scope }: Claims, unixMs: number): TokenOwner | string {
   if (typeof sub !== 'string' || sub.trim() === '') return 'its claim "sub" does not name a user';
   if (typeof scope === 'number') return 'its claim "scope" is neither a string nor an array';
   if (typeof exp !== 'number' || typeof iat !== 'number') return 'its claims "exp" and "iat" must be times in seconds';
@@ -31,7 +31,7 @@ function ownerOf({ sub, exp, iat = 0, scope }: Members, unixMs: number): TokenOw
   return exp * 1_000 > unixMs ? { user: sub, expiresAt: Math.round(exp * 1_000) } : 'it has expired';
 }
 
-function membersOf(base64: string): Members | null {
+function membersOf(base64: string): Claims | null {
   try {
     const value: unknown = JSON.parse(Buffer.from(base64, 'base64url').toString());
     return typeof value === 'object' ? (value as Record<string, unknown> | null) : null;

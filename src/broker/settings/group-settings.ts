@@ -5,7 +5,7 @@
 import { settingsKey } from '../../metadata/model.js';
 import { canonicalText, elementsOf, MAX_INT, MAX_LONG } from '../../metadata/settings/setting-values.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
-import type { SettingsInForce } from './in-force.js';
+import type { EffectiveSettings } from './effective-settings.js';
 
 export interface GroupSettingRow {
   readonly type: 'int' | 'long' | 'boolean' | 'string' | 'list';
@@ -89,7 +89,7 @@ export const GROUP_SETTINGS: ReadonlyMap<string, GroupSettingRow> = new Map(Obje
 
 interface Holder {
   readonly image: ViewImage;
-  readonly settings: SettingsInForce;
+  readonly settings: EffectiveSettings;
 }
 
 export function groupSetting<Name extends GroupSettingName>(

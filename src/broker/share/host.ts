@@ -5,14 +5,14 @@ import type { Deadlines } from '../deadlines.js';
 import type { LogFolder } from '../log-folder.js';
 import type { CorrelationId } from '../replication/peer-messages.js';
 import type { Replica } from '../replication/replica.js';
-import type { SettingsInForce } from '../settings/in-force.js';
+import type { EffectiveSettings } from '../settings/effective-settings.js';
 import type { BrokerOptions, BrokerShell } from '../shell.js';
 
 export interface ShareHost {
   readonly options: BrokerOptions;
   readonly shell: BrokerShell;
   readonly image: ViewImage;
-  readonly settings: SettingsInForce;
+  readonly settings: EffectiveSettings;
   readonly logs: LogFolder;
   readonly deadlines: Deadlines;
   nextCorrelationId(): CorrelationId;

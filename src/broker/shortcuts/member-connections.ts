@@ -16,7 +16,7 @@ import type { ViewImage } from '../../metadata/watching/view-image.js';
 import { setNewest } from '../../collections/recent-map.js';
 import type { PeerAssigned } from '../replication/peer-messages.js';
 import { groupSetting } from '../settings/group-settings.js';
-import type { SettingsInForce } from '../settings/in-force.js';
+import type { EffectiveSettings } from '../settings/effective-settings.js';
 import type { BrokerOptions, BrokerShell } from '../shell.js';
 
 /** The limit on tracked members. Fetches of members beyond it are not shortened. */
@@ -26,7 +26,7 @@ export interface MembersBroker {
   readonly options: BrokerOptions;
   readonly shell: BrokerShell;
   readonly image: ViewImage;
-  readonly settings: SettingsInForce;
+  readonly settings: EffectiveSettings;
   readonly runningIds: ReadonlySet<number>;
   findTopicById(topicId: string): TopicRecord | undefined;
 }

@@ -5,14 +5,14 @@ import type { Broker } from '../../../src/broker/broker.js';
 import { ConnectionLimits } from '../../../src/broker/connection/connection-limits.js';
 import type { Connection } from '../../../src/broker/connection/observer.js';
 import { Deadlines } from '../../../src/broker/deadlines.js';
-import { SettingsInForce } from '../../../src/broker/settings/in-force.js';
+import { EffectiveSettings } from '../../../src/broker/settings/effective-settings.js';
 
 type Texts = Readonly<Record<string, string>>;
 
 function createScenario(givenTexts: Texts) {
   const lookUps: (() => void)[] = [];
   const broker = {
-    settings: new SettingsInForce({ givenTexts }, '1', {}, {}),
+    settings: new EffectiveSettings({ givenTexts }, '1', {}, {}),
     options: { id: 1 },
     endpoints: new Map([[1, ['OUTSIDE', 'INSIDE']]]),
     deadlines: new Deadlines(),
@@ -40,7 +40,7 @@ function createScenario(givenTexts: Texts) {
     return connection;
   };
   const change = (values: Texts): void => {
-    broker.settings = new SettingsInForce({ givenTexts }, '1', {}, values);
+    broker.settings = new EffectiveSettings({ givenTexts }, '1', {}, values);
     limits.review();
   };
   return { broker, limits, lookUps, connect, change, shown: () => states.join(' ') };

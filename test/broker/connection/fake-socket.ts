@@ -2,13 +2,13 @@
 import type { Broker } from '../../../src/broker/broker.js';
 import { DisturbedClients } from '../../../src/broker/faults/disturbance.js';
 import { ExceptionGuard } from '../../../src/broker/connection/exception-guard.js';
-import type { Serving, Transport } from '../../../src/broker/connection/served-connection.js';
+import type { ServerContext, Transport } from '../../../src/broker/connection/served-connection.js';
 
 export function servingOf(
   broker: Broker,
-  observers: Serving['observers'],
+  observers: ServerContext['observers'],
   report: (error: unknown) => void,
-): Serving & { faults: DisturbedClients } {
+): ServerContext & { faults: DisturbedClients } {
   return {
     broker,
     observers,

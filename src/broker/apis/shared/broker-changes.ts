@@ -5,7 +5,7 @@ import { allowedValues, canonicalText, elementsOf } from '../../../metadata/sett
 import { refusesLikeKafka } from '../../findings/findings.js';
 import { problemOfAddressLimits } from '../../settings/address-limits.js';
 import { findBaseSetting, findSetting, ruleOf } from '../../settings/catalog.js';
-import { SET_FOR_CLUSTER, SettingsInForce, storedSettings } from '../../settings/in-force.js';
+import { SET_FOR_CLUSTER, EffectiveSettings, storedSettings } from '../../settings/effective-settings.js';
 import { storeSettings } from './alter-settings.js';
 import type { RequestContext } from './handler.js';
 import { invalidRequest, SUCCESS, type Outcome } from './outcome.js';
@@ -71,8 +71,8 @@ function problemOf(context: RequestContext, name: string, changes: readonly Chan
     }
     return Object.fromEntries(all);
   };
-  const before = SettingsInForce.of(options, image, id);
-  const after = new SettingsInForce(options, id, changed(id), changed(''));
+  const before = EffectiveSettings.of(options, image, id);
+  const after = new EffectiveSettings(options, id, changed(id), changed(''));
   for (const { setting, value } of changes) {
     if (value === null) continue;
     const problem = problemOfValue(context, setting, value);
@@ -114,7 +114,7 @@ function isForOneBroker(name: string): boolean {
 }
 
 /** Returns why Kafka refuses a change that would work here. */
-function reasonOfKafka(name: string, before: SettingsInForce, after: SettingsInForce): string | null {
+function reasonOfKafka(name: string, before: EffectiveSettings, after: EffectiveSettings): string | null {
   const old = before.number(name);
   const value = after.number(name);
   const isLeap = THREADS.test(name) && (value < Math.floor(old / 2) || value > old * 2);

@@ -11,7 +11,7 @@ import {
   synonymsOfTopic,
   type Setting,
 } from '../../settings/catalog.js';
-import { SettingsInForce, Source, type Synonym } from '../../settings/in-force.js';
+import { EffectiveSettings, Source, type Synonym } from '../../settings/effective-settings.js';
 import { HEARTBEATS_PER_SESSION } from '../../shell.js';
 import { defaultReplicationFactor, runningBrokers } from './brokers.js';
 import { asInJava, TYPES, type DescribedSetting } from './topic-configs.js';
@@ -58,7 +58,7 @@ export function settingsOfBroker(broker: Broker, id: string): DescribedBrokerSet
     .map(([name, value]) => [name, String(value)] as const)
     .filter(([name, value]) => value !== findSetting(name)?.default || name in (options.givenTexts ?? {}));
   const givenTexts = { ...options.givenTexts, ...Object.fromEntries(used) };
-  const settings = SettingsInForce.of({ ...options, givenTexts }, image, id);
+  const settings = EffectiveSettings.of({ ...options, givenTexts }, image, id);
   const listed = LISTED.filter(({ topic }) => topic === undefined || settings.release.hasTopicSetting(topic));
   const names = new Set([...listed.map(({ name }) => name), ...settings.names]);
   return Array.from(names, (name) => describe(name, synonymsOf(settings, name)));
@@ -111,7 +111,7 @@ function optionsOf(broker: Broker, id: string): Record<string, string | number |
 }
 
 /** As in Kafka, the list begins with the setting itself. `only`: restricts the list to one source. */
-function synonymsOf(settings: SettingsInForce, name: string, only?: number): Synonym[] {
+function synonymsOf(settings: EffectiveSettings, name: string, only?: number): Synonym[] {
   const { name: base = name, topic } = findBaseSetting(name) ?? {};
   const names = topic === undefined || base !== name ? [name, base] : synonymsOfTopic(topic).map((each) => each.name);
   const all = settings.find([...new Set(names)]).filter(({ source }) => source === (only ?? source));

@@ -10,7 +10,7 @@ import {
   synonymOf,
   usualText,
 } from '../../settings/group-settings.js';
-import { Source, type Synonym } from '../../settings/in-force.js';
+import { Source, type Synonym } from '../../settings/effective-settings.js';
 import type { RequestContext } from './handler.js';
 import { TYPES, type DescribedSetting } from './topic-configs.js';
 

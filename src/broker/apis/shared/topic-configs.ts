@@ -6,9 +6,9 @@ import type { TopicConfig } from '../../../metadata/model.js';
 import type { ValueRule } from '../../../metadata/settings/setting-values.js';
 import { TOPIC_SETTINGS } from '../../../metadata/settings/topic-settings.js';
 import { SETTINGS, synonymsOfTopic } from '../../settings/catalog.js';
-import { Source, SET_FOR_CLUSTER, type SettingsInForce, type Synonym } from '../../settings/in-force.js';
+import { Source, SET_FOR_CLUSTER, type EffectiveSettings, type Synonym } from '../../settings/effective-settings.js';
 
-type Defaults = Pick<SettingsInForce, 'topicDefaults' | 'topicSources'> & { readonly release?: Release };
+type Defaults = Pick<EffectiveSettings, 'topicDefaults' | 'topicSources'> & { readonly release?: Release };
 
 export interface DescribedSetting {
   readonly name: string;
@@ -83,7 +83,7 @@ export function asInJava(rule: ValueRule, text: string): string {
 }
 
 /** Lists the source of a topic setting's value, followed by the values that it overrides. */
-export function synonymsOf({ name, value, configSource }: DescribedSetting, settings: SettingsInForce): Synonym[] {
+export function synonymsOf({ name, value, configSource }: DescribedSetting, settings: EffectiveSettings): Synonym[] {
   const own = configSource === Source.topic ? [{ name, value, source: Source.topic }] : [];
   const names = TOPIC_SETTINGS.get(name)?.isFormer ? [`log.${name}`] : (BROKER_SYNONYMS.get(name) ?? []);
   const inherited = settings.find(names);

@@ -62,7 +62,7 @@ export function storedSettings({ settings }: ViewImage, name: string): Values {
   return settings.get(settingsKey({ kind: 'broker', name }))?.values ?? NONE;
 }
 
-export class SettingsInForce {
+export class EffectiveSettings {
   readonly release: Release;
   /** What is set for all brokers. */
   readonly ofCluster: Values;
@@ -75,10 +75,10 @@ export class SettingsInForce {
   readonly #own: Values;
   readonly #cluster: Values;
   readonly #layers: readonly (readonly [source: number, Values])[];
-  #forCluster: SettingsInForce | undefined;
+  #forCluster: EffectiveSettings | undefined;
 
-  static of(given: Given, image: ViewImage, id: string): SettingsInForce {
-    return new SettingsInForce(given, id, storedSettings(image, id), storedSettings(image, ''));
+  static of(given: Given, image: ViewImage, id: string): EffectiveSettings {
+    return new EffectiveSettings(given, id, storedSettings(image, id), storedSettings(image, ''));
   }
 
   constructor(given: Given, id: string, own: Values, cluster: Values) {
@@ -106,8 +106,8 @@ export class SettingsInForce {
   }
 
   /** The settings without this broker's own overrides. */
-  get forCluster(): SettingsInForce {
-    return (this.#forCluster ??= new SettingsInForce(this.#given, this.#id, NONE, this.#cluster));
+  get forCluster(): EffectiveSettings {
+    return (this.#forCluster ??= new EffectiveSettings(this.#given, this.#id, NONE, this.#cluster));
   }
 
   /** No client can change `num.partitions`. Only a launcher that has borrowed the cluster stores it. */
