@@ -72,7 +72,7 @@ export function readBaseline(input: InputReader, draft: ImageDraft, context: Ope
   const topics = input.readers('topics', Infinity).map((topic) => {
     const config = mergeConfig(defaultTopicConfig(), topic.nested('config'), draft.rules);
     const conflict = conflictIn(config);
-    if (conflict !== undefined) topic.complain(`${conflict}.`, conflict);
+    if (conflict !== undefined) topic.reportProblem(`${conflict}.`, conflict);
     const { partitions, replicationFactor } = readTopicShape(topic);
     const ids = { from: 1, to: MAX_BROKER_ID };
     const replicas = topic.has('replicas') ? topic.integerLists('replicas', ids, partitions) : [];
@@ -80,9 +80,9 @@ export function readBaseline(input: InputReader, draft: ImageDraft, context: Ope
     return { name: readTopicName(topic, 'name'), partitions, replicationFactor, config, replicas, firstLeaderEpoch };
   });
   if (new Set(topics.map(({ name }) => collisionKey(name))).size < topics.length)
-    input.complain('The names of two topics collide.', 'topics collide');
+    input.reportProblem('The names of two topics collide.', 'topics collide');
   if (topics.reduce((sum, topic) => sum + topic.partitions * topic.replicationFactor, 0) > MAX_REPLICAS_PER_OPERATION) {
-    input.complain(
+    input.reportProblem(
       `An operation can create at most ${MAX_REPLICAS_PER_OPERATION} replicas.`,
       `more than ${MAX_REPLICAS_PER_OPERATION} replicas in one operation`,
     );

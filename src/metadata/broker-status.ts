@@ -34,7 +34,7 @@ export function withdrawBroker(draft: ImageDraft, broker: Readonly<BrokerInfo>, 
   changePartitions(draft, change, context);
 }
 
-function changePartitions(draft: ImageDraft, change: BrokerTurn, { timestamp, indexes }: OperationContext): void {
+function changePartitions(draft: ImageDraft, change: BrokerTransition, { timestamp, indexes }: OperationContext): void {
   const { id } = change;
   if (change.before === change.after && change.renewed === undefined) return;
   const brokers = brokerStates(draft);
@@ -52,19 +52,19 @@ function changePartitions(draft: ImageDraft, change: BrokerTurn, { timestamp, in
   writePartitions(draft, changed);
 }
 
-type Standing = 'active' | 'draining' | 'fenced';
+type BrokerCondition = 'active' | 'draining' | 'fenced';
 
 /** An unregistered broker counts as fenced. */
-function standingOf(info: Readonly<BrokerInfo> | undefined): Standing {
+function standingOf(info: Readonly<BrokerInfo> | undefined): BrokerCondition {
   if (info === undefined) return 'fenced';
   if (isActive(info)) return 'active';
   return isFenced(info) ? 'fenced' : 'draining';
 }
 
-interface BrokerTurn {
+interface BrokerTransition {
   readonly id: number;
-  readonly before: Standing;
-  readonly after: Standing;
+  readonly before: BrokerCondition;
+  readonly after: BrokerCondition;
   readonly renewed: RenewedReplica | undefined;
 }
 
@@ -75,7 +75,7 @@ function renewalOf(known: Readonly<BrokerInfo>, { id, brokerEpoch, logs }: Broke
 }
 
 /** Built field by field: object spread would take most of the time in which a broker is fenced. */
-function targetOf(partition: PartitionInfo, { id, before, after, renewed }: BrokerTurn): PartitionTarget {
+function targetOf(partition: PartitionInfo, { id, before, after, renewed }: BrokerTransition): PartitionTarget {
   const { replicas, addingReplicas, removingReplicas } = partition;
   const stays = after === 'active' && renewed?.hasLostLog !== true;
   const isr = stays ? partition.isr : partition.isr.filter((other) => other !== id);

@@ -13,7 +13,7 @@ export interface IntegerRange {
 }
 
 /** Shared by a reader and those of its nested objects. */
-interface Findings {
+interface ReaderState {
   problem: string | undefined;
   readonly rules?: number;
   /** The problem becomes the stored result of a log entry, so it must keep the wording of `stored-wording.ts`. */
@@ -24,9 +24,9 @@ export class InputReader {
   readonly #fields: Readonly<Record<string, unknown>>;
   /** The path of this object, or a function that builds it, since only an error message needs it. */
   readonly #path: string | (() => string);
-  readonly #findings: Findings;
+  readonly #findings: ReaderState;
 
-  constructor(data: unknown, path: string | (() => string) = '', findings: Findings = { problem: undefined }) {
+  constructor(data: unknown, path: string | (() => string) = '', findings: ReaderState = { problem: undefined }) {
     this.#findings = findings;
     this.#path = path;
     if (isObject(data)) {
@@ -132,11 +132,14 @@ export class InputReader {
 
   /** Records a violation of one of the caller's own rules. `subject`: the full path of the value. */
   report(subject: string, wanted: string, found: unknown): void {
-    this.complain(`${subject} must be ${wanted}, but got ${describe(found)}.`, storedProblem(subject, wanted, found));
+    this.reportProblem(
+      `${subject} must be ${wanted}, but got ${describe(found)}.`,
+      storedProblem(subject, wanted, found),
+    );
   }
 
   /** Records a problem in the caller's own wording. `stored` is its wording in the result of a log entry. */
-  complain(problem: string, stored: string): void {
+  reportProblem(problem: string, stored: string): void {
     this.#findings.problem ??= this.worded(problem, stored);
   }
 

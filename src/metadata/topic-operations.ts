@@ -48,7 +48,7 @@ export function createTopic(draft: ImageDraft, input: InputReader, context: Oper
   const config = input.has('config') ? mergeConfig(initial, input.nested('config'), draft.rules) : initial;
   const isReserved = has(draft.rules, 'reservedTopicName') && name === CLUSTER_METADATA_TOPIC;
   if (isReserved)
-    input.complain(
+    input.reportProblem(
       `Topic "${name}" is reserved by Kafka and cannot be created.`,
       `topic ${name} belongs to Kafka and cannot be created`,
     );

@@ -21,7 +21,7 @@ import type {
   TopicInfo,
 } from '../metadata/model.js';
 import type { CreateTopic, OperationData, OperationType } from '../metadata/operations.js';
-import type { ControllerRequestMembers, QueryMembers } from '../metadata/queries/queries.js';
+import type { ControllerRequestFields, QueryMembers } from '../metadata/queries/queries.js';
 import { TOPIC_SETTINGS, TYPED_FIELDS } from '../metadata/settings/topic-settings.js';
 import type { ProducerEpoch } from '../metadata/transactions/transaction.js';
 
@@ -440,7 +440,7 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
 /** The fields of an operation itself. Its type determines the fields of `data`. */
 export const OPERATION = shape<Operation>({ type: null, data: null, timestamp: null, placementSeed: null });
 
-type Asked = QueryMembers & ControllerRequestMembers;
+type Asked = QueryMembers & ControllerRequestFields;
 
 function query<Given extends object>(
   members: { readonly [Name in keyof Required<Given>]: Taken },

@@ -13,7 +13,7 @@ import { readResources } from '../broker-operations.js';
 import { isControllerRequest } from '../controller-requests.js';
 import { readClaims } from '../groups/claims.js';
 import { answerUnwritten, answerUnwrittenStreams } from '../groups/heartbeat.js';
-import { readConsumerHeartbeat, type HeartbeatRead } from '../groups/consumer/consumer-input.js';
+import { readConsumerHeartbeat, type ParsedHeartbeat } from '../groups/consumer/consumer-input.js';
 import { readGeneration, readGroupId, readMemberId } from '../groups/group-input.js';
 import type { GroupHeartbeat } from '../groups/queries.js';
 import { readStreamsHeartbeat, type StreamsBeat } from '../groups/streams/streams-input.js';
@@ -22,7 +22,7 @@ import { MAX_BROKER_ID } from '../limits.js';
 import type { MetadataMachine } from '../metadata-state-machine.js';
 import type { BrokerHeartbeat, Operation } from '../model.js';
 import { operationToText } from '../operation-codec.js';
-import type { ControllerRequestMembers, ControllerRequestType } from '../queries/queries.js';
+import type { ControllerRequestFields, ControllerRequestType } from '../queries/queries.js';
 import type { HostedController, Moment } from '../../consensus/state-machine/hosted-controller.js';
 import type { NotYet } from '../../consensus/state-machine/state-machine.js';
 
@@ -141,7 +141,7 @@ class Controller implements HostedController {
     return this.#groups.heartbeat(this.#machine.image(), beat, this.#time.at(now));
   }
 
-  #onConsumerHeartbeat({ groupId, memberId }: HeartbeatRead, { now }: Moment): void {
+  #onConsumerHeartbeat({ groupId, memberId }: ParsedHeartbeat, { now }: Moment): void {
     this.#groups.onConsumerHeartbeat(this.#machine.image(), groupId, memberId, this.#time.at(now));
   }
 
@@ -154,9 +154,9 @@ function encode(operation: Operation, { unixMs }: Moment): Uint8Array {
   return encoder.encode(operationToText(operation, unixMs));
 }
 
-interface Beats extends Omit<ControllerRequestMembers, 'consumer_heartbeat' | 'streams_heartbeat'> {
+interface Beats extends Omit<ControllerRequestFields, 'consumer_heartbeat' | 'streams_heartbeat'> {
   streams_heartbeat: StreamsBeat;
-  consumer_heartbeat: HeartbeatRead;
+  consumer_heartbeat: ParsedHeartbeat;
 }
 
 /** A validated heartbeat request. */
@@ -196,7 +196,7 @@ function readBrokerHeartbeat(input: InputReader): BrokerHeartbeat {
   return beat;
 }
 
-function readGroupHeartbeat(input: InputReader): ControllerRequestMembers['group_heartbeat'] {
+function readGroupHeartbeat(input: InputReader): ControllerRequestFields['group_heartbeat'] {
   const ids = { groupId: readGroupId(input), memberId: readMemberId(input) };
   return { ...ids, generation: readGeneration(input), claims: readClaims(input) };
 }

@@ -103,7 +103,7 @@ function located<T>(line: number | undefined, parse: () => T, lineOf?: (offset: 
   try {
     return parse();
   } catch (error) {
-    if (error instanceof Misread) throw invalidAt(error.message, lineOf?.(error.offset));
+    if (error instanceof ResourceError) throw invalidAt(error.message, lineOf?.(error.offset));
     throw invalidAt(messageOf(error), line);
   }
 }
@@ -113,7 +113,7 @@ function invalidAt(message: string, line?: number): ClusterError {
 }
 
 /** An error in the resource that begins at this offset. */
-class Misread extends Error {
+class ResourceError extends Error {
   readonly offset: number;
 
   constructor(message: string, offset: number) {
@@ -125,9 +125,9 @@ class Misread extends Error {
 /** Throws if the kind is misspelt, or missing in a resource with a spec. */
 function checkKind(kind: unknown, hasSpec: boolean, offset: number): void {
   if (typeof kind === 'string' && editDistance(kind.toLowerCase(), KIND.toLowerCase()) <= MAX_MISSPELT) {
-    throw new Misread(`Unknown kind "${kind}". Did you mean "${KIND}"?`, offset);
+    throw new ResourceError(`Unknown kind "${kind}". Did you mean "${KIND}"?`, offset);
   }
-  if (kind === undefined && hasSpec) throw new Misread('A resource has no kind.', offset);
+  if (kind === undefined && hasSpec) throw new ResourceError('A resource has no kind.', offset);
 }
 
 /** Every KafkaTopic of a document, in file order. */

@@ -33,7 +33,7 @@ import type {
 import { readPartitionsOf, subscriptionOf } from './readers.js';
 import type { RebalanceHistory } from './rebalance-history.js';
 import { finishedIn } from './share/stored-deliveries.js';
-import { describeStreamer } from './streams/described.js';
+import { describeStreamsMember } from './streams/described.js';
 import { isStreamsGroup } from './streams/streams-groups.js';
 import { findReadTopic } from '../offsets-topic/state.js';
 
@@ -116,7 +116,7 @@ export function describeGroup(group: Group): GroupDescription {
       ...(group.state !== 'Stable' && isBytes(member.assignment) ? { lastAssignment: member.assignment } : {}),
       ...(member.client === undefined ? {} : { client: member.client }),
       ...(member.consumer === undefined ? {} : { consumer: member.consumer }),
-      ...(isStreamsGroup(group) ? describeStreamer(group, member) : {}),
+      ...(isStreamsGroup(group) ? describeStreamsMember(group, member) : {}),
       ...(isConsumer(member) && usesClassicProtocol(member) ? { type: 'classic' } : {}),
     })),
   };

@@ -8,7 +8,7 @@ import { CONSUMER_CONDITIONS } from './consumer/conditions.js';
 import { withoutConsumers } from './consumer/consumer-groups.js';
 import type { Condition, Group, GroupType } from './group-record.js';
 import { SHARE_CONDITIONS, withoutShareMembers } from './share/share-groups.js';
-import { STREAMS_CONDITIONS, withoutStreamers } from './streams/streams-groups.js';
+import { STREAMS_CONDITIONS, withoutStreamsMembers } from './streams/streams-groups.js';
 
 interface Row {
   readonly conditions: readonly Condition[];
@@ -27,7 +27,7 @@ export const GROUP_TYPES: Readonly<Record<GroupType, Row>> = {
   },
   consumer: { conditions: CONSUMER_CONDITIONS, withoutMembers: withoutConsumers, joins: ['classic'], replaces: [] },
   share: { conditions: SHARE_CONDITIONS, withoutMembers: withoutShareMembers, joins: [], replaces: [] },
-  streams: { conditions: STREAMS_CONDITIONS, withoutMembers: withoutStreamers, joins: [], replaces: ['classic'] },
+  streams: { conditions: STREAMS_CONDITIONS, withoutMembers: withoutStreamsMembers, joins: [], replaces: ['classic'] },
 };
 
 export const GROUP_TYPE_NAMES = Object.keys(GROUP_TYPES) as GroupType[];

@@ -8,7 +8,7 @@ import type { InputReader } from '../input-reader.js';
 import type { OperationContext } from '../operation-handler.js';
 import { maxSessionMs } from '../settings/cluster-settings.js';
 import { applyHeartbeat } from './consumer/consumer-heartbeat.js';
-import { readConsumerHeartbeat, type HeartbeatRead } from './consumer/consumer-input.js';
+import { readConsumerHeartbeat, type ParsedHeartbeat } from './consumer/consumer-input.js';
 import { findGroup, putGroup } from './group-image.js';
 import type { Group } from './group-record.js';
 import type { ConsumerHeartbeatAnswer } from './operations.js';
@@ -25,7 +25,7 @@ type Apply<Beat, Answer> = (
   timestamp: number,
 ) => OperationResult<{ readonly group: Group; readonly answer: Answer }>;
 
-const applyByType: Apply<HeartbeatRead, ConsumerHeartbeatAnswer> = (image, known, beat, timestamp) =>
+const applyByType: Apply<ParsedHeartbeat, ConsumerHeartbeatAnswer> = (image, known, beat, timestamp) =>
   APPLY[beat.groupType](image, known, beat, timestamp);
 
 export const consumerGroupHeartbeat = written(readConsumerHeartbeat, applyByType);
@@ -33,7 +33,7 @@ export const streamsGroupHeartbeat = written(readStreamsHeartbeat, applyStreamsH
 export const answerUnwritten = unwritten(applyByType);
 export const answerUnwrittenStreams = unwritten(applyStreamsHeartbeat);
 
-function written<Beat extends HeartbeatRead, Answer>(
+function written<Beat extends ParsedHeartbeat, Answer>(
   read: (input: InputReader, maxSessionMs: number) => Beat,
   apply: Apply<Beat, Answer>,
 ): (draft: ImageDraft, input: InputReader, context: OperationContext) => OperationResult<Answer> {
@@ -53,7 +53,7 @@ function written<Beat extends HeartbeatRead, Answer>(
  * The response to a heartbeat that changes nothing. Null: the heartbeat must be written to the log. `timestamp`: Unix
  * ms.
  */
-function unwritten<Beat extends HeartbeatRead, Answer>(
+function unwritten<Beat extends ParsedHeartbeat, Answer>(
   apply: Apply<Beat, Answer>,
 ): (image: ReadableImage, beat: Beat, timestamp?: number) => OperationResult<Answer | null> {
   return (image, beat, timestamp = 0) => {

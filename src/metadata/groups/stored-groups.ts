@@ -18,7 +18,7 @@ import { isTopicId } from '../topic-id.js';
 import { readTopicName } from '../topic-operations.js';
 import type { Assignment } from './assignors.js';
 import { readLeaderEpoch, readOffset } from './commit.js';
-import { LEAVES_FOR_A_MOMENT, readChanges } from './consumer/consumer-input.js';
+import { LEAVES_TEMPORARILY, readChanges } from './consumer/consumer-input.js';
 import { findRecordProblem } from './group-invariants.js';
 import { findGroup, listGroups, putGroup, putOffsets } from './group-image.js';
 import { readClient, readGroupId, readInstanceId, readMemberId, readName } from './group-input.js';
@@ -211,8 +211,8 @@ function readConsumer(input: InputReader, isKey: IsKey): ConsumerMember {
     clientId: '',
     topics: [],
     ...readChanges(input),
-    memberEpoch: input.integer('memberEpoch', LEAVES_FOR_A_MOMENT, MAX_GENERATION),
-    previousMemberEpoch: input.integer('previousMemberEpoch', LEAVES_FOR_A_MOMENT, MAX_GENERATION),
+    memberEpoch: input.integer('memberEpoch', LEAVES_TEMPORARILY, MAX_GENERATION),
+    previousMemberEpoch: input.integer('previousMemberEpoch', LEAVES_TEMPORARILY, MAX_GENERATION),
     assigned: readAssignment(input.nested('assigned'), isKey),
     revoking: readAssignment(input.nested('revoking'), isKey),
     target: readAssignment(input.nested('target'), isKey),

@@ -5,14 +5,14 @@
 import type { OperationResult } from '../operation-result.js';
 import { malformed } from '../operation-result.js';
 import { inheritedMinIsr, minIsrOf, partitionCounts, partitionProblems, readDefaultMinIsr } from './health.js';
-import type { HealthMembers, PartitionCounts, PartitionReason } from './health.js';
+import type { HealthFields, PartitionCounts, PartitionReason } from './health.js';
 import type { Image, TopicRecord } from '../image.js';
 import { findTopic, listBrokers, listPartitionsOf, nameOfTopic } from '../image.js';
 import type { InputReader } from '../input-reader.js';
 import { sorted, type LongWork } from '../long-work.js';
 import type { BrokerInfo, PartitionInfo } from '../model.js';
 
-export interface BrowseMembers extends HealthMembers {
+export interface BrowseFields extends HealthFields {
   of: 'brokers' | 'topics' | 'partitions';
   /** Part of a topic's name, or of a broker's id or address. Default: everything. */
   find?: string;

@@ -92,7 +92,7 @@ let topicTallies = { defaultMinIsr: 1, known: new WeakMap<object, Tally>() };
 /** The cache entry includes the min ISR setting, which may change while the chunk stays the same. */
 const chunkTallies = new WeakMap<Chunk, { readonly minInsyncReplicas: number; readonly tally: Tally }>();
 
-export interface HealthMembers {
+export interface HealthFields {
   /** The brokers' `min.insync.replicas`, for topics without their own. Default: 1. */
   defaultMinIsr?: number;
 }

@@ -2,10 +2,10 @@
  * All metadata queries, with the types of their fields and results. `answer-query.ts` evaluates them against an image.
  */
 import type { MetadataBaseline } from '../baseline.js';
-import type { BrowseMembers, BrowsePage } from './browse.js';
+import type { BrowseFields, BrowsePage } from './browse.js';
 import type { ConsumerHeartbeat, StreamsHeartbeat } from '../groups/operations.js';
 import type { GroupHeartbeat, GroupQueryMembers, GroupQueryValue } from '../groups/queries.js';
-import type { HealthMembers, MetadataHealth } from './health.js';
+import type { HealthFields, MetadataHealth } from './health.js';
 import type {
   BrokerHeartbeat,
   BrokerInfo,
@@ -29,7 +29,7 @@ export interface QueryMembers extends GroupQueryMembers, TransactionQueryMembers
   list_partitions: { topic: string };
   list_reassignments: object;
   metadata: object;
-  health: HealthMembers;
+  health: HealthFields;
   /**
    * Where partitions `0..partitions-1` of such a topic would be placed now by an operation with this seed (default: 0).
    * Writes nothing. The topic need not exist, but its settings count if it does.
@@ -50,7 +50,7 @@ export interface QueryMembers extends GroupQueryMembers, TransactionQueryMembers
   /** For `cluster.clear()` and the waits. */
   changed_since: { afterIndex?: number };
   /** One page of the matching brokers, topics or partitions. */
-  browse: BrowseMembers;
+  browse: BrowseFields;
   /** The result that the operation would have now, including errors. Writes nothing. */
   validate: { operation: Operation };
 }
@@ -58,7 +58,7 @@ export interface QueryMembers extends GroupQueryMembers, TransactionQueryMembers
 export type QueryType = keyof QueryMembers;
 
 /** Requests to the leader's controller, sent like linearizable queries. The state machine does not handle them. */
-export interface ControllerRequestMembers {
+export interface ControllerRequestFields {
   /** Result: a HeartbeatAnswer. */
   broker_heartbeat: BrokerHeartbeat;
   /** Result: null. Errors: UnknownMember, IllegalGeneration. RebalanceInProgress: the member must join again. */
@@ -69,7 +69,7 @@ export interface ControllerRequestMembers {
   streams_heartbeat: StreamsHeartbeat;
 }
 
-export type ControllerRequestType = keyof ControllerRequestMembers;
+export type ControllerRequestType = keyof ControllerRequestFields;
 
 export interface QueryValue extends GroupQueryValue, TransactionQueryValue {
   get_broker: BrokerInfo | undefined;

@@ -47,12 +47,12 @@ export function alterSettings(draft: ImageDraft, input: InputReader): OperationR
     value: change.value('value') === null ? null : readValue(change, 'value'),
   }));
   if (!has(draft.rules, 'coordinatorMoves') && resource.kind === 'coordinator')
-    input.complain(
+    input.reportProblem(
       'Coordinators cannot be moved under the current metadata rules.',
       'coordinators cannot be moved yet',
     );
   if (!has(draft.rules, 'userQuotas') && resource.kind === 'quota')
-    input.complain(
+    input.reportProblem(
       'Only client ids can have quotas under the current metadata rules.',
       'only client ids can have quotas yet',
     );

@@ -116,7 +116,7 @@ function keepExact(config: TopicConfig, name: string, text?: string): void {
 function putExtra(config: TopicConfig, extra: InputReader, rules: number): void {
   for (const name of extra.names()) {
     if (TYPED_NAMES.has(name))
-      extra.complain(
+      extra.reportProblem(
         `${name} must be set in the config itself, not in extra.`,
         `${name} belongs in the config itself, not in extra`,
       );
@@ -129,7 +129,7 @@ function readSetToDefault(input: InputReader): TypedField[] {
   if (!input.has('setToDefault')) return [];
   const names = input.list('setToDefault', FIELDS.length);
   if (!names.every((name) => FIELDS.some((field) => field === name))) {
-    input.complain(
+    input.reportProblem(
       `setToDefault must be an array of ${FIELDS.join(', ')}.`,
       `setToDefault must be a list of ${FIELDS.join(', ')}`,
     );
@@ -165,7 +165,7 @@ export function alterConfig(base: Readonly<TopicConfig>, input: InputReader, rul
   const maxChanges = TOPIC_SETTINGS.size - (has(rules, 'internalSegmentBytes') ? 0 : 1);
   for (const change of input.readers('changes', maxChanges)) {
     const key = change.text('key', 'a string', () => true);
-    if (changed.has(key)) change.complain(`${key} is changed more than once.`, `${key} is changed more than once`);
+    if (changed.has(key)) change.reportProblem(`${key} is changed more than once.`, `${key} is changed more than once`);
     changed.set(key, change.value('op') !== 'delete');
     alterSetting(config, key, change, rules);
     if (input.problem !== undefined) break;
@@ -201,7 +201,7 @@ function copyOf(config: Readonly<TopicConfig>): TopicConfig {
 function putGiven(config: TopicConfig, name: string, input: InputReader, rules: number): void {
   const setting = findSetting(name, rules);
   if (setting === undefined) {
-    input.complain(...unknownSetting(name));
+    input.reportProblem(...unknownSetting(name));
     return;
   }
   const { rule } = setting;
@@ -213,7 +213,7 @@ function putGiven(config: TopicConfig, name: string, input: InputReader, rules: 
 function alterSetting(config: TopicConfig, key: string, change: InputReader, rules: number): void {
   const setting = findSetting(key, rules);
   if (setting === undefined) {
-    change.complain(...unknownSetting(key));
+    change.reportProblem(...unknownSetting(key));
     return;
   }
   const op = change.choice('op', CHANGE_KINDS);
@@ -222,7 +222,7 @@ function alterSetting(config: TopicConfig, key: string, change: InputReader, rul
     return;
   }
   if (op !== 'set' && !isList(setting.rule))
-    change.complain(
+    change.reportProblem(
       `${key} is not a list, so it can only be set or deleted.`,
       `${key} is not a list: it can only be set or deleted`,
     );

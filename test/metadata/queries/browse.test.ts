@@ -5,18 +5,18 @@ import type {
   BrowsedBroker,
   BrowsedPartition,
   BrowsedTopic,
-  BrowseMembers,
+  BrowseFields,
   BrowsePage,
 } from '../../../src/metadata/queries/browse.js';
 import { createTester, type MetadataTester } from '../metadata-tester.js';
 
 const test = suite('metadata: browse');
 
-function pageOf<Row>(tester: MetadataTester, members: BrowseMembers): BrowsePage<Row> {
+function pageOf<Row>(tester: MetadataTester, members: BrowseFields): BrowsePage<Row> {
   return tester.ask('browse', members) as BrowsePage<Row>;
 }
 
-const partitionsOf = (tester: MetadataTester, more: Partial<BrowseMembers>): [number, string[]] => {
+const partitionsOf = (tester: MetadataTester, more: Partial<BrowseFields>): [number, string[]] => {
   const { total, rows } = pageOf<BrowsedPartition>(tester, { of: 'partitions', ...more });
   return [total, rows.map(({ topic, partition }) => `${topic}:${partition}`)];
 };
@@ -84,7 +84,7 @@ test('only problems: partitions out of sync or without a leader, and their topic
 test('brokers by id, found by address or id', () => {
   const tester = createTester(3);
   tester.accept('update_broker', { id: 2, change: { status: 'draining' } });
-  const idsOf = (more: Partial<BrowseMembers>): number[] =>
+  const idsOf = (more: Partial<BrowseFields>): number[] =>
     pageOf<BrowsedBroker>(tester, { of: 'brokers', ...more }).rows.map(({ id }) => id);
   assert.equal(idsOf({}), [1, 2, 3]);
   assert.equal(idsOf({ offset: 1, limit: 1 }), [2]);

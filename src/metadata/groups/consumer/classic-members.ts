@@ -18,7 +18,7 @@ import { assignmentFor, CONSUMER_TYPE, consumerOf, subscriptionOf, toClassicGrou
 import { isEmptySet, lookUpIn, selectFrom } from '../partition-sets.js';
 import type { JoinedGroup } from '../queries.js';
 import { sameProtocols, withoutMembers } from '../classic/rebalance.js';
-import { freeFor, hasArrived } from './reconciliation.js';
+import { freeFor, hasReachedTarget } from './reconciliation.js';
 import { findReadTopic } from '../../offsets-topic/state.js';
 import { mayMigrate } from '../../settings/cluster-settings.js';
 
@@ -127,7 +127,7 @@ export function refuseClassicMember(group: Group, { consumer }: Consumer, genera
 export function shouldJoinAgain(group: Group, { memberId, consumer }: Consumer): boolean {
   const { members, assignmentEpoch: generation = group.generation } = group;
   const { memberEpoch, revoking, assigned, target } = consumer;
-  if (hasArrived(consumer, generation)) return false;
+  if (hasReachedTarget(consumer, generation)) return false;
   if (memberEpoch < generation || !isEmptySet(revoking)) return true;
   const hasAlready = lookUpIn(assigned);
   const isFree = freeFor(members, memberId);

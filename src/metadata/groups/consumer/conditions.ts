@@ -2,7 +2,7 @@
 import { partitionId } from '../../model.js';
 import type { GroupMember } from '../group-member.js';
 import type { Condition } from '../group-record.js';
-import { hasArrived } from './reconciliation.js';
+import { hasReachedTarget } from './reconciliation.js';
 
 export const CONSUMER_CONDITIONS: readonly Condition[] = [
   [({ leader }) => leader === '', 'it has no leader'],
@@ -12,7 +12,9 @@ export const CONSUMER_CONDITIONS: readonly Condition[] = [
   ],
   [
     ({ members, generation }) =>
-      [...members].every(({ consumer, ready }) => consumer !== undefined && ready === hasArrived(consumer, generation)),
+      [...members].every(
+        ({ consumer, ready }) => consumer !== undefined && ready === hasReachedTarget(consumer, generation),
+      ),
     'a member is ready once it has its partitions',
   ],
   [({ members }) => !sharePartitions(members), 'no two members have the same partition'],

@@ -14,7 +14,7 @@ import type { MemberList } from '../member-list.js';
 import { toClassicGroup } from '../migration.js';
 import { NO_PARTITIONS } from '../partition-sets.js';
 import { withoutMembers } from '../classic/rebalance.js';
-import { freeFor, hasArrived, reconciled } from './reconciliation.js';
+import { freeFor, hasReachedTarget, reconciled } from './reconciliation.js';
 import { areSameTopics, hasSameSubscription, subscribedTopicsOf, topicIdsFor } from './subscriptions.js';
 import { mayMigrate } from '../../settings/cluster-settings.js';
 
@@ -72,7 +72,7 @@ function withTargets(
   const next = members.map((member) => {
     if (!isConsumer(member)) return member;
     const consumer = { ...member.consumer, target: targets.get(keyOf(member)) ?? NO_PARTITIONS };
-    return { ...member, consumer, ready: hasArrived(consumer, generation) };
+    return { ...member, consumer, ready: hasReachedTarget(consumer, generation) };
   });
   const protocol = members.length === 0 ? '' : assignor;
   return withState({ ...group, protocol, protocolType: 'consumer' }, next, timestamp);
@@ -172,7 +172,7 @@ export function withReconciled(
 
 /** Adds the member, or replaces the one with the id `replacedId`. */
 export function withConsumer(group: Group, member: Consumer, timestamp: number, replacedId = member.memberId): Group {
-  const ready = hasArrived(member.consumer, group.generation);
+  const ready = hasReachedTarget(member.consumer, group.generation);
   return withState(group, group.members.with({ ...member, ready }, replacedId), timestamp);
 }
 

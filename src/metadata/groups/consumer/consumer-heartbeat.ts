@@ -17,7 +17,7 @@ import {
   withSubscription,
   type Consumer,
 } from './consumer-groups.js';
-import { LEAVES, LEAVES_FOR_A_MOMENT, type HeartbeatRead } from './consumer-input.js';
+import { LEAVES, LEAVES_TEMPORARILY, type ParsedHeartbeat } from './consumer-input.js';
 import { groupNotFound, refuseFull, staleMemberEpoch, unknownMember } from '../group-input.js';
 import { usesClassicProtocol, type ConsumerMember } from '../group-member.js';
 import type { Group } from '../group-record.js';
@@ -39,7 +39,7 @@ export interface HeartbeatResult {
 export function applyHeartbeat(
   image: ReadableImage,
   known: Group | undefined,
-  beat: HeartbeatRead,
+  beat: ParsedHeartbeat,
   timestamp: number,
 ): OperationResult<HeartbeatResult> {
   const group = beat.memberEpoch === 0 ? groupToJoin(image, known, beat.groupId, timestamp) : known;
@@ -63,7 +63,7 @@ export function applyHeartbeat(
 function refuseOtherGroup(
   image: ReadableImage,
   group: Group,
-  { groupId, memberEpoch }: HeartbeatRead,
+  { groupId, memberEpoch }: ParsedHeartbeat,
 ): NonNullable<Refusal> {
   const problem =
     memberEpoch === 0
@@ -89,7 +89,7 @@ function groupToJoin(
 interface HeartbeatContext {
   readonly image: ReadableImage;
   readonly group: Group;
-  readonly beat: HeartbeatRead;
+  readonly beat: ParsedHeartbeat;
   /** The member's previous state. Undefined for a new member. */
   readonly before: Consumer | undefined;
   readonly timestamp: number;
@@ -107,11 +107,11 @@ function stayed(context: HeartbeatContext): HeartbeatResult {
   return { group, answer: { memberId, memberEpoch: consumer.memberEpoch, assignment } };
 }
 
-function subscribes({ changes }: HeartbeatRead): boolean {
+function subscribes({ changes }: ParsedHeartbeat): boolean {
   return changes.topics !== undefined || changes.pattern !== undefined;
 }
 
-export function findMember({ members }: Group, beat: HeartbeatRead, rules: number): Consumer | undefined {
+export function findMember({ members }: Group, beat: ParsedHeartbeat, rules: number): Consumer | undefined {
   const { memberId, instanceId, memberEpoch } = beat;
   const mayBecomeStatic = has(rules, 'kafkaStaticConsumers') && memberEpoch === 0;
   const ofInstance = instanceId === undefined ? undefined : members.findInstance(instanceId);
@@ -122,7 +122,7 @@ export function findMember({ members }: Group, beat: HeartbeatRead, rules: numbe
 export function refuseBeat(
   image: ReadableImage,
   group: Group,
-  beat: HeartbeatRead,
+  beat: ParsedHeartbeat,
   member: Consumer | undefined,
 ): Refusal {
   const { groupId, memberId, memberEpoch, instanceId } = beat;
@@ -143,7 +143,7 @@ export function refuseBeat(
 export function refuseTakenId(
   { rules }: ReadableImage,
   { groupId, members }: Group,
-  beat: HeartbeatRead,
+  beat: ParsedHeartbeat,
   replaced: Consumer | undefined,
 ): Refusal {
   const own = members.find(beat.memberId);
@@ -162,7 +162,7 @@ export function refuseTakenId(
  * ACLs.
  */
 function askForPermitted(
-  { lacksPermitted, memberEpoch, changes }: HeartbeatRead,
+  { lacksPermitted, memberEpoch, changes }: ParsedHeartbeat,
   member: Consumer | undefined,
 ): Refusal {
   const { pattern = member?.consumer.pattern ?? '' } = changes;
@@ -172,11 +172,11 @@ function askForPermitted(
 
 /** Under the classic protocol, a static member does not leave before its next incarnation joins. */
 function isReplaceable(member: Consumer): boolean {
-  return member.consumer.memberEpoch === LEAVES_FOR_A_MOMENT || usesClassicProtocol(member);
+  return member.consumer.memberEpoch === LEAVES_TEMPORARILY || usesClassicProtocol(member);
 }
 
 /** The member may have missed the response with its newest epoch. */
-function refuseEpoch({ memberId, consumer }: Consumer, { memberEpoch, owned }: HeartbeatRead): Refusal {
+function refuseEpoch({ memberId, consumer }: Consumer, { memberEpoch, owned }: ParsedHeartbeat): Refusal {
   const isPrevious = memberEpoch < consumer.memberEpoch && memberEpoch === consumer.previousMemberEpoch;
   if (memberEpoch === consumer.memberEpoch) return undefined;
   if (isPrevious && owned !== null && isSubset(owned, consumer.assigned)) return undefined;
@@ -196,7 +196,7 @@ function left({ image, group, beat, before, timestamp }: HeartbeatContext): Hear
 export function pausedMember(member: Consumer, rules: number): Consumer {
   const consumer = {
     ...member.consumer,
-    memberEpoch: LEAVES_FOR_A_MOMENT,
+    memberEpoch: LEAVES_TEMPORARILY,
     revoking: NO_PARTITIONS,
     ...(has(rules, 'lateCommits') ? { received: [] } : {}),
   };
@@ -204,12 +204,12 @@ export function pausedMember(member: Consumer, rules: number): Consumer {
 }
 
 /** Returns the same member if the heartbeat changes nothing. */
-export function changed(beat: HeartbeatRead, before: Consumer | undefined, rules: number): Consumer {
+export function changed(beat: ParsedHeartbeat, before: Consumer | undefined, rules: number): Consumer {
   const { memberId, instanceId, client, changes } = beat;
   const known = knownConsumer(beat, before);
   const isReplaced =
     known.memberId !== memberId ||
-    (has(rules, 'kafkaStaticConsumers') && known.consumer.memberEpoch === LEAVES_FOR_A_MOMENT);
+    (has(rules, 'kafkaStaticConsumers') && known.consumer.memberEpoch === LEAVES_TEMPORARILY);
   if (!isReplaced && bringsNothing(beat, known)) return known;
   const consumer = { ...known.consumer, ...changes, ...(isReplaced ? { memberEpoch: 0, previousMemberEpoch: 0 } : {}) };
   return {
@@ -223,7 +223,7 @@ export function changed(beat: HeartbeatRead, before: Consumer | undefined, rules
   };
 }
 
-function bringsNothing(beat: HeartbeatRead, known: Consumer): boolean {
+function bringsNothing(beat: ParsedHeartbeat, known: Consumer): boolean {
   const { changes, instanceId = known.instanceId, client = known.client } = beat;
   const { sessionTimeoutMs = known.sessionTimeoutMs, rebalanceTimeoutMs = known.rebalanceTimeoutMs } = beat;
   const given = [instanceId, client?.id, client?.host, sessionTimeoutMs, rebalanceTimeoutMs];
@@ -247,7 +247,7 @@ function withoutEmptyPattern(member: ConsumerMember): ConsumerMember {
 }
 
 /** A member that migrates from the classic protocol keeps only its partitions. */
-function knownConsumer(beat: HeartbeatRead, before: Consumer | undefined): Consumer {
+function knownConsumer(beat: ParsedHeartbeat, before: Consumer | undefined): Consumer {
   if (before !== undefined && !usesClassicProtocol(before)) return before;
   const { memberId, instanceId, sessionTimeoutMs, rebalanceTimeoutMs } = beat;
   return {

@@ -20,10 +20,10 @@ import { isTopicPattern } from './topic-pattern.js';
 /** The member epoch with which a member leaves the group. */
 export const LEAVES = -1;
 /** The member epoch with which a static member leaves temporarily. It will return under another member id. */
-export const LEAVES_FOR_A_MOMENT = -2;
+export const LEAVES_TEMPORARILY = -2;
 
 /** A parsed heartbeat. Absent fields are unchanged since the previous heartbeat. */
-export interface HeartbeatRead extends Pick<GroupMember, 'client'> {
+export interface ParsedHeartbeat extends Pick<GroupMember, 'client'> {
   readonly groupType: 'consumer' | 'share';
   readonly isDelayed: boolean;
   readonly groupId: string;
@@ -41,15 +41,15 @@ export interface HeartbeatRead extends Pick<GroupMember, 'client'> {
   readonly owned: Assignment | null;
 }
 
-export function readConsumerHeartbeat(input: InputReader, maxSessionMs = LONGEST_SESSION_MS): HeartbeatRead {
+export function readConsumerHeartbeat(input: InputReader, maxSessionMs = LONGEST_SESSION_MS): ParsedHeartbeat {
   const ids = {
     groupId: readGroupId(input, { isJoined: true }),
     memberId: readName(input, 'memberId', 1),
     ...readInstanceId(input),
   };
-  const memberEpoch = input.has('memberEpoch') ? input.integer('memberEpoch', LEAVES_FOR_A_MOMENT, MAX_GENERATION) : 0;
-  if (memberEpoch === LEAVES_FOR_A_MOMENT && !input.has('instanceId')) {
-    input.complain('Only a static member can leave temporarily.', 'only a static member can leave for a moment');
+  const memberEpoch = input.has('memberEpoch') ? input.integer('memberEpoch', LEAVES_TEMPORARILY, MAX_GENERATION) : 0;
+  if (memberEpoch === LEAVES_TEMPORARILY && !input.has('instanceId')) {
+    input.reportProblem('Only a static member can leave temporarily.', 'only a static member can leave for a moment');
   }
   const times = {
     ...readWhere(input, 'sessionTimeoutMs', () => readSessionTimeout(input, maxSessionMs)),
@@ -61,18 +61,18 @@ export function readConsumerHeartbeat(input: InputReader, maxSessionMs = LONGEST
   return { ...readGroupType(input), ...ids, memberEpoch, ...times, ...sender, changes: readChanges(input), owned };
 }
 
-function readGroupType(input: InputReader): Pick<HeartbeatRead, 'groupType' | 'isDelayed'> {
+function readGroupType(input: InputReader): Pick<ParsedHeartbeat, 'groupType' | 'isDelayed'> {
   const isGiven = has(input.rules, 'shareGroups') && input.has('groupType');
   if (!isGiven || input.choice('groupType', ['consumer', 'share']) !== 'share')
     return { groupType: 'consumer', isDelayed: false };
   for (const name of ['instanceId', 'pattern', 'permitted', 'assignor'])
     if (input.has(name))
-      input.complain(`A share group member cannot have ${name}.`, `a member of a share group has no ${name}`);
+      input.reportProblem(`A share group member cannot have ${name}.`, `a member of a share group has no ${name}`);
   return { groupType: 'share', isDelayed: input.flag('isDelayed') };
 }
 
 /** Reads the member's changeable fields. Also used for snapshots. */
-export function readChanges(input: InputReader): HeartbeatRead['changes'] {
+export function readChanges(input: InputReader): ParsedHeartbeat['changes'] {
   const isRestricted = has(input.rules, 'permittedTopics') && (input.value('permitted') ?? null) !== null;
   return {
     ...readWhere(input, 'clientId', (name) => readName(input, name)),

@@ -8,7 +8,7 @@ import type { ImageDraft } from '../../image.js';
 import type { InputReader } from '../../input-reader.js';
 import { MAX_GENERATION, MAX_GROUP_MEMBERS } from '../../limits.js';
 import type { OperationContext } from '../../operation-handler.js';
-import { LEAVES_FOR_A_MOMENT } from './consumer-input.js';
+import { LEAVES_TEMPORARILY } from './consumer-input.js';
 import { findGroup, putGroup } from '../group-image.js';
 import { groupNotFound, readGroupId, readMemberId } from '../group-input.js';
 import { withoutLeavers } from '../group-types.js';
@@ -21,7 +21,7 @@ export function fenceConsumers(
   const groupId = readGroupId(input);
   const fenced = input.readers('members', MAX_GROUP_MEMBERS).map((each) => ({
     memberId: readMemberId(each),
-    memberEpoch: each.integer('memberEpoch', LEAVES_FOR_A_MOMENT, MAX_GENERATION),
+    memberEpoch: each.integer('memberEpoch', LEAVES_TEMPORARILY, MAX_GENERATION),
   }));
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findGroup(draft, groupId);

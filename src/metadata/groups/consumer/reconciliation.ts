@@ -17,7 +17,7 @@ import {
   type Holds,
 } from '../partition-sets.js';
 
-export interface Circumstances {
+export interface ReconcileContext {
   /** The current generation of the group, to which the member's target belongs. */
   readonly generation: number;
   /** The partitions that the member reports as owned. Null if it has not reported them. */
@@ -32,8 +32,8 @@ export interface Circumstances {
 type Step = Pick<ConsumerMember, 'memberEpoch' | 'assigned' | 'revoking'>;
 
 /** Returns the same object if the member cannot make progress yet, or has reached its target. */
-export function reconciled(member: ConsumerMember, circumstances: Circumstances): ConsumerMember {
-  const step = hasArrived(member, circumstances.generation) ? null : nextStep(member, circumstances);
+export function reconciled(member: ConsumerMember, circumstances: ReconcileContext): ConsumerMember {
+  const step = hasReachedTarget(member, circumstances.generation) ? null : nextStep(member, circumstances);
   if (step === null) return member;
   const { memberEpoch, assigned, revoking } = step;
   const isSameEpoch = memberEpoch === member.memberEpoch;
@@ -46,7 +46,7 @@ export function reconciled(member: ConsumerMember, circumstances: Circumstances)
 }
 
 /** Returns null if the member must first revoke partitions. */
-function nextStep(member: ConsumerMember, circumstances: Circumstances): Step | null {
+function nextStep(member: ConsumerMember, circumstances: ReconcileContext): Step | null {
   const { generation, owned, isFree, rules } = circumstances;
   const { memberEpoch, assigned, revoking, target } = member;
   const stillReads = (partitions: Assignment): boolean =>
@@ -67,7 +67,7 @@ function nextStep(member: ConsumerMember, circumstances: Circumstances): Step | 
 /** A member loses the topics that it no longer subscribes to even while it gives up other partitions. */
 function withoutUnsubscribed(
   { memberEpoch, assigned, revoking }: Step,
-  { newTopicIds, rules }: Circumstances,
+  { newTopicIds, rules }: ReconcileContext,
 ): Step | null {
   if (!has(rules, 'kafkaReconciliation') || newTopicIds === null) return null;
   const topicIds = new Set(newTopicIds);
@@ -102,7 +102,10 @@ export function heldSince({ assigned, revoking, received = [] }: ConsumerMember,
 }
 
 /** Whether the member has exactly what it should have in this generation. */
-export function hasArrived({ memberEpoch, revoking, assigned, target }: ConsumerMember, generation: number): boolean {
+export function hasReachedTarget(
+  { memberEpoch, revoking, assigned, target }: ConsumerMember,
+  generation: number,
+): boolean {
   return memberEpoch === generation && isEmptySet(revoking) && areSameSets(assigned, target);
 }
 

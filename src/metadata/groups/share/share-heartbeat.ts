@@ -5,7 +5,7 @@ import type { ReadableImage } from '../../image.js';
 import type { Refusal } from '../../partitions/assignment.js';
 import type { Consumer } from '../consumer/consumer-groups.js';
 import { changed, listed, type HeartbeatResult } from '../consumer/consumer-heartbeat.js';
-import { LEAVES, type HeartbeatRead } from '../consumer/consumer-input.js';
+import { LEAVES, type ParsedHeartbeat } from '../consumer/consumer-input.js';
 import { groupNotFound, refuseFull, staleMemberEpoch, unknownMember } from '../group-input.js';
 import type { Group } from '../group-record.js';
 import { refuseType } from '../group-types.js';
@@ -15,7 +15,7 @@ import { emptyShareGroup, withoutShareMembers, withShareMember } from './share-g
 export function applyShareHeartbeat(
   image: ReadableImage,
   known: Group | undefined,
-  beat: HeartbeatRead,
+  beat: ParsedHeartbeat,
   timestamp: number,
 ): OperationResult<HeartbeatResult> {
   const { groupId, memberId, memberEpoch, isDelayed } = beat;
@@ -43,7 +43,7 @@ export function applyShareHeartbeat(
   return { value: { group: next, answer: { memberId, memberEpoch: consumer.memberEpoch, assignment } } };
 }
 
-function refuseGroup({ rules }: ReadableImage, known: Group | undefined, beat: HeartbeatRead): Refusal {
+function refuseGroup({ rules }: ReadableImage, known: Group | undefined, beat: ParsedHeartbeat): Refusal {
   const { groupId, memberId, memberEpoch } = beat;
   if (!has(rules, 'shareGroups'))
     return rejected('UnsupportedVersion', 'share groups need newer rules of the metadata');
@@ -52,7 +52,12 @@ function refuseGroup({ rules }: ReadableImage, known: Group | undefined, beat: H
   return memberEpoch === LEAVES ? groupNotFound(groupId) : unknownMember(groupId, memberId);
 }
 
-function refuseMember(image: ReadableImage, group: Group, beat: HeartbeatRead, member: Consumer | undefined): Refusal {
+function refuseMember(
+  image: ReadableImage,
+  group: Group,
+  beat: ParsedHeartbeat,
+  member: Consumer | undefined,
+): Refusal {
   const { groupId, memberId, memberEpoch } = beat;
   if (member === undefined) return memberEpoch === 0 ? refuseFull(image, group) : unknownMember(groupId, memberId);
   const { memberEpoch: current, previousMemberEpoch } = member.consumer;

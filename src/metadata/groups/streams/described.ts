@@ -9,7 +9,7 @@ import { ACTIVE, partitionsOf, STANDBY, tasksOf } from './tasks.js';
 import type { TopicPlan } from './topic-plan.js';
 
 /** To readers that know nothing of tasks, the member is a consumer of the partitions of its active tasks. */
-export function describeStreamer(
+export function describeStreamsMember(
   { streams: { topology }, subscribed }: StreamsGroup,
   { consumer, streams }: GroupMember,
 ): Pick<GroupMemberDescription, 'consumer' | 'streams'> {

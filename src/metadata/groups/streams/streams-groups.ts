@@ -9,7 +9,7 @@ import { findReadTopic } from '../../offsets-topic/state.js';
 import { topicIdOf } from '../../topic-id.js';
 import { sharePartitions } from '../consumer/conditions.js';
 import { isConsumer, nextEpoch } from '../consumer/consumer-groups.js';
-import { hasArrived } from '../consumer/reconciliation.js';
+import { hasReachedTarget } from '../consumer/reconciliation.js';
 import type { GroupMember } from '../group-member.js';
 import { emptyGroup, type Condition, type Group, type GroupState, type SubscribedTopic } from '../group-record.js';
 import type { MemberList } from '../member-list.js';
@@ -86,19 +86,19 @@ export function withTargets(
   const members = group.members.map((member) => {
     if (!isConsumer(member)) return member;
     const consumer = { ...member.consumer, target: targets.get(member.memberId) ?? NO_PARTITIONS };
-    return { ...member, consumer, ready: hasArrived(consumer, group.generation) };
+    return { ...member, consumer, ready: hasReachedTarget(consumer, group.generation) };
   });
   return { ...group, streams, members };
 }
 
 /** Adds the member, or replaces the one with the id `replacedId`. */
 export function withMember(group: StreamsGroup, member: GroupMember, replacedId = member.memberId): StreamsGroup {
-  const ready = isConsumer(member) && hasArrived(member.consumer, group.generation);
+  const ready = isConsumer(member) && hasReachedTarget(member.consumer, group.generation);
   return { ...group, members: group.members.with({ ...member, ready }, replacedId) };
 }
 
 /** Members leave or are removed. An empty group keeps its topology, and forgets a demand to shut down. */
-export function withoutStreamers(_: ReadableImage, group: Group, ids: Iterable<string>, timestamp: number): Group {
+export function withoutStreamsMembers(_: ReadableImage, group: Group, ids: Iterable<string>, timestamp: number): Group {
   if (!isStreamsGroup(group)) return group;
   const members: MemberList = group.members.without(ids);
   const next = withNextEpoch({ ...group, members });

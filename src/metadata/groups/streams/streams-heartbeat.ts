@@ -18,7 +18,7 @@ import { areSameSets, NO_PARTITIONS } from '../partition-sets.js';
 import { hostsOf, statusesOf } from './described.js';
 import type { StreamsHeartbeatAnswer, Topology } from './model.js';
 import { emptyStreamsGroup, finished, inputTopicsOf, isStreamsGroup, withMember } from './streams-groups.js';
-import { withNextEpoch, withoutStreamers, withStreams, withTargets, type StreamsGroup } from './streams-groups.js';
+import { withNextEpoch, withoutStreamsMembers, withStreams, withTargets, type StreamsGroup } from './streams-groups.js';
 import { NEW_STREAMS_MEMBER, type StreamsBeat } from './streams-input.js';
 import { assignmentOf, freeTasksFor, reconciledTasks, tasksOf } from './tasks.js';
 import { planTopics, type TopicPlan } from './topic-plan.js';
@@ -96,7 +96,7 @@ function left({ image, group: known, beat, before, timestamp }: Context): Result
   const result = { memberEpoch, tasks: null, status: [], missingTopics: [], endpointEpoch: 0, hosts: null };
   const group = withShutdown(known, beat);
   if (memberEpoch === LEAVES || before === undefined)
-    return { group: withoutStreamers(image, group, [memberId], timestamp), answer: result };
+    return { group: withoutStreamsMembers(image, group, [memberId], timestamp), answer: result };
   return { group: finished(withMember(group, pausedMember(before, image.rules)), timestamp), answer: result };
 }
 

@@ -2,7 +2,7 @@
 import { compareCodeUnits } from '../../code-units.js';
 import type { InputReader } from '../../input-reader.js';
 import { MAX_GENERATION, MAX_SUBTOPOLOGIES } from '../../limits.js';
-import { readConsumerHeartbeat, readWhere, type HeartbeatRead } from '../consumer/consumer-input.js';
+import { readConsumerHeartbeat, readWhere, type ParsedHeartbeat } from '../consumer/consumer-input.js';
 import { readMemberId, readName } from '../group-input.js';
 import type { Endpoint, InternalTopic, KeyValue, StreamsMember, StreamsState, Subtopology } from './model.js';
 import type { TaskIds, TaskOffset, Tasks, Topology } from './model.js';
@@ -18,7 +18,7 @@ export const NEW_STREAMS_MEMBER: StreamsMember = Object.freeze({
   taskEndOffsets: Object.freeze([]),
 });
 
-export interface StreamsBeat extends HeartbeatRead {
+export interface StreamsBeat extends ParsedHeartbeat {
   readonly topology: Topology | null;
   readonly tasks: Tasks | null;
   /** Absent fields are unchanged. */
@@ -81,7 +81,7 @@ function readMemberChanges(input: InputReader): Partial<StreamsMember> {
 function readTopology(input: InputReader): Topology {
   const subtopologies = input.readers('subtopologies', MAX_SUBTOPOLOGIES).map(readSubtopology);
   if (new Set(subtopologies.map(({ subtopologyId }) => subtopologyId)).size < subtopologies.length)
-    input.complain('Two subtopologies have the same id.', 'two subtopologies have the same id');
+    input.reportProblem('Two subtopologies have the same id.', 'two subtopologies have the same id');
   subtopologies.sort((a, b) => compareCodeUnits(a.subtopologyId, b.subtopologyId));
   return Object.freeze({ epoch: readInt32(input, 'epoch'), subtopologies: Object.freeze(subtopologies) });
 }

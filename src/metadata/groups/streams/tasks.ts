@@ -4,7 +4,7 @@
  * is the active task 1 of the first subtopology and the standby task 0 of the third.
  */
 import type { Assignment } from '../assignors.js';
-import { freeFor, reconciled, type Circumstances } from '../consumer/reconciliation.js';
+import { freeFor, reconciled, type ReconcileContext } from '../consumer/reconciliation.js';
 import type { ConsumerMember, GroupMember } from '../group-member.js';
 import type { SubscribedTopic } from '../group-record.js';
 import type { MemberList } from '../member-list.js';
@@ -97,7 +97,7 @@ export function freeTasksFor(members: MemberList, { memberId, streams, consumer:
  * Like `reconciled`, but a task that changes its role keeps its state. An active one becomes a standby at once, and a
  * standby stays until it becomes active.
  */
-export function reconciledTasks(member: ConsumerMember, circumstances: Circumstances): ConsumerMember {
+export function reconciledTasks(member: ConsumerMember, circumstances: ReconcileContext): ConsumerMember {
   const usual = reconciled(member, circumstances);
   const wasRevoking = !isEmptySet(member.revoking);
   if (usual === member && wasRevoking) return member;
