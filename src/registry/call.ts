@@ -4,7 +4,7 @@ import { RegistryError, subjectNotFound } from './errors.js';
 import { isNumber, type Change, type Fields, type Version } from './records.js';
 import { isRetired, RETIRED, type RegistryState } from './state.js';
 
-export interface Surroundings {
+export interface RegistryContext {
   readonly state: RegistryState;
   /** The Kafka cluster's id. */
   readonly clusterId: string;
@@ -25,7 +25,7 @@ export interface RegistryFinding {
   readonly message: string;
 }
 
-export interface Call extends Surroundings {
+export interface Call extends RegistryContext {
   /** The parts of the path. Empty where the route has none. */
   readonly subject: string;
   readonly version: string;

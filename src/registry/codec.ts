@@ -3,7 +3,7 @@
  * four bytes, and the data. Newer serializers can put the byte 1 and a GUID into a header instead.
  */
 import { withFullReferences } from './contexts.js';
-import { InvalidSchema, UnfitData, type ParsedSchema, type SchemaType } from './formats/format.js';
+import { InvalidSchema, InvalidData, type ParsedSchema, type SchemaType } from './formats/format.js';
 import { MAX_REFERENCES } from './formats/limits.js';
 import { parseSchema, type Reference, type SchemaText } from './formats/parse-schema.js';
 import { guidText, readContent, type Fields } from './records.js';
@@ -66,7 +66,7 @@ export class SchemaCodec {
         value: found.parsed.decode(whole.subarray(hasGuid ? GUID_PREFIX_BYTES : PREFIX_BYTES)),
       };
     } catch (error) {
-      if (!(error instanceof UnfitData)) throw error;
+      if (!(error instanceof InvalidData)) throw error;
       return { undecodable: `it does not fit schema ${found.used.id}: ${error.message}` };
     }
   }
@@ -80,7 +80,7 @@ export class SchemaCodec {
     try {
       return Buffer.concat([prefix, found.parsed.encode(value, messageType)]);
     } catch (error) {
-      if (!(error instanceof UnfitData)) throw error;
+      if (!(error instanceof InvalidData)) throw error;
       return `it does not fit the schema of subject ${subject}: ${error.message}`;
     }
   }

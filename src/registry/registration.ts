@@ -27,7 +27,7 @@ const NEXT = -1;
 const TAG_CHANGES = ['schemaTagsToAdd', 'schemaTagsToRemove', 'propagateSchemaTags'];
 
 /** The id and version that the request asks for. Null leaves the choice to the registry. */
-interface Wishes {
+interface RequestedIds {
   readonly id: number | null;
   readonly version: number | null;
 }
@@ -36,7 +36,7 @@ export function register(call: Call): Outcome {
   const { state, subject } = call;
   checkSubject(subject);
   checkRules(call, call.body['ruleSet']);
-  const wishes = readWishes(call);
+  const wishes = readRequestedIds(call);
   const next = (state.versions(subject, true).at(-1)?.version ?? 0) + 1;
   const given = readPosted(call, { inherits: true });
   const posted = completed(call, given, { number: next, isWished: wishes.version !== null });
@@ -70,14 +70,14 @@ function showRegistered(call: Call, version: Version): Fields {
 }
 
 /** Only an import, which names the id too, may ask again for a version that exists. */
-function refusesRepetition(call: Call, { id, version }: Wishes): boolean {
+function refusesRepetition(call: Call, { id, version }: RequestedIds): boolean {
   const action = `took version ${version} a second time; Confluent's takes only the next number`;
   return (
     id === null && version !== null && version !== NEXT && refusesLikeConfluent(call, 'schema-version-repeated', action)
   );
 }
 
-function readWishes({ body }: Call): Wishes {
+function readRequestedIds({ body }: Call): RequestedIds {
   const tags = TAG_CHANGES.find((name) => body[name] === true || Object.keys(body[name] ?? {}).length > 0);
   if (tags !== undefined)
     throw new RegistryError('NOT_PERMITTED', `This registry does not edit tags, so it has no ${tags}.`);
@@ -90,7 +90,7 @@ function readWishes({ body }: Call): Wishes {
 }
 
 /** `given` is the schema as it was sent. It cannot be the same if the subject adds metadata or rules. */
-function findKnown(call: Call, given: Posted, posted: Posted, { id, version }: Wishes): Version | undefined {
+function findKnown(call: Call, given: Posted, posted: Posted, { id, version }: RequestedIds): Version | undefined {
   const number = version === NEXT ? call.state.latest(call.subject)?.version : version;
   const isWanted = (each: Version): boolean =>
     !each.deleted && (id ?? each.id) === each.id && (number === null || number === each.version);

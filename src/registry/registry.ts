@@ -1,6 +1,6 @@
 /** The registry without its sockets: it responds to requests, and makes their changes one after the other. */
 import { KafkaClient, KafkaError, MissingTopic, type Transport } from '../kafka/client/client.js';
-import type { Outcome, Surroundings } from './call.js';
+import type { Outcome, RegistryContext } from './call.js';
 import { RegistryError } from './errors.js';
 import { SCHEMAS_TOPIC, type Change } from './records.js';
 import { decide, type RegistryRequest } from './routes.js';
@@ -20,7 +20,7 @@ const RETRY_MS = 20;
 const NOT_FOUND = 404;
 
 export interface RegistryShell
-  extends Pick<Transport, 'exchange'>, Pick<Surroundings, 'report' | 'validateNewSchemas'> {
+  extends Pick<Transport, 'exchange'>, Pick<RegistryContext, 'report' | 'validateNewSchemas'> {
   /** How long a change may take. */
   readonly timeoutMs: number;
   now(): number;

@@ -1,5 +1,5 @@
 /** The paths of Confluent's REST API. A request becomes a response, and the changes that must be committed first. */
-import { pageOf, respond, type Call, type Outcome, type Surroundings } from './call.js';
+import { pageOf, respond, type Call, type Outcome, type RegistryContext } from './call.js';
 import { testCompatibility } from './compatibility.js';
 import { fullSubject, inContext } from './contexts.js';
 import { deleteContext, deleteSubject, deleteVersion } from './deletion.js';
@@ -78,7 +78,7 @@ function describeCluster({ clusterId }: Call): Outcome {
 }
 
 /** Changes nothing. Throws `RegistryError`. */
-export function decide(surroundings: Surroundings, { method, url, body }: RegistryRequest): Outcome {
+export function decide(surroundings: RegistryContext, { method, url, body }: RegistryRequest): Outcome {
   const [path = '', ...rest] = url.split('?');
   const query = new URLSearchParams(rest.join('?'));
   const { scope, parts } = takeContext((path.match(/[^/]+/g) ?? ['']).map(decodePart), query);

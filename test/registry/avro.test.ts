@@ -4,7 +4,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { decodedJson, parseJson } from '../../src/text/exact-json.js';
 import { parseAvro } from '../../src/registry/formats/avro/parse.js';
-import { UnfitData, type ParsedSchema } from '../../src/registry/formats/format.js';
+import { InvalidData, type ParsedSchema } from '../../src/registry/formats/format.js';
 import { validationErrorOf } from './format-checks.js';
 
 const parse = (schema: unknown): ParsedSchema =>
@@ -16,7 +16,7 @@ const parse = (schema: unknown): ParsedSchema =>
 const record = (fields: Readonly<Record<string, unknown>>, name = 'R'): object => {
   return { type: 'record', name, fields: Object.entries(fields).map(([field, type]) => ({ name: field, type })) };
 };
-const unfit = (pattern: RegExp) => (error: unknown) => error instanceof UnfitData && pattern.test(error.message);
+const unfit = (pattern: RegExp) => (error: unknown) => error instanceof InvalidData && pattern.test(error.message);
 
 const test = suite('Avro');
 

@@ -1,7 +1,7 @@
 /** JSON Schemas: their texts, their references, and the messages that are written with them. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { UnfitData, type ParsedSchema } from '../../src/registry/formats/format.js';
+import { InvalidData, type ParsedSchema } from '../../src/registry/formats/format.js';
 import { parseJsonSchema } from '../../src/registry/formats/json/parse.js';
 import { assertRefused, validationErrorOf, sourceOf } from './format-checks.js';
 
@@ -19,7 +19,7 @@ function parse(schema: unknown, references: Record<string, unknown> = {}): Parse
 
 function assertDivides(schema: ParsedSchema, fitting: unknown, unfit: unknown): void {
   assert.equal(schema.decode(schema.encode(fitting)), fitting);
-  assertRefused(() => schema.encode(unfit), UnfitData, /does not fit the schema/);
+  assertRefused(() => schema.encode(unfit), InvalidData, /does not fit the schema/);
 }
 
 test('the canonical text keeps the order of keys and the digits of numbers, and the normalized one sorts', () => {
@@ -122,7 +122,7 @@ test('what Confluent takes in spite of its draft has no flaw', () => {
       validationErrorOf(() => parse(schema)),
       '',
     );
-  assertRefused(() => parse(circle).encode(1), UnfitData, /cannot be checked/);
+  assertRefused(() => parse(circle).encode(1), InvalidData, /cannot be checked/);
   const definitions = { a: { type: 'string' } };
   assertDivides(parse({ $ref: '#/$defs/a', definitions }), 'a', 1);
   assertDivides(
@@ -139,11 +139,11 @@ test('values keep their digits, and one that does not fit is refused with its pa
     '{"ids":[9223372036854775808]}',
   );
   assert.equal(schema.decode(schema.encode({ ids: [2n ** 63n] })), { ids: [2n ** 63n] });
-  assertRefused(() => schema.encode({ ids: [1, 'a'] }), UnfitData, /^value.ids.1 does not fit.*"string"/);
-  assertRefused(() => schema.encode({ other: 1 }), UnfitData, /^value.other does not fit.*No value is allowed/);
-  assertRefused(() => schema.encode({ ids: [NaN] }), UnfitData, /NaN/);
-  assertRefused(() => schema.decode(Buffer.from('{')), UnfitData, /not JSON/);
-  assertRefused(() => schema.decode(Uint8Array.of(34, 255, 34)), UnfitData, /not UTF-8/);
+  assertRefused(() => schema.encode({ ids: [1, 'a'] }), InvalidData, /^value.ids.1 does not fit.*"string"/);
+  assertRefused(() => schema.encode({ other: 1 }), InvalidData, /^value.other does not fit.*No value is allowed/);
+  assertRefused(() => schema.encode({ ids: [NaN] }), InvalidData, /NaN/);
+  assertRefused(() => schema.decode(Buffer.from('{')), InvalidData, /not JSON/);
+  assertRefused(() => schema.decode(Uint8Array.of(34, 255, 34)), InvalidData, /not UTF-8/);
 });
 
 test('names of the prototype are ordinary names', () => {
@@ -152,22 +152,22 @@ test('names of the prototype are ordinary names', () => {
   );
   const text = '{"__proto__":{"a":12345678901234567890},"constructor":1}';
   assert.is(Buffer.from(schema.encode(schema.decode(Buffer.from(text)))).toString(), text);
-  assertRefused(() => schema.encode({}), UnfitData, /"constructor"/);
-  assertRefused(() => schema.encode(JSON.parse('{"__proto__":1,"constructor":1}')), UnfitData, /^value.__proto__/);
+  assertRefused(() => schema.encode({}), InvalidData, /"constructor"/);
+  assertRefused(() => schema.encode(JSON.parse('{"__proto__":1,"constructor":1}')), InvalidData, /^value.__proto__/);
 });
 
 test('patterns of other languages can be registered, and none can hang the caller', () => {
   assertDivides(parse({ pattern: '^[\\w-.]+\\@\\_$' }), 'a-.@_', 'a @_');
-  assertRefused(() => parse({ pattern: '(?i)a++' }).encode('a'), UnfitData, /cannot be checked/);
-  assertRefused(() => parse({ pattern: '^(a+)+$' }).encode(`${'a'.repeat(60)}b`), UnfitData, /takes over 2000 ms/);
+  assertRefused(() => parse({ pattern: '(?i)a++' }).encode('a'), InvalidData, /cannot be checked/);
+  assertRefused(() => parse({ pattern: '^(a+)+$' }).encode(`${'a'.repeat(60)}b`), InvalidData, /takes over 2000 ms/);
 });
 
 test('the depth and the number of values are limited', () => {
   const schema = parse(true);
   const deep = `${'['.repeat(101)}${']'.repeat(101)}`;
-  assertRefused(() => schema.encode(JSON.parse(deep)), UnfitData, /deeper than 100/);
-  assertRefused(() => schema.decode(Buffer.from(deep)), UnfitData, /deeper than 100/);
-  assertRefused(() => schema.decode(Buffer.from(`[${'0,'.repeat(1_000_000)}0]`)), UnfitData, /more than 1000000/);
+  assertRefused(() => schema.encode(JSON.parse(deep)), InvalidData, /deeper than 100/);
+  assertRefused(() => schema.decode(Buffer.from(deep)), InvalidData, /deeper than 100/);
+  assertRefused(() => schema.decode(Buffer.from(`[${'0,'.repeat(1_000_000)}0]`)), InvalidData, /more than 1000000/);
   assert.is(schema.decode(Buffer.from(JSON.stringify(`"${deep}`))), `"${deep}`);
 });
 

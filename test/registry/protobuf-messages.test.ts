@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { UnfitData, type ParsedSchema } from '../../src/registry/formats/format.js';
+import { InvalidData, type ParsedSchema } from '../../src/registry/formats/format.js';
 import { parseProtobuf } from '../../src/registry/formats/protobuf/parse.js';
 import { assertRefused, repeat, sourceOf } from './format-checks.js';
 import { EDITION, OLD, SHOP } from './protobuf-samples.js';
@@ -37,7 +37,7 @@ test('every whole number of each type comes back', () => {
     const expected = all.map((long) => (Number.isSafeInteger(Number(long)) ? Number(long) : long));
     assert.equal(schema.decode(schema.encode({ all })), { all: expected });
     for (const outside of [min - 1n, min + size]) {
-      assertRefused(() => schema.encode({ all: [outside] }), UnfitData, /value.all\[0] must be an integer/);
+      assertRefused(() => schema.encode({ all: [outside] }), InvalidData, /value.all\[0] must be an integer/);
     }
   }
 });
@@ -60,9 +60,9 @@ test('the indexes name the message', () => {
   assert.is(hex(shop.encode({ count: 1 }, 'Order.Line')), '0400000802');
   assert.equal(shop.decode(bytesOf('0400000802')), { count: 1, price: 0 });
   assert.equal(shop.decode(bytesOf('0200')), shop.decode(bytesOf('00')));
-  assertRefused(() => shop.encode({}, 'google.protobuf.Timestamp'), UnfitData, /use one such as shop.Order/);
-  assertRefused(() => shop.decode(bytesOf('0204')), UnfitData, /name no message/);
-  assertRefused(() => proto3('enum E { A = 0; }').encode({}), UnfitData, /declares no message/);
+  assertRefused(() => shop.encode({}, 'google.protobuf.Timestamp'), InvalidData, /use one such as shop.Order/);
+  assertRefused(() => shop.decode(bytesOf('0204')), InvalidData, /name no message/);
+  assertRefused(() => proto3('enum E { A = 0; }').encode({}), InvalidData, /declares no message/);
 });
 
 test('indexes are understood with and without the entries of maps, and kafkajs may leave them out', () => {
@@ -90,11 +90,11 @@ test('a value that does not fit is refused with its path', () => {
     [{ token: 'not base64!' }, /base64/],
     [{ card: '', token: '' }, /both card and token/],
   ];
-  for (const [value, message] of cases) assertRefused(() => shop.encode(value), UnfitData, message);
-  assertRefused(() => parse(OLD.text).encode({}), UnfitData, /required field id/);
-  assertRefused(() => parse(OLD.text).decode(bytesOf('00')), UnfitData, /required field Old.id/);
-  assertRefused(() => shop.decode(bytesOf('00 1801')), UnfitData, /note was not written as string/);
-  assertRefused(() => shop.decode(bytesOf('00 12ffffffff07')), UnfitData, /end too early/);
+  for (const [value, message] of cases) assertRefused(() => shop.encode(value), InvalidData, message);
+  assertRefused(() => parse(OLD.text).encode({}), InvalidData, /required field id/);
+  assertRefused(() => parse(OLD.text).decode(bytesOf('00')), InvalidData, /required field Old.id/);
+  assertRefused(() => shop.decode(bytesOf('00 1801')), InvalidData, /note was not written as string/);
+  assertRefused(() => shop.decode(bytesOf('00 12ffffffff07')), InvalidData, /end too early/);
 });
 
 test('names of the prototype are ordinary names', () => {
@@ -112,7 +112,7 @@ test('messages are read although their schema has flaws, or only passes on anoth
     ['__proto__', 5],
     ['no', false],
   ]);
-  assertRefused(() => loose.encode({ no: true }), UnfitData, /value.no has the number 0/);
+  assertRefused(() => loose.encode({ no: true }), InvalidData, /value.no has the number 0/);
   const ungrouped = parse('message A { optional G g = 1; message G { optional bool b = 1; } }');
   assert.equal(ungrouped.decode(bytesOf('00 0b 0801 0c')), { g: { b: true } });
   const passing = parseProtobuf(sourceOf('import public "shop.proto";', { 'shop.proto': SHOP.text }));
@@ -123,10 +123,10 @@ test('messages are read although their schema has flaws, or only passes on anoth
 test('depth and the number of values are limited', () => {
   const circle: Record<string, unknown> = {};
   circle['next'] = circle;
-  assertRefused(() => parse(EDITION.text).encode(circle), UnfitData, /deeper than 100/);
-  assertRefused(() => parse(EDITION.text).decode(bytesOf(`00${'1b'.repeat(50_000)}`)), UnfitData, /deeper than 100/);
+  assertRefused(() => parse(EDITION.text).encode(circle), InvalidData, /deeper than 100/);
+  assertRefused(() => parse(EDITION.text).decode(bytesOf(`00${'1b'.repeat(50_000)}`)), InvalidData, /deeper than 100/);
   const wide = proto3(`message A { repeated A all = 1; ${repeat(500, (index) => `bool f${index} = ${index + 2};`)} }`);
-  assertRefused(() => wide.decode(bytesOf(`00${'0a00'.repeat(2_100)}`)), UnfitData, /more than 1000000 values/);
+  assertRefused(() => wide.decode(bytesOf(`00${'0a00'.repeat(2_100)}`)), InvalidData, /more than 1000000 values/);
 });
 
 test('changed bytes give a value that can be encoded, or UnfitData', () => {
@@ -140,7 +140,7 @@ test('changed bytes give a value that can be encoded, or UnfitData', () => {
       try {
         value = schema.decode(Uint8Array.of(0, ...bytes));
       } catch (error) {
-        assert.instance(error, UnfitData);
+        assert.instance(error, InvalidData);
         return;
       }
       assert.equal(schema.decode(schema.encode(value)), value);

@@ -1,5 +1,5 @@
 /** The registry's pure core, called like its API. */
-import type { Surroundings } from '../../src/registry/call.js';
+import type { RegistryContext } from '../../src/registry/call.js';
 import { RegistryError } from '../../src/registry/errors.js';
 import { readRecord, writeRecord, type Fields } from '../../src/registry/records.js';
 import { decide } from '../../src/registry/routes.js';
@@ -16,7 +16,7 @@ export const optional = (name: string): object => ({ name, type: 'int', default:
 export class Api {
   state = new RegistryState();
   readonly findings: string[] = [];
-  report: Surroundings['report'] = ({ rule }) => void this.findings.push(rule);
+  report: RegistryContext['report'] = ({ rule }) => void this.findings.push(rule);
   readonly records: ReturnType<typeof writeRecord>[] = [];
 
   /** Returns the body, or the code of the error. */

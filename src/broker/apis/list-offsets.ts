@@ -2,7 +2,7 @@
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { MalformedMessage } from '../../kafka/protocol/bytes.js';
 import { decompress, UNCOMPRESSED } from '../../kafka/protocol/compression.js';
-import { TooMuchContent } from '../../kafka/protocol/decompressed-bytes.js';
+import { ContentTooLarge } from '../../kafka/protocol/decompressed-bytes.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
 import { HEADER_BYTES, readHeader } from '../../kafka/protocol/record-batch.js';
@@ -160,7 +160,7 @@ function isUnreadable({ broker }: ListExchange, { log, state }: Replica, found: 
     return false;
   } catch (error) {
     if (!(error instanceof MalformedMessage)) throw error;
-    return !scan.isFound && !(error instanceof TooMuchContent);
+    return !scan.isFound && !(error instanceof ContentTooLarge);
   }
 }
 

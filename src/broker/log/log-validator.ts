@@ -6,7 +6,7 @@
 import { must } from '../../errors/assert.js';
 import { ByteReader, MalformedMessage } from '../../kafka/protocol/bytes.js';
 import { CODECS, compressGzip, decompress, GZIP, UNCOMPRESSED } from '../../kafka/protocol/compression.js';
-import { TooMuchContent } from '../../kafka/protocol/decompressed-bytes.js';
+import { ContentTooLarge } from '../../kafka/protocol/decompressed-bytes.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import {
   problemOf,
@@ -173,7 +173,7 @@ class LogValidator {
       part = 'records';
       return this.#validateRecords(records);
     } catch (error) {
-      if (error instanceof TooMuchContent) return this.#validateHeaderOnly();
+      if (error instanceof ContentTooLarge) return this.#validateHeaderOnly();
       return must(this.#refuseMalformed(error, part), 'the refusal of a strict broker');
     }
   }

@@ -75,7 +75,7 @@ const BROKER_RESOURCE = 4;
 const CREATION_ATTEMPTS = 10;
 
 /** Retriable errors: the request may succeed later, perhaps at another broker. */
-const PASSING: ReadonlySet<number> = new Set([
+const RETRIABLE: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ErrorCode.LEADER_NOT_AVAILABLE,
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -212,7 +212,7 @@ export class KafkaClient {
       if (response !== undefined) this.#responders.add(leader);
       else if (!this.waitsForLeaders) throw new MissingLeader(reason);
       if (response?.errorCode === ErrorCode.NONE) return response;
-      if (!PASSING.has(code)) throw refusal(code, reason, response?.errorMessage);
+      if (!RETRIABLE.has(code)) throw refusal(code, reason, response?.errorMessage);
       this.forget(topic);
       await this.#transport.pause(reason);
     }
@@ -256,7 +256,7 @@ export class KafkaClient {
       const response = await ask().catch(() => null);
       if (response?.errorCode === ErrorCode.NONE) return response;
       const reason = `${what}: ${response === null ? 'no broker responds' : errorName(response.errorCode)}`;
-      if (response !== null && !PASSING.has(response.errorCode))
+      if (response !== null && !RETRIABLE.has(response.errorCode))
         throw new KafkaError(errorName(response.errorCode), reason);
       await this.#transport.pause(reason);
     }
@@ -276,7 +276,7 @@ export class KafkaClient {
     const found = response.topics[0];
     const code = found?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     if (found === undefined || (code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && !creates)) return null;
-    if (PASSING.has(code)) return `topic ${topic}: ${errorName(code)}`;
+    if (RETRIABLE.has(code)) return `topic ${topic}: ${errorName(code)}`;
     if (code !== ErrorCode.NONE) throw new KafkaError(errorName(code), `topic ${topic}: ${errorName(code)}`);
     const leaders: number[] = [];
     for (const { partitionIndex, leaderId } of found.partitions) leaders[partitionIndex] = leaderId;

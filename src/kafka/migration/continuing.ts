@@ -5,7 +5,7 @@
 import type { KafkaClient, TopicPartition } from '../client/client.js';
 import { findEnd, findStart, readPartition, type ReadMessage } from '../client/reading.js';
 import { findLastCopied } from './compacted.js';
-import type { Note, Position } from './positions.js';
+import type { Checkpoint, Position } from './positions.js';
 import { areEqual, findFirst } from './same-message.js';
 
 export interface Clusters {
@@ -29,7 +29,7 @@ export interface Remaining {
 export async function findRemaining(
   { source, target }: Clusters,
   topicPartition: TopicPartition,
-  { note, isCompacted }: { readonly note: Note | null; readonly isCompacted: boolean },
+  { note, isCompacted }: { readonly note: Checkpoint | null; readonly isCompacted: boolean },
 ): Promise<Remaining | string> {
   const [start, end] = await Promise.all([findStart(source, topicPartition), findEnd(source, topicPartition)]);
   const written = await findEnd(target, topicPartition);

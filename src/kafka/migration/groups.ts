@@ -5,7 +5,7 @@ import { readStartOffsets, setStartOffsets } from '../client/share-groups.js';
 import type { Clusters } from './continuing.js';
 import { inParallel } from './in-parallel.js';
 import { PARTITIONS_AT_ONCE, type PlannedTopic } from './plan.js';
-import { noteKey, NOTES_GROUP } from './positions.js';
+import { checkpointKey, CHECKPOINT_GROUP } from './positions.js';
 import { hasCompaction } from './topics.js';
 import { translate, type Copied } from './translation.js';
 
@@ -44,11 +44,13 @@ export async function migrateGroups(clusters: Clusters, topics: readonly Planned
   for (const { settings, partitions } of topics) {
     const isCompacted = hasCompaction(settings);
     for (const { topicPartition, position } of partitions)
-      copied.set(noteKey(topicPartition), { topicPartition, position, isCompacted });
+      copied.set(checkpointKey(topicPartition), { topicPartition, position, isCompacted });
   }
   const committed = new Map<string, CommittedOffset[]>();
-  for (const name of [...types.keys()].filter((each) => each !== NOTES_GROUP)) {
-    const offsets = (await callsFor(types.get(name)).read(source, name)).filter((each) => copied.has(noteKey(each)));
+  for (const name of [...types.keys()].filter((each) => each !== CHECKPOINT_GROUP)) {
+    const offsets = (await callsFor(types.get(name)).read(source, name)).filter((each) =>
+      copied.has(checkpointKey(each)),
+    );
     if (offsets.length > 0) committed.set(name, offsets);
   }
   const find = await translateAll(clusters, copied, [...committed.values()].flat());
@@ -74,7 +76,7 @@ async function translateAll(
   const wanted = new Map<string, Set<number>>();
   for (const each of offsets) {
     if (each.offset < 0) continue;
-    const key = noteKey(each);
+    const key = checkpointKey(each);
     wanted.set(key, (wanted.get(key) ?? new Set()).add(each.offset));
   }
   const found = new Map<string, ReadonlyMap<number, number>>();
@@ -83,7 +85,7 @@ async function translateAll(
     if (place !== undefined) found.set(key, await translate(clusters, place, [...own]));
   });
   // A negative offset names no message, and means the same in both clusters.
-  return (each) => (each.offset < 0 ? each.offset : (found.get(noteKey(each))?.get(each.offset) ?? 0));
+  return (each) => (each.offset < 0 ? each.offset : (found.get(checkpointKey(each))?.get(each.offset) ?? 0));
 }
 
 /**
@@ -98,9 +100,9 @@ async function commit(
 ): Promise<string | null> {
   const { read, write } = callsFor(protocolType);
   try {
-    const present = new Map((await read(target, group)).map((each) => [noteKey(each), each.offset]));
+    const present = new Map((await read(target, group)).map((each) => [checkpointKey(each), each.offset]));
     const missing = offsets.filter((each) => {
-      const there = present.get(noteKey(each)) ?? -Infinity;
+      const there = present.get(checkpointKey(each)) ?? -Infinity;
       return there < 0 ? each.offset !== there : each.offset > there;
     });
     if (missing.length > 0) await write(target, group, missing);

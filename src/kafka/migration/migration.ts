@@ -12,7 +12,7 @@ import { migrateGroups, type GroupsReport } from './groups.js';
 import { inParallel } from './in-parallel.js';
 import { splitSettings } from './later-settings.js';
 import { PARTITIONS_AT_ONCE, type PlannedPartition, type PlannedTopic } from './plan.js';
-import { writeNotes, type Note } from './positions.js';
+import { writeCheckpoints, type Checkpoint } from './positions.js';
 import { rangeText } from './source-warnings.js';
 import { TargetSettings } from './target-settings.js';
 import { createTopic, readSettings, topicsOf } from './topics.js';
@@ -41,7 +41,7 @@ export async function migrate(
 ): Promise<{ readonly counts: Counts; readonly groups: GroupsReport | null }> {
   const ids = await createMissing(run.target, topics);
   const counts = { messages: 0, bytes: 0, partitions: 0 };
-  const noteOf = (planned: PlannedTopic, { topicPartition, position }: PlannedPartition): Note => {
+  const noteOf = (planned: PlannedTopic, { topicPartition, position }: PlannedPartition): Checkpoint => {
     const pair = { source: planned.sourceId, target: ids.get(planned.topic.name) ?? '' };
     return { ...topicPartition, ids: pair, position: { ...position } };
   };
@@ -50,7 +50,7 @@ export async function migrate(
   const note = async (): Promise<void> => {
     const moved = all.filter(({ partition }) => noted.get(partition) !== partition.position.source);
     const notes = moved.map(({ planned, partition }) => noteOf(planned, partition));
-    await writeNotes(run.target, notes);
+    await writeCheckpoints(run.target, notes);
     for (const [index, { partition }] of moved.entries()) noted.set(partition, notes[index]?.position.source ?? 0);
   };
   await note(); // a later run recognises the topics, whatever happens from here on

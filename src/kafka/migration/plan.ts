@@ -4,7 +4,7 @@ import { KafkaError, type ClusterDescription, type TopicPartition } from '../cli
 import { findEnd, findStart } from '../client/reading.js';
 import { findRemaining, type Clusters, type Remaining } from './continuing.js';
 import { inParallel } from './in-parallel.js';
-import { noteKey, readNotes, type Note, type Position } from './positions.js';
+import { checkpointKey, readCheckpoints, type Checkpoint, type Position } from './positions.js';
 import { findHeldBack, findOverdue } from './source-warnings.js';
 import {
   alterSettings,
@@ -58,7 +58,7 @@ const OF_BROKERS: ReadonlySet<string> = new Set([
 interface Comparison extends Clusters {
   readonly there: ClusterDescription;
   readonly existing: ReadonlyMap<string, Topic>;
-  readonly notes: ReadonlyMap<string, Note>;
+  readonly notes: ReadonlyMap<string, Checkpoint>;
   readonly remarks: string[];
   readonly omissions: string[];
   readonly refusals: string[];
@@ -76,7 +76,7 @@ export async function planMigration(clusters: Clusters, names: readonly string[]
     ...clusters,
     there,
     existing: new Map(topicsOf(there).map((topic) => [topic.name, topic])),
-    notes: await readNotes(clusters.target),
+    notes: await readCheckpoints(clusters.target),
     remarks: [],
     omissions: [],
     refusals: [],
@@ -174,7 +174,7 @@ async function planExisting(
   }
   const isCompacted = hasCompaction(settings);
   const found = await inParallel(partitionsOf(topic), PARTITIONS_AT_ONCE, async (topicPartition) => {
-    const note = notes.get(noteKey(topicPartition));
+    const note = notes.get(checkpointKey(topicPartition));
     const isOwn = note?.ids.source === topic.id && note.ids.target === existing.id;
     return {
       topicPartition,

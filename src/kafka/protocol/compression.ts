@@ -1,7 +1,7 @@
 /** The compression of the records in a batch, by the number that its header contains. */
 import { constants, gunzipSync, gzipSync, inflateRawSync } from 'node:zlib';
 import { type ByteReader, MalformedMessage } from './bytes.js';
-import { MAX_DECOMPRESSED_BYTES, TooMuchContent } from './decompressed-bytes.js';
+import { MAX_DECOMPRESSED_BYTES, ContentTooLarge } from './decompressed-bytes.js';
 import { decompressLz4, frameLz4, readLz4Descriptor } from './lz4.js';
 import { decompressSnappy, frameSnappy } from './snappy.js';
 import { decompressZstd, frameZstd, readZstdMagic } from './zstd.js';
@@ -43,7 +43,7 @@ export function decompress(compression: number, bytes: Uint8Array, likeKafka = f
   } catch (error) {
     if (error instanceof MalformedMessage) throw error;
     const isTooLarge = (error as { readonly code?: unknown }).code === 'ERR_BUFFER_TOO_LARGE';
-    if (isTooLarge) throw new TooMuchContent('compressed data is too large');
+    if (isTooLarge) throw new ContentTooLarge('compressed data is too large');
     throw new MalformedMessage('damaged compressed data', { cause: error });
   }
 }

@@ -6,7 +6,7 @@ const FIRST_BYTES = 16 * 1024;
 export const MAX_DECOMPRESSED_BYTES = 64 * 1024 * 1024;
 
 /** The data may be valid, but is beyond the limits of this broker. */
-export class TooMuchContent extends MalformedMessage {}
+export class ContentTooLarge extends MalformedMessage {}
 
 export class DecompressedBytes {
   #bytes = Buffer.allocUnsafe(FIRST_BYTES);
@@ -39,7 +39,7 @@ export class DecompressedBytes {
 
   #makeRoom(length: number): void {
     const needed = this.#end + length;
-    if (needed > MAX_DECOMPRESSED_BYTES) throw new TooMuchContent('compressed data is too large');
+    if (needed > MAX_DECOMPRESSED_BYTES) throw new ContentTooLarge('compressed data is too large');
     if (needed <= this.#bytes.length) return;
     const larger = Buffer.allocUnsafe(2 * needed);
     larger.set(this.#bytes.subarray(0, this.#end));

@@ -4,7 +4,7 @@
  */
 import { Decompress } from 'fzstd';
 import { ByteReader, ByteWriter, MalformedMessage } from './bytes.js';
-import { DecompressedBytes, MAX_DECOMPRESSED_BYTES, TooMuchContent } from './decompressed-bytes.js';
+import { DecompressedBytes, MAX_DECOMPRESSED_BYTES, ContentTooLarge } from './decompressed-bytes.js';
 
 const MAGIC = 0xfd2fb528;
 const IS_SINGLE_SEGMENT = 0x20;
@@ -44,7 +44,7 @@ export function decompressZstd(bytes: Uint8Array, likeKafka = false): Uint8Array
     const frame = readFrame(from);
     if (frame === null) continue;
     moved += frame.movedBytes;
-    if (moved > MAX_MOVED_BYTES) throw new TooMuchContent('the compressed data has too many blocks');
+    if (moved > MAX_MOVED_BYTES) throw new ContentTooLarge('the compressed data has too many blocks');
     const start = output.length;
     new Decompress((part) => output.append(part)).push(frame.bytes, true);
     const isRight = frame.hasValidHeader && (frame.contentBytes ?? output.length - start) === output.length - start;

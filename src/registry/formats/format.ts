@@ -33,10 +33,10 @@ export interface ParsedSchema {
   findIncompatibilities(writer: this): Incompatibility[];
   /** The field names of the schema's top-level records, objects or messages. */
   fieldNames(): string[];
-  /** The bytes that follow the id in a message. `messageType`: which one of a Protobuf file. Throws `UnfitData`. */
+  /** The bytes that follow the id in a message. `messageType`: which one of a Protobuf file. Throws `InvalidData`. */
   encode(value: unknown, messageType?: string): Uint8Array;
   /**
-   * Returns plain data: what JSON has, `Uint8Array`, and `bigint` where a number would be rounded. Throws `UnfitData`.
+   * Returns plain data: what JSON has, `Uint8Array`, and `bigint` where a number would be rounded. Throws `InvalidData`.
    */
   decode(bytes: Uint8Array): unknown;
 }
@@ -69,4 +69,4 @@ export class InvalidSchema extends Error {}
 export class Undecidable extends Error {}
 
 /** A value does not fit its schema, or bytes were not written with it. */
-export class UnfitData extends Error {}
+export class InvalidData extends Error {}

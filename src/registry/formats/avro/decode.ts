@@ -1,6 +1,6 @@
 /** Reads Avro's binary encoding. It trusts no count in the bytes, and rounds no long. */
 import { isUtf8 } from 'node:buffer';
-import { UnfitData } from '../format.js';
+import { InvalidData } from '../format.js';
 import { MAX_DECODED_VALUES, MAX_DEPTH } from '../limits.js';
 import { decimalText, scaleOf } from './decimals.js';
 import type { AvroType } from './types.js';
@@ -8,7 +8,7 @@ import type { AvroType } from './types.js';
 export function decodeAvro(type: AvroType, bytes: Uint8Array): unknown {
   const reader = new DataReader(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
   const value = reader.read(type, 0);
-  if (reader.left > 0) throw new UnfitData(`${reader.left} bytes follow the value`);
+  if (reader.left > 0) throw new InvalidData(`${reader.left} bytes follow the value`);
   return value;
 }
 
@@ -26,8 +26,9 @@ class DataReader {
   }
 
   read(type: AvroType, depth: number): unknown {
-    if (depth > MAX_DEPTH) throw new UnfitData(`it is nested more than ${MAX_DEPTH} levels deep`);
-    if ((this.#values += 1) > MAX_DECODED_VALUES) throw new UnfitData(`it has more than ${MAX_DECODED_VALUES} values`);
+    if (depth > MAX_DEPTH) throw new InvalidData(`it is nested more than ${MAX_DEPTH} levels deep`);
+    if ((this.#values += 1) > MAX_DECODED_VALUES)
+      throw new InvalidData(`it has more than ${MAX_DECODED_VALUES} values`);
     switch (type.typeName) {
       case 'null':
         return null;
@@ -80,12 +81,12 @@ class DataReader {
       const value = (zigzag >> 1n) ^ -(zigzag & 1n);
       return Number.isSafeInteger(Number(value)) ? Number(value) : value;
     }
-    throw new UnfitData('a number has more than 64 bits');
+    throw new InvalidData('a number has more than 64 bits');
   }
 
   #text(): string {
     const bytes = this.#take(Number(this.#long()));
-    if (!isUtf8(bytes)) throw new UnfitData('a string is not UTF-8');
+    if (!isUtf8(bytes)) throw new InvalidData('a string is not UTF-8');
     return bytes.toString();
   }
 
@@ -95,7 +96,7 @@ class DataReader {
 
   /** Returns where the bytes begin. */
   #skip(length: number): number {
-    if (length < 0 || length > this.left) throw new UnfitData('the bytes end within the value');
+    if (length < 0 || length > this.left) throw new InvalidData('the bytes end within the value');
     this.#at += length;
     return this.#at - length;
   }
@@ -103,6 +104,6 @@ class DataReader {
 
 function choose<Each>(all: readonly Each[], place: number | bigint, what: string): Each {
   const chosen = all[Number(place)];
-  if (chosen === undefined) throw new UnfitData(`the ${what} with index ${place} does not exist`);
+  if (chosen === undefined) throw new InvalidData(`the ${what} with index ${place} does not exist`);
   return chosen;
 }

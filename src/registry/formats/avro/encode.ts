@@ -2,7 +2,7 @@
 import { types } from 'node:util';
 import { parseJson } from '../../../text/exact-json.js';
 import { isPlainObject } from '../../../input/objects.js';
-import { UnfitData } from '../format.js';
+import { InvalidData } from '../format.js';
 import { printJson } from '../json-text.js';
 import { MAX_DECODED_VALUES, MAX_DEPTH } from '../limits.js';
 import { decimalBytes, scaleOf } from './decimals.js';
@@ -16,7 +16,7 @@ interface Scope {
 }
 
 /** A value does not have its type. In a union, another branch may take it. */
-class Mismatch extends UnfitData {}
+class Mismatch extends InvalidData {}
 
 export function encodeAvro(type: AvroType, value: unknown): Uint8Array {
   const writer = new DataWriter();
@@ -29,8 +29,9 @@ class DataWriter {
   #values = 0;
 
   write(type: AvroType, value: unknown, context: Scope): void {
-    if (context.depth > MAX_DEPTH) throw new UnfitData(`it is nested more than ${MAX_DEPTH} levels deep`);
-    if ((this.#values += 1) > MAX_DECODED_VALUES) throw new UnfitData(`it has more than ${MAX_DECODED_VALUES} values`);
+    if (context.depth > MAX_DEPTH) throw new InvalidData(`it is nested more than ${MAX_DEPTH} levels deep`);
+    if ((this.#values += 1) > MAX_DECODED_VALUES)
+      throw new InvalidData(`it has more than ${MAX_DECODED_VALUES} values`);
     if (type.typeName === 'union') this.#union(type, value, context);
     else if (type.typeName === 'record' && isPlainObject(value)) this.#record(type, value, context);
     else if (type.typeName === 'array' && Array.isArray(value))

@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { validate, type OutputUnit, type Schema } from '@cfworker/json-schema';
 import { parseJson, writeJson } from '../../../text/exact-json.js';
-import { Undecidable, UnfitData } from '../format.js';
+import { Undecidable, InvalidData } from '../format.js';
 import type { ValidationError, Incompatibility, ParsedSchema, SchemaSource } from '../format.js';
 import { findExcess, isFields, Numeral, printJson, readJson, type Json } from '../json-text.js';
 import { findIncompatibilities } from './compatibility.js';
@@ -126,14 +126,14 @@ class JsonSchema implements ParsedSchema {
     // The text is what counts: in it, a date is a string, and an undefined property is absent.
     const { valid, errors } = runBounded(
       () => validate(JSON.parse(text), this.#compiled.rule as unknown as Schema, '2020-12', {}),
-      (reason) => new UnfitData(`the value cannot be checked against the schema: ${reason}`),
+      (reason) => new InvalidData(`the value cannot be checked against the schema: ${reason}`),
     );
-    if (!valid) throw new UnfitData(describe(errors));
+    if (!valid) throw new InvalidData(describe(errors));
     return Buffer.from(text);
   }
 
   decode(bytes: Uint8Array): unknown {
-    if (!isUtf8(bytes)) throw new UnfitData('the bytes are not JSON: they are not UTF-8');
+    if (!isUtf8(bytes)) throw new InvalidData('the bytes are not JSON: they are not UTF-8');
     const text = withinLimits(Buffer.from(bytes).toString());
     return asUnfit('the bytes are not JSON: ', () => parseJson(text));
   }
@@ -141,7 +141,7 @@ class JsonSchema implements ParsedSchema {
 
 function withinLimits(text: string): string {
   const excess = findExcess(text);
-  if (excess !== undefined) throw new UnfitData(`the value ${excess}`);
+  if (excess !== undefined) throw new InvalidData(`the value ${excess}`);
   return text;
 }
 
@@ -149,7 +149,7 @@ function asUnfit<Result>(introduction: string, convert: () => Result): Result {
   try {
     return convert();
   } catch (error) {
-    throw new UnfitData(introduction + (error as Error).message);
+    throw new InvalidData(introduction + (error as Error).message);
   }
 }
 

@@ -3,7 +3,7 @@
  * number of values, and they would put names from an untrusted schema into code.
  */
 import protobuf from 'protobufjs';
-import { UnfitData } from '../format.js';
+import { InvalidData } from '../format.js';
 import { MAX_DECODED_VALUES, MAX_DEPTH } from '../limits.js';
 import { GROUP_END, GROUP_START, shortenFloat, WITH_LENGTH, type Scalar } from './scalars.js';
 import { findMapFields, wireTypeOf, type LinkedField, type MessageType } from './types.js';
@@ -20,9 +20,9 @@ export function decodeMessage(type: MessageType, bytes: Uint8Array, fillsDefault
   try {
     return decoder.finish(type, decoder.read(type, { values: new Map() }, 1));
   } catch (error) {
-    if (error instanceof UnfitData) throw error;
+    if (error instanceof InvalidData) throw error;
     const reason = error instanceof RangeError ? 'they end too early' : (error as Error).message;
-    throw new UnfitData(`the bytes are not a ${type.fullName}: ${reason}`);
+    throw new InvalidData(`the bytes are not a ${type.fullName}: ${reason}`);
   }
 }
 
@@ -38,7 +38,7 @@ class Decoder {
 
   /** `endTag`: the tag that ends a group. */
   read(type: MessageType, draft: Draft, depth: number, endTag?: number): Draft {
-    if (depth > MAX_DEPTH) throw new UnfitData(`the message is nested deeper than ${MAX_DEPTH} levels`);
+    if (depth > MAX_DEPTH) throw new InvalidData(`the message is nested deeper than ${MAX_DEPTH} levels`);
     const reader = this.#reader;
     while (endTag !== undefined || reader.pos < reader.len) {
       const tag = reader.tag();
@@ -124,7 +124,7 @@ class Decoder {
   #count(values = 1): void {
     this.#values += values;
     if (this.#values > MAX_DECODED_VALUES)
-      throw new UnfitData(`the message has more than ${MAX_DECODED_VALUES} values`);
+      throw new InvalidData(`the message has more than ${MAX_DECODED_VALUES} values`);
   }
 }
 

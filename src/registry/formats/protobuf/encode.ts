@@ -1,7 +1,7 @@
 /** Turns plain data into the bytes of a message. It refuses what does not fit, where protobufjs would convert it. */
 import { types } from 'node:util';
 import protobuf from 'protobufjs';
-import { UnfitData } from '../format.js';
+import { InvalidData } from '../format.js';
 import { MAX_DEPTH } from '../limits.js';
 import { MAX_FIELD_NUMBER } from './file.js';
 import { GROUP_END, WITH_LENGTH, type Scalar } from './scalars.js';
@@ -21,8 +21,8 @@ export function encodeMessage(type: MessageType, value: unknown): Uint8Array {
   return writer.finish();
 }
 
-function unfit({ path }: Scope, reason: string): UnfitData {
-  return new UnfitData(`${path} ${reason}`);
+function unfit({ path }: Scope, reason: string): InvalidData {
+  return new InvalidData(`${path} ${reason}`);
 }
 
 function entriesOf(value: unknown, context: Scope): [string, unknown][] {
@@ -31,7 +31,7 @@ function entriesOf(value: unknown, context: Scope): [string, unknown][] {
 }
 
 function writeMessage(type: MessageType, value: unknown, context: Scope): void {
-  if (context.depth > MAX_DEPTH) throw new UnfitData(`the value is nested deeper than ${MAX_DEPTH} levels`);
+  if (context.depth > MAX_DEPTH) throw new InvalidData(`the value is nested deeper than ${MAX_DEPTH} levels`);
   const given = new Map<LinkedField, unknown>();
   const oneofs = new Map<string | undefined, string>();
   for (const [name, member] of entriesOf(value, context)) {

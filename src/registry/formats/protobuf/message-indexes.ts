@@ -3,7 +3,7 @@
  * level of nesting. All are zigzag varints. A single 0 stands for the first message.
  */
 import protobuf from 'protobufjs';
-import { UnfitData } from '../format.js';
+import { InvalidData } from '../format.js';
 import type { LinkedFile } from './link.js';
 import type { MessageType } from './types.js';
 
@@ -17,9 +17,9 @@ export function writeIndexes(linked: Indexed, name?: string): { type: MessageTyp
   const type = name === undefined ? linked.messages[0] : linked.scope.findType(name);
   const path = type?.kind === 'message' ? findPath(linked.messages, type) : undefined;
   if (type?.kind !== 'message' || path === undefined) {
-    if (linked.messages.length === 0) throw new UnfitData('the schema declares no message');
+    if (linked.messages.length === 0) throw new InvalidData('the schema declares no message');
     const names = linked.messages.slice(0, 10).map(({ fullName }) => fullName);
-    throw new UnfitData(`the schema has no message ${JSON.stringify(name)}; use one such as ${names.join(', ')}`);
+    throw new InvalidData(`the schema has no message ${JSON.stringify(name)}; use one such as ${names.join(', ')}`);
   }
   const writer = protobuf.Writer.create();
   for (const number of type === linked.messages[0] ? [0] : [path.length, ...path]) writer.sint32(number);
@@ -41,7 +41,7 @@ export function readIndexes(linked: Indexed, bytes: Uint8Array): { type: Message
   // @kafkajs/confluent-schema-registry writes no indexes at all.
   const [first] = linked.messages;
   if (first !== undefined && (bytes[0] ?? LOWEST_TAG) >= LOWEST_TAG) return { type: first, body: bytes };
-  throw new UnfitData('the message indexes at the start of the bytes name no message of the schema');
+  throw new InvalidData('the message indexes at the start of the bytes name no message of the schema');
 }
 
 function follow(messages: readonly MessageType[], reader: protobuf.Reader): MessageType | undefined {

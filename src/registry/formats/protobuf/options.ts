@@ -2,7 +2,7 @@
  * Options between their text and their bytes. In a descriptor they are a message such as `FieldOptions`, and a custom
  * option is an extension of it.
  */
-import { UnfitData } from '../format.js';
+import { InvalidData } from '../format.js';
 import { MAX_DEPTH } from '../limits.js';
 import { DESCRIPTOR_PATH, findBuiltIn, META_PATH } from './built-in.js';
 import { decodeMessage } from './decode.js';
@@ -37,14 +37,14 @@ export function encodeOptions(kind: OptionKind, options: readonly Option[], scop
       const type = typeOf(kind, scope);
       return [encodeMessage(type, toObject(type, { members: [expand(option)] }, scope))];
     } catch (error) {
-      if (!(error instanceof UnfitData)) throw error;
+      if (!(error instanceof InvalidData)) throw error;
       return [];
     }
   });
   return Buffer.concat(parts);
 }
 
-/** Throws `UnfitData`. */
+/** Throws `InvalidData`. */
 export function decodeOptions(kind: OptionKind, bytes: Uint8Array | undefined, scope: Scope | undefined): Option[] {
   if (bytes === undefined || bytes.length === 0) return [];
   const type = typeOf(kind, scope);
@@ -55,7 +55,7 @@ export function decodeOptions(kind: OptionKind, bytes: Uint8Array | undefined, s
   });
 }
 
-/** The options of a descriptor that Confluent stores: most standard ones, and its own. Throws `UnfitData`. */
+/** The options of a descriptor that Confluent stores: most standard ones, and its own. Throws `InvalidData`. */
 export function decodeKeptOptions(kind: OptionKind, bytes: Uint8Array | undefined): Option[] {
   const options = decodeOptions(kind, bytes, undefined);
   return options.filter(({ name, value }) => !DROPPED.test(name) && membersOf(value)?.length !== 0);
@@ -70,7 +70,7 @@ function expand({ name, value }: Option): Option {
   const [first = '', ...rest] = (name.match(/\([^()]*\)|[^.()]+/g) ?? []).map((part) =>
     part.replace(/^\((.*)\)$/, '[$1]'),
   );
-  if (rest.length > MAX_DEPTH) throw new UnfitData();
+  if (rest.length > MAX_DEPTH) throw new InvalidData();
   return {
     name: first,
     value: rest.reduceRight<OptionValue>((inner, part) => ({ members: [{ name: part, value: inner }] }), value),
@@ -79,12 +79,12 @@ function expand({ name, value }: Option): Option {
 
 function toObject(type: MessageType, braces: OptionValue, scope: Scope): Record<string, unknown> {
   const members = membersOf(braces);
-  if (members === undefined) throw new UnfitData();
+  if (members === undefined) throw new InvalidData();
   const given = new Map<LinkedField, unknown[]>();
   for (const { name, value } of members) {
     const extension = name.startsWith('[') ? scope.findExtension(name.slice(1, -1)) : undefined;
     const field = type.byName.get(extension === undefined ? name : `[${extension.fullName}]`);
-    if (field === undefined) throw new UnfitData();
+    if (field === undefined) throw new InvalidData();
     const values = given.get(field) ?? [];
     for (const item of itemsOf(value))
       values.push(field.type.kind === 'message' ? toObject(field.type, item, scope) : fromLiteral(field.type, item));
@@ -100,10 +100,10 @@ function combine(field: LinkedField, values: unknown[]): unknown {
   return Object.fromEntries(entries.map((entry) => [entry[map.key.name] ?? '', entry[map.value.name] ?? '']));
 }
 
-/** Returns the value that `encodeMessage` takes for a scalar or an enum. Throws `UnfitData`. */
+/** Returns the value that `encodeMessage` takes for a scalar or an enum. Throws `InvalidData`. */
 function fromLiteral(type: LinkedField['type'], literal: OptionValue): unknown {
   const value = typeof literal === 'string' ? readLiteral(type, literal) : undefined;
-  if (value === undefined) throw new UnfitData();
+  if (value === undefined) throw new InvalidData();
   return value;
 }
 

@@ -1,7 +1,7 @@
 /** Protobuf as a format of the registry. A schema is .proto text, or a FileDescriptorProto in base64. */
 import {
   InvalidSchema,
-  UnfitData,
+  InvalidData,
   type ValidationError,
   type Incompatibility,
   type ParsedSchema,
@@ -36,7 +36,7 @@ function readDescriptor(base64: string, readOptions: ReadOptions): ProtoFile {
   try {
     return fromDescriptor(decodeDescriptor(base64), readOptions);
   } catch (error) {
-    throw error instanceof UnfitData ? new InvalidSchema(`an option is invalid: ${error.message}`) : error;
+    throw error instanceof InvalidData ? new InvalidSchema(`an option is invalid: ${error.message}`) : error;
   }
 }
 
