@@ -9,7 +9,7 @@ import { refuseUnknown } from '../input/known-names.js';
 import { Date } from '../time/real-time.js';
 import { excerptOf } from './output/excerpt.js';
 import { OPTION_NAMES } from './options.js';
-import type { TestEnd } from './runs/rehearsals.js';
+import type { TestEnd } from './runs/test-executor.js';
 import { planText, reportText } from './output/report-text.js';
 import type { DrilledTest, DrillOptions, DrillReport } from './report.js';
 import { runDrill } from './run-drill.js';

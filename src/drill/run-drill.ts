@@ -12,7 +12,7 @@ import { KnownFailures } from './verdicts/known.js';
 import { QUIET_TIMEOUT_MS, readOptions, type GivenOptions, type Options } from './options.js';
 import { planDrill, testOfStep, type Plan, type Step } from './plan/plan.js';
 import { problemOf, type Advice } from './verdicts/quiet-runs.js';
-import { Rehearsals, type Limits, type Rehearsed, type Rig } from './runs/rehearsals.js';
+import { TestExecutor, type Limits, type ExecutedRun, type TestEnvironment } from './runs/test-executor.js';
 import type { DrillReport, DrillResult } from './report.js';
 import { estimateOf, idOfStep, inRounds, neededFor, shardOf } from './plan/schedule.js';
 import type { Owns } from './service/service.js';
@@ -31,7 +31,7 @@ import {
 /** What differs between the command and the library. */
 export interface TestRunner extends Advice {
   /** `job` counts from 1. */
-  start(job: number): Promise<Rig>;
+  start(job: number): Promise<TestEnvironment>;
   /**
    * The command or call that reproduces a result. A loss that the test did not notice fails only with `failOn: 'harm'`.
    */
@@ -69,14 +69,14 @@ export async function runDrill(runner: TestRunner, given: GivenOptions): Promise
   const signal = AbortSignal.any([options.signal, ended.signal]);
   const jobs = Array.from(
     { length: options.jobs },
-    (_, at) => new Rehearsals(() => runner.start(at + 1), signal, clock),
+    (_, at) => new TestExecutor(() => runner.start(at + 1), signal, clock),
   );
   const end = (): void => ended.abort();
   if (options.budgetMs !== null) untilSpent(options.budgetMs, clock, signal).then(end, end);
   try {
-    const [first] = jobs as [Rehearsals];
+    const [first] = jobs as [TestExecutor];
     const quiet = [await quietRun(first, 1, options, runner), await quietRun(first, 2, options, runner)] as const;
-    const course = new Course({ runner, options, clock, jobs, end }, quiet);
+    const course = new FaultRuns({ runner, options, clock, jobs, end }, quiet);
     runner.onReport?.(course.report(false));
     if (!options.isPlan) await course.run().catch(unlessSpent);
     return course.report(true);
@@ -101,7 +101,7 @@ async function untilSpent(budgetMs: number, clock: WakingClock, signal: AbortSig
 type QuietTrial = Trial & { findings: Finding[] };
 
 async function quietRun(
-  rehearsals: Rehearsals,
+  rehearsals: TestExecutor,
   step: number,
   options: Options,
   runner: TestRunner,
@@ -117,13 +117,13 @@ interface Setting {
   readonly runner: TestRunner;
   readonly options: Options;
   readonly clock: WakingClock;
-  readonly jobs: readonly Rehearsals[];
+  readonly jobs: readonly TestExecutor[];
   /** Ends the runs of all jobs. */
   readonly end: () => void;
 }
 
 /** The runs with a fault. */
-class Course {
+class FaultRuns {
   readonly #setting: Setting;
   readonly #whole: Plan;
   readonly #plan: Plan;
@@ -214,10 +214,10 @@ class Course {
   }
 
   /** The first error ends all jobs. */
-  async #inJobs(steps: readonly Step[], work: (step: Step, job: Rehearsals) => Promise<void>): Promise<void> {
+  async #inJobs(steps: readonly Step[], work: (step: Step, job: TestExecutor) => Promise<void>): Promise<void> {
     const waiting = steps.values();
     const errors = [] as unknown[];
-    const serve = async (job: Rehearsals): Promise<void> => {
+    const serve = async (job: TestExecutor): Promise<void> => {
       for (const step of waiting) await work(step, job);
     };
     const fail = (error: unknown): void => {
@@ -229,7 +229,7 @@ class Course {
   }
 
   /** Skips a run that would exceed the budget; a shorter one may still begin. The first run always begins. */
-  async #begin(step: Step, job: Rehearsals): Promise<void> {
+  async #begin(step: Step, job: TestExecutor): Promise<void> {
     const { options, clock } = this.#setting;
     const neededMs = neededFor(step, this.#usualMs, options.outageMs);
     if (this.#numbers.size > 0 && clock.elapsedMs + neededMs > (options.budgetMs ?? Infinity)) return;
@@ -239,7 +239,7 @@ class Course {
   }
 
   /** Runs a place again until its outcome is clear. */
-  async #settle(step: Step, job: Rehearsals): Promise<void> {
+  async #settle(step: Step, job: TestExecutor): Promise<void> {
     let result = this.#results.get(step);
     if (result === undefined) return;
     if (result.outcome === 'not-reached') {
@@ -257,7 +257,7 @@ class Course {
     this.#setting.options.onProgress({ stage: 'fault', ...counts, id: result?.id ?? idOfStep(step), result });
   }
 
-  async #attempt(planned: Step, job: Rehearsals): Promise<DrillResult> {
+  async #attempt(planned: Step, job: TestExecutor): Promise<DrillResult> {
     const { runner, options } = this.#setting;
     const step = this.#widened.has(planned) ? { ...planned, place: { ...planned.place, partition: null } } : planned;
     const { namings, outageMs } = this.#background;
@@ -274,7 +274,7 @@ class Course {
 }
 
 /** Adds what the service did by itself, which is worth reporting whatever the outcome. */
-function withRemarks(result: DrillResult, { remarks }: Rehearsed): DrillResult {
+function withRemarks(result: DrillResult, { remarks }: ExecutedRun): DrillResult {
   return { ...result, evidence: [...result.evidence, ...remarks] };
 }
 

@@ -2,12 +2,12 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { WakingClock } from '../../src/drill/runs/clock.js';
-import { Rehearsals, type Rig, type Run } from '../../src/drill/runs/rehearsals.js';
+import { TestExecutor, type TestEnvironment, type Run } from '../../src/drill/runs/test-executor.js';
 import { withCluster } from '../support/clusters.js';
 
 const test = suite('rehearsals');
 
-function rigOf(cluster: Rig['cluster'], run: Run['test']): Rig {
+function rigOf(cluster: TestEnvironment['cluster'], run: Run['test']): TestEnvironment {
   return { cluster, prepare: () => ({ service: null, test: run }), stop: () => Promise.resolve() };
 }
 
@@ -25,7 +25,7 @@ test('each run begins with the first topics, which its own reset deletes, and wi
       return { hasPassed: true, output: '', at: Date.now() };
     });
     await cluster.topic('given').send('first');
-    const rehearsals = new Rehearsals(() => Promise.resolve(rig), new AbortController().signal, new WakingClock());
+    const rehearsals = new TestExecutor(() => Promise.resolve(rig), new AbortController().signal, new WakingClock());
     for (let run = 0; run < 2; run += 1) await rehearsals.run({ timeoutMs: 120_000, patienceMs: Infinity }, null);
     assert.equal(seen, ['given', '', 'given', '']);
   }));
@@ -36,7 +36,7 @@ test('a run through which the machine has slept is repeated', () =>
     let runs = 0;
     Object.defineProperty(clock, 'sleeps', { get: () => Math.min(runs, 1) });
     const rig = rigOf(cluster, async () => ({ hasPassed: (runs += 1) > 1, output: '', at: Date.now() }));
-    const rehearsals = new Rehearsals(() => Promise.resolve(rig), new AbortController().signal, clock);
+    const rehearsals = new TestExecutor(() => Promise.resolve(rig), new AbortController().signal, clock);
     const { end } = await rehearsals.run({ timeoutMs: 120_000, patienceMs: Infinity }, null);
     assert.equal([end, runs], ['passed', 2]);
   }));
@@ -54,7 +54,7 @@ test('a cluster that is too large for a baseline is started again for each run',
       const run = { service: null, test: async () => ({ hasPassed: true, output: '', at: Date.now() }) };
       return { cluster, prepare: () => run, stop: () => Promise.resolve() };
     };
-    const rehearsals = new Rehearsals(start, new AbortController().signal, new WakingClock());
+    const rehearsals = new TestExecutor(start, new AbortController().signal, new WakingClock());
     for (let run = 0; run < 2; run += 1) await rehearsals.run({ timeoutMs: 120_000, patienceMs: Infinity }, null);
     assert.is(starts, 2);
   }));

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { NOTE_VARIABLE } from '../../cluster/own-cluster-note.js';
 import { excerptOf, isWhole } from '../../drill/output/excerpt.js';
 import { fits } from '../../text/wildcards.js';
-import type { Run, TestEnd } from '../../drill/runs/rehearsals.js';
+import type { Run, TestEnd } from '../../drill/runs/test-executor.js';
 import type { TestRunner } from '../../drill/run-drill.js';
 import { SERVICE_LISTENER, type Owns } from '../../drill/service/service.js';
 import { invalid } from '../../errors/errors.js';

@@ -17,7 +17,7 @@ import { hasOpenTransaction, isCompacted, lastProgressAt, type Recording } from 
 import type { Trial } from '../verdicts/verdict.js';
 
 /** A running cluster, and the test that uses it. */
-export interface Rig {
+export interface TestEnvironment {
   readonly cluster: Cluster;
   /** Absent: no launcher can reach the cluster. */
   readonly tests?: TestMarks;
@@ -33,7 +33,7 @@ export interface Run {
   test(signal: AbortSignal): Promise<TestEnd>;
 }
 
-export interface Rehearsed extends Trial {
+export interface ExecutedRun extends Trial {
   readonly findings: Finding[];
   /** What the service did by itself, one sentence each. */
   readonly remarks: readonly string[];
@@ -58,21 +58,21 @@ export interface Limits {
 const POLL_INTERVAL_MS = 500;
 const LAST_COMMIT = { looks: 10, everyMs: 50 };
 /** How often a run is repeated because the machine has slept. */
-const WAKINGS = 2;
+const MAX_RERUNS_AFTER_SLEEP = 2;
 const MAX_KEYS = 1_000;
 
-export class Rehearsals {
-  readonly #start: () => Promise<Rig>;
+export class TestExecutor {
+  readonly #start: () => Promise<TestEnvironment>;
   readonly #signal: AbortSignal;
   readonly #clock: WakingClock;
-  #rig: Rig | null = null;
+  #rig: TestEnvironment | null = null;
   #isReusable = false;
   /** The topics with which the cluster starts. */
   #topics: readonly TopicInfo[] = [];
   #baseline: Baseline | null = null;
   brokers = 0;
 
-  constructor(start: () => Promise<Rig>, signal: AbortSignal, clock: WakingClock) {
+  constructor(start: () => Promise<TestEnvironment>, signal: AbortSignal, clock: WakingClock) {
     this.#clock = clock;
     this.#start = start;
     this.#signal = signal;
@@ -82,15 +82,15 @@ export class Rehearsals {
    * Repeats a run during which the machine slept, since it proves nothing. Rejects with `Aborted` once the drill is
    * aborted.
    */
-  async run(limits: Limits, assignment: Assignment | null): Promise<Rehearsed> {
-    for (let left = WAKINGS; ; left -= 1) {
+  async run(limits: Limits, assignment: Assignment | null): Promise<ExecutedRun> {
+    for (let left = MAX_RERUNS_AFTER_SLEEP; ; left -= 1) {
       const { sleeps } = this.#clock;
       const trial = await this.#runOnce(limits, assignment);
       if (left === 0 || this.#clock.sleeps === sleeps) return trial;
     }
   }
 
-  async #runOnce(limits: Limits, assignment: Assignment | null): Promise<Rehearsed> {
+  async #runOnce(limits: Limits, assignment: Assignment | null): Promise<ExecutedRun> {
     this.#checkGoesOn();
     const rig = await this.#prepare();
     const { cluster, tests } = rig;
@@ -175,7 +175,7 @@ export class Rehearsals {
     if (this.#signal.aborted) throw new ClusterError('Aborted', 'The drill was aborted.');
   }
 
-  async #prepare(): Promise<Rig> {
+  async #prepare(): Promise<TestEnvironment> {
     // The test may have stopped the cluster, or changed its members.
     const used = this.#isReusable && this.#baseline !== null ? this.#rig : null;
     if (used?.cluster.brokerIds.length === this.brokers && (await this.#reset(used.cluster))) return used;
