@@ -102,7 +102,7 @@ export function textIn({ request }: Pick<ClientRequest, 'request'>, field: strin
 }
 
 /** Whether the request is a join or a heartbeat. */
-export function isSignOfLife(request: ClientRequest): boolean {
+export function isJoinOrHeartbeat(request: ClientRequest): boolean {
   if (request.api === 'JoinGroup') return true;
   return (
     ['SyncGroup', 'Heartbeat', ...EPOCH_HEARTBEATS].includes(request.api) && !isLeave(request) && request.error === null

@@ -63,7 +63,7 @@ export class Account {
   /** The end time of each reset or clear, with a name that is the same in every run. */
   readonly #wipes: { readonly at: number; readonly name: string }[];
   /** For each partition, the writes at offset 0, each of which begins a log. */
-  readonly #births: ReadonlyMap<string, readonly Write[]>;
+  readonly #firstWrites: ReadonlyMap<string, readonly Write[]>;
 
   constructor(recording: Recording & { readonly hit?: Hit }, namings: Namings) {
     this.recording = recording;
@@ -94,7 +94,7 @@ export class Account {
       ),
     );
     const firsts = lasting.filter(({ offset }) => offset === 0);
-    this.#births = groupBy(firsts, ({ topic, partition }) => `${topic} ${partition}`);
+    this.#firstWrites = groupBy(firsts, ({ topic, partition }) => `${topic} ${partition}`);
     this.stored = this.#storedIn(lasting);
     this.failed = writes.flatMap((write) => (isTaken(write) && !this.mistaken.has(write) ? [] : this.#sentIn(write)));
     this.deliveries = this.#deliveriesOf(
@@ -115,8 +115,8 @@ export class Account {
   /** Identifies the partition's log at time `at`. A reset, a clear or re-creating the topic begins a new log. */
   logOf({ topic, partition }: NamedPartition, at: number): string {
     const wipe = this.#wipeAt(at);
-    const births = this.#births.get(`${topic} ${partition}`) ?? [];
-    const incarnations = births.filter(({ request }) => request.at >= wipe.at && request.at <= at).length;
+    const firstWrites = this.#firstWrites.get(`${topic} ${partition}`) ?? [];
+    const incarnations = firstWrites.filter(({ request }) => request.at >= wipe.at && request.at <= at).length;
     return `${this.topicLabel(topic)} ${partition} ${Math.max(1, incarnations)} ${wipe.name}`;
   }
 

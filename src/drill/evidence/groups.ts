@@ -64,7 +64,7 @@ export function runOf(account: Account): Run {
   const groups = members.map((member): Group => {
     const { id, own } = member;
     const possible = account.deliveries.filter((each) => claimants.get(each)?.includes(member));
-    const deliveries = withoutRivals(
+    const deliveries = withoutAmbiguous(
       possible.filter((each) => claimants.get(each)?.length === 1),
       own.filter(isJoin),
     );
@@ -118,7 +118,7 @@ function createMemberCheck(
  * Drops deliveries of one message to two connections between two joins. Only one member owns a partition at a time, so
  * either connection may be outside the group.
  */
-function withoutRivals(deliveries: readonly Delivery[], joins: readonly ClientRequest[]): Delivery[] {
+function withoutAmbiguous(deliveries: readonly Delivery[], joins: readonly ClientRequest[]): Delivery[] {
   const terms = groupBy(
     deliveries,
     ({ log, request }) => `${joins.findLastIndex(({ at }) => at <= request.answeredAt)} ${log}`,

@@ -2,7 +2,7 @@
 import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
 import { groupBy } from '../../collections/group-by.js';
 import { counted } from '../../text/words.js';
-import { isCommit, isCompacted, isJoin, isLeave, isSignOfLife, succeeded, sum } from '../recording.js';
+import { isCommit, isCompacted, isJoin, isLeave, isJoinOrHeartbeat, succeeded, sum } from '../recording.js';
 import { SERVICE_LISTENER } from '../service/service.js';
 import { add, type Message, type Stored } from './account.js';
 import { naming, NOTICEABLE_MS, SILENCE_MS, timeOf, type Comparison, type Evidence } from './comparison.js';
@@ -91,7 +91,7 @@ function createPastCheck(marks: readonly Omit<Mark, 'at'>[]): (message: Message)
 }
 
 const isActive = (request: ClientRequest): boolean =>
-  isSignOfLife(request) || ((isCommit(request) || request.api === 'ShareFetch') && succeeded(request));
+  isJoinOrHeartbeat(request) || ((isCommit(request) || request.api === 'ShareFetch') && succeeded(request));
 
 /** Describes the group's state. Uncommitted input counts as merely late only if the group still has a member. */
 function stateOf(

@@ -11,7 +11,7 @@ const GIVE_KEYS =
   'Give each message a key: without one, the client repeats it in another partition, where idempotence cannot help.';
 const NAME_MEMBER = "Send the offsets of a transaction with the consumer's current group metadata, to fence zombies.";
 
-export interface Balance {
+export interface TopicComparison {
   /** Such as "bills", or "bills in the test one". */
   readonly subject: string;
   readonly stored: readonly Stored[];
@@ -28,7 +28,7 @@ export interface Balance {
   readonly early: readonly Stored[];
 }
 
-export function balancesOf({ run, quiet }: Comparison): Balance[] {
+export function balancesOf({ run, quiet }: Comparison): TopicComparison[] {
   const keyOf = ({ test, topic }: Sent): string => `${topic} ${test}`;
   const all = [run, ...quiet].map(({ account }) => groupBy(account.stored, keyOf));
   const failed = groupBy(run.account.failed, keyOf);
@@ -41,7 +41,7 @@ export function balancesOf({ run, quiet }: Comparison): Balance[] {
   });
 }
 
-function balanceOf(stored: Stored[], one: Stored[], other: Stored[]): Omit<Balance, 'subject' | 'failed'> {
+function balanceOf(stored: Stored[], one: Stored[], other: Stored[]): Omit<TopicComparison, 'subject' | 'failed'> {
   const [now, first, second] = [stored, one, other].map((all) => groupBy(all, ({ digest }) => digest));
   const countIn = (run: typeof now, { digest }: Stored): number => run?.get(digest)?.length ?? 0;
   // Messages without a key have an order only where they share a partition in all three runs.
@@ -89,13 +89,13 @@ function earlyIn(
   return early.length > 0 ? early : messages.filter(({ id }) => stuck.has(id));
 }
 
-export function numbersOf({ subject, stored, repeats, quiet }: Balance): string {
+export function numbersOf({ subject, stored, repeats, quiet }: TopicComparison): string {
   const size = `${counted(stored.length - repeats.length, 'message')}${repeats.length > 0 ? ' apart from repeats' : ''}`;
   return `Topic ${subject} has ${size}, and ${[...new Set(quiet.map(({ length }) => length))].join(' or ')} without the fault.`;
 }
 
 /** Reports where the topic's messages are not even a prefix of those in the quiet runs. */
-export function ofTopic(comparison: Comparison, balance: Balance): Evidence[] {
+export function ofTopic(comparison: Comparison, balance: TopicComparison): Evidence[] {
   const { subject, stored, quiet, others, missing, early } = balance;
   const numbers = numbersOf(balance);
   const changed = (text: string, remedy?: string): Evidence[] => [{ kind: 'changed', text, remedy, isNotable: true }];
@@ -130,8 +130,8 @@ function remedyForOrder({ run }: Comparison, first: Stored): string | undefined 
 
 export function ofRepeats(
   { run: { account }, hit }: Comparison,
-  { subject, repeats }: Balance,
-  all: readonly Balance[],
+  { subject, repeats }: TopicComparison,
+  all: readonly TopicComparison[],
 ): Evidence[] {
   if (repeats.length === 0) return [];
   const writers = new Set(repeats.map(({ copy }) => account.nameOf(copy.write.request)));
@@ -150,7 +150,7 @@ export function ofRepeats(
   return [{ kind: 'duplicates', text: `${fact}${end}.`, remedy, isNotable: true }];
 }
 
-function afterLostResponse({ original, copy }: Balance['repeats'][number]): [end: string, remedy?: string] {
+function afterLostResponse({ original, copy }: TopicComparison['repeats'][number]): [end: string, remedy?: string] {
   if (original.write.producerId === -1) return [', which writes without idempotence', BE_IDEMPOTENT];
   const isAstray = original.partition !== copy.partition && !copy.write.keyDigests?.[copy.index];
   return isAstray ? [', in two partitions', GIVE_KEYS] : [', as a new write of an idempotent producer'];

@@ -7,7 +7,7 @@ import { contentOf, type Sent, type Stored } from './account.js';
 import { naming, NOTICEABLE_MS, timeOf, type Comparison, type Evidence } from './comparison.js';
 import { isOfSameProgram, type Group, type Receipt } from './groups.js';
 import type { Backlog } from './reading.js';
-import { numbersOf, type Balance } from './topics.js';
+import { numbersOf, type TopicComparison } from './topics.js';
 
 const USE_ACKS = 'Write with acks=all, and let the producer retry each write that fails.';
 /** No client retries a write after this error. */
@@ -17,14 +17,14 @@ const FINAL_ERROR = 'TOPIC_AUTHORIZATION_FAILED';
 const MAX_FOLLOWED = 1_000;
 
 /** A missing message as the first quiet run has it, with its attempts in this run. */
-interface Absence {
+interface MissingMessage {
   readonly usual: Stored;
   readonly attempts: readonly Sent[];
 }
 
 export function ofUnwritten(
   comparison: Comparison,
-  balances: readonly Balance[],
+  balances: readonly TopicComparison[],
   backlogs: readonly Backlog[],
 ): Evidence[] {
   const lost = lostByLeader(comparison, balances);
@@ -36,8 +36,8 @@ export function ofUnwritten(
     .flatMap(({ others }) => others)
     .reduce((last, { write }) => Math.max(last, write.request.at), -Infinity);
   const elsewhere = new Set(balances.flatMap(({ repeats }) => repeats.map(({ copy }) => copy.digest)));
-  const hasGivenUp = hasComeToRead(comparison);
-  const outcomeOf = ({ usual, attempts }: Absence, number: number): Evidence['kind'] => {
+  const hasGivenUp = hasBegunReading(comparison);
+  const outcomeOf = ({ usual, attempts }: MissingMessage, number: number): Evidence['kind'] => {
     const at = attempts[0]?.write.request.at;
     if (isStillTried(comparison, attempts)) return hasGivenUp ? 'changed' : 'delay';
     if (backlogs.some((each) => each(usual, at ?? Infinity))) return 'delay';
@@ -45,7 +45,7 @@ export function ofUnwritten(
     const mayBeLost = number < MAX_FOLLOWED && otherAt < at && !elsewhere.has(usual.digest);
     return mayBeLost && isInputDone(comparison, { usual, attempts }) ? 'lost' : 'changed';
   };
-  const ofBalance = (balance: Balance): Evidence[] => {
+  const ofBalance = (balance: TopicComparison): Evidence[] => {
     const absences = balance.missing
       .filter((usual) => !gone.has(contentOf(usual)))
       .map((usual) => ({ usual, attempts: failed.get(contentOf(usual)) ?? [] }));
@@ -82,7 +82,7 @@ function acksOf({ request }: Write): unknown {
  * Returns lost messages that the client considered written. Of a dead leader's writes, all but the one that the fault
  * held may have been replicated.
  */
-function lostByLeader({ run: { account }, hit }: Comparison, balances: readonly Balance[]): Sent[] {
+function lostByLeader({ run: { account }, hit }: Comparison, balances: readonly TopicComparison[]): Sent[] {
   const missing = new Set(balances.flatMap((each) => each.missing.map(contentOf)));
   const stored = new Set(account.stored.map(({ topic, digest }) => `${topic} ${digest}`));
   return account.failed.filter((sent) => {
@@ -106,9 +106,9 @@ function ofLeader({ run }: Comparison, lost: readonly Sent[]): Evidence {
 
 function ofFailed(
   comparison: Comparison,
-  { subject }: Balance,
+  { subject }: TopicComparison,
   kind: Evidence['kind'],
-  all: readonly Pick<Absence, 'attempts'>[],
+  all: readonly Pick<MissingMessage, 'attempts'>[],
 ): Evidence {
   const lasts = all.map(({ attempts }) => attempts.at(-1) as Sent);
   const { write } = lasts.reduce((one, other) => (other.write.request.at > one.write.request.at ? other : one));
@@ -137,7 +137,7 @@ function isStillTried({ run, hit }: Comparison, attempts: readonly Sent[]): bool
 }
 
 /** Whether the test has begun to read. It has then stopped waiting for its producer, which may have given up. */
-function hasComeToRead({ run: { account } }: Comparison): boolean {
+function hasBegunReading({ run: { account } }: Comparison): boolean {
   const { requests, calls = [] } = account.recording;
   const lastAt = account.failed.at(-1)?.write.request.at ?? 0;
   const fetches = requests.filter(({ api }) => api === 'Fetch');
@@ -152,7 +152,7 @@ function hasComeToRead({ run: { account } }: Comparison): boolean {
  * Whether the input of a missing message is finished: each group that was active when the first quiet run wrote the
  * message has committed all that it received before the first attempt, and received none of it again after the last.
  */
-function isInputDone({ run, quiet }: Comparison, { usual, attempts }: Absence): boolean {
+function isInputDone({ run, quiet }: Comparison, { usual, attempts }: MissingMessage): boolean {
   const first = (attempts[0] as Sent).write.request;
   const last = (attempts.at(-1) as Sent).write.request;
   const { request } = usual.write;

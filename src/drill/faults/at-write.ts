@@ -47,7 +47,7 @@ export const stoppedAtWrite: Fault = {
         return context.sleep(NOTICE_MS);
       },
     });
-    await succeed(context, await ended);
+    await startSuccessor(context, await ended);
   },
   hasRecovered: (aftermath) => hasWrittenAgain(aftermath) || hasSuccessorIdled(aftermath),
 };
@@ -63,14 +63,14 @@ async function killAtWrite(context: FaultContext, afterEffect: boolean): Promise
       return killed;
     },
   });
-  await succeed(context, await killed);
+  await startSuccessor(context, await killed);
 }
 
 /**
  * Starts a successor. The fault is over once that has sent a request or, if it connects on demand, passed its readiness
  * check.
  */
-async function succeed(context: FaultContext, instance: Instance): Promise<void> {
+async function startSuccessor(context: FaultContext, instance: Instance): Promise<void> {
   const { supervisor } = context;
   await supervisor.replace(instance);
   const startedAt = Date.now();

@@ -4,7 +4,7 @@
 import type { Caught, FaultContext, FiredFault } from './fault.js';
 import { LATER_MOMENTS, type Moment } from '../places/moments.js';
 import type { PlaceRequests } from '../places/request-kinds.js';
-import { isSignOfLife, textIn } from '../recording.js';
+import { isJoinOrHeartbeat, textIn } from '../recording.js';
 
 /** Time for the consumer to pass the first message on to the service. */
 const HANDING_MS = 50;
@@ -69,7 +69,7 @@ function pauseAfterFirst(
  */
 export async function groupsOf({ store: { groups }, record }: FaultContext, fetch: Caught): Promise<string[]> {
   const joined = (await record.requests())
-    .filter((each) => isSignOfLife(each) && each.clientId === fetch.clientId && each.listener === fetch.listener)
+    .filter((each) => isJoinOrHeartbeat(each) && each.clientId === fetch.clientId && each.listener === fetch.listener)
     .map((each) => textIn(each, 'groupId'));
   const found = (await groups.list()).map(async ({ groupId }) => {
     const topics = joined.includes(groupId) ? await groups.listTopics(groupId) : [];

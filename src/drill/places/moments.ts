@@ -26,7 +26,7 @@ export function createMeter({ progress }: RequestKind): (parts: readonly Part[])
 }
 
 /** The client's progress after each of its requests in the quiet run. */
-function courseOf(requestKind: RequestKind, { occurrences }: PlaceRequests): number[] {
+function progressOf(requestKind: RequestKind, { occurrences }: PlaceRequests): number[] {
   const byRequest = new Map<object, Part[]>();
   for (const { request, subject, messages } of occurrences) {
     const parts = byRequest.get(request) ?? [];
@@ -44,7 +44,7 @@ function courseOf(requestKind: RequestKind, { occurrences }: PlaceRequests): num
 
 /** The progress at which a fault strikes: it hits the first request that reaches this value. */
 export function thresholdOf(requestKind: RequestKind, placeRequests: PlaceRequests, moment: Moment): number {
-  const course = moment === 'first' ? [] : courseOf(requestKind, placeRequests);
+  const course = moment === 'first' ? [] : progressOf(requestKind, placeRequests);
   const end = course.at(-1) ?? 0;
   // Offsets may go on from the test before.
   const start = placeRequests.test !== undefined && requestKind.progress === 'offsets' ? (course[0] ?? 0) : 0;
@@ -60,12 +60,12 @@ export function requestAt(
   if (moment === 'first') return placeRequests.occurrences[0]?.request;
   const threshold = thresholdOf(requestKind, placeRequests, moment);
   const requests = [...new Set(placeRequests.occurrences.map(({ request }) => request))];
-  return requests[courseOf(requestKind, placeRequests).findIndex((reached) => reached >= threshold)];
+  return requests[progressOf(requestKind, placeRequests).findIndex((reached) => reached >= threshold)];
 }
 
 /** The later moments that fall on separate requests. There are none if all messages are in one batch. */
 export function laterMomentsAt(requestKind: RequestKind, placeRequests: PlaceRequests): Moment[] {
-  const course = courseOf(requestKind, placeRequests);
+  const course = progressOf(requestKind, placeRequests);
   const [middle = 0, last = 0] = LATER_MOMENTS.map((moment) => {
     const threshold = thresholdOf(requestKind, placeRequests, moment);
     return course.findIndex((reached) => reached >= threshold);

@@ -6,7 +6,7 @@ import {
   COMMIT_APIS,
   finishedBy,
   isCommit,
-  isSignOfLife,
+  isJoinOrHeartbeat,
   succeeded,
   textIn,
   writesOf,
@@ -111,7 +111,7 @@ export const GROUP_READS: RequestKind = {
   occurrences(recording) {
     const key = ({ clientId }: ClientRequest, name: string): string => JSON.stringify([clientId, name]);
     const joined = new Set(
-      recording.requests.filter(isSignOfLife).map((request) => key(request, textIn(request, 'groupId'))),
+      recording.requests.filter(isJoinOrHeartbeat).map((request) => key(request, textIn(request, 'groupId'))),
     );
     const subscribed = new Set(
       recording.requests.flatMap((request) =>

@@ -115,7 +115,7 @@ export class Service {
     const { connectTimeoutMs, freshness } = this.#setting;
     const signal = AbortSignal.any([this.failure, this.#stopped.signal, ...(given === undefined ? [] : [given])]);
     this.connectMs = null;
-    await Promise.all([this.#checkVacancy(signal).catch(() => undefined), freshness.noteStart()]);
+    await Promise.all([this.#checkAddressIsFree(signal).catch(() => undefined), freshness.noteStart()]);
     if (this.failure.aborted || this.#stopped.signal.aborted) return false;
     this.#begun = this.start(1);
     const { startedAt } = this.#begun;
@@ -201,7 +201,7 @@ export class Service {
   }
 
   /** Fails if something already responds at the service's address, such as an instance that the user left running. */
-  async #checkVacancy(signal: AbortSignal): Promise<void> {
+  async #checkAddressIsFree(signal: AbortSignal): Promise<void> {
     const deadline = Date.now() + CLOSING_MS;
     while (this.instances.every(({ state }) => state === 'dismissed') && (await this.answers(signal))) {
       if (Date.now() >= deadline) {

@@ -36,7 +36,7 @@ export class Supervisor {
         : `One of the two instances ${how} by itself.`;
       if (!this.remarks.includes(remark)) this.remarks.push(remark);
       // Both calls reject when the run has ended.
-      (isRestarted ? this.replace(instance) : this.bury(instance)).catch(() => undefined);
+      (isRestarted ? this.replace(instance) : this.cleanUpAfter(instance)).catch(() => undefined);
     };
   }
 
@@ -69,12 +69,12 @@ export class Supervisor {
   }
 
   async replace(instance: Instance): Promise<void> {
-    await this.bury(instance);
+    await this.cleanUpAfter(instance);
     this.service.start(instance.number);
   }
 
   /** Waits for the instance to end, then evicts its members and expires its transactions, as their timeouts would. */
-  async bury(instance: Instance): Promise<void> {
+  async cleanUpAfter(instance: Instance): Promise<void> {
     await instance.process.ended;
     await this.evict(instance);
     // A transactional id belongs to the instance that was the last to claim it. Only an open transaction can expire.
