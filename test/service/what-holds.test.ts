@@ -6,7 +6,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
 import { coloursFor } from '../../src/cli/output/screen.js';
-import { answerText } from '../../src/cli/remote/response.js';
+import { resultText } from '../../src/cli/remote/response.js';
 import { connect } from '../../src/cli/remote/remote.js';
 import { connectKafka, startCluster, type Cluster, type KafkaHelpers } from '../../src/index.js';
 import type { ServedMessage } from '../../src/service/served-messages.js';
@@ -50,7 +50,7 @@ async function conclave(words: string): Promise<string> {
     () => must<never>(undefined, 'a terminal'),
   );
   const style = { colours: coloursFor({ write: () => true }, {}), wide: options.output === 'wide', headers: true };
-  return answerText(must(answer, 'an answer'), options.output, style).replace(/ +/g, ' ');
+  return resultText(must(answer, 'an answer'), options.output, style).replace(/ +/g, ' ');
 }
 
 async function create(name: string, partitions: number, replicationFactor = 1): Promise<void> {

@@ -19,7 +19,7 @@ import { readImportFile, type FillingFile, type ImportFile } from '../input/impo
 import { TimeLimit } from '../time-limit.js';
 import { locationOf, type ImportedStore } from './location.js';
 import { createProgress } from '../output/progress.js';
-import { differencesFrom, fill, missingFrom, refusalText, rehearse, type Refusal } from '../up/provision.js';
+import { differencesFrom, fill, missingFrom, refusalText, dryRun, type Refusal } from '../up/provision.js';
 import { coloursFor } from '../output/screen.js';
 import type { Terminal } from '../output/terminal.js';
 
@@ -109,7 +109,7 @@ async function filling(file: FillingFile, found: ClusterMetadata, report: Report
   return {
     report,
     remarks: differencesFrom(found, file.filling),
-    refusals: await rehearse(found, missing, wait),
+    refusals: await dryRun(found, missing, wait),
     apply: (store) => fill(store, missing, wait),
   };
 }

@@ -14,7 +14,7 @@ export type ImportFile = FillingFile | ReassignmentFile;
 
 export interface FillingFile {
   format: 'strimzi' | 'kcat';
-  filling: Filling;
+  filling: ProvisioningPlan;
 }
 
 export interface ReassignmentFile {
@@ -23,7 +23,7 @@ export interface ReassignmentFile {
 }
 
 /** The content that a cluster must have afterwards. */
-export interface Filling {
+export interface ProvisioningPlan {
   brokers: readonly NewBroker[];
   /** The ids of brokers that were not running. */
   fenced: readonly number[];
@@ -89,7 +89,7 @@ function shiftBy(offset: number): (id: number) => number {
 }
 
 /** Brokers that occur only in replica lists were not running. Their addresses are unknown, so they get invalid ones. */
-function fillingOf({ brokers, topics }: KcatMetadata, shift: (id: number) => number): Filling {
+function fillingOf({ brokers, topics }: KcatMetadata, shift: (id: number) => number): ProvisioningPlan {
   const present = brokers.map(({ id, addr }) => ({ id: shift(id), addr }));
   const known = new Set(present.map(({ id }) => id));
   const placed = topics.map((topic) => topicOf(topic, shift));

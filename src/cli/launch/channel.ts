@@ -14,7 +14,7 @@ import { CommandError, ExitCode, usageError } from '../errors.js';
 import type { Launched } from './cluster-pool.js';
 
 /** The first line on stdin, as JSON in UTF-8. */
-export interface Order {
+export interface LauncherInput {
   readonly options: object;
   /** The launcher's port on 127.0.0.1. */
   readonly port: number;
@@ -24,7 +24,7 @@ export interface Order {
 
 const MAX_PORT = 65_535;
 
-export async function readOrder(stdin: Readable, signal: AbortSignal): Promise<Order> {
+export async function readOrder(stdin: Readable, signal: AbortSignal): Promise<LauncherInput> {
   const lines = createInterface({ input: stdin, signal }).on('error', () => undefined);
   const line = await new Promise<string>((resolve) => lines.once('line', resolve).once('close', () => resolve('')));
   lines.close();
@@ -44,14 +44,14 @@ function parse(line: string): unknown {
   }
 }
 
-function isOrder(given: unknown): given is Order {
+function isOrder(given: unknown): given is LauncherInput {
   if (!isObject(given)) return false;
   const { options, port, secret } = given;
   const isPort = typeof port === 'number' && Number.isInteger(port) && port > 0 && port <= MAX_PORT;
   return isObject(options) && isPort && typeof secret === 'string';
 }
 
-export async function answer({ port, secret }: Order, launched: Launched, signal: AbortSignal): Promise<void> {
+export async function answer({ port, secret }: LauncherInput, launched: Launched, signal: AbortSignal): Promise<void> {
   const socket = connect({ host: '127.0.0.1', port }).on('error', () => undefined);
   try {
     await once(socket.end(secret + JSON.stringify(launched)).unref(), 'finish', { signal });

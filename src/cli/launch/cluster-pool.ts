@@ -21,7 +21,7 @@ import { namedTopic, TOPIC_FORM, type NamedTopic } from '../up/broker-config-opt
 import type { ClusterRequest } from '../up/up-command.js';
 import { wantedTopic } from '../up/up-filling.js';
 import { startServed, type ServedCluster } from '../up/up.js';
-import { GIVEN_VARIABLE, type Wanted } from './launch-command.js';
+import { GIVEN_VARIABLE, type ClusterRequirements } from './launch-command.js';
 import { asSentence } from '../../text/words.js';
 
 /** What a launcher learns about its cluster. */
@@ -155,7 +155,7 @@ class ClusterPool {
         if (hasEnded) tests.end(name);
         else await tests.begin(name);
       },
-      lend: (wanted: Wanted, returned, borrower) => {
+      lend: (wanted: ClusterRequirements, returned, borrower) => {
         const { testOptions = {} } = wanted;
         const loan = this.#lend(wanted, returned, { borrower, testsBefore: Infinity, baseline: null, testOptions });
         this.#loans.add(loan);
@@ -179,7 +179,7 @@ class ClusterPool {
     } while (this.clusters.length > 0);
   }
 
-  async #lend(wanted: Wanted, returned: AbortSignal, loan: Loan): Promise<Launched> {
+  async #lend(wanted: ClusterRequirements, returned: AbortSignal, loan: Loan): Promise<Launched> {
     const topics = topicsOf(wanted);
     const pooled = await this.#take(loan);
     const { cluster } = pooled.served;
@@ -203,7 +203,12 @@ class ClusterPool {
     return launchedOf(pooled.served, this.#naming, true);
   }
 
-  async #prepare(cluster: Cluster, first: Baseline, wanted: Wanted, topics: readonly NamedTopic[]): Promise<void> {
+  async #prepare(
+    cluster: Cluster,
+    first: Baseline,
+    wanted: ClusterRequirements,
+    topics: readonly NamedTopic[],
+  ): Promise<void> {
     const baselines = baselinesOf(cluster);
     const lacksRegistry = wanted.schemaRegistry === true && cluster.schemaRegistryUrl === undefined;
     const { partitions, validateNewSchemas = true } = wanted;
@@ -290,7 +295,7 @@ async function stateOf(cluster: Cluster): Promise<Baseline> {
   return baseline;
 }
 
-function topicsOf({ topics = [] }: Wanted): NamedTopic[] {
+function topicsOf({ topics = [] }: ClusterRequirements): NamedTopic[] {
   return [topics].flat().map((text) => {
     const topic = typeof text === 'string' ? namedTopic(text) : null;
     if (topic === null) throw invalid(`Each topic must be ${TOPIC_FORM}.`);
@@ -298,7 +303,7 @@ function topicsOf({ topics = [] }: Wanted): NamedTopic[] {
   });
 }
 
-async function checkOptions(cluster: Cluster, wanted: Wanted, started: ClusterRequest): Promise<void> {
+async function checkOptions(cluster: Cluster, wanted: ClusterRequirements, started: ClusterRequest): Promise<void> {
   const { brokers = cluster.brokerIds.length, strict = started.strict, settings = {} } = wanted;
   if (!isObject(settings)) throw invalid('settings must be an object.');
   const [first = 0] = cluster.brokerIds;
@@ -319,7 +324,10 @@ async function checkOptions(cluster: Cluster, wanted: Wanted, started: ClusterRe
   if (lacking.length > 0) throw unmet(lacking.join(', '));
 }
 
-function lackingInRegistry({ schemas, schemaRegistry, validateNewSchemas }: ClusterRequest, wanted: Wanted): string[] {
+function lackingInRegistry(
+  { schemas, schemaRegistry, validateNewSchemas }: ClusterRequest,
+  wanted: ClusterRequirements,
+): string[] {
   const hasSchemas = wanted.schemas === undefined || (schemas !== undefined && resolve(schemas) === wanted.schemas);
   const validatesTooMuch =
     wanted.validateNewSchemas === false && schemaRegistry !== false && validateNewSchemas !== false;

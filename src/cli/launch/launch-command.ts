@@ -26,7 +26,7 @@ export interface LaunchRequest {
   /** The options for starting a new cluster. */
   cluster: ClusterRequest;
   /** What a borrowed cluster must provide. Its `testOptions` apply to a new cluster too. */
-  wanted: Wanted;
+  wanted: ClusterRequirements;
   /** The flags that work only with a new cluster, not with a borrowed one. */
   ownFlags: string[];
   /** Whether the options are still to be read from stdin, and will replace the other fields. */
@@ -49,7 +49,7 @@ export interface LaunchOptions extends TestOptions {
 }
 
 /** The options that a test has set explicitly, without defaults. */
-export interface Wanted {
+export interface ClusterRequirements {
   brokers?: number | undefined;
   strict?: boolean | undefined;
   schemaRegistry?: boolean;
@@ -170,7 +170,7 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
  * too.
  */
 function settingsIn({ like, partitions, set = [], prefer = [] }: ParsedLaunchOptions): Pick<
-  Wanted,
+  ClusterRequirements,
   'settings' | 'partitions'
 > & {
   kafka: Partial<ParsedClusterOptions>;

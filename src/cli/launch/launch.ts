@@ -9,7 +9,7 @@ import { parseCommandLine } from '../command-line.js';
 import { ExitCode, usageError } from '../errors.js';
 import type { Terminal } from '../output/terminal.js';
 import { acquire } from './acquire.js';
-import { answer, readOrder, type Order } from './channel.js';
+import { answer, readOrder, type LauncherInput } from './channel.js';
 import type { LaunchRequest } from './launch-command.js';
 
 const PARENT_CHECK_MS = 500;
@@ -38,14 +38,14 @@ export async function launch(request: LaunchRequest, terminal: Terminal): Promis
   return ExitCode.ok;
 }
 
-function requestOf({ options }: Order): LaunchRequest {
+function requestOf({ options }: LauncherInput): LaunchRequest {
   const words = ['launch', '--options', JSON.stringify(options)];
   const request = parseCommandLine(words, { stdout: () => undefined, columns: 80 });
   if (request?.command !== 'launch') throw usageError("A launcher's arguments must be cluster flags.");
   return request;
 }
 
-async function serve(request: LaunchRequest, order: Order | null, terminal: Terminal): Promise<void> {
+async function serve(request: LaunchRequest, order: LauncherInput | null, terminal: Terminal): Promise<void> {
   const { stdout, interrupt } = terminal;
   const acquired = await acquire(request, terminal, String(process.ppid));
   try {

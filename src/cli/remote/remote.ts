@@ -86,7 +86,7 @@ class Client implements Remote {
   readonly #target: RemoteTarget;
   readonly #limit: AbortSignal | null;
   readonly #limitAtMs: number | null;
-  #hasAnswered = false;
+  #hasResponded = false;
 
   constructor(target: RemoteTarget) {
     this.url = target.url;
@@ -96,18 +96,18 @@ class Client implements Remote {
   }
 
   async get(path: string, onHeaders?: (headers: IncomingHttpHeaders) => void): Promise<unknown> {
-    const answered = await this.#ask({ method: 'GET', path });
+    const answered = await this.#request({ method: 'GET', path });
     const value = await this.#valueOf(answered);
     onHeaders?.(answered.response.headers);
     return value;
   }
 
   async send(method: string, path: string, body?: unknown): Promise<unknown> {
-    return this.#valueOf(await this.#ask({ method, path, body }));
+    return this.#valueOf(await this.#request({ method, path, body }));
   }
 
   async *stream(path: string): AsyncGenerator<Uint8Array, void, void> {
-    const { response, explained } = await this.#ask({ method: 'GET', path, endless: true });
+    const { response, explained } = await this.#request({ method: 'GET', path, endless: true });
     if (!isOk(response) || response.headers['content-type']?.startsWith('text/event-stream') !== true) {
       await this.#valueOf({ response, explained });
       throw new NotConclave(this.url, 'It sent no event stream.');
@@ -126,14 +126,14 @@ class Client implements Remote {
   }
 
   /** Resolves once the headers have arrived. Wrap reads of the body in `explained`. */
-  async #ask({ method, path, body, endless = false }: Call): Promise<Answered> {
+  async #request({ method, path, body, endless = false }: Call): Promise<ReceivedResponse> {
     const { url, token, interrupt, timeoutMs } = this.#target;
     const limit = this.#limit ?? (endless ? null : AbortSignal.timeout(CALL_TIMEOUT_MS));
     const explained = async <T>(promise: Promise<T>): Promise<T> => {
       try {
         return await promise;
       } catch (error) {
-        if (limit?.aborted !== true) throw unreachable(url, method, error, this.#hasAnswered);
+        if (limit?.aborted !== true) throw unreachable(url, method, error, this.#hasResponded);
         throw timedOut(timeoutMs, `waiting for a response to ${method} ${path}.`);
       }
     };
@@ -142,11 +142,11 @@ class Client implements Remote {
       accept: endless ? 'text/event-stream' : 'application/json',
       ...(text === undefined ? {} : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(text) }),
       ...(token === null ? {} : { authorization: `Bearer ${token}` }),
-      ...(endless ? {} : this.#patience()),
+      ...(endless ? {} : this.#timeoutHeader()),
     };
     const signal = limit === null ? interrupt : AbortSignal.any([interrupt, limit]);
     const response = await explained(sendRequest(`${url}/v1${path}`, { method, headers, signal, body: text }));
-    this.#hasAnswered = true;
+    this.#hasResponded = true;
     this.#checkVersion(response);
     return { response, explained };
   }
@@ -163,13 +163,13 @@ class Client implements Remote {
   }
 
   /** The service gets slightly less time, so that it can still report what it was waiting for. */
-  #patience(): Record<string, string> {
+  #timeoutHeader(): Record<string, string> {
     if (this.#limitAtMs === null) return {};
     const leftMs = Math.round(this.#limitAtMs - performance.now() - RESPONSE_MS);
     return { 'conclave-timeout-ms': String(Math.max(1, leftMs)) };
   }
 
-  async #valueOf({ response, explained }: Answered): Promise<unknown> {
+  async #valueOf({ response, explained }: ReceivedResponse): Promise<unknown> {
     const text = await explained(readText(response));
     if (isOk(response) && text === '') return undefined;
     const value = parsed(text);
@@ -203,7 +203,7 @@ interface Call {
   endless?: boolean;
 }
 
-interface Answered {
+interface ReceivedResponse {
   response: IncomingMessage;
   /** Turns network errors into errors of one line. */
   explained: <T>(promise: Promise<T>) => Promise<T>;
@@ -256,7 +256,7 @@ function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
 }
 
 /** After these errors the request has certainly reached no one. */
-const NOBODY_THERE = new Set([
+const CONNECT_ERRORS = new Set([
   'ECONNREFUSED',
   'EADDRNOTAVAIL',
   'ENOTFOUND',
@@ -272,7 +272,7 @@ function unreachable(url: string, method: string, cause: unknown, isKnown: boole
   if (code?.startsWith('HPE_') === true) {
     return new NotConclave(url, `It does not speak HTTP. ${advice}`);
   }
-  if (code === undefined || NOBODY_THERE.has(code)) {
+  if (code === undefined || CONNECT_ERRORS.has(code)) {
     return new Unreachable(`No cluster is running at ${url}. Start one with: conclave up`);
   }
   const outcome = method === 'GET' ? '' : ' The change may have taken effect.';

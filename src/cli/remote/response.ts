@@ -29,6 +29,6 @@ export function sections(...texts: readonly string[]): string {
   return texts.filter((text) => text !== '').join('\n\n');
 }
 
-export function answerText({ json, text }: Response, format: RemoteFormat, style: Style): string {
+export function resultText({ json, text }: Response, format: RemoteFormat, style: Style): string {
   return format === 'json' ? printableJson(json) : text(style);
 }

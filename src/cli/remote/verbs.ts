@@ -27,7 +27,7 @@ export interface RemoteOptions {
   /** Repeats the request and shows changes. */
   watch: boolean;
   /** With `watch`: ends once the exit code is 0. */
-  untilWell: boolean;
+  untilHealthy: boolean;
 }
 
 /**
@@ -54,10 +54,10 @@ export interface ParsedRemoteOptions {
 }
 
 export function remoteRequest(parsed: ParsedRemoteOptions, work: Work): RemoteRequest {
-  const { url, output, headers, timeout: timeoutMs = null, exitWhenHealthy: untilWell = false } = parsed;
+  const { url, output, headers, timeout: timeoutMs = null, exitWhenHealthy: untilHealthy = false } = parsed;
   const token = givenToken(parsed.token);
-  const watch = untilWell || parsed.watch === true;
-  return { command: 'remote', options: { url, token, output, headers, timeoutMs, watch, untilWell }, work };
+  const watch = untilHealthy || parsed.watch === true;
+  return { command: 'remote', options: { url, token, output, headers, timeoutMs, watch, untilHealthy }, work };
 }
 
 /** Creates a command group such as `topic`. Its examples follow the help text. */

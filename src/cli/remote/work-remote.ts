@@ -3,7 +3,7 @@
  * everything else to stderr.
  */
 
-import { answerText } from './response.js';
+import { resultText } from './response.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { blockPainter } from '../output/painters.js';
 import { createProgress } from '../output/progress.js';
@@ -24,14 +24,14 @@ interface Shown {
 
 /** Returns the exit code. */
 export async function workRemote(request: RemoteRequest, terminal: Terminal): Promise<number> {
-  const { watch, untilWell } = request.options;
+  const { watch, untilHealthy } = request.options;
   const remote = connect({ ...request.options, version: packageVersion(), interrupt: terminal.interrupt });
   const show = createShow(request.options, terminal);
   for (;;) {
     const shown = await poll(request, remote, terminal);
     if (shown === null) return ExitCode.ok;
     show(shown.text);
-    if (!watch || (untilWell && shown.exitCode === ExitCode.ok)) return shown.exitCode;
+    if (!watch || (untilHealthy && shown.exitCode === ExitCode.ok)) return shown.exitCode;
     await remote.pause(POLL_INTERVAL_MS);
   }
 }
@@ -56,7 +56,7 @@ async function poll({ options, work }: RemoteRequest, remote: Remote, terminal: 
       wide: options.output === 'wide',
       headers: options.headers,
     };
-    return { text: answerText(response, options.output, style), exitCode: response.exitCode ?? ExitCode.ok };
+    return { text: resultText(response, options.output, style), exitCode: response.exitCode ?? ExitCode.ok };
   } catch (error) {
     throw await explained(error, remote);
   } finally {

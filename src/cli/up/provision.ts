@@ -10,7 +10,7 @@ import type { GivenPlace } from '../../metadata/model.js';
 import { NEWEST_RULES } from '../../versions/rules.js';
 import { capitalized, counted } from '../../text/words.js';
 import { CommandError, describeError, ExitCode } from '../errors.js';
-import type { Filling, WantedTopic } from '../input/import-file.js';
+import type { ProvisioningPlan, WantedTopic } from '../input/import-file.js';
 
 const TOPICS_AT_ONCE = 256;
 /** Kafka's `default.replication.factor`. */
@@ -31,13 +31,13 @@ export type FilledStore = Pick<
   'registerBroker' | 'updateBroker' | 'createTopic' | 'createPartitions' | 'deleteTopic' | 'alterReassignments'
 >;
 
-/** The part of a `Filling` that the cluster lacks: everything, or what an interrupted import left out. */
-export interface Missing extends Filling {
+/** The part of a `ProvisioningPlan` that the cluster lacks: everything, or what an interrupted import left out. */
+export interface Missing extends ProvisioningPlan {
   /** Existing topics, with their missing partitions. */
   incomplete: readonly WantedTopic[];
 }
 
-export function missingFrom({ brokers, topics, partitions }: ClusterMetadata, filling: Filling): Missing {
+export function missingFrom({ brokers, topics, partitions }: ClusterMetadata, filling: ProvisioningPlan): Missing {
   const addresses = new Map(filling.brokers.map(({ id, addr }) => [id, addr]));
   const isMissing = ({ topic, partition }: NewPartition): boolean =>
     partition < (topics[topic]?.numPartitions ?? 0) && partitions[partitionId(topic, partition)] === undefined;
@@ -61,7 +61,7 @@ export function isComplete({ brokers, fenced, topics, incomplete }: Missing): bo
 }
 
 /** One line for each existing topic with another number of partitions. */
-export function differencesFrom({ topics }: ClusterMetadata, filling: Filling): string[] {
+export function differencesFrom({ topics }: ClusterMetadata, filling: ProvisioningPlan): string[] {
   return filling.topics.flatMap(({ name, partitions, source = 'the file' }) => {
     const kept = topics[name]?.numPartitions ?? partitions;
     return kept === partitions ? [] : [`topic "${name}" keeps its ${kept} partitions; ${source} says ${partitions}`];
@@ -93,7 +93,7 @@ export function rackOf(brokerId: number): string {
 
 /** Throws a `CommandError` if `found` would refuse anything. Changes nothing. */
 export async function checkFilling(found: ClusterMetadata, missing: Missing, wait: Wait): Promise<void> {
-  const refusals = await rehearse(found, missing, wait);
+  const refusals = await dryRun(found, missing, wait);
   if (refusals.length > 0) throw refusalError(refusals);
 }
 
@@ -104,8 +104,8 @@ export async function fill(store: FilledStore, missing: Missing, wait: Wait): Pr
 }
 
 /** Makes a dry run, and returns what would be refused, in order. */
-export async function rehearse(found: ClusterMetadata, missing: Missing, wait: Wait): Promise<Refusal[]> {
-  const store = rehearsalStore();
+export async function dryRun(found: ClusterMetadata, missing: Missing, wait: Wait): Promise<Refusal[]> {
+  const store = dryRunStore();
   for (const { id, addr, rack, status, resources } of Object.values(found.brokers)) {
     await store.registerBroker({ id, addr, rack, resources });
     if (status !== 'alive') await store.updateBroker(id, { status });
@@ -230,7 +230,7 @@ export function refusalError(refusals: readonly Refusal[]): CommandError {
 }
 
 /** Runs the calls of a store on a separate state machine in this thread. */
-function rehearsalStore(): FilledStore {
+function dryRunStore(): FilledStore {
   const machine = createMetadataStateMachine({ rules: NEWEST_RULES });
   const encoder = new TextEncoder();
   let index = 0;

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { ClusterError, topicConfigOf, type ClusterMetadata, type NewBroker } from '../../index.js';
 import type { NamedTopic } from './broker-config-options.js';
 import { usageError } from '../errors.js';
-import { readImportFile, type Filling, type WantedTopic } from '../input/import-file.js';
+import { readImportFile, type ProvisioningPlan, type WantedTopic } from '../input/import-file.js';
 import { addressOf, isOwn, localBrokers } from './provision.js';
 import { MAX_RUNNING } from './run-brokers.js';
 import type { ClusterDefaults, UpWork } from './up-command.js';
@@ -14,7 +14,7 @@ import type { UpConfig } from './up-config.js';
 const SAMPLE_TOPICS = fileURLToPath(new URL('../../../../src/cli/sample-topics.yaml', import.meta.url));
 const DEFAULT_REPLICAS = 3;
 
-export interface UpFilling extends Filling {
+export interface UpFilling extends ProvisioningPlan {
   /** Whether the topics are the built-in sample, which nobody requested. */
   readonly isSample: boolean;
   /** A file or the settings have chosen the ids of the brokers. */
@@ -52,7 +52,7 @@ export async function fillingOf(
   return { brokers, fenced: file.fenced, topics, isSample, hasGivenIds: listed.length + config.ids.length > 0 };
 }
 
-async function readFilling(path: string | null, brokerOffset: number): Promise<Filling> {
+async function readFilling(path: string | null, brokerOffset: number): Promise<ProvisioningPlan> {
   if (path === null) return { brokers: [], fenced: [], topics: [] };
   const file = await readImportFile(path, brokerOffset);
   if (file.format !== 'reassignment') return file.filling;
@@ -106,7 +106,7 @@ export function wantedTopic(
 }
 
 /** True if there are only topics of the sample, since an earlier run may have been interrupted while creating them. */
-export function hasOnlySample({ topics }: ClusterMetadata, sample: Filling): boolean {
+export function hasOnlySample({ topics }: ClusterMetadata, sample: ProvisioningPlan): boolean {
   return Object.keys(topics).every((topic) => topic === '_schemas' || sample.topics.some(({ name }) => name === topic));
 }
 

@@ -199,14 +199,14 @@ async function start<Result>(
     if (setup.isCheck) checkSurvivors(nodes);
     const leader = await cluster.waitForLeader(wait);
     progress.end(`${counted(nodes, 'node')} up in ${startMs} ms; node ${leader.id} leads`);
-    await mend(run, cluster);
+    await wipeAndReportNodes(run, cluster);
     return { result: await finish(run, await prepare(run, cluster, requested, startMs)), stop };
   } catch (error) {
     const isLate = limit.hasCaused(error);
     const problem = isLate ? [progress.step, ...(await problemOf(cluster))].join('; ') : '';
     progress.stop();
     await stop();
-    if (!isLate) throw inWordsOfCommand(error, request.data === null && options.data !== null);
+    if (!isLate) throw toCommandError(error, request.data === null && options.data !== null);
     throw limit.error(problem);
   } finally {
     limit.end();
@@ -218,7 +218,7 @@ async function start<Result>(
  * Turns a library error into a command error; a wrong setting is a usage error. `isFolderFromSettings` says that
  * `log.dirs` named the data folder.
  */
-function inWordsOfCommand(error: unknown, isFolderFromSettings: boolean): unknown {
+function toCommandError(error: unknown, isFolderFromSettings: boolean): unknown {
   if (!(error instanceof ClusterError)) return error;
   if (isFolderFromSettings && ['StorageFailed', 'DataDirInUse'].includes(error.code)) {
     const advice =
@@ -289,7 +289,10 @@ async function problemOf(cluster: Cluster | undefined): Promise<string[]> {
 }
 
 /** Wipes the requested nodes, and reports all others that cannot start because of their files. */
-async function mend({ options, isCheck, terminal, progress, wait }: Run, cluster: Cluster): Promise<void> {
+async function wipeAndReportNodes(
+  { options, isCheck, terminal, progress, wait }: Run,
+  cluster: Cluster,
+): Promise<void> {
   for (const id of options.wipe) {
     progress.begin(`Wiping node ${id}`);
     await cluster.node(id).restart({ ...wait, wipe: true });
@@ -353,7 +356,7 @@ async function prepare(run: Run, cluster: Cluster, requested: UpFilling, startMs
 /** Reads the folder before anything starts, so that a wrong path or a circle of references is refused at once. */
 async function describeSchemas(folder: string): Promise<string> {
   const { files } = await readFolder(folder).catch((error: unknown) => {
-    throw inWordsOfCommand(error, false);
+    throw toCommandError(error, false);
   });
   return `${folder} has ${counted(files.length, 'schema')}; ${SUBJECT_RULE}`;
 }

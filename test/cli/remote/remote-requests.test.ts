@@ -16,7 +16,7 @@ test('address, format and time-out come from the arguments, with defaults', () =
     headers: true,
     timeoutMs: null,
     watch: false,
-    untilWell: false,
+    untilHealthy: false,
   });
   const all = parseVerb('topic list --url localhost:7500/ --token t -o wide --no-headers --timeout 5 --watch');
   assert.equal(all.options, {
@@ -26,9 +26,9 @@ test('address, format and time-out come from the arguments, with defaults', () =
     headers: false,
     timeoutMs: 5_000,
     watch: true,
-    untilWell: false,
+    untilHealthy: false,
   });
-  assert.equal(parseVerb('health --exit-when-healthy').options.untilWell, true);
+  assert.equal(parseVerb('health --exit-when-healthy').options.untilHealthy, true);
   for (const url of ['ftp://x', 'http://', 'http://u:p@x', 'http://x/?a=b', ':']) {
     assert.match(complaintOf(`topic list --url ${url}`), /It must be like http/);
   }

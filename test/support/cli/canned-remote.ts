@@ -3,7 +3,7 @@
  * answers.
  */
 import * as assert from 'uvu/assert';
-import { answerText } from '../../../src/cli/remote/response.js';
+import { resultText } from '../../../src/cli/remote/response.js';
 import { parseCommandLine } from '../../../src/cli/command-line.js';
 import { CommandError } from '../../../src/cli/errors.js';
 import type { Remote } from '../../../src/cli/remote/remote.js';
@@ -49,7 +49,7 @@ export async function runVerb(words: string): Promise<Done> {
   );
   if (given === null) throw new Error(`${words} shows nothing`);
   const { headers, output } = options;
-  const shown = answerText(given, output, { colours: plain, wide: output === 'wide', headers });
+  const shown = resultText(given, output, { colours: plain, wide: output === 'wide', headers });
   return { sent, shown, exitCode: given.exitCode ?? 0 };
 }
 
