@@ -308,7 +308,7 @@ class StateStore implements StateStoreControl {
   }
 
   #askAgain(): void {
-    for (const readQueue of this.#desks) readQueue.askAgain();
+    for (const readQueue of this.#desks) readQueue.retryParked();
   }
 
   #openReadQueue(post: (message: AnsweredReads) => void, inPieces?: ReadQueueOptions['inPieces']): ReadQueue {

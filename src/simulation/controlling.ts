@@ -39,7 +39,7 @@ export function followLeadership(world: World, node: SimulatedNode, leadership: 
   if (controllerHolder === null) return;
   if (controllerHolder.update(leadership, momentOf(world, node))) {
     world.client.controllerChanged(node);
-    node.readQueue?.askAgain();
+    node.readQueue?.retryParked();
   }
   control(world, node);
 }

@@ -141,7 +141,7 @@ function install(world: World, node: SimulatedNode, file: SnapshotFile): boolean
   );
   if (!keepSnapshot(world, node, file)) return false;
   node.machine = createMachine(machineOptions(world), file);
-  node.readQueue?.askAgain();
+  node.readQueue?.retryParked();
   return true;
 }
 

@@ -9,7 +9,7 @@ import { commitTo, appendToLog, truncateOwnLog } from './log-writing.js';
 import { firstConflict, lastLogIndex, lastPositionNotAbove, termAt } from './log.js';
 import type { AppendEntries, AppendResponse, Heartbeat, Member } from './messages.js';
 import { send, sendAcknowledgement, startTimer } from './outputs.js';
-import { askAgain } from './read-index.js';
+import { resendReadIndexRequests } from './read-index.js';
 import { becomeFollower, endElectionSoon } from './elections.js';
 import type { RaftState } from './state.js';
 
@@ -40,7 +40,7 @@ export function receiveAppend(state: RaftState, append: AppendEntries): void {
   commitTo(state, Math.min(append.commitIndex, verified));
   sendAcknowledgement(
     state,
-    answerAppend(state, append, { success: true, index: verified, hintIndex: 0, hintTerm: 0 }),
+    respondToAppend(state, append, { success: true, index: verified, hintIndex: 0, hintTerm: 0 }),
   );
 }
 
@@ -68,13 +68,13 @@ function takeRun(state: RaftState, run: EntryRun): void {
 function refuseAppend(state: RaftState, append: AppendEntries): void {
   const hint = lastPositionNotAbove(state.log, append.previousIndex, append.previousTerm);
   const { previousIndex: index } = append;
-  send(state, answerAppend(state, append, { success: false, index, hintIndex: hint.index, hintTerm: hint.term }));
+  send(state, respondToAppend(state, append, { success: false, index, hintIndex: hint.index, hintTerm: hint.term }));
 }
 
 type AppendOutcome = Pick<AppendResponse, 'success' | 'index' | 'hintIndex' | 'hintTerm'>;
 
 /** Built field by field: object spread would triple the cost of this hot path. */
-function answerAppend(state: RaftState, { from }: AppendEntries, outcome: AppendOutcome): AppendResponse {
+function respondToAppend(state: RaftState, { from }: AppendEntries, outcome: AppendOutcome): AppendResponse {
   const { success, index, hintIndex, hintTerm } = outcome;
   return { kind: 'appendResponse', to: from, from: state.self, term: state.term, success, index, hintIndex, hintTerm };
 }
@@ -83,8 +83,8 @@ export function receiveHeartbeat(state: RaftState, heartbeat: Heartbeat): void {
   // The leader's commit index here is at most what this node acknowledged in this term, so it holds those entries.
   checkKept(state, heartbeat.commitIndex);
   commitTo(state, heartbeat.commitIndex);
-  askAgain(state);
-  answerHeartbeat(state, heartbeat.from, heartbeat.round);
+  resendReadIndexRequests(state);
+  respondToHeartbeat(state, heartbeat.from, heartbeat.round);
 }
 
 /**
@@ -99,6 +99,6 @@ function checkKept({ log }: RaftState, acknowledged: number): void {
 }
 
 /** The response also shows a leader of an older term that a newer term exists. */
-export function answerHeartbeat(state: RaftState, leader: Member, round: number): void {
+export function respondToHeartbeat(state: RaftState, leader: Member, round: number): void {
   send(state, { kind: 'heartbeatResponse', to: leader, from: state.self, term: state.term, round });
 }

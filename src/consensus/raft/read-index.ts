@@ -17,7 +17,7 @@ import type { RaftState, WaitingRead } from './state.js';
  * A follower resends an unanswered ReadIndex request after this many heartbeats, since the read's own round and its
  * neighbours send three.
  */
-const HEARTBEATS_BEFORE_ASKING_AGAIN = 4;
+const HEARTBEATS_BEFORE_RESEND = 4;
 
 /** Whether the leader has committed an entry of its own term. Only then is its commit index known to be the newest. */
 export function hasCommittedInTerm(state: RaftState): boolean {
@@ -93,7 +93,7 @@ export function refuseLeaderReads(state: RaftState): void {
 // ------------------------------------------------------------ the follower's side
 
 /** Sends the leader one ReadIndex request for all reads that have arrived since the last one. */
-export function askReadIndex(state: RaftState): void {
+export function requestReadIndex(state: RaftState): void {
   const ids = state.forwarded.waiting;
   if (ids.length === 0 || state.forwarded.asked.length >= state.limits.maxForwardedReadGroups) return;
   state.forwarded.waiting = [];
@@ -102,10 +102,10 @@ export function askReadIndex(state: RaftState): void {
 }
 
 /** Resends ReadIndex requests that have timed out, since they were probably lost. */
-export function askAgain(state: RaftState): void {
+export function resendReadIndexRequests(state: RaftState): void {
   for (const group of state.forwarded.asked) {
     group.heartbeats += 1;
-    if (group.heartbeats < HEARTBEATS_BEFORE_ASKING_AGAIN) continue;
+    if (group.heartbeats < HEARTBEATS_BEFORE_RESEND) continue;
     group.heartbeats = 0;
     sendReadIndexRequest(state, group.ids);
   }

@@ -20,7 +20,7 @@ import {
   startElection,
   transferLeadership,
 } from './elections.js';
-import { answerHeartbeat, onLeaderMessage, receiveAppend, receiveHeartbeat } from './follower.js';
+import { respondToHeartbeat, onLeaderMessage, receiveAppend, receiveHeartbeat } from './follower.js';
 import { checkQuorumFired, heartbeatFired, peerDisconnected, propose, receiveHeartbeatResponse } from './leader.js';
 import { changeMembership } from './membership.js';
 import type { Input, Member, RaftMessage, TimerName } from './messages.js';
@@ -163,7 +163,7 @@ function receiveMessage(state: RaftState, message: RaftMessage): void {
     return;
   }
   if (message.term > state.term && !onHigherTerm(state, message)) return;
-  if (message.term < state.term) answerStale(state, message);
+  if (message.term < state.term) respondToStale(state, message);
   else dispatch(state, message);
 }
 
@@ -182,7 +182,7 @@ function onHigherTerm(state: RaftState, message: RaftMessage): boolean {
 }
 
 /** Sends the current term to leaders and candidates of an older one. Other messages of an older term are void. */
-function answerStale(state: RaftState, message: RaftMessage): void {
+function respondToStale(state: RaftState, message: RaftMessage): void {
   switch (message.kind) {
     case 'requestVote':
       answerVote(state, message, false);
@@ -190,7 +190,7 @@ function answerStale(state: RaftState, message: RaftMessage): void {
     case 'appendEntries':
     case 'heartbeat':
     case 'installSnapshot':
-      answerHeartbeat(state, message.from, 0);
+      respondToHeartbeat(state, message.from, 0);
       return;
     case 'preVoteResponse':
       receivePreVoteResponse(state, message);

@@ -30,7 +30,7 @@ import type {
   TimerCommand,
 } from './messages.js';
 import { currentConfiguration, isVoter } from './peers.js';
-import { askReadIndex, hasCommittedInTerm } from './read-index.js';
+import { requestReadIndex, hasCommittedInTerm } from './read-index.js';
 import type { RaftState } from './state.js';
 import { step } from './step.js';
 
@@ -113,7 +113,7 @@ export function takeReady(state: RaftState): Ready | null {
 /** Does what follows from all inputs of the turn together. */
 function settle(state: RaftState): void {
   if (state.role === 'leader') driveLeader(state);
-  askReadIndex(state);
+  requestReadIndex(state);
 }
 
 function hasReady(state: RaftState): boolean {

@@ -60,25 +60,25 @@ export function isIndexOrTerm(value: unknown): value is number {
 }
 
 export function isLogPosition(value: unknown): value is LogPosition {
-  const { index, term } = membersOf<LogPosition>(value);
+  const { index, term } = fieldsOf<LogPosition>(value);
   return isIndexOrTerm(index) && isIndexOrTerm(term);
 }
 
 export function isMember(value: unknown): value is Member {
-  const { id, incarnation } = membersOf<Member>(value);
+  const { id, incarnation } = fieldsOf<Member>(value);
   return isIndexOrTerm(id) && id > 0 && typeof incarnation === 'string';
 }
 
 export function isConfiguration(value: unknown): value is Configuration {
-  const { voters, learners } = membersOf<Configuration>(value);
+  const { voters, learners } = fieldsOf<Configuration>(value);
   return [voters, learners].every((members) => Array.isArray(members) && members.every(isMember));
 }
 
 export function isSnapshotDescription(value: unknown): value is SnapshotDescription {
-  return isLogPosition(value) && isConfiguration(membersOf<SnapshotDescription>(value).configuration);
+  return isLogPosition(value) && isConfiguration(fieldsOf<SnapshotDescription>(value).configuration);
 }
 
 /** Returns the value's fields, or an empty object if it is not an object. */
-function membersOf<T>(value: unknown): Partial<Record<keyof T, unknown>> {
+function fieldsOf<T>(value: unknown): Partial<Record<keyof T, unknown>> {
   return typeof value === 'object' && value !== null ? value : {};
 }

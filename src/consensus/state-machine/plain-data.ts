@@ -31,7 +31,7 @@ export function fromJson(json: unknown, depth = 0): unknown {
   const inner = (each: unknown): unknown => fromJson(each, depth + 1);
   if (Array.isArray(json)) return json.map(inner);
   const members = json as Record<string, unknown>;
-  if (!Object.hasOwn(members, TAG)) return mapMembers(members, inner);
+  if (!Object.hasOwn(members, TAG)) return mapFields(members, inner);
   const value = members['value'];
   switch (members[TAG]) {
     case 'number':
@@ -43,7 +43,7 @@ export function fromJson(json: unknown, depth = 0): unknown {
     case 'bytes':
       return Uint8Array.from((value as string).match(/../g) ?? [], (byte) => Number.parseInt(byte, 16));
     default:
-      return mapMembers(value as Record<string, unknown>, inner);
+      return mapFields(value as Record<string, unknown>, inner);
   }
 }
 
@@ -60,7 +60,7 @@ function objectToJson(value: unknown, depth: number): unknown {
     return tagged('bytes', Array.from(value, (byte) => byte.toString(16).padStart(2, '0')).join(''));
   }
   assert(isPlainObject(value), `a result must be plain data, which ${kindOf(value)} is not`);
-  const members = mapMembers(value, inner);
+  const members = mapFields(value, inner);
   return Object.hasOwn(value, TAG) ? tagged('object', members) : members;
 }
 
@@ -80,7 +80,7 @@ function isPlainObject(value: unknown): value is Record<string, unknown> {
 }
 
 /** Defines properties rather than assigning them, so that '__proto__' is a name like any other. */
-function mapMembers(members: Record<string, unknown>, map: (value: unknown) => unknown): Record<string, unknown> {
+function mapFields(members: Record<string, unknown>, map: (value: unknown) => unknown): Record<string, unknown> {
   return Object.fromEntries(Object.entries(members).map(([name, value]) => [name, map(value)]));
 }
 

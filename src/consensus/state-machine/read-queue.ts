@@ -97,7 +97,7 @@ export class ReadQueue {
   }
 
   /** Retries the parked reads, after the whole state or the node's role has changed. */
-  askAgain(): void {
+  retryParked(): void {
     this.#answerParked([...this.#parked.values()]);
     this.#answerWaiting();
   }

@@ -54,11 +54,11 @@ export async function lockFolder(folder: string, checkWait: () => void = () => u
 export async function readUnused<T>(folder: string, read: () => T): Promise<T> {
   const before = await orFailed(folder, 'read', async () => {
     await vacancy(folder, () => undefined);
-    return signsOfLife(folder);
+    return activityFingerprint(folder);
   });
   const reading = new Promise<T>((resolve) => resolve(read()));
   await reading.catch(() => undefined);
-  if ((await orFailed(folder, 'read', () => signsOfLife(folder))) === before) return reading;
+  if ((await orFailed(folder, 'read', () => activityFingerprint(folder))) === before) return reading;
   throw inUse(folder, 'a cluster that wrote to it during the read');
 }
 
@@ -72,7 +72,7 @@ async function vacancy(folder: string, checkWait: () => void): Promise<string | 
     if (text === null) return null;
     const runs = ownerRuns(path, text);
     if (runs === false) return text;
-    if (runs === null && (await staysSame(() => signsOfLife(folder), checkWait))) return text;
+    if (runs === null && (await staysSame(() => activityFingerprint(folder), checkWait))) return text;
     if (runs === true || readText(path) !== null) throw inUse(folder, ownerName(text));
   }
 }
@@ -92,7 +92,7 @@ async function staysSame(read: () => unknown, checkWait: () => void): Promise<bo
  * A string that changes as long as the owner runs. Earlier releases have no heartbeat, but they write to their nodes'
  * files.
  */
-function signsOfLife(folder: string): string {
+function activityFingerprint(folder: string): string {
   const nodes = fs.readdirSync(folder).filter((name) => /^node-\d+$/.test(name));
   const files = nodes.flatMap((node) => filesIn(`${folder}/${node}`));
   const changes = files.map((file) => [file, fs.statSync(file, { throwIfNoEntry: false })?.mtimeMs]);

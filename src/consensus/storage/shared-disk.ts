@@ -327,7 +327,7 @@ class SharedDisk implements Disk {
       // The writer may have written this copy again in the meantime.
       if (turn !== Atomics.load(this.#counters, 0)) continue;
       const lines = decoder.decode(text).split('\n').slice(0, -1);
-      const slots = new Set(lines.map((line) => this.#learn(JSON.parse(line) as Line)));
+      const slots = new Set(lines.map((line) => this.#applyLine(JSON.parse(line) as Line)));
       const isWhole = from === 0;
       for (const record of this.#slots.values()) if (isWhole && !slots.has(record.slot)) this.#forget(record);
       this.#known = { turn, length };
@@ -338,7 +338,7 @@ class SharedDisk implements Disk {
   }
 
   /** Applies one line of the table, and returns its slot. */
-  #learn([slot, path, blocks, freshBlock]: Line): number {
+  #applyLine([slot, path, blocks, freshBlock]: Line): number {
     this.#freshBlock = freshBlock;
     const record = this.#slots.get(slot) ?? { path, slot, blocks: [] };
     this.#forget(record);

@@ -109,7 +109,7 @@ test('a restored state may answer all of them', () => {
   desk.answerLocal({ id: 7, requests: ['a', 'b'] });
   set('b', '2');
   taken(posted);
-  desk.askAgain();
+  desk.retryParked();
   assert.equal(posted, [{ kind: 'parkedAnswers', index: 0, answers: [{ batch: 7, position: 1, value: '2' }] }]);
 });
 
