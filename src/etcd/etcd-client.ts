@@ -149,7 +149,7 @@ export class EtcdClient {
     try {
       return await connection.call(path, request, REQUEST_TIMEOUT_MS, await identity);
     } catch (error) {
-      if (!isForgotten(error as Error)) throw error;
+      if (!needsAuthentication(error as Error)) throw error;
       if (this.#identity === identity) this.#identity = null;
       return connection.call(path, request, REQUEST_TIMEOUT_MS, await this.#identify(connection));
     }
@@ -180,7 +180,7 @@ export class EtcdClient {
 }
 
 /** Whether etcd refused the request because this user must authenticate again. */
-function isForgotten({ message }: Error): boolean {
+function needsAuthentication({ message }: Error): boolean {
   return /invalid auth token|auth store is old/.test(message);
 }
 
@@ -191,7 +191,7 @@ function toFailure(error: unknown): KvFailure {
 
 function kindOf(error: GrpcError): KvFailure['kind'] {
   const { status, message } = error;
-  if (isForgotten(error)) return 'unavailable';
+  if (needsAuthentication(error)) return 'unavailable';
   if (message.includes('database space exceeded')) return 'noSpace';
   if (message.includes('has been compacted')) return 'compacted';
   const { invalidArgument, permissionDenied, unauthenticated } = GrpcStatus;

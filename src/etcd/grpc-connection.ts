@@ -97,7 +97,7 @@ export class GrpcConnection {
    */
   stream(path: string, request: Uint8Array, metadata: GrpcMetadata, listener: GrpcListener): () => void {
     let isOver = false;
-    const stopPings = this.#pingOnAndOn();
+    const stopPings = this.#startPinging();
     const end = (): void => {
       isOver = true;
       stopPings();
@@ -148,7 +148,7 @@ export class GrpcConnection {
   }
 
   /** Pings the server, since streams do not notice when it disappears. */
-  #pingOnAndOn(): () => void {
+  #startPinging(): () => void {
     let timer = setTimeout(ping, PING_INTERVAL_MS);
     const session = this.#session;
     function ping(): void {

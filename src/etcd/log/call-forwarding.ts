@@ -55,7 +55,7 @@ export class CallForwarding {
    * Handles the controller's response to a call of this process. If the call was refused in the meantime, it is retried
    * elsewhere.
    */
-  takeAnswer(stored: KeyValue): void {
+  onResponse(stored: KeyValue): void {
     const result = decodeJson(stored) as unknown as AnsweredReads;
     if (result.kind === 'parkedAnswers') {
       for (const read of result.answers) this.#parked.delete(nameOfParked(read));

@@ -94,7 +94,7 @@ export class ControllerTerm {
    * Writes a heartbeat conditional on the previous one, so that a controller that was replaced while blocked writes
    * nothing.
    */
-  beatIfDue(head: Head): void {
+  heartbeatIfDue(head: Head): void {
     const { controllerTimeoutMs, outbox, now, failed } = this.#options;
     const last = this.#record;
     if (!this.leads(head) || last === null || this.#beating || now() < this.#beatAt) return;

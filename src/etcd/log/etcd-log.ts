@@ -255,7 +255,7 @@ export class EtcdLog {
       this.#controller.claimed();
       this.#appender.claim();
     }
-    this.#controller.beatIfDue(head);
+    this.#controller.heartbeatIfDue(head);
     if (this.#leads()) this.#saving.saveIfDue();
     this.#appender.flush();
   }

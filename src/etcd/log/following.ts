@@ -35,7 +35,7 @@ export class Following {
           return;
         }
       } else if (key === keys.controller) controller.onRecord(stored);
-      else if (key === answersKey(writer)) calls.takeAnswer(stored);
+      else if (key === answersKey(writer)) calls.onResponse(stored);
       else if (key.startsWith(keys.calls)) this.takeCalls([stored]);
     }
   }

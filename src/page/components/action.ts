@@ -1,7 +1,7 @@
 /** Runs one request of a panel at a time. Tells whether one is running, and how the last one failed. */
 import { useState } from 'preact/hooks';
 import { asFailure, type ApiFailure } from '../api.js';
-import { askAllAgain } from './polling.js';
+import { refreshAll } from './polling.js';
 
 export interface Action {
   /** The name of the running request. Null: none. */
@@ -24,7 +24,7 @@ export function useAction(): Action {
       setFailure(null);
       try {
         await action();
-        askAllAgain();
+        refreshAll();
         return true;
       } catch (error) {
         setFailure(asFailure(error));

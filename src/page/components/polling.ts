@@ -7,7 +7,7 @@ const AGAIN_MS = 1_000;
  * The minimum pause after a response, as a multiple of the time that it took, so that a search does not keep the
  * cluster busy.
  */
-const REST = 4;
+const PAUSE_FACTOR = 4;
 /** Most failures that take long are timeouts, whose cause may soon be gone. */
 const LONGEST_AFTER_FAILURE_MS = 5_000;
 
@@ -32,7 +32,7 @@ interface Polling extends Reading {
 const pollers = new Set<() => void>();
 
 /** Call this after a change, so that it shows at once. */
-export function askAllAgain(): void {
+export function refreshAll(): void {
   for (const askAgain of pollers) askAgain();
 }
 
@@ -61,7 +61,7 @@ export function usePolled<Value>(path: string | null, { isPaused = false, ...rea
 }
 
 /**
- * Polls until the returned function is called. With `isIdle`, only `askAllAgain` causes a request. `ask` resolves to
+ * Polls until the returned function is called. With `isIdle`, only `refreshAll` causes a request. `ask` resolves to
  * whether it has succeeded.
  */
 function repeat(isPaused: boolean, ask: (signal: AbortSignal) => Promise<boolean>): () => void {
@@ -76,7 +76,10 @@ function repeat(isPaused: boolean, ask: (signal: AbortSignal) => Promise<boolean
     const { signal } = (running = new AbortController());
     const beganAt = performance.now();
     void (document.visibilityState === 'visible' ? ask(signal) : Promise.resolve(true)).then((isAnswered) => {
-      const restMs = Math.min(isAnswered ? Infinity : LONGEST_AFTER_FAILURE_MS, REST * (performance.now() - beganAt));
+      const restMs = Math.min(
+        isAnswered ? Infinity : LONGEST_AFTER_FAILURE_MS,
+        PAUSE_FACTOR * (performance.now() - beganAt),
+      );
       if (!signal.aborted && !isPaused) timer = window.setTimeout(start, Math.max(AGAIN_MS, restMs));
     });
   };

@@ -13,7 +13,7 @@ export function search(term: string, value: string): void {
 }
 
 /** For a field that is typed into. The URL follows after a moment. */
-export function useTerm(term: string): { readonly value: string; readonly onValue: (value: string) => void } {
+export function useQueryParameter(term: string): { readonly value: string; readonly onValue: (value: string) => void } {
   const inUrl = useQuery()[term] ?? '';
   const [typed, setTyped] = useState<string | null>(null);
   const timer = useRef<number | undefined>(undefined);
@@ -33,7 +33,7 @@ export function useTerm(term: string): { readonly value: string; readonly onValu
 
 /** The search field. The key `/` focuses it from anywhere in the view. */
 export function SearchField({ name, term = 'find' }: { readonly name: string; readonly term?: string }): JSX.Element {
-  const { value, onValue } = useTerm(term);
+  const { value, onValue } = useQueryParameter(term);
   const input = useRef<HTMLInputElement>(null);
   useEffect(() => {
     const jump = (event: KeyboardEvent): void => {

@@ -1,17 +1,17 @@
 /** Chooses which messages of a topic are listed. Each change takes effect at once, and is kept in the URL. */
 import type { ComponentChildren, JSX } from 'preact';
 import { Checkbox, NumberField, SelectField, TextField } from '../../components/fields.js';
-import { search, SearchField, useTerm } from '../../components/search.js';
+import { search, SearchField, useQueryParameter } from '../../components/search.js';
 import { changeQuery, useQuery } from '../../location.js';
 import { STARTS } from '../../state/message-query.js';
 
 /** `children`: buttons at the end of the first line. */
 export function MessageSearch({ children }: { readonly children: ComponentChildren }): JSX.Element {
   const { from = '', follow } = useQuery();
-  const key = useTerm('key');
-  const partition = useTerm('partition');
-  const offset = useTerm('offset');
-  const time = useTerm('time');
+  const key = useQueryParameter('key');
+  const partition = useQueryParameter('partition');
+  const offset = useQueryParameter('offset');
+  const time = useQueryParameter('time');
   return (
     <div class="stack" role="search" aria-label="Messages">
       <div class="toolbar">
