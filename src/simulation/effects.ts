@@ -116,9 +116,9 @@ function persist(world: World, node: SimulatedNode, request: Persist): 'done' | 
 }
 
 /** Without faults, a sync takes a small fraction of an election time-out (paper 5.6). */
-function syncTimeMs({ plan, random, phase }: World, { slowFactor, well }: SimulatedNode): number {
+function syncTimeMs({ plan, random, phase }: World, { slowFactor, isHealed }: SimulatedNode): number {
   const drawnMs = plan.syncMs * slowFactor * (0.5 + drawFraction(random));
-  return phase === 'faults' || !well ? drawnMs : Math.min(drawnMs, plan.electionTimeoutMs * CALM_SYNC);
+  return phase === 'faults' || !isHealed ? drawnMs : Math.min(drawnMs, plan.electionTimeoutMs * CALM_SYNC);
 }
 
 function resumeAfterSync(world: World, node: SimulatedNode): void {

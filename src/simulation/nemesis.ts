@@ -277,7 +277,7 @@ function canDoWithout({ nodes, history }: World, node: SimulatedNode): boolean {
 
 /** Ends all faults of this node. Faults between nodes belong to the network. */
 export function heal(world: World, node: SimulatedNode): void {
-  node.well = true;
+  node.isHealed = true;
   node.crashAt = null;
   node.storageFails = null;
   node.files.disk.interfere = null;

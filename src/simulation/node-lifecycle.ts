@@ -145,7 +145,7 @@ export function crashNode(world: World, node: SimulatedNode, kind: FaultKind): v
   node.snapshotPending = false;
   node.crashAt = null;
   node.storageFails = null;
-  if (!world.plan.peerNews) return;
+  if (!world.plan.notifiesPeers) return;
   for (const other of world.nodes) {
     if (other.state !== null) sendPeerEvent(world, other, { kind: 'peerDown', member: node.member });
   }

@@ -20,7 +20,7 @@ export interface Plan {
   readonly reorderRate: number;
   readonly reorderDelayMs: number;
   /** Whether the other nodes are notified of a peer's death and return. */
-  readonly peerNews: boolean;
+  readonly notifiesPeers: boolean;
   readonly syncMs: number;
   readonly durability: FileDurability;
   readonly segmentBytes: number;
@@ -130,7 +130,7 @@ function drawNetwork(
   electionTimeoutMs: number,
 ): Pick<
   Plan,
-  'minimumDelayMs' | 'meanDelayMs' | 'dropRate' | 'duplicateRate' | 'reorderRate' | 'reorderDelayMs' | 'peerNews'
+  'minimumDelayMs' | 'meanDelayMs' | 'dropRate' | 'duplicateRate' | 'reorderRate' | 'reorderDelayMs' | 'notifiesPeers'
 > {
   return {
     minimumDelayMs: drawFraction(random) * 2,
@@ -139,7 +139,7 @@ function drawNetwork(
     duplicateRate: drawChance(random, 0.5) ? 0 : drawFraction(random) ** 2 * 0.3,
     reorderRate: drawChance(random, 0.5) ? 0 : drawFraction(random) ** 2 * 0.5,
     reorderDelayMs: drawFraction(random) * electionTimeoutMs * 2,
-    peerNews: drawChance(random, 0.5),
+    notifiesPeers: drawChance(random, 0.5),
   };
 }
 

@@ -70,7 +70,7 @@ export interface SimulatedNode {
   restoreFails: boolean;
   slowFactor: number;
   /** Set when the faults have ended for this node. */
-  well: boolean;
+  isHealed: boolean;
   storeStalled: boolean;
   watch: Watch;
 }
@@ -111,7 +111,7 @@ export function createNode({ position, configuration, clockRate, machine, plan }
     rotten: false,
     restoreFails: false,
     slowFactor: 1,
-    well: false,
+    isHealed: false,
     storeStalled: false,
     watch: {
       term: 0,
