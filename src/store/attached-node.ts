@@ -96,7 +96,7 @@ export class AttachedNode implements ReadLink, SubscriptionLink {
   }
 
   /** Responses that have arrived but are not handled yet. Closing the port would lose them. */
-  *takeRemainingAnswers(): Generator<StoreToHost> {
+  *takeRemainingResults(): Generator<StoreToHost> {
     for (;;) {
       const received = receiveMessageOnPort(this.#storePort);
       if (received === undefined) return;

@@ -294,7 +294,7 @@ export class Router {
 
   #detach(link: AttachedNode): void {
     if (!link.attached) return;
-    for (const message of link.takeRemainingAnswers()) this.#receiveFromStore(link, message);
+    for (const message of link.takeRemainingResults()) this.#receiveFromStore(link, message);
     link.close();
     this.#links.delete(link.id);
     this.#followLeader();

@@ -43,7 +43,7 @@ test(
     void bench.write('a');
     await other.receives(1);
     assert.equal(other.commands, ['a'], 'never sent to another node');
-    node.postAnswers(
+    node.postResults(
       node.writes.map(({ session, sequence }) => ({ session, sequence, index: 4, result: { value: broker } })),
     );
     assert.equal(await left, broker);
@@ -74,7 +74,7 @@ test(
     await node.lead(3);
     await node.receives(2);
     assert.equal(node.writes[1]?.command, node.writes[0]?.command);
-    node.postAnswers(
+    node.postResults(
       node.writes.map(({ session, sequence }) => ({ session, sequence, index: 4, result: { value: broker } })),
     );
     assert.equal(await call, broker);

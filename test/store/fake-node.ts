@@ -95,13 +95,13 @@ export class FakeNode {
     return this.#announce({ role: 'follower', term, leader, admission: null, committedInTerm: false });
   }
 
-  postAnswers(answers: readonly Result[]): void {
+  postResults(answers: readonly Result[]): void {
     this.#storePort.postMessage({ kind: 'answers', runs: toResultRuns(answers) } satisfies StoreToHost);
   }
 
   /** Answers each write with its own text as the result. */
   answer(...writes: readonly OpenedEnvelope[]): void {
-    this.postAnswers(
+    this.postResults(
       writes.map(({ session, sequence, command }, position) => {
         return { session, sequence, index: position + 1, result: Buffer.from(command).toString() };
       }),
@@ -109,7 +109,7 @@ export class FakeNode {
   }
 
   refuse(refusal: NonNullable<Result['refusal']>, ...writes: readonly OpenedEnvelope[]): void {
-    this.postAnswers(writes.map(({ session, sequence }) => ({ session, sequence, index: 1, refusal })));
+    this.postResults(writes.map(({ session, sequence }) => ({ session, sequence, index: 1, refusal })));
   }
 
   /** Answers all open reads. */
@@ -209,7 +209,7 @@ export class FakeNode {
       if (this.state === null) continue;
       const { data, count } = packPayloads([payloadAt(payloads, position)]);
       const run = { firstIndex: this.state.appliedIndex + 1, term: 1, count, data };
-      this.postAnswers(this.state.applyRuns([run]));
+      this.postResults(this.state.applyRuns([run]));
     }
   }
 

@@ -46,7 +46,7 @@ test(
     node.reply(3, () => ({ value: undefined }));
     const { session, sequence } = must(node.writes[0], 'a write');
     const result = { error: { code: 'BrokerExists', message: 'it is there' } };
-    node.postAnswers([{ session, sequence, index: 3, result }]);
+    node.postResults([{ session, sequence, index: 3, result }]);
     assert.not(await isSettled(bench, node, Promise.race([read, refused])));
     node.replica.apply(leaderChange('t', 0, 2));
     await read;

@@ -38,7 +38,7 @@ export async function isSettled(bench: Bench, node: FakeNode, call: Promise<unkn
 /** Answers the latest write. */
 export function answerAt(node: FakeNode, index: number): void {
   const { session, sequence } = must(node.writes.at(-1), 'a write');
-  node.postAnswers([{ session, sequence, index, result: { value: { id: index } } }]);
+  node.postResults([{ session, sequence, index, result: { value: { id: index } } }]);
 }
 
 export function register(store: MetadataStore): Promise<unknown> {

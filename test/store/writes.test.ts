@@ -50,7 +50,7 @@ test(
     await first.lead(1);
     const calls = ['a', 'b', 'c'].map((text) => bench.write(text));
     await first.receives(3);
-    first.postAnswers([{ session: first.writes[1]?.session ?? '', sequence: 2, index: 9, result: 'b' }]);
+    first.postResults([{ session: first.writes[1]?.session ?? '', sequence: 2, index: 9, result: 'b' }]);
     await calls[1];
     await second.lead(2);
     calls.push(bench.write('d'));
@@ -109,7 +109,7 @@ test(
     const call = bench.write('a');
     await node.receives(1);
     const { session, sequence } = node.writes[0] ?? { session: '', sequence: 0 };
-    node.postAnswers([
+    node.postResults([
       { session, sequence, index: 3, result: 'first' },
       { session, sequence, index: 4, result: 'second' },
     ]);
