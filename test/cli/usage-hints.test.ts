@@ -51,7 +51,7 @@ const USAGE_HINTS: readonly (readonly [typed: string, working: string, ...named:
   ['up --override num.partitions=2', 'up --set num.partitions=2', '--set'],
 ];
 
-const test = suite('habits');
+const test = suite('usage hints');
 
 for (const [typed, working, ...named] of USAGE_HINTS) {
   test(typed, () => {

@@ -6,7 +6,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
 import { coloursFor } from '../../src/cli/output/screen.js';
-import { resultText } from '../../src/cli/remote/response.js';
+import { resultText } from '../../src/cli/remote/verb-result.js';
 import { connect } from '../../src/cli/remote/remote.js';
 import { connectKafka, startCluster, type Cluster, type KafkaHelpers } from '../../src/index.js';
 import type { ServedMessage } from '../../src/service/served-messages.js';

@@ -121,7 +121,7 @@ export const OUTER_DEFECTS: readonly SeededDefect[] = [
     row: 64,
     name: 'what a dead life left in its port is taken',
     file: 'consensus/transport/link',
-    text: 'if (end.attached?.life !== sender.life) {',
+    text: 'if (end.attached?.instanceId !== sender.instanceId) {',
     replacement: 'if (end.attached === null) {',
     detector: 'transport',
   },

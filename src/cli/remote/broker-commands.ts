@@ -15,7 +15,7 @@ import { usageError } from '../errors.js';
 import { parseDuration, parseId } from '../options.js';
 import { rateText, STATE_COLUMN, TRAFFIC_COLUMNS, type RunningState } from '../output/broker-table.js';
 import { factLines, formatBytes, formatDuration, formatTime, orDash, type Column } from '../output/tables.js';
-import { done, rowsOf, type Response } from './response.js';
+import { done, rowsOf, type VerbResult } from './verb-result.js';
 import type { Remote } from './remote.js';
 import {
   MEMBER_VERBS,
@@ -170,11 +170,11 @@ async function act(
   id: number,
   [action, outcome]: readonly [string, string],
   body?: object,
-): Promise<Response> {
+): Promise<VerbResult> {
   return done(await remote.send('POST', `/brokers/${id}/${action}`, body), `broker ${id} ${outcome}`);
 }
 
-async function describe(remote: Remote, id: number): Promise<Response> {
+async function describe(remote: Remote, id: number): Promise<VerbResult> {
   const broker = (await remote.get(`/brokers/${id}`)) as DescribedBroker;
   const { brokers } = (await remote.get('/balance')) as BalanceReport;
   const load: BrokerBalance | null = brokers.find((each) => each.id === id) ?? null;

@@ -4,7 +4,7 @@ import { InvalidArgumentError, Option, type Command } from 'commander';
 import type { BrokerMetrics, ClusterEvent, ClusterStatus, EtcdStatus, HealthProblem } from '../../index.js';
 import { whyNoBrokerServes } from '../../cluster/broker-health.js';
 import { printable, printableJson } from '../../text/printable.js';
-import { sections, type Response } from './response.js';
+import { sections, type VerbResult } from './verb-result.js';
 import { RUNNING_BROKER_COLUMNS } from '../output/broker-table.js';
 import { engineFacts, processText, type ReportedRefusals } from '../output/engine-text.js';
 import { CommandError, ExitCode } from '../errors.js';
@@ -116,7 +116,7 @@ async function getOnceStarted(remote: Remote, path: string): Promise<unknown> {
   }
 }
 
-function statusResponse(url: string, response: Status): Response {
+function statusResponse(url: string, response: Status): VerbResult {
   const { version, upMs, readOnly, status, brokers = [], groups = [], faults = [] } = response;
   const { metadata } = status;
   const problems = [...status.problems, ...whyNoBrokerServes(status).map(({ detail }) => detail)];
@@ -153,7 +153,7 @@ function leaderName(response: Health): string | null {
   return controller === null ? null : processText(controller, writer);
 }
 
-function healthResponse(response: Health): Response {
+function healthResponse(response: Health): VerbResult {
   const { healthy, reasons, metadata, brokerProblems = [], faults = [] } = response;
   const refused = ('engine' in response && response.refused) || [];
   const details = new Set([...reasons, ...refused, ...(metadata?.problems ?? [])].map(({ detail }) => detail));

@@ -2,7 +2,7 @@
 
 import { Argument, Option, type Command } from 'commander';
 import type { RegistryFault, RequestFault } from '../../index.js';
-import { done, rowsOf } from './response.js';
+import { done, rowsOf } from './verb-result.js';
 import { usageError } from '../errors.js';
 import { parseDuration, parseId } from '../options.js';
 import { formatDuration, type Column } from '../output/tables.js';

@@ -12,7 +12,7 @@ import type {
 } from '../../index.js';
 import { isBytes, textToBytes } from '../../metadata/groups/bytes-as-text.js';
 import { counted } from '../../text/words.js';
-import { done, rowsOf, sections, type Response } from './response.js';
+import { done, rowsOf, sections, type VerbResult } from './verb-result.js';
 import { groupHelperVerbs } from './group-helper-commands.js';
 import { GROUP_COLUMNS, lagText, type ListedGroup } from '../output/group-table.js';
 import { segment } from './remote.js';
@@ -143,7 +143,7 @@ export function groupCommands(ask: AskRemote): Command {
   return group;
 }
 
-function description(described: Described): Response {
+function description(described: Described): VerbResult {
   const { group, offsets, lag, waiting, rebalances = [], earlierRebalances: earlier = 0 } = described;
   const partitions = described.partitions ?? offsets.map((each) => ({ ...each, unread: each.lag ?? null }));
   // Members of a share group never have to give up partitions.

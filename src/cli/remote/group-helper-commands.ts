@@ -2,7 +2,7 @@
 
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import type { MovedOffset, OffsetReset } from '../../index.js';
-import { done, rowsOf } from './response.js';
+import { done, rowsOf } from './verb-result.js';
 import { usageError } from '../errors.js';
 import { countUpTo } from '../options.js';
 import { parsePosition } from './positions.js';

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import type { ClientError, ClientInfo, ClientRequest, Finding } from '../../index.js';
 import { remark } from '../errors.js';
 import { formatTime, listing, orDash, type Column } from '../output/tables.js';
-import { done, rowsOf, sections, type Response } from './response.js';
+import { done, rowsOf, sections, type VerbResult } from './verb-result.js';
 import { disturbanceVerbs } from './disturb-commands.js';
 import { isolationCommands } from './isolation-commands.js';
 import { segment } from './remote.js';
@@ -135,7 +135,7 @@ function clientsCommand(ask: AskRemote): Command {
   );
 }
 
-function answerOf(clients: readonly ClientInfo[]): Response {
+function answerOf(clients: readonly ClientInfo[]): VerbResult {
   const errors = clients.flatMap(({ clientId, errors: own }) => own.map((error) => ({ ...error, clientId })));
   errors.sort((one, other) => other.at - one.at);
   return {

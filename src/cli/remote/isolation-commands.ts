@@ -2,7 +2,7 @@
 import { Option, type Command } from 'commander';
 import { remark } from '../errors.js';
 import { parseDuration } from '../options.js';
-import { done } from './response.js';
+import { done } from './verb-result.js';
 import { keptTopicOption, quietOption, testOptionsIn, type ParsedTestOptions } from './test-options.js';
 import { verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 

@@ -2,7 +2,7 @@
 
 import { Argument, InvalidArgumentError, Option, type Command } from 'commander';
 import type { LinkFaults, LinkStatus } from '../../index.js';
-import { done, rowsOf } from './response.js';
+import { done, rowsOf } from './verb-result.js';
 import { usageError } from '../errors.js';
 import { parseDuration, parseId, parseIds } from '../options.js';
 import { orDash, type Column } from '../output/tables.js';

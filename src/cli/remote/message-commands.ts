@@ -2,7 +2,7 @@
 
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import type { PartitionOffsets } from '../../index.js';
-import { rowsOf } from './response.js';
+import { rowsOf } from './verb-result.js';
 import { usageError } from '../errors.js';
 import { delimitedFormat, parseDelimiter, parseInputFormat, parseOutputFormat } from './message-formats.js';
 import type { Delimiters, OutputFormat } from './message-formats.js';

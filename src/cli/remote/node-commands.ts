@@ -2,7 +2,7 @@
 
 import { Argument, type Command } from 'commander';
 import type { ClusterStatus, NodeStatus } from '../../index.js';
-import { done, rowsOf, type Response } from './response.js';
+import { done, rowsOf, type VerbResult } from './verb-result.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { parseId } from '../options.js';
 import type { Remote } from './remote.js';
@@ -110,7 +110,7 @@ async function act(
   name: NodeName,
   [action, outcome]: readonly [string, string],
   body?: object,
-): Promise<Response> {
+): Promise<VerbResult> {
   const id = await idOf(remote, name);
   return done(await remote.send('POST', `/nodes/${id}/${action}`, body), `node ${id} ${outcome}`);
 }

@@ -10,7 +10,7 @@ import { standsForStdin } from '../../platform/stdin.js';
 import { causeOf } from '../../errors/system-errors.js';
 import { decodeText } from '../../input/text-input.js';
 import { counted } from '../../text/words.js';
-import { done, rowsOf, type Response } from './response.js';
+import { done, rowsOf, type VerbResult } from './verb-result.js';
 import { usageError } from '../errors.js';
 import { parseId } from '../options.js';
 import { isUnderReplicated, PARTITION_COLUMNS } from '../output/partition-table.js';
@@ -151,7 +151,7 @@ function readMoves(file: string): Move[] {
   }
 }
 
-function changed(partitions: PartitionInfo[], what: string): Response {
+function changed(partitions: PartitionInfo[], what: string): VerbResult {
   return {
     json: partitions,
     text: (style) => {

@@ -1,7 +1,7 @@
 /** `conclave topic produce`: writes the lines of stdin to a topic, as soon as they arrive. */
 import { addAbortSignal } from 'node:stream';
 import { asSentence, counted } from '../../text/words.js';
-import { done, type Response } from './response.js';
+import { done, type VerbResult } from './verb-result.js';
 import { CommandError, remark } from '../errors.js';
 import { messagesIn, type LineForm, type Posted } from './message-lines.js';
 import { segment, type Remote } from './remote.js';
@@ -16,7 +16,7 @@ export interface Production extends LineForm {
 
 const MAX_REQUEST_BYTES = 512 * 1024;
 
-export async function produce(remote: Remote, production: Production, terminal: Terminal): Promise<Response | null> {
+export async function produce(remote: Remote, production: Production, terminal: Terminal): Promise<VerbResult | null> {
   const { topic, partitioner, printsJson } = production;
   const { subject, keySubject, messageType } = production;
   const options = { partitioner, subject, keySubject, messageType };

@@ -18,7 +18,7 @@ import { registryDisturbanceVerbs } from './disturb-commands.js';
 import { readTextFile } from '../input/text-file.js';
 import { expandHome } from '../options.js';
 import { factLines, type Column } from '../output/tables.js';
-import { done, rowsOf, sections, type Response } from './response.js';
+import { done, rowsOf, sections, type VerbResult } from './verb-result.js';
 import { segment, type Remote } from './remote.js';
 import {
   noun,
@@ -125,7 +125,7 @@ function deleteVerb(ask: AskRemote): Command {
     });
 }
 
-async function list(remote: Remote): Promise<Response> {
+async function list(remote: Remote): Promise<VerbResult> {
   const rows: SubjectRow[] = [];
   for (;;) {
     const page = (await remote.get(`/schemas?offset=${rows.length}&limit=200`)) as SubjectPage;
@@ -134,7 +134,7 @@ async function list(remote: Remote): Promise<Response> {
   }
 }
 
-function shown(served: ServedSubject, isRaw: boolean): Response {
+function shown(served: ServedSubject, isRaw: boolean): VerbResult {
   const { subject, version, id, schemaType, schema, references = [] } = served.shown;
   const text = schemaType === 'PROTOBUF' ? schema.trimEnd() : indentJson(schema, Infinity, escapeJson).text;
   const facts = factLines([
@@ -149,7 +149,7 @@ function shown(served: ServedSubject, isRaw: boolean): Response {
   return { json: served, text: () => sections(isRaw ? '' : facts, text.split(/\r?\n/).map(printable).join('\n')) };
 }
 
-function verdict(checked: CheckedSchema, file: string): Response {
+function verdict(checked: CheckedSchema, file: string): VerbResult {
   const { subject, isCompatible, hasVersions, reasons } = checked;
   if (isCompatible)
     return done(

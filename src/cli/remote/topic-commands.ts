@@ -5,7 +5,7 @@ import { ClusterError } from '../../errors/errors.js';
 import type { ConfigChange, NewTopic, PartitionInfo, Strategy, TopicInfo } from '../../index.js';
 import { topicConfigOf } from '../../metadata/settings/kafka-settings.js';
 import { asSentence, counted } from '../../text/words.js';
-import { done, rowsOf, sections, type Response } from './response.js';
+import { done, rowsOf, sections, type VerbResult } from './verb-result.js';
 import { CommandError, usageError } from '../errors.js';
 import { messageVerbs } from './message-commands.js';
 import { countUpTo } from '../options.js';
@@ -168,7 +168,7 @@ function alterVerb(ask: AskRemote): Command {
 }
 
 /** `hasNewSettings`: the command has already changed the settings, which both outcomes mention. */
-async function raise(remote: Remote, path: string, total: number, hasNewSettings = false): Promise<Response> {
+async function raise(remote: Remote, path: string, total: number, hasNewSettings = false): Promise<VerbResult> {
   try {
     const added = (await remote.send('POST', `${path}/partitions`, { total })) as PartitionInfo[];
     return done(
@@ -209,7 +209,7 @@ function configOf(changes: readonly ConfigChange[]): Pick<NewTopic, 'config'> {
   }
 }
 
-function description({ topic, partitions }: Described): Response {
+function description({ topic, partitions }: Described): VerbResult {
   return {
     json: { topic, partitions },
     text: (style) =>

@@ -4,7 +4,7 @@
  */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
-import type { Response, RemoteFormat } from './response.js';
+import type { VerbResult, RemoteFormat } from './verb-result.js';
 import { usageError } from '../errors.js';
 import { secretIn } from '../../input/text-input.js';
 import { parseDuration, withScheme } from '../options.js';
@@ -38,7 +38,7 @@ export type Work = (
   remote: Remote,
   print: (line: string) => void,
   takeOver: () => Terminal,
-) => Promise<Response | null>;
+) => Promise<VerbResult | null>;
 
 export type AskRemote = (options: ParsedRemoteOptions, work: Work) => void;
 

@@ -3,7 +3,7 @@
  * everything else to stderr.
  */
 
-import { resultText } from './response.js';
+import { resultText } from './verb-result.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { blockPainter } from '../output/painters.js';
 import { createProgress } from '../output/progress.js';

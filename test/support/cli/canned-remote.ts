@@ -3,7 +3,7 @@
  * answers.
  */
 import * as assert from 'uvu/assert';
-import { resultText } from '../../../src/cli/remote/response.js';
+import { resultText } from '../../../src/cli/remote/verb-result.js';
 import { parseCommandLine } from '../../../src/cli/command-line.js';
 import { CommandError } from '../../../src/cli/errors.js';
 import type { Remote } from '../../../src/cli/remote/remote.js';

@@ -24,13 +24,16 @@ const LEADER_ADDS = 12;
 /** A confirmed partition, with the sequence number of its transaction. */
 type Confirmed = { readonly number: number } | ErrorNumber;
 
-interface Request {
+interface VerificationRequest {
   readonly partition: TransactionPartition;
   readonly done: (result: Confirmed) => void;
 }
 
 /** The partitions of a Produce request share one call to the metadata. */
-const gathered = new WeakMap<RequestHeader, { readonly producer: Producer; readonly pendingRequests: Request[] }>();
+const gathered = new WeakMap<
+  RequestHeader,
+  { readonly producer: Producer; readonly pendingRequests: VerificationRequest[] }
+>();
 
 /** The lowest sequence number that a producer has tried under its newest epoch. */
 interface Attempts {
@@ -145,7 +148,7 @@ function confirmPartition(
   else done(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
 }
 
-function addAll(exchange: RequestContext, producer: Producer, pendingRequests: readonly Request[]): void {
+function addAll(exchange: RequestContext, producer: Producer, pendingRequests: readonly VerificationRequest[]): void {
   const partitions = onceEach(
     pendingRequests.map(({ partition }) => partition),
     idOf,
@@ -157,7 +160,11 @@ function addAll(exchange: RequestContext, producer: Producer, pendingRequests: r
   });
 }
 
-function verifyAll({ broker, header }: RequestContext, producer: Producer, pendingRequests: readonly Request[]): void {
+function verifyAll(
+  { broker, header }: RequestContext,
+  producer: Producer,
+  pendingRequests: readonly VerificationRequest[],
+): void {
   const { transactionalId, producerId, producerEpoch } = producer;
   broker.shell.callStore('query', [{ type: 'get_transaction', transactionalId }], (result) => {
     const found = 'error' in result ? 'failed' : (result.value.value as DescribedTransaction | undefined);

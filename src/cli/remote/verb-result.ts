@@ -8,7 +8,7 @@ import { listing, type Column, type Style } from '../output/tables.js';
 
 export type RemoteFormat = 'table' | 'wide' | 'json';
 
-export interface Response {
+export interface VerbResult {
   json: unknown;
   text: (style: Style) => string;
   /** Default: 0. */
@@ -16,11 +16,11 @@ export interface Response {
 }
 
 /** A result that one line describes. */
-export function done(json: unknown, line: string): Response {
+export function done(json: unknown, line: string): VerbResult {
   return { json, text: () => printable(line) };
 }
 
-export function rowsOf<Row>(rows: readonly Row[], columns: readonly Column<Row>[]): Response {
+export function rowsOf<Row>(rows: readonly Row[], columns: readonly Column<Row>[]): VerbResult {
   return { json: rows, text: (style) => listing(columns, rows, style) };
 }
 
@@ -29,6 +29,6 @@ export function sections(...texts: readonly string[]): string {
   return texts.filter((text) => text !== '').join('\n\n');
 }
 
-export function resultText({ json, text }: Response, format: RemoteFormat, style: Style): string {
+export function resultText({ json, text }: VerbResult, format: RemoteFormat, style: Style): string {
   return format === 'json' ? printableJson(json) : text(style);
 }
