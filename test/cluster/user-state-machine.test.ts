@@ -77,7 +77,7 @@ test('a missing module fails the start, and is named', async () => {
 
 test('the metadata store is refused if another state machine runs', () =>
   withCluster('no store', { stateMachine: counter, nodes: 1 }, (cluster) => {
-    assert.throws(() => cluster.store(), /propose and query/);
+    assert.throws(() => cluster.store(), /propose\(\) and query\(\)/);
     return Promise.resolve();
   }));
 

@@ -27,9 +27,9 @@ test('connects with TLS and each mechanism, and says what is wrong with them', (
       }
       assert.is((await cluster.topic('orders').messages()).length, 3);
       assert.match(await refusalOf({ ...options, sasl: { ...sasl, password: 'x' } }), /^InvalidArgument: .*password/);
-      assert.match(await refusalOf({ ...options, sasl: undefined }), /^InvalidArgument: .*the option sasl/);
+      assert.match(await refusalOf({ ...options, sasl: undefined }), /^InvalidArgument: .*the sasl option/);
       assert.match(await refusalOf({ ...options, tls: true }), /^BrokerNotFound: .*tls\.ca/);
-      assert.match(await refusalOf({ ...options, tls: false }), /^BrokerNotFound: .*the option tls/);
+      assert.match(await refusalOf({ ...options, tls: false }), /^BrokerNotFound: .*the tls option/);
       await cluster.stop();
       assert.match(await refusalOf(options), /^BrokerNotFound: .*nothing listens on that port/);
     },
@@ -46,7 +46,7 @@ test('refuses wrong options before it connects', async () => {
   await withCluster('wrong options', { nodes: 1, brokers: 1 }, async ({ bootstrapServers }) => {
     assert.match(await refusalOf({ bootstrapServers, tls: { ca: './ca.pem' } }), /must be PEM/);
     assert.match(await refusalOf({ bootstrapServers, sasl: { mechanism: 'GSSAPI' } }), /must be one of/);
-    assert.match(await refusalOf({ bootstrapServers, sasl: { username: 'a' } }), /and a password/);
+    assert.match(await refusalOf({ bootstrapServers, sasl: { username: 'a' } }), /and sasl\.password must be strings/);
   });
 });
 

@@ -77,7 +77,7 @@ test('arguments that would have no effect are refused', async () => {
     [() => cluster.disturbRequests({ broker: 9, delayMs: 1 }), /^BrokerNotFound/],
     [() => loose.reset({ keep: ['orders'] }), /no option "keep"/],
     [() => loose.recordRequests({ api: 'Produce' }), /no option "api"/],
-    [() => record.requests('produce'), /the nearest is Produce/],
+    [() => record.requests('produce'), /Did you mean "Produce"/],
     [() => link.delay(), /ms must be/],
     [() => link.cut({ from: 1 }), /no option "from"/],
   ]);
@@ -108,7 +108,9 @@ test('a misspelt topic ends the wait for consumers that read another one', async
     await consumer.subscribe({ topic: 'orders' });
     await consumer.run({ eachMessage: () => Promise.resolve() });
     const wait = (): Promise<void> => own.waitForConsumers('billing', { topics: ['ordres'], ...FOR_EVER });
-    await assertRefused([[wait, /topic ordres did not exist, .* but to orders$/]]).finally(() => consumer.disconnect());
+    await assertRefused([[wait, /Topic "ordres" did not exist, .* The group subscribes to orders\.$/]]).finally(() =>
+      consumer.disconnect(),
+    );
   });
 });
 
@@ -126,7 +128,7 @@ test('offsets are reset to the start, the end, an offset or a time, or are shift
   assert.equal(await moved({ to: 'earliest' }), [3, 0]);
   await assertRefused([
     [() => moved({}), /exactly one of/],
-    [() => moved({ to: 4 }), /has the offsets 0 to 3, not 4/],
+    [() => moved({ to: 4 }), /Offset 4 is out of range: .* has offsets 0 to 3/],
     [() => moved({ to: 0, partition: 1 }), /^PartitionNotFound/],
     [() => moved({ to: 0, topics: ['blils'] }), /^TopicNotFound/],
   ]);

@@ -65,8 +65,8 @@ test('the default is three strict and eager brokers and one node, of which a giv
   assert.equal([cluster.brokers, cluster.strict, cluster.nodes, cluster.kafka.set], [null, true, 1, [['a', '1']]]);
   assert.equal([cluster.eager, (parse('launch', '--no-eager') as LaunchRequest).cluster.eager], [true, undefined]);
   assert.is(JSON.stringify(wanted), '{"schemaRegistry":false,"topics":[],"settings":{}}');
-  assert.throws(() => parse('launch', '--options', '{"topics":"a"}'), /topics must be a list of texts/);
-  assert.throws(() => parse('launch', '--options', '{"quietMs":-1}'), /quietMs must be a whole number/);
+  assert.throws(() => parse('launch', '--options', '{"topics":"a"}'), /topics must be a list of strings/);
+  assert.throws(() => parse('launch', '--options', '{"quietMs":-1}'), /quietMs must be an integer/);
   assert.equal((parse('launch', '--options', '{"quietMs":0}') as LaunchRequest).wanted.testOptions, { quietMs: 0 });
   assert.throws(() => parse('launch', '--options', '{"broker":1}'), /no option "broker"/);
   assert.throws(() => parse('launch', '--options', '{"arguments":["--data=x"]}'), /empties .*: remove --data/);
@@ -78,7 +78,7 @@ test('CONCLAVE_URL alone is left alone; an own cluster outlives Ctrl-C, and ends
     own.child.kill('SIGINT');
     await ask(own, 'POST /v1/reset');
     assert.equal([own.isGiven, await topicsAt(own), await topicsAt(durable)], [false, ['a:2'], ['durable:1']]);
-    assert.match(await refusalOf({ CONCLAVE_TEST_CLUSTER: own.url }), 'only conclave run and conclave drill lend');
+    assert.match(await refusalOf({ CONCLAVE_TEST_CLUSTER: own.url }), 'Only conclave run and conclave drill lend');
     assert.is(await own.leave(), 0);
   }));
 
@@ -90,10 +90,10 @@ test('the timers of a preloaded agent do not keep the command alive', async () =
 });
 
 test('--from-stdin refuses other flags, and a line that lacks a member', async () => {
-  assert.throws(() => parse('launch', '--from-stdin', '--brokers=1'), /takes the place of all other flags/);
+  assert.throws(() => parse('launch', '--from-stdin', '--brokers=1'), /cannot be combined with other flags/);
   const child = spawn(process.execPath, [mainFile, 'launch', '--from-stdin']);
   child.stdin.write('{"options":{},"secret":"a"}\n');
-  assert.match(await text(child.stderr), 'needs a line of JSON with options, port and secret');
+  assert.match(await text(child.stderr), 'requires one line of JSON with the fields options, port and secret');
 });
 
 test('the trace of a test has only its requests, and no secret', async () => {
@@ -114,7 +114,7 @@ test('the trace of a test has only its requests, and no secret', async () => {
     assert.match(trace, 'later [hidden]');
     assert.not.match(trace, /earlier|open-sesame/);
     await ask(own, 'POST /v1/tests');
-    assert.match((await ask(own, 'GET /v1/tests/trace')).text, 'the test has no trace');
+    assert.match((await ask(own, 'GET /v1/tests/trace')).text, 'The test has no trace');
   } finally {
     await own.leave();
   }
@@ -197,7 +197,7 @@ test('where there can be no second cluster, a second worker is refused and empti
   withGiven('--topic=a', 'a drill watches only one', async (given) => {
     const first = await launch(given.variables);
     await given.cluster.topic('a').send('mine');
-    assert.match(await refusalOf(given.variables), /a drill watches only one; run one test process at a time/);
+    assert.match(await refusalOf(given.variables), /a drill watches only one\. Run one test process at a time/);
     assert.is((await given.cluster.topic('a').messages()).length, 1);
     await first.leave();
   }));
@@ -208,10 +208,10 @@ test('a process borrows the only cluster again once its tests have ended, and th
       ask(given, 'POST /v1/tests/marks', { body: { name, hasEnded } });
     const first = await launch(given.variables, { topics: ['first:1'] });
     await mark('one', false);
-    assert.match(await refusalOf(given.variables), 'another test is using the cluster');
+    assert.match(await refusalOf(given.variables), 'Another test is using the cluster');
     await mark('one', true);
     const stranger = await ask(given, 'POST /v1/loans', { body: {}, headers: { 'Conclave-Borrower': 'another' } });
-    assert.match(stranger.text, 'another test is using the cluster');
+    assert.match(stranger.text, 'Another test is using the cluster');
     const second = await launch(given.variables, { topics: ['second:1'] });
     assert.equal(await topicsAt(second), ['a:1', 'second:1']);
     await second.leave();
@@ -250,7 +250,7 @@ test('a given cluster with a data folder is never emptied', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-given-'));
   await withGiven(`--data=${folder} --durability=os`, null, async (given) => {
     await given.cluster.topic('a').send('durable');
-    assert.match(await refusalOf(given.variables), 'does not use one with --data');
+    assert.match(await refusalOf(given.variables), 'cannot use a cluster with --data');
     assert.is((await given.cluster.topic('a').messages()).length, 1);
   }).finally(() => rmSync(folder, { recursive: true }));
 });

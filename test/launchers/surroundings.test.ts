@@ -176,14 +176,14 @@ test("the archive's command does so too, and takes the Node on PATH if its own d
   fs.symlinkSync(inRepository('dist'), at('archive/dist'));
   writeProgram(at('archive/bin/node'), NO_LOADER);
   assert.match(await run([command, ...PRINT_OPTIONS], FOREIGN), `<${FOREIGN.NODE_OPTIONS}|net|>`);
-  assert.match(await run([command], { PATH: fresh() }), /bin\/node does not run here .*there is no node on PATH/);
+  assert.match(await run([command], { PATH: fresh() }), /bin\/node does not run here .*node was not found on PATH/);
 });
 
 testWith('python3', 'Python takes the Node on PATH if its own does not run, or names both', async () => {
   const own = writeProgram(at('conclave/runtime_files/bin/node'), NO_LOADER);
   const words = [...python(), 'start.py'];
   assert.match(await run(words), READ);
-  assert.match(await run(words, { PATH: fresh() }), /bin\/node does not run here .*glibc.*there is no node on PATH/);
+  assert.match(await run(words, { PATH: fresh() }), /bin\/node does not run here .*glibc.*node was not found on PATH/);
   writeProgram(own, `${NODE} "$@"`);
   assert.match(await run(words, { ...FOREIGN, PATH: fresh() }), READ);
 });
@@ -204,7 +204,7 @@ testWith('javac', 'the JVM takes the Node on PATH if its own does not run, or na
   assert.match(await run(words), READ);
   assert.match(
     await run(words, { PATH: fresh() }),
-    /bin\/node does not run on this system.*\n.*no usable node on PATH/,
+    /bin\/node does not run on this system.*\n.*No usable node was found on PATH/,
   );
 });
 

@@ -26,7 +26,10 @@ test('the checks fail once no broker serves, and on request until all brokers ar
       assert.equal(await look(), [200, []]);
       assert.equal(await reasonsAt('/v1/health?brokers=true'), ['absentBrokers', 'underReplicatedPartitions']);
       const late = await cluster.waitForHealthy({ brokers: true, timeoutMs: 50 }).then(() => '', String);
-      assert.match(late, /no healthy cluster .*: broker 1 does not serve; 2 partitions are under-replicated/);
+      assert.match(
+        late,
+        /waiting for the cluster to become healthy; broker 1 is not serving clients; 2 partitions are under-replicated/,
+      );
 
       await cluster.broker(2).pause();
       assert.equal(await look(), [503, ['noServingBroker']]);

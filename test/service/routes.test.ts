@@ -327,7 +327,7 @@ test('without a leader: not ready, and the reason; writes are 503 or 504', async
 
 test('an unexpected error reveals no details', () => {
   assert.equal(errorBody(new TypeError('secret')), {
-    error: { code: 'Internal', message: 'internal error of the service', retryable: false, details: {} },
+    error: { code: 'Internal', message: 'Internal server error.', retryable: false, details: {} },
   });
   const { error } = errorBody(new ClusterError('Overloaded', 'full', { waiting: 3 }));
   assert.equal(error, { code: 'Overloaded', message: 'full', retryable: true, details: { waiting: 3 } });

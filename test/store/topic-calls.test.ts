@@ -43,7 +43,7 @@ test(
     assert.equal((await store.getTopic('a'))?.config, config);
     await rejection(store.alterTopicConfigs('b', [{ key: 'flush.ms', op: 'delete' }]), 'TopicNotFound');
     const error = await rejection(store.alterTopicConfigs('a', [{ key: 'flush', op: 'delete' }]), 'InvalidArgument');
-    assert.match(error.message, /the nearest is flush.ms/);
+    assert.match(error.message, /Did you mean "flush.ms"/);
   }),
 );
 

@@ -256,7 +256,7 @@ function sharedOptions(
     name: SettingName<{ default: number }>,
     absent = defaultOf(name),
   ): number => {
-    const own = integer(options[option], `brokers: ${option}`, absent, rangeOf(name));
+    const own = integer(options[option], `brokers.${option}`, absent, rangeOf(name));
     return agreed(option, own, name, given.integer(name));
   };
   const flag = (name: keyof BrokerOptions, absent: boolean): boolean => {

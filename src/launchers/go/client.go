@@ -29,7 +29,7 @@ type request struct {
 	route string
 	gaps  []any
 	body  members
-	// A list of structs, whose fields become further members.
+	// A slice of structs, whose fields are added to the request.
 	options any
 }
 
@@ -113,7 +113,7 @@ func (c *client) prepare(r request) (*http.Request, error) {
 	return sent, err
 }
 
-// merge adds the fields that are set in a list of options to a copy of the members.
+// merge returns a copy of the request's fields, plus the fields that are set in the options.
 func merge(options any, more members) (members, error) {
 	var all []members
 	text, err := json.Marshal(options)

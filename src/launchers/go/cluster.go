@@ -16,9 +16,9 @@ type Cluster struct {
 	CACertificate     string
 	// The address of the HTTP service and the console.
 	URL string
-	// The environment that leads a program to this cluster, such as KAFKA_BOOTSTRAP_SERVERS.
+	// The environment variables that point a program at this cluster, such as KAFKA_BOOTSTRAP_SERVERS.
 	Variables map[string]string
-	// It belongs to conclave run or drill.
+	// Whether the cluster is borrowed from conclave run or drill.
 	IsGiven bool
 
 	client       *client
@@ -28,7 +28,7 @@ type Cluster struct {
 	keptTopics   []string
 	stop         func()
 
-	// It guards the fields below, and makes parallel tests begin one after the other.
+	// Guards the fields below, and makes parallel tests begin one after the other.
 	mutex sync.Mutex
 	// The tests that have begun and not ended, with the parents of subtests.
 	tests []*begunTest
@@ -45,7 +45,7 @@ func StartCluster(options ...ClusterOptions) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Those of conclave run or drill go back, so that they can be borrowed again.
+	// Idle clusters of conclave run or drill are returned, so that they can be borrowed again.
 	stopIdle(func(cluster *Cluster) bool { return cluster.IsGiven })
 	cluster, err := launch(wanted)
 	// An idle cluster may hold a port that this one needs.

@@ -33,7 +33,7 @@ type process struct {
 	output io.Writer
 }
 
-// These describe the network, which is the same for every Node.
+// These variables describe the network, so they apply to every Node.
 var forEveryNode = regexp.MustCompile(`^NODE_(EXTRA_CA_CERTS|TLS_|USE_)`)
 
 // runLaunch returns the JSON with the addresses of a cluster, and the function that ends it. The command gets its options
@@ -64,7 +64,7 @@ func runLaunch(options string) ([]byte, func(), error) {
 	return answer, started.stop, err
 }
 
-// runOlderLaunch is for a command on PATH that is older than this module. That one answers in its output.
+// runOlderLaunch is for a command on PATH that is older than this module. That one responds on its output.
 func runOlderLaunch(options string) ([]byte, func(), error) {
 	started, err := startProcess(func(line []byte) bool {
 		var launched struct{ URL, BootstrapServers string }

@@ -95,7 +95,7 @@ func (h *Cluster) BeginTest(t testing.TB) {
 	h.follow(t, others)
 }
 
-// follow takes care of a test until it ends. The caller holds the mutex.
+// follow tracks a test until it ends. The caller holds the mutex.
 func (h *Cluster) follow(t testing.TB, others []*begunTest) {
 	t.Helper()
 	h.openScope(t)

@@ -296,7 +296,7 @@ test('a taken port is named in the error, and the record of its broker does not 
     const record = await store.registerBroker({ id: 2, addr: '127.0.0.1:9092' });
     const port = Number(cluster.broker(1).address.split(':')[1]);
     const refused = await cluster.addBroker({ id: 2, port }).then(String, String);
-    assert.match(refused, new RegExp(`the port is in use, so broker 2 cannot listen on .*:${port}$`));
+    assert.match(refused, new RegExp(`Cannot listen on .*:${port} for broker 2: the port is in use\\.$`));
     assert.equal(await store.getBroker(2), record);
     assert.is((await cluster.addBroker({ id: 2 })).id, 2);
   }));
@@ -304,14 +304,14 @@ test('a taken port is named in the error, and the record of its broker does not 
 test('without the option no broker runs, and a wrong value is refused', async () => {
   await withCluster('none', { nodes: 1 }, async (cluster) => {
     assert.equal([cluster.brokerIds, cluster.bootstrapServers], [[], []]);
-    assert.throws(() => cluster.broker(1), /start the cluster with the option brokers/);
+    assert.throws(() => cluster.broker(1), /Start the cluster with the brokers option/);
   });
   for (const brokers of [-1, 1.5, 'three', { count: 2, ports: 9092 }, { count: 1, host: '' }]) {
     assert.is(await codeOf(startCluster({ brokers } as never)), 'InvalidArgument');
   }
   for (const [brokers, message] of [
-    [{ count: 1, ports: [0, 0] }, 'brokers: ports names 2, and count is 1'],
-    [{ racks: ['a', 'b', 'c', 'd'] }, 'brokers: racks names 4, and count is 3'],
+    [{ count: 1, ports: [0, 0] }, 'brokers.ports has length 2, but count is 1.'],
+    [{ racks: ['a', 'b', 'c', 'd'] }, 'brokers.racks has length 4, but count is 3.'],
   ] as const) {
     assert.is(await startCluster({ brokers }).then(String, String), `ClusterError: ${message}`);
   }

@@ -70,7 +70,7 @@ test('a coordinator that was moved is the only one until the next reset', () =>
     await cluster.moveCoordinator({ transactionalId: 'g' }, other);
     assert.equal(await find(cluster, first, ['g'], 1), [other]);
     const refused = await cluster.moveCoordinator({} as never).catch((error: unknown) => error);
-    assert.match(String(refused), 'name either a group or a transactional id');
+    assert.match(String(refused), 'Specify either a group or a transactional id');
 
     await cluster.reset();
     assert.equal(await find(cluster, 1, ['g']), [first]);

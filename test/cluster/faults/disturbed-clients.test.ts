@@ -132,11 +132,11 @@ test('a wait for a group ends once it has read and committed everything', () =>
 test('wrong faults say what is wrong', () =>
   withSharedCluster('wrong faults', { nodes: 1, brokers: 1 }, async (cluster) => {
     const faults: [object, RegExp][] = [
-      [{ api: 'Product', error: 'NONE' }, /no API "Product" here; the nearest is Produce/],
+      [{ api: 'Product', error: 'NONE' }, /Unknown API "Product". Did you mean "Produce"/],
       [{ api: 'Produce', error: 'NOT_ENOUGH' }, /no error "NOT_ENOUGH" here/],
-      [{ api: 'Produce' }, /needs an error or a delayMs/],
+      [{ api: 'Produce' }, /needs one of error, delayMs/],
       [{ api: 'JoinGroup', topic: 'orders', delayMs: 1 }, /JoinGroup name no partitions/],
-      [{ apis: 'Produce', delayMs: 1 }, /no member of a fault "apis"/],
+      [{ apis: 'Produce', delayMs: 1 }, /Unknown fault field "apis"/],
     ];
     for (const [fault, expected] of faults) {
       const error = (await cluster.disturbRequests(fault).catch((reason: unknown) => reason)) as Error;

@@ -230,11 +230,11 @@ test('every name of Kafka is taken, and faults that cannot work are refused', ()
   withSharedCluster('names', ONE, async (cluster) => {
     await cluster.disturbRequests({ api: ['ShareFetch', 'Vote'], error: 'CONTROLLER_ID_NOT_REGISTERED' });
     const faults: [object, RegExp][] = [
-      [{ api: 'Fetch', group: 'a', delayMs: 1 }, /Fetch name no group; select them by clientId/],
+      [{ api: 'Fetch', group: 'a', delayMs: 1 }, /Fetch requests name no group\. Select them by clientId/],
       [{ api: 'ListOffsets', offset: 1, delayMs: 1 }, /cannot be selected by offset/],
-      [{ api: 'Produce', endFetchAt: 1 }, /only with the API Fetch/],
+      [{ api: 'Produce', endFetchAt: 1 }, /only with the Fetch API/],
       [{ error: 6, disconnect: true }, /both error and disconnect/],
-      [{ disconnect: false }, /needs an error/],
+      [{ disconnect: false }, /needs one of error/],
       [{ disconnect: 'yes' }, /disconnect must be true or false/],
       [{ hold: 5 }, /hold must be a function/],
       [{ api: [], delayMs: 1 }, /at least one API/],

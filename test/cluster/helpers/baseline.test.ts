@@ -140,7 +140,7 @@ shared(
     await fill('b', 2);
     assert.match(
       await cluster.setBaseline().then(String, String),
-      /a baseline holds at most 1 MiB, .* 4 topics and 2 users/,
+      /A baseline holds at most 1 MiB, .* 4 topics and 2 users/,
     );
     await cluster.reset();
     assert.equal(await namesIn(cluster), ['kept', 'wide', 'wider']);

@@ -233,7 +233,7 @@ withOrders('it waits for work in flight if asked to, and names who stays busy', 
   await cluster.topic('orders').send('a');
   await client.fetch(0);
   const { busy } = await cluster.clear({ idleTimeoutMs: 1_500 });
-  assert.match(busy.join(), 'has not taken partition 0 of topic orders from offset 0 to 0');
+  assert.match(busy.join(), 'has not fetched partition 0 of topic orders from offset 0 to 0');
   assert.equal(await cluster.countMessages(['orders']), [0]);
   assert.is(await codeOf(cluster.clear({ idleTimeoutMs: -1 })), 'InvalidArgument');
   assert.is(await codeOf(cluster.clear({ idle: 1 } as object)), 'InvalidArgument');

@@ -41,7 +41,7 @@ withClient('messages that nobody reads keep nothing busy', async (cluster) => {
 
 withClient('a member is busy until it fetches at the end, without any commit', async (cluster, client) => {
   await client.join('billing', 'one');
-  await expectBusy(cluster, 'of group billing has not taken partition 0 of topic orders from offset 0 to 1');
+  await expectBusy(cluster, 'of group billing has not fetched partition 0 of topic orders from offset 0 to 1');
   await client.fetch(1);
   await expectBusy(cluster, 'from offset 1 to 1');
   await client.fetch(2);
@@ -52,13 +52,13 @@ withClient('the fetch of one group does not count for another with the same clie
   const other = await PartitionClient.open(cluster, 'orders');
   await Promise.all([client.join('billing', 'one'), other.join('audit', 'two')]);
   await client.fetch(2);
-  await expectBusy(cluster, 'of group audit has not taken');
+  await expectBusy(cluster, 'of group audit has not fetched');
   other.connection.close();
   await cluster.waitForIdle();
 });
 
 withClient('a consumer without a group counts too', async (cluster, client) => {
-  await expectBusy(cluster, 'has not taken partition 0 of topic orders from offset 1', () => client.fetch(1));
+  await expectBusy(cluster, 'has not fetched partition 0 of topic orders from offset 1', () => client.fetch(1));
   await client.fetch(2);
   await cluster.waitForIdle();
 });
@@ -121,12 +121,12 @@ withClient(
   async (cluster, client) => {
     const write = () => client.produce(kafka.batchOf(['a']));
     const refusing = await cluster.disturbRequests({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', count: Infinity });
-    await expectBusy(cluster, 'may repeat a write that was refused with NOT_ENOUGH_REPLICAS', write);
+    await expectBusy(cluster, 'may retry a write that was refused with NOT_ENOUGH_REPLICAS', write);
     refusing.end();
     const delaying = await cluster.disturbRequests({ api: 'Produce', delayMs: 600_000 });
     const waiting = write();
     await eventually(() => delaying.left === 0, 'the write has arrived');
-    await expectBusy(cluster, 'waits for the response to a write');
+    await expectBusy(cluster, 'is waiting for the response to a write');
     assert.equal(await cluster.clear({ idleTimeoutMs: 60_000 }), { busy: [] });
     await waiting;
     assert.equal(await cluster.countMessages(['orders']), [0]);

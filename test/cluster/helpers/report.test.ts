@@ -87,7 +87,7 @@ const UNDELIVERED = /Written +orders: 1 message at offset 0, by the test at [\d,
 
 mistake(
   'the test waits on a misspelt topic',
-  [/Waited +for 1 message in topic bils, in vain/, /Written +bills: 1 message/],
+  [/Waited +for 1 message in topic bils, timed out/, /Written +bills: 1 message/],
   async (scenario) => {
     await scenario.cluster.topic('bills').send('tea');
     // On a loaded machine, a wait may have no time left for what the brokers saw.
@@ -175,7 +175,7 @@ mistake(
 
 mistake(
   'the wait is too short',
-  [/Cause +the wait ran out before client shop wrote to topic bills/],
+  [/Cause +the wait timed out before client shop wrote to topic bills/],
   async (scenario) => {
     await scenario.awaitBill();
     await (await scenario.producer()).send({ topic: 'bills', messages: [{ value: 'tea' }] });
@@ -230,7 +230,7 @@ mistake(
 
 mistake(
   'the test waits for a misspelt group',
-  [/Cause +there is no group biling, but only billing/],
+  [/Cause +group "biling" does not exist \(existing groups: billing\)/],
   async (scenario) => {
     await scenario.consume('orders');
     await scenario.cluster.waitForGroup('biling', BRIEFLY).catch(() => undefined);

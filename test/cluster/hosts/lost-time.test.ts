@@ -53,7 +53,10 @@ test('a start that is stuck still ends, and names the option that allows more', 
     const error = await startCluster({ nodes: 1, stateMachine, startTimeoutMs: 1_200 }).catch(
       (thrown: unknown) => thrown,
     );
-    assert.match((error as Error).message, /within the time given; a larger startTimeoutMs allows more$/);
+    assert.match(
+      (error as Error).message,
+      /^Timed out after \d+ ms .*Set a larger startTimeoutMs to allow more time\.$/,
+    );
   }
 });
 

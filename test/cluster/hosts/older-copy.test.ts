@@ -53,7 +53,7 @@ test('an older copy does not outvote acknowledged entries, and the error explain
         .catch((error: unknown) => error);
       assert.instance(refused, ClusterError);
       assert.is((refused as ClusterError).code, 'CorruptLog');
-      assert.match((refused as ClusterError).message, /older copy.*restart node \d with the option wipe/);
+      assert.match((refused as ClusterError).message, /older copy.*Restart node \d with the wipe option/);
       await cluster.node(leader).restart();
       await cluster.node(restored).restart({ wipe: true });
       await cluster.waitForHealthy();

@@ -193,19 +193,19 @@ test('with OAUTHBEARER, the subject of an unsigned token is the user; by default
 test('wrong options are refused with their name, and without a secret', async () => {
   const pem = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----';
   const cases: readonly [object, string][] = [
-    [{ tls: 'yes' }, 'tls must be true, or { cert, key }'],
-    [{ tls: { cert: pem } }, 'tls.key must be a PEM text'],
+    [{ tls: 'yes' }, 'tls must be true or { cert, key }'],
+    [{ tls: { cert: pem } }, 'tls.key must be a PEM string'],
     [{ tls: { cert: pem, key: pem } }, 'tls cannot be used'],
-    [{ tls: { cert: pem, key: pem, passphrase: 'hidden' } }, 'there is no option of tls "passphrase"'],
+    [{ tls: { cert: pem, key: pem, passphrase: 'hidden' } }, 'Unknown tls option "passphrase"'],
     [{ tls: { cert: pem, key: pem, requestCert: true } }, 'tls.requestCert requires tls.ca'],
     [{ sasl: true }, 'sasl must be { users'],
-    [{ sasl: { users: {} } }, 'sasl.users must name at least one user'],
-    [{ sasl: { mechanisms: ['PLAIN'] } }, 'sasl.users must name at least one user'],
-    [{ sasl: { users: ['hidden'] } }, 'sasl.users must name at least one user'],
-    [{ sasl: { users: { alice: '' } } }, 'the password of alice'],
+    [{ sasl: { users: {} } }, 'sasl.users must have at least one user'],
+    [{ sasl: { mechanisms: ['PLAIN'] } }, 'sasl.users must have at least one user'],
+    [{ sasl: { users: ['hidden'] } }, 'sasl.users must have at least one user'],
+    [{ sasl: { users: { alice: '' } } }, 'The password of "alice"'],
     [{ sasl: { users, mechanisms: ['GSSAPI'] } }, 'sasl.mechanisms must be a list'],
     [{ authorization: 'yes' }, 'authorization must be true or { superUsers'],
-    [{ authorization: { superUser: 'admin' } }, 'there is no option of authorization "superUser"'],
+    [{ authorization: { superUser: 'admin' } }, 'Unknown authorization option "superUser"'],
     [{ authorization: {} }, 'authorization.superUsers must be a list'],
   ];
   for (const [brokers, expected] of cases) {

@@ -92,7 +92,7 @@ test('a port that is in use fails the start with the reason', async () => {
   };
   const outcome = await startCluster({ nodes: 1, brokers: { config } }).then((cluster) => cluster.stop(), String);
   taken.close();
-  assert.match(String(outcome), `the port is in use, so broker 1 cannot listen on 127.0.0.1:${taken.port}`);
+  assert.match(String(outcome), `Cannot listen on 127.0.0.1:${taken.port} for broker 1: the port is in use.`);
 });
 
 test('each listener has its own protocol, certificate and users', async () => {
@@ -222,8 +222,11 @@ test('a listener offers only its cipher suites, and only the versions of TLS tha
     assert.match(await agreed('NEW', { ciphers: 'TLS_AES_128_GCM_SHA256' }), /handshake failure/);
   });
   assert.is(await refusalOf({ 'ssl.cipher.suites': 'TLS_DHE_RSA_WITH_AES_128_GCM_SHA256' }), 'started');
-  assert.match(await refusalOf({ 'ssl.cipher.suites': 'AES128-SHA' }), /has AES128-SHA, which Java does not know/);
-  assert.match(await refusalOf({ 'ssl.cipher.suites': 'TLS_RSA_WITH_NULL_SHA256' }), /has no suite that can be used/);
+  assert.match(
+    await refusalOf({ 'ssl.cipher.suites': 'AES128-SHA' }),
+    /has AES128-SHA, which is not a Java cipher suite name/,
+  );
+  assert.match(await refusalOf({ 'ssl.cipher.suites': 'TLS_RSA_WITH_NULL_SHA256' }), /has no supported cipher suite/);
 });
 
 test('a wrong password is refused after connection.failed.authentication.delay.ms', () => {

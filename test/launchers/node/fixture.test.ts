@@ -28,7 +28,7 @@ test('kept topics outlast the clears, and are refused beside a reset', async () 
   const words = ['--test-reporter=spec', `${FOLDER}/kept-topics.js`];
   const output = await runProgram(fileURLToPath(repositoryRoot), process.execPath, words).then(() => '', String);
   assert.match(output, /pass 2\n/, output);
-  assert.match(output, 'a reset empties keptTopics too');
+  assert.match(output, 'A reset also empties keptTopics');
 });
 
 test('a drill breaks a test, whose helpers read the cluster of the drill', async () => {

@@ -65,7 +65,7 @@ test('arguments without an effect are refused', async () => {
   const loose = cluster as unknown as Record<keyof typeof cluster, (...given: unknown[]) => Promise<unknown>>;
   assert.match(
     await refusalOf(loose.moveLeader('orders', 0, 2)),
-    'the options of moveLeader(topic, partition, options) must',
+    'The options of moveLeader(topic, partition, options) must',
   );
   assert.match(await refusalOf(loose.moveCoordinator({ group: 'one' }, 1, {})), 'argument 3 has no effect');
   assert.match(await refusalOf(loose.setBaseline(null)), 'argument 1 has no effect in setBaseline()');

@@ -29,7 +29,7 @@ def test_it_has_the_defaults_and_the_lifetime_of_the_original():
     assert metadata.cluster_id == "MkU3OEVBNTcwNTJENDM2Qk"
     with pytest.raises(ConnectionRefusedError):
         socket.create_connection(address)
-    with pytest.raises(ConclaveError, match=r"call start\(\) first"):
+    with pytest.raises(ConclaveError, match=r"Call start\(\) first"):
         container.get_bootstrap_server()
 
 

@@ -64,12 +64,12 @@ def test_values_are_encoded_with_their_schema(kafka_cluster):
 
 
 def test_errors_have_the_message_of_conclave(kafka_cluster):
-    with pytest.raises(ConclaveError, match="2 messages in topic kept") as caught:
+    with pytest.raises(ConclaveError, match='2 messages in topic "kept"') as caught:
         kafka_cluster.topic("kept").messages(at_least=2, timeout_ms=50)
     assert caught.value.code == "Timeout"
-    with pytest.raises(ConclaveError, match="nearest is delayMs"):
+    with pytest.raises(ConclaveError, match='Did you mean "delayMs"'):
         kafka_cluster.disturb_requests(delay=5)
-    with pytest.raises(ConclaveError, match="no option .*broker.*brokers"):
+    with pytest.raises(ConclaveError, match="Unknown option .*broker.*brokers"):
         start_cluster(broker=1)
 
 

@@ -86,7 +86,7 @@ class Client:
         except (OSError, http.client.HTTPException) as error:
             raise ConclaveError(f"The cluster does not respond: {error}") from error.with_traceback(None)
         except BaseException as interruption:
-            # The runner's timeout has struck. The report names the wait only while its connection is open.
+            # The runner's timeout has expired. The report names the wait only while its connection is open.
             if connection is not None:
                 self._interrupted.append(connection)
             if advice := blocking_advice(caller):

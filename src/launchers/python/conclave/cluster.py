@@ -55,9 +55,9 @@ class KafkaCluster(ClusterCalls):
         self.schema_registry_url: str | None = launched["schemaRegistryUrl"]
         self.ca_certificate: str | None = launched["caCertificate"]
         self.url: str = launched["url"]
-        """Of the HTTP service and the console."""
+        """The URL of the HTTP service and the console."""
         self.variables: dict[str, str] = launched["variables"]
-        """The environment that leads a program to this cluster, such as KAFKA_BOOTSTRAP_SERVERS."""
+        """The environment variables that point a program at this cluster, such as KAFKA_BOOTSTRAP_SERVERS."""
 
     def topic(self, name: str) -> Topic:
         """The messages of a topic."""

@@ -20,7 +20,7 @@ __tracebackhide__ = True
 
 
 def new_socket(family: int = _socket.AF_INET, fileno: int | None = None) -> _socket.socket:
-    """It ignores socket.setdefaulttimeout(), which would cut a wait short."""
+    """Ignores socket.setdefaulttimeout(), which would cut a wait short."""
     made = _socket.socket(family, _socket.SOCK_STREAM, 0, fileno)
     made.settimeout(None)
     return made

@@ -11,7 +11,7 @@ SESSION_FIXTURE = "kafka_session_cluster"
 TEST_FIXTURE = "kafka_cluster"
 
 Definitions = Mapping[str, Sequence["pytest.FixtureDef[Any]"]]
-"""By name, with the one that overrides the others last."""
+"""The fixture definitions by name, with the overriding one last."""
 
 
 def is_emptied_for(test: pytest.Item | None) -> bool:

@@ -27,7 +27,7 @@ class Isolation:
         self._isolated: set[object] = set()
         """The tests that ask for an empty cluster, and the classes, modules and session around them."""
         self._overriding: set[object] = set()
-        """The same for the tests whose kafka_cluster is the suite's own."""
+        """Likewise, for the tests whose suite overrides kafka_cluster."""
         self._test: pytest.Item | None = None
         self._begun_on: KafkaCluster | None = None
         """The cluster that has been emptied for the present test."""
@@ -144,7 +144,7 @@ def _begin_set_up(cluster: KafkaCluster) -> Callable[[], object]:
 
 
 def _show(note: str, test: pytest.Item) -> None:
-    """Adds it to pytest's summary of warnings, past the filters that could turn it into an error."""
+    """Adds a note to pytest's summary of warnings, bypassing the filters that could turn it into an error."""
     path, line, _ = test.location
     message = warnings.WarningMessage(UserWarning(note), UserWarning, path, (line or 0) + 1, line="")
     arguments = {"warning_message": message, "when": "runtest", "nodeid": test.nodeid, "location": None}

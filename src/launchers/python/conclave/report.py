@@ -8,7 +8,7 @@ from .client import Client
 
 
 class Report:
-    """Asks the cluster at once, so it outlasts the cluster. It raises nothing, since that would hide a test's error."""
+    """Fetches the report at once, so that it outlasts the cluster. Never raises, which would hide a test's error."""
 
     def __init__(self, client: Client, test: str, traces: Path | None) -> None:
         self._lines = ["Conclave"]

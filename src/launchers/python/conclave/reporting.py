@@ -23,7 +23,7 @@ class Reporting:
 
     def __init__(self) -> None:
         self._fixtures: list[str] = []
-        """Those that are being set up, the innermost last."""
+        """The fixtures that are being set up, the innermost last."""
         self._has_begun = False
         """The fixtures of wider scopes are ready. What they do is no part of whichever test comes first."""
         self._owners: dict[KafkaCluster, str] = {}
@@ -33,7 +33,7 @@ class Reporting:
         self._watched: dict[KafkaCluster, Report | None] = {}
         """The clusters that know of the present test, each with its report if it has stopped since."""
         self._marked: set[KafkaCluster] = set()
-        """Those that know the name of the present test."""
+        """The clusters that know the name of the present test."""
         self._timer: threading.Timer | None = None
         observers.append(self)
 

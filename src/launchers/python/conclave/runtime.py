@@ -12,7 +12,7 @@ from .client import ConclaveError
 __tracebackhide__ = True
 
 FILES = Path(__file__).parent / "runtime_files"
-# The exceptions describe the network, which is the same for every Node.
+# The exempt variables describe the network, so they apply to every Node.
 FOR_ANOTHER_NODE = re.compile("NODE_(?!EXTRA_CA_CERTS|TLS_|USE_)")
 
 
@@ -49,7 +49,7 @@ def _find_node() -> str:
 
 
 def _why_it_fails(node: Path) -> str | None:
-    """It may be for another system or C library, or lie on a disk that allows no programs."""
+    """The executable may be for another system or C library, or lie on a disk that allows no programs."""
     variables = environment() | {"NODE_OPTIONS": ""}
     try:
         ended = subprocess.run([node, "--version"], input=b"", capture_output=True, env=variables, check=False)

@@ -20,7 +20,7 @@ __all__ = ["KafkaContainer", "kafka_config"]
 __tracebackhide__ = True
 
 kafka_config = SimpleNamespace(limit_broker_to_first_host=False)
-"""It concerns only Docker's networks, so it has no effect."""
+"""Has no effect, since it concerns only Docker's networks."""
 
 # These variables set up the JVM, Confluent's additions, the controllers or the addresses inside a container.
 _OF_CONTAINER = re.compile(
@@ -94,7 +94,7 @@ class KafkaContainer:
 
     @property
     def cluster(self) -> KafkaCluster:
-        """The faults and helpers."""
+        """The cluster, with its faults and helpers."""
         if self._cluster is None:
             raise ConclaveError("The container is not running. Call start() first.")
         return self._cluster
@@ -243,7 +243,7 @@ class KafkaContainer:
             raise _refusal(f"{method}({port}), for a port other than Kafka's {self.port},")
 
     def _settings(self) -> dict[str, str]:
-        """Only those that the test has asked for."""
+        """Only the settings that the test has asked for."""
         settings = {
             _setting_of(name): str(value)
             for name, value in self.env.items()

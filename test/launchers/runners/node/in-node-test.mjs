@@ -55,6 +55,6 @@ let refusal = null;
 while (refusal === null)
   refusal = await cluster.listTopics().then(
     () => null,
-    (error) => (error.message.includes('has ended') ? error : null),
+    (error) => (error.message.includes('stopped when its tests ended') ? error : null),
   );
 process.stderr.write(`${refusal.message}\n`);

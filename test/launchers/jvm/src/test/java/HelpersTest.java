@@ -74,7 +74,7 @@ class HelpersTest {
     var topic = cluster.topic("kept");
     var late = assertThrows(ConclaveException.class, () -> topic.messages(only -> only.atLeast(2).timeoutMs(50)));
     assertEquals("Timeout", late.code());
-    assertTrue(late.getMessage().contains("2 messages in topic kept"), late.getMessage());
+    assertTrue(late.getMessage().contains("2 messages in topic \"kept\""), late.getMessage());
     var wrong = assertThrows(ConclaveException.class, () -> KafkaCluster.start(options -> options.topics("a b")));
     assertTrue(wrong.getMessage().contains("NAME[:PARTITIONS"), wrong.getMessage());
   }

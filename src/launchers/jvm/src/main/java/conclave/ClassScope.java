@@ -136,7 +136,7 @@ final class ClassScope implements AutoCloseable, ExtensionContext.Store.Closeabl
         || outer().filter(scope -> scope.hasSetUpBeside(other)).isPresent();
   }
 
-  /** A nested class has that of the class around it. */
+  /** A nested class inherits it from the enclosing class. */
   private ConclaveTest annotation() {
     return AnnotationSupport.findAnnotation(context.getTestClass(), ConclaveTest.class)
         .orElseGet(() -> outer().orElseThrow().annotation());

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 final class Clusters {
   /** How many unused clusters with a Spring context or with kept state stay while the coming classes are unknown. */
   private static final int SPARE = 3;
-  /** With the classes that use each, and their threads. The cluster that was taken last comes last. */
+  /** The clusters, each with the classes that use it and their threads. The most recently taken is last. */
   private static final Map<TestCluster, Map<ClassScope, Thread>> USERS = new LinkedHashMap<>();
   private static final Object KEPT_STATE = new Object();
   /** The annotations of the classes that have not finished. Null if the runner does not reveal them. */

@@ -31,7 +31,7 @@ public abstract class ConclaveBroker implements EmbeddedKafkaBroker {
   private static final Duration ASSIGNMENT_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration POLL = Duration.ofMillis(20);
 
-  /** The declared and the added ones. */
+  /** The declared topics, and those added later. */
   final Set<String> topics = ConcurrentHashMap.newKeySet();
   private int adminTimeoutSeconds = DEFAULT_ADMIN_TIMEOUT;
 

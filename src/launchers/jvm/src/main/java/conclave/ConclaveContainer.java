@@ -49,7 +49,7 @@ public abstract class ConclaveContainer<S extends ConclaveContainer<S>> extends 
   private boolean hasRegistry;
   private volatile DropIn running;
 
-  /** @param variables those of the original, beside the ones that all its classes have */
+  /** @param variables the original's own variables, besides those that all its classes share */
   @SuppressWarnings("this-escape")
   protected ConclaveContainer(DockerImageName image, int kafkaPort, Map<String, String> variables) {
     super(image);
@@ -66,7 +66,7 @@ public abstract class ConclaveContainer<S extends ConclaveContainer<S>> extends 
     this(image, kafkaPort, variablesWithKraft());
   }
 
-  /** Those of the classes in org.testcontainers.kafka. */
+  /** The variables of the classes in org.testcontainers.kafka. */
   protected static Map<String, String> variablesWithKraft() {
     return Map.of("CLUSTER_ID", FIXED_CLUSTER_ID, "KAFKA_NODE_ID", "1",
         "KAFKA_LISTENERS", "PLAINTEXT://0.0.0.0:9092,BROKER://0.0.0.0:9093,CONTROLLER://0.0.0.0:9094",
@@ -92,7 +92,7 @@ public abstract class ConclaveContainer<S extends ConclaveContainer<S>> extends 
     return url;
   }
 
-  /** The faults and helpers. */
+  /** The cluster, with its faults and helpers. */
   public KafkaCluster cluster() {
     DropIn current = running;
     if (current == null) throw new IllegalStateException("The container is not running. Call start() first.");
@@ -274,7 +274,7 @@ public abstract class ConclaveContainer<S extends ConclaveContainer<S>> extends 
     return name.replace('_', '.').replace("...", "-").replace("..", "_");
   }
 
-  /** What the hooks get. */
+  /** The argument of the lifecycle hooks. */
   private final class Inspection extends InspectContainerResponse {
     @Override
     public String getId() { return id; }

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @ExtendWith(ConclaveExtension.class)
 @Execution(ExecutionMode.SAME_THREAD)
 public @interface ConclaveTest {
-  /** These exist in every test. */
+  /** Topics that exist in every test. */
   String[] topics() default {};
 
-  /** Of these topics, and of those that clients create. Default: 2, or what conclave run or drill has. */
+  /** Partitions of these topics, and of those that clients create. Default: 2, or as in conclave run or drill. */
   int partitions() default 0;
 
   /** Settings of the brokers, each as NAME=VALUE. */

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 /** Reports on the drop-ins when a test fails. Their tests have no annotation of ours, so the runner tells us. */
 final class DropInReports {
   private static final List<DropIn> RUNNING = new ArrayList<>();
-  /** Those that the present class has started, or that its Spring context uses. */
+  /** The drop-ins that the present class has started, or that its Spring context uses. */
   private static final Set<DropIn> OF_CLASS = new HashSet<>();
   private static final Map<DropIn, TestReport> REPORTS = new LinkedHashMap<>();
   /** By the name of each test that has not ended, since JUnit may run several. */

@@ -19,7 +19,7 @@ final class IdleContexts {
     if (IS_DRILL) ENDINGS.put(context, end);
   }
 
-  /** A class uses it again. */
+  /** Call this when a class uses the context again. */
   static void remove(Object context) {
     ENDINGS.remove(context);
   }

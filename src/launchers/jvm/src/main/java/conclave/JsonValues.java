@@ -21,14 +21,14 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Turns the values of a test into the texts, lists and maps that {@link Json} writes. */
+/** Turns the values of a test into the strings, lists and maps that {@link Json} writes. */
 final class JsonValues {
   private static final List<Class<?>> TEXTS = List.of(UUID.class, Character.class, URI.class, URL.class,
       Currency.class, TemporalAccessor.class, TemporalAmount.class, ZoneId.class);
 
   private JsonValues() {}
 
-  /** Unwraps an Optional, and gives the text of what has a usual one. Other values stay as they are. */
+  /** Unwraps an Optional, and converts values with a usual string form. Other values stay as they are. */
   static Object simplify(Object value) {
     if (value instanceof Optional<?> optional) return simplify(optional.orElse(null));
     if (value instanceof Date date) return Instant.ofEpochMilli(date.getTime()).toString();

@@ -31,7 +31,7 @@ public final class KafkaCluster extends Api.ClusterCalls implements AutoCloseabl
   /** The addresses for a Kafka client, separated by commas. */
   public String bootstrapServers() { return launched.bootstrapServers; }
 
-  /** Of a topic that names no number. It has the name that it has in Spring's EmbeddedKafkaBroker. */
+  /** The default partition count of a topic. Named as in Spring's EmbeddedKafkaBroker. */
   public int getPartitionsPerTopic() { return launched.partitions; }
 
   /** Null without a registry. */
@@ -39,10 +39,10 @@ public final class KafkaCluster extends Api.ClusterCalls implements AutoCloseabl
 
   public String caCertificate() { return launched.caCertificate; }
 
-  /** Of the HTTP service and the console. */
+  /** The URL of the HTTP service and the console. */
   public String url() { return launched.url; }
 
-  /** The environment that leads a program to this cluster, such as KAFKA_BOOTSTRAP_SERVERS. */
+  /** The environment variables that point a program at this cluster, such as KAFKA_BOOTSTRAP_SERVERS. */
   public Map<String, String> variables() { return launched.variables; }
 
   /** The messages of a topic. */

@@ -22,7 +22,7 @@ final class Launch {
   private final NodeCommand command = NodeCommand.find();
   private final Process process = command.start("launch", "--from-stdin");
   private final String secret = UUID.randomUUID().toString();
-  /** Null: the process has ended without one. */
+  /** Null if the process has ended without a response. */
   private final CompletableFuture<String> answer = new CompletableFuture<>();
   /** The output is held back during the start, since it is the message if that fails. */
   private final List<String> held = new ArrayList<>();

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /** A Node and the unpacked Conclave that it runs. {@code tried} says why earlier choices were passed over. */
 record NodeCommand(String node, Path folder, List<String> tried) {
-  /** The exceptions describe the network, which is the same for every Node. */
+  /** The exempt variables describe the network, so they apply to every Node. */
   private static final Pattern FOR_ANOTHER_NODE = Pattern.compile("NODE_(?!EXTRA_CA_CERTS|TLS_|USE_).*");
 
   /** Takes the Node in CONCLAVE_NODE, or else that of the jar, or else that on PATH. */
@@ -54,7 +54,7 @@ record NodeCommand(String node, Path folder, List<String> tried) {
     }
   }
 
-  /** It may be for another system or C library. */
+  /** The executable may be for another system or C library. */
   private static boolean runs(Path own, List<String> tried) {
     String problem;
     try {

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The options of a call or a message, as members of a request. */
+/** The options of a call or a message, as fields of a request. */
 abstract class Options {
   final Map<String, Object> members = new HashMap<>();
 

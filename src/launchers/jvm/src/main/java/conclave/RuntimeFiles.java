@@ -14,7 +14,7 @@ import java.util.zip.ZipInputStream;
 
 /** Unpacks the Conclave in this jar into a folder that is named by its content, and again if files go missing. */
 final class RuntimeFiles {
-  /** It has a line with the size and the path of each file, and is written last. */
+  /** The index has a line with the size and the path of each file, and is written last. */
   private static final String LIST = "files.txt";
 
   private RuntimeFiles() {}

@@ -22,7 +22,7 @@ final class SpringClients {
   private final SingletonBeanRegistry registry;
   private final KafkaCluster cluster;
   private final Set<String> everReady = new HashSet<>();
-  /** These have never been ready, perhaps because they read another cluster. They delay only one test. */
+  /** Clients that have never been ready, perhaps because they read another cluster. They delay only one test. */
   private final Set<String> givenUp = new HashSet<>();
 
   SpringClients(SingletonBeanRegistry registry, KafkaCluster cluster) {
@@ -84,7 +84,7 @@ final class SpringClients {
     return clients;
   }
 
-  /** Each gets a thread, since they wait and do not compute. */
+  /** Each task gets its own thread, since the tasks wait and do not compute. */
   static CompletableFuture<Void> inParallel(Stream<Runnable> tasks) {
     var running = tasks.map(task -> CompletableFuture.runAsync(task, SpringClients::startThread));
     return CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new));

@@ -134,7 +134,7 @@ final class SpringListeners implements SpringClient {
     return container instanceof ConcurrentMessageListenerContainer<?, ?> several ? several.getContainers().size() : 1;
   }
 
-  /** Other containers, such as those of share groups, refuse the question. */
+  /** Other containers, such as those of share groups, do not support this call. */
   private static boolean isPaused(MessageListenerContainer container) {
     return container instanceof AbstractMessageListenerContainer && container.isPauseRequested();
   }

@@ -17,7 +17,7 @@ import org.springframework.test.context.TestExecutionListener;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Looks where the Kafka clients of a Spring context connect, and warns of those that pass Conclave by. */
+/** Looks where the Kafka clients of a Spring context connect, and warns of those that bypass Conclave. */
 final class SpringWatch implements TestExecutionListener {
   /** By name, since spring-kafka may be absent. Each has the field configs. */
   private static final Set<String> FACTORIES = Set.of(

@@ -49,7 +49,7 @@ final class TestCluster {
       cluster.setBaseline();
     }
     if (test.reset() && !belongsToSpring() && hasHadClass && scopeIds.isEmpty() && test.keptTopics().length > 0) {
-      // Their messages belong to the class that has had the cluster before.
+      // The kept topics' messages belong to the class that used the cluster before.
       cluster.clear(options -> options.keptTopics());
     }
     mayLackPositions = hasHadClass;

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The messages of a topic. To send is a {@link NewMessage}, or only its value. */
+/** The messages of a topic. Send a {@link NewMessage}, or just its value. */
 public final class Topic extends Api.TopicCalls {
   /** A request may have 8 MiB. */
   private static final int PART_LENGTH = 4 << 20;

@@ -271,7 +271,7 @@ class ClassesTest {
 
   @Test
   void wrongOptionsAreRefused() {
-    Map.of(Contradicting.class, "remove either", Misspelt.class, "must be reset or clear").forEach((test, advice) -> {
+    Map.of(Contradicting.class, "Remove either", Misspelt.class, "must be reset or clear").forEach((test, advice) -> {
       String message = summaryOf(test).getFailures().get(0).getException().getMessage();
       assertTrue(message.contains(advice), message);
     });
