@@ -38,7 +38,7 @@ test('connects with TLS and each mechanism, and says what is wrong with them', (
 test('refuses wrong options before it connects', async () => {
   const wrong: [unknown, RegExp][] = [
     [undefined, /bootstrapServers must name brokers/],
-    [{ brokers: ['a:1'] }, /no option "brokers"/],
+    [{ brokers: ['a:1'] }, /Unknown option "brokers"/],
     [{ bootstrapServers: 'localhost' }, /host and port/],
     [{ bootstrapServers: 'http://localhost:7400' }, /host and port/],
   ];

@@ -38,7 +38,7 @@ test('a message that would arrive changed is refused, and nothing is written', a
   const circle: Record<string, unknown> = {};
   circle['self'] = circle;
   await assertRefused([
-    [send({ value: new Map([['a', 1]]) }), /^InvalidArgument: message 2 of 2: .* type Map/],
+    [send({ value: new Map([['a', 1]]) }), /^InvalidArgument: Message 2 of 2: .* type Map/],
     [send({ value: { ids: new Set([1]) } }), /type Set at "ids"/],
     [send({ value: Promise.resolve(1) }), /type Promise/],
     [send({ value: { total: NaN } }), /NaN at "total"/],
@@ -71,15 +71,15 @@ test('arguments that would have no effect are refused', async () => {
     [() => loose.topic('orders', { partitions: 3 }), /takes only a name/],
     [() => cluster.topic('orders').send('a', { partitioner: 'random' as never }), /partitioner must be/],
     [() => cluster.topic('orders').messages({ time: null as never }), /time must be/],
-    [() => cluster.waitForGroup('billing', { topics: 'orders' as never }), /topics must be a list/],
-    [() => cluster.waitForGroup('billing', { topics: [] }), /topics must be a list/],
-    [() => cluster.waitForConsumers(undefined as never), /id of a group/],
+    [() => cluster.waitForGroup('billing', { topics: 'orders' as never }), /topics must be an array/],
+    [() => cluster.waitForGroup('billing', { topics: [] }), /topics must be an array/],
+    [() => cluster.waitForConsumers(undefined as never), /The group id/],
     [() => cluster.disturbRequests({ broker: 9, delayMs: 1 }), /^BrokerNotFound/],
-    [() => loose.reset({ keep: ['orders'] }), /no option "keep"/],
-    [() => loose.recordRequests({ api: 'Produce' }), /no option "api"/],
+    [() => loose.reset({ keep: ['orders'] }), /Unknown option "keep"/],
+    [() => loose.recordRequests({ api: 'Produce' }), /Unknown option "api"/],
     [() => record.requests('produce'), /Did you mean "Produce"/],
     [() => link.delay(), /ms must be/],
-    [() => link.cut({ from: 1 }), /no option "from"/],
+    [() => link.cut({ from: 1 }), /Unknown option "from"/],
   ]);
   await record.stop();
 });

@@ -65,11 +65,14 @@ test('the default is three strict and eager brokers and one node, of which a giv
   assert.equal([cluster.brokers, cluster.strict, cluster.nodes, cluster.kafka.set], [null, true, 1, [['a', '1']]]);
   assert.equal([cluster.eager, (parse('launch', '--no-eager') as LaunchRequest).cluster.eager], [true, undefined]);
   assert.is(JSON.stringify(wanted), '{"schemaRegistry":false,"topics":[],"settings":{}}');
-  assert.throws(() => parse('launch', '--options', '{"topics":"a"}'), /topics must be a list of strings/);
-  assert.throws(() => parse('launch', '--options', '{"quietMs":-1}'), /quietMs must be an integer/);
+  assert.throws(() => parse('launch', '--options', '{"topics":"a"}'), /"topics" must be a list of strings/);
+  assert.throws(
+    () => parse('launch', '--options', '{"quietMs":-1}'),
+    /"quietMs" must be a non-negative integer number of milliseconds/,
+  );
   assert.equal((parse('launch', '--options', '{"quietMs":0}') as LaunchRequest).wanted.testOptions, { quietMs: 0 });
-  assert.throws(() => parse('launch', '--options', '{"broker":1}'), /no option "broker"/);
-  assert.throws(() => parse('launch', '--options', '{"arguments":["--data=x"]}'), /empties .*: remove --data/);
+  assert.throws(() => parse('launch', '--options', '{"broker":1}'), /Unknown option "broker"/);
+  assert.throws(() => parse('launch', '--options', '{"arguments":["--data=x"]}'), /empties .*\. Remove --data/);
 });
 
 test('CONCLAVE_URL alone is left alone; an own cluster outlives Ctrl-C, and ends when stdin closes', () =>
@@ -146,9 +149,9 @@ test('options that a given cluster does not meet are refused with the flags that
       await refusalOf(variables, { topics: ['a:3'] }),
       await refusalOf(variables, { arguments: ['--nodes=3'] }),
     ];
-    assert.match(refusals[0] ?? '', /start it with --brokers 2, with --strict, with --set message.max.bytes=9\n$/);
-    assert.match(refusals[1] ?? '', 'without its own topic a');
-    assert.match(refusals[2] ?? '', 'give --nodes to that command');
+    assert.match(refusals[0] ?? '', /Start it with --brokers 2, with --strict, with --set message.max.bytes=9\.\n$/);
+    assert.match(refusals[1] ?? '', 'without its own topic "a"');
+    assert.match(refusals[2] ?? '', 'Pass --nodes to that command');
   }));
 
 test('a given cluster decides how many partitions a topic has by default, and tells the launcher', () =>
@@ -234,7 +237,7 @@ test('the quiet time and the kept topics hold on an own cluster, and on a given 
     };
     const own = await launch({}, { ...options, brokers: 1 });
     assert.ok(await keeps(own).finally(own.leave));
-    assert.match(await refusalOf(given.variables, { keptTopics: ['a b'] }), 'keptTopics must be a list');
+    assert.match(await refusalOf(given.variables, { keptTopics: ['a b'] }), 'keptTopics must be an array');
     const first = await launch(given.variables, options);
     assert.ok(await keeps(first));
     for (const hasEnded of [false, true]) await ask(given, 'POST /v1/tests/marks', { body: { name: 'a', hasEnded } });

@@ -44,7 +44,7 @@ test('a follower that is cut off delays the leader until the link is healed, eve
 
 test('two running brokers have links, with a delay of up to a minute', () =>
   withSharedCluster('links', { nodes: 1, brokers: 2 }, async (cluster) => {
-    assert.throws(() => cluster.brokerLink(1, 3), /no broker 3 runs here/);
+    assert.throws(() => cluster.brokerLink(1, 3), /Broker 3 does not run in this cluster/);
     assert.throws(() => cluster.brokerLink(1, 1), /A link needs two different brokers/);
     for (const ms of [-1, 0.5, 60_001, '5' as never]) {
       assert.is(await codeOf(cluster.brokerLink(1, 2).delay(ms)), 'InvalidArgument');

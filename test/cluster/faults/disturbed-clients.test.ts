@@ -133,9 +133,9 @@ test('wrong faults say what is wrong', () =>
   withSharedCluster('wrong faults', { nodes: 1, brokers: 1 }, async (cluster) => {
     const faults: [object, RegExp][] = [
       [{ api: 'Product', error: 'NONE' }, /Unknown API "Product". Did you mean "Produce"/],
-      [{ api: 'Produce', error: 'NOT_ENOUGH' }, /no error "NOT_ENOUGH" here/],
+      [{ api: 'Produce', error: 'NOT_ENOUGH' }, /Unknown error "NOT_ENOUGH"/],
       [{ api: 'Produce' }, /needs one of error, delayMs/],
-      [{ api: 'JoinGroup', topic: 'orders', delayMs: 1 }, /JoinGroup name no partitions/],
+      [{ api: 'JoinGroup', topic: 'orders', delayMs: 1 }, /JoinGroup requests .* name no partitions/],
       [{ apis: 'Produce', delayMs: 1 }, /Unknown fault field "apis"/],
     ];
     for (const [fault, expected] of faults) {

@@ -169,9 +169,9 @@ test('wrong calls say what is wrong', () =>
       [() => topic.send({ key: '', value: 'x', rawKey: { 0: 255 } } as never), /rawKey must be bytes/],
       [() => topic.send({ value: 'x', headers: { a: '' }, rawHeaders: { a: 'x' } } as never), /rawHeaders must be/],
       [() => topic.messages({ key: 5 } as never), /key must be a string or bytes/],
-      [() => topic.send({ value: 'x', partition: 1 }), /no partition 1, only 1/],
+      [() => topic.send({ value: 'x', partition: 1 }), /Partition 1 .* does not exist\. The partition count is 1/],
       [() => topic.send({ value: 'x'.repeat(2_000_000) }), /MESSAGE_TOO_LARGE/],
-      [() => topic.messages({ from: 1 } as never), /no option "from"/],
+      [() => topic.messages({ from: 1 } as never), /Unknown option "from"/],
       [() => topic.messages({ as: 'json' }), /offset 0 of partition 0 in topic "orders" is not JSON/],
       [() => topic.messages({ limit: 1, last: 1 }), /either limit or last/],
     ];

@@ -48,18 +48,13 @@ const cases: readonly (readonly [string, string, string, RegExp])[] = [
   ['fewer threads than are needed', onlyThreads(5), start, /^Overloaded: Node \d.*EAGAIN.*ulimit/],
   ['no thread for a node that starts again', onlyThreads(2), restart, /^Overloaded: Node 1.*EAGAIN.*ulimit/],
   ['no thread for a store in etcd', onlyThreads(1), connect, /^Overloaded: The store.*EAGAIN.*ulimit/],
-  [
-    'a module that throws',
-    '',
-    machine("throw new Error('not today')"),
-    /^InvalidArgument: Cannot load the stateMachine module.*not today/,
-  ],
+  ['a module that throws', '', machine("throw new Error('not today')"), /^InvalidArgument: stateMachine.*not today/],
   ['a module without a default export', '', machine('export const a = 1'), /^InvalidArgument: .*must be a function/],
   [
     'a module that never loads',
     '',
     machine('await new Promise(() => {})'),
-    /^Timeout: Timed out after \d+ ms waiting for the state machine to load/,
+    /^Timeout: Timed out after 10 s without progress waiting for the state machine to load/,
   ],
   ['half a state machine', '', machine('export default () => ({ apply() {} })'), /^InvalidArgument: .*snapshot/],
 ];

@@ -203,10 +203,10 @@ test('wrong options are refused with their name, and without a secret', async ()
     [{ sasl: { mechanisms: ['PLAIN'] } }, 'sasl.users must have at least one user'],
     [{ sasl: { users: ['hidden'] } }, 'sasl.users must have at least one user'],
     [{ sasl: { users: { alice: '' } } }, 'The password of "alice"'],
-    [{ sasl: { users, mechanisms: ['GSSAPI'] } }, 'sasl.mechanisms must be a list'],
+    [{ sasl: { users, mechanisms: ['GSSAPI'] } }, 'sasl.mechanisms must be an array'],
     [{ authorization: 'yes' }, 'authorization must be true or { superUsers'],
     [{ authorization: { superUser: 'admin' } }, 'Unknown authorization option "superUser"'],
-    [{ authorization: {} }, 'authorization.superUsers must be a list'],
+    [{ authorization: {} }, 'authorization.superUsers must be an array'],
   ];
   for (const [brokers, expected] of cases) {
     const error = await startCluster({ brokers }).then(

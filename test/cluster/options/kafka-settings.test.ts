@@ -157,7 +157,7 @@ test('what cannot take effect is refused with its name, and without a secret', a
     [{ config: { 'compression.type': 'rar' } }, /compression\.type must be one of/],
     [{ config: { 'num.partitions': 3 }, defaultPartitions: 2 }, /differs from the defaultPartitions option/],
     [{ config: { 'offsets.retention.minutes': 0 } }, /must be an integer from 1/],
-    [{ config: { 'remote.log.storage.system.enable': true } }, /is always false here/],
+    [{ config: { 'remote.log.storage.system.enable': true } }, /is always false in Conclave/],
     [{ config: { 'group.consumer.assignors': 'range,com.example.Own' } }, /cannot load Java classes/],
     [{ config: { 'max.connections.per.ip': 0 } }, /must name a host/],
     [{ config: { 'max.connections.per.ip.overrides': '127.0.0.1' } }, /must be a list of HOST:COUNT/],

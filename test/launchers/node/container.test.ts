@@ -133,7 +133,7 @@ test('a fixed port and SASL', async () => {
 
 test('a fixture refuses wrong options by name, and says when its addresses are read too early', async () => {
   const start = (options: object): Fixture['cluster'] => new Fixture(options, () => undefined).cluster;
-  assert.match(await refusalOf(start({ topic: ['a'] })), /no option "topic"/);
+  assert.match(await refusalOf(start({ topic: ['a'] })), /Unknown option "topic"/);
   assert.match(await refusalOf(start({ topics: ['a:b'] })), /It must be NAME/);
   assert.match(await refusalOf(start({ betweenTests: 'clean' })), /must be clear, reset or keep/);
   assert.throws(() => start({}).bootstrapServers, /has not started yet/);

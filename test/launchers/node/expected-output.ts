@@ -19,7 +19,7 @@ export async function checkScenarios(words: readonly string[], summary: RegExp):
     const shows = (pattern: RegExp): void => assert.match(output, pattern, `${String(pattern)} is not in:\n${output}`);
     shows(summary);
     shows(/the teardown had its cluster/);
-    shows(/ClusterError]?: no message in topic bills .*Written: bils/);
+    shows(/ClusterError]?: Timed out .* waiting for a message in topic "bills"; found 0\..*Written: bils/);
     shows(new RegExp(`scenarios\\.cjs:${waitLine}:`));
     shows(/what the brokers saw during this test\n+.*Waiting +for 1 message in topic invoices/);
     shows(/Written +bils: 1 message/);

@@ -73,7 +73,7 @@ test('a drill says that a test has started a cluster of its own', async () => {
     script,
   ]);
   assert.is(exitCode, 3);
-  assert.match(stderr, /started a cluster of its own.*testCluster\(\)/);
+  assert.match(stderr, /started its own cluster.*testCluster\(\)/);
 });
 
 test.run();

@@ -37,7 +37,7 @@ test('callbacks, records and groups work as in the library', async () => {
     groups.map(({ groupId }) => groupId),
     ['two'],
   );
-  assert.match(await refusalOf(cluster.evictMember('one', 'west')), 'group one has no members');
+  assert.match(await refusalOf(cluster.evictMember('one', 'west')), 'Group "one" has no members');
 });
 
 test('a fault of the registry may have no limit', async () => {
@@ -67,8 +67,8 @@ test('arguments without an effect are refused', async () => {
     await refusalOf(loose.moveLeader('orders', 0, 2)),
     'The options of moveLeader(topic, partition, options) must',
   );
-  assert.match(await refusalOf(loose.moveCoordinator({ group: 'one' }, 1, {})), 'argument 3 has no effect');
-  assert.match(await refusalOf(loose.setBaseline(null)), 'argument 1 has no effect in setBaseline()');
+  assert.match(await refusalOf(loose.moveCoordinator({ group: 'one' }, 1, {})), 'Argument 3 has no effect');
+  assert.match(await refusalOf(loose.setBaseline(null)), 'Argument 1 has no effect in setBaseline()');
   assert.match(await refusalOf(loose.clear(['orders'])), 'must be an object');
   assert.match(await refusalOf(loose.evictMember('one', { timeoutMs: 5 })), 'timeoutMs has no effect');
 });
