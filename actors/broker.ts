@@ -123,7 +123,7 @@ class BrokerActor implements BrokerControl {
   async listen(): Promise<void> {
     const { options, listeners } = this.#context.config;
     const endpoints: Endpoint[] = [];
-    // Kafka lets a listener of IPv4 and one of IPv6 have the same port.
+    // Kafka lets an IPv4 listener and an IPv6 listener share a port.
     const isExact = listeners.some(({ bound }) => bound.host.includes(':'));
     for (const { tls, sasl, ...endpoint } of listeners) {
       const server = this.#createServer({ tls, sasl, ...endpoint }, isExact);
@@ -238,7 +238,10 @@ class BrokerActor implements BrokerControl {
     for (const { port } of this.#brokers.values()) port.close();
   }
 
-  /** A broker ends only if it cannot start, or has lost its data folder. */
+  /**
+   * Reports an unexpected error without ending the broker, which ends only if it cannot start or has lost its data
+   * folder.
+   */
   #report(error: unknown): void {
     if (!this.#isServing || (error instanceof ClusterError && error.code === 'DataDirInUse')) {
       this.#disconnect();

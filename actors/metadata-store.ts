@@ -247,7 +247,7 @@ class StateStore implements StateStoreControl {
     broker.port.close();
   }
 
-  /** `desk` is undefined if the broker has ended. Its last heartbeat must then not unfence it. */
+  /** The read queue is undefined if the broker has ended. Its last heartbeat must then not unfence it. */
   #read(
     readQueue: ReadQueue | undefined,
     { index, batch }: { readonly index: number; readonly batch: ReadBatch },

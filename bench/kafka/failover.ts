@@ -130,7 +130,7 @@ export async function measureBrokerFailover({ quick }: Pick<Settings, 'quick'>):
   return figures;
 }
 
-/** First kills in new processes take turns with later ones here, since the machine drifts. */
+/** Alternates first kills in new processes with later kills in this one, since the machine's speed drifts. */
 async function measureKills(partitions: number, rounds: number): Promise<Figure[]> {
   await using cluster = await startCluster({ brokers: BROKERS });
   await createTopic({ addresses: cluster.bootstrapServers }, TOPIC, partitions);

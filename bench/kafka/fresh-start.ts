@@ -21,7 +21,7 @@ const PROCESS = fileURLToPath(new URL('./fresh-process.js', import.meta.url));
 /** The first process stays until it has saved its compiled code for the last time. */
 const FIRST_STAY_MS = 2_300;
 const PROCESS_MS = 60_000;
-/** The goals are shares of what these released commits take. */
+/** The goals, as fractions of the figures of these released commits. */
 const GOALS: Readonly<Record<string, Goals>> = {
   '6713551': { time: 0.6, memory: 0.75 },
   a9abee2: { time: 1, memory: 1 },

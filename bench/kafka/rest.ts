@@ -54,7 +54,7 @@ export async function measureRest(kafka: ServerProcesses | null): Promise<Figure
   ];
 }
 
-/** Kafka's brokers have settled while Conclave was measured. */
+/** Measures Kafka's idle brokers, which have settled while Conclave was measured. */
 async function kafkaAtRest(kafka: ServerProcesses): Promise<AtRest> {
   const before = kafka.cpuMs() ?? Number.NaN;
   const startedAt = performance.now();

@@ -6,7 +6,10 @@ import type { Method, Round } from './java-client.js';
 
 const WARM_ROUNDS = 3;
 const MAX_RISE = 1.05;
-/** Figures that fall further show a machine that has slowed down, which can hide a rise. */
+/**
+ * The lowest ratio between rounds that counts as stable. A larger drop shows that the machine has slowed down, which
+ * can hide a rise.
+ */
 const MIN_RISE = 0.9;
 const MB_A_MESSAGE = 1_024 / 1e6;
 
@@ -42,7 +45,8 @@ const coldOf = ({ rounds }: Side): number => must(rounds[0], 'the first round').
 const kafkaOf = ({ sides }: Measured): Side => must(sides[0], 'Apache Kafka');
 
 /**
- * `series`: the rounds of each load of one side. Single loads are too noisy to tell, so the mean of their rises counts.
+ * Whether a side has warmed up. `series` has the rounds of each load. Single loads are too noisy, so their mean rise
+ * counts.
  */
 export function isWarm(series: readonly (readonly Pick<Round, 'rate'>[])[]): boolean {
   const rises = series.map((rounds) => {

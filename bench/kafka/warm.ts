@@ -67,7 +67,7 @@ function takesAllLoads({ name }: Brokers): boolean {
   return ALL_LOADS.some((each) => each === name);
 }
 
-/** The minimal cluster does not support share groups. */
+/** Whether these brokers can run the load. The minimal cluster does not support share groups. */
 function takes(brokers: Brokers, { method }: Load): boolean {
   if (method === 'share') return KAFKA_AND_CONCLAVE.some((name) => name === brokers.name);
   return method === 'commit' || takesAllLoads(brokers);

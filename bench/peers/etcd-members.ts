@@ -10,7 +10,7 @@ export interface StaticMember {
   readonly settings: EtcdFlags;
 }
 
-/** Without it, etcd refuses to start on any processor but x64. */
+/** Without this variable, etcd refuses to start on any processor but x64. */
 export const etcdEnvironment = { ETCD_UNSUPPORTED_ARCH: process.arch };
 
 /** Each member takes two of the ports. */

@@ -465,7 +465,7 @@ export class Broker {
     this.#imageWaits.add(waiting);
   }
 
-  /** Waits until the condition holds forevery running broker's metadata, or the time is over. */
+  /** Waits until the condition holds for every running broker's metadata, or the time is over. */
   whenAllKnow(isSo: () => boolean, done: () => void, timeoutMs: number): void {
     const deadline = this.shell.now() + timeoutMs;
     const askOthers = (): void => {

@@ -13,7 +13,7 @@ interface CoordinatingBroker {
   readonly runningIds: ReadonlySet<number>;
 }
 
-/** A draining broker still serves its clients. */
+/** Whether the broker serves clients, which a draining broker still does. */
 export function isServing(info: Readonly<BrokerInfo> | undefined): boolean {
   return info?.status === 'alive' || info?.status === 'draining';
 }

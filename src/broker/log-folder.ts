@@ -158,7 +158,10 @@ export class LogFolder {
     });
   }
 
-  /** A damaged replica keeps its checkpoint, so that it is still known as damaged after a restart. */
+  /**
+   * Updates a replica's checkpoint. A damaged replica keeps its old one, so that the damage is still known after a
+   * restart.
+   */
   note({ state, log, highWatermark, isDamaged }: Replica, isShrinking = false): void {
     if (isDamaged || this.broken.has(state.key)) return;
     this.#checkpoints.set(state.key, { highWatermark, bounds: isShrinking ? null : log });
@@ -174,7 +177,7 @@ export class LogFolder {
   }
 
   /**
-   * The id of a deleted topic may differ from that of its successor only in case. Windows and macOS would then open
+   * Removes a deleted topic's log whose path differs from this one only in case. Windows and macOS would otherwise open
    * the old log.
    */
   #removeNamesake(path: string): void {
@@ -183,7 +186,7 @@ export class LogFolder {
     this.#found.delete(path.toLowerCase());
   }
 
-  /** The name contains the topic's id, so a later topic of the same name gets a new log. */
+  /** The log's path. It contains the topic id, so a later topic of the same name gets a new log. */
   #pathOf({ topic, partition, topicId }: PartitionState): string {
     const ending = `-${partition}.${topicId}`;
     return `${this.#options.folder}/${topic.slice(0, MAX_FILE_NAME - ending.length)}${ending}`;

@@ -14,7 +14,7 @@ import { dirname, join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { bundleLibrary, bundleThreads, withSlashes } from './bundles.js';
 
-/** A change of these changes every part. */
+/** The sources that all parts share. A change to one of them rebuilds every part. */
 const commonSources = () => [
   ...filesBelow('src/build').filter((path) => /\.js(on)?$/.test(path)),
   'tsconfig.json',

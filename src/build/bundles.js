@@ -19,7 +19,7 @@ const INCLUDED = {
   immer: 'immer/dist/immer.mjs',
   piscina: 'piscina/dist/index.js',
 };
-/** Each takes a millisecond or more to load, and most threads never call it. */
+/** Node modules that are loaded lazily: each takes a millisecond or more to load, and most threads never call it. */
 const LOADED_ON_USE =
   /^((?:let|const) \w+ = )(require\(['"]node:(?:crypto|fs\/promises|http2|module|net|os|tls|v8)['"]\));/gm;
 /**
@@ -46,14 +46,14 @@ const OUTPUT = {
   comments: false,
   sourcemap: true,
   sourcemapExcludeSources: true,
-  // `forCommonJs` writes calls of these two. See `code-cache.ts` for `module.import`.
+  // The code that `forCommonJs` generates calls these two helpers. See `code-cache.ts` for `module.import`.
   intro: [
     'const importOutsideBundle = module.import ?? ((name) => import(name));',
     "const urlFromBundle = (path) => new URL(path, require('node:url').pathToFileURL(__filename)).href;",
   ].join('\n'),
 };
 
-/** The build compares and records paths in this form, also on Windows. */
+/** Converts a path to forward slashes, the form in which the build compares and records paths, even on Windows. */
 export const withSlashes = (path) => path.replaceAll(sep, '/');
 
 /** Writes one file for each kind of thread, with only the code that it uses. Resolves to the bundled files. */
@@ -176,7 +176,7 @@ function loadingOnUse(code) {
   return code.replace(LOADED_ON_USE, '$1new Proxy({}, { get: (known, name) => (known[name] ??= $2[name]) });');
 }
 
-/** A single other character would make V8 keep the whole source with two bytes for each. */
+/** Escapes non-ASCII characters. A single one would make V8 keep the whole source with two bytes per character. */
 function inAscii(code) {
   return code.replace(/[\u0080-\uffff]/g, (other) => `\\u${other.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }

@@ -8,7 +8,7 @@ import { basename, join } from 'node:path';
 
 const { npm_command: command, npm_package_resolved: resolved, npm_config_global_prefix: prefix } = process.env;
 
-/** A shell starts it, because npm is a batch file on Windows. */
+/** Runs a command line in a shell, because npm is a batch file on Windows. */
 function run(line) {
   const { status } = spawnSync(line, { shell: true, stdio: ['ignore', process.stderr, process.stderr] });
   if (status !== 0) process.exit(status ?? 1);

@@ -88,7 +88,7 @@ export function parseCommandLine(words: readonly string[], output: Output): Requ
   for (const [heading, commands] of Object.entries(groups)) {
     for (const command of commands) program.addCommand(command.helpGroup(heading));
   }
-  // Even without "--", the options after the user's command are its own, and so is --version.
+  // Even without "--", all options after the user's command belong to that command, including --version.
   for (const runner of runners.filter((each) => each.name() === words[0])) {
     program.enablePositionalOptions();
     runner.passThroughOptions();
@@ -120,7 +120,7 @@ function explain({ message }: CommanderError, program: Command, words: readonly 
 
 function configure(command: Command, output: Output): void {
   for (const option of command.options) if (/<(?:file|folder)>$/.test(option.flags)) option.argParser(expandHome);
-  // The shells of Windows leave every tilde to the program.
+  // Expand `~` in paths, which Windows shells leave to the program.
   for (const argument of command.registeredArguments.filter((each) => /^(?:file|folder)$/.test(each.name()))) {
     if (argument.variadic) argument.argParser(repeatable(expandHome));
     else argument.argParser(expandHome);

@@ -39,7 +39,10 @@ export async function main(): Promise<number> {
   }
 }
 
-/** The timers of an agent that NODE_OPTIONS has loaded would keep the process alive. */
+/**
+ * Exits once the output is flushed. Otherwise the timers of an agent that NODE_OPTIONS has loaded would keep the
+ * process alive.
+ */
 async function exitAfterOutput(): Promise<void> {
   for (const stream of [process.stdout, process.stderr]) {
     if (stream.writableLength > 0) await new Promise((resolve) => stream.write('', resolve));
@@ -48,7 +51,8 @@ async function exitAfterOutput(): Promise<void> {
 }
 
 /**
- * Each command loads only what it needs, since the code of a cluster is ten times as large as that of a request to one.
+ * Runs a request. Each command imports only what it needs, since the cluster's code is ten times as large as the HTTP
+ * client's.
  */
 async function answer(request: Request, terminal: Terminal, interrupts: Interrupts): Promise<number> {
   switch (request.command) {

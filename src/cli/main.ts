@@ -5,7 +5,7 @@
  */
 import type { main } from './command.js';
 
-// No bundle loads without this function.
+// The bundle needs `process.getBuiltinModule`, which old Node versions lack.
 if (Reflect.has(process, 'getBuiltinModule')) {
   // A command that ends without a result has failed.
   process.exitCode = 1;

@@ -157,7 +157,7 @@ export class RunningCluster implements Cluster {
     return this.#host.brokers.add(options);
   }
 
-  /** A declared parameter would make Jest wait for a callback if this is given to it as a hook. */
+  /** Declares no parameter: Jest would wait for a `done` callback if this method were passed to it as a hook. */
   async reset(...more: unknown[]): Promise<void> {
     const options = readOptions(optionsOfHook(more), ['rejoinTimeoutMs']);
     const rejoinTimeoutMs = integer(options['rejoinTimeoutMs'], 'rejoinTimeoutMs', 0, [0, MAX_DELAY_MS]);
@@ -561,7 +561,10 @@ export class RunningCluster implements Cluster {
   }
 }
 
-/** A test runner passes its own context to a function that is given to it as a hook. */
+/**
+ * Returns the options, ignoring the context object that a test runner passes when the method is used directly as a
+ * hook.
+ */
 function optionsOfHook([first]: readonly unknown[]): Wait | undefined {
   if (Array.isArray(first) || typeof first === 'string')
     throw invalid(

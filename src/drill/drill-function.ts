@@ -97,7 +97,10 @@ class Crashes {
   readonly #onException = (error: unknown): void => this.#take(error, 'uncaughtException');
   readonly #onRejection = (error: unknown): void => this.#take(error, 'unhandledRejection');
 
-  /** An error from elsewhere is left to other listeners, and without any it ends the process as usual. */
+  /**
+   * Handles an uncaught error. One from outside a run is left to other listeners; if there are none, it ends the
+   * process as usual.
+   */
   #take(error: unknown, event: string): void {
     const fail = this.#run.getStore();
     if (fail !== undefined) fail(error);

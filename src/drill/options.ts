@@ -43,7 +43,10 @@ export const QUIET_TIMEOUT_MS = 600_000;
 const OUTAGE_MS = 4_000;
 const MAX_JOBS = 32;
 
-/** The library drills one function, so only the command has tests to tell apart. */
+/**
+ * The options of the library and the command. Only the command can tell tests apart, since the library drills one
+ * function.
+ */
 export interface GivenOptions extends CommonDrillOptions {
   eachTest?: boolean;
 }

@@ -49,10 +49,7 @@ const PATIENCE_MS = 10_000;
 /** Longer than the session of a member that has died. */
 const TIMEOUT_MS = 60_000;
 const REPEATS = 2;
-/**
- * A failure with evidence is not repeated if the drill would then take longer than this many quiet runs, or than that
- * time.
- */
+/** A failure with evidence is not repeated if the drill would then take longer than `runs` quiet runs, or than `ms`. */
 const REPEATING = { runs: 30, ms: 45_000 };
 /** Threads and timers are outside the drill's control, so a place that is named is tried this often until it breaks. */
 const REPLAYS = 5;
@@ -243,7 +240,7 @@ class FaultRuns {
     let result = this.#results.get(step);
     if (result === undefined) return;
     if (result.outcome === 'not-reached') {
-      // The quiet runs may have used the same partitions by chance.
+      // Retry on any partition: the quiet runs may have used the same partition only by chance.
       if (step.place.offset === null && !step.isReplay) this.#widened.add(step);
       result = await this.#attempt(step, job);
     }

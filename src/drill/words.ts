@@ -1,4 +1,4 @@
-/** Numbers and times as the report words them. */
+/** Formats numbers and times for the report. */
 
 export function seconds(ms: number): string {
   return `${Math.round(ms / 100) / 10} s`;

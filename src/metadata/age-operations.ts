@@ -1,4 +1,7 @@
-/** The two operations of `cluster.age()`. Messages come second, so that the markers of aborted transactions age too. */
+/**
+ * The two operations of `cluster.age()`. Messages are aged after the metadata, so that the markers of aborted
+ * transactions age too.
+ */
 import { has } from '../versions/rules.js';
 import { agesIn, agesKey, MAX_AGE_MS, withMark, type AgedMetadata, type AgeMark } from './ages.js';
 import { malformed, type OperationResult } from './operation-result.js';
@@ -69,8 +72,8 @@ interface AgedPartition {
 }
 
 /**
- * If the current leader has not reported an end offset, the mark covers all earlier leader epochs. A leader that was
- * elected in the meantime writes under a later epoch.
+ * Adds age marks to a topic's partitions. If a leader has not reported an end offset, the mark covers all earlier
+ * leader epochs, since a leader elected in the meantime writes under a later epoch.
  */
 function markMessages(draft: ImageDraft, name: string, { info, log, ms }: AgedPartition): void {
   const epoch = epochOf(info);

@@ -117,7 +117,7 @@ function applyOperation(draft: ImageDraft, given: unknown, entry: LogEntry, isSt
       operation.worded(`Unknown operation "${shown}".`, `unknown operation ${shown}`),
     );
   }
-  // Built field by field, since this runs forevery operation and an object from a spread is much slower to copy.
+  // Built field by field, since this runs for every operation and an object from a spread is much slower to copy.
   const { index, indexes } = entry;
   const context = { index: uniqueIndex(draft, index), timestamp, placementSeed, indexes };
   const input = new InputReader(operation.value('data'), '', { problem: undefined, rules: draft.rules, isStored });

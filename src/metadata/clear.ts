@@ -68,14 +68,14 @@ export function advanceOffsets(draft: ImageDraft, input: InputReader, context: O
     return (isBehind || isBeyond) && refusePartition(draft, each) === undefined;
   });
   const committed = moved.map(({ former: _, ...each }) => ({ ...each, metadata: '', committedAt: context.timestamp }));
-  // It counts as a change even if the offsets are the same, as it does in every stored log.
+  // This counts as a change even if the offsets are the same, because stored logs must replay with the same result.
   if (committed.length > 0 && !putOffsets(draft, group, committed)) putGroup(draft, group);
   // Drop the pending transactional offsets, which would keep a joining member from reading its offsets.
   if (restores) dropPending(draft, groupId, given);
   return { value: null };
 }
 
-/** A share group also stores which messages beyond its start offset have been delivered. */
+/** How far a group has read. A share group also stores which messages beyond its start offset have been delivered. */
 function reachOf({ offset, metadata }: CommittedOffset, isShared: boolean): number {
   const runs = isShared ? decodeRuns(decodeDeliveries(metadata).runs) : [];
   return runs.reduce((reach, { length }) => reach + length, offset);

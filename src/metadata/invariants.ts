@@ -1,5 +1,5 @@
 /**
- * The conditions that must hold forevery image, and between one image and the next. Tests check them after each
+ * The conditions that must hold for every image, and between one image and the next. Tests check them after each
  * operation. Unchanged parts are not checked again.
  */
 import { checkReassignment } from './partitions/assignment.js';

@@ -114,8 +114,10 @@ export interface TopicConfig {
   /** The typed settings that were explicitly set to their default, in the order above. Absent: there are none. */
   setToDefault?: TypedField[];
   /**
-   * The exact values, as strings, of typed settings beyond ±(2^53 − 1), whose fields hold that limit. Also lists that
-   * were given `asWritten` and are not in canonical form, under their names in `extra`. Absent if there are none.
+   * Original values that the other fields cannot represent exactly:
+   * - typed settings beyond ±(2^53 − 1), whose numeric fields are clamped to that limit;
+   * - lists that were given `asWritten` and are not in canonical form, keyed by their names in `extra`.
+   * Absent if there are none.
    */
   exactValues?: Partial<Record<string, string>>;
 }

@@ -56,7 +56,10 @@ export function removeTopics(draft: ImageDraft, topics: readonly TopicRecord[]):
   return sorted;
 }
 
-/** librdkafka ignores a partition whose leader epoch has fallen, even in a new topic of the same name. */
+/**
+ * Makes later partitions start above this topic's leader epochs. librdkafka ignores a partition whose epoch has fallen,
+ * even in a new topic of the same name.
+ */
 function keepEpochs(draft: ImageDraft, topic: TopicRecord): void {
   for (const { leaderEpoch } of listPartitionsOf(topic)) draft.resetEpoch = Math.max(draft.resetEpoch, leaderEpoch);
 }

@@ -42,7 +42,7 @@ const FORMAT = 2;
 /** The format for rules newer than the first version. Releases without rule versions refuse it. */
 const FORMAT_WITH_RULES = 3;
 const PARSED_TOGETHER = 256;
-/** A single record may have megabytes, and a string is limited to 512 MiB. */
+/** How much text is parsed at once. A single record may have megabytes, and a string is limited to 512 MiB. */
 const PARSED_LENGTH = 1 << 20;
 const NOTHING = new Uint8Array();
 

@@ -103,8 +103,8 @@ interface KeptLog {
 }
 
 /**
- * The first entries of the new log. Brokers with messages need one, which older rules do not know: see
- * `metadata/recovery.ts`.
+ * The first entries of the new log. Brokers that store messages need the operation in `metadata/recovery.ts`, which
+ * older rules do not know.
  */
 function beginning(): Uint8Array[] {
   const operation = operationToText({ type: 'begin_after_recovery', data: {} }, Date.now());

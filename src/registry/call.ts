@@ -53,7 +53,7 @@ export function refusesLikeConfluent({ report, subject }: Call, rule: string, ac
   return report === null;
 }
 
-/** A subject without a context is also looked for in the others. */
+/** Looks a subject up. One without a context prefix is also searched in the other contexts. */
 export function inAnyContext(
   { state, subject }: Pick<Call, 'state' | 'subject'>,
   find: (subject: string) => Version | undefined,
@@ -68,7 +68,7 @@ export function inAnyContext(
   return undefined;
 }
 
-/** Python's client writes `True` and `False`. */
+/** Whether a query flag is true. Python's client writes `True` and `False`. */
 export function isSet({ query }: Call, flag: string): boolean {
   return query.get(flag)?.toLowerCase() === 'true';
 }

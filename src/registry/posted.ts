@@ -49,7 +49,10 @@ export function readPosted(call: Call, { inherits = false } = {}): Posted {
   };
 }
 
-/** The normalized text can lack a flaw of the posted one, such as an invalid default. */
+/**
+ * Whether the normalized text must be parsed again. It can lack an error of the posted text, such as an invalid
+ * default.
+ */
 function needsNewParse(parsed: ParsedSchema, normalized: string): boolean {
   return normalized !== parsed.canonical && parsed.findValidationErrors().length === 0;
 }
@@ -94,7 +97,10 @@ export function completed(call: Call, posted: Posted, version?: { number: number
   return { ...posted, ...(isNumbered ? withVersion(contract, version.number) : contract) };
 }
 
-/** Throws for a flaw that the subject does not take. `isNew` false: it is only looked up, or imported. */
+/**
+ * Throws for a validation error that the subject does not accept. `isNew` is false if the schema is only looked up or
+ * imported.
+ */
 export function checkValidationErrors(call: Call, { parsed, references }: Posted, isNew: boolean): void {
   const config = configOf(call);
   const validates = isNew && (config['validateNewSchemas'] ?? call.validateNewSchemas) !== false;

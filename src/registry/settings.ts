@@ -46,7 +46,8 @@ function ownOf({ settings }: RegistryState, kind: Kind, subject: string): Fields
 }
 
 /**
- * As in Confluent's registry, a subject with a configuration inherits no metadata or rules, and none inherits an alias.
+ * The effective settings. As in Confluent's registry, a subject with its own configuration inherits no metadata or
+ * rules, and an alias is never inherited.
  */
 function inScope(state: RegistryState, kind: Kind, subject: string): Fields {
   const own = ownOf(state, kind, subject);
@@ -65,7 +66,7 @@ function modeOf({ state, subject }: Call): string {
   return String(inScope(state, 'MODE', subject)['mode']);
 }
 
-/** Under `FORWARD`, too, another registry has given the ids. */
+/** Whether ids come from another registry, which holds in mode `IMPORT` and in mode `FORWARD`. */
 export function isImporting(call: Call): boolean {
   return ['IMPORT', 'FORWARD'].includes(modeOf(call));
 }
@@ -108,7 +109,10 @@ export function readSettings(kind: Kind, call: Call): Outcome {
   throw new RegistryError(code, `Subject '${subject}' does not have subject-level ${what} configured`);
 }
 
-/** With `recursive`, the modes of a context's subjects go with its own. */
+/**
+ * Deletes the config or mode of a subject or context. With `recursive`, deleting a context's mode also deletes the
+ * modes of its subjects.
+ */
 export function deleteSettings(kind: Kind, call: Call): Outcome {
   const { state, subject } = call;
   const before = describe(kind, call);

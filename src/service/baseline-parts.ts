@@ -63,7 +63,7 @@ export function topicOf(parts: Parts, key: string): string | undefined {
 
 /** The keys of the parts that only one has, or that differ. */
 export function differences(one: Parts, other: Parts): Set<string> {
-  // Every election changes the epoch.
+  // Ignore the leader epoch, which every election changes.
   const describe = (part?: Part): string =>
     JSON.stringify(part?.type === 'topic' ? { ...part.value, firstLeaderEpoch: 0 } : part?.value);
   const keys = [...one.keys(), ...other.keys()];

@@ -38,7 +38,7 @@ export function directCalls(routes: readonly Route[], limits: ServiceLimits, isC
     if (isClosed()) throw new ClusterError('Stopped', 'The cluster does not respond: it has stopped.');
   };
   return async (request, signal) => {
-    // A test that polls would otherwise keep its clients from running.
+    // Yield to the event loop, or a test that polls would keep its clients from running.
     await new Promise((resolve) => setImmediate(resolve));
     // A launcher's cluster does not keep the process alive, but a call must.
     const keeper = setTimeout(() => undefined, LONGEST_TIMER_MS);

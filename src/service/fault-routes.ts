@@ -39,7 +39,10 @@ export function addFaultRoutes(app: RouteTable, parts: Parts): void {
   addStateRoutes(app, parts);
 }
 
-/** Disturbances that have ended stay as long as there is room, since a test may ask later whether they have fired. */
+/**
+ * Adds the disturbance routes. Ended disturbances are kept as long as there is room, since a test may ask later whether
+ * they have fired.
+ */
 function addDisturbanceRoutes(app: RouteTable, { served: { cluster }, limits }: Parts, kind: DisturbanceKind): void {
   const { path, disturbances } = kind;
   let lastId = 0;

@@ -64,7 +64,7 @@ function hostGuard({ host: listenHost, token }: ServiceOptions): Guard {
   };
 }
 
-/** Browsers name the origin of a request. Other clients send no such header. */
+/** Refuses requests from other sites. Browsers send an Origin header; other clients do not. */
 function originGuard(context: Context): void {
   const { origin, 'sec-fetch-site': site } = context.env.incoming.headers;
   const isForeign = origin !== undefined && hostOf(origin) !== new URL(context.req.url).host;
@@ -88,7 +88,7 @@ function tokenGuard(token: string): Guard {
   };
 }
 
-/** Digests have equal length, whatever is compared. */
+/** Hashes a token, so that the compared values always have equal length. */
 function digest(text: string): Buffer {
   return createHash('sha256').update(text).digest();
 }
@@ -98,7 +98,7 @@ function readOnlyGuard({ env: { incoming } }: Context): void {
   throw new Refusal('ReadOnly', 'This service is read-only.');
 }
 
-/** A form on another site can send text without a preflight request, but not JSON. */
+/** Requires JSON bodies. A form on another site can send text without a preflight request, but not JSON. */
 function typeGuard({ env: { incoming } }: Context): void {
   if (!hasBody(incoming)) return;
   const [type = ''] = (incoming.headers['content-type'] ?? '').split(';');

@@ -121,7 +121,7 @@ function fileNameOf(test: string): string {
   return `trace-${words}-${digest}.html`.replace(/-+/g, '-');
 }
 
-/** Unlike a reset, it leaves the service of `run` or `drill` running. */
+/** Clears the cluster. Unlike a reset, this leaves the service of `run` or `drill` running. */
 async function clear(cluster: Cluster, options: ClearOptions): Promise<Cleared> {
   const cleared = await cluster.clear(options);
   await baselinesOf(cluster).afterEmptying();

@@ -30,7 +30,10 @@ export interface ServedMessage extends Pick<TopicMessage, Kept> {
 type Decodings = Pick<ServedMessage, 'decoded' | 'decodedKey' | 'undecodable' | 'undecodableKey'>;
 type Found = TopicMessage<Uint8Array | null> & { readonly decodings?: Decodings };
 
-/** For a message that was read with `as: 'schema'`. Plain text needs no reason why it was not decoded. */
+/**
+ * Adds the decoded JSON to a message that was read with `as: 'schema'`. For plain text, the reason why it was not
+ * decoded is omitted.
+ */
 export function withJson(message: TopicMessage<unknown>): Found {
   const { value, rawValue = null, schema, keySchema, decodedKey, undecodable, undecodableKey } = message;
   const isPlain = rawValue !== null && rawValue[0] !== 0 && isUtf8(rawValue);

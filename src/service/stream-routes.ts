@@ -34,7 +34,10 @@ function addEventRoutes(app: App, streams: EventStreams): void {
   });
 }
 
-/** A client that reconnects uses its original URL, so its last received event counts instead. */
+/**
+ * The index at which the stream starts. A client that reconnects uses its original URL, so its last received event
+ * takes precedence.
+ */
 function readFromIndex(context: Context): number | null {
   const last = context.env.incoming.headers['last-event-id'];
   if (typeof last === 'string' && last !== '') return readInteger(last, 'Last-Event-ID');

@@ -27,7 +27,7 @@ export interface Administrator {
   stopped: boolean;
 }
 
-/** Keeps these ids separate from those of reads. */
+/** The first request id. It keeps these ids separate from read ids. */
 const FIRST_REQUEST = 1_000_000;
 
 export function createAdministrator(): Administrator {

@@ -14,7 +14,7 @@ export class FencedMembers {
   /** The members that have committed since the last check, and whether they were gone. */
   readonly #commits: { readonly name: string; readonly isGone: boolean }[] = [];
 
-  /** `command`: an operation of the log that was just applied, and `answer` its result. */
+  /** `command` is an operation of the log that was just applied, and `result` its result. */
   follow(command: Uint8Array, result: OperationResult): void {
     if ('error' in result) return;
     const operation = decodeOperation(command) as Operation;

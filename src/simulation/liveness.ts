@@ -125,7 +125,7 @@ export function isSettled(world: World): boolean {
   return members.length > 0 && members.every(({ machine }) => machine.appliedIndex === end);
 }
 
-/** Compares the states of all nodes. Call it once `isAtRest` is true. */
+/** Compares the states of all nodes. Call it once `isSettled` is true. */
 export function compareAllStates(world: World): void {
   for (const { machine } of membersInForce(world)) compareStates(machine, world.history.outcomes);
 }

@@ -173,7 +173,7 @@ function cut(world: World, action: 'partition' | 'isolate' | 'oneWay', node: Sim
   });
 }
 
-/** The logs have diverged and the leader of the majority is gone, so an election must choose the right one. */
+/** Makes the leader fail while the logs have diverged, so that an election must choose the right log. */
 function loseLeader(world: World, random: Random): void {
   let newest: SimulatedNode | undefined;
   for (const node of world.nodes) {

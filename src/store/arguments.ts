@@ -95,7 +95,7 @@ class Copier {
   }
 }
 
-/** Assignment would set the prototype for '__proto__', which must be an ordinary name. */
+/** Defines a property. Plain assignment would set the prototype for '__proto__', which must be an ordinary name. */
 function define(record: Record<string, unknown>, name: string, value: unknown): void {
   if (name === '__proto__') {
     Object.defineProperty(record, name, { value, enumerable: true, configurable: true, writable: true });

@@ -26,7 +26,7 @@ import { deadlineIn, endsBy } from './waiting.js';
 
 type NodeStatus = Extract<NodeToHost, { kind: 'status' }>['status'];
 
-// In this form the compiler ties the name of a method to its parameters and its result.
+// The store's methods as a mapped type, so that the compiler ties each method name to its parameters and result.
 type StoreTable = {
   [Method in StoreMethod]: (...parameters: Parameters<StoreCalls[Method]>) => Promise<StoreValue<Method>>;
 };

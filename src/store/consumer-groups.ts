@@ -64,7 +64,7 @@ export type FindEnds = (
 type Offset = GroupQueryValue['fetch_offsets'][number];
 type TopicPartition = Pick<Offset, 'topic' | 'partition'>;
 
-/** Each group takes three reads, and the number of waiting reads is limited. */
+/** The most groups that are read concurrently. Each takes three reads, and the store limits pending reads. */
 const GROUPS_AT_ONCE = 1_000;
 
 export async function consumerGroups(

@@ -180,7 +180,7 @@ export class Proposals {
   /**
    * Returns the writer's session, and opens one if necessary. The opening entry is placed directly before the first
    * write, since everything is sent and resent in order. It goes to any leader, even for a writer bound to one node,
-   * since a repetition under a request id looks for it there.
+   * since a retry under a request id needs the session there.
    */
   #openSession(writer: Writer): StoreSession<Write> {
     if (writer.session !== null && !writer.session.exhausted) return writer.session;

@@ -34,7 +34,7 @@ export interface Leader {
   readonly committedInTerm: boolean;
 }
 
-/** Only the index of this query's response matters. */
+/** An arbitrary query, sent only to learn the log index of its response. */
 const ANY_QUERY = { type: 'get_broker', id: 1 };
 
 export class Router {
@@ -262,7 +262,7 @@ export class Router {
     else this.#subscriptions.received(message);
   }
 
-  /** No write is sent until the index is known, so that later writes have a higher one. */
+  /** Resolves with the current index. No write is sent until it is known, so that later writes have a higher index. */
   async #now(signal: AbortSignal | undefined): Promise<number> {
     this.#beginnings += 1;
     try {

@@ -67,7 +67,7 @@ export class StoreViews {
     return view;
   }
 
-  /** Returns the value for the answer form of a call, or a promise of it. */
+  /** Returns the value for a call's `ResultForm`, or a promise of it. */
   settle<Asked extends Call>(answered: Answered<Asked>, holding: Holding<Asked>): unknown {
     const { index, value } = answered;
     // `NotLeader` says nothing about the metadata, and the read is repeated.

@@ -97,7 +97,7 @@ function refusal(broker: Broker, reassignment: Reassignment, mayResize: boolean)
 }
 
 function refuseMissing({ image, settings }: Broker, { topic, partition, replicas }: Reassignment): Reassigned {
-  // With ZooKeeper, Kafka does not look for the partition of a cancellation.
+  // ZooKeeper-based Kafka does not check whether the partition of a cancellation exists.
   if (replicas === null && !settings.release.has('kraft')) return NO_MOVE;
   const missing = image.findTopic(topic) === undefined ? `a topic named ${topic}` : `partition ${topic}:${partition}`;
   return { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: `Unable to find ${missing}.` };

@@ -120,7 +120,10 @@ function alreadyExists(name: string): Outcome {
   return { errorCode: ErrorCode.TOPIC_ALREADY_EXISTS, errorMessage: `Topic '${name}' already exists.` };
 }
 
-/** Kafka refuses all topics of such a request. Otherwise only those beyond the limit are refused. */
+/**
+ * Handles a request with too many partitions. Kafka refuses all its topics; a broker that is not strict refuses only
+ * those beyond the limit.
+ */
 function refuseTotal(context: RequestContext, total: number): Outcome | null {
   if (total <= MAX_REQUEST_PARTITIONS || !context.broker.settings.release.has('limitsNewPartitions')) return null;
   const describe = (): string =>

@@ -262,7 +262,7 @@ export function withoutSession<Received extends ReadRequest>(broker: Broker, rec
   };
 }
 
-/** The broker's limit holds forevery response, whatever the client allows. */
+/** The broker's limit holds for every response, whatever the client allows. */
 function maxBytesOf({ broker, request }: FetchExchange): number {
   return Math.min(request.maxBytes, brokerSetting(broker.options, 'fetch.max.bytes'));
 }

@@ -80,7 +80,7 @@ function refuse({ header, respond }: Exchange<typeof joinGroup>, errorCode: Erro
   respond({ errorCode, protocolName: noProtocol(header.version), memberId, members: [] });
 }
 
-/** In Kafka, a group of another type does not repeat the member id. */
+/** Responds with an error. As in Kafka, the member id is not echoed if the group has another type. */
 function fail(exchange: Exchange<typeof joinGroup>, errorCode: ErrorNumber): void {
   const { groupId, memberId } = exchange.request;
   if (memberId === '' || errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE) refuse(exchange, errorCode, memberId);
@@ -194,7 +194,8 @@ function joinWithFirst(exchange: Exchange<typeof joinGroup>, call: JoinGroup, go
   const { broker, connection } = exchange;
   const { groupId, rebalanceTimeoutMs, sessionTimeoutMs } = call;
   const waitMs = Math.min(broker.options.missingTopicWaitMs ?? 0, rebalanceTimeoutMs, sessionTimeoutMs / 2);
-  // A reset waits for the members that it has removed, and nobody creates their topics meanwhile.
+  // Do not wait for topics for a member from before a reset: the reset waits for that member, and nobody creates its
+  // topics meanwhile.
   const missing = waitMs === 0 || connection?.isOfEarlierTest === true ? [] : missingTopicsOf(broker, call);
   broker.firstJoins.add(groupId, { missing, join: goOn }, waitMs, (done) =>
     findListing(broker, groupId, (group) => done(group === undefined || group.state === 'Empty')),

@@ -117,7 +117,7 @@ function createTopics(broker: Broker, names: readonly string[], respond: () => v
   const partitions = defaultPartitions(broker);
   const replicationFactor = defaultReplicationFactor(broker);
   const reservation = new PartitionReservation(broker);
-  // The others are reported as unknown, so the client asks for them again.
+  // Topics beyond the limit are reported as unknown, so the client asks for them again.
   const admitted = names.slice(0, MAX_AUTO_CREATED_TOPICS).filter(() => reservation.take(partitions) === null);
   const topics = admitted.map((name) => ({ name, partitions, replicationFactor, ...AS_IN_KAFKA }));
   const done = (): void => {
@@ -138,7 +138,10 @@ function createTopics(broker: Broker, names: readonly string[], respond: () => v
   });
 }
 
-/** With ZooKeeper, the topics exist at once but have no leaders yet. More clients ask again after that error. */
+/**
+ * The response while topics are being auto-created. In ZooKeeper-based Kafka they exist at once but have no leaders
+ * yet, and more clients retry after that error.
+ */
 function whileCreating({ settings }: Broker, response: Response, names: readonly string[]): Response {
   if (settings.release.has('kraft')) return response;
   const created = new Set<string | null | undefined>(names);

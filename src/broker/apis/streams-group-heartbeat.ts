@@ -129,7 +129,10 @@ function firstDelayMs(broker: Broker, groupId: string): number {
   return isGroupSettingGiven(broker, groupId, name) || (strict && !eager) ? groupSetting(broker, groupId, name) : 0;
 }
 
-/** Kafka Streams gives up on a missing source topic after two intervals, so it then gets Kafka's interval. */
+/**
+ * The heartbeat interval. Kafka Streams gives up on a missing source topic after two intervals, so it gets Kafka's
+ * longer interval in that case.
+ */
 function intervalMs(exchange: Heartbeat, status: StreamsHeartbeatAnswer['status'], hasTasks: boolean): number {
   const { broker, request } = exchange;
   const name = 'streams.heartbeat.interval.ms';
@@ -148,7 +151,7 @@ function changesOf(request: Request): Partial<StreamsHeartbeat> {
   return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== null));
 }
 
-/** Kafka Streams sends the largest long for an end that it does not know. */
+/** Clamps an offset to a safe integer. Kafka Streams sends the largest long for an end offset that it does not know. */
 function withinSafeRange(offset: number): number {
   return Math.max(Number.MIN_SAFE_INTEGER, Math.min(offset, Number.MAX_SAFE_INTEGER));
 }

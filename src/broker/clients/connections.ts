@@ -120,7 +120,7 @@ export class Connections implements ConnectionObserver {
   }
 
   /**
-   * A reduced activity record. If a connection only fetches partitions for which `rests` is true, its fetch or the
+   * A reduced activity record. If a connection only fetches partitions for which `isIdleAt` is true, its fetch or the
    * whole connection is omitted.
    */
   outline(isIdleAt: (key: PartitionKey) => boolean): Activity {

@@ -161,7 +161,7 @@ export class PartitionRecords {
     });
   }
 
-  /** Whether there was no traffic since the last reset or clear, and `rests` is true forevery fetched partition. */
+  /** Whether there was no traffic since the last reset or clear, and `isIdleAt` is true for every fetched partition. */
   isIdle(isIdleAt: (key: PartitionKey) => boolean): boolean {
     for (const entries of this.#topics.values())
       for (const entry of entries.values())

@@ -20,7 +20,7 @@ const listOf = (entry: Entry, name: string): readonly Entry[] => (entry[name] ??
 const byRank = (entries: readonly Entry[], rankOf: (entry: Entry) => number): Entry[] =>
   entries.toSorted((a, b) => rankOf(a) - rankOf(b));
 
-/** A topic without an error of its own has that of its first partition. */
+/** Whether an entry has one of these errors. A topic without its own error counts with its first partition's error. */
 const fails = (entry: Entry, errors: readonly unknown[]): boolean =>
   errors.includes(entry['errorCode'] ?? listOf(entry, 'partitions')[0]?.['errorCode']);
 

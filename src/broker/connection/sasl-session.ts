@@ -188,7 +188,7 @@ export class SaslSession implements Authentication {
     }
   }
 
-  /** At Amazon, the principal is the session of a role, which outlives its keys. */
+  /** The principal for an AWS access key. At Amazon it is the role's session, which outlives its keys. */
   #userOfKey(key: string): string {
     return this.#login?.isAccessKey === true ? this.#login.user : key;
   }

@@ -249,7 +249,7 @@ function nameOf(checked: Pick<RequestContext, 'broker' | 'header'>, certified: C
   return counts ? certified.name : 'ANONYMOUS';
 }
 
-/** Before a login, Kafka does not compare the cluster and the broker that ApiVersions names with its own. */
+/** Removes the cluster and broker ids from an ApiVersions request, since Kafka does not check them before a login. */
 function withoutExpectation(message: Values | null): Values | null {
   const namesBoth = typeof message?.['clusterId'] === 'string' && message['nodeId'] !== -1;
   return namesBoth ? { ...message, clusterId: null, nodeId: -1 } : message;

@@ -22,7 +22,9 @@ export function endsToAsk(partitions: readonly Readonly<PartitionInfo>[]): LogEn
   });
 }
 
-/** `answers`: the results for `endsToAsk`. Returns null if a running leader has not responded. */
+/**
+ * Builds the operation's topics from the results for `endsToAsk`. Returns null if a running leader has not responded.
+ */
 export function agedTopics(
   topics: readonly Readonly<TopicInfo>[],
   partitions: readonly Readonly<PartitionInfo>[],

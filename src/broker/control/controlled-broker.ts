@@ -124,7 +124,7 @@ export class ControlledBroker implements BrokerQueries {
     return isDrained;
   }
 
-  /** Only consumers that are being polled count, since any other may seek before it continues. */
+  /** The read positions of the consumers that are being polled. Any other consumer may seek before it continues. */
   #polledPositions(): Map<object, ReadPosition[]> {
     const since = this.#shell.unixMs() - POLLED_MS;
     const polled = (positions: readonly ReadPosition[]): ReadPosition[] => positions.filter(({ at }) => at >= since);

@@ -10,7 +10,7 @@ import type { Segment } from './segment.js';
 
 /** How much is read in one step, at most. */
 const STEP_BYTES = 64 * 1024;
-/** Few compressed bytes can contain many messages. */
+/** The message limit of one step, since a few compressed bytes can contain many messages. */
 const STEP_MESSAGES = 300;
 /** The limit on unsynced bytes, which keeps each sync short. */
 const SYNC_BYTES = 1024 * 1024;

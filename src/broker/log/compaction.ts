@@ -133,7 +133,10 @@ export class Compaction {
     return value !== null || deleteHorizonMs === null || this.#timeOf(offset) < deleteHorizonMs;
   }
 
-  /** A marker stays as long as a message of its transaction, so that the transaction does not seem open. */
+  /**
+   * Compacts a transaction marker. It stays as long as any message of its transaction does, so that the transaction
+   * does not seem open.
+   */
   #cleanMarker(batch: Uint8Array, header: BatchHeader): Uint8Array | null {
     const { producerId, baseOffset, deleteHorizonMs } = header;
     if (this.#inTransaction.delete(producerId)) return batch;
@@ -147,7 +150,10 @@ export class Compaction {
     return null;
   }
 
-  /** An empty batch shows after a restart where a leader epoch ended, and which sequence number a producer has used. */
+  /**
+   * Whether an emptied batch must stay, because after a restart it shows where a leader epoch ended or which sequence
+   * number a producer has used.
+   */
   #isHeaderNeeded(header: BatchHeader): boolean {
     const endsEpoch = this.#log.endOf(header.leaderEpoch).endOffset === header.lastOffset + 1;
     return endsEpoch || (this.#log.producers.isRemembered(header, this.#options.stableEnd) && this.#isActive(header));

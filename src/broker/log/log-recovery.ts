@@ -93,7 +93,10 @@ function isWhole(segments: readonly Segment[], index: number, expected: LogBound
   return last?.lastOffset === expected.endOffset - 1 && last.leaderEpoch === expected.lastEpoch;
 }
 
-/** An older copy may be longer than the log that was recorded. Compaction may have removed the last recorded batch. */
+/**
+ * Whether the log's epoch contradicts its checkpoint, which reveals an older copy even if that is longer. Compaction
+ * may have removed the last recorded batch.
+ */
 function hasOtherEpoch(segment: Segment, expected: LogBounds | null): boolean {
   if (expected === null || expected.endOffset <= segment.baseOffset || expected.endOffset > segment.endOffset)
     return false;
@@ -151,7 +154,9 @@ function readableIn(segments: readonly Segment[], index: number, expected: LogBo
   return kept;
 }
 
-/** A damaged length hides where the next batch begins, so every later byte is tried. */
+/**
+ * Searches damaged bytes for batches. A damaged length hides where the next batch begins, so every later byte is tried.
+ */
 function* searchBatches(bytes: Uint8Array): Generator<StoredBatch, void, void> {
   for (let position = 0; position + HEADER_BYTES <= bytes.length; position += 1) {
     const header = bytes[position + MAGIC_AT] === MAGIC ? readHeader(bytes, position) : null;

@@ -5,7 +5,7 @@
  */
 import type { Disk, DiskFile } from '../../consensus/storage/disk.js';
 
-/** Nine brokers then stay below the limit of 256 descriptors that macOS gives a process. */
+/** The limit per broker. Nine brokers then stay below the 256 descriptors that macOS gives a process. */
 const MAX_OPEN_FILES = 16;
 
 export function limitOpenFiles(disk: Disk): Disk {

@@ -227,7 +227,7 @@ export class PartitionLog {
     this.#segments.push(Segment.create(this.#disk, this.#folder, this.#endOffset));
   }
 
-  /** See `Rolling.offer`. */
+  /** See `RollPolicy.offer`. */
   offer(header: BatchHeader, settings: RollSettings): void {
     this.#rolling?.offer(header, settings);
   }

@@ -139,7 +139,7 @@ export class ProducerStates {
   }
 }
 
-/** Compaction removes messages from a batch, but keeps its offsets. */
+/** The batch's last sequence number, derived from its offsets, which compaction keeps even when it removes messages. */
 function lastSequenceOf({ baseSequence, baseOffset, lastOffset }: BatchHeader): number {
   return (baseSequence + lastOffset - baseOffset) % SEQUENCES;
 }

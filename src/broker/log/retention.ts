@@ -104,9 +104,10 @@ function excessOf({ bytes }: PartitionLog, { retentionBytes }: Retention): numbe
 }
 
 /**
- * As in Kafka, a segment's age is that of its latest message. But Kafka checks every five minutes and this broker twice
- * a second, so messages with old timestamps would vanish before a test has read them. So the broker must have held the
- * active segment for the retention time, and a segment that was rolled only because of its timestamps for `segment.ms`.
+ * Whether a segment has expired. As in Kafka, its age is that of its latest message. But Kafka checks every five
+ * minutes and this broker twice a second, so messages with old timestamps would vanish before a test has read them. The
+ * broker must therefore have held the active segment for the retention time, and a segment that was rolled only because
+ * of its timestamps for `segment.ms`.
  */
 function hasExpired(
   segment: Segment,

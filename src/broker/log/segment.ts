@@ -48,7 +48,8 @@ export function baseOffsetIn(name: string): number | null {
 }
 
 /**
- * The checksum covers neither the offset nor the epoch of a batch, so only their order shows that they have changed.
+ * Whether a batch may follow the previous one. The checksum covers neither a batch's offset nor its epoch, so only
+ * their order reveals corruption.
  */
 export function mayFollow(
   batch: BatchHeader,

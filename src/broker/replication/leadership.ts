@@ -281,7 +281,10 @@ export class Leadership {
     if (isChanged && !isInSync) this.#moved();
   }
 
-  /** A follower that has everything sends no request. It stays caught up until the turn in which the log grows. */
+  /**
+   * Updates an idle follower's caught-up time. A follower that has everything sends no request, and stays caught up
+   * until the log grows.
+   */
   #renewIdle(follower: Follower, now: number): void {
     if (follower.endOffset < follower.goalOffset) return;
     follower.caughtUpAt = follower.goalAt = now;
@@ -399,7 +402,7 @@ export function endOfEpoch(log: PartitionLog, epoch: number, newest: number): Ep
   return epoch === newest || hasNoMessages ? { epoch, endOffset } : end;
 }
 
-/** A follower that has not caught up for too long leaves the ISR. */
+/** Whether the follower has caught up recently enough to stay in the ISR. */
 function keepsUp({ caughtUpAt }: Follower, now: number, { replicaLagMs }: PartitionState): boolean {
   return now - caughtUpAt <= (replicaLagMs ?? defaultOf('replica.lag.time.max.ms'));
 }

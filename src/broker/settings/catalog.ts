@@ -100,7 +100,7 @@ const CATALOG = {
   'group.share.partition.max.record.locks': { ...LIMIT, default: 2_000 },
   'group.share.record.lock.duration.ms': { ...LIMIT, default: 30_000 },
   'group.share.session.timeout.ms': { ...LIMIT, default: CLUSTER_DEFAULTS['group.share.session.timeout.ms'] },
-  // Kafka does not show these two.
+  // Kafka's DescribeConfigs does not list the next two settings.
   'group.streams.acceptable.recovery.lag': { effect: 'limit', default: 10_000, range: LONG },
   'group.streams.task.offset.interval.ms': { effect: 'limit', default: 60_000, range: ANY },
   ...readByName('group.streams.rack.aware.assignment.tags', ...ASSIGNMENT_BOUNDS),
@@ -122,7 +122,7 @@ const CATALOG = {
   'socket.request.max.bytes': { effect: 'limit', type: 'int', default: 104_857_600, range: POSITIVE },
   'replica.fetch.max.bytes': { effect: 'limit', type: 'int', default: 1_048_576, range: [0, MAX_INT] },
   'replica.lag.time.max.ms': { effect: 'limit', type: 'long', default: 30_000, range: UNSIGNED },
-  // Idle connections are closed only if it is given, and positive.
+  // Idle connections are closed only if this setting is given and positive.
   'connections.max.idle.ms': { effect: 'limit', type: 'long', default: 600_000, range: LONG },
   'connection.failed.authentication.delay.ms': { ...LIMIT, default: 100, range: ANY },
   'max.connections': COUNT,
@@ -136,11 +136,11 @@ const CATALOG = {
     default: CLUSTER_DEFAULTS['offset.metadata.max.bytes'],
     range: ANY,
   },
-  // Producers are forgotten only if it is given.
+  // Producers expire only if this setting is given.
   'producer.id.expiration.ms': { effect: 'limit', type: 'int', default: 86_400_000, range: POSITIVE, changes: 'all' },
   'producer.id.expiration.check.interval.ms': { effect: 'limit', type: 'int', default: 600_000, range: POSITIVE },
   'log.retention.check.interval.ms': { effect: 'limit', type: 'long', default: 300_000, range: [1, 2 ** 63] },
-  // Kafka does not show it.
+  // Kafka's DescribeConfigs does not list this setting.
   'log.initial.task.delay.ms': { effect: 'limit', default: 30_000, range: UNSIGNED },
   ...readByName('log.cleaner.enable', 'group.consumer.assignors', 'group.coordinator.rebalance.protocols'),
   'log.message.timestamp.difference.max.ms': { effect: 'topic', topic: 'message.timestamp.difference.max.ms' },
@@ -283,7 +283,7 @@ export function isForListener(given: string, listener: string, name: string): bo
   return dotted(given) === dotted(`listener.name.${listener}.${name}`);
 }
 
-/** As in Kafka, the value of an unknown setting may be a secret too. */
+/** Whether the setting's value must be hidden. As in Kafka, that includes unknown settings. */
 export function isSecret(name: string): boolean {
   const { type, topic } = findBaseSetting(name) ?? {};
   return topic === undefined && (type ?? 'password') === 'password';

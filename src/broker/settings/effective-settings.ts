@@ -45,7 +45,7 @@ const OWN_DEFAULTS = valuesOf(SETTINGS.filter(({ effect }) => effect === 'limit'
 
 const knownDefaults = new Map<Release, Values>();
 
-/** The synonym of a former topic setting is its name after `log.`. */
+/** The release's defaults. The broker synonym of a former topic setting is that setting's name prefixed with `log.`. */
 function defaultsIn(release: Release): Values {
   const former = [...TOPIC_SETTINGS].filter(([name, { isFormer }]) => isFormer && release.hasTopicSetting(name));
   const defaults =
@@ -110,7 +110,9 @@ export class EffectiveSettings {
     return (this.#forCluster ??= new EffectiveSettings(this.#given, this.#id, NONE, this.#cluster));
   }
 
-  /** No client can change `num.partitions`. Only a launcher that has borrowed the cluster stores it. */
+  /**
+   * The `num.partitions` that a launcher has stored while it borrows the cluster. Clients cannot change this setting.
+   */
   get lentPartitions(): number | undefined {
     const count = Number(this.#cluster['num.partitions']);
     return Number.isInteger(count) && count > 0 ? count : undefined;
@@ -155,7 +157,7 @@ export class EffectiveSettings {
   }
 }
 
-/** The metadata accepts any string, so invalid values are ignored. */
+/** Converts broker settings to topic defaults. The metadata accepts any string, so invalid values are ignored. */
 function forTopics(values: Values): GivenTopicDefaults {
   const defaults = Object.entries(values).flatMap(([name, text]) => {
     const setting = findSetting(name);

@@ -34,7 +34,7 @@ export function sendDeadLetters(
   const info = host.image.findTopic(topic)?.info;
   const problem = problemOf(host, topic);
   if (problem !== null) {
-    // Kafka, too, archives the messages without a letter.
+    // Kafka also archives these messages without writing a dead letter.
     host.shell.log('warn', `share group ${groupId} writes no dead letters: ${problem}`, { topic });
     done(dead);
   } else if (info === undefined) {

@@ -67,8 +67,8 @@ export class SharePartitions {
   }
 
   /**
-   * Each session claims the share partition again, since an administrator may have changed it while the group was
-   * empty.
+   * Claims a share partition. Each session does so again, since an administrator may have changed the state while the
+   * group was empty.
    */
   claim(groupId: string, replica: Replica, leadership: Leadership, done: Done): void {
     const key = `${replica.state.key} ${groupId}`;

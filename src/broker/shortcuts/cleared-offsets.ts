@@ -21,7 +21,10 @@ export function skipCleared({ ends }: ClearedOffsets, { log, state }: Replica, o
   return isInGap ? log.startOffset : offset;
 }
 
-/** Some clients compare a committed offset with the start of the log themselves, and would jump to the end. */
+/**
+ * Raises a committed offset past cleared messages. Some clients compare it with the log start offset themselves, and
+ * would jump to the end.
+ */
 export function raiseCommitted(cleared: ClearedOffsets, groupId: string, key: PartitionKey, offset: number): number {
   return offset >= 0 && cleared.groups.has(groupId) ? Math.max(offset, cleared.ends.get(key) ?? 0) : offset;
 }

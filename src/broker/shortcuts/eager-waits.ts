@@ -160,7 +160,10 @@ export class EagerWaits {
     }
   }
 
-  /** In Kafka, the request behind a fetch waits until the deadline, and may time out. */
+  /**
+   * Notes that a queued request has ended a fetch early. In Kafka, it would wait until the fetch's deadline, and might
+   * time out.
+   */
   #noteOvertaking({ queuedApiKey }: Connection, { clientId }: RequestHeader, deadline: number): void {
     const { findings, options, shell } = this.#broker;
     const savedMs = Math.round(deadline - shell.now());
@@ -183,7 +186,10 @@ export class EagerWaits {
     return true;
   }
 
-  /** A test goes on soon after its last message, so the wait grows with the time since then. */
+  /**
+   * How long a fetch may wait. A test continues soon after its last message, so the wait grows with the time since
+   * then.
+   */
   #patienceMs(connection: Connection): number {
     const quietMs = this.#broker.shell.now() - this.#backoffOf(connection).changedAt;
     return Math.round(Math.min(Math.max(SHORTEST_MS, quietMs / 2), LONGEST_MS));

@@ -51,7 +51,7 @@ export class FirstJoins {
     }
   }
 
-  /** No join of one test may take effect in the next. */
+  /** Releases all held joins, so that none from one test takes effect in the next. */
   releaseAll(): void {
     for (const [groupId, held] of [...this.#held]) this.#release(groupId, held);
   }

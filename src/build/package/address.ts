@@ -44,7 +44,10 @@ export function parseAddress(setting: string): Address {
   return { host, owner, path, url, remote };
 }
 
-/** On any other host, the owner proves to Maven Central that the domain is theirs. */
+/**
+ * The Maven group id. On a host without its own namespaces, the owner proves to Maven Central that the domain is
+ * theirs.
+ */
 export function mavenGroup({ host, owner }: Address): string {
   const namespace = NAMESPACES[host];
   return namespace === undefined ? host.split('.').reverse().join('.') : `${namespace}.${owner.toLowerCase()}`;

@@ -11,7 +11,10 @@ export interface CarriedNode {
 }
 
 const ADVICE = 'Use a Node from nodejs.org, or write only the portable packages: npm run package -- tarball wheel jar';
-/** From the folder of the program: in the downloads of nodejs.org, in those for Windows, and in packages for Linux. */
+/**
+ * The paths of Node's licence relative to its executable: in the downloads of nodejs.org, in those for Windows, and in
+ * Linux packages.
+ */
 const LICENCES = ['../LICENSE', 'LICENSE', '../share/doc/nodejs/LICENSE', '../share/doc/node/LICENSE'];
 const MACHINES: Readonly<Record<string, string>> = {
   'linux-x64': 'x86_64',
@@ -48,13 +51,16 @@ async function findOldestSystem(program: Buffer): Promise<string | null> {
   return oldestLinux(program);
 }
 
-/** A program names each version of glibc whose symbols it needs. */
+/** The oldest glibc that the program runs on. It names each version whose symbols it needs. */
 export function oldestLinux(program: Buffer): string | null {
   const minors = [...program.toString('latin1').matchAll(/\0GLIBC_2\.(\d+)/g)].map(([, minor]) => Number(minor));
   return minors.length === 0 ? null : `manylinux_2_${Math.max(...minors)}`;
 }
 
-/** pip knows only whole versions from macOS 11 on, so a program for 13.5 must ask for 14. */
+/**
+ * The oldest macOS that the program runs on. From macOS 11 on pip knows only major versions, so a program for 13.5 must
+ * ask for 14.
+ */
 export function oldestMacOs(loadCommands: string): string | null {
   const versions = [...loadCommands.matchAll(/^ *minos (\d+\.\d+)/gm)].map(([, version]) => Number(version));
   return versions.length === 0 ? null : `macosx_${Math.ceil(Math.max(...versions))}_0`;

@@ -5,7 +5,10 @@ import { oneLine } from '../../text/printable.js';
 
 export const tell = (line: string): boolean => process.stderr.write(`${line}\n`);
 
-/** npm runs a script at the top of the checkout, and notes where it was called. cmd.exe does not expand `~`. */
+/**
+ * Resolves a folder against the directory in which npm was called, since npm runs scripts at the top of the checkout.
+ * Also expands `~`, which cmd.exe does not.
+ */
 export function resolveFolder(typed: string): string {
   return resolve(process.env['INIT_CWD'] ?? '.', typed.replace(/^~(?=$|[/\\])/, homedir));
 }

@@ -9,7 +9,7 @@ import { Zip, type ZipInputFile } from 'fflate';
 export interface Content {
   readonly bytes: Buffer;
   readonly isExecutable?: boolean;
-  /** Deflating it again would gain nothing. */
+  /** The content is already compressed, so it is not deflated again. */
   readonly isCompressed?: boolean;
 }
 
@@ -29,7 +29,7 @@ const deflated = new WeakMap<Content, Promise<Buffer>>();
 
 export const text = (...lines: string[]): Content => ({ bytes: Buffer.from(`${lines.join('\n')}\n`) });
 export const read = (path: string): Content => ({ bytes: readFileSync(path) });
-/** A clone on Windows may end its lines with CRLF. */
+/** Reads a text file with LF line endings. A clone on Windows may have CRLF. */
 export const readText = (path: string): string => readFileSync(path, 'utf8').replaceAll('\r\n', '\n');
 export const digest = (algorithm: string, bytes: Buffer, encoding: 'hex' | 'base64url' = 'hex'): string =>
   createHash(algorithm).update(bytes).digest(encoding);

@@ -19,7 +19,7 @@ import { readManifest } from './manifest.js';
 import { wheelMetadata } from './metadata.js';
 import { runTool, temporaryFolder } from './tools.js';
 
-/** npm packs a copy of the checkout, because the package.json in it must differ. */
+/** Builds the npm tarball from a copy of the checkout, because its package.json must differ. */
 export async function tarball(manifest = readManifest(), replaced: Files = {}): Promise<Package> {
   const folder = temporaryFolder();
   const named = manifest.files.map((pattern) => pattern.replace(/\/\*.*/, '')).filter((path) => existsSync(path));

@@ -21,7 +21,7 @@ export type Artifact = 'conclave-junit' | 'conclave-embedded-kafka';
 export interface CompiledJava {
   /** Maven's copy of the project. */
   readonly folder: string;
-  /** With the resources. */
+  /** The compiled classes, with the resources. */
   readonly classes: Files;
 }
 
@@ -36,7 +36,10 @@ const ADVICE =
   'The jars need Maven and a JDK of version 17 or later (apt-get install maven default-jdk-headless, or brew install ' +
   'maven). To leave them out: npm run package -- tarball wheel platform-wheel archive';
 
-/** The classes of the embedded broker replace Spring's, so only a project that asks for that may get them. */
+/**
+ * Assigns a file to an artifact. The embedded broker's classes replace Spring's, so only a project that asks for that
+ * may get them.
+ */
 const artifactOf = (path: string): Artifact =>
   /^(org|conclave\/embedded)\//.test(path) ? 'conclave-embedded-kafka' : 'conclave-junit';
 const partOf = (artifact: Artifact, files: Files): Files => only(files, (path) => artifactOf(path) === artifact);

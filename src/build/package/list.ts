@@ -17,7 +17,7 @@ const classPath = once(async () => findClassPath(await java()));
 const node = once(readNode);
 const withNode = async (): Promise<Files> => ({ ...runtime(), ...(await node()).files });
 
-/** These are the same on every system. */
+/** The packages that are the same on every system. */
 export const PORTABLE = {
   tarball: once(tarball),
   wheel: once(() => wheel(runtime())),

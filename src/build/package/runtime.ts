@@ -38,7 +38,7 @@ export function readRuntime(): Files {
   };
 }
 
-/** The optional packages are native modules. */
+/** Reads the runtime dependencies, without the optional ones, which are native modules. */
 function readDependencies(): Files[] {
   const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8')) as Lock;
   const isWanted = (path: string): boolean => (PROGRAM.test(path) || LICENCE.test(path)) && !NOT_LOADED.test(path);

@@ -14,7 +14,7 @@ import { brokersToRun, runBrokers } from '../up/run-brokers.js';
 import type { Terminal } from '../output/terminal.js';
 import { packageVersion } from '../version.js';
 
-/** After a crash, brokers read their whole logs before they serve. */
+/** The start timeout. After a crash, brokers read their whole logs before they serve. */
 const START_MS = 600_000;
 
 export interface KafkaSource {

@@ -86,7 +86,7 @@ function dump(folder: string, node: number | null, { stdout }: Terminal): void {
   stdout.write(text);
 }
 
-/** The newest state is in the log, so the cluster is started to take a snapshot. */
+/** Starts the cluster to take a snapshot, since the newest state is only in the log. */
 async function takeSnapshot(dataDir: string, terminal: Terminal): Promise<void> {
   // Without this check, starting would create a new cluster.
   if (!existsSync(join(dataDir, 'cluster.json'))) {

@@ -130,7 +130,7 @@ export async function completeLikeImages(settings: Settings, completion: Complet
   if (withSasl.length > 0) await addUsers(settings, withSasl, completion);
 }
 
-/** A container's clients are outside of it, so the images listen on all interfaces. */
+/** Adds the default listeners. The images listen on all interfaces, since a container's clients are outside of it. */
 function addListeners(settings: Settings, environment: NodeJS.ProcessEnv): void {
   if (settings.has('listeners')) return;
   const advertised = settings.get('advertised.listeners');

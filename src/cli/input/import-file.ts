@@ -79,7 +79,9 @@ async function readText(path: string): Promise<string> {
   }
 }
 
-/** In Kafka, 0 is an ordinary broker id. Here it means "none". */
+/**
+ * Returns a function that shifts broker ids by `offset`. In Kafka, 0 is an ordinary broker id; here it means "none".
+ */
 function shiftBy(offset: number): (id: number) => number {
   return (id) => {
     if (id + offset >= 1) return id + offset;

@@ -7,7 +7,7 @@ import { causeOf } from '../../errors/system-errors.js';
 import { decodeText } from '../../input/text-input.js';
 import { usageError } from '../errors.js';
 
-/** Node cannot hold longer strings. */
+/** The file size limit, since Node cannot hold longer strings. */
 const MAX_MIB = 500;
 
 /** Pipe contents, keyed by device and inode, since one pipe has several names, such as /dev/stdin and /dev/fd/0. */

@@ -69,7 +69,10 @@ function usersInJaas(text: string, path: string): Record<string, string> {
   return Object.fromEntries(users);
 }
 
-/** `JSON.parse` would quote passwords in its errors, name no line, and overlook a user who appears twice. */
+/**
+ * Parses users from JSON by hand: `JSON.parse` would quote passwords in its errors, name no line, and overlook a user
+ * who appears twice.
+ */
 function entriesInJson(text: string, { refuse }: Report): Entry[] {
   const field = new RegExp(`(?:^\\s*\\{|\\s*,)\\s*(${JSON_TEXT})\\s*:\\s*(${JSON_TEXT})`, 'guy');
   const entries: Entry[] = [];
@@ -123,7 +126,7 @@ function valueOf(text: string, form: Form, refuse: (problem: string) => never): 
   if (form === 'yaml') return yamlValueOf(text) ?? unclear();
   const [, quote, value = text] = /^(["'])(.*?)\1(?:\s+#.*)?$/.exec(text) ?? [];
   if (quote === undefined && /^["']/.test(text)) unclear();
-  // Java would read an escape here, and other tools would not.
+  // The value is ambiguous: Java would read the backslash as an escape, and other tools would not.
   if (quote !== "'" && /\\(?:[\\:=#!" ]|u[\da-f]{4}|$)/i.test(value)) {
     refuse(`The password must not contain backslash escapes. ${AS_JSON}`);
   }

@@ -77,9 +77,9 @@ interface PooledCluster {
   returning: Promise<unknown>;
 }
 
-/** The launcher of a worker that has just ended may still be returning its cluster. */
+/** How long to wait for a free cluster: the launcher of a worker that has just ended may still be returning one. */
 const RETURN_MS = 2_000;
-/** A launcher's own cluster ignores these settings too. */
+/** Settings that are ignored for a borrowed cluster, as they are for a launcher's own cluster. */
 const FOLDERS = ['log.dir', 'log.dirs'];
 const ONE_AT_A_TIME =
   'Run one test process at a time (pytest without -n, go test -p 1 without t.Parallel, Maven with forkCount=1, node --test-concurrency=1, jest -i, vitest --no-file-parallelism)';
@@ -99,7 +99,7 @@ export function launchedOf(served: ServedCluster, naming: Naming, isGiven: boole
   };
 }
 
-/** Most tests keep no trace, so its code is loaded late. */
+/** Sets up tracing. Its code is loaded lazily, since most tests keep no trace. */
 export function tracing(options: ClusterRequest, { environment }: Terminal): Lending {
   return {
     traceTest: async (cluster) => (await import('../run/run-trace.js')).traceTest(cluster, options, environment),
@@ -184,7 +184,7 @@ class ClusterPool {
     const pooled = await this.#take(loan);
     const { cluster } = pooled.served;
     const giveBack = async (): Promise<void> => {
-      // The cluster may have stopped.
+      // Errors are ignored, since the cluster may have stopped.
       pooled.returning = pooled.returning.then(() => this.#endLoan(pooled, loan)).catch(() => undefined);
       await pooled.returning;
       this.#returns.emit('return');
@@ -232,7 +232,7 @@ class ClusterPool {
     }, true);
   }
 
-  /** An earlier loan of the same borrower gets its set-up and its options back. */
+  /** Ends a loan. If the same borrower still holds an earlier loan, restores that loan's baseline and test options. */
   async #endLoan({ served: { cluster }, loans }: PooledCluster, loan: Loan): Promise<void> {
     try {
       if (loans.at(-1) !== loan) return;
@@ -261,7 +261,7 @@ class ClusterPool {
       if (!this.clusters.some(isFree))
         await once(this.#returns, 'return', { signal: AbortSignal.timeout(RETURN_MS) }).catch(() => undefined);
       await Promise.all(this.clusters.map(({ returning }) => returning));
-      // Parallel tests of one process go on meanwhile.
+      // If another test began during the wait, the process runs tests in parallel, and its cluster must not be taken.
       const isQuiet = begun === this.clusters.map(({ tests }) => tests.count).join();
       const pooled = take(isFree) ?? take((each) => isQuiet && isLeftBy(each, loan.borrower));
       if (pooled !== undefined) return pooled;
@@ -271,7 +271,10 @@ class ClusterPool {
     }
   }
 
-  /** The command has the terminal now, and the first start has shown the warnings. */
+  /**
+   * Starts an additional cluster, silently: the user's command has the terminal now, and the first start has shown the
+   * warnings.
+   */
   async #another(loan: Loan): Promise<PooledCluster> {
     if (this.#whyAlone !== null) throw new Error(this.#whyAlone);
     return this.start({ ...this.#terminal, stderr: { write: () => true } }, [loan]).catch((error: unknown) => {
@@ -288,7 +291,10 @@ function isLeftBy({ loans, tests }: PooledCluster, borrower: string | null): boo
   );
 }
 
-/** Until a launcher asks, a reset goes on deleting all topics. */
+/**
+ * Captures the cluster's state as a baseline without activating it, so that resets still delete all topics until a
+ * launcher borrows the cluster.
+ */
 async function stateOf(cluster: Cluster): Promise<Baseline> {
   const baseline = await cluster.setBaseline();
   await cluster.setBaseline(null);
@@ -312,7 +318,7 @@ async function checkOptions(cluster: Cluster, wanted: ClusterRequirements, start
     FOLDERS.includes(name) ||
     shown.some((setting) => setting.key === name && (setting.isIgnored || setting.value === value)) ||
     (started.kafka.set ?? []).some((pair) => pair[0] === name && pair[1] === value);
-  // A value may be a password.
+  // Formats a setting as a flag, hiding values that may be passwords.
   const flagOf = ([name, value]: readonly [string, unknown]): string =>
     `--set ${name}=${holdsSecret(name) ? '…' : String(value)}`;
   const lacking = [

@@ -6,7 +6,7 @@ const OF_ALL: readonly Setting[] = [
   ['default.replication.factor', '1'],
   ['group.initial.rebalance.delay.ms', '0'],
 ];
-/** Kafka 4 refuses messages that are dated over an hour ahead. */
+/** Defaults for images before Kafka 4, which began to refuse messages that are dated over an hour ahead. */
 const BEFORE_KAFKA_4: readonly Setting[] = [['log.message.timestamp.after.max.ms', '9223372036854775807']];
 
 /**

@@ -1,6 +1,6 @@
 /**
- * NODE_OPTIONS and its like are meant for the user's own Node. The commands of the wheel and of the archive hide them
- * from the Node of Conclave: they put CONCLAVE_KEPT_ before each name, and set CONCLAVE_KEPT. This undoes that.
+ * Restores NODE_OPTIONS and similar variables for the user's command. The wrappers in the Python wheel and the archive
+ * hide them from Conclave's own Node: they prefix each name with CONCLAVE_KEPT_, and set CONCLAVE_KEPT.
  */
 
 const MARK = 'CONCLAVE_KEPT';
@@ -9,7 +9,7 @@ const PREFIX = `${MARK}_`;
 /** The environment for a command of the user. */
 export function withKeptVariables(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   if (environment[MARK] === undefined) return environment;
-  // These NODE_OPTIONS are those of CONCLAVE_NODE_OPTIONS.
+  // Drop the current NODE_OPTIONS, which came from CONCLAVE_NODE_OPTIONS and are meant only for Conclave.
   const { [MARK]: _mark, NODE_OPTIONS: _own, ...others } = environment;
   return Object.fromEntries(
     Object.entries(others).map(([name, value]) => [name.startsWith(PREFIX) ? name.slice(PREFIX.length) : name, value]),

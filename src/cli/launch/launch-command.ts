@@ -72,7 +72,7 @@ interface ParsedLaunchOptions extends ParsedClusterOptions, ParsedTestOptions {
   partitions?: number;
 }
 
-/** `run` and `drill` set it to the URL of their cluster, which launchers may empty. */
+/** The variable that `run` and `drill` set to the URL of their cluster, which launchers may reset. */
 export const GIVEN_VARIABLE = 'CONCLAVE_TEST_CLUSTER';
 export const LAUNCH_DEFAULTS: ClusterDefaults = { brokers: 3, hasSample: false, hasFreePorts: true };
 
@@ -166,8 +166,8 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
 }
 
 /**
- * In the result, `kafka` has the settings for a new cluster. The other fields are those that a borrowed one must have
- * too.
+ * Reads a launcher's settings. In the result, `kafka` applies only to a new cluster; the other fields are also required
+ * of a borrowed cluster.
  */
 function settingsIn({ like, partitions, set = [], prefer = [] }: ParsedLaunchOptions): Pick<
   ClusterRequirements,

@@ -20,7 +20,7 @@ export async function launch(request: LaunchRequest, terminal: Terminal): Promis
   const left = new AbortController();
   const leave = (): void => left.abort();
   process.stdin.on('close', leave).on('error', leave).resume();
-  // A child that the parent has forked keeps stdin open.
+  // Also watch the parent's pid, since a process that the parent has forked keeps stdin open.
   const parent = process.ppid;
   const timer = setInterval(() => {
     if (process.ppid !== parent) leave();

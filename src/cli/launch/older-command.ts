@@ -1,9 +1,9 @@
 /** A launcher may borrow the cluster of an older command, which lacks routes and fields that it uses. */
 
-// Released commands give these refusals no code of their own, so the patterns match every released wording.
+// Matches the refusal of an unknown route or field, in every released wording, since these refusals have no error code.
 const LACKS = /^this path (does not exist|allows only)/i;
 const UNKNOWN_FIELD = /member of the body|^Unknown body field/;
-/** A launcher writes these requests itself, so an unknown field is not the test's mistake. */
+/** Routes whose bodies the launcher builds itself, so that an unknown field there is not the test's mistake. */
 const OWN_ROUTES = /^POST \/v1\/(loans|tests|set-ups)/;
 
 /** Returns the error message, adding the cause and the fix if the command is too old for this route. */

@@ -19,7 +19,7 @@ parentPort?.on('message', ({ url, method, path, headers, body, port }: Posted) =
     port.close();
   };
   try {
-    // The global agent may take a proxy from the environment.
+    // Avoid the global agent, which may take a proxy from the environment.
     const asking = request(url + path, { method, headers, agent: new Agent() }, (response) => {
       passOn(response.on('error', fail), port);
     });

@@ -16,9 +16,9 @@ export class Requester {
   #hasEnded = false;
 
   constructor() {
-    // Flags may preload a mock, or make the thread wait for a debugger.
+    // Drop NODE_OPTIONS, which may preload a mock or make the thread wait for a debugger.
     const { NODE_OPTIONS: _flags, ...env } = process.env;
-    // A debugger would stop at the first line of a file, but not of a script.
+    // Load the file from an inline script: a debugger would stop at the first line of a file.
     const script = `require(${JSON.stringify(fileURLToPath(THREAD_FILE))})`;
     this.#thread = new Worker(script, { eval: true, execArgv: [], env, stdout: true, stderr: true });
     this.#thread.on('error', (error) => (this.#reason = messageOf(error))).on('exit', () => (this.#hasEnded = true));

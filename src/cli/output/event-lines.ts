@@ -133,7 +133,7 @@ function shownFields(record: Fields): Fields {
 function differencesText(recordBefore: Fields, recordAfter: Fields): string {
   const before = shownFields(recordBefore);
   const after = shownFields(recordAfter);
-  // Only the names of settings have dots.
+  // A name with a dot is a topic setting.
   const textOf = (fields: Fields, name: string): string =>
     shown(fields[name] ?? (name.includes('.') ? 'default' : null));
   return Object.keys({ ...before, ...after })

@@ -221,7 +221,7 @@ const UNITS = [
   [60, 'm'],
 ] as const;
 
-/** Uses the two largest units. */
+/** Formats an uptime with its two largest units. */
 function upText(upMs: number): string {
   let seconds = Math.floor(upMs / 1_000);
   const parts = UNITS.map(([size, name]) => {

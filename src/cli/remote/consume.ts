@@ -43,7 +43,8 @@ export async function consume(remote: Remote, consumption: Consumption, terminal
       if (!consumption.follows || reader.isDone) return null;
       said = '';
     } catch (error) {
-      // The service under test may create the topic later, and a partition may be between two leaders.
+      // When following, retry: the service under test may create the topic later, and a partition may be between two
+      // leaders.
       if (!consumption.follows || !(error instanceof ServiceError)) throw error;
       const { code, message } = error;
       if (code !== 'TopicNotFound' && code !== 'Timeout') throw error;
@@ -112,7 +113,8 @@ class Reader {
     const all = this.#choose(offsets);
     const next = (this.#next ??= new Map(all.map((each) => [each.partition, this.#firstOffset(each)])));
     for (const { partition, start, end } of all) {
-      // The end goes back if the partition has lost its log. New messages then take offsets that were read.
+      // The end offset moves back if the partition has lost its log. New messages then reuse offsets that were already
+      // read.
       if (end < (this.#ends.get(partition) ?? 0)) next.delete(partition);
       this.#ends.set(partition, end);
       for (let from = next.get(partition) ?? start; from < end && !this.isDone; next.set(partition, from)) {
@@ -143,7 +145,7 @@ class Reader {
       const { kafka } = error.details;
       // Decoded messages have a limit too, whose error has no Kafka code. Other errors recur with a single message.
       if (kafka === 'MESSAGE_TOO_LARGE' || (kafka === undefined && query.get('limit') !== '1')) return null;
-      // A new topic may have fewer partitions.
+      // The topic may have been recreated with fewer partitions.
       if (kafka !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
     }
     const { topic } = this.#consumption;

@@ -147,7 +147,7 @@ function delimiterOption(flags: string, description: string): Option {
   return new Option(flags, description).argParser(parseDelimiter).conflicts('format');
 }
 
-/** A name alone is a header without a value, as in kcat. */
+/** Parses a header. As in kcat, a name alone is a header without a value. */
 function parseHeader(text: string): [string, string | null] {
   const [, name, value = null] = /^([^=:]+)(?:[=:](.*))?$/s.exec(text) ?? [];
   if (name === undefined) throw new InvalidArgumentError('It must be NAME=VALUE.');

@@ -24,7 +24,7 @@ interface Parts {
   readonly value: string;
 }
 
-/** In Base64 this still fits into a request. */
+/** The longest line. Its Base64 form still fits into a request. */
 const MAX_LINE_BYTES = 5 * 1024 * 1024;
 const UTF16_MARKS: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' };
 const UTF8_MARK = /^\xef\xbb\xbf/;
@@ -70,7 +70,7 @@ async function* linesOf(input: AsyncIterable<Buffer>, delimiter: Buffer): AsyncG
   if (rest.length > 0) yield [rest];
 }
 
-/** The returned function gives the message of a line, if it has one. The line itself wins over the options. */
+/** Returns a function that converts a line to a message, if it has one. Fields in the line override the options. */
 function createLineReader(form: LineForm, warn: (text: string) => void): (line: Buffer) => Posted[] {
   const headers = new Map<string, (string | null)[]>();
   for (const [name, value] of form.header) headers.set(name, [...(headers.get(name) ?? []), value]);
@@ -89,7 +89,7 @@ function createLineReader(form: LineForm, warn: (text: string) => void): (line: 
     if (own === null) return [];
     const hasOwnKey = (own['key'] ?? own['keyBase64'] ?? null) !== null;
     const key = hasOwnKey ? own['key'] : form.key;
-    // Messages without a key stay together, as with other producers, and so they keep their order.
+    // Messages without a key all go to one partition, as with other producers, so that they keep their order.
     const partition = form.partition ?? (hasOwnKey || key !== undefined ? undefined : 0);
     const all = headers.size === 0 ? {} : { headers: { ...Object.fromEntries(headers), ...(own['headers'] ?? {}) } };
     return [{ partition, ...own, key, ...all }];

@@ -19,7 +19,7 @@ export function parsePosition(text: string): Position {
   throw new InvalidArgumentError(`It must be ${POSITIONS}.`);
 }
 
-/** Ten digits are seconds, as in rpk. A time without a zone is in UTC. */
+/** Parses a time. As in rpk, ten digits are Unix seconds. A time without a zone is in UTC. */
 function parseTime(text: string): number {
   if (/^\d{1,15}$/.test(text)) return Number(text) * (text.length === 10 ? 1_000 : 1);
   if (text.startsWith('-')) return Date.now() - parseDuration(text.slice(1));

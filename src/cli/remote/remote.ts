@@ -156,7 +156,7 @@ class Client implements Remote {
     try {
       if (typeof version === 'string') this.demandVersion(version);
     } catch (error) {
-      // An unread response would keep the process alive.
+      // Discard the response, which would otherwise keep the process alive.
       response.destroy();
       throw error;
     }

@@ -195,7 +195,7 @@ function parseSetting(text: string): ConfigChange {
   return { key, op: OPERATIONS[sign] ?? 'set', value };
 }
 
-/** Names and values are already checked here. */
+/** Converts the changes to a topic config, and validates their names and values. */
 function configOf(changes: readonly ConfigChange[]): Pick<NewTopic, 'config'> {
   if (changes.length === 0) return {};
   const other = changes.find(({ op }) => op !== 'set');

@@ -31,7 +31,10 @@ interface ParsedDrillOptions
   output: OutputFormat;
 }
 
-/** A replay names its place itself and shows its failure, and a report must not contain the token. */
+/**
+ * Options that are left out of replay commands: a replay names its own place and shows its failure, and a report must
+ * not contain the token.
+ */
 const NOT_KEPT = [
   'client',
   'only',

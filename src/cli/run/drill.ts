@@ -106,7 +106,7 @@ function print(report: DrillReport, { output, options }: DrillRequest, { stdout,
   );
 }
 
-/** The exit code 1 is kept for a test that a fault broke. */
+/** Builds the error for a drill that cannot run. Exit code 1 is reserved for a test that a fault broke. */
 function cannotDrill(error: unknown, hasBegun: boolean, { stderr }: Terminal): CommandError {
   if (!(error instanceof ClusterError) || error.code !== 'InvalidArgument') {
     const code = exitCodeOf(error);
@@ -119,7 +119,7 @@ function cannotDrill(error: unknown, hasBegun: boolean, { stderr }: Terminal): C
   return new CommandError(error.message, hasBegun ? CANNOT_DRILL : ExitCode.usage);
 }
 
-/** A terminal gets a spinner, and a log one line for each run. */
+/** Shows progress: as a spinner on a terminal, and otherwise as one line per run. */
 function show({ stage, step, steps, id, result }: DrillProgress, progress: Progress, terminal: Terminal): void {
   const { stderr, environment } = terminal;
   const count = `${String(step).padStart(String(steps).length)}/${steps}`;

@@ -68,7 +68,7 @@ export class FreshStart implements Freshness {
     try {
       const topics = (await store.listTopics()).filter(({ name }) => name !== SCHEMAS_TOPIC);
       const ends = await Promise.all(topics.map(({ name }) => cluster.topic(name).offsets()));
-      // Some clients commit the offset 0 before they have read anything.
+      // Ignore commits of offset 0, which some clients send before they have read anything.
       const groups = (await cluster.consumerGroups()).map(({ groupId, members, offsets }) => [
         groupId,
         members,
@@ -89,7 +89,7 @@ export class FreshStart implements Freshness {
 
 function describe(baseline: Baseline | null): string {
   const { metadata, schemas = [] } = baseline === null ? {} : contentOf(baseline);
-  // A reset raises the epochs.
+  // Leave out the leader epochs, which every reset raises.
   const topics = (metadata?.topics ?? []).map(({ firstLeaderEpoch: _, ...topic }) => topic);
   return JSON.stringify([topics.filter(({ name }) => name !== SCHEMAS_TOPIC), metadata?.settings ?? [], schemas]);
 }

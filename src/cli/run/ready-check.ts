@@ -9,7 +9,7 @@ import { causeOf } from '../../errors/system-errors.js';
 import { NUMBER_AS_HOST } from '../options.js';
 
 export const JOB_PLACEHOLDER = '{job}';
-/** A server may accept a connection while it starts, and never respond. */
+/** The timeout of one attempt. A starting server may accept a connection and never respond. */
 const ATTEMPT_MS = 5_000;
 /**
  * Both loopback addresses are tried: `localhost` may resolve to only one, while the service listens only on the other.
@@ -28,10 +28,10 @@ export function readyCheckOf(typed: string, job: string): ReadyCheck {
   const url = urlOf(typed, job);
   if (url === null) return { name: typed, ask: () => Promise.resolve(`job ${job} makes that an invalid address`) };
   const isPort = url.protocol === 'tcp:';
-  // A certificate is checked against the name.
+  // With https, keep the name `localhost`, since the certificate is checked against it.
   const hosts = url.hostname === 'localhost' && url.protocol !== 'https:' ? LOOPBACK : [url.hostname];
   return {
-    // The rest of a URL may have a password.
+    // Show only origin and path, since other parts of a URL may contain a password.
     name: isPort ? url.host : url.origin + url.pathname,
     async ask(given) {
       const timeout = AbortSignal.timeout(ATTEMPT_MS);

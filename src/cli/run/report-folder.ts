@@ -15,7 +15,7 @@ import { dirname, join, resolve } from 'node:path';
 import { causeOf } from '../../errors/system-errors.js';
 import { usageError } from '../errors.js';
 
-/** Only these are deleted when the folder is used again. */
+/** The files that a drill writes. Only these are deleted when the folder is reused. */
 const OWN_FILE = /^(?:report\.json|junit\.xml|trace\.html|(?:run|trace)-\d+-.*\.(?:log|html))$/;
 const MAX_NAME_LENGTH = 100;
 /** Secrets are masked in whole lines, unless a line is longer than this. */

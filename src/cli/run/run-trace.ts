@@ -33,7 +33,7 @@ export async function beginTrace(
 ): Promise<RunTrace> {
   if (path === null) return { watch: () => Promise.resolve(), end: () => Promise.resolve() };
   const hide = await hiderOf(options, environment);
-  // The folder may have the reports of the user's own tests.
+  // Delete only trace.html, since the folder may hold the reports of the user's own tests.
   const folder = new ReportFolder(path, /^trace\.html$/);
   const records: { record: RequestRecord; tests: TestMarks }[] = [];
   return {
@@ -99,7 +99,10 @@ async function hiderOf(options: ClusterRequest, environment: NodeJS.ProcessEnv):
   return createHider(secretsOf(input, options.token, environment));
 }
 
-/** A broker keeps only its latest requests. This goes on until the signal is aborted, and keeps no process alive. */
+/**
+ * Keeps collecting recorded requests, since a broker buffers only its latest ones. Runs until the signal is aborted,
+ * and does not keep the process alive.
+ */
 async function collect(record: RequestRecord, signal: AbortSignal): Promise<void> {
   for (;;) {
     await new Promise((resolve) => setTimeout(resolve, COLLECT_EVERY_MS).unref());

@@ -18,14 +18,17 @@ import type { Terminal } from '../output/terminal.js';
 import { startGiven, type GivenCluster } from '../launch/cluster-pool.js';
 
 const CHECK_INTERVAL_MS = 1_000;
-/** Many suites skip their Kafka tests when they find no broker. Other commands need only the HTTP service. */
+/**
+ * A warning, since many suites skip their Kafka tests when they find no broker. Other commands may need only the HTTP
+ * service.
+ */
 const NO_CLIENT = `no Kafka client connected; if the command has one, ${ADDRESS_ADVICE}`;
 
 /**
  * Returns the exit code of the command. An interrupt during the start rejects with the error of the interrupted call.
  */
 export async function run(request: RunRequest, terminal: Terminal, interrupts: Interrupts): Promise<number> {
-  // A command can use the terminal only from this process group.
+  // If there is a terminal, the command must stay in this process group to be able to use it.
   const hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor));
   const finished = new AbortController();
   const trace = await beginTrace(request, terminal, finished.signal);

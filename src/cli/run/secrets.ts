@@ -5,18 +5,21 @@ import type { Security } from '../up/broker-security.js';
 const HIDDEN = '[hidden]';
 
 const SECRET = String.raw`passw(?:or)?d|passphrase|secret|token|api[_.-]?key|user\.info`;
-/** Such a name only says where a secret is, or describes it. */
+/** Name suffixes that mark the location or a property of a secret, not the secret itself. */
 const DESCRIBING = String.raw`file|path|dir|location|url|uri|endpoint|name|count|ms|timeout`;
 const SECRET_WORD = String.raw`[\w.-]{0,99}(?:${SECRET})[\w.-]{0,30}(?<![_.-](?:${DESCRIBING}))`;
 const SECRET_NAME = new RegExp(`^(?:${SECRET_WORD}|.*\\.key)$`, 'i');
-/** A colon also follows files and tests, as in `test_token.py:12`. So there the name must end with the word. */
+/**
+ * A name before a colon. It must end with the secret word, since a colon also follows file names, as in
+ * `test_token.py:12`.
+ */
 const SECRET_FIELD = String.raw`[\w.-]{0,99}(?:${SECRET}|(?:secret|access)[_.-]?key)`;
-/** Runners colour names, quotes and even the parts of a value that differ. */
+/** Matches colour codes. Test runners colour names, quotes and even the parts of a value that differ. */
 const COLOUR = new RegExp(String.raw`\x1b\[[\d;]{0,40}m`, 'g');
 const QUOTE = String.raw`\\?["'${'`'}]`;
 /** What a language puts between a name and its value. */
 const SIGN = String.raw`(?:: \w{1,20}(?= =))? {0,40}(?:=>|:=|=(?!=)|:(?!:)) {0,40}`;
-/** A value such as `$WORD` only names a variable. */
+/** Matches a quoted value, except a variable reference such as `$WORD`. */
 const QUOTED = String.raw`((?:\w{1,20}\(|[bru])?)(${QUOTE})(?!\$)(?:\\.|[^\\\n]){0,999}?\3`;
 const PLAIN = String.raw`(?![$"'\\{[(<|>-]|(?:null|nil|None|undefined|true|false|str|\d{1,4})(?![\w-]))[^\s,;&"'})]+`;
 const BEGINS = String.raw`(?<![\w.-])`;
@@ -40,7 +43,7 @@ const ASSIGNMENTS: readonly RegExp[] = [
 ].map((source) => new RegExp(source, 'gim'));
 /** A quick filter that spares most lines the patterns above. */
 const MENTIONS = new RegExp(`${SECRET}|key|pass|authorization`, 'i');
-/** Fields such as that of franz-go. Go's tests print `PASS: `. */
+/** Matches Go struct fields such as franz-go's `Pass:`. It is case-sensitive, since Go's tests print `PASS: `. */
 const IN_GO = /(Pass(?:word)?:)()("?)[^\s"}]+\3/g;
 const IN_JAAS = /(\buser_[\w.-]{1,99}=)(\\?")[^"]{0,999}?\2/g;
 const IN_URL = /(:\/\/[^\s/:@]*:)[^\s/@]+@/g;
@@ -49,7 +52,7 @@ const LOGIN_TOKEN =
   /(?<![\w-])(?:eyJ[\w-]{8,999}\.eyJ[\w.-]+|aHR0cHM6Ly9rYWZrYS[\w-]+)|(?<=x-amz-signature\W{1,5})[\da-f]{64}/gi;
 /** The password in a Go MySQL DSN. */
 const IN_DSN = /:[^\s:@]{1,99}@(?=(?:tcp|unix)\()/g;
-/** A diff or a message may repeat such a value without its name. */
+/** Finds password values, which a diff or a message may repeat without their name. */
 const NAMED = /pass(?:word|wd|phrase)["'\]]{0,2} ?[:=] ?b?(["'])(\w[^\s"'\\]{5,99})\1/gi;
 const MAX_LEARNED = 50;
 /** Masking shorter secrets would hide ordinary words and numbers. */

@@ -99,7 +99,7 @@ function startProcess(
   };
 }
 
-/** A stack trace or the version of Node often follows the line that says why a program has ended. */
+/** Whether a line states an error. The last line of output is often a stack frame or Node's version instead. */
 function namesError(line: string): boolean {
   return /^\S.*(?:error|exception|in use|only one usage)|^(?:error|exception)/i.test(line);
 }

@@ -22,7 +22,7 @@ import { hiddenIn } from './secrets.js';
 import { serviceOf } from './service-command.js';
 
 const KEPT_CHARACTERS = 64 * 1024;
-/** What the drill has read from a pipe is gone, so a replay can only say that a file belongs there. */
+/** Matches pipe paths. A pipe cannot be read again, so the replay command shows a placeholder for a file instead. */
 const PIPE = /^(?:-|\/dev\/(?:stdin|fd\/\d+)|\/proc\/self\/fd\/\d+)$/;
 
 export interface RunSetting {
@@ -42,7 +42,7 @@ export function runnerOf(request: DrillRequest, terminal: Terminal, setting: Run
     ...request.cluster,
     kafka: isDefault ? { ...kafka, set: [...set, ['num.partitions', '3'] as const] } : kafka,
   };
-  // The start's spinner would replace that of the drill, and its warnings are wanted only once.
+  // Suppress the cluster start's spinner, which would replace the drill's, and print each warning only once.
   const warned = new Set<string>();
   const write = (text: string): void => {
     if (!warned.has(text)) terminal.stderr.write(text);
@@ -125,7 +125,8 @@ function runOf(
 }
 
 /**
- * At a fixed address and without `--client`, all clients count as the service's. That is wrong if the test brings some.
+ * Runs the test, and throws if new client ids wrote or read during it. At a fixed address and without `--client`, every
+ * client counts as part of the service, so the test's own clients would be misattributed.
  */
 async function withoutOtherClients<End>({ cluster }: GivenCluster, test: () => Promise<End>): Promise<End> {
   const known = new Set((await cluster.clients()).map(({ clientId }) => clientId));

@@ -6,7 +6,7 @@ import type { Trace } from '../../drill/trace/model.js';
 
 const PAGE_FOLDER = new URL('../../../page/', import.meta.url);
 
-/** The trace is packed and in Base64, so no text in it can end its element. */
+/** Builds the HTML. The trace is compressed and Base64-encoded, so its content cannot close the surrounding element. */
 export function traceFile(trace: Trace): string {
   const read = (name: string): string => readFileSync(new URL(name, PAGE_FOLDER), 'utf8');
   const script = read('trace.js');

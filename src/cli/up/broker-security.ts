@@ -106,7 +106,7 @@ export async function readSecurity(
   };
 }
 
-/** The library refuses what is not PEM. */
+/** Reads a PEM file without validating it; the library does that. */
 async function readPem(path: string): Promise<string> {
   const text = await readTextFile(path);
   return strictPem(text) ?? text;

@@ -65,7 +65,7 @@ async function listenForDown(files: DetachedFiles): Promise<void> {
 
 /** Reads the input as the background process will, which then also prints the warnings. */
 async function handoverOf(up: DetachRequest['up'], environment: NodeJS.ProcessEnv): Promise<Handover> {
-  // The sample is in the package, where that process finds it.
+  // The sample topics need no handover: the background process reads them from the package.
   const defaults = { ...UP_DEFAULTS, hasSample: false };
   if (up.command === 'up') await readClusterInput(up, environment, defaults, () => undefined);
   else await readEtcdInput(up, defaults, () => undefined);

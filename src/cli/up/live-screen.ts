@@ -92,7 +92,7 @@ function brokerLines(brokers: readonly BrokerMetrics[], colours: Colours): strin
   return listing(RUNNING_BROKER_COLUMNS, brokers, { colours, wide: false, headers: true }).split('\n');
 }
 
-/** The groups with the most unread messages. */
+/** Formats the table of the groups with the most unread messages. */
 function groupLines(groups: LiveState['groups'], colours: Colours): string[] {
   if (groups.length === 0) return [];
   const unread = ({ lag, waiting }: LiveState['groups'][number]): number => (lag ?? -1) + (waiting ?? 0);

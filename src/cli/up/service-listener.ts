@@ -11,7 +11,10 @@ type Settings = UpConfig['settings'][number];
 const PROTOCOL_MAP = 'listener.security.protocol.map';
 const BETWEEN_BROKERS = 'inter.broker.listener.name';
 
-/** With a fixed address, the service may have it hard-coded, and would not find another listener. */
+/**
+ * Whether the brokers' address is fixed. The service may then have it hard-coded, and would not find a separate
+ * listener.
+ */
 export function hasFixedAddress({ kafka: { port = 0 } }: ClusterRequest, { namesPorts }: UpConfig): boolean {
   return port !== 0 || namesPorts;
 }

@@ -116,7 +116,10 @@ function idsOf(all: readonly Properties[], { firstBrokerId = 1 }: BrokerConfigOp
   return ids.includes(0) ? ids.map((id) => id + 1) : ids;
 }
 
-/** Three containers with one broker each would be three clusters. */
+/**
+ * Warns if the settings mention other brokers: three containers with one broker each would form three separate
+ * clusters.
+ */
 function warnOfOtherBrokers(all: readonly Properties[], warn: (line: string) => void): void {
   const voters = all[0]?.get('controller.quorum.voters')?.split(',').length ?? 0;
   if (voters <= all.length) return;

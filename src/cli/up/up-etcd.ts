@@ -66,7 +66,7 @@ export async function upOnEtcd(options: UpEtcdRequest, onTerminal: Terminal): Pr
     await printState(run, store, service.url);
     limit.end();
     await writeEvents(store, store, terminal.interrupt, stderr);
-    // The store has ended by itself, and this rejects with the reason.
+    // Without an interrupt, the store has ended by itself, and `status()` rejects with the reason.
     if (!terminal.interrupt.aborted) await store.status();
     return ExitCode.ok;
   } catch (error) {

@@ -32,7 +32,7 @@ export async function fillingOf(
     defaults.hasSample && path === null && kafka.empty !== true && config.ids.length + config.topics.length === 0;
   const file = await readFilling(isSample ? SAMPLE_TOPICS : path, brokerOffset);
   const present = file.brokers.filter(({ id }) => !file.fenced.includes(id));
-  // The addresses in the file are those of another cluster.
+  // The addresses in the topic file belong to another cluster.
   const runsHere = (broker: NewBroker): boolean =>
     runsBrokers && present.length <= MAX_RUNNING && present.includes(broker);
   const listed = file.brokers.map((broker) => (runsHere(broker) ? { ...broker, addr: addressOf(broker.id) } : broker));
@@ -59,14 +59,14 @@ async function readFilling(path: string | null, brokerOffset: number): Promise<P
   throw usageError(`${path}: A reassignment file contains no topics. Use it with conclave import.`);
 }
 
-/** Brokers that the settings describe have only the rack that these name. */
+/** Builds the requested brokers. Brokers that are described by settings get a rack only if those settings name one. */
 function requestedBrokers(
   count: number,
   { ids, settings }: UpConfig,
   { hasSample }: ClusterDefaults,
   hasRacks: boolean,
 ): NewBroker[] {
-  // With fewer or more brokers, the pairs of `up` would fill the racks unevenly, and so would the leaders.
+  // Brokers are paired in racks only for counts at which that fills the racks, and so spreads the leaders, evenly.
   const isPaired = hasSample && count > 3 && (count < 8 || count % 6 === 0);
   if (hasRacks && ids.length === 0 && settings[0]?.['broker.rack'] === undefined)
     return localBrokers(count).map((broker, at) => (isPaired ? broker : { ...broker, rack: `rack-${(at % 3) + 1}` }));
@@ -76,7 +76,7 @@ function requestedBrokers(
   });
 }
 
-/** A sample topic has no more replicas than there are brokers. */
+/** Limits a sample topic's replication factor to the number of brokers. */
 function fitted(topic: WantedTopic, brokers: number): WantedTopic {
   const { replicationFactor = 1, config } = topic;
   if (replicationFactor <= brokers) return topic;

@@ -22,7 +22,7 @@ export async function readClusterInput(
   return { config, requested, security: request.security === null ? {} : await readSecurity(request.security, warn) };
 }
 
-/** Users who bring Kafka's own file or variables expect Kafka's default replication factor. */
+/** Warns about the replication factor, since users who bring Kafka's own file or variables expect Kafka's default. */
 function warnOfReplicas({ kafka }: ClusterRequest, { settings }: UpConfig, { brokers }: UpFilling, warn: Warn): void {
   const name = 'default.replication.factor';
   const isOfKafka = kafka.config !== undefined || kafka.configFromEnv === true;

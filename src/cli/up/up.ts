@@ -104,7 +104,8 @@ export interface ServedCluster {
 /** Returns the exit code. An interrupt rejects with the error of the interrupted call. */
 export async function up(options: UpRequest, onTerminal: Terminal): Promise<number> {
   if (options.check) {
-    // No client needs to find the brokers, and while the check has one down, another `up` may take its port.
+    // The check uses free ports: no client needs to find the brokers, and another `up` could take a fixed port while
+    // its broker is down.
     const setup = { defaults: { ...UP_DEFAULTS, hasFreePorts: true }, isCheck: true };
     const checked = await start(options, onTerminal, setup, (run, started) => check(run, started, options.output));
     await checked.stop();
@@ -361,7 +362,7 @@ async function describeSchemas(folder: string): Promise<string> {
   return `${folder} has ${counted(files.length, 'schema')}; ${SUBJECT_RULE}`;
 }
 
-/** If its default port is taken, it uses a free one. */
+/** Starts the schema registry, if requested. It uses a free port if its default port is taken. */
 async function runRegistry(
   { options: { schemaRegistry, schemas, validateNewSchemas }, defaults, progress, terminal }: Run,
   cluster: Cluster,

@@ -40,7 +40,7 @@ export function linksOf(cluster: Cluster): BrokerLinkHandle[] {
   return cluster.brokerIds.flatMap((a, at, ids) => ids.slice(at + 1).map((b) => cluster.brokerLink(a, b)));
 }
 
-/** A broker that has ended and was unregistered has left the cluster. */
+/** Whether the broker still belongs to the cluster. One that has ended and was unregistered does not. */
 function isMember({ brokers }: ClusterStatus, id: number): boolean {
   return brokers?.started.includes(id) ?? false;
 }

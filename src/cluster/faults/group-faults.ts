@@ -80,8 +80,8 @@ function visitorOf({ type }: GroupDescription): typeof visitClassicGroup {
 }
 
 /**
- * With an eager assignor, one join makes all members revoke everything. With a cooperative assignor, an assignment must
- * follow too.
+ * Rebalances a classic group. With an eager assignor, one join makes all members revoke everything. With a cooperative
+ * assignor, an assignment must follow too.
  */
 async function visitClassicGroup(rebalance: Rebalance, group: GroupDescription, guests: string[]): Promise<void> {
   const { groupId, protocolType, protocol, members } = group;
@@ -130,14 +130,14 @@ async function visitStreamsGroup(
   await waitForRelease(rebalance, guests);
 }
 
-/** A member reaches the generation once it has given up its partitions. */
+/** Waits until the members have reached the new generation, which means that they have given up their partitions. */
 async function waitForRelease(rebalance: Rebalance, guests: readonly string[]): Promise<void> {
   await waitFor(rebalance, ({ generation, members: present }) =>
     present.every(({ memberId, consumer }) => guests.includes(memberId) || consumer?.memberEpoch === generation),
   );
 }
 
-/** The guest takes a share of the partitions, and the members get them back. */
+/** Rebalances a share group: the guest takes a share of the partitions, and the members then get them back. */
 async function visitShareGroup(rebalance: Rebalance, group: GroupDescription): Promise<void> {
   const { store, groupId } = rebalance;
   const guest = { groupId, memberId: addGuest([]) };
@@ -165,7 +165,10 @@ function addGuest(guests: string[]): string {
   return memberId;
 }
 
-/** A cooperative group is also stable between two rounds, while the partitions that move have no reader. */
+/**
+ * Whether the rebalance is complete. Being stable is not enough: a cooperative group is also stable between two rounds,
+ * while the moving partitions have no reader.
+ */
 export function hasSettled(group: GroupDescription, earlier: GroupDescription | undefined): boolean {
   return isSettled(group) && readersOf(group).size >= (earlier === undefined ? 0 : readersOf(earlier).size);
 }

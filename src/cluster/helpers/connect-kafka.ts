@@ -93,7 +93,7 @@ function readServers(given: unknown): string[] {
   return servers.map((server) => {
     const [, address, port] = /^(?:(?!https?:)[\w-]+:\/\/)?((?:\[[\w:.%]+\]|[\w.-]+):(\d{1,5}))$/i.exec(server) ?? [];
     if (address !== undefined && Number(port) >= 1 && Number(port) <= 65_535) return address;
-    // A URL may contain a password.
+    // Hide any user and password in the address.
     const shown = JSON.stringify(server.replace(/^.*@/, '…@'));
     throw invalid(`bootstrapServers: ${shown} must be the host and port of a broker, such as localhost:9092.`);
   });

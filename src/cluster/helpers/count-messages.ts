@@ -3,7 +3,7 @@ import { invalid } from '../../errors/errors.js';
 import type { FindEnds } from '../../store/consumer-groups.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 
-/** The number of waiting reads is limited. */
+/** The most topics in one call, since the store limits the number of pending reads. */
 const MAX_TOPICS = 1_000;
 
 export async function countMessages(

@@ -38,7 +38,7 @@ import { randomUuid } from '../../random/random-uuid.js';
 
 /** The longest delay that an unresponsive broker can cause. */
 const RESPONSE_TIMEOUT_MS = 1_000;
-/** Longer than any request of the host waits at a broker. */
+/** The timeout of the host's Kafka requests. It is longer than any of them waits at a broker. */
 const EXCHANGE_TIMEOUT_MS = 35_000;
 
 /** Each run gets its own incarnation. */
@@ -130,7 +130,7 @@ export class BrokerHost {
     return this.#hasJoined && this.#state === 'running';
   }
 
-  /** Starts and registers the broker. If that fails, the broker is down, so that it can be launched again. */
+  /** Starts and registers the broker. If that fails, the broker is left stopped, so that it can be launched again. */
   async launch(): Promise<void> {
     this.#isLaunching = true;
     try {
@@ -200,8 +200,8 @@ export class BrokerHost {
   }
 
   /**
-   * Only this process runs the broker, so this thread takes over its registration, whatever the metadata records of
-   * earlier ones.
+   * Registers the broker. Only this process runs it, so the new incarnation takes over any earlier registration in the
+   * metadata.
    */
   async register(limitMs: number): Promise<void> {
     const { store, rack } = this.#options;
@@ -223,7 +223,7 @@ export class BrokerHost {
     this.attachRegistry();
   }
 
-  /** A paused broker takes the port when it resumes. */
+  /** Connects the broker to the schema registry. A paused broker takes the port when it resumes. */
   attachRegistry(): void {
     const port = this.#hasJoined ? this.#options.connectRegistry(this.id) : undefined;
     if (port !== undefined) this.#actor?.call('attachRegistry', [port], MAX_DELAY_MS).catch(() => port.close());
@@ -245,7 +245,7 @@ export class BrokerHost {
     if (!wasPaused && record !== undefined && this.#isRegisteredAs(record)) return true;
     try {
       await Promise.all([
-        // After a pause its session may be about to end.
+        // Renew the broker's session, which may be about to expire after a pause.
         store.heartbeat({ brokerId: this.id, brokerEpoch: this.#brokerEpoch, resources: NO_RESOURCES }),
         store.updateBroker(this.id, { addr: this.address, rack, status: 'alive', resources: NO_RESOURCES }),
       ]);
@@ -285,12 +285,15 @@ export class BrokerHost {
     return (await this.#running().call('ask', [query, parameters], timeoutMs)) as QueryResult<Asked>;
   }
 
-  /** A paused broker gets the call when it resumes, and an ended one when it starts. */
+  /**
+   * Sends the offsets of the last clear to the broker. A paused broker gets them when it resumes, and a stopped one
+   * when it starts.
+   */
   shareCleared(): void {
     this.demand('applyCleared', [this.#options.cleared()], MAX_DELAY_MS).catch(() => undefined);
   }
 
-  /** Lines for the status. A broker that does not respond keeps its last ones. */
+  /** The broker's problems, as lines for the status. If it does not respond, its last known problems are returned. */
   async problems(): Promise<string[]> {
     const reported = await this.ask('problems', [], null);
     if (reported !== null && this.isServing) this.#problems = reported;
@@ -345,7 +348,8 @@ export class BrokerHost {
     this.#isRegistered = false;
     try {
       await store.updateBroker(this.id, { status: 'unreachable' });
-      // If it was fenced before, the controller may be about to unfence it. This heartbeat waits for that step.
+      // If the broker was already fenced, the controller may be about to unfence it. This heartbeat waits for that
+      // step.
       const { fenced } = await store.heartbeat({
         brokerId: this.id,
         brokerEpoch: this.#brokerEpoch,

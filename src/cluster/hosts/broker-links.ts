@@ -55,7 +55,7 @@ export class BrokerLinks {
   }
 }
 
-/** Links of nodes take the option `from`, so a caller may expect it here. */
+/** Refuses the option `from`, which node links take but broker links do not. */
 function checkBothWays(options: unknown): void {
   if (typeof options === 'object' && options !== null) refuseUnknown(options, [], 'option');
 }

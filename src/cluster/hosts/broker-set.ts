@@ -169,7 +169,7 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
     };
   }
 
-  /** If only followers have reported a log, its leader is asked again. */
+  /** Returns the offset range of each log. If only followers have reported a log, its leader is asked again. */
   async #rangesOf(logs: readonly TouchedLog[]): Promise<Map<PartitionKey, LogRange | null>> {
     const ranges = new Map<PartitionKey, LogRange | null>();
     for (const { key, range } of logs)
@@ -374,7 +374,10 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
     return transition.finally(() => this.#transitions.delete(transition));
   }
 
-  /** After a wipe, a partition's offsets may start again from 0, so commits below a cleared end offset become valid. */
+  /**
+   * Wipes a broker's logs. Its partitions' offsets may start again from 0, so commits below a cleared end offset become
+   * valid.
+   */
   protected wipe(host: Host): void {
     host.wipe();
     if (this.cleared.groups.size === 0) return;

@@ -45,7 +45,7 @@ export function stepMs(files: FileOptions | null): number {
   return stepTimeoutMs(files === null ? 0 : writtenBytes(files.dataDir));
 }
 
-/** Counts blocks, since a log file has its full size from the beginning. */
+/** The disk usage of a folder. It counts blocks, since log files are preallocated to their full size. */
 function writtenBytes(folder: string): number {
   try {
     const entries = readdirSync(folder, { recursive: true, encoding: 'utf8' });

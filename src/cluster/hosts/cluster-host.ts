@@ -241,7 +241,7 @@ export class ClusterHost {
     this.router.checkNotLost();
   }
 
-  /** Without metadata the call is cheap, however much metadata there is. For callers that ask often. */
+  /** The cluster's status. Frequent callers leave out the metadata, whose check gets more expensive as it grows. */
   async status(withMetadata = true): Promise<ClusterStatus> {
     if (!withMetadata) return gatherStatus({ ...this.sources, metadata: null });
     const publish = this.#health.begin();

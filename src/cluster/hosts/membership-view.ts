@@ -66,12 +66,12 @@ export class MembershipView {
     return voters.some((voter) => voter.incarnation === member.incarnation) && reached.length * 2 > voters.length;
   }
 
-  /** A voter whose log is lost or refused cannot return. If that holds for a majority, the cluster is lost too. */
+  /** Whether a majority of the voters can never return, because their logs are lost or were refused. */
   lostForGood(): boolean {
     return !this.#isMajority((id, incarnation) => this.#nodes.get(id)?.keeps(incarnation) === true);
   }
 
-  /** Also true while no voter is known. */
+  /** Whether a majority of the voters is running. Also true while no voter is known. */
   majorityRuns(): boolean {
     return this.#isMajority((id, incarnation) => {
       const node = this.#nodes.get(id);

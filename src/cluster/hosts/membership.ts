@@ -97,7 +97,7 @@ async function takeStep(
   }
 }
 
-/** The old voter is removed only once the new one can be promoted. */
+/** Whether the new member can be promoted. Only then is the old voter removed. */
 function caughtUp(status: RaftStatus, member: Member): boolean {
   const follower = status.followers.find((other) => sameMember(other.member, member));
   return (

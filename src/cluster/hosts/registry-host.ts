@@ -177,7 +177,7 @@ export class RegistryHost {
    * that no client misses a baseline schema.
    */
   async resetWith(deleteTopics: () => Promise<void>, given: readonly Change[]): Promise<void> {
-    // A baseline with schemas was taken after the folder was loaded.
+    // A baseline that has schemas already includes those from the `schemas` folder, which is loaded first.
     const baseline = given.length > 0 ? given : this.#loaded;
     const announce = (): void => void this.#actor?.call('expectReset', [baseline], MAX_DELAY_MS).catch(() => undefined);
     announce();

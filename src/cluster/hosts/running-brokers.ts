@@ -76,7 +76,7 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
     await Promise.all(this.each((host) => host.start()));
   }
 
-  /** The start of the cluster has a deadline of its own. */
+  /** Registers all brokers. There is no timeout here, since the cluster's start has its own deadline. */
   async register(): Promise<void> {
     await Promise.all(this.each((host) => host.register(MAX_DELAY_MS)));
   }
@@ -205,7 +205,7 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
     };
   }
 
-  /** Any broker can report the settings of the others. */
+  /** Asks for a broker's settings. Any serving broker can report those of the others. */
   async #settingsOf(host: BrokerHost): Promise<BrokerSetting[]> {
     const settings = await (host.isServing ? host : this.#anyServing()).demand('settings', [host.id]);
     if (settings === null) throw new ClusterError('BrokerNotFound', `Broker ${host.id} is not registered.`);

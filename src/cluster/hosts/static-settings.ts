@@ -5,7 +5,7 @@ import { createHostStore } from '../../store/routed-store.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
 import type { ClusterHost } from './cluster-host.js';
 
-/** The start of the cluster has a deadline of its own. */
+/** No timeout, since the cluster's start has its own deadline. */
 const WAIT = { timeoutMs: MAX_DELAY_MS };
 
 /**

@@ -35,7 +35,7 @@ export function noteInForce(cluster: Cluster, baseline: Baseline | null): void {
   inForce.set(cluster, baseline);
 }
 
-/** The public interface of a cluster does not say which baseline it has. */
+/** Returns the cluster's current baseline, which the public `Cluster` interface does not expose. */
 export function baselineInForce(cluster: Cluster): Baseline | null {
   return inForce.get(cluster) ?? null;
 }

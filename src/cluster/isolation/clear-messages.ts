@@ -94,7 +94,8 @@ function findMoving({ brokers }: Clearing, { known, touchedTopics }: ClusterSnap
 }
 
 /**
- * A consumer without a committed offset would begin at the end after a rebalance, and miss messages of the next test.
+ * Commits the end offsets for these groups. Otherwise a consumer without a committed offset would begin at the end
+ * after a rebalance, and miss messages of the next test.
  */
 async function moveToEnds(
   clearing: Clearing,
@@ -135,7 +136,7 @@ function notePossibleWork(
   const uncommitted = findUncommitted(consumers, known).filter(({ topic }) => isClearable(clearing, topic));
   for (const groupId of new Set(uncommitted.map(({ group }) => group.groupId))) commitModes.missed(groupId);
   const found = busy.length > 0 ? busy : firstOf(uncommitted.map(describeUncommitted));
-  // A launcher may clear twice between two tests.
+  // A launcher may clear twice between two tests. The second clear then keeps what the first one found.
   const isRepeated = !consumers.facts.activity.written.some(([topic]) => isClearable(clearing, topic));
   return found.length === 0 && isRepeated ? lastClear.possibleWork : found;
 }

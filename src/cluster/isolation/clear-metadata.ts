@@ -63,7 +63,10 @@ async function propose(clearing: Clearing, data: Required<ClearMetadata>): Promi
   return index;
 }
 
-/** Kafka Streams creates its internal topics only once, and may not have written to them yet. */
+/**
+ * The topics that clients use. Includes the internal topics of Kafka Streams, which it creates only once and may not
+ * have written to yet.
+ */
 function usedBy(uses: ClientUses, groups: readonly GroupDescription[]): (topic: string) => boolean {
   let used: ReadonlySet<string> | undefined;
   const findUsed = (): Set<string> =>
@@ -96,7 +99,10 @@ function needsRenewal(clearing: Clearing, { known, consumers }: ClusterSnapshot,
   return !isSame || isWritten || isAllTouched(clearing, known) || clearing.registry.needsReset();
 }
 
-/** A topic in use outside the baseline stays, but loses the settings that a test has changed. */
+/**
+ * The topics and settings to restore. A topic that is in use but not in the baseline stays, and loses the settings that
+ * a test has changed.
+ */
 function toRestore(clearing: Clearing, known: KnownMetadata, staying: readonly KnownTopic[]): MetadataBaseline {
   const { brokers, baseline } = clearing;
   const { topics = [], settings = [] } = baseline?.metadata ?? {};

@@ -12,7 +12,10 @@ import { planPlacement } from './placement.js';
 import { findCutOffGroups, findReadingGroups, RECONNECT_MS, waitForRejoin } from './rejoin.js';
 import { createMemberSweep } from './vanished-members.js';
 
-/** Members find a coordinator that has moved at their next heartbeat, and some clients pause before they join again. */
+/**
+ * How long groups may take to settle. Members notice a moved coordinator at their next heartbeat, and some clients
+ * pause before they rejoin.
+ */
 const SETTLE_MS = 15_000;
 
 /**

@@ -54,7 +54,7 @@ export async function findReadingGroups(
     const groups = consumers.facts.groups.filter(isWanted ?? (() => true));
     const cutOff = isWanted === undefined ? findCutOffGroups(cluster, consumers) : [];
     const unsettled = consumers.findUnsettled();
-    // A consumer whose topics were deleted has no positions, and soon no partitions.
+    // Whether the client keeps fetching without any position, as a consumer does after its topics were deleted.
     const asksInVain = (clientId: string): boolean =>
       consumers.facts.activity.connections.some(
         ({ lastFetch, ...each }) =>
@@ -77,7 +77,9 @@ export async function findReadingGroups(
   return reading;
 }
 
-/** A member that was removed while it was cut off shows in no group and on no connection. */
+/**
+ * Finds groups whose member was removed while it was cut off. Such a member appears in no group and on no connection.
+ */
 export function findCutOffGroups({ brokers }: WatchedCluster, consumers: Consumers): string[] {
   const cutOff = brokers.clientUses().cutOffGroups();
   if (cutOff.length === 0) return [];
@@ -123,7 +125,8 @@ export async function waitForRejoin(
 }
 
 /**
- * A share group's fetches also name the group, so a client may use its group again before it has found the coordinator.
+ * Whether a client is still looking for its coordinator. A share group's fetches also name the group, so using the
+ * group does not prove that the client has found it.
  */
 function seeksCoordinator({ brokers }: WatchedCluster, { facts }: Consumers, groupId: string): boolean {
   const uses = brokers.clientUses();

@@ -65,7 +65,7 @@ export class Advisor {
     }
   }
 
-  /** Also evaluates the producers that have only just written. */
+  /** Evaluates all producers now, including those that are still in their grace period. */
   conclude(): void {
     for (const [clientId, producers] of this.#clients) this.#checkProducers(clientId, producers, Infinity);
   }

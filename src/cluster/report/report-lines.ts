@@ -7,7 +7,7 @@ import { followMessages, type MessageTimeline, type Step } from './message-timel
 import type { TestActivity, SeenGroup } from './test-activity.js';
 import { listed, nameOf, refusalTexts, timeOf } from './words.js';
 
-/** A launcher may add one more line for a set-up, and one for a trace. */
+/** The report's line limit. A launcher may add one more line for a set-up, and one for a trace. */
 const MAX_LINES = 14;
 const MAX_LINE_LENGTH = 300;
 /** How many lines of each section a timeout error quotes if no cause was found. */

@@ -125,7 +125,10 @@ function isStep(commit: SeenCommit): boolean {
   return offset === former.offset + 1 && covered.some(({ lastAt }) => lastAt <= former.firstAt);
 }
 
-/** While messages flow, every commit of a timer follows one closely, but it covers many deliveries. */
+/**
+ * Whether the commits mark the end of work. Timing alone is not enough: while messages flow, a timer's commit also
+ * follows a delivery closely, but it covers many deliveries.
+ */
 function isPrompt(commits: readonly SeenCommit[], at: number, hasWritten: boolean): boolean {
   const covered = commits.flatMap(coveredBy);
   const firstAt = covered.reduce((first, span) => Math.min(first, span.firstAt), at);

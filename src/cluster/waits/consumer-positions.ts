@@ -38,7 +38,10 @@ export function watchFetches(
   };
 }
 
-/** The first fetch of a share group fixes its start offset, from which on it gets every message. */
+/**
+ * Finds the partitions that a share group has not fetched yet. Its first fetch fixes the start offset, and it gets
+ * every message from there on.
+ */
 async function findUnstarted(
   groups: GroupApi,
   group: GroupDescription,
@@ -65,7 +68,7 @@ function whyMissing(id: string, readers: ReadonlyMap<string, string>): string {
 export function createRebalancer(groups: GroupApi): (group: GroupDescription) => Promise<void> {
   let isUsed = false;
   return async ({ groupId, leader, type }) => {
-    // In all other types of group the server assigns.
+    // Only classic groups (no `type`) have a leader that assigns; in all other groups the server does.
     if (isUsed || type !== undefined) return;
     isUsed = true;
     // If the leader has left meanwhile, the group rebalances anyway.

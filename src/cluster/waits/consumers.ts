@@ -4,9 +4,11 @@ import type { Activity, Membership } from '../../broker/clients/activity.js';
 import type { GroupDescription, GroupMemberDescription } from '../../metadata/groups/queries.js';
 import { isSettled } from '../../metadata/groups/readers.js';
 
-/** A member that was removed learns of that at its next heartbeat, and may pause before it joins. */
+/**
+ * How long a removed member may take to rejoin: it learns of its removal at its next heartbeat, and may pause first.
+ */
 const RETURN_MS = 15_000;
-/** A consumer that is being polled rejoins at once after an error. */
+/** How long a consumer that is being polled may take to rejoin after an error. */
 const REACTION_MS = 1_500;
 
 export interface ConsumerFacts {
@@ -120,7 +122,7 @@ export class Consumers {
   }
 }
 
-/** Members without a client have joined through the store API. */
+/** Whether the member is a Kafka client. Members without a `client` have joined through the store API. */
 function isKafkaClient({ client }: GroupMemberDescription): boolean {
   return client !== undefined && client.host !== '';
 }

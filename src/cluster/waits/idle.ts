@@ -31,7 +31,10 @@ export interface Idleness {
   readonly notBeforeMs: number;
 }
 
-/** The call itself counts as activity: the test may just have started work that no broker has seen yet. */
+/**
+ * Waits until the cluster is idle. The call itself counts as activity, since the test may just have started work that
+ * no broker has seen yet.
+ */
 export async function waitForIdle(cluster: WatchedCluster, quietMs: number, deadline: Deadline): Promise<void> {
   const busy = await findBusyAt(cluster, { quietMs, activeSince: 0, notBeforeMs: cluster.clock.now() }, deadline);
   if (busy.length > 0) throw new ClusterError('Timeout', timeoutMessage(deadline, busy));
@@ -101,7 +104,10 @@ function lastDeliveryToStreams(cluster: WatchedCluster, { activity }: ConsumerFa
     .reduce((latest, { delivered }) => Math.max(latest, delivered.at(-1)?.lastAt ?? 0), 0);
 }
 
-/** Clients choose their own names, so control characters must not reach a terminal. */
+/**
+ * Shortens a list of descriptions for display. Clients choose their own names, so control characters must not reach a
+ * terminal.
+ */
 export function firstOf(sentences: readonly string[]): string[] {
   const first = sentences.slice(0, MAX_NAMED).map(printable);
   return sentences.length > MAX_NAMED ? [...first, `and ${sentences.length - MAX_NAMED} more`] : first;
@@ -171,7 +177,10 @@ function findUnwritten(cluster: WatchedCluster, { activity, unixMs }: ConsumerFa
   });
 }
 
-/** A producer whose first write creates a topic pauses before it asks for the leaders again. */
+/**
+ * Finds producers that are still looking up leaders. After its first write has created a topic, a producer pauses
+ * before it asks again.
+ */
 function findLookingUp(cluster: WatchedCluster, { known, consumers: { facts } }: ClusterSnapshot): string[] {
   const latest = new Map<string, LookUp>();
   for (const { clientId, lastLookUp } of facts.activity.connections)

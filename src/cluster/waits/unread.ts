@@ -68,7 +68,7 @@ export function findUnread(facts: ReadFacts): string[] {
   });
   const unassigned = groups.flatMap((group) => findUnassigned(facts, group));
   const ofGroups = [...ofMembers, ...unassigned];
-  // The fetches of a member that is behind would be named a second time.
+  // Prefer the groups' descriptions: the fetches of a member that is behind would otherwise be listed twice.
   return ofGroups.length > 0 ? ofGroups : findUnreadWithoutGroup(facts, readers);
 }
 

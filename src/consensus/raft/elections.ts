@@ -186,7 +186,9 @@ function isUpToDate(state: RaftState, request: VoteRequest): boolean {
 
 // Each role change answers or refuses everything that the old role left open.
 
-/** Drops messages queued in the older term, since every queued message carries the current one. */
+/**
+ * Enters a new term. Drops the messages queued in the older one, since every queued message carries the current term.
+ */
 function enterTerm(state: RaftState, term: number, vote: Member | null): void {
   state.term = term;
   state.vote = vote;

@@ -132,7 +132,7 @@ function peerDown(state: RaftState, member: Member): void {
   }
 }
 
-/** A completion that is not for the pending write is late, and proves nothing. */
+/** Handles the completion of a write. One that is not for the pending write is late, and proves nothing. */
 function persisted(state: RaftState, sequence: number): void {
   const { persistence } = state;
   const { pending } = persistence;

@@ -11,7 +11,7 @@ import { openFile, whenNotInUse } from '../../platform/files.js';
 import { isNearby, isRunning, ownIdentity, type ProcessIdentity } from '../../platform/process-lookup.js';
 import { causeOf, codeOf } from '../../errors/system-errors.js';
 
-/** Plain data, since it is posted to the threads that write. */
+/** A lock that this process holds. It is plain data, since it is posted to the threads that write. */
 export interface HeldLock {
   readonly path: string;
   /** Unique to this lock. */

@@ -20,7 +20,10 @@ export function openStorage(
   return durability === 'memory' ? { ...opened, storage: keptFromSnapshot(opened.storage, disks, folder) } : opened;
 }
 
-/** The state machine's latest snapshot may exist only in its own thread, so the log reaches back to the stored one. */
+/**
+ * Limits log compaction to the stored snapshot, since the state machine's latest snapshot may exist only in its own
+ * thread.
+ */
 function keptFromSnapshot(storage: LogStorage, { snapshots }: Disks, folder: string): LogStorage {
   return {
     persist(persist) {

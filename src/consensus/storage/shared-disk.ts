@@ -146,7 +146,7 @@ class SharedDisk implements Disk {
     this.#save(records);
   }
 
-  /** A removed file keeps its blocks until it is closed. */
+  /** Frees a removed file's blocks, unless the file is still open. */
   #drop(record: FileRecord): void {
     this.#forget(record);
     if (!this.#open.has(record)) this.#release(record.blocks);
@@ -166,7 +166,7 @@ class SharedDisk implements Disk {
 
   // ------------------------------------------------------------ for its open files
 
-  /** A thread that reads while another one writes sees only the blocks that it knows. */
+  /** The file's size. A thread that reads while another one writes sees only the blocks that it knows. */
   sizeOf({ slot, blocks }: FileRecord): number {
     return Math.min(Number(Atomics.load(this.#sizes, slot)), blocks.length * BLOCK_BYTES);
   }

@@ -10,7 +10,7 @@ const FIRST_BYTES = 1 << 16;
 
 /** A snapshot is stored once the log has this many segments, since it makes the log shorter. */
 const SEGMENTS = 6;
-/** Storing takes at most one part in this many of the thread's time. Every snapshot would cost more than the log. */
+/** Storing snapshots may take at most 1/N of the thread's time. Storing every snapshot would cost more than the log. */
 const SHARE_OF_TIME = 80;
 
 /** The memory in which a node without files keeps the data for its next start. */

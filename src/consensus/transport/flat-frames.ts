@@ -50,7 +50,7 @@ function flatFrameOf(message: RaftMessage, instanceId: number): FlatFrame | null
   return flat as FlatFrame;
 }
 
-/** A flat frame names one run of a node (`life`): the receiver's on the way to the link, and the sender's after it. */
+/** A flat frame names one incarnation of a node: the receiver's on the way to the link, and the sender's after it. */
 export function unflatten<Posted extends NodeToLink | LinkToNode>(posted: Posted | FlatFrame): Posted | Frame {
   if (!Array.isArray(posted)) return posted;
   return { kind: 'frame', toInstanceId: posted[1], fromInstanceId: posted[1], messages: [messageIn(posted)] };

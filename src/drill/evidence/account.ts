@@ -146,7 +146,9 @@ export class Account {
     );
   }
 
-  /** In the topics `withMarkers`, an offset may hold a transaction marker instead of a message. */
+  /**
+   * Lists the deliveries. In the topics `withMarkers`, an offset may hold a transaction marker instead of a message.
+   */
   #deliveriesOf(withMarkers: ReadonlySet<string>): Delivery[] {
     const known = new Map<string, Message>(this.stored.map((each) => [`${each.offset} ${each.log}`, each]));
     const deliveryOf = (request: ClientRequest, range: DeliveredRange): Delivery => {

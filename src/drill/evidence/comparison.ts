@@ -32,7 +32,7 @@ export interface Comparison {
   readonly idleMs: number;
 }
 
-/** The usual pauses of a client, such as between commits, are 5 s. */
+/** Longer than a client's usual pauses, such as the 5 s between commits. */
 export const SILENCE_MS = 6_000;
 export const NOTICEABLE_MS = 1_000;
 

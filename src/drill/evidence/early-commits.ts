@@ -13,7 +13,8 @@ export function earlyCommits(quiet: readonly [Run, Run]): Finding[] {
 }
 
 /**
- * Skips a client id that is active in two groups, since the recorded requests do not show which input led to a write.
+ * Finds the run's early commits. Skips a client id that is active in two groups, since the recorded requests do not
+ * show which input led to a write.
  */
 function earlyCommitsIn({ account, groups }: Run): Finding[] {
   const outputs = groupBy(

@@ -14,7 +14,7 @@ import { ofGroups, ofRedeliveries } from './reading.js';
 import { balancesOf, ofRepeats, ofTopic } from './topics.js';
 import { ofUnwritten } from './unwritten.js';
 
-/** A test may have hundreds of topics. */
+/** The limit on evidence of each kind, since a test may have hundreds of topics. */
 const MAX_OF_KIND = 5;
 
 /** Returns all evidence, most severe first. */

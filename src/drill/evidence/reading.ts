@@ -30,7 +30,8 @@ export function ofGroups(comparison: Comparison): { evidence: Evidence[]; backlo
   const stored = new Map(run.account.stored.map((each) => [each.id, each]));
   const all = Array.from(quiet[0].groups.values(), (group) => {
     const [got, others] = [run, quiet[1]].map(({ groups }) => groups.get(group.name)?.receipts);
-    // A message of the helpers is known only by its position, which may differ from run to run.
+    // Compare counts too: a message sent by a test helper is known only by its position, which may differ from run to
+    // run.
     const hasGotFewer = (got?.size ?? 0) < group.receipts.size;
     const due = [...group.receipts].flatMap(([id, usual]): Due[] => {
       const receipt = got?.get(id);
@@ -145,7 +146,7 @@ function membersOf(
   return { sentence, activeAt, isThere: !isGone && !hasLeft, isClosed: !isGone && leave !== undefined };
 }
 
-/** Tests also read messages twice on purpose, so only what exceeds both quiet runs counts. */
+/** Reports redeliveries. Tests also read messages twice on purpose, so only those beyond both quiet runs count. */
 export function ofRedeliveries({ run, quiet }: Comparison): Evidence[] {
   const [now, ...before] = [run, ...quiet].map(redeliveriesIn);
   return [...(now ?? [])].flatMap(([route, all]): Evidence[] => {

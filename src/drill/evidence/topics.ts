@@ -44,7 +44,8 @@ export function balancesOf({ run, quiet }: Comparison): TopicComparison[] {
 function balanceOf(stored: Stored[], one: Stored[], other: Stored[]): Omit<TopicComparison, 'subject' | 'failed'> {
   const [now, first, second] = [stored, one, other].map((all) => groupBy(all, ({ digest }) => digest));
   const countIn = (run: typeof now, { digest }: Stored): number => run?.get(digest)?.length ?? 0;
-  // Messages without a key have an order only where they share a partition in all three runs.
+  // Identifies the sequence in which a message must keep its order. Messages without a key have one only if they share
+  // a partition in all three runs.
   const laneOf = ({ digest, write, index }: Stored): string =>
     write.keyDigests?.[index] ??
     [now, first, second].map((run) => (run?.get(digest) ?? first?.get(digest))?.[0]?.partition).join();
@@ -84,7 +85,8 @@ function earlyIn(
     seen.add(message.digest);
     return false;
   });
-  // Among equal messages, one that came too early looks like a duplicate, and the sequence of its key then stops there.
+  // A message that came too early looks like a duplicate if an equal one exists. Its key's sequence then stops
+  // advancing, so report the message at which it is stuck.
   const stuck = new Set([...lanes.values()].flatMap((lane) => lane.at(-1)?.id ?? []));
   return early.length > 0 ? early : messages.filter(({ id }) => stuck.has(id));
 }

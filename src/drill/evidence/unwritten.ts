@@ -10,7 +10,7 @@ import type { Backlog } from './reading.js';
 import { numbersOf, type TopicComparison } from './topics.js';
 
 const USE_ACKS = 'Write with acks=all, and let the producer retry each write that fails.';
-/** No client retries a write after this error. */
+/** A write error that no client retries. */
 const FINAL_ERROR = 'TOPIC_AUTHORIZATION_FAILED';
 
 /** Tracing a refused message to its input takes a pass over the run, so only this many per topic are traced. */
@@ -30,7 +30,8 @@ export function ofUnwritten(
   const lost = lostByLeader(comparison, balances);
   const gone = new Set(lost.map(contentOf));
   const failed = groupBy(comparison.run.account.failed, contentOf);
-  // Another message may stand for a missing one, as a dead letter or a larger batch does.
+  // A missing message may have been replaced by a different one, such as a dead letter. Find when the last unexpected
+  // message was written.
   const otherAt = balances
     .filter(({ isComparable, stored, quiet }) => isComparable || quiet.some(({ length }) => stored.length > length))
     .flatMap(({ others }) => others)
@@ -56,9 +57,10 @@ export function ofUnwritten(
     // A test that fails by itself also leaves input unprocessed.
     const isChanged = backlogs.length === 0 && comparison.quiet[0].groups.size > 0;
     const kind = isChanged ? 'changed' : unsent.every((each) => outcomeOf(each, 0) === 'delay') ? 'delay' : 'unproven';
-    // In the other cases, the balance itself gives the numbers.
+    // Whether the topic holds a prefix of the messages in the quiet runs.
     const isBeginning = balance.isComparable && balance.others.length + balance.early.length === 0;
-    // With a random id, a refused message is in no quiet run.
+    // A refused message with random content, such as a generated id, appears in no quiet run, so it is looked up
+    // separately.
     const known = new Set([...balance.stored, ...balance.missing].map(contentOf));
     const strays = balance.isComparable
       ? []

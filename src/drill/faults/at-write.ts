@@ -67,8 +67,8 @@ async function killAtWrite(context: FaultContext, afterEffect: boolean): Promise
 }
 
 /**
- * Starts a successor. The fault is over once that has sent a request or, if it connects on demand, passed its readiness
- * check.
+ * Starts a new instance. The fault is over once the instance has sent a request or, if it connects on demand, passed
+ * its readiness check.
  */
 async function startSuccessor(context: FaultContext, instance: Instance): Promise<void> {
   const { supervisor } = context;

@@ -8,7 +8,7 @@ import { EPOCH_HEARTBEATS } from '../../kafka/protocol/member-apis.js';
 const LOADING_MS = 500;
 /** Time for a client that has just found the coordinator to send its request there. */
 const UNDER_WAY_MS = 100;
-/** Kafka lets heartbeats of the classic protocol pass while it loads. */
+/** The APIs that a loading coordinator refuses. As in Kafka, heartbeats of the classic protocol are not among them. */
 const REFUSED = [...COMMITS.api, ...EPOCH_HEARTBEATS];
 /**
  * A loading coordinator would refuse these too, so they are held until it has loaded. After a refused JoinGroup,

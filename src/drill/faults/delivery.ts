@@ -29,7 +29,8 @@ export async function whilePaused(context: FaultContext, act: (groups: string[])
     const paused = await pause.fired(context.wait).catch((error: unknown) => {
       if (context.wait.signal.aborted || pause.left > 0) throw error;
     });
-    // A service fetches before the test begins, and a reset by the test ends the pause.
+    // The pause may end without a hit: a service fetches before the test begins, and a reset by the test ends the
+    // pause.
     if (paused === undefined) {
       await whilePaused(context, act);
       return;

@@ -1,4 +1,4 @@
-/** What each file in `faults` provides, and what it may use. Types only. */
+/** The interface that each fault implements, and the context that it may use. Types only. */
 import type { CaughtRequest } from '../../broker/faults/fault-messages.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from '../../cluster/faults/disturbed-requests.js';

@@ -25,7 +25,7 @@ export const leaderLost: Fault = {
         await Promise.all(linksOf(caught.broker).map((link) => link.cut()));
       },
     });
-    // With acks=all there will be no response.
+    // Wait for the response, unless acks=all: the isolated leader never acknowledges such a write.
     if (request.request['acks'] !== -1) await handle.answered(wait);
     await context.sleep(LAST_RESPONSE_MS);
     const broker = cluster.broker(request.broker);

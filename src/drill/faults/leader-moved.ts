@@ -5,7 +5,7 @@ import { hasWrittenAgain } from './recovery.js';
 import { WRITES } from '../places/request-kinds.js';
 import { withFollowers } from './replicas.js';
 
-/** Other brokers get half a second to respond to their parts of the same call. */
+/** The number of polls, half a second in total, in which other brokers can respond to their parts of the same send. */
 const POLLS = 10;
 const POLL_INTERVAL_MS = 50;
 
@@ -27,8 +27,8 @@ export const leaderMoved: Fault = {
 };
 
 /**
- * Finds a follower that has already responded to the client, if any. A client is most likely to fail with such a new
- * leader.
+ * Finds a follower that has already responded to the client, if any. Moving the leadership there is most likely to
+ * break the client.
  */
 async function followerThatHasResponded(
   context: FaultContext,

@@ -9,7 +9,10 @@ import { COMMITS, type PlaceRequests } from '../places/request-kinds.js';
 import { textIn } from '../recording.js';
 import { evicted } from './evicted.js';
 
-/** A second message remains, after which the consumer commits again. */
+/**
+ * The lowest committed offset at which the fault applies. A second message must remain, so that the consumer commits
+ * again.
+ */
 const LEAST_OFFSET = 2;
 
 export const offsetExpired: Fault = {

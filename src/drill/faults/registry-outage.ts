@@ -47,7 +47,7 @@ async function beginAtDelivery(context: FaultContext): Promise<FiredFault & { ou
       begun.push([fetch, cluster.disturbRegistry({ ...LOOKUPS, status: 503, count: Infinity })]);
     await begun[0]?.[1];
   };
-  // A reset by the test ends the watch.
+  // A reset by the test ends the disturbance, so it is set again in a loop.
   for (;;) {
     const { handle } = await context.watch({ afterEffect: true, count: Infinity, hold });
     while (handle.left > 0 && begun.length === 0) await context.sleep(POLL_INTERVAL_MS);

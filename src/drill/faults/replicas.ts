@@ -1,4 +1,4 @@
-/** Tests often create topics with one replica, and production does not. A fault of leaders first adds the others. */
+/** Adds followers before a leader fault, since tests often create topics with one replica, unlike production. */
 import type { PartitionInfo } from '../../metadata/model.js';
 import type { Caught, FaultContext } from './fault.js';
 

@@ -12,7 +12,7 @@ import { expectMember } from './at-work.js';
 
 /** Time for a second instance to send its join request, in addition to twice the first instance's start time. */
 const JOINING_MS = 5_000;
-/** Some services open their port only after they have joined. */
+/** Matches the error of an instance whose port is taken. Some services open their port only after they have joined. */
 const PORT_IN_USE = /already in use|EADDRINUSE|only one usage of each socket address/i;
 
 export interface Arrival {

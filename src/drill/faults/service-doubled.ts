@@ -7,7 +7,7 @@ import { textIn } from '../recording.js';
 import { momentsOfPause, whilePaused } from './delivery.js';
 import { joinSecond } from './second-instance.js';
 
-/** The fields by which Kafka knows a client to be the successor of another, which it then fences. */
+/** The request fields by which Kafka recognizes a new client as the successor of an old one, which it then fences. */
 const IDENTITIES = {
   groupInstanceId: 'group.instance.id',
   instanceId: 'group.instance.id',

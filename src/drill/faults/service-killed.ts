@@ -57,7 +57,7 @@ export const killedAfterCommit: Fault = {
     await killAt(context, async (hold) => {
       const disturbance = { hold, afterEffect: true, disconnect: true };
       if (!isTransactional) return context.watch(disturbance);
-      // The offsets of a transaction take effect with its end.
+      // Offsets that are committed in a transaction take effect only at EndTxn, so that request is held.
       let id: string | undefined;
       const [{ request }, end] = await Promise.all([
         context.watch({ hold: (offsets) => Promise.resolve((id = textIn(offsets, 'transactionalId'))) }),

@@ -3,11 +3,11 @@ import { READS } from '../places/request-kinds.js';
 import type { Fault } from './fault.js';
 import { hasComePastPlanted, plant } from './planting.js';
 
-/** This is neither UTF-8 nor JSON, and names no schema. */
+/** A value that is neither UTF-8 nor JSON, and names no schema. */
 const GARBLED = Uint8Array.of(0xff, 0xfe, 0x80, 0x7b);
 /** This value names the highest schema id, which a registry assigns last. */
 const OF_UNKNOWN_SCHEMA = Uint8Array.of(0, 0x7f, 0xff, 0xff, 0xff, 0x80);
-/** Only Kafka Streams itself writes to these. */
+/** Matches the internal topics of Kafka Streams, to which no other program writes. */
 const INTERNAL = /-(changelog|repartition)$/;
 
 export const unreadable: Fault = {

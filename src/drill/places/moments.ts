@@ -46,7 +46,7 @@ function progressOf(requestKind: RequestKind, { occurrences }: PlaceRequests): n
 export function thresholdOf(requestKind: RequestKind, placeRequests: PlaceRequests, moment: Moment): number {
   const course = moment === 'first' ? [] : progressOf(requestKind, placeRequests);
   const end = course.at(-1) ?? 0;
-  // Offsets may go on from the test before.
+  // Within one test, offsets need not start at 0: they may continue from the previous test.
   const start = placeRequests.test !== undefined && requestKind.progress === 'offsets' ? (course[0] ?? 0) : 0;
   return moment === 'middle' ? Math.floor((start + end) / 2) + 1 : end;
 }

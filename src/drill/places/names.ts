@@ -4,7 +4,10 @@
  */
 import { fits } from '../../text/wildcards.js';
 
-/** Only words that begin with a letter are kept, since dates and counters can be equal in two runs by chance. */
+/**
+ * Matches the stable prefix of a name. Only words that begin with a letter count, since dates and counters can be equal
+ * in two runs by chance.
+ */
 const LEADING_WORDS = /^[^a-z\d]*(?:[a-z][a-z\d]*[^a-z\d]+)*/i;
 const TRAILING_WORDS = /(?:[^a-z\d]+[a-z][a-z\d]*)*$/i;
 /** Limits the time for a test that makes up thousands of names. */

@@ -78,7 +78,10 @@ export function isExactly(choice: Choice, fault: string, place: Place): boolean 
   );
 }
 
-/** A choice without a moment covers all moments, and one without a test all tests. */
+/**
+ * Whether a choice selects this fault and place. A choice without a moment selects all moments, and one without a test
+ * all tests.
+ */
 export function covers(choice: Choice, fault: string, place: Place): boolean {
   if (choice.moment !== 'first' && choice.moment !== place.moment) return false;
   if (choice.test !== undefined && (place.test === undefined || !fits(choice.test, place.test))) return false;

@@ -131,7 +131,9 @@ interface AskedGroup {
   readonly subscribedTopicNames?: readonly string[] | null;
 }
 
-/** The subscription in JoinGroup is not recorded, but a member fetches the offsets of its topics. */
+/**
+ * Finds the topics that a group reads from its offset requests, since the subscription in JoinGroup is not recorded.
+ */
 export function topicsByGroup({ api, request, commits }: ClientRequest): (readonly [group: string, topic: string])[] {
   const asked = request as AskedGroup;
   return [asked, ...(api === 'OffsetFetch' ? (asked.groups ?? []) : [])].flatMap(({ groupId = '', topics }) => {
@@ -141,7 +143,7 @@ export function topicsByGroup({ api, request, commits }: ClientRequest): (readon
   });
 }
 
-/** Some clients commit the offset 0 before they have read anything. That does not count. */
+/** Offset commits. A commit of offset 0 does not count, since some clients send one before they have read anything. */
 export const COMMITS: RequestKind = {
   api: COMMIT_APIS,
   subject: 'group',
@@ -176,7 +178,7 @@ interface Acknowledging {
   }[];
 }
 
-/** A member of a share group accepts or rejects messages, in a request of its own or with its next fetch. */
+/** Requests in which a share group member accepts or rejects messages: ShareAcknowledge, or its next ShareFetch. */
 export const ACCEPTANCES: RequestKind = {
   api: ['ShareFetch', 'ShareAcknowledge'],
   subject: 'group',

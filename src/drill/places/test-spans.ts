@@ -83,15 +83,15 @@ export function keysOfTests(labels: Iterable<string>): Map<string, string> {
 }
 
 /**
- * A quiet run without the tests that did not begin in another run. The time after a test counts as part of it, since
- * its work may go on. In doubt a request stays: all tests of one pattern stay if one has begun.
+ * Returns a quiet run without the tests that never began in `run`. The time after a test counts as part of it, since
+ * its work may continue. Tests with the same name pattern are all kept if one of them has begun.
  */
 export function withoutUnbegun(quiet: Recording, run: Recording, naming: Naming): Recording {
   const { tests = [] } = quiet;
   const labelOfTest = ({ name }: TestSpan): string => labelOf(naming, name);
   const known = new Set(tests.map(labelOfTest));
   const begun = new Set(run.tests?.map(labelOfTest));
-  // A test under a new name could be any of them.
+  // Keep everything if the run has a test with an unknown name, which could be any test of the quiet run.
   if (begun.size === known.size || [...begun].some((label) => !known.has(label))) return quiet;
   const kept = new Set(tests.filter((test) => begun.has(labelOfTest(test))));
   const lastEnd = tests.reduce((last, { endedAt }) => Math.max(last, endedAt), 0);
@@ -99,7 +99,7 @@ export function withoutUnbegun(quiet: Recording, run: Recording, naming: Naming)
     const at = timeOfWork(request);
     const latest = tests.findLast(({ startedAt }) => startedAt <= at);
     if (latest === undefined || kept.has(latest)) return true;
-    // A runner that stops early still tears its session down.
+    // Keep the writes after the last test: a runner that stops early still runs its teardown.
     return at > lastEnd ? request.batches.length > 0 : testsAt(quiet, at).some((test) => kept.has(test));
   };
   const calls = (quiet.calls ?? []).filter(({ at }) => {

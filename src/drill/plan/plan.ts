@@ -133,7 +133,10 @@ function clientFilter(quiet: QuietRuns, naming: Naming, wanted: readonly string[
   return ({ place }) => labels.includes(place.client);
 }
 
-/** Topics are numbered in the order of their creation, and other subjects in that of their first request. */
+/**
+ * Returns a function that labels subject names. Topics are numbered in creation order, and other subjects in the order
+ * of their first request.
+ */
 export function labellerFor(
   requestKind: RequestKind,
   namings: Namings,
@@ -172,7 +175,8 @@ function findPlaces(requestKind: RequestKind, quiet: QuietRuns, namings: Namings
 }
 
 /**
- * In a test, each client numbers its subjects by their first request, so that the order of the tests does not matter.
+ * Returns a function that labels the topics, groups or transactional ids within one test. They are numbered per client,
+ * in the order of their first request, so that the labels do not depend on the order of the tests.
  */
 export function labellerInTest(
   requestKind: RequestKind,
@@ -267,7 +271,7 @@ function chosen(all: readonly Step[], selection: Selection): Step[] {
   const isUsual = ({ fault, place }: Step): boolean => fault.isOptional !== true && place.moment === 'first';
   const wanted = only.length > 0 ? named : all.filter((step) => isInScope(step, selection) && (isAll || isUsual(step)));
   const kept = wanted.filter(({ fault, place }) => !skip.some((choice) => covers(choice, fault.name, place)));
-  // The later moments come after all first ones.
+  // Steps at the first message run before steps at a middle or last message.
   const ordered = kept.toSorted((a, b) => Number(a.place.moment !== 'first') - Number(b.place.moment !== 'first'));
   return [...new Map(ordered.map((step) => [idOf(step.fault.name, step.place), step])).values()];
 }

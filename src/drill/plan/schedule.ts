@@ -32,10 +32,10 @@ export function shardOf(plan: Plan, { index, count }: Options['shard']): Plan {
 }
 
 /**
- * The first round has one place of each kind of fault, and the rest also takes the kinds in turn. Each kind begins at
- * another place, so that a short budget is not spent on the first client alone. The faults of the service lead each
- * round, and all their first moments belong to the first, so that neither Kafka's faults nor their repetitions use up
- * their time.
+ * Orders the steps in two rounds. The first round has one place for each kind of fault, and the second also alternates
+ * between the kinds. Each kind starts at a different place, so that a short budget is not spent on the first client
+ * alone. Service faults come first in each round, and all their first moments are in the first round, so that Kafka
+ * faults and their repetitions cannot use up the budget before them.
  */
 export function inRounds(steps: readonly Step[]): [first: Step[], rest: Step[]] {
   const kinds = [...new Set(steps.map(({ fault }) => fault))];

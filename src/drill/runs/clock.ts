@@ -2,7 +2,7 @@
 import { clearTimeout, Date, setTimeout } from '../../time/real-time.js';
 
 const TICK_MS = 500;
-/** Even an overloaded machine runs a timer within this time. */
+/** A longer gap between timer ticks counts as sleep. Even an overloaded machine runs a timer within this time. */
 const SLEEP_MS = 5_000;
 
 export class WakingClock {

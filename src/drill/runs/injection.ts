@@ -193,7 +193,7 @@ export class Injection implements FaultContext {
 
   mark({ request, handle }: Parameters<FaultContext['mark']>[0], group: string | null): void {
     const { broker, clientId, listener, subject } = request;
-    // A Fetch may have waited for long.
+    // A Fetch may have been waiting for a long time, so its hit is dated now instead of at its arrival.
     const at = request.api === 'Fetch' ? Date.now() : request.at;
     const { planted } = this;
     const later = { overAt: null, killedAt: null, ended: [] };
@@ -210,7 +210,7 @@ export class Injection implements FaultContext {
 
   onTopic(act: (name: string, partitions: number) => Promise<void>): void {
     const actIfThere = async (name: string, partitions: number): Promise<void> => {
-      // The watch also has the topics that earlier tests have deleted.
+      // `TopicWatch` also lists topics that earlier tests have deleted, so check that this one still exists.
       if (this.placeRequests.test === undefined || (await this.store.getTopic(name)) !== undefined)
         await act(name, partitions);
     };

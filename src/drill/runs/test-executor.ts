@@ -176,7 +176,8 @@ export class TestExecutor {
   }
 
   async #prepare(): Promise<TestEnvironment> {
-    // The test may have stopped the cluster, or changed its members.
+    // Reuse the cluster only if it can be reset and still has all brokers: the test may have stopped it or changed its
+    // members.
     const used = this.#isReusable && this.#baseline !== null ? this.#rig : null;
     if (used?.cluster.brokerIds.length === this.brokers && (await this.#reset(used.cluster))) return used;
     await this.stop();

@@ -4,7 +4,7 @@ import { Date } from '../../time/real-time.js';
 import { innermostOf } from '../places/test-spans.js';
 import type { TestSpan } from '../recording.js';
 
-/** A parametrised name may contain a whole message. */
+/** Test names are truncated, since a parametrised name may contain a whole message. */
 const MAX_NAME_LENGTH = 300;
 const MAX_TESTS = 100_000;
 
@@ -15,7 +15,7 @@ interface Marked {
 }
 
 export class TestMarks {
-  /** The test waits until this has resolved. */
+  /** Called when a test begins. The test waits until the promise resolves. */
   onBegin: (name: string) => Promise<void> = () => Promise.resolve();
   readonly #hide: (text: string) => string;
   #tests: Marked[] = [];

@@ -7,7 +7,10 @@ import { seconds } from '../words.js';
 
 export const SERVICE_LISTENER = 'CONCLAVE_SERVICE';
 const POLL_INTERVAL_MS = 25;
-/** A service is ready once it has sent no new kind of request for this time. Without a Fetch, one may still come. */
+/**
+ * A service is ready once it has sent no new kind of request for this time. The wait is longer if it has not fetched
+ * yet, since it may be about to.
+ */
 const SETTLING_MS = { fetching: 100, other: 1_000 };
 /** Time between SIGTERM and SIGKILL, when the service is no longer needed. */
 const LAST_GRACE_MS = 2_000;

@@ -8,7 +8,7 @@ import { textIn, type Hit } from '../recording.js';
 import { seconds } from '../words.js';
 
 const MAX_RESTARTS = 3;
-/** As long as `docker stop` waits. */
+/** The time between SIGTERM and SIGKILL, the same as for `docker stop`. */
 const GRACE_MS = 10_000;
 
 export class Supervisor {
@@ -40,7 +40,7 @@ export class Supervisor {
     };
   }
 
-  /** The signal is sent before this returns, as by `terminate` and `freeze`. */
+  /** Sends SIGKILL. As with `terminate` and `freeze`, the signal is sent before the call returns. */
   kill(): Instance {
     const instance = this.#take('dismissed');
     instance.process.signal('SIGKILL');
@@ -49,7 +49,7 @@ export class Supervisor {
     return instance;
   }
 
-  /** Resolves once it has ended. */
+  /** Sends SIGTERM, and resolves once the instance has ended. */
   async terminate(): Promise<Instance> {
     const instance = this.#take('dismissed');
     const killAt = Date.now() + GRACE_MS;

@@ -47,7 +47,7 @@ const LACKS: Partial<Record<Action, string>> = {
   committed: 'committed in',
 };
 
-/** These are counted for each client, and the others for all of them together. */
+/** These actions are counted per client. All other actions are counted across clients. */
 const OF_ONE_CLIENT: readonly Action[] = ['doubled', 'resent', 'redelivered', 'refused'];
 
 type Action = keyof typeof ACTIONS;
@@ -80,7 +80,7 @@ interface Tally extends Count {
 export function firstDifference(run: Aftermath, quiet: Recording, namings: Namings): Difference | null {
   const faulty = runOf(run, namings);
   const usualRun = runOf(quiet, namings);
-  // Many tests write the same message several times.
+  // Many tests write the same message several times, so only copies beyond the quiet run's count are duplicates.
   const usualCopies = (message: string): number =>
     faulty.copies.has(message) ? (usualRun.copies.get(message) ?? 1) : 1;
   const ours = talliesOf(faulty, namings, usualCopies);
@@ -129,7 +129,7 @@ function runOf(recording: Recording & { readonly hit?: Hit }, namings: Namings):
 /** Sorted by time. `usualCopies`: how often a message may be written before that is a repetition. */
 function talliesOf(run: Run, namings: Namings, usualCopies: (message: string) => number): Tally[] {
   const totals = new Map<string, number>();
-  // The markers of transactions take offsets too.
+  // Find the topics with transactional writes, in which markers take up offsets too.
   const marked = new Set(
     run.writes.filter(({ request }) => textIn(request, 'transactionalId') !== '').map(({ topic }) => topic),
   );

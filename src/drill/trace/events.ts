@@ -22,7 +22,10 @@ export function errorOf({ error, closed }: ClientRequest): string | null {
   return error === null || STEPS_OF_REBALANCE.includes(error) ? null : error;
 }
 
-/** An empty fetch or a plain heartbeat. A client that ends leaves one without its response, which is no error. */
+/**
+ * Whether the request is an empty fetch or a plain heartbeat. It may lack a response because its client has exited,
+ * which is not an error.
+ */
 export function isIdle(request: ClientRequest): boolean {
   const { api, error, fault, delivered, answer } = request;
   if (error !== null || fault !== null) return false;

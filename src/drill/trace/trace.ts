@@ -85,7 +85,10 @@ function startOf({ requests, calls = [], tests = [], endedAt }: TracedRun): numb
   return Math.min(requests[0]?.at ?? endedAt, calls[0]?.at ?? endedAt, tests[0]?.startedAt ?? endedAt);
 }
 
-/** The replay command comes without passwords, and hiding again would change words such as `test`. */
+/**
+ * Builds the trace's heading. The replay command is already masked, and masking it again would change words such as
+ * `test`.
+ */
 function headingOf({ id, outcome, description, evidence, remedy, replay, output }: DrillResult, hide: Hide): Heading {
   const texts = { title: hide(id), fault: hide(description), evidence: evidence.map(hide), output: hide(output) };
   return { ...texts, outcome: outcome.replace('-', ' '), remedy: remedy && hide(remedy), replay };

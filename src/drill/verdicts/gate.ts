@@ -1,4 +1,7 @@
-/** Decides which results fail a drill. Flaky tests, known failures and what at-least-once delivery permits need not. */
+/**
+ * Decides which results fail a drill. Flaky tests, known failures and effects that at-least-once delivery permits may
+ * be excused.
+ */
 import type { KnownFailures } from './known.js';
 import type { Options } from '../options.js';
 import type { DrillReport, DrillResult } from '../report.js';
@@ -48,7 +51,7 @@ function withCauses(results: readonly DrillResult[]): DrillResult[] {
   return results.map((result) => {
     const { id, remedy, evidence, excused, permitted } = result;
     if (!isBroken(result) || !result.hasEvidence) return result;
-    // Clients without an id may be different ones.
+    // Clients without an id may be different programs, so their failures are told apart by subject.
     const [, client, subject] = id.split(/[:/@]/);
     const fact = evidence[0]?.split('. ')[0]?.replace(/\d+ (\w+?)s?( was| were)?\b/g, '$1');
     const key = JSON.stringify([remedy === null ? fact : [remedy, client || subject], excused, permitted]);

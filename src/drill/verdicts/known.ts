@@ -5,7 +5,7 @@ import { covers, isExactly, readChoice, type Choice } from '../places/places.js'
 import type { DrillResult } from '../report.js';
 
 const NAMES = FAULTS.map(({ name }) => name);
-/** An id may have a `#` too, as in `orders-*#2`, but rarely after a blank. */
+/** Matches a trailing comment. An id may contain `#` too, as in `orders-*#2`, but rarely after a space. */
 const REMARK = /\s+#.*/;
 const MAX_ID_LENGTH = 1_000;
 /** Matches a version number, and also an IP address. */
@@ -34,7 +34,7 @@ export class KnownFailures {
     const meaningOf = (choice: Choice): ((place: Choice) => boolean) => {
       const isNamed = (place: Choice): boolean =>
         isExactly(choice, place.fault, place) && choice.offset === place.offset;
-      // A `*` is also part of the labels of random names. So a line that names a place in full means only that one.
+      // Labels of random names contain `*` too, so a line that equals a place's id matches only that place.
       if (this.#places.some((place) => isExactly({ ...choice, moment: 'first' }, place.fault, place))) return isNamed;
       const isPattern = [choice.fault, choice.client, choice.subject, choice.test ?? ''].some((name) =>
         name.includes('*'),
@@ -49,7 +49,8 @@ export class KnownFailures {
       const means = meaningOf(choice);
       return this.#places.some((place) => means({ ...place, moment: choice.moment, offset: choice.offset }));
     };
-    // A name may have a blank or a `#`, so what follows one is a remark only if the whole line stands for no place.
+    // A name may contain a space or `#`, so the end of a line counts as a comment only if the whole line matches no
+    // place.
     const choicesOf = (line: string): Choice[] =>
       choicesIn(line).some(hasPlace) ? choicesIn(line) : shortenings(line).filter(hasPlace).slice(0, 1);
     this.#choices = new Map(lines.map((line) => [line, choicesOf(line)]));
@@ -61,7 +62,10 @@ export class KnownFailures {
     );
   }
 
-  /** A line stands for its place in any partition, since the plan may choose another one in each drill. */
+  /**
+   * Whether this place is a known failure. The partition is ignored, since the plan may choose a different one in each
+   * drill.
+   */
   has(id: string): boolean {
     return choiceOf(id).some((place) => [...this.#lines.values()].some((means) => means(place)));
   }
@@ -76,7 +80,7 @@ export class KnownFailures {
       const meant = this.#places.map((place) => ({ ...place, moment, offset })).filter(means);
       const own = tried.filter(({ place }) => means(place));
       const isTried = (place: Choice): boolean => own.some((each) => isExactly(place, each.place.fault, each.place));
-      // A drill tries either the places of single tests or the others.
+      // A drill tries either per-test places or places without a test, so only the kind that it tried is expected.
       const isOfTest = ({ test }: Choice): boolean => test !== undefined;
       const due = meant.filter(
         (place) => own.length === 0 || own.some((each) => isOfTest(each.place) === isOfTest(place)),

@@ -114,7 +114,7 @@ function whyNotReached({ end, problem }: Trial): string {
 function compare({ recording, hit, end }: Trial, background: Background): Comparison | null {
   if (hit === null) return null;
   const read = (each: Recording & { hit?: Hit }): Run => runOf(new Account(each, background.namings));
-  // A runner may stop at the first failure, and the later tests then miss nothing.
+  // A runner may stop at the first failure, so tests that never began are left out of the comparison.
   const comparable = (whole: Recording): Recording =>
     end === 'passed' ? whole : withoutUnbegun(whole, recording, background.namings.test);
   const second = comparable(background.quiet);
@@ -123,7 +123,7 @@ function compare({ recording, hit, end }: Trial, background: Background): Compar
   const quiet = (isWhole ? quietRuns.get(background) : undefined) ?? [read(second), read(first)];
   if (isWhole) quietRuns.set(background, quiet);
   const activeAt = Math.max(lastProgressAt(recording.requests), hit.overAt ?? recording.endedAt);
-  // A build tool may take long to end in every run.
+  // Subtract the idle time at the end of the quiet runs, since a build tool may always take long to exit.
   const usualMs = Math.min(
     ...[first, second].map((each) => each.endedAt - (lastProgressAt(each.requests) || each.endedAt)),
   );
@@ -149,7 +149,10 @@ function countTests({ tests = [] }: Recording): number {
   return tests.length;
 }
 
-/** A failure counts unless equality proves it harmless. Duplicates do not explain a test that hangs. */
+/**
+ * Returns the permitted effect that explains a failure, or null unless the comparison proves it harmless. Duplicates do
+ * not explain a test that hangs.
+ */
 function permittedBy(evidence: readonly Evidence[], outcome: DrillOutcome): DrillResult['permitted'] {
   const kinds = new Set(evidence.map(({ kind }) => kind));
   if (!isBroken({ outcome }) || (['lost', 'changed', 'unproven'] as const).some((kind) => kinds.has(kind))) return null;

@@ -187,7 +187,10 @@ export class Appender {
     );
   }
 
-  /** etcd may perform a transaction that passed its first check, and still report that there is no space. */
+  /**
+   * Checks whether a refused append took effect: etcd may perform a transaction and still report that there is no
+   * space.
+   */
   #checkOutcome(sent: InFlight, missed: KvOperation): void {
     const { outbox, failed } = this.#options;
     outbox.request(unconditional(missed), {
@@ -235,7 +238,7 @@ export class Appender {
   }
 }
 
-/** Only a claim begins with an empty entry. */
+/** Whether the batch claims a new term. Only a claim begins with an empty entry. */
 function isClaim(batch: LogBatch): boolean {
   return payloadAt(batch, 0)[0] === EntryKind.noOp;
 }

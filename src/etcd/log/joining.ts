@@ -25,7 +25,7 @@ import type { Outbox } from './outbox.js';
 const BYTES_PER_READ = 4 * 1024 * 1024;
 const MAX_BATCHES_PER_READ = 1_024;
 const FIRST_BATCHES_PER_READ = 8;
-/** Further calls wait until their senders repeat them. */
+/** The limit on forwarded calls in one read. Further calls wait until their senders repeat them. */
 const CALLS_PER_READ = 256;
 
 /** What the last read found when nothing was missing any more. */
@@ -120,7 +120,7 @@ export class Joining {
     if (log.length > 0) this.#batches = Math.min(Math.max(wanted, 1), MAX_BATCHES_PER_READ);
   }
 
-  /** The entries are trimmed, so the snapshot is needed. */
+  /** Loads the snapshot, since the missing entries have been trimmed. */
   #load(snapshot: SnapshotRecord | null): void {
     const next = this.#options.tail.head.index + 1;
     if (snapshot === null || snapshot.index < next) throw new UnreadableLog(`entry ${next} is missing from the log`);
@@ -138,7 +138,7 @@ export class Joining {
     outbox.request(unconditional(get(chunkKey(snapshot, chunk))), {
       answered: ({ found }) => {
         const bytes = found[0]?.[0]?.value;
-        // A newer snapshot has replaced it.
+        // The chunk is gone because a newer snapshot has replaced this one, so read again.
         if (bytes === undefined) this.#due = true;
         else this.#takeChunk(snapshot, chunk, { offset, bytes });
       },

@@ -13,7 +13,7 @@ import type { Outbox } from './outbox.js';
 import type { Maintenance } from './maintenance.js';
 
 const CHUNK_BYTES = 512 * 1024;
-/** The store expects the name of a reader. */
+/** A placeholder member, since the store expects snapshot reads to name one. */
 const READER = { id: 0, incarnation: '' };
 
 type SnapshotChunk = Extract<StoreToEngine, { readonly kind: 'snapshotChunk' }>;

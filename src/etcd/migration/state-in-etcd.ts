@@ -34,7 +34,7 @@ export interface StateInEtcd {
 }
 
 const BATCHES_PER_READ = 32;
-/** The log may be trimmed during each attempt. */
+/** The number of attempts, since the log may be trimmed during each. */
 const ATTEMPTS = 5;
 
 /** Rejects with `NoLeader` if etcd does not respond, and with `CorruptLog` if the prefix contains other data. */

@@ -15,7 +15,7 @@ import { withEtcdKeys, type EtcdKeys } from './etcd-keys.js';
 import type { EtcdPlace } from './migrate.js';
 import { readStateInEtcd } from './state-in-etcd.js';
 
-/** Each append by another process moves the end of the log, and causes another attempt. */
+/** The number of attempts. Each append by another process moves the end of the log, and causes another one. */
 const ATTEMPTS = 1_000;
 
 export interface UpgradeReport {

@@ -15,7 +15,7 @@ const MAX_FETCHED_BYTES = 4 * 1024 * 1024;
 /** Fetches and pieces begin small and grow, since many callers want only the first messages. */
 const FIRST_FETCHED_BYTES = 16 * 1024;
 const MAX_PIECE_MESSAGES = 1_024;
-/** A header of two bytes becomes three objects. */
+/** The limit on decoded headers, since a header of two bytes becomes three objects. */
 const MAX_HEADERS = 100_000;
 const MAX_WAIT_MS = 500;
 

@@ -8,7 +8,7 @@ import { NO_UUID } from '../protocol/fields.js';
 import { batchOf, type KeyedMessage } from '../protocol/records.js';
 import type { KafkaClient, TopicPartition } from './client.js';
 
-/** Kafka's default of `max.message.bytes` is 1,048,588. */
+/** The batch size limit, well below Kafka's default `max.message.bytes` of 1,048,588. */
 const MAX_BATCH_BYTES = 512 * 1024;
 /** An upper bound for what a record adds to its key, value and headers. */
 const RECORD_BYTES = 64;

@@ -77,7 +77,7 @@ async function findCopied(
   const from = Math.max(position.source, start);
   let offset = position.target;
   if (from > position.source) {
-    // The source has removed copied messages since.
+    // The source may have removed copied messages in the meantime.
     const first = await messagesOf(readPartition(source, topicPartition, from, end)).next();
     const same = first.done === true ? null : await findFirst([first.value], await readTarget(offset));
     if (same === null) return from;

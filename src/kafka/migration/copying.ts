@@ -19,7 +19,10 @@ const MIN_BATCH_BYTES = 64 * 1024;
 /** These bound the memory for joined messages, which may be far larger than their compressed batches. */
 const MAX_JOINED_MESSAGES = 20_000;
 const MAX_UNPACKED_BYTES = 4 * 1024 * 1024;
-/** The leader of a partition may learn of a lifted limit later than the broker that changed it. */
+/**
+ * The retries after a limit was lifted: a partition's leader may learn of the change later than the broker that made
+ * it.
+ */
 const MAX_RETRIES = 20;
 
 export interface Copying {

@@ -26,7 +26,10 @@ const HAS_MEMBERS: ReadonlySet<string> = new Set([
   'NON_EMPTY_GROUP',
 ]);
 
-/** A share group moves with its start offsets, so it gets the finished messages above them again. */
+/**
+ * The calls that read and write a group's offsets. A share group is migrated by its start offsets, so it gets the
+ * finished messages above them again.
+ */
 function callsFor(protocolType: string | undefined): { read: typeof readOffsets; write: typeof commitOffsets } {
   return protocolType === 'share'
     ? { read: readStartOffsets, write: setStartOffsets }

@@ -4,14 +4,14 @@
  */
 import type { Settings } from './topics.js';
 
-/** With these, the target would change timestamps or refuse old ones. */
+/** Settings with which the target would change timestamps or refuse old ones. */
 const OF_TIMESTAMPS: ReadonlySet<string> = new Set([
   'message.timestamp.type',
   'message.timestamp.before.max.ms',
   'message.timestamp.after.max.ms',
   'message.timestamp.difference.max.ms',
 ]);
-/** The target refuses larger batches than these. */
+/** Settings that limit the batch size in the target. */
 const OF_SIZES: ReadonlySet<string> = new Set(['max.message.bytes', 'segment.bytes']);
 /** Kafka's default of `max.message.bytes`. */
 const LARGE_ENOUGH_BYTES = 1_048_588;

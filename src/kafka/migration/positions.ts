@@ -5,7 +5,7 @@
 import type { KafkaClient, TopicPartition } from '../client/client.js';
 import { commitOffsets, readOffsets } from '../client/group-offsets.js';
 
-/** The group has no members. */
+/** The consumer group that stores the checkpoints. It has no members. */
 export const CHECKPOINT_GROUP = 'conclave-migration';
 
 /** A pair of offsets: the source's messages before `source` are the target's messages before `target`. */

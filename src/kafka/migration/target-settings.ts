@@ -10,7 +10,8 @@ import { alterSettings, hasCompaction, readSettings, type Settings, type Topic, 
 type Changes = ReadonlyMap<string, string | null>;
 
 /**
- * No user would choose these values, so the next run can recognise and remove those that an interrupted run has left.
+ * The values of lifted limits. No user would choose them, so the next run can recognise and remove those that an
+ * interrupted run has left.
  */
 const LIFTED_LONG = '9007199254740881';
 const LIFTED_INT = '1073741789';
@@ -111,7 +112,8 @@ export class TargetSettings {
       if (value === null) this.#present.delete(name);
       else this.#present.set(name, value);
     }
-    // A broker that learns other changes late refuses a batch. With this one, it would silently replace timestamps.
+    // Wait for this change: a broker that misses other changes refuses the batch, but one that misses this would
+    // silently replace timestamps.
     if (changes.get(TIMESTAMP_TYPE) === 'CreateTime') await this.#awaitCreateTime();
     return null;
   }

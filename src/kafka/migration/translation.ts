@@ -66,8 +66,9 @@ function countIn({ header, batch }: ReadBatch, from: number): number {
 }
 
 /**
- * Each cluster removes outdated messages at its own times. If the source has done so since they were copied, the count
- * is too small. Then this finds the first message that the target still has of those that the group would read next.
+ * Corrects a translated offset in a compacted topic. Each cluster compacts at its own times, and if the source has done
+ * so since the copy, the count is too small. This then finds the first message still in the target that the group would
+ * read next.
  */
 async function correct(
   clusters: Clusters,

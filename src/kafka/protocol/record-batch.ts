@@ -219,7 +219,9 @@ export function exactBaseTimestamp(bytes: Uint8Array): bigint {
   return new DataView(bytes.buffer, bytes.byteOffset, HEADER_BYTES).getBigInt64(BASE_TIMESTAMP);
 }
 
-/** The records then have their own timestamps, whatever the batch said before. */
+/**
+ * Sets the batch's maximum timestamp, and its timestamp type to CreateTime, so that the records' own timestamps apply.
+ */
 export function setMaxTimestamp(bytes: Uint8Array, timestamp: number): void {
   const view = new DataView(bytes.buffer, bytes.byteOffset, HEADER_BYTES);
   view.setInt16(ATTRIBUTES, view.getInt16(ATTRIBUTES) & ~LOG_APPEND_TIME);

@@ -6,7 +6,7 @@ import { openRecords, type StoredRecord } from './stored-records.js';
 
 export interface BatchOptions {
   readonly count?: number;
-  /** Of the first record, which is also the latest one unless `maxTimestamp` differs. */
+  /** The first record's timestamp, which is also the latest one unless `maxTimestamp` differs. */
   readonly timestamp?: number;
   readonly maxTimestamp?: number;
   /** Absent: the producer is not idempotent. */

@@ -60,7 +60,10 @@ export function checkBatches({ topicData }: RequestOf<typeof produce>): void {
   checkLimit(total, MAX_PRODUCE_RECORDS, 'records');
 }
 
-/** A batch with an impossible count is never unpacked, and gets an error code of its own. */
+/**
+ * The number of records that a batch may unpack. A batch with an impossible count is never unpacked, and gets its own
+ * error code.
+ */
 function acceptableCount(batch: Uint8Array | null): number {
   const count = batch === null ? 0 : (readHeader(batch)?.count ?? 0);
   return count > 0 && count <= MAX_BATCH_RECORDS ? count : 0;

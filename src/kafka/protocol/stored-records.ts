@@ -129,7 +129,7 @@ export function findUnkeyed(batch: Uint8Array): readonly number[] | null {
 /**
  * Some producers leave the maximum timestamp to the broker. If it is missing or below the first timestamp, this writes
  * that of the records and a new checksum in place. Unreadable records count as having the first timestamp, and records
- * without timestamps give -1. The batch must have passed `faultOf`.
+ * without timestamps give -1. The batch must have passed `problemOf`.
  */
 export function repairMaxTimestamp(batch: Uint8Array): void {
   const { baseTimestamp, maxTimestamp, hasAppendTime } = must(readHeader(batch), 'a batch');

@@ -1,6 +1,6 @@
 /**
  * Topics as Strimzi `KafkaTopic` resources in YAML (`kafka.strimzi.io/v1` and `v1beta2`, which are the same
- * foreverything that is used here).
+ * for everything that is used here).
  */
 import { refuseUnknown } from '../../input/known-names.js';
 import { compareCodeUnits } from '../code-units.js';

@@ -222,8 +222,8 @@ function refuseCommitter(group: Group, committer: Committer, offsets: readonly C
 }
 
 /**
- * A member may not know yet that its epoch has advanced. It may still commit partitions that it has owned continuously,
- * since no other member has had them.
+ * Checks a commit under the consumer protocol. A member may not know yet that its epoch has advanced, and may still
+ * commit partitions that it has owned continuously.
  */
 function refuseConsumer(
   group: Group,
@@ -250,7 +250,10 @@ function refuseConsumer(
     : staleMemberEpoch(memberId, consumer.memberEpoch, epoch);
 }
 
-/** Kafka's brokers check this before the coordinator receives the commit. */
+/**
+ * Separates the offsets that are refused individually. Kafka's brokers check this before the coordinator receives the
+ * commit.
+ */
 function sortOut(
   image: ReadableImage,
   offsets: readonly CommittedOffset[],

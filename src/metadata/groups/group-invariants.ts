@@ -39,7 +39,7 @@ export function findGenerationProblem(before: Group, after: Group): string | und
   return after.generation < least ? `generation ${after.generation} follows ${before.generation}` : undefined;
 }
 
-/** As in Kafka, a consumer that subscribes to nothing joins without a new generation. */
+/** Whether a consumer without subscriptions has joined, which as in Kafka begins no new generation. */
 function hasIdleNewcomer({ members }: Group, after: Group): boolean {
   return [...after.members].some(
     ({ memberId, consumer }) =>
@@ -47,7 +47,7 @@ function hasIdleNewcomer({ members }: Group, after: Group): boolean {
   );
 }
 
-/** A static member counts as the same under another id. */
+/** Whether both states have the same members. A static member counts as the same under another id. */
 function haveSameMembers({ members }: Group, after: Group): boolean {
   const identify = ({ memberId, instanceId }: GroupMember): string =>
     instanceId === undefined ? `member ${memberId}` : `instance ${instanceId}`;

@@ -61,7 +61,7 @@ export interface Group {
   readonly reserved?: readonly { readonly memberId: string; readonly until: number }[];
 }
 
-/** An invariant that holds forevery group of a type. */
+/** An invariant that holds for every group of a type. */
 export type Condition = readonly [holds: (group: Group) => boolean, sentence: string];
 
 export class GroupRecord {
@@ -96,7 +96,8 @@ export function emptyGroup(groupId: string, timestamp: number): Group {
 }
 
 /**
- * In all types but the classic one, the server assigns, and each member follows by heartbeats at an epoch of its own.
+ * Whether the group has member epochs, as every type but classic does. The server then assigns, and each member follows
+ * through heartbeats.
  */
 export function hasEpochs(group: Group): group is Group & Required<Pick<Group, 'subscribed'>> {
   return group.type !== 'classic';

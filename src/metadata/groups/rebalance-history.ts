@@ -1,6 +1,7 @@
 /**
  * The recent rebalances of each group. Every node derives them from the operations that it applies. They are not part
- * of the image, so they change neither snapshots nor the result of any operation, and a restored node begins without.
+ * of the image, so they change neither snapshots nor the result of any operation, and a restored node starts with an
+ * empty history.
  */
 import { must } from '../../errors/assert.js';
 import { isObject } from '../../input/objects.js';
@@ -89,7 +90,10 @@ export class RebalanceHistory {
   }
 }
 
-/** Most changes of a large group are members that join again or sync. They cost only this check. */
+/**
+ * Whether a change can affect the history. Most changes of a large group are rejoins and syncs, which cost only this
+ * check.
+ */
 function matters(before: Group, after: Group): boolean {
   if (before.members.length === 0 && after.members.length === 0) return false;
   return (
@@ -113,7 +117,7 @@ function membersOf({ members }: Group): Pick<RecordedRebalance, 'members' | 'mem
   return { members: members.length, memberIds };
 }
 
-/** The command has changed a group, so it is a valid operation. */
+/** Decodes the command. It has changed a group, so it is a valid operation. */
 function readCommand(command: Uint8Array, draft: ImageDraft): Pick<GroupStep, 'type' | 'memberId' | 'at'> {
   const { type, data, timestamp } = decodeOperation(command) as { type: string; data: unknown; timestamp?: number };
   const memberId = isObject(data) && typeof data['memberId'] === 'string' ? data['memberId'] : '';

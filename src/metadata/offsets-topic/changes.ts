@@ -1,6 +1,6 @@
 /**
- * The query `offsets_topic_news`: what the leader of `__consumer_offsets` must write next. It follows from the changes
- * that the node keeps for watches anyway, so a commit costs nothing more.
+ * The query `offsets_topic_news`: what the leader of `__consumer_offsets` must write next. It is derived from the
+ * changes that the node keeps for watches anyway, so it adds no cost to a commit.
  */
 import { must } from '../../errors/assert.js';
 import type { GroupEntry } from '../../kafka/protocol/schemas/offsets-topic.js';

@@ -63,7 +63,10 @@ function groupEntries(before: Group | undefined, after: Group | undefined): Grou
   return withTombstones(known, entriesOf(after, changed)).filter((entry) => !same.has(JSON.stringify(entry)));
 }
 
-/** Kafka stores a classic group when a rebalance has ended, and when a static member is replaced. */
+/**
+ * Whether Kafka would write a record for this change of a classic group: when a rebalance has ended, or a static member
+ * is replaced.
+ */
 function isStored(before: Group, after: Group): boolean {
   if (after.state !== 'Stable' && after.state !== 'Empty') return false;
   const hasMoved = after.state !== before.state || after.generation !== before.generation;

@@ -65,7 +65,7 @@ export function reserveRecords(draft: ImageDraft, input: InputReader): Operation
   return { value: state };
 }
 
-/** Kafka creates the topic for the first group, so lists of all topics do not have it before. */
+/** Records that a group exists. Kafka creates the topic for the first group, so topic lists omit it until then. */
 export function noteGroups(draft: ImageDraft): void {
   if (!draft.changes.some((change) => change.kind === 'group' && change.after !== undefined)) return;
   if (has(draft.rules, 'offsetsTopic') && findSettings(draft, OFFSETS_TOPIC_USE_KEY) === undefined)

@@ -80,7 +80,7 @@ function duringReassignment(current: PartitionInfo, isr: number[], offline: numb
   return { ...assignment, offlineReplicas: ended ? offline.filter(stays) : offline };
 }
 
-/** The data survives only on replicas that were in sync. */
+/** Checks that an in-sync replica stays, since the data survives only on those. */
 function checkSomeStay(isr: readonly number[], staying: readonly number[]): Refusal {
   if (isr.length === 0 || staying.length > 0) return undefined;
   return rejected('InvalidAssignment', 'none of the new replicas is in sync');

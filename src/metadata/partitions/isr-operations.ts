@@ -54,7 +54,7 @@ export function alterIsr(draft: ImageDraft, input: InputReader, { timestamp }: O
   return { value: next };
 }
 
-/** Earlier rules ignore these epochs. */
+/** Reads the broker epochs of the ISR members. Earlier rules versions ignore them. */
 function readIsrEpochs({ rules }: ImageDraft, input: InputReader, isr: readonly number[]): Pick<AlterIsr, 'isrEpochs'> {
   if (!has(rules, 'isrEpochs') || !input.has('isrEpochs')) return {};
   const isrEpochs = input.integers('isrEpochs', { from: 0, to: Number.MAX_SAFE_INTEGER }, MAX_REPLICATION_FACTOR);

@@ -56,7 +56,7 @@ function readReassignment(input: InputReader): WantedReassignment {
   return { ...readTopicPartition(input), replicas };
 }
 
-/** The target may contain brokers in any state. Fenced ones catch up when they return. */
+/** Begins a reassignment. The target may contain brokers in any state; fenced ones catch up when they return. */
 function begun(
   image: ReadableImage,
   partition: PartitionInfo,
@@ -73,8 +73,8 @@ function begun(
 }
 
 /**
- * If only new replicas are in sync, the first original replica then counts as in sync, and the data that it lacks is
- * lost.
+ * Cancels a reassignment. If only new replicas are in sync, the first original replica then counts as in sync, and the
+ * data that it lacks is lost.
  */
 function cancelled(partition: PartitionInfo, context: ChangeContext): OperationResult<PartitionInfo> {
   const id = partitionId(partition.topic, partition.partition);

@@ -6,7 +6,7 @@ import type { ImageDraft, TopicRecord } from '../image.js';
 import { findPartition, findTopic, listPartitionsOf } from '../image.js';
 import { replaceTopic } from '../image-draft.js';
 
-/** Replicas that a reassignment adds count only once it is complete. */
+/** The topic's replication factor. Replicas that a reassignment adds count only once it is complete. */
 export function replicationFactorOf(record: TopicRecord): number {
   const first = findPartition(record, 0) ?? listPartitionsOf(record)[0];
   if (first === undefined) return record.info.replicationFactor;

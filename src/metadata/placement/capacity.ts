@@ -44,7 +44,7 @@ export function weighBrokers(brokers: readonly Readonly<BrokerInfo>[]): number[]
  */
 export function estimatePartitionBytes(config: Readonly<TopicConfig>, resources: Readonly<BrokerResources>): number {
   const { retentionBytes } = config;
-  // Kafka's largest number also means "unlimited", and is read as this one.
+  // Kafka's largest long also means "unlimited", and is stored here as the largest safe integer.
   if (retentionBytes >= 0 && retentionBytes < Number.MAX_SAFE_INTEGER) return retentionBytes;
   return Math.floor((resources.diskTotalBytes || resources.diskAvailableBytes) / PARTITIONS_PER_DISK);
 }

@@ -106,7 +106,10 @@ export function inheritedMinIsr({ config }: Readonly<TopicInfo>, defaultMinIsr: 
   return defaultMinIsr === 1 || 'min.insync.replicas' in changedSettingsOf(config) ? null : defaultMinIsr;
 }
 
-/** Brokers never demand more in-sync replicas than a partition has, so their default cannot either. */
+/**
+ * A partition's effective min ISR. The brokers' default is capped at the replica count, as the brokers themselves cap
+ * it.
+ */
 export function minIsrOf(info: Readonly<TopicInfo>, defaultMinIsr: number): number {
   const inherited = inheritedMinIsr(info, defaultMinIsr);
   return inherited === null ? info.config.minInsyncReplicas : Math.min(inherited, info.replicationFactor);

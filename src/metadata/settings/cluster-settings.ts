@@ -50,7 +50,7 @@ export const CLUSTER_SETTINGS = Object.keys(CLUSTER_DEFAULTS) as readonly Name[]
 const SESSION_SETTINGS = CLUSTER_SETTINGS.filter((name) => name.endsWith('.session.timeout.ms'));
 const CHANGED_KEY = settingsKey({ kind: 'broker', name: '' });
 const GIVEN_KEY = settingsKey(STATIC_SETTINGS);
-/** A lower limit, since each check scans everything that can expire. */
+/** The shortest interval between expiry checks, since each one scans everything that can expire. */
 const MIN_CHECK_INTERVAL_MS = 100;
 const CHECKS_PER_LIFETIME = 10;
 
@@ -61,7 +61,7 @@ const WIDEST_VALUES = {
 /** The most permissive settings: an image with them accepts every value that any cluster accepts. */
 export const WIDEST_SETTINGS = new Map([[settingsKey(STATIC_SETTINGS), { ...STATIC_SETTINGS, values: WIDEST_VALUES }]]);
 
-/** The metadata accepts any string. An invalid value gives the default. */
+/** Reads a cluster setting. The metadata accepts any string, so an invalid value gives the default. */
 export function clusterSetting<Which extends Name>(
   image: ReadableImage,
   name: Which,
@@ -78,7 +78,10 @@ export function offsetsRetentionMs(image: ReadableImage): number {
   return clusterSetting(image, 'offsets.retention.minutes') * 60_000;
 }
 
-/** Settings can only raise these two limits here. Brokers enforce lower limits themselves. */
+/**
+ * The maximum session timeout. Settings can only raise this limit and the next one; brokers enforce lower limits
+ * themselves.
+ */
 export function maxSessionMs(image: ReadableImage): number {
   return Math.min(
     Math.max(MAX_SESSION_TIMEOUT_MS, ...SESSION_SETTINGS.map((name) => Number(clusterSetting(image, name)))),

@@ -90,7 +90,7 @@ export function removeSettings(draft: ImageDraft, isMeant: (resource: ResourceSe
   }
 }
 
-/** Whether a baseline keeps it. A moved coordinator is a fault, which a reset must end. */
+/** Whether a baseline keeps these settings. A moved coordinator is a fault, which a reset must end. */
 export function isLasting(resource: ResourceSettings): boolean {
   return KINDS.includes(resource.kind) && resource.kind !== 'coordinator' && !isStatic(resource);
 }

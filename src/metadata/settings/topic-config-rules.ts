@@ -18,7 +18,7 @@ export function conflictIn(config: Readonly<TopicConfig>, before?: Readonly<Topi
   const least = amountOf(config, 'min.compaction.lag.ms');
   const most = amountOf(config, 'max.compaction.lag.ms');
   if (least > most) {
-    // Programs match the first part, which is Kafka's.
+    // Programs match the first part of this message, which is Kafka's wording.
     const conflict = `conflict topic config setting min.compaction.lag.ms (${least}) > max.compaction.lag.ms (${most})`;
     return `${conflict}: the first must not be above the second`;
   }
@@ -47,7 +47,7 @@ function compactedConflict(config: Readonly<TopicConfig>): string | undefined {
   return `remote.storage.enable needs cleanup.policy delete, not ${policy}`;
 }
 
-/** Data kept on the broker is part of all the data kept. */
+/** Checks that the local retention does not exceed the total retention, of which it is a part. */
 function retentionConflict(config: Readonly<TopicConfig>, name: Retention): string | undefined {
   const whole = amountOf(config, name);
   const local = amountOf(config, `local.${name}`);
@@ -56,7 +56,7 @@ function retentionConflict(config: Readonly<TopicConfig>, name: Retention): stri
   return `local.${name} (${local}) must not be above ${name} (${whole})`;
 }
 
-/** Data that was not copied yet must still be on the broker. */
+/** Checks the remote copy lag against the local retention: data that was not copied yet must still be on the broker. */
 function lagConflict(config: Readonly<TopicConfig>, name: Retention, lagName: string): string | undefined {
   const local = amountOf(config, `local.${name}`);
   const lag = amountOf(config, lagName);
@@ -65,7 +65,7 @@ function lagConflict(config: Readonly<TopicConfig>, name: Retention, lagName: st
   return `${lagName} (${lag}) must not be above what local.${name} keeps (${kept})`;
 }
 
-/** Data that is no longer copied exists only on the broker. */
+/** Checks the retention when remote copying is disabled, since new data then exists only on the broker. */
 function copyConflict(config: Readonly<TopicConfig>, name: Retention): string | undefined {
   if (!isSet(config, 'remote.log.copy.disable')) return undefined;
   const whole = amountOf(config, name);

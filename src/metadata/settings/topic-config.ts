@@ -45,7 +45,10 @@ export function mergeConfig(base: Readonly<TopicConfig>, input: InputReader, rul
   return withSetFields(config, (field) => listed.includes(field) || (!isWhole && (isGiven(field) || wasSet(field))));
 }
 
-/** A whole record, as a query returns it, lists in `setToDefault` which of its fields were set. */
+/**
+ * Whether the input is a complete config as a query returns it. Such a config lists in `setToDefault` which fields were
+ * set.
+ */
 export function isWholeConfig(isGiven: (field: keyof TopicConfig) => boolean): boolean {
   return isGiven('extra') && FIELDS.every(isGiven);
 }
@@ -137,7 +140,7 @@ function readSetToDefault(input: InputReader): TypedField[] {
   return FIELDS.filter((field) => names.includes(field));
 }
 
-/** A field that differs from its default was certainly set. */
+/** Records which typed fields were explicitly set. A field that differs from its default certainly was. */
 function withSetFields(config: TopicConfig, isSet: (field: TypedField) => boolean): TopicConfig {
   const defaults = defaultTopicConfig();
   const { setToDefault: _, exactValues, ...rest } = config;
@@ -257,7 +260,7 @@ function writtenElements(config: Readonly<TopicConfig>, key: string, value: stri
   ];
 }
 
-/** Kafka removes repeated elements from its other lists. */
+/** Whether a list keeps repeated elements. Kafka removes them from its other lists. */
 function keepsRepeats({ type }: ValueRule, rules: number): boolean {
   return type === 'replicas' && has(rules, 'kafkaSettingValues');
 }

@@ -16,7 +16,7 @@ export interface TopicSetting {
   readonly default: string;
   /** Kafka 4 no longer has the setting, so it is shown only for topics on which it was set. */
   readonly isFormer?: true;
-  /** Kafka has it for tests. It too is shown only where it was set, and its default has no effect. */
+  /** An internal setting for Kafka's own tests. It is shown only where it was set, and its default has no effect. */
   readonly isInternal?: true;
 }
 
@@ -36,7 +36,7 @@ const COMPRESSION_TYPES = ['uncompressed', 'zstd', 'lz4', 'snappy', 'gzip', 'pro
 export const STORED_COMPRESSION_TYPES: readonly CompressionType[] = ['none', ...COMPRESSION_TYPES];
 
 const defaults = defaultTopicConfig();
-/** The limit of the JVM. */
+/** The JVM's maximum array length. */
 const MAX_ARRAY_LENGTH = 2_147_483_639;
 
 export const TOPIC_SETTINGS: ReadonlyMap<string, TopicSetting> = new Map<string, TopicSetting>([

@@ -43,7 +43,7 @@ export interface AddToTransaction extends ByProducer {
   groupId?: string;
 }
 
-/** The offsets are committed with the transaction. Answer and errors as for `commit_offsets`, and TransactionEnding. */
+/** The offsets are committed with the transaction. Result and errors as for `commit_offsets`, and TransactionEnding. */
 export interface AddOffsetsToTransaction extends ByProducer, CommitOffsets {
   /**
    * Since rules version 11. InvalidTransaction unless the group has been added to the open transaction. Default: false.

@@ -102,7 +102,7 @@ function newTransaction(transactionalId: string, timestamp: number): Omit<Transa
   };
 }
 
-/** Once there are too many ids, the expired ones do not wait for the controller. */
+/** Once there are too many transactional ids, removes the expired ones without waiting for the controller. */
 function makeRoom(draft: ImageDraft, timestamp: number): boolean {
   const stored = draft.base.transactions.reduce((sum, { size }) => sum + size, 0);
   // This sum may be too high, but saves most calls from counting exactly.
@@ -188,7 +188,9 @@ function hasOutcome(known: Transaction, state: TransactionState): boolean {
   return known.state === state || known.state === completed(state);
 }
 
-/** An abort without an open transaction counts as a transaction of its own. */
+/**
+ * The start of the transaction that is ending. An abort without an open transaction counts as a transaction of its own.
+ */
 function startOf({ rules }: ImageDraft, known: Transaction, timestamp: number): number {
   return has(rules, 'kafkaTransactionEnds') && known.state !== 'Ongoing' ? timestamp : known.startedAt;
 }
@@ -200,7 +202,10 @@ function isEpochBefore({ rules }: ImageDraft, known: Transaction, given: Produce
   return has(rules, 'kafkaProducerEpochs') && next.producerEpoch < MAX_PRODUCER_EPOCH && isSameProducer(next, known);
 }
 
-/** A producer that asks for the other outcome of its last transaction has not been fenced. */
+/**
+ * Refuses a producer that may not end the transaction. One that asks for the opposite outcome of its last transaction
+ * does not count as fenced.
+ */
 function refuseEnder({ rules }: ImageDraft, known: Transaction, given: ProducerEpoch, hasEnded: boolean): Refusal {
   if (!has(rules, 'kafkaTransactionEnds') || !hasEnded || known.state === 'Empty' || known.state === 'Ongoing')
     return refuseProducer(known, given);
@@ -294,7 +299,7 @@ function openFor(
     return rejected('TransactionEnding', `the last transaction of ${producer.transactionalId} is still ending`);
   }
   const times = { startedAt: timestamp, modifiedAt: timestamp };
-  // Markers go to the previous id as long as it is remembered.
+  // Markers use the previous producer id as long as it is remembered.
   const previous =
     has(draft.rules, 'kafkaProducerEpochs') && known.previous?.producerId !== known.producerId ? null : known.previous;
   return { transaction: { ...known, previous, state: 'Ongoing', number: known.number + 1, ...times }, isNew: true };
@@ -316,8 +321,8 @@ function unknownProducer(transactionalId: string): NonNullable<Refusal> {
 }
 
 /**
- * Aborted under the next epoch, so that its producer cannot write any more. Since rules version 11 that producer may
- * ask for the new epoch, until another one has begun.
+ * Aborts the transaction under the next epoch, so that its producer cannot write any more. Since rules version 11, that
+ * producer may ask for the new epoch until another producer has started.
  */
 function fenced({ rules }: ImageDraft, transaction: Transaction, timestamp: number): Transaction {
   const producerEpoch = transaction.producerEpoch + 1;

@@ -14,16 +14,16 @@ const MAX_FILES = 2_000;
 const MAX_FILE_MIB = 4;
 const NAMED_PROBLEMS = 5;
 const NAMED_FILES = 100;
-/** These count against `MAX_FILES`. Most .avro files are data. */
+/** The file names that count against `MAX_FILES`. Most .avro files are data. */
 const CANDIDATE = /\.(avsc|proto|json|jsonschema)$/i;
 const READABLE = /\.(avsc|avro|proto|json|jsonschema)$/i;
 /** Schemas in forms that no registry takes, and files with the name of a subject. */
 const UNREADABLE = /\.(avdl|avpr)$|[.-]schema\.ya?ml$|-(key|value)(\.[^/]*)?$/i;
-/** The registry has most of these imports itself. */
+/** Import paths that the registry mostly has built in. */
 const BUILT_IN = /^(google\/(protobuf|type)|confluent)\//;
 /** An Avro container file begins with this. It holds data. */
 const CONTAINER_START = 'Obj\x01';
-/** The registry has Protobuf's own files, of which projects often keep a copy. */
+/** Paths that are not searched. They include copies of Protobuf's own files, which the registry has built in. */
 const SKIPPED = /(^|\/)(\.[^/]*|node_modules|google\/protobuf)$/;
 
 export interface SchemaFolder {

@@ -27,7 +27,7 @@ const RULE_KEYWORD =
 /** Includes the keywords that generators add, such as `connect.type` and `x-owner`. */
 const OTHER_KEYWORD =
   /^(\$\w+|id|title|description|default|examples|deprecated|(read|write)Only|nullable|format|pattern|required|then|else|contains|multipleOf|propertyNames|(min|max|exclusive|unique|additional|unevaluated|dependen|content)\w+|javaType|(x-|connect\.|confluent:).+)$/;
-/** The registry refuses a schema long before it is so deep. */
+/** The nesting limit. The registry refuses a schema long before it is this deep. */
 const MAX_LEVELS = 500;
 const TEXT_OR_COMMENT = /("(?:[^"\\\n]|\\.)*"?|'(?:[^'\\\n]|\\.)*'?)|\/\/.*|\/\*[^]*?(?:\*\/|$)/g;
 
@@ -60,7 +60,10 @@ export function mayBeJsonSchema(text: string): boolean {
   return hasRule && [json['type'] ?? []].flat().every((type) => JSON_TYPES.includes(type as string));
 }
 
-/** A schema with a mistake in its JSON must reach the registry, which names the mistake. */
+/**
+ * Recognizes text that is not valid JSON. A schema with a syntax error must still reach the registry, which reports the
+ * error.
+ */
 function recognizeOther(text: string): SchemaType | undefined {
   if (!/^\s*[[{"]/.test(text)) return /\b(syntax|edition|message|enum)\b/.test(text) ? 'PROTOBUF' : undefined;
   if (/"type"\s*:\s*"record"/.test(text) && text.includes('"fields"')) return 'AVRO';

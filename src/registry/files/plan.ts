@@ -104,7 +104,7 @@ function check({ path, text }: TextFile, isRecognized: boolean): Source['isSchem
   return mayBeJsonSchema(text) ? 'perhaps' : 'no';
 }
 
-/** A registry does not know the name of a file, so a `$ref` into the same file keeps only its fragment. */
+/** Shortens a `$ref` into the same file to its fragment, since a registry does not know file names. */
 function withoutOwnName(file: TextFile): string {
   return file.text.replace(/("\$ref"\s*:\s*")([^"#]+)#?/g, (whole, start: string, name: string) =>
     pathFrom(file, name) === file.path ? `${start}#` : whole,
@@ -115,7 +115,7 @@ function pathFrom({ path }: TextFile, reference: string): string {
   return posix.join(posix.dirname(path), unescape(reference.replace(/^file:(\/\/)?/, '')));
 }
 
-/** These are the subjects that Confluent's serializers look for: that of a topic, of a record, or of an import. */
+/** Derives a file's subject as Confluent's serializers do: from a topic, a record name or an import path. */
 function subjectOf({ path, schemaType, name }: Source, importPath: string | undefined): string {
   const ofTopic = /([^/]+-(?:value|key))(?:\.schema|\.SCHEMA|\.Schema)?\.\w+$/.exec(path)?.[1];
   return ofTopic ?? { AVRO: name, PROTOBUF: importPath, JSON: path }[schemaType] ?? path;
@@ -171,7 +171,8 @@ function inOrder(sources: readonly Source[], links: Links, subjects: ReadonlyMap
 }
 
 /**
- * The registry keeps one schema for each name among all that a schema reaches, so it would silently take the wrong one.
+ * Refuses two schemas with one reference name among all that a schema reaches. The registry keeps one per name, so it
+ * would silently take the wrong one.
  */
 function checkNames(root: Source, links: Links): void {
   const reached = new Map<string, Source>();

@@ -170,7 +170,7 @@ const ofCluster: Record<string, Operation> = {
   'POST /v1/reset': {
     does: 'ends all faults, and empties the cluster down to its baseline',
     body: { rejoinTimeoutMs: described(int32, 'Then waits at most this long until connected consumers are back.') },
-    // Options would change the type of the method in Go.
+    // This option is omitted, since adding it would change the signature of the Go method.
     calls: [{ name: 'reset', omits: ['rejoinTimeoutMs'] }],
   },
   'POST /v1/baseline': {

@@ -148,7 +148,10 @@ function follow(world: BrokerWorld, consumer: Consumer, key: PartitionKey, place
   consumer.epoch = placed.leaderEpoch;
 }
 
-/** A reader of a compacted topic may miss a message only if its key has a later one. */
+/**
+ * Checks the messages that a consumer skipped. In a compacted topic, it may miss one only if the key has a later
+ * message.
+ */
 function checkMissing(
   world: BrokerWorld,
   { target, offset }: Consumer,

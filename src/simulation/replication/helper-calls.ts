@@ -67,7 +67,7 @@ export function simulateHelpers(options: RunOptions): ReplicationResult {
   return resultOf();
 }
 
-/** Only ageing makes a message or a tombstone expire, and one replica is enough for a write. */
+/** Adapts the plan so that only aging makes a message or tombstone expire, and one replica is enough for a write. */
 function planOf(plan: ReplicationPlan): ReplicationPlan {
   const topics = plan.topics.map(({ config, ...topic }) => {
     const isCompacted = 'cleanup.policy' in config.extra;

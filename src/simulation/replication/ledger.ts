@@ -23,7 +23,7 @@ export class Ledger {
     return Math.min(this.endOffset, this.lastMessages.firstOpenOffset);
   }
 
-  /** `life` identifies the broker incarnation that appends under this leader epoch. */
+  /** Records the broker incarnation that appends under this leader epoch. */
   noteWriter(epoch: number, instanceId: number): void {
     const known = this.#writers.get(epoch) ?? instanceId;
     demand(

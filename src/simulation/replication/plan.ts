@@ -60,7 +60,10 @@ const COMPACTED_RATE = 0.5;
 const DELETE_RETENTION = 'delete.retention.ms';
 /** A small batch has about 80 bytes. */
 const SEGMENT_BYTES = { from: 200, to: 1_500 } as const;
-/** Long runs write more slowly. Their faults matter more, and each batch costs time on every replica. */
+/**
+ * The limit on batches. Long runs write more slowly, since their faults matter more and each batch costs time on every
+ * replica.
+ */
 const MAX_BATCHES = 400;
 
 const CALM_RATE = 0.06;
@@ -74,7 +77,10 @@ export function drawReplicationPlan(random: Random): ReplicationPlan {
   return { ...plan, quiet: { fromMs, toMs: fromMs + QUIET_MS }, durationMs: plan.durationMs + QUIET_MS };
 }
 
-/** A fetch ends with its segment, so a follower keeps up over a slow link only if segments are large. */
+/**
+ * Draws a plan without faults. Its segments are large: a fetch ends with its segment, so a follower on a slow link
+ * could not keep up otherwise.
+ */
 function drawCalmPlan(random: Random): ReplicationPlan {
   const plan = drawFaultyPlan(random);
   const topics = plan.topics.map((topic) => ({ ...topic, config: { ...topic.config, segmentBytes: 1_000_000 } }));

@@ -190,7 +190,10 @@ export class ShareGroup {
   }
 }
 
-/** As in Kafka, a leader that has not received the group's settings yet would skip the messages that it has. */
+/**
+ * Whether the leader has not received the group's settings yet. As in Kafka, it would then use the default start offset
+ * and skip the existing messages.
+ */
 function leadsWithoutSettings({ broker, slot }: Connection['instance'], { topic, partition }: Target): boolean {
   const leads = broker.image.findPartition(topic, partition)?.leader === slot.id;
   return leads && ownText(broker, GROUP_ID, 'share.auto.offset.reset') === undefined;

@@ -37,7 +37,7 @@ export class ShareLedger {
     const lock = { memberId, epoch: firstEpoch, untilMs: sentAtMs + this.#lockMs };
     for (const offset of offsetsIn(range)) {
       const confirmed = this.#confirmed.get(offset);
-      // A leader that does not know of its successor yet cannot know what that one has confirmed.
+      // A leader that does not know of its successor yet cannot know what the successor has confirmed.
       demand(
         confirmed === undefined || sentAtMs <= confirmed.arrivedAtMs || firstEpoch < confirmed.lastEpoch,
         'accepted message stays accepted',

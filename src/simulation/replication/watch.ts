@@ -58,7 +58,7 @@ function isKnownAsDamaged(world: BrokerWorld, slot: Slot, replica: Replica): boo
   return true;
 }
 
-/** A leader whose followers are all fenced waits for nobody. */
+/** Checks a leader's commit. A leader whose followers are all fenced commits without waiting for them. */
 function watchCommit({ slot, broker }: Instance, { state, highWatermark, log }: Replica): void {
   slot.highWatermarks.set(state.key, highWatermark);
   const isAlone = state.replicas.every((id) => id === slot.id || broker.image.brokers.get(id)?.status !== 'alive');
@@ -70,7 +70,9 @@ function watchCommit({ slot, broker }: Instance, { state, highWatermark, log }: 
   );
 }
 
-/** What a truncation leaves may still differ from the leader's log, so no more of it may count as committed. */
+/**
+ * Checks a truncated log. What remains may still differ from the leader's log, so the high watermark must not advance.
+ */
 function checkTruncated({ state, highWatermark, log }: Replica): void {
   const seen = seenOf.get(log);
   if (seen === undefined || log.endOffset >= seen.endOffset) return;
@@ -168,7 +170,10 @@ function checkAgrees(world: BrokerWorld, { log, state }: Replica, id: number, to
   checkCompacted(compacted, ledger.lastMessages.within(from, to));
 }
 
-/** A replica in sync may lead at any time, so it must have everything that is committed, or know of its damage. */
+/**
+ * Checks the in-sync replicas. Each may lead at any time, so it must have everything that is committed, or know of its
+ * damage.
+ */
 export function checkInSync(world: BrokerWorld): void {
   for (const info of world.metadata.partitions()) {
     if (world.plan.isCalm) {

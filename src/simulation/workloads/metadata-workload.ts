@@ -54,7 +54,8 @@ function createMachine({ brokerSessionTimeoutMs }: Plan): WorkloadMachine {
       const image = hosted.image();
       fenced.check();
       checkImage(image, checked, demand);
-      // The indexes are expensive to compare, and their mistakes last.
+      // Check the indexes only when the topics have changed: comparing them is expensive, and an error in them
+      // persists.
       if (image.topics !== checked?.topics) checkIndexes(image, hosted.indexes(), demand);
       checked = image;
     },
@@ -110,7 +111,7 @@ function newPartition(random: Random) {
   return { topic: topic(random), partition: partition(random), replicas: brokers(random, 3) };
 }
 
-/** Rarely the broker's current registration, since its own controller reports that better. */
+/** Rarely matches the broker's current registration, since the simulated controller already covers that case. */
 const registration = (random: Random) => ({ brokerId: broker(random), brokerEpoch: drawInteger(random, 1, 40) });
 
 /**

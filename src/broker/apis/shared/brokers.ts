@@ -24,7 +24,10 @@ export function isWrongCoordinator(exchange: RequestContext, kind: CoordinatorKi
   });
 }
 
-/** Clients merge the lists of all brokers, so each group and transaction must be listed by exactly one broker. */
+/**
+ * Whether this broker lists the group or transaction. Clients merge the lists of all brokers, so exactly one broker
+ * must list each.
+ */
 export function isListedBy(
   { coordinators, options }: Broker,
   key: string,

@@ -69,7 +69,10 @@ export function alterResources(
   mapConcurrently<Alteration, Altered>(wanted, alterOne, (responses) => respond({ responses }));
 }
 
-/** A release with ZooKeeper has another code for an invalid value, and names the resource. */
+/**
+ * Adapts an error to the emulated release. ZooKeeper-based releases use another code for an invalid value, and name the
+ * resource.
+ */
 function inRelease({ broker }: RequestContext, { resourceType, resourceName }: Alteration, outcome: Outcome): Outcome {
   const { errorMessage } = outcome;
   if (broker.settings.release.has('kraft') || !ABOUT_A_VALUE.test(errorMessage ?? '')) return outcome;
@@ -112,7 +115,7 @@ function isListSetting(name: string): boolean {
   return rule !== undefined && isList(rule);
 }
 
-/** In Kafka only a broker itself describes and changes its settings. */
+/** Checks a request for another broker's settings. In Kafka, each broker describes and changes only its own. */
 export function refuseOtherBroker(
   context: RequestContext,
   { resourceType, resourceName }: Omit<Alteration, 'changes'>,
@@ -165,7 +168,7 @@ function alterTopic(
   });
 }
 
-/** Kafka fails a whole request for settings if it does not know one of the types. */
+/** Whether the whole config request fails. Kafka fails it if it does not know one of the resource types. */
 export function refusesTypes(context: RequestContext, types: readonly number[]): boolean {
   const describe = (): string => 'named an unknown type of resource; Apache Kafka fails the whole request';
   return (

@@ -48,7 +48,10 @@ interface Attempts {
 const attempts = new WeakMap<PartitionLog, Map<number, Attempts>>();
 const MAX_ATTEMPTING_PRODUCERS = 1_000;
 
-/** As in Kafka, the transaction is checked before the batch. Only strict brokers also check a repeated batch. */
+/**
+ * Whether the metadata must confirm this batch's partition. As in Kafka, the transaction is checked before the batch.
+ * Only strict brokers also check a repeated batch.
+ */
 export function needsConfirmation({ broker }: RequestContext, log: PartitionLog, batch: BatchHeader): boolean {
   const { producerId, producerEpoch, isTransactional } = batch;
   if (!isTransactional || producerId < 0) return false;
@@ -79,7 +82,10 @@ export function confirmBatch(exchange: RequestContext, first: FirstBatch, done: 
   });
 }
 
-/** A first batch that was refused also holds up the later batches of its producer that need no confirmation. */
+/**
+ * Whether this batch must be refused because its producer's first batch was, even though it needs no confirmation
+ * itself.
+ */
 export function isHeldUp(exchange: RequestContext, replica: Replica, bytes: Uint8Array): boolean {
   const { log } = replica;
   const byProducer = attempts.get(log);

@@ -13,7 +13,10 @@ export const NAMES_RACK = 11;
 
 export type FetchContext = RequestContext & { readonly request: RequestOf<typeof fetch> };
 
-/** The test helpers and the registry must see every committed message, so they stay with the leader. */
+/**
+ * Whether followers may serve this fetch. The test helpers and the schema registry must see every committed message, so
+ * they stay with the leader.
+ */
 export function mayReadFollowers({ header, request, isOwn }: FetchContext): boolean {
   return header.version >= NAMES_RACK && isOwn !== true && (request.replicaState ?? request).replicaId < 0;
 }

@@ -28,7 +28,10 @@ export function clientOf({ memberId, client, consumer }: GroupMemberDescription)
   return client ?? { id, host: '' };
 }
 
-/** Kafka writes a host as Java does: after a slash, and with all eight parts of an IPv6 address. */
+/**
+ * The client id and host of a request. Kafka writes a host as Java does: after a slash, and with all eight parts of an
+ * IPv6 address.
+ */
 export function senderOf({ header, access: { host } }: RequestContext): Client {
   const [first = [], last] = host.split('::').map((half) => half.split(':').filter((part) => part !== ''));
   const zeros = last === undefined ? [] : new Array<string>(Math.max(0, 8 - first.length - last.length)).fill('0');

@@ -33,7 +33,10 @@ export function oldestInKafka({ name, oldest }: Api, release?: Release): number 
   return release?.isBefore('4.0') === true ? oldest : (OLDEST_IN_KAFKA[name] ?? oldest);
 }
 
-/** Kafka lists Produce from version 0, since librdkafka would otherwise not compress. */
+/**
+ * The oldest version that Kafka advertises. It lists Produce from version 0, since librdkafka would otherwise not
+ * compress.
+ */
 export function oldestListedByKafka(api: Api, release: Release): number {
   return api.name === 'Produce' ? 0 : oldestInKafka(api, release);
 }

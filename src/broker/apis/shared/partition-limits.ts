@@ -40,7 +40,7 @@ export class PartitionReservation {
 
   constructor(broker: Broker) {
     this.#broker = broker;
-    // Partitions of brokers that exist only in the metadata has no logs.
+    // Partitions on brokers that exist only in the metadata have no logs.
     for (const counts of broker.image.topics.map(countsOf)) {
       for (const id of broker.runningIds) this.#existing += counts.get(id) ?? 0;
     }

@@ -112,7 +112,10 @@ function planMessages<Wanted extends WantedPartition>(
   return skipsTo === undefined ? read : { ...read, skipsTo };
 }
 
-/** As in Kafka, an id keeps its name while a request waits and in a session, even if the topic is deleted. */
+/**
+ * Finds the requested partition. As in Kafka, a topic id keeps resolving to its name during a delayed fetch and in a
+ * session, even if the topic is deleted.
+ */
 function findWanted(context: FetchContext, wanted: WantedPartition): Replica | ErrorNumber {
   const { broker } = context;
   const { topic, request } = wanted;
@@ -131,7 +134,10 @@ function findWanted(context: FetchContext, wanted: WantedPartition): Replica | E
     : ErrorCode.NOT_LEADER_OR_FOLLOWER;
 }
 
-/** A possibly damaged log serves no reads until it has been compared with the leader's log. */
+/**
+ * Finds the follower replica that may serve this read. A possibly damaged log serves none until it has been compared
+ * with the leader's log.
+ */
 function findFollower({ broker }: RequestContext, { topic, request }: WantedPartition): Replica | undefined {
   const record = findTopic(broker, topic);
   const replica = record && broker.replicaOf(record.info, request.partition);

@@ -28,7 +28,7 @@ function moduleFiles({ address, version }: Release): Files {
   };
 }
 
-/** With the date of the sources, a second attempt makes the same commit. */
+/** Commits the module, dated like the sources, so that a second attempt makes the same commit. */
 async function commit(folder: string, tag: string): Promise<string> {
   const [source, date = ''] = (await runTool('git', ['log', '-1', '--no-show-signature', '--format=%H %cI'])).split(
     /\s/,

@@ -12,7 +12,7 @@ interface Known {
   readonly maintainers: string | readonly string[];
 }
 
-/** The alias keeps every `import ... from 'conclave'` of the manual right. */
+/** The README for npm. Installing under an alias keeps every `import ... from 'conclave'` in the manual valid. */
 function readmeFor(name: string): string {
   const command = `npm install --save-dev ${name === 'conclave' ? name : `conclave@npm:${name}`}`;
   const section = `## Install\n\n\`\`\`sh\n${command}\n\`\`\`\n\n`;

@@ -21,7 +21,7 @@ export const pypi: Target = {
         return true;
       },
       async publish() {
-        // twine can skip the files that are there only on PyPI itself.
+        // twine can skip existing files only on PyPI itself.
         const skipping = variable('TWINE_REPOSITORY_URL') === '' ? ['--skip-existing'] : [];
         await twine('upload', '--non-interactive', '--disable-progress-bar', ...skipping);
       },

@@ -28,5 +28,5 @@ export interface Target {
   prepare(release: Release, folder: string): Promise<Upload>;
 }
 
-/** A workflow passes a secret that is not set as an empty text. */
+/** Reads an environment variable. A CI workflow passes an unset secret as an empty string. */
 export const variable = (name: string): string => process.env[name] ?? '';

@@ -39,7 +39,9 @@ export function readJks(file: Buffer, password: string | undefined): Store {
   return { keys, trusted };
 }
 
-/** The key is between a salt and a checksum, combined with a chain of hashes that begins at the salt. */
+/**
+ * Decrypts a key. It lies between a salt and a checksum, and is XORed with a chain of hashes that begins at the salt.
+ */
 function unlock(locked: Buffer, password: string): KeyObject {
   let pad = locked.subarray(0, HASH_BYTES);
   const key = locked.subarray(HASH_BYTES, -HASH_BYTES).map((byte, index) => {

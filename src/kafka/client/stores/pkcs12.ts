@@ -44,7 +44,9 @@ export function readPkcs12(file: Buffer, password: string | undefined): Store {
   return { keys, trusted: trusted.map(({ certificate }) => certificate) };
 }
 
-/** Where the kind of checksum is not known, a wrong password shows when something is decrypted. */
+/**
+ * Verifies the store's checksum. If its algorithm is unknown, a wrong password shows only when something is decrypted.
+ */
 function verify(content: Buffer, checksum: Asn1, password: string): void {
   const { oids, md, pbe, util } = forge();
   const name = oids[oidOf(at(checksum, 0, 0, 0))] ?? '';

@@ -17,7 +17,9 @@ export interface Store {
   readonly trusted: readonly X509Certificate[];
 }
 
-/** A store's checksum depends on its password, so nothing tells these two causes apart. */
+/**
+ * The error for a failed checksum. It depends on the password, so a wrong password looks the same as a damaged store.
+ */
 export function wrongPassword(password: string | undefined): UnreadableStore {
   return new UnreadableStore(
     password === undefined ? 'needs a password' : 'has another password, or was changed after it was written',

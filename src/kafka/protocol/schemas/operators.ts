@@ -152,7 +152,7 @@ export const removeRaftVoter = api(
   outcome,
 );
 
-/** Kafka's brokers keep the state of share partitions at a coordinator, and ask it with these. */
+/** Defines one of the APIs with which Kafka's brokers access the share coordinator's state. */
 function shareStateApi(name: readonly [number, string], versions: string, asked: Fields, answered: Fields = {}) {
   const results = list({ partition: int32(), errorCode: int16(), errorMessage: stringOrNull(), ...answered });
   return api(

@@ -55,7 +55,7 @@ export const streamsGroupHeartbeat = api(
         stateChangelogTopics: list(topicInfo),
         repartitionSinkTopics: strings(),
         repartitionSourceTopics: list(topicInfo),
-        /** Positions in the lists above. */
+        /** The numbers in these groups are indexes into the topic lists above. */
         copartitionGroups: list({
           sourceTopics: numbers('int16'),
           sourceTopicRegex: numbers('int16'),

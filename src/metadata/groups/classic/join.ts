@@ -244,7 +244,7 @@ function sameTimes(one: JoinRequest | GroupMember, other: JoinRequest): boolean 
 }
 
 /**
- * Made from the log index and the time, where Kafka uses a UUID: a repeated write must give the same id on every node,
+ * Generates a member id from the log index and the time, where Kafka uses a UUID: every node must derive the same id,
  * and no other write has this index.
  */
 function newMemberId(group: Group, protocolType: string, { index, timestamp }: OperationContext): string {

@@ -1,6 +1,6 @@
 /**
  * Members that still use the classic protocol in a consumer protocol group. They join and sync as before, but there is
- * no leader and no response waits for other members: the server assigns, and each member rejoins forevery
+ * no leader and no response waits for other members: the server assigns, and each member rejoins for every
  * reconciliation step.
  */
 import { has } from '../../../versions/rules.js';

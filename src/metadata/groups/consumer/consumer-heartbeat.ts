@@ -59,7 +59,10 @@ export function applyHeartbeat(
   return { value: beat.memberEpoch < 0 ? left(context) : stayed(context) };
 }
 
-/** Kafka has the same code for a missing group. Clients show the message, so it names the real obstacle. */
+/**
+ * Refuses a group of another type. Kafka uses the same code as for a missing group, so the message, which clients show,
+ * names the real cause.
+ */
 function refuseOtherGroup(
   image: ReadableImage,
   group: Group,
@@ -139,7 +142,10 @@ export function refuseBeat(
   return memberEpoch < 0 ? undefined : refuseEpoch(member, beat);
 }
 
-/** A member that replaced another by its instance id, and also kept its own place, would be in the group twice. */
+/**
+ * Refuses a member id that is already in use: a member that replaced another by instance id would otherwise be in the
+ * group twice.
+ */
 export function refuseTakenId(
   { rules }: ReadableImage,
   { groupId, members }: Group,
@@ -170,12 +176,15 @@ function askForPermitted(
   return { error: { ...malformed('permitted must list the matching topics').error, details: { pattern } } };
 }
 
-/** Under the classic protocol, a static member does not leave before its next incarnation joins. */
+/**
+ * Whether a static member can be replaced. Under the classic protocol, it does not leave before its next incarnation
+ * joins.
+ */
 function isReplaceable(member: Consumer): boolean {
   return member.consumer.memberEpoch === LEAVES_TEMPORARILY || usesClassicProtocol(member);
 }
 
-/** The member may have missed the response with its newest epoch. */
+/** Checks the member epoch, allowing for a member that has missed the response with its newest epoch. */
 function refuseEpoch({ memberId, consumer }: Consumer, { memberEpoch, owned }: ParsedHeartbeat): Refusal {
   const isPrevious = memberEpoch < consumer.memberEpoch && memberEpoch === consumer.previousMemberEpoch;
   if (memberEpoch === consumer.memberEpoch) return undefined;

@@ -64,7 +64,7 @@ function nextStep(member: ConsumerMember, circumstances: ReconcileContext): Step
   return { memberEpoch: generation, assigned: available, revoking: NO_PARTITIONS };
 }
 
-/** A member loses the topics that it no longer subscribes to even while it gives up other partitions. */
+/** Removes the topics that the member no longer subscribes to, even while it is revoking other partitions. */
 function withoutUnsubscribed(
   { memberEpoch, assigned, revoking }: Step,
   { newTopicIds, rules }: ReconcileContext,

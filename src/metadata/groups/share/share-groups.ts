@@ -87,7 +87,9 @@ function withPrepared(image: ReadableImage, { prepared = [] }: Group, added: Sub
   return [...new Map([...existing, ...added].map((topic) => [topic.topicId, topic])).values()];
 }
 
-/** Partitions are only ever added, so it is enough to check the last one. */
+/**
+ * Whether some partitions are not assigned yet. Partitions are only ever added, so it is enough to check the last one.
+ */
 function hasUnassigned({ prepared, assignmentEpoch, members }: Group, topics: readonly SubscribedTopic[]): boolean {
   if (prepared === undefined || assignmentEpoch !== undefined) return false;
   const targets = Array.from(members, ({ consumer }) => consumer?.target ?? NO_PARTITIONS);

@@ -83,7 +83,9 @@ function creationOf(draft: ImageDraft, { topic, topicId, partition, leaderEpoch 
   return info !== undefined && info.leaderEpoch % (MAX_LEADER_EPOCH + 1) === leaderEpoch ? info.createdAt : null;
 }
 
-/** As in Kafka, a partition that was added after the group began to read its topic is read from the start. */
+/**
+ * Whether the partition was added after the group began to read its topic. As in Kafka, it is then read from the start.
+ */
 function isAdded(draft: ImageDraft, { offsets }: GroupRecord, topic: string, createdAt: number): boolean {
   const info = findTopic(draft, topic)?.info;
   if (info === undefined || createdAt <= info.createdAt) return false;

@@ -1,5 +1,5 @@
 /**
- * Distributes partitions as Kafka's simple assignor does: every partition has as many readers as it takes forevery
+ * Distributes partitions as Kafka's simple assignor does: every partition has as many readers as it takes for every
  * member to get one, and members keep what they have as far as the balance allows.
  */
 import type { Assignment } from '../assignors.js';

@@ -79,7 +79,8 @@ export function readerKeyOf({ subtopologies }: Topology, topic: string): string 
 }
 
 /**
- * A task is active at one member. A process has it only once in any role, since its threads share the state's files.
+ * Tells which tasks are free for this member. A task is active at only one member, and a process has it only once in
+ * any role, since its threads share the state files.
  */
 export function freeTasksFor(members: MemberList, { memberId, streams, consumer: own }: GroupMember): Holds {
   const isFree = freeFor(members, memberId);

@@ -11,9 +11,9 @@ const PROMOTIONS: Readonly<Record<string, readonly string[]>> = {
   bytes: ['string'],
   string: ['bytes'],
 };
-/** A type that is used in many places would be reported for each. */
+/** The limit on reported problems, since a type that is used in many places would be reported for each. */
 const MAX_REPORTED = 10;
-/** Named types can form a longer chain than the text is deep. */
+/** The limit on nested comparisons. Named types can form a chain that is longer than the text's nesting depth. */
 const MAX_CHAIN = 5 * MAX_DEPTH;
 
 type Found = readonly Incompatibility[];

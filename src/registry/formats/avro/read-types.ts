@@ -1,5 +1,6 @@
 /**
- * Reads the types of Avro schemas as Apache Avro for Java does, but goes on after a flaw that leaves the data readable.
+ * Reads the types of Avro schemas as Apache Avro for Java does, but continues after an error that leaves the data
+ * readable.
  */
 import { InvalidSchema, type ValidationError } from '../format.js';
 import { isInt, isFields, Numeral, readJson, type Json, type Fields } from '../json-text.js';

@@ -154,7 +154,8 @@ function asUnfit<Result>(introduction: string, convert: () => Result): Result {
 }
 
 /**
- * The validator reports every schema on the way to a mistake. The last report about the deepest place says the most.
+ * Describes a validation failure. The validator reports every schema on the path to the error, and the last report
+ * about the deepest location is the most specific.
  */
 function describe(errors: readonly OutputUnit[]): string {
   const depthOf = ({ instanceLocation }: OutputUnit): number => instanceLocation.split('/').length;

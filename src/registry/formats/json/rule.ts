@@ -68,7 +68,7 @@ export function unwrap(rule: Rule): Rule {
   return only !== undefined && second === undefined && keywordsOf(rule).length === 1 ? unwrap(only) : rule;
 }
 
-/** A property may be named `constructor`. */
+/** Reads an own property, since a schema's property may be named `constructor`. */
 export function own<Value>(named: Named<Value> | undefined, name: string): Value | undefined {
   return named !== undefined && Object.hasOwn(named, name) ? named[name] : undefined;
 }

@@ -50,7 +50,7 @@ function syntaxOf({ syntax = '', edition }: described.FileDescriptor): string {
   );
 }
 
-/** A name goes into the text as it is, where it must not become a statement. */
+/** Validates a name, which is printed into the .proto text unescaped and must not inject a statement. */
 function checked(name = ''): string {
   if (isWord(name)) return name;
   throw new InvalidSchema(`${JSON.stringify(name)} is not a valid name`);

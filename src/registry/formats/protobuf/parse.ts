@@ -73,7 +73,7 @@ class ProtobufSchema implements ParsedSchema {
     this.#referred = new Map([...resolved].map(([path, text]) => [path, read(text).file]));
     const imported = [file, ...this.#referred.values()].flatMap(({ imports }) => imports.map(({ path }) => path));
     const linked = this.#link(file, imported);
-    // As in Confluent, a built-in file needs no import. To link them all forevery schema would take much memory.
+    // As in Confluent, a built-in file needs no import. To link them all for every schema would take much memory.
     this.#linked = linked.isComplete ? linked : this.#link(file, BUILT_IN_PATHS);
   }
 
