@@ -107,7 +107,11 @@ function addTopicRoutes(app: RouteTable, { served: { cluster }, store }: Parts):
   app.post('/v1/topics', async (context) => {
     const { name, ...given } = context.var.body;
     const { partitions = 1, replicationFactor = 1 } = cluster?.topicDefaults ?? {};
-    const spec = { partitions, replicationFactor, ...given } as NewTopic;
+    const spec = {
+      ...(given['numPartitions'] === undefined && { partitions }),
+      replicationFactor,
+      ...given,
+    } as NewTopic;
     return context.json(serve(await store.createTopic(name as string, spec, waitOf(context))), 201);
   });
   app.get('/v1/topics/:name', (context) => {

@@ -6,6 +6,7 @@ import { ClusterError, invalid } from '../errors/errors.js';
 import { unknownName } from '../input/known-names.js';
 import type { Shape } from './known-arguments.js';
 import { clientLimits } from './limits.js';
+import { isReturnedField } from './returned-records.js';
 
 /** Types of values that JSON omits. */
 const LEFT_OUT: ReadonlySet<string> = new Set(['undefined', 'function', 'symbol']);
@@ -13,18 +14,39 @@ const LEFT_OUT: ReadonlySet<string> = new Set(['undefined', 'function', 'symbol'
 /** Returns the known fields of an argument, each read once. Throws `InvalidArgument` for an unknown one. */
 export function pick(given: unknown, shape: Shape): Record<string, unknown> {
   const fields = checkNames(given, shape);
-  return Object.fromEntries(shape.names.map((name) => [name, fields[name]]));
+  return Object.fromEntries(shape.names.map((name) => [name, readField(fields, name, shape)]));
 }
 
-function checkNames(given: unknown, { fields, names, returned }: Shape): Readonly<Record<string, unknown>> {
+/** Like `pick`, for the call of a topic, which takes the topic's name as an argument of its own. */
+export function pickForTopic(name: string, given: unknown, shape: Shape): Record<string, unknown> {
+  const { name: other = name, ...fields } = pick(given, shape);
+  if (other !== name && !isReturnedField('name', given as object, shape.records))
+    throw invalid(`The field "name" has no effect here, since the first argument names the topic. Remove it.`);
+  return { ...fields, name };
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+function checkNames(given: unknown, { fields, names, records, aliases }: Shape): Fields {
   if (typeof given !== 'object' || given === null || Array.isArray(given))
     throw invalid('An argument must be an object.');
   for (const name of Object.keys(given)) {
-    if (Object.hasOwn(fields, name) || returned.has(name)) continue;
-    if (LEFT_OUT.has(typeof (given as Record<string, unknown>)[name])) continue;
-    throw invalid(unknownName(name, names, 'field'));
+    if (Object.hasOwn(fields, name) || isReturnedField(name, given, records)) continue;
+    if (LEFT_OUT.has(typeof (given as Fields)[name]) || Object.values(aliases ?? {}).includes(name)) continue;
+    if (!records.some((record) => record.fields.has(name))) throw invalid(unknownName(name, names, 'field'));
+    throw invalid(`The field "${name}" has no effect in this call. Expected one of: ${names.join(', ')}.`);
   }
-  return given as Record<string, unknown>;
+  return given as Fields;
+}
+
+function readField(fields: Fields, name: string, shape: Shape | null): unknown {
+  const value = fields[name];
+  const alias = shape?.aliases?.[name];
+  if (alias === undefined) return value;
+  const other = fields[alias];
+  if (value === undefined) return other;
+  if (other === undefined || other === value || isReturnedField(alias, fields, shape?.records ?? [])) return value;
+  throw invalid(`The fields "${name}" and "${alias}" mean the same, but differ. Give only "${name}".`);
 }
 
 /**
@@ -78,7 +100,7 @@ class Copier {
     const fields = shape === null ? (value as Record<string, unknown>) : checkNames(value, shape);
     const copy: Record<string, unknown> = {};
     for (const name of shape?.names ?? Object.keys(fields)) {
-      const given = fields[name];
+      const given = readField(fields, name, shape);
       if (given === undefined) continue;
       this.#spend(name.length);
       const taken = shape?.fields[name] ?? null;

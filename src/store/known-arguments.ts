@@ -5,25 +5,32 @@
 import { invalid } from '../errors/errors.js';
 import { unknownName } from '../input/known-names.js';
 import type { Claims, TopicPartitions } from '../metadata/groups/operations.js';
-import type { GroupDescription, GroupMemberDescription, JoinedGroup } from '../metadata/groups/queries.js';
 import { topicConfigOf } from '../metadata/settings/kafka-settings.js';
 import type {
   BrokerChange,
-  BrokerInfo,
   BrokerResources,
   ConfigChange,
   GivenPlace,
   NewPartition,
   Operation,
   PartitionChange,
-  PartitionInfo,
   TopicConfig,
-  TopicInfo,
 } from '../metadata/model.js';
 import type { CreateTopic, OperationData, OperationType } from '../metadata/operations.js';
 import type { ControllerRequestFields, QueryMembers } from '../metadata/queries/queries.js';
 import { TOPIC_SETTINGS, TYPED_FIELDS } from '../metadata/settings/topic-settings.js';
 import type { ProducerEpoch } from '../metadata/transactions/transaction.js';
+import {
+  BROKER_RECORDS,
+  GROUP_RECORDS,
+  HEARTBEAT_RECORDS,
+  MEMBER_RECORDS,
+  OFFSET_ARGUMENTS,
+  OFFSET_RECORDS,
+  PARTITION_RECORDS,
+  TOPIC_RECORDS,
+  type ReturnedRecord,
+} from './returned-records.js';
 
 /** Null accepts any value. A shape also applies to each object in an array. A function returns the value to send. */
 type Taken = Shape | null | ((value: unknown) => unknown);
@@ -31,81 +38,18 @@ type Taken = Shape | null | ((value: unknown) => unknown);
 export interface Shape {
   readonly fields: Readonly<Record<string, Taken>>;
   readonly names: readonly string[];
-  /** Fields of returned records. They are accepted, since callers pass these records back, and then omitted. */
-  readonly returned: ReadonlySet<string>;
+  /** The returned records that a caller may pass back whole. Their other fields are omitted. */
+  readonly records: readonly ReturnedRecord[];
+  /** For a field, another name under which it is read if it is absent. */
+  readonly aliases?: Readonly<Record<string, string>>;
 }
 
 function shape<Given extends object>(
-  members: { readonly [Name in keyof Required<Given>]: Taken },
-  returned: readonly string[] = [],
+  fields: { readonly [Name in keyof Required<Given>]: Taken },
+  records: readonly ReturnedRecord[] = [],
 ): Shape {
-  return { fields: members, names: Object.keys(members), returned: new Set(returned) };
+  return { fields, names: Object.keys(fields), records };
 }
-
-/** The fields of a broker, topic, partition and group in any result. */
-const BROKER_RECORD: readonly (keyof BrokerInfo | 'state' | 'counts')[] = [
-  'id',
-  'addr',
-  'status',
-  'resources',
-  'rack',
-  'registeredAt',
-  'lastHeartbeat',
-  'incarnationId',
-  'brokerEpoch',
-  'supervised',
-  'logs',
-  'state',
-  'counts',
-];
-const TOPIC_RECORD: readonly (keyof TopicInfo | 'line')[] = [
-  'name',
-  'id',
-  'numPartitions',
-  'replicationFactor',
-  'config',
-  'createdAt',
-  'modifiedAt',
-  'line',
-];
-const PARTITION_RECORD: readonly (keyof PartitionInfo | 'problems')[] = [
-  'topic',
-  'partition',
-  'leader',
-  'replicas',
-  'isr',
-  'offlineReplicas',
-  'leaderEpoch',
-  'partitionEpoch',
-  'addingReplicas',
-  'removingReplicas',
-  'createdAt',
-  'modifiedAt',
-  'problems',
-];
-const GROUP_RECORD: readonly (keyof GroupDescription | keyof GroupMemberDescription | keyof JoinedGroup)[] = [
-  'groupId',
-  'state',
-  'protocolType',
-  'generation',
-  'leader',
-  'protocol',
-  'members',
-  'memberId',
-  'instanceId',
-  'sessionTimeoutMs',
-  'rebalanceTimeoutMs',
-  'metadata',
-  'assignment',
-  'type',
-  'consumer',
-  'subscribed',
-  'assignmentEpoch',
-  'client',
-  'lastAssignment',
-  'formerLeader',
-];
-const OFFSET_RECORD = ['offset', 'metadata', 'leaderEpoch', 'committedAt', 'endOffset', 'lag'];
 
 const RESOURCES = shape<BrokerResources>({
   diskTotalBytes: null,
@@ -117,7 +61,7 @@ const RESOURCES = shape<BrokerResources>({
   memoryUsedBytes: null,
 });
 const GIVEN_PLACE = shape<GivenPlace>({ replicas: null, leader: null, isr: null });
-const TOPIC = shape<CreateTopic>(
+const TOPIC_FIELDS = shape<CreateTopic>(
   {
     name: null,
     partitions: null,
@@ -127,13 +71,14 @@ const TOPIC = shape<CreateTopic>(
     strategy: null,
     firstLeaderEpoch: null,
   },
-  TOPIC_RECORD,
+  TOPIC_RECORDS,
 );
+const TOPIC: Shape = { ...TOPIC_FIELDS, aliases: { partitions: 'numPartitions' } };
 const NEW_PARTITION = shape<NewPartition>(
   { topic: null, partition: null, replicas: null, leader: null, isr: null },
-  PARTITION_RECORD,
+  PARTITION_RECORDS,
 );
-const PLACE = shape<{ topic: string; partition: number }>({ topic: null, partition: null }, PARTITION_RECORD);
+const PLACE = shape<{ topic: string; partition: number }>({ topic: null, partition: null }, PARTITION_RECORDS);
 const REGISTRATION = shape<{ brokerId: number; brokerEpoch: number }>({ brokerId: null, brokerEpoch: null });
 const PRODUCER = { producerId: null, producerEpoch: null };
 const claims = shape<Claims>({
@@ -204,12 +149,12 @@ const JOIN = shape<OperationData['join_group']>(
     sessionTimeoutMs: null,
     rebalanceTimeoutMs: null,
   },
-  GROUP_RECORD,
+  GROUP_RECORDS,
 );
 
 const COMMITTED = shape<OperationData['commit_offsets']['offsets'][number]>(
   { topic: null, partition: null, offset: null, leaderEpoch: null, metadata: null },
-  OFFSET_RECORD,
+  OFFSET_RECORDS,
 );
 
 export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
@@ -223,14 +168,14 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
       logsId: null,
       takesOver: null,
     },
-    BROKER_RECORD,
+    BROKER_RECORDS,
   ),
   unregister_broker: shape<OperationData['unregister_broker']>({ id: null }),
   update_broker: shape<OperationData['update_broker']>({
     id: null,
     change: shape<BrokerChange>(
       { addr: null, rack: null, status: null, resources: RESOURCES, lastHeartbeat: null },
-      BROKER_RECORD,
+      BROKER_RECORDS,
     ),
   }),
   fence_broker: REGISTRATION,
@@ -247,7 +192,7 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
   create_topic: TOPIC,
   create_topics: shape<OperationData['create_topics']>({ topics: TOPIC, validateOnly: null }),
   delete_topic: shape<OperationData['delete_topic']>({ name: null }),
-  update_topic: shape<OperationData['update_topic']>({ name: null, config: readConfig }, TOPIC_RECORD),
+  update_topic: shape<OperationData['update_topic']>({ name: null, config: readConfig }, TOPIC_RECORDS),
   alter_topic_configs: shape<OperationData['alter_topic_configs']>({
     name: null,
     changes: shape<ConfigChange>({ key: null, op: null, value: null, asWritten: null }),
@@ -260,7 +205,7 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
     partition: null,
     change: shape<PartitionChange>(
       { leader: null, leaderEpoch: null, replicas: null, isr: null, offlineReplicas: null },
-      PARTITION_RECORD,
+      PARTITION_RECORDS,
     ),
   }),
   update_leader: shape<OperationData['update_leader']>({
@@ -289,13 +234,13 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
       isrEpochs: null,
       successor: null,
     },
-    PARTITION_RECORD,
+    PARTITION_RECORDS,
   ),
   elect_leaders: shape<OperationData['elect_leaders']>({ kind: null, partitions: PLACE }),
   alter_reassignments: shape<OperationData['alter_reassignments']>({
     changes: shape<OperationData['alter_reassignments']['changes'][number]>(
       { topic: null, partition: null, replicas: null },
-      PARTITION_RECORD,
+      PARTITION_RECORDS,
     ),
   }),
   begin_after_recovery: shape<object>({}),
@@ -309,11 +254,14 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
     {
       ...MEMBERSHIP,
       claims,
-      assignments: shape<{ memberId: string; assignment: string }>({ memberId: null, assignment: null }, GROUP_RECORD),
+      assignments: shape<{ memberId: string; assignment: string }>(
+        { memberId: null, assignment: null },
+        MEMBER_RECORDS,
+      ),
     },
-    GROUP_RECORD,
+    GROUP_RECORDS,
   ),
-  leave_group: shape<OperationData['leave_group']>({ groupId: null, memberId: null }, GROUP_RECORD),
+  leave_group: shape<OperationData['leave_group']>({ groupId: null, memberId: null }, GROUP_RECORDS),
   commit_offsets: shape<OperationData['commit_offsets']>(
     {
       ...MEMBERSHIP,
@@ -321,15 +269,15 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
       createsGroup: null,
       claims,
     },
-    GROUP_RECORD,
+    GROUP_RECORDS,
   ),
   delete_offsets: shape<OperationData['delete_offsets']>(
     {
       groupId: null,
-      offsets: shape<{ topic: string; partition: number }>({ topic: null, partition: null }, OFFSET_RECORD),
+      offsets: shape<{ topic: string; partition: number }>({ topic: null, partition: null }, OFFSET_ARGUMENTS),
       byGeneration: null,
     },
-    GROUP_RECORD,
+    GROUP_RECORDS,
   ),
   delete_group: shape<OperationData['delete_group']>({ groupId: null }),
   expire_group_members: shape<OperationData['expire_group_members']>({
@@ -429,7 +377,7 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
   abort_late_transaction: shape<OperationData['abort_late_transaction']>({ transactionalId: null, number: null }),
   expire_transactional_ids: shape<OperationData['expire_transactional_ids']>({}),
   complete_transaction: shape<OperationData['complete_transaction']>({ transactionalId: null, number: null }),
-  consumer_group_heartbeat: shape<OperationData['consumer_group_heartbeat']>(CONSUMER_HEARTBEAT, ['assignment']),
+  consumer_group_heartbeat: shape<OperationData['consumer_group_heartbeat']>(CONSUMER_HEARTBEAT, HEARTBEAT_RECORDS),
   streams_group_heartbeat: shape<OperationData['streams_group_heartbeat']>(STREAMS_HEARTBEAT),
   fence_consumers: shape<OperationData['fence_consumers']>({
     groupId: null,
@@ -443,10 +391,10 @@ export const OPERATION = shape<Operation>({ type: null, data: null, timestamp: n
 type Asked = QueryMembers & ControllerRequestFields;
 
 function query<Given extends object>(
-  members: { readonly [Name in keyof Required<Given>]: Taken },
-  returned: readonly string[] = [],
+  fields: { readonly [Name in keyof Required<Given>]: Taken },
+  records: readonly ReturnedRecord[] = [],
 ): Shape {
-  return shape<object>({ type: null, ...members }, returned);
+  return shape<object>({ type: null, ...fields }, records);
 }
 
 export const QUERIES: { readonly [Type in keyof Asked]: Shape } = {
@@ -492,11 +440,11 @@ export const QUERIES: { readonly [Type in keyof Asked]: Shape } = {
   await_sync: query<Asked['await_sync']>(MEMBERSHIP),
   broker_heartbeat: query<Asked['broker_heartbeat']>(
     { brokerId: null, brokerEpoch: null, appliedIndex: null, shuttingDown: null, resources: RESOURCES },
-    BROKER_RECORD,
+    BROKER_RECORDS,
   ),
-  group_heartbeat: query<Asked['group_heartbeat']>({ ...MEMBERSHIP, claims }, GROUP_RECORD),
+  group_heartbeat: query<Asked['group_heartbeat']>({ ...MEMBERSHIP, claims }, GROUP_RECORDS),
   streams_heartbeat: query<Asked['streams_heartbeat']>(STREAMS_HEARTBEAT),
-  consumer_heartbeat: query<Asked['consumer_heartbeat']>(CONSUMER_HEARTBEAT, ['assignment']),
+  consumer_heartbeat: query<Asked['consumer_heartbeat']>(CONSUMER_HEARTBEAT, HEARTBEAT_RECORDS),
 };
 
 const OWN_NAMES: ReadonlySet<string> = new Set<keyof TopicConfig>([

@@ -31,7 +31,7 @@ import { MetadataCalls } from './metadata-calls.js';
 import type { MetadataStore } from './metadata-store.js';
 import type { MetadataView } from './metadata-view.js';
 import type { CallOptions, ReadOptions, ValidateOptions, Wait, WatchOptions } from './options.js';
-import { pick } from './arguments.js';
+import { pickForTopic } from './arguments.js';
 import { OPERATIONS } from './known-arguments.js';
 import type { Router } from './router.js';
 
@@ -76,7 +76,7 @@ export class RoutedStore implements MetadataStore {
   }
 
   createTopic(name: string, spec: NewTopic, o?: CallOptions): Promise<TopicInfo> {
-    return this.#calls.write('create_topic', () => ({ ...pick(spec, OPERATIONS.create_topic), name }), o);
+    return this.#calls.write('create_topic', () => pickForTopic(name, spec, OPERATIONS.create_topic), o);
   }
 
   createTopics(topics: readonly ({ name: string } & NewTopic)[], o?: ValidateOptions): Promise<TopicResult[]> {
@@ -88,7 +88,7 @@ export class RoutedStore implements MetadataStore {
   }
 
   updateTopic(name: string, change: { config: Partial<TopicConfig> }, o?: CallOptions): Promise<TopicInfo> {
-    return this.#calls.write('update_topic', () => ({ ...pick(change, OPERATIONS.update_topic), name }), o);
+    return this.#calls.write('update_topic', () => pickForTopic(name, change, OPERATIONS.update_topic), o);
   }
 
   alterTopicConfigs(name: string, changes: readonly ConfigChange[], o?: ValidateOptions): Promise<TopicInfo> {

@@ -132,6 +132,53 @@ test(
   }),
 );
 
+/** Each field belongs to a record that the store returns, but would have no effect in this call. */
+const withoutEffect: [string, (store: MetadataStore) => Promise<unknown>][] = [
+  ['status', (store) => store.registerBroker({ id: 9, addr: 'a:1', status: 'offline' } as never)],
+  ['id', (store) => store.updateBroker(1, { id: 2 } as never)],
+  ['id', (store) => store.createTopic('u', { ...topic, id: 'mine' } as never)],
+  ['name', (store) => store.createTopic('u', { ...topic, name: 'v' } as never)],
+  ['numPartitions', (store) => store.createTopic('u', { ...topic, numPartitions: 3 } as never)],
+  ['numPartitions', (store) => store.updateTopic('t', { config: {}, numPartitions: 3 } as never)],
+  ['replicationFactor', (store) => store.updateTopic('t', { config: {}, replicationFactor: 2 } as never)],
+  ['leaderEpoch', (store) => store.createPartition({ ...place, replicas: [1], leaderEpoch: 4 } as never)],
+  ['partitionEpoch', (store) => store.updatePartition('t', 0, { leader: 1, partitionEpoch: 4 } as never)],
+  ['leader', (store) => store.electLeaders('preferred', [{ ...place, leader: 2 } as never])],
+  ['leader', (store) => store.alterReassignments([{ ...place, replicas: [1, 2], leader: 2 } as never])],
+  ['instanceId', (store) => store.groups.leave({ ...member, instanceId: 'i' } as never)],
+  [
+    'committedAt',
+    (store) =>
+      store.groups.commitOffsets({ groupId: 'g', offsets: [{ ...place, offset: 1, committedAt: 0 } as never] }),
+  ],
+];
+
+test(
+  'a field of a record is refused in an object that is not that record',
+  withBench(async (bench) => {
+    const store = await storeWithBrokers(bench);
+    await store.createTopic('t', topic);
+    for (const [field, call] of withoutEffect) {
+      const error = await rejection(call(store));
+      assert.is(error.code, 'InvalidArgument', field);
+      assert.match(error.message, `"${field}"`);
+    }
+  }),
+);
+
+test(
+  'numPartitions is the number of partitions of a new topic',
+  withBench(async (bench) => {
+    const store = await storeWithBrokers(bench);
+    const created = await store.createTopic('t', { numPartitions: 3, replicationFactor: 1 } as never);
+    await store.createTopic('copy', created as never);
+    await store.createTopics([{ ...created, name: 'listed' } as never]);
+    await store.createTopic('smaller', { ...created, partitions: 2 });
+    const counts = (await store.listTopics()).map(({ name, numPartitions }) => `${name} ${numPartitions}`);
+    assert.equal(counts.sort(), ['copy 3', 'listed 3', 'smaller 2', 't 3']);
+  }),
+);
+
 test(
   'every call takes the shared options',
   withBench(async (bench) => {
