@@ -23,7 +23,7 @@ const SIGNED = [
 const ALGORITHM = 'AWS4-HMAC-SHA256';
 const CREDENTIAL = /^([^/]+)\/(\d{8}\/[\w-]+\/kafka-cluster\/aws4_request)$/;
 const DATE = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
-/** These two are AWS's limits forevery signed URL. */
+/** These two are AWS's limits for every signed URL. */
 const MAX_AHEAD_MS = 15 * 60_000;
 const MAX_SECONDS = 7 * 86_400;
 
