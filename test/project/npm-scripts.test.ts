@@ -51,7 +51,10 @@ test('the command names the versions that it needs where Node lacks what loads i
   const aged = ['--import', 'data:text/javascript,delete process.getBuiltinModule'];
   const { status, stdout, stderr } = spawnSync(process.execPath, [...aged, 'dist/src/cli/main.js', 'up'], inRoot);
   const found = `${process.execPath} is Node ${process.versions.node}`;
-  assert.equal([status, stdout, stderr], [1, '', `conclave: it needs Node 20.19, or 22.12 and later, but ${found}\n`]);
+  assert.equal(
+    [status, stdout, stderr],
+    [1, '', `conclave: Conclave requires Node 20.19, or 22.12 and later, but ${found}.\n`],
+  );
 });
 
 test.run();

@@ -159,8 +159,7 @@ test(
     const store = await storeWithBrokers(bench);
     await store.createTopic('t', topic);
     for (const [field, call] of withoutEffect) {
-      const error = await rejection(call(store));
-      assert.is(error.code, 'InvalidArgument', field);
+      const error = await rejection(call(store), 'InvalidArgument');
       assert.match(error.message, `"${field}"`);
     }
   }),

@@ -26,7 +26,7 @@ export const LIMIT_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
     'service/limits drainMs',
   ],
   '| findings': ['findings/findings MAX_FINDINGS'],
-  '| advice': ['findings/sightings MAX_READ_MESSAGES'],
+  '| advice': ['findings/observations MAX_READ_MESSAGES'],
   '| requests': [
     'recorded-requests MAX_UNTAKEN_REQUESTS',
     'client-disturbances MAX_RECORDED',
