@@ -320,4 +320,13 @@ test('paths, tests and ordinary words stay, so that a replay can be run', () => 
   assert.is(hide('POSTGRES_PASSWORD=test, orders'), 'POSTGRES_PASSWORD=[hidden], [hidden]');
 });
 
+test('a token is hidden even if its header is long or its JSON is indented', () => {
+  const encode = (part: object, indent?: number | string): string =>
+    Buffer.from(JSON.stringify(part, null, indent)).toString('base64url');
+  for (const indent of [undefined, 2, '\t']) {
+    const token = `${encode({ alg: 'RS256', x5c: ['a'.repeat(2_000)] }, indent)}.${encode({ sub: 'me' }, indent)}.c2ln`;
+    assert.is(createHider([])(`sent ${token} twice`), 'sent [hidden] twice');
+  }
+});
+
 test.run();

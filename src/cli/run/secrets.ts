@@ -47,9 +47,9 @@ const MENTIONS = new RegExp(`${SECRET}|key|pass|authorization`, 'i');
 const IN_GO = /(Pass(?:word)?:)()("?)[^\s"}]+\3/g;
 const IN_JAAS = /(\buser_[\w.-]{1,99}=)(\\?")[^"]{0,999}?\2/g;
 const IN_URL = /(:\/\/[^\s/:@]*:)[^\s/@]+@/g;
-/** A JSON Web Token, and the signed URL of Amazon MSK in base64 or as it is. */
+/** A JSON Web Token, whose parts begin with `{` and a quote or white space, and the signed URL of Amazon MSK in base64 or as it is. */
 const LOGIN_TOKEN =
-  /(?<![\w-])(?:eyJ[\w-]{8,999}\.eyJ[\w.-]+|aHR0cHM6Ly9rYWZrYS[\w-]+)|(?<=x-amz-signature\W{1,5})[\da-f]{64}/gi;
+  /(?<![\w-])(?:e[wy][AJko0][\w-]{7,65536}\.e[wy][AJko0][\w.-]+|aHR0cHM6Ly9rYWZrYS[\w-]+)|(?<=x-amz-signature\W{1,5})[\da-f]{64}/gi;
 /** The password in a Go MySQL DSN. */
 const IN_DSN = /:[^\s:@]{1,99}@(?=(?:tcp|unix)\()/g;
 /** Finds password values, which a diff or a message may repeat without their name. */
@@ -67,7 +67,7 @@ const LETTERS = /^[a-z]+$/i;
 
 /** Whether the value of a setting with this name is a password, or has one in it. */
 export function holdsSecret(name: string): boolean {
-  return SECRET_NAME.test(name) || /jaas/i.test(name);
+  return SECRET_NAME.test(name) || /jaas|jwks\.endpoint\.url$/i.test(name);
 }
 
 /** The passwords of the brokers, and the values of variables that are named like one. */
