@@ -23,7 +23,8 @@ import { ServedConnection, type Transport } from '../src/broker/connection/serve
 import { boundTo, cannotListen, type Endpoint } from '../src/broker/endpoints.js';
 import { flatten, unflatten, type FlatMessage } from '../src/broker/replication/flat-messages.js';
 import type { PeerMessage } from '../src/broker/replication/peer-messages.js';
-import { SaslUsers } from '../src/broker/security/sasl-users.js';
+import { SaslUsers, verifiedUsersOf } from '../src/broker/security/sasl-users.js';
+import type { ClientTls } from '../src/platform/http-client.js';
 import { findScramKeys } from '../src/broker/security/scram-credentials.js';
 import { lockKeeper } from '../src/consensus/storage/lock-file.js';
 import { createNodeDisk, spaceOfDisk } from '../src/consensus/storage/node-disk.js';
@@ -140,12 +141,14 @@ class BrokerActor implements BrokerControl {
   }
 
   #createServer({ name, bound, tls, sasl }: Listener, isExact: boolean): SocketServer {
+    const { options, listeners } = this.#context.config;
     const sources = {
+      verifiedUsers: verifiedUsersOf(listeners, options.authorization?.superUsers ?? []),
       randomBytes: () => randomBytes(SALT_BYTES),
       unixMs: () => Date.now(),
       agedSince: (unixMs: number) => agedSince(this.#broker.image, unixMs),
-      readKeys: async (url: URL, signal: AbortSignal) =>
-        (await import('../src/platform/read-url.js')).readUrl(url, signal),
+      readKeys: async (url: URL, client: ClientTls) =>
+        (await import('../src/platform/read-url.js')).readUrl(url, client),
       findKeys: (...names: readonly [string, ScramMechanism]) => findScramKeys(this.#broker.image, ...names),
     };
     const users = sasl === null ? null : new SaslUsers(sasl, sources);

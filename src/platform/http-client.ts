@@ -7,7 +7,14 @@ import { isIP } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { urlToHttpOptions } from 'node:url';
 
-interface Request {
+/** In PEM. Without `ca`, a server's certificate must come from an authority that Node trusts. */
+export interface ClientTls {
+  readonly ca?: string;
+  readonly cert?: string;
+  readonly key?: string;
+}
+
+interface Request extends ClientTls {
   readonly method?: string;
   readonly headers?: Readonly<Record<string, string | number>>;
   readonly signal?: AbortSignal;

@@ -2,8 +2,11 @@
  * Signed tokens of OAUTHBEARER. In its full form, this file also checks that Apache Kafka gives the listed responses.
  * @long It starts clusters.
  */
-import { writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
@@ -13,6 +16,8 @@ import { findFreePorts } from '../../bench/peers/free-ports.js';
 import { ServerProcesses } from '../../bench/peers/server-processes.js';
 import { startCluster } from '../../src/index.js';
 import { saslAuthenticate, saslHandshake } from '../../src/kafka/protocol/schemas/authentication.js';
+import { SigningKeys } from '../../src/broker/security/signing-keys.js';
+import { makeCertificates, opensslProgram } from '../support/certificates.js';
 import { withCluster } from '../support/clusters.js';
 import { withDataDir } from '../support/data-dirs.js';
 import { eventually } from '../support/deadline.js';
@@ -27,11 +32,15 @@ const test = suite('signed tokens');
 const PACKAGE = 'org.apache.kafka.common.security.oauthbearer';
 const OF_LISTENER = 'listener.name.sasl_plaintext.oauthbearer';
 const TAKEN = 'logged in for 10 min';
+const CLOSED = 'closed the connection';
 const REFUSED = '{"status":"invalid_token"}, then SASL_AUTHENTICATION_FAILED: {"status":"invalid_token"}';
 
 const own = makeKey('one');
 const foreign = makeKey('one');
 const elliptic = makeKey('two', 'ES256');
+const forSigning = makeKey('sign');
+const forEncryption = makeKey('encrypt');
+const pair = makeKey('pair');
 const keysOf = (...keys: SigningKey[]): string => JSON.stringify({ keys: keys.map(({ jwk }) => jwk) });
 const inSeconds = (seconds: number): number => Math.floor(Date.now() / 1_000) + seconds;
 const withHeader = (header: SigningKey['header']): SigningKey => ({ ...own, header });
@@ -39,6 +48,16 @@ const withHeader = (header: SigningKey['header']): SigningKey => ({ ...own, head
 function token(changes: object = {}, key = own): string {
   const claims = { client: 'billing', aud: 'shop', iss: 'our-issuer', iat: inSeconds(-5), exp: inSeconds(600) };
   return signToken(key, { ...claims, ...changes });
+}
+
+/** Adds JSON text to the claims of a good token. */
+function withText(claim: string): string {
+  return signToken(
+    own,
+    Buffer.from(token().split('.')[1] ?? '', 'base64url')
+      .toString()
+      .replace(/\}$/, `,${claim}}`),
+  );
 }
 
 const settingsFor = (keysUrl: string): Record<string, string> => ({
@@ -54,7 +73,7 @@ const settingsFor = (keysUrl: string): Record<string, string> => ({
 
 const optionsFor = (config: Record<string, string>) => ({
   nodes: 1,
-  brokers: { count: 1, config: { listeners: 'SASL_PLAINTEXT://127.0.0.1:0', ...config } },
+  brokers: { count: 1, strict: true, config: { listeners: 'SASL_PLAINTEXT://127.0.0.1:0', ...config } },
 });
 
 const casesOf = (): Record<string, [token: string, response: string]> => ({
@@ -68,6 +87,15 @@ const casesOf = (): Record<string, [token: string, response: string]> => ({
   'public key as secret': [token({}, withHeader({ alg: 'HS256', kid: 'one' })), REFUSED],
   'no signature': [token().replace(/[^.]+$/, ''), REFUSED],
   'two parts': [token().replace(/\.[^.]+$/, ''), REFUSED],
+  'key for signing too': [token({}, forSigning), TAKEN],
+  'key for encryption': [token({}, forEncryption), REFUSED],
+  'published key pair': [token({}, pair), TAKEN],
+  'subject twice': [withText('"client":"admin"'), REFUSED],
+  'nested claim twice': [withText('"more":{"a":1,"a":2}'), REFUSED],
+  'colons in a claim': [withText('"more":"a\\":b"'), TAKEN],
+  'expiry in milliseconds': [token({ exp: inSeconds(600) * 1_000 }), CLOSED],
+  'expiry in 300 years': [token({ exp: inSeconds(300 * 365 * 86_400) }), CLOSED],
+  'expiry in 290 years': [token({ exp: inSeconds(290 * 365 * 86_400) }), 'logged in for 152424000 min'],
   garbage: ['a.b.c', REFUSED],
   'second audience': [token({ aud: ['bank', 'warehouse'] }), TAKEN],
   'other audience': [token({ aud: 'bank' }), REFUSED],
@@ -93,13 +121,19 @@ async function tryCases(address: string | undefined): Promise<void> {
   const differences = [];
   for (const [name, [given, expected]] of Object.entries(casesOf())) {
     const response = await logIn(address, 'OAUTHBEARER', bearer(given)).catch(String);
-    if (response !== expected) differences.push(`${name}: ${response}`);
+    if (response.replace(`ConnectionLost: ${String(address)} `, '') !== expected)
+      differences.push(`${name}: ${response}`);
   }
   assert.equal(differences, []);
 }
 
 function writeKeys(folder: string): string {
-  writeFileSync(join(folder, 'keys.json'), keysOf(own, elliptic));
+  const unusual = [
+    { ...forSigning, jwk: { ...forSigning.jwk, key_ops: ['sign', 'verify'] } },
+    { ...forEncryption, jwk: { ...forEncryption.jwk, key_ops: ['encrypt'] } },
+    { ...pair, jwk: { ...pair.jwk, ...pair.privateKey.export({ format: 'jwk' }) } },
+  ];
+  writeFileSync(join(folder, 'keys.json'), keysOf(own, elliptic, ...unusual));
   return pathToFileURL(join(folder, 'keys.json')).href;
 }
 
@@ -166,6 +200,78 @@ test('keys come from a server, whose failure the client learns, and a new key is
   }).finally(() => server.close().closeAllConnections());
 });
 
+test('the reason is logged once, although the client never acknowledges the refusal', () =>
+  withDataDir(async (folder) => {
+    const lines: string[] = [];
+    const logger = { level: 'warn', write: (line: string) => void lines.push(line) } as const;
+    await withCluster('silent', { ...optionsFor(settingsFor(writeKeys(folder))), logger }, async (cluster) => {
+      const connection = await Connection.open(cluster.bootstrapServers[0] ?? '');
+      await connection.ask(saslHandshake, { mechanism: 'OAUTHBEARER' });
+      await connection.ask(saslAuthenticate, { authBytes: Buffer.from(bearer(token({ aud: 'bank' }))) });
+      await eventually(() => lines.join().includes('aud'), 'the reason in the log');
+      await connection.ask(metadata, { topics: [] }).catch(String);
+    });
+    assert.is(lines.filter((line) => line.includes('connection closed')).length, 1);
+  }));
+
+test('known keys outlive a failed refresh, and a later refresh replaces them', async () => {
+  let now = 10_000;
+  let served = (): Promise<string> => Promise.resolve(keysOf(own));
+  const sources = { readKeys: () => served(), unixMs: () => now };
+  const keys = new SigningKeys({ keysUrl: 'http://127.0.0.1:1/keys', refreshMs: 5_000 }, sources);
+  const first = await keys.get();
+  now += 6_000;
+  served = () => Promise.reject(new Error('down'));
+  assert.is(await keys.get(), first);
+  now += 6_000;
+  served = () => Promise.resolve(keysOf(elliptic));
+  assert.is.not(await keys.get(), first);
+});
+
+test('the JAAS options name the stores for the key server, whose redirects are followed within its protocol', async () => {
+  const openssl = opensslProgram('a key server with TLS');
+  if (openssl === null) return;
+  const { caFile, certFile, keyFile, remove } = makeCertificates(openssl);
+  const [ca, cert, key] = [caFile, certFile, keyFile].map((path) => readFileSync(path, 'utf8'));
+  const locations: Record<string, string> = { '/moved': '/keys', '/plain': 'http://127.0.0.1:1/keys' };
+  const server = createTlsServer({ ca, cert, key, requestCert: true }, ({ url = '' }, response) => {
+    const location = locations[url.replace(/\?.*/, '')];
+    if (location === undefined) response.end(keysOf(own));
+    else response.writeHead(302, { location }).end();
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  writeFileSync(keyFile, `${key}${cert}`);
+  const stores = `ssl.truststore.location="${caFile}" ssl.truststore.type="PEM" ssl.keystore.location="${keyFile}"`;
+  const attempt = async (path: string, options: string): Promise<string> => {
+    const config = settingsFor(`https://127.0.0.1:${(server.address() as AddressInfo).port}${path}?key=s3cret`);
+    config[`${OF_LISTENER}.sasl.jaas.config`] = `${PACKAGE}.OAuthBearerLoginModule required ${options};`;
+    await using cluster = await startCluster(optionsFor(config));
+    const settings = JSON.stringify(await cluster.broker(1).settings());
+    assert.match(settings, `${path}?[hidden]`);
+    assert.not.match(settings, 's3cret');
+    return await logIn(cluster.bootstrapServers[0], 'OAUTHBEARER', bearer(token()));
+  };
+  try {
+    assert.is(await attempt('/moved', stores), TAKEN);
+    assert.match(await attempt('/plain', stores), 'it redirects to another protocol');
+    assert.match(await attempt('/keys', ''), 'cannot get its keys');
+  } finally {
+    server.close().closeAllConnections();
+    remove();
+  }
+});
+
+test('a JAAS option without effect gets a warning', () =>
+  withDataDir(async (folder) => {
+    const warnings: string[] = [];
+    const options = 'clientId="a" oauth.check.audience="true" user_eve="" ssl.truststore.location="ca.pem"';
+    const login = { [`${OF_LISTENER}.sasl.jaas.config`]: `${PACKAGE}.OAuthBearerLoginModule required ${options};` };
+    const { nodes, brokers } = optionsFor({ ...settingsFor(writeKeys(folder)), ...login });
+    const onWarning = (warning: string): void => void warnings.push(warning);
+    await (await startCluster({ nodes, brokers: { ...brokers, onWarning } })).stop();
+    assert.match(warnings.join('\n'), /no effect here: oauth.check.audience, user_eve, ssl.truststore.location$/m);
+  }));
+
 test('a session ends when the cluster is aged past its token, and only the same subject can renew it', () =>
   withDataDir((folder) =>
     withCluster('ageing', optionsFor(settingsFor(writeKeys(folder))), async (cluster) => {
@@ -193,6 +299,7 @@ test('settings under which tokens would not be checked are refused', async () =>
   const cases: [Record<string, string>, string][] = [
     [without('jwks.endpoint.url'), 'has no effect without sasl.oauthbearer.jwks.endpoint.url'],
     [without('expected.audience'), 'sasl.oauthbearer.allow.unverified.audience=true'],
+    [{ ...all, 'sasl.oauthbearer.expected.audience': ',' }, 'sasl.oauthbearer.allow.unverified.audience=true'],
     [without('expected.issuer'), 'sasl.oauthbearer.allow.unverified.issuer=true'],
     [
       { ...all, [`${OF_LISTENER}.sasl.server.callback.handler.class`]: 'my.Handler' },

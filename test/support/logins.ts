@@ -38,8 +38,9 @@ export function makeKey(kid: string, alg: 'RS256' | 'ES256' = 'RS256'): SigningK
   return { header: { alg, kid }, privateKey, jwk: { ...publicKey.export({ format: 'jwk' }), kid, use: 'sig' } };
 }
 
-export function signToken({ header, privateKey, jwk }: SigningKey, claims: object): string {
-  const body = [header, claims].map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.');
+export function signToken({ header, privateKey, jwk }: SigningKey, claims: object | string): string {
+  const parts = [header, claims].map((part) => (typeof part === 'string' ? part : JSON.stringify(part)));
+  const body = parts.map((part) => Buffer.from(part).toString('base64url')).join('.');
   const padding = header.alg === 'PS256' ? { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: 32 } : {};
   const signature =
     header.alg === 'HS256'

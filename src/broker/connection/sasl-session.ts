@@ -19,6 +19,8 @@ import { handlerOf, type Values } from './dispatch.js';
 const MAX_SHOWN = 40;
 /** Kafka treats a sooner reauthentication attempt like one from a client whose session does not expire. */
 const MIN_RENEWAL_PAUSE_MS = 1_000;
+/** Kafka computes the end of a session in nanoseconds, in 64 bits. */
+const MAX_LIFETIME_MS = 2 ** 63 / 1e6;
 
 interface PendingExchange {
   readonly mechanism: SaslMechanism;
@@ -33,7 +35,7 @@ interface Login {
   readonly at: number;
   /** When the login expires, or null if it never does. */
   readonly expiresAt: number | null;
-  readonly isAccessKey: boolean;
+  readonly accessKey: SaslResponse['accessKey'];
 }
 
 /** Returns whether this broker refuses what Kafka refuses. See `refusesLikeKafka`. */
@@ -48,6 +50,8 @@ interface Frames {
   readonly handleApiVersions: HandleFrame;
   /** Handles a frame later. `work` throws what `handleFrame` does. */
   readonly after: (prepared: Promise<void>, work: () => void) => void;
+  /** Reports a failed login while the connection stays open. */
+  readonly reportFailure: (reason: string) => void;
 }
 
 export class SaslSession implements Authentication {
@@ -176,6 +180,8 @@ export class SaslSession implements Authentication {
     }
     try {
       const response = exchange(Buffer.from(received).toString());
+      // Some clients never acknowledge the refusal, so its reason is reported now.
+      if (response.refusal !== undefined) this.#frames.reportFailure(`authentication failed: ${response.refusal}`);
       if (response.user !== null) this.#complete(begun, response.user, response);
       return response;
     } catch (error) {
@@ -188,14 +194,20 @@ export class SaslSession implements Authentication {
     }
   }
 
-  /** The principal for an AWS access key. At Amazon it is the role's session, which outlives its keys. */
-  #userOfKey(key: string): string {
-    return this.#login?.isAccessKey === true ? this.#login.user : key;
+  /** The principal for an AWS access key. At Amazon it is the role's session, which outlives its keys. A renewal therefore keeps the user. */
+  #userOf(named: string, accessKey: SaslResponse['accessKey']): string {
+    const login = this.#login;
+    if (login === null || accessKey === undefined) return named;
+    if (accessKey === 'unverified' && login.accessKey !== 'unverified') {
+      const problem = 'a verified login cannot be renewed with an unknown access key';
+      throw new WrongCredentials(problem, problem);
+    }
+    return login.accessKey === undefined ? named : login.user;
   }
 
   #complete({ mechanism, header }: PendingExchange, named: string, response: SaslResponse): void {
-    const { expiresAt, repeatsNonce = false, isAccessKey = false } = response;
-    const user = isAccessKey ? this.#userOfKey(named) : named;
+    const { expiresAt, repeatsNonce = false, accessKey } = response;
+    const user = this.#userOf(named, accessKey);
     const describe = (): string =>
       'repeated its part of the nonce in SCRAM, like librdkafka before 2.6.1; Apache Kafka refuses the login';
     if (repeatsNonce && this.#refuses(header, 'scram-nonce', describe)) {
@@ -207,7 +219,18 @@ export class SaslSession implements Authentication {
       expiresAt ?? Infinity,
       this.#users.unixMs() + (this.#users.lifetimesMs[mechanism] ?? Infinity),
     );
-    this.#login = { user, mechanism, at: this.#users.unixMs(), expiresAt: end === Infinity ? null : end, isAccessKey };
+    const describeExpiry = (): string =>
+      'sent a token that expires in over 292 years, probably with "exp" in milliseconds; Apache Kafka closes the connection';
+    const isEndless = end !== Infinity && end - this.#users.unixMs() > MAX_LIFETIME_MS;
+    if (isEndless && this.#refuses(header, 'token-expiry', describeExpiry))
+      throw new ClientRefused(`authentication failed: the client ${describeExpiry()}`, []);
+    this.#login = {
+      user,
+      mechanism,
+      at: this.#users.unixMs(),
+      expiresAt: end === Infinity ? null : end,
+      accessKey: this.#login?.accessKey ?? accessKey,
+    };
     this.#begun = null;
   }
 }

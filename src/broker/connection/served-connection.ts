@@ -1,4 +1,5 @@
 /** Serves one client socket: handles its requests, sends the responses, and decides when to close it. */
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { readRequest, writeResponse, type Request } from '../../kafka/protocol/frames.js';
 import { APIS } from '../apis/handlers.js';
 import { findProduceError, isWrittenAtOnce, wantsResponse } from '../apis/produce.js';
@@ -64,6 +65,9 @@ export class ServedConnection implements Connection {
   readonly #resetsAtOpen: number;
   /** The reset count when the socket closed. A later reset discards the connection's pending requests. */
   #resetsAtClose = Number.POSITIVE_INFINITY;
+  #isWaitingForKeys = false;
+  /** A failed login was reported. Whatever the client does next in that login is only a consequence. */
+  #hasReportedLogin = false;
 
   /** `users` null: the listener asks for no password. */
   constructor(serving: ServerContext, socket: Transport, users: SaslUsers | null) {
@@ -79,8 +83,17 @@ export class ServedConnection implements Connection {
     const frames = {
       read: (frame: Uint8Array) => readOffered(broker, frame),
       handleApiVersions: this.#handleFrame,
-      after: (prepared: Promise<void>, work: () => void) =>
-        void prepared.then(() => this.#run(() => this.#orRefuse(work))),
+      after: (prepared: Promise<void>, work: () => void) => {
+        this.#isWaitingForKeys = true;
+        void prepared.then(() => {
+          this.#isWaitingForKeys = false;
+          this.#run(() => this.#orRefuse(work));
+        });
+      },
+      reportFailure: (reason: string) => {
+        this.#reportRefusal(reason, ErrorCode.SASL_AUTHENTICATION_FAILED);
+        this.#hasReportedLogin = true;
+      },
     };
     this.session = users && new SaslSession(users, frames, refuses, this.#handleLogin);
     const effects = { ...socket, later: (work: () => void) => socket.later(this.#run, work), refuse: this.#refuse };
@@ -90,7 +103,9 @@ export class ServedConnection implements Connection {
     if (idleMs > 0 && idleMs <= MAX_INT)
       socket.whenIdle(idleMs, () => this.close('connections.max.idle.ms has passed'));
     const demandLogin = (): void => {
-      if (this.session?.user === null) this.close('the client has not authenticated in time');
+      // The client is not to blame for a slow key server.
+      if (this.#isWaitingForKeys) this.#after(AUTHENTICATION_TIMEOUT_MS, demandLogin);
+      else if (this.session?.user === null) this.close('the client has not authenticated in time');
     };
     this.#cancelLoginTimeout = users && this.#after(AUTHENTICATION_TIMEOUT_MS, demandLogin);
     for (const observer of serving.observers) observer.opened?.(this);
@@ -139,6 +154,7 @@ export class ServedConnection implements Connection {
   };
 
   #reportRefusal(reason: string, loginError?: number): void {
+    if (this.#hasReportedLogin && this.session?.isComplete === false) return;
     for (const observer of this.#serving.observers) observer.refused?.(this, reason, loginError);
     this.#socket.logClosed(reason);
   }

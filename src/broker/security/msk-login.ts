@@ -62,9 +62,16 @@ function ownerOf(members: Fields, users: SaslUsers): TokenOwner | string {
   const expiresAt = expiryOf(get, scope, users.unixMs());
   if (typeof expiresAt === 'string') return expiresAt;
   const secret = users.secretOf(user);
-  const isRight =
-    secret === undefined || (secret !== null && isSameSecret(signatureOf(get, scope, secret), get('X-Amz-Signature')));
-  return isRight ? { user, expiresAt, isAccessKey: true } : 'its signature is wrong';
+  if (secret === undefined) return unverifiedOwner(user, expiresAt, users);
+  const isRight = secret !== null && isSameSecret(signatureOf(get, scope, secret), get('X-Amz-Signature'));
+  return isRight ? { user, expiresAt, accessKey: 'verified' } : 'its signature is wrong';
+}
+
+/** Any client can claim an unknown key, so it must not get the identity of a user who has to prove it. */
+function unverifiedOwner(key: string, expiresAt: number, { verifiedUsers }: SaslUsers): TokenOwner | string {
+  if (verifiedUsers.names.has(key))
+    return 'its access key names a super user or a configured user, but this listener has no secret for it';
+  return { user: verifiedUsers.isOpenEnded ? `unverified:${key}` : key, expiresAt, accessKey: 'unverified' };
 }
 
 function isSignedConnect(get: Get): boolean {

@@ -8,12 +8,14 @@ import { MSK_VERSION, readMskMessage, readMskToken } from './msk-login.js';
 import { readUnsignedToken, type TokenOwner } from './unsigned-token.js';
 import { WrongCredentials } from './wrong-credentials.js';
 
-export interface SaslResponse extends Pick<TokenOwner, 'isAccessKey'> {
+export interface SaslResponse extends Pick<TokenOwner, 'accessKey'> {
   readonly token: Uint8Array;
   /** The client has authenticated as this user. Null: more tokens follow. */
   readonly user: string | null;
   /** Unix ms. The client must authenticate again by then. */
   readonly expiresAt?: number;
+  /** Why the token is refused. The exchange fails once the client acknowledges this response. */
+  readonly refusal?: string;
   /** Older versions of librdkafka send their own part of the nonce twice. */
   readonly repeatsNonce?: boolean;
 }
@@ -100,12 +102,12 @@ function bearer(users: SaslUsers): SaslExchange {
     return checkSigned === null ? readUnsignedToken(token, users.unixMs()) : signedOwner();
   };
   const exchange = (message: string): SaslResponse => {
-    if (problem !== null && message === SEPARATOR) throw new WrongCredentials(`wrong token: ${problem}`, INVALID_TOKEN);
+    if (problem !== null && message === SEPARATOR) throw new WrongCredentials(problem, INVALID_TOKEN);
     const { actingFor, token } = readBearerMessage(message);
     const owner = ownerOf(token);
     if (typeof owner === 'string') {
-      problem = owner;
-      return { token: Buffer.from(INVALID_TOKEN), user: null };
+      problem = `wrong token: ${owner}`;
+      return { token: Buffer.from(INVALID_TOKEN), user: null, refusal: problem };
     }
     checkActing(owner.user, actingFor);
     return { token: new Uint8Array(0), ...owner };

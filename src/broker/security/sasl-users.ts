@@ -4,7 +4,8 @@
  */
 import { must } from '../../errors/assert.js';
 import { isSameSecret, scramKeys, type ScramKeys, type ScramMechanism } from '../../kafka/protocol/scram-proof.js';
-import type { KeySources, TokenRules } from './signed-token.js';
+import type { TokenRules } from './signed-token.js';
+import type { KeySources } from './signing-keys.js';
 import type { TokenOwner } from './unsigned-token.js';
 
 export const PASSWORD_MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
@@ -26,7 +27,29 @@ export interface SaslConfig {
   readonly tokenRules?: TokenRules | null;
 }
 
+/** The users that an unverified login must not become, whichever listener verifies them. */
+export interface VerifiedUsers {
+  readonly names: ReadonlySet<string>;
+  /** Signed tokens or client certificates may name any further user. */
+  readonly isOpenEnded: boolean;
+}
+
+interface ListenerSecurity {
+  readonly tls: { readonly requestCert: boolean } | null;
+  readonly sasl: SaslConfig | null;
+}
+
+/** `superUsers` are principals such as `User:admin`. */
+export function verifiedUsersOf(listeners: readonly ListenerSecurity[], superUsers: readonly string[]): VerifiedUsers {
+  const withPassword = listeners.flatMap(({ sasl }) => [...(sasl?.passwords.keys() ?? [])]);
+  return {
+    names: new Set([...withPassword, ...superUsers.map((principal) => principal.replace(/^User:/, ''))]),
+    isOpenEnded: listeners.some(({ tls, sasl }) => (sasl === null ? tls?.requestCert : Boolean(sasl.tokenRules))),
+  };
+}
+
 export interface SaslSources {
+  readonly verifiedUsers?: VerifiedUsers;
   /** How much `cluster.age()` has aged a login that happened at this time. */
   readonly agedSince?: (unixMs: number) => number;
   /** Returns bytes that nobody can predict, for salts and nonces. */
@@ -45,6 +68,7 @@ export class SaslUsers {
   readonly agedSince: NonNullable<SaslSources['agedSince']>;
   /** Null: tokens have no signature. */
   readonly checkSigned: ((token: string) => Promise<TokenOwner | string>) | null = null;
+  readonly verifiedUsers: VerifiedUsers;
   readonly #findKeys: SaslSources['findKeys'];
   readonly #passwords: ReadonlyMap<string, string>;
   /** Computed when a user first connects with a mechanism. */
@@ -52,8 +76,9 @@ export class SaslUsers {
 
   constructor(
     { mechanisms, passwords, lifetimesMs = {}, tokenRules = null }: SaslConfig,
-    { randomBytes, unixMs, findKeys, readKeys, agedSince = () => 0 }: SaslSources,
+    { randomBytes, unixMs, findKeys, readKeys, agedSince = () => 0, verifiedUsers }: SaslSources,
   ) {
+    this.verifiedUsers = verifiedUsers ?? { names: new Set(), isOpenEnded: false };
     this.agedSince = agedSince;
     this.mechanisms = mechanisms;
     this.lifetimesMs = lifetimesMs;

@@ -1,13 +1,11 @@
 /** Checks the signed JSON Web Tokens of OAUTHBEARER as Kafka's `BrokerJwtValidator` does. Loaded on first use. */
-import { createRemoteJWKSet, customFetch, errors, jwtVerify, type JWTPayload, type JWTVerifyOptions } from 'jose';
-import { messageOf } from '../../errors/errors.js';
+import { errors, jwtVerify, type JWTPayload, type JWTVerifyGetKey, type JWTVerifyOptions } from 'jose';
+import { SigningKeys, type KeyLocation, type KeySources } from './signing-keys.js';
 import type { TokenOwner } from './unsigned-token.js';
 import { WrongCredentials } from './wrong-credentials.js';
 
 /** What a signed token must have. */
-export interface TokenRules {
-  readonly keysUrl: string;
-  readonly refreshMs: number;
+export interface TokenRules extends KeyLocation {
   /** The token must name one of these audiences. If empty, the audience is not checked. */
   readonly audiences: readonly string[];
   readonly issuer: string | null;
@@ -16,68 +14,56 @@ export interface TokenRules {
   readonly skewSeconds: number;
 }
 
-export interface KeySources {
-  /** Resolves with the text of a file or a response. */
-  readonly readKeys: (url: URL, signal: AbortSignal) => Promise<string>;
-  readonly unixMs: () => number;
-}
-
-/** A token with an unknown key makes the broker ask for the keys again, but not more often than this. */
-const KEYS_PAUSE_MS = 1_000;
-
 /**
  * Returns a check that resolves with the reason if a token is invalid. If the keys cannot be loaded, it rejects with
  * `WrongCredentials`.
  */
 export function createTokenCheck(
   rules: TokenRules,
-  { readKeys, unixMs }: KeySources,
+  sources: KeySources,
 ): (token: string) => Promise<TokenOwner | string> {
-  const url = new URL(rules.keysUrl);
-  // The rest of the address may be a secret.
-  const place = url.protocol === 'file:' ? url.href : url.origin + url.pathname;
-  const withoutKeys = (reason: string): WrongCredentials => {
-    const problem = `the broker cannot get its keys from ${place} (sasl.oauthbearer.jwks.endpoint.url): ${reason}`;
-    return new WrongCredentials(problem, problem);
-  };
-  const keys = createRemoteJWKSet(url, {
-    cacheMaxAge: url.protocol === 'file:' ? 0 : rules.refreshMs,
-    cooldownDuration: KEYS_PAUSE_MS,
-    [customFetch]: (_, { signal }) =>
-      readKeys(url, signal).then(
-        (text) => new Response(text),
-        (error: unknown) => Promise.reject(withoutKeys(messageOf(error))),
-      ),
-  });
-  const verify = async (token: string, options: JWTVerifyOptions): Promise<JWTPayload> => {
-    try {
-      return (await jwtVerify(token, keys, options)).payload;
-    } catch (error) {
-      // For a token that names no key, Kafka takes the first that fits.
-      if (error instanceof errors.JWKSMultipleMatchingKeys)
-        for await (const key of error) return (await jwtVerify(token, key, options)).payload;
-      throw error;
-    }
-  };
-  return (token) =>
-    verify(token, {
+  const keys = new SigningKeys(rules, sources);
+  return async (token) => {
+    const options = {
       requiredClaims: ['exp', 'iat'],
       clockTolerance: rules.skewSeconds,
       // oxlint-disable-next-line no-restricted-globals -- it reads no clock
-      currentDate: new Date(unixMs()),
+      currentDate: new Date(sources.unixMs()),
       ...(rules.audiences.length > 0 && { audience: [...rules.audiences] }),
       ...(rules.issuer !== null && { issuer: rules.issuer }),
-    }).then(
-      (claims) => ownerOf(claims, rules),
-      (error: unknown) => {
-        if (error instanceof WrongCredentials) throw error;
-        const isOfKeys = error instanceof errors.JWKSInvalid || (error as errors.JOSEError).code === 'ERR_JOSE_GENERIC';
-        if (isOfKeys) throw withoutKeys('that is not a set of JSON Web Keys');
-        // The messages of the other errors may quote the token.
-        const isOfClaim = error instanceof errors.JWTClaimValidationFailed || error instanceof errors.JWTExpired;
-        return isOfClaim ? `its claim "${error.claim}" is missing or does not fit` : 'no known key has signed it';
-      },
-    );
+    };
+    try {
+      const claims = await verify(token, await keys.get(), options).catch(async (error: unknown) => {
+        const reloaded = error instanceof errors.JWKSNoMatchingKey ? await keys.reload() : null;
+        if (reloaded === null) throw error;
+        return verify(token, reloaded, options);
+      });
+      return token.split('.', 2).some(repeatsField) ? 'it has a claim twice' : ownerOf(claims, rules);
+    } catch (error) {
+      if (error instanceof WrongCredentials) throw error;
+      // The messages of the other errors may quote the token.
+      const isOfClaim = error instanceof errors.JWTClaimValidationFailed || error instanceof errors.JWTExpired;
+      return isOfClaim ? `its claim "${error.claim}" is missing or does not fit` : 'no known key has signed it';
+    }
+  };
+}
+
+async function verify(token: string, keys: JWTVerifyGetKey, options: JWTVerifyOptions): Promise<JWTPayload> {
+  try {
+    return (await jwtVerify(token, keys, options)).payload;
+  } catch (error) {
+    // For a token that names no key, Kafka takes the first that fits.
+    if (error instanceof errors.JWKSMultipleMatchingKeys)
+      for await (const key of error) return (await jwtVerify(token, key, options)).payload;
+    throw error;
+  }
+}
+
+/** Kafka refuses such JSON, where `JSON.parse` silently keeps the last value. `part` is valid JSON in base64. */
+function repeatsField(part: string): boolean {
+  const countFields = (json: string): number => json.replace(/"(?:[^"\\]|\\.)*"/g, '').split(':').length;
+  const text = Buffer.from(part, 'base64url').toString().trim();
+  return countFields(text) !== countFields(JSON.stringify(JSON.parse(text)));
 }
 
 function ownerOf(claims: JWTPayload, { subjectClaim, scopeClaim }: TokenRules): TokenOwner | string {

@@ -7,8 +7,8 @@ export interface TokenOwner {
   readonly user: string;
   /** Unix ms. */
   readonly expiresAt: number;
-  /** The user is an AWS access key. A client may rotate its key and remain the same principal. */
-  readonly isAccessKey?: true;
+  /** Set if the user is an AWS access key. A client may rotate its key and remain the same principal. */
+  readonly accessKey?: 'verified' | 'unverified';
 }
 
 const UNSIGNED = /^([\w-]+=*)\.([\w-]+=*)\.$/;
@@ -16,8 +16,8 @@ const UNSIGNED = /^([\w-]+=*)\.([\w-]+=*)\.$/;
 /** Returns the reason if the token is not valid at this time. Every scope is accepted. */
 export function readUnsignedToken(token: string, unixMs: number): TokenOwner | string {
   const [, header = '', payload = ''] = UNSIGNED.exec(token) ?? [];
-  const claims = membersOf(payload);
-  if (membersOf(header)?.['alg'] !== 'none' || claims === null) return 'it is not a JSON Web Token without a signature';
+  const claims = claimsOf(payload);
+  if (claimsOf(header)?.['alg'] !== 'none' || claims === null) return 'it is not a JSON Web Token without a signature';
   return ownerOf(claims, unixMs);
 }
 
@@ -31,7 +31,7 @@ function ownerOf({ sub, exp, iat = 0, scope }: Claims, unixMs: number): TokenOwn
   return exp * 1_000 > unixMs ? { user: sub, expiresAt: Math.round(exp * 1_000) } : 'it has expired';
 }
 
-function membersOf(base64: string): Claims | null {
+function claimsOf(base64: string): Claims | null {
   try {
     const value: unknown = JSON.parse(Buffer.from(base64, 'base64url').toString());
     return typeof value === 'object' ? (value as Record<string, unknown> | null) : null;

@@ -12,9 +12,10 @@ import { jaasOptions } from '../../kafka/client/jaas-config.js';
 import { readKeystore, readTruststore } from '../../kafka/client/stores/read-stores.js';
 import { UnreadableStore } from '../../kafka/client/stores/store.js';
 import { keptFiles } from '../../input/kept-files.js';
+import type { ClientTls } from '../../platform/http-client.js';
 import { causeOf } from '../../errors/system-errors.js';
 import { findCipherSuite } from './cipher-suites.js';
-import { listIn, wrongSetting, type SettingReader } from './setting-reader.js';
+import { listIn, wrongSetting, SettingReader } from './setting-reader.js';
 import { readTokenRules } from './token-rules.js';
 
 /** From the `tls` and `sasl` options. They supply a certificate to listeners whose settings lack one, and add users. */
@@ -23,6 +24,12 @@ export type GivenSecurity = Pick<Listener, 'tls' | 'sasl'>;
 /** Maps each setting to the only value that it may have. */
 const FIXED_FOR_TLS = { 'ssl.engine.factory.class': null };
 const HANDLER = 'sasl.server.callback.handler.class';
+/** Kafka's brokers log in to each other with these JAAS options. Conclave's brokers need no login for that. */
+const INTER_BROKER_OPTION =
+  /^(username|password|clientId|clientSecret|scope|serviceName|unsecuredLogin.*|extension_.*)$/;
+/** The JAAS options with which a broker connects to the server of its signing keys. */
+const KEY_SERVER_OPTION =
+  /^ssl\.(key\.password|(key|trust)store\.(location|password|type)|truststore\.certificates|keystore\.(key|certificate\.chain))$/;
 
 export function readSecurity(settings: SettingReader, endpoint: Endpoint, given: GivenSecurity): GivenSecurity {
   const own = new ListenerSettings(settings, endpoint);
@@ -74,10 +81,14 @@ function readTls(own: ListenerSettings, given: BrokerTls | null): BrokerTls {
   return tls;
 }
 
-function readOwnCertificate(own: ListenerSettings): BrokerTls {
+function findOwnCertificate(own: ListenerSettings): Pick<BrokerTls, 'cert' | 'key'> | undefined {
   const passwords = { ofStore: own.text('ssl.keystore.password'), ofKey: own.text('ssl.key.password') };
   const inline = ['ssl.keystore.key', 'ssl.keystore.certificate.chain'];
-  const found = readStore(own, 'keystore', inline, (file) => readKeystore(file, passwords));
+  return readStore(own, 'keystore', inline, (file) => readKeystore(file, passwords));
+}
+
+function readOwnCertificate(own: ListenerSettings): BrokerTls {
+  const found = findOwnCertificate(own);
   if (found !== undefined) return { ...found, requestCert: false };
   const { name, protocol } = own.endpoint;
   throw wrongSetting(
@@ -100,10 +111,14 @@ function readClientAuth(own: ListenerSettings, keystore: BrokerTls): Partial<Bro
   };
 }
 
+function findAuthorities(own: ListenerSettings): string | undefined {
+  const read = (file: Buffer): string => readTruststore(file, own.text('ssl.truststore.password'));
+  return readStore(own, 'truststore', ['ssl.truststore.certificates'], read);
+}
+
 /** `neededBy`: the setting that asks for the certificates of clients. */
 function readAuthorities(own: ListenerSettings, neededBy: string, { ca }: BrokerTls): string {
-  const read = (file: Buffer): string => readTruststore(file, own.text('ssl.truststore.password'));
-  const found = readStore(own, 'truststore', ['ssl.truststore.certificates'], read) ?? ca;
+  const found = findAuthorities(own) ?? ca;
   if (found !== undefined) return found;
   throw wrongSetting(
     neededBy,
@@ -176,16 +191,32 @@ function readSasl(own: ListenerSettings, given: SaslConfig | null): SaslConfig {
     own.all.nameFor(own.endpoint.name, `OAUTHBEARER.${name}`) ?? own.nameOf(name);
   const tokenRules = mechanisms.includes('OAUTHBEARER') ? readTokenRules(own.all, nameForTokens) : null;
   const passwords = new Map<string, string>();
+  const forKeyServer: Record<string, string> = {};
+  const hasKeyServer = /^https:/i.test(tokenRules?.keysUrl ?? '');
   for (const mechanism of mechanisms) {
     if (mechanism !== 'OAUTHBEARER') own.refuseOthers({ [HANDLER]: null, [`${mechanism}.${HANDLER}`]: null });
     const name = own.all.nameFor(own.endpoint.name, `${mechanism}.sasl.jaas.config`) ?? own.nameOf('sasl.jaas.config');
     for (const [option, value] of jaasOptions(own.all.text(name) ?? '')) {
       if (option.startsWith('unsecuredValidator')) throw wrongSetting(name, `has ${option}, which is not supported`);
       if (option.startsWith('user_') && value !== '') passwords.set(option.slice('user_'.length), value);
+      else if (hasKeyServer && KEY_SERVER_OPTION.test(option)) forKeyServer[option] = value;
+      else if (!INTER_BROKER_OPTION.test(option)) own.all.ignoredJaasOptions.add(option);
     }
   }
-  const lifetimesMs = readLifetimes(own, mechanisms);
-  return { mechanisms, passwords: new Map([...passwords, ...(given?.passwords ?? [])]), lifetimesMs, tokenRules };
+  return {
+    mechanisms,
+    passwords: new Map([...passwords, ...(given?.passwords ?? [])]),
+    lifetimesMs: readLifetimes(own, mechanisms),
+    tokenRules: tokenRules && { ...tokenRules, keysTls: readKeyServerTls(forKeyServer, own.endpoint) },
+  };
+}
+
+/** As in Kafka, these stores come from the JAAS options, and not from the broker's settings of the same names. */
+function readKeyServerTls(options: Readonly<Record<string, string>>, endpoint: Endpoint): ClientTls {
+  const own = new ListenerSettings(new SettingReader(options), endpoint);
+  const ca = findAuthorities(own);
+  const keystore = findOwnCertificate(own);
+  return { ...(keystore && { cert: keystore.cert, key: keystore.key }), ...(ca !== undefined && { ca }) };
 }
 
 function readLifetimes(own: ListenerSettings, mechanisms: readonly SaslMechanism[]): Record<string, number> {

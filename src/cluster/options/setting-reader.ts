@@ -21,6 +21,8 @@ export function wrongSetting(name: string, problem: string): ClusterError {
 export class SettingReader {
   /** An empty value counts as absent. */
   readonly texts = new Map<string, string>();
+  /** The names of the options in JAAS configurations that have no effect. */
+  readonly ignoredJaasOptions = new Set<string>();
   readonly #taken = new Set<string>();
 
   constructor(given: unknown) {

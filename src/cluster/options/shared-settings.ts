@@ -154,5 +154,11 @@ function refuseProvided(settings: SettingReader): void {
 /** The settings as they were given, without the secrets. */
 export function shownTexts({ texts }: SettingReader): Record<string, string> {
   const shown = [...texts].filter(([name]) => findSetting(name)?.effect !== 'dynamic');
-  return Object.fromEntries(shown.map(([name, text]) => [name, isSecret(name) ? '' : text]));
+  return Object.fromEntries(shown.map(([name, text]) => [name, withoutSecret(name, text)]));
+}
+
+/** A URL may carry a password or a token, before its host or in its query. */
+function withoutSecret(name: string, text: string): string {
+  if (isSecret(name)) return '';
+  return name.endsWith('.url') ? text.replace(/\/\/[^/]*@/, '//[hidden]@').replace(/\?.*/s, '?[hidden]') : text;
 }

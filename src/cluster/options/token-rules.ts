@@ -44,7 +44,8 @@ export function readTokenRules(all: SettingReader, nameOf: (name: string) => str
   checkUrl(nameOf(KEYS), keysUrl);
   const expected = (claim: 'audience' | 'issuer'): string | undefined => {
     const value = all.text(own(`expected.${claim}`));
-    if (all.flag(own(`allow.unverified.${claim}`)) === true || value !== undefined) return value;
+    const isNamed = claim === 'audience' ? listIn(value).length > 0 : value !== undefined;
+    if (all.flag(own(`allow.unverified.${claim}`)) === true || isNamed) return value;
     throw wrongSetting(own(`expected.${claim}`), `is missing. Set it, or set ${own(`allow.unverified.${claim}`)}=true`);
   };
   return {

@@ -12,7 +12,9 @@ export function warningsOfUnread(configs: readonly SettingReader[]): string[] {
     if (here === undefined) unneeded.push(name);
     else byDifference.set(here, [...(byDifference.get(here) ?? []), name]);
   }
+  const options = [...new Set(configs.flatMap(({ ignoredJaasOptions }) => [...ignoredJaasOptions]))];
   return [
+    ...(options.length === 0 ? [] : [`JAAS options that have no effect here: ${options.join(', ')}`]),
     ...(unneeded.length === 0 ? [] : [`settings that are not needed here: ${unneeded.join(', ')}`]),
     ...Array.from(byDifference, ([here, names]) => `unlike Kafka, Conclave ignores ${names.join(', ')}: ${here}`),
   ];

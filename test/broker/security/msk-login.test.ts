@@ -1,8 +1,10 @@
 /** The login of Amazon MSK. `clients/msk` tries it with AWS's libraries. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { SaslSession } from '../../../src/broker/connection/sasl-session.js';
 import { beginExchange } from '../../../src/broker/security/sasl-exchange.js';
-import { SaslUsers } from '../../../src/broker/security/sasl-users.js';
+import { SaslUsers, verifiedUsersOf } from '../../../src/broker/security/sasl-users.js';
+import { saslAuthenticate, saslHandshake } from '../../../src/kafka/protocol/schemas/authentication.js';
 import { bearer } from '../../support/logins.js';
 
 const test = suite('the login of Amazon MSK');
@@ -54,6 +56,59 @@ test("a known key needs its signature, which covers all but the client's name", 
 test('another key is taken as it is, also with a fraction of a second', () => {
   const credential = String(SIGNED.searchParams.get('X-Amz-Credential')).replace('AKIAMADEUP', 'ASIAOTHER');
   assert.is(outcomeOf({ 'X-Amz-Credential': credential, 'X-Amz-Expires': '61.233' }), 'ASIAOTHER for 61.233 s');
+});
+
+test('an unknown key never becomes a super user, a user of another listener, or the subject of a signed token', () => {
+  const listener = (more: object) => ({ tls: null, sasl: { mechanisms: [], passwords: new Map(), ...more } });
+  const outcomeBeside = (other: Parameters<typeof verifiedUsersOf>[0][number], superUsers: string[] = []): string => {
+    const verifiedUsers = verifiedUsersOf([listener({}), other], superUsers);
+    const sources = { randomBytes: () => Buffer.alloc(16), unixMs: () => SIGNED_AT, findKeys: () => null };
+    const config = { mechanisms: ['AWS_MSK_IAM', 'OAUTHBEARER'], passwords: new Map() } as const;
+    return outcomeOf({}, new SaslUsers(config, { ...sources, verifiedUsers }));
+  };
+  assert.is(outcomeBeside(listener({}), ['User:admin']), 'AKIAMADEUP for 900 s');
+  assert.match(outcomeBeside(listener({}), ['User:AKIAMADEUP']), 'names a super user or a configured user');
+  assert.match(outcomeBeside(listener({ passwords: new Map([['AKIAMADEUP', 'x']]) })), 'a configured user');
+  assert.is(outcomeBeside(listener({ tokenRules: {} })), 'unverified:AKIAMADEUP for 900 s');
+  assert.is(outcomeBeside({ tls: { requestCert: true }, sasl: null }), 'unverified:AKIAMADEUP for 900 s');
+});
+
+test('a verified key cannot be renewed with an unknown one, but an unknown one can', () => {
+  const renew = (...keys: string[]): string | null => {
+    let now = SIGNED_AT;
+    const config = { mechanisms: ['AWS_MSK_IAM'], passwords: new Map([['AKIAMADEUP', 'a made-up/secret+']]) } as const;
+    const users = new SaslUsers(config, {
+      randomBytes: () => Buffer.alloc(16),
+      unixMs: () => now,
+      findKeys: () => null,
+    });
+    let request = {};
+    const frames = { read: () => request } as never;
+    const session = new SaslSession(
+      users,
+      frames,
+      () => false,
+      (_, step) => void step(),
+    );
+    const send = (api: object, message: object): void => {
+      request = { api, header: { version: 1, correlationId: 1 }, message };
+      session.handleFrame(new Uint8Array(0), () => undefined);
+    };
+    for (const key of keys) {
+      const fields = [...SIGNED.searchParams].map(([name, value]) => [
+        name.toLowerCase(),
+        value.replace('AKIAMADEUP', key),
+      ]);
+      const login = JSON.stringify({ version: '2020_10_22', host: SIGNED.host, ...Object.fromEntries(fields) });
+      send(saslHandshake, { mechanism: 'AWS_MSK_IAM' });
+      send(saslAuthenticate, { authBytes: Buffer.from(login) });
+      now += 2_000;
+    }
+    return session.user;
+  };
+  assert.is(renew('ASIAONE', 'ASIATWO', 'AKIAMADEUP', 'ASIATHREE'), 'ASIAONE');
+  assert.is(renew('AKIAMADEUP', 'AKIAMADEUP'), 'AKIAMADEUP');
+  assert.throws(() => renew('AKIAMADEUP', 'ASIAOTHER'), /cannot be renewed with an unknown access key/);
 });
 
 test('a login is valid from its date to its expiry', () => {

@@ -92,6 +92,7 @@ function createScenario(isStrict = false, known = users) {
     {
       read: (frame) => readRequest(frame, APIS),
       after: () => undefined,
+      reportFailure: () => undefined,
       handleApiVersions(_, answer) {
         served.push('versions');
         answer([]);
