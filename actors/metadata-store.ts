@@ -344,7 +344,7 @@ function openStore({ files }: StateStoreConfig, state: ReplicatedState): Snapsho
   const { store, newest } = openFileSnapshots(diskOf(files, 'snapshots'), files.folder, files.identity);
   if (newest !== null && !state.restore(newest.content, newest.description)) {
     store.close();
-    throw corruptLog(newest.path, 0, 'its content is not a state of this state machine');
+    throw corruptLog(newest.path, 0, 'this state machine cannot restore its content');
   }
   if (files.memory === null) return store;
   const log = diskOf(files, 'log');

@@ -7,8 +7,8 @@ import type { Method, Round } from './java-client.js';
 const WARM_ROUNDS = 3;
 const MAX_RISE = 1.05;
 /**
- * The lowest ratio between rounds that counts as stable. A larger drop shows that the machine has slowed down, which
- * can hide a rise.
+ * The lowest ratio of recent to earlier rates that counts as warm. A larger drop shows that the machine has slowed
+ * down, which can hide a rise.
  */
 const MIN_RISE = 0.9;
 const MB_A_MESSAGE = 1_024 / 1e6;

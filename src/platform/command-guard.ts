@@ -111,7 +111,7 @@ function guardFamily({ environment, sharesOutput }: GuardOptions): Guard {
       command.on('exit', () =>
         note(family.map((member, index) => (index === 0 ? { ...member, goneAt: Date.now() } : member))),
       );
-      // It rejects when the command has ended.
+      // `follow` rejects when the command has ended, which is expected.
       follow().catch(() => undefined);
     },
     signal: end,

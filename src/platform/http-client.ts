@@ -25,7 +25,10 @@ interface Request extends ClientTls {
 const AGENT_OPTIONS = { keepAlive: true, timeout: 5_000 };
 const directAgents = new Map<string, Agent>();
 
-/** Node's `fetch` compiles its parser in each process, which takes longer than all the rest of a command. */
+/**
+ * Sends a request with `node:http`. Node's `fetch` compiles its parser in each process, which takes longer than all the
+ * rest of a command.
+ */
 export async function sendRequest(url: string, { body, ...request }: Request): Promise<IncomingMessage> {
   const { protocol, port } = new URL(url);
   const module = await (protocol === 'https:' ? import('node:https') : import('node:http'));
@@ -35,7 +38,7 @@ export async function sendRequest(url: string, { body, ...request }: Request): P
   // Node would take port 0 of a URL for no port, and connect to port 80.
   const options: RequestOptions = { ...request, port };
   return new Promise((resolve, reject) => {
-    // Libraries for proxies replace `request`.
+    // Proxy libraries replace `request`, so a direct request must avoid it.
     (isDirect(url, request)
       ? new ClientRequest({ ...urlToHttpOptions(new URL(url)), ...options, agent }, resolve)
       : module.request(url, options, resolve)

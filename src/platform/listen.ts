@@ -35,9 +35,9 @@ const REACHED_AT: Readonly<Record<string, readonly string[]>> = {
   '::': ['::1'],
   '': ['127.0.0.1', '::1'],
 };
-/** A free IPv4 port is rarely taken in IPv6. */
+/** How often to try another free port. One that is free in IPv4 is rarely taken in IPv6. */
 const MAX_TRIES = 10;
-/** Older versions of Windows take two seconds to refuse a connection. */
+/** The timeout for probing a port, since older versions of Windows take two seconds to refuse a connection. */
 const PROBE_TIMEOUT_MS = 250;
 
 /**
@@ -66,7 +66,10 @@ export async function listen(server: Server, { host, port, isExact = false }: Pl
   }
 }
 
-/** Windows reserves ranges of ports for its virtual machines, and refuses them with `EACCES`. */
+/**
+ * Whether the error means that the port is unavailable. Windows refuses ports that it reserves for virtual machines
+ * with `EACCES`.
+ */
 export function isPortTaken(code: unknown): boolean {
   return code === 'EADDRINUSE' || code === 'EACCES';
 }

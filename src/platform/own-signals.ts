@@ -7,7 +7,10 @@ export function askSelfToStop(): void {
   process.emit('SIGTERM', 'SIGTERM');
 }
 
-/** Service managers treat the end by a requested signal as clean. Shells show 128 plus the signal's number. */
+/**
+ * Ends this process by the signal. Service managers treat that as a clean exit, and shells show 128 plus the signal's
+ * number.
+ */
 export function endBySignal(name: NodeJS.Signals): void {
   if (onWindows) process.exit(128 + constants.signals[name]);
   process.removeAllListeners(name);

@@ -12,8 +12,8 @@ function quotedForSh(word: string): string {
 }
 
 /**
- * A program reads `""` as a quote, and halves the backslashes before one. cmd.exe replaces `%NAME%` even between
- * quotes, but not if quotes stand around the name.
+ * Quotes a word for cmd.exe. A program reads `""` as a quote, and halves the backslashes before one. cmd.exe replaces
+ * `%NAME%` even between quotes, but not if quotes surround the name.
  */
 function quotedForWindows(word: string): string {
   if (/^[\w+./:\\-]+$/.test(word)) return word;

@@ -7,5 +7,7 @@ export const onWindows: boolean = process.platform === 'win32';
 
 export const onLinux: boolean = process.platform === 'linux';
 
-/** Windows can only end a process at once. And its console gives a Ctrl-C to all its processes by itself. */
+/**
+ * False on Windows, which can only end a process at once, and whose console itself sends Ctrl-C to all its processes.
+ */
 export const hasSignals: boolean = !onWindows;

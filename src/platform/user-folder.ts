@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import { removeFile } from './files.js';
 import { onWindows } from './system.js';
 
-/** The path of a socket has at most about 100 bytes. */
+/** The longest usable path of the temporary folder, since a socket path has at most about 100 bytes. */
 const MAX_TEMPORARY_FOLDER_BYTES = 60;
 
 /** Creates it if necessary. `isPrivate`: no other user can write to it. */
@@ -30,7 +30,7 @@ export function socketAt(path: string): string {
   return onWindows ? `\\\\.\\pipe\\conclave-${basename(path)}` : `${path}.sock`;
 }
 
-/** A named pipe disappears with its process. */
+/** Removes a socket file. A named pipe on Windows disappears with its process. */
 export function removeSocket(address: string): void {
   if (!onWindows) removeFile(address);
 }

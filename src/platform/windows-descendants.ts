@@ -26,7 +26,7 @@ export interface Relative {
 
 /** The clock that stamps a process ticks only 64 times in a second. */
 const CLOCK_MS = 32;
-/** A process that is being ended may start another. */
+/** The most rounds of killing, since a process that is being ended may start another. */
 const MAX_ROUNDS = 5;
 const RUNNING = { encoding: 'latin1', windowsHide: true, timeout: 20_000, maxBuffer: Infinity } as const;
 const IN_POWERSHELL = "Get-WmiObject Win32_Process | % { $_.CreationDate, $_.ParentProcessId, $_.ProcessId -join ' ' }";
@@ -97,7 +97,10 @@ export function listProcesses(): Promise<ListedProcess[]> {
   });
 }
 
-/** wmic is faster than PowerShell, but new versions of Windows lack it. Wine's wmic reports no creation times. */
+/**
+ * The program that lists processes. wmic is faster than PowerShell, but new versions of Windows lack it. Wine's wmic
+ * reports no creation times.
+ */
 function lister(): [program: string, words: string[]] {
   const wmic = inSystem('wbem/wmic.exe');
   if (!existsSync(wmic))

@@ -110,7 +110,7 @@ export function findInvalidRule(ruleSet: Fields | undefined): string | null {
   const names = new Set<unknown>();
   for (const [list, modes] of Object.entries(RULE_MODES)) {
     for (const rule of rulesIn(ruleSet, list)) {
-      const problem = names.has(rule['name']) ? 'has the name of another one' : problemOf(rule, modes);
+      const problem = names.has(rule['name']) ? 'has the same name as another rule' : problemOf(rule, modes);
       if (problem !== null) return `the rule ${JSON.stringify(rule['name'] ?? null)} of ${list} ${problem}`;
       names.add(rule['name']);
     }

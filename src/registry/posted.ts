@@ -50,8 +50,8 @@ export function readPosted(call: Call, { inherits = false } = {}): Posted {
 }
 
 /**
- * Whether the normalized text must be parsed again. It can lack an error of the posted text, such as an invalid
- * default.
+ * Whether the normalized text must be parsed again. An invalid schema is not, since normalizing can hide its error,
+ * such as an invalid default.
  */
 function needsNewParse(parsed: ParsedSchema, normalized: string): boolean {
   return normalized !== parsed.canonical && parsed.findValidationErrors().length === 0;

@@ -41,7 +41,7 @@ interface Module {
 
 interface CacheFile {
   readonly path: string;
-  /** V8 itself compares only the length of the source. */
+  /** The checksum of the source, since V8 itself compares only its length. */
   readonly sourceChecksum: number;
 }
 
@@ -52,7 +52,7 @@ export function createBundleLoader(folder: string | null): (path: string) => unk
   const load = (path: string): unknown => {
     const known = modules.get(path);
     if (known !== undefined) return known.exports;
-    // Node has the usual error for a missing module.
+    // Let Node throw its usual error for a missing module.
     if (!existsSync(path)) return loadPlainly(path);
     const run = compile(path, folder).runInThisContext() as (...parameters: unknown[]) => void;
     const module: Module = { exports: {}, import: (name) => import(name) };
@@ -96,7 +96,7 @@ function compile(path: string, folder: string): Script {
   return script;
 }
 
-/** Joining the parts as strings would put a second copy of the source on the heap. */
+/** Reads the source wrapped in a function, as bytes: joining strings would put a second copy of it on the heap. */
 function readAsFunction(path: string): Buffer {
   const descriptor = openSync(path, 'r');
   try {

@@ -10,7 +10,7 @@ export function endpointOf(port: MessagePort): Endpoint {
   const onMessage = (data: unknown): void => receive({ data });
   const endpoint = {
     postMessage: (message: unknown, moved?: Transferable[]) => port.postMessage(message, moved),
-    // The live page is checked with a browser's types, which know other listeners.
+    // The listener is `unknown`, since the live page is type-checked with the browser's listener types.
     addEventListener(_: string, listener: unknown) {
       receive = listener as typeof receive;
       port.on('message', onMessage);

@@ -5,7 +5,7 @@ import { clearTimeout, setTimeout } from '../time/real-time.js';
 /** `frame` null: the broker could not handle the request. */
 type Framed = readonly [id: number, frame: Uint8Array | null];
 
-/** A broker may be paused. The client then retries, possibly at another broker. */
+/** The timeout of one request, since a broker may be paused. The client then retries, possibly at another broker. */
 const RESPONSE_TIMEOUT_MS = 2_000;
 
 export function serveExchanges(port: MessagePort, exchange: (frame: Uint8Array) => Promise<Uint8Array>): void {

@@ -74,7 +74,7 @@ export class SocketServer {
     const server = createTlsServer(options, (socket) => {
       // Wherever Node admits a client without a certificate, it also admits one with an invalid certificate.
       const isWrong = tls.requestCert === true && !socket.authorized && socket.getPeerX509Certificate() !== undefined;
-      if (isWrong) refuse(socket, 'the certificate of the client is not trusted');
+      if (isWrong) refuse(socket, "the client's certificate is not trusted");
       else this.#options.serve(socket);
     });
     if (tls.ca !== undefined) trustEveryCertificate(server);

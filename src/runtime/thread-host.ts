@@ -46,7 +46,8 @@ export function startThread(task: ActorTask, ports: readonly MessagePort[], onli
     idleTimeout: Number.POSITIVE_INFINITY,
     recordTiming: false,
     ...debuggerOptions,
-    // A store reaches the default soon, and would lose a fifth of its throughput with less.
+    // A metadata store keeps V8's default: it reaches that size soon, and would lose a fifth of its throughput with
+    // less.
     ...(task.kind !== 'metadata-store' && { resourceLimits: HEAP_LIMITS }),
   });
   let started: Promise<unknown>;

@@ -14,7 +14,7 @@ export default function startActor(task: ThreadTask): void {
 
 async function runActor(task: ThreadTask): Promise<ThreadOutcome> {
   try {
-    // It is CommonJS, since Node 20 aborts if a thread is ended while it loads an ES module.
+    // The bundle is CommonJS, since Node 20 aborts if a thread is ended while it loads an ES module.
     const bundle = createBundleLoader(task.codeCacheFolder)(task.bundle);
     const { default: actor } = bundle as { default: (task: ActorTask) => Promise<ActorOutcome> };
     return await actor(task);

@@ -106,7 +106,10 @@ function stepOf(token: string | undefined): number {
   return token === '}' || token === ']' ? -1 : 0;
 }
 
-/** Python and Go escape characters that JavaScript does not. The message must not depend on that. */
+/**
+ * Normalizes the escapes in a JSON string. Python and Go escape characters that JavaScript does not, and the message
+ * must not depend on that.
+ */
 function unescaped(token: string): string {
   return token.includes('\\') ? JSON.stringify(JSON.parse(token)) : token;
 }

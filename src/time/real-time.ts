@@ -49,13 +49,13 @@ function real<Holder, Name extends keyof Holder & string>(holder: Holder, name: 
   return (clock?.[`_${name}`] ?? holder[name]) as Holder[Name];
 }
 
-/** The fakes of `node:test` are bound private methods, and hide what they replace. */
+/** Returns a real timer function. The fakes of `node:test` are bound private methods, which hide what they replace. */
 function realTimer<Name extends keyof typeof timers>(name: Name, substitute: unknown): (typeof timers)[Name] {
   const timer = real(timers, name);
   return (timer as { name: string }).name.startsWith('bound #') ? (substitute as typeof timer) : timer;
 }
 
-/** A socket makes its timer without `setTimeout`, and so reveals the class of real timers. */
+/** Starts a real timer. A socket makes its timer without `setTimeout`, and so reveals the class of real timers. */
 function startTimeout(work: Work, ms = 0, ...given: unknown[]): NodeJS.Timeout {
   if (Timeout === undefined) {
     const socket = new (process.getBuiltinModule('node:net').Socket)().setTimeout(1);

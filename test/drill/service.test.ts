@@ -154,7 +154,7 @@ test('a drill disturbs only the service, restarts it after a crash, and says why
   assert.match(denied?.replay ?? '', /--service '.*relay\.cjs" service/);
   assert.match(
     doubled?.description ?? '',
-    /cannot run twice: a second one exited with 1 \(Error: locked, password=\[hidden\]/,
+    /cannot run twice: a second instance exited with 1 \(Error: locked, password=\[hidden\]/,
   );
   assert.not.match(stdout, 'her-secret');
 });

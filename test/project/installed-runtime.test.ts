@@ -181,7 +181,7 @@ test('packing refuses an unknown name, and without Maven says what to install or
       () => 'it succeeded',
       (error: unknown) => (error as Error).message,
     );
-  assert.match(await failure('egg'), /There is no package "egg"\.\nUsage: .* wheel \| jar /);
+  assert.match(await failure('egg'), /Unknown package "egg"\.\nUsage: .* wheel \| jar /);
   assert.match(await failure('jar'), /mvn is not on PATH\.\n.*\(apt-get .* -- tarball wheel /);
 });
 

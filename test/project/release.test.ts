@@ -80,7 +80,7 @@ test('without an address and secrets, a release names all that is missing and do
     assert.match(stdout, /Missing: the program twine, for pypi\n[^]*Nothing was published/);
   }
   assert.not.match(run('release/main.js', 'go').stdout, 'TOKEN');
-  assert.match(run('release/main.js', 'cpan').stderr, /^There is no target "cpan"\.\nUsage: /);
+  assert.match(run('release/main.js', 'cpan').stderr, /^Unknown target "cpan"\.\nUsage: /);
 });
 
 test('the labels of the image name the address only if there is one, and ~ is the home folder', () => {

@@ -95,7 +95,7 @@ test('bytes that promise too much, end early or go on are refused', () => {
   const decode = (schema: unknown, hex: string) => () => parse(schema).decode(Buffer.from(hex, 'hex'));
   assert.throws(decode({ type: 'array', items: 'null' }, 'feffffffffffff0f'), unfit(/more than 1000000 values/));
   assert.throws(decode(record({ next: 'R' }), ''), unfit(/levels deep/));
-  assert.throws(decode('"string"', 'feffffff0f61'), unfit(/end within/));
+  assert.throws(decode('"string"', 'feffffff0f61'), unfit(/ends in the middle of the value/));
   assert.throws(decode('"int"', '0202'), unfit(/1 bytes follow/));
   assert.throws(decode(['null', 'int'], '04'), unfit(/branch of the union with index 2 does not exist/));
 });

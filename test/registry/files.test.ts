@@ -88,7 +88,7 @@ test('a circle is refused, and so is one name for two files', () => {
     'a/id.json': { type: 'string' },
     'id.json': { type: 'integer' },
   };
-  assert.throws(() => planned(twice), /top\.json reaches both a\/id\.json and id\.json as "id\.json"/);
+  assert.throws(() => planned(twice), /top\.json refers to both a\/id\.json and id\.json as "id\.json"/);
 });
 
 test.run();

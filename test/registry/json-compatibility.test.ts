@@ -215,7 +215,7 @@ test('large schemas are compared within limits', () => {
   assertRefused(() => errorTypes({ oneOf: branches }, { oneOf: others }), Undecidable, /more than 200000 comparisons/);
   const slow = (): unknown =>
     errorTypes(open({ [`${'a'.repeat(60)}b`]: {} }), { minProperties: 1, patternProperties: { '^(a+)+$': {} } });
-  assertRefused(slow, Undecidable, /takes over 2000 ms/);
+  assertRefused(slow, Undecidable, /takes more than 2000 ms/);
 });
 
 test.run();

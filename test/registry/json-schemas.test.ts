@@ -159,7 +159,11 @@ test('names of the prototype are ordinary names', () => {
 test('patterns of other languages can be registered, and none can hang the caller', () => {
   assertDivides(parse({ pattern: '^[\\w-.]+\\@\\_$' }), 'a-.@_', 'a @_');
   assertRefused(() => parse({ pattern: '(?i)a++' }).encode('a'), InvalidData, /cannot be checked/);
-  assertRefused(() => parse({ pattern: '^(a+)+$' }).encode(`${'a'.repeat(60)}b`), InvalidData, /takes over 2000 ms/);
+  assertRefused(
+    () => parse({ pattern: '^(a+)+$' }).encode(`${'a'.repeat(60)}b`),
+    InvalidData,
+    /takes more than 2000 ms/,
+  );
 });
 
 test('the depth and the number of values are limited', () => {

@@ -73,7 +73,7 @@ test('a message that cannot be decoded is bytes with the reason', async () => {
     [
       'it does not begin with 0 and the id of a schema',
       'the registry says: Schema 2313 not found',
-      `it does not fit schema ${id}: the bytes end within the value`,
+      `it does not fit schema ${id}: the data ends in the middle of the value`,
     ],
   );
 });

@@ -61,7 +61,7 @@ test('the indexes name the message', () => {
   assert.equal(shop.decode(bytesOf('0400000802')), { count: 1, price: 0 });
   assert.equal(shop.decode(bytesOf('0200')), shop.decode(bytesOf('00')));
   assertRefused(() => shop.encode({}, 'google.protobuf.Timestamp'), InvalidData, /use one such as shop.Order/);
-  assertRefused(() => shop.decode(bytesOf('0204')), InvalidData, /name no message/);
+  assertRefused(() => shop.decode(bytesOf('0204')), InvalidData, /match no message type/);
   assertRefused(() => proto3('enum E { A = 0; }').encode({}), InvalidData, /declares no message/);
 });
 
@@ -94,7 +94,7 @@ test('a value that does not fit is refused with its path', () => {
   assertRefused(() => parse(OLD.text).encode({}), InvalidData, /required field id/);
   assertRefused(() => parse(OLD.text).decode(bytesOf('00')), InvalidData, /required field Old.id/);
   assertRefused(() => shop.decode(bytesOf('00 1801')), InvalidData, /note was not written as string/);
-  assertRefused(() => shop.decode(bytesOf('00 12ffffffff07')), InvalidData, /end too early/);
+  assertRefused(() => shop.decode(bytesOf('00 12ffffffff07')), InvalidData, /they are truncated/);
 });
 
 test('names of the prototype are ordinary names', () => {

@@ -141,7 +141,10 @@ test('hostile files are refused', () => {
     [`option a = ${'{ a '.repeat(10_000)}`, /deeper than 100/],
     [`option a = ${'['.repeat(10_000)}`, /deeper than 100/],
     [`message A { ${'map<bool, '.repeat(10_000)}`, /deeper than 100/],
-    [`option a = ${'{ a '.repeat(99)}[${'1,'.repeat(20_000)}1]${'}'.repeat(99)};`, /when it is laid out/],
+    [
+      `option a = ${'{ a '.repeat(99)}[${'1,'.repeat(20_000)}1]${'}'.repeat(99)};`,
+      /the formatted schema has more than/,
+    ],
     [`package ${'p'.repeat(300)}; message ${'A'.repeat(300)} {}`, /more than 500 characters/],
     [`package p${' .p'.repeat(100_000)};`, /longer than 500 characters/],
     ['/* '.repeat(100_000), /unexpected/],

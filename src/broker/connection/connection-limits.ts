@@ -87,7 +87,7 @@ export class ConnectionLimits implements ConnectionObserver {
       }
       this.#waiting.delete(arrival);
       if (this.#hasFewer(most, (each) => each.host === host)) arrival.serve();
-      else arrival.refuse(`${host} has ${most} connections, which is its max.connections.per.ip`);
+      else arrival.refuse(`${host} already has ${most} connections, the limit set by max.connections.per.ip`);
     }
   }
 

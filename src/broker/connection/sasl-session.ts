@@ -90,7 +90,7 @@ export class SaslSession implements Authentication {
       this.#renewedAt = now;
       return true;
     }
-    if (now + this.#users.agedSince(at) > expiresAt) throw new ClientRefused('the login of the client has expired', []);
+    if (now + this.#users.agedSince(at) > expiresAt) throw new ClientRefused("the client's login has expired", []);
     return false;
   }
 
@@ -145,7 +145,7 @@ export class SaslSession implements Authentication {
     if (mechanism === undefined) {
       const wanted = JSON.stringify(named.slice(0, MAX_SHOWN));
       throw new ClientRefused(
-        `the client asks for ${wanted}; known are ${mechanisms.join(', ')}`,
+        `the client requested the mechanism ${wanted}; expected one of: ${mechanisms.join(', ')}`,
         writeResponse(request, response),
         errorCode,
       );
@@ -176,7 +176,7 @@ export class SaslSession implements Authentication {
   ): SaslResponse {
     const { mechanism, exchange } = begun;
     if (mechanism !== (this.#login?.mechanism ?? mechanism)) {
-      throw new ClientRefused('the client authenticates again with another mechanism', []);
+      throw new ClientRefused('the client tried to reauthenticate with a different mechanism', []);
     }
     try {
       const response = exchange(Buffer.from(received).toString());

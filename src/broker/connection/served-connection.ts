@@ -241,7 +241,7 @@ function admit(broker: Broker, frame: Uint8Array, connection: ServedConnection):
   if (api.name.endsWith('Acls') && hasUnknownCode(message as Values)) {
     const describe = (): string => `sent ${api.name} with the code UNKNOWN; Apache Kafka closes the connection`;
     if (refusesLikeKafka(checked, 'unknown-acl-code', describe))
-      throw new ClientRefused('an ACL has an unknown code', []);
+      throw new ClientRefused('an ACL request contains an unknown enum code', []);
   }
   const client = { principal: `User:${session?.user ?? nameOf(checked, certified)}`, host, listenerInfo };
   return {

@@ -10,7 +10,7 @@ const USAGE = `Usage: npm run package -- [--out FOLDER] [${[...PACKAGES.keys()].
 const { names, folder } = readOrExit(USAGE, () => {
   const { values, positionals } = parseArgs({ allowPositionals: true, options: { out: { type: 'string' } } });
   const unknown = positionals.find((name) => !PACKAGES.has(name));
-  if (unknown !== undefined) throw new Error(`There is no package "${unknown}".`);
+  if (unknown !== undefined) throw new Error(`Unknown package "${unknown}".`);
   return {
     names: positionals.length === 0 ? [...PACKAGES.keys()] : positionals,
     folder: values.out === undefined ? 'dist/packages' : resolveFolder(values.out),

@@ -138,10 +138,10 @@ function harmToKey(key: string, value: string, { keySubject, delimiter }: LineFo
 }
 
 function harmToTombstone(value: string): string | null {
-  if (value === '\r') return "ends with CRLF, so its value is \\r and no tombstone; -D '\\r\\n' reads such lines";
-  if (value !== '' && BLANK.test(value)) return 'has only spaces or line ends as its value, so it is no tombstone';
+  if (value === '\r') return "ends with CRLF, so its value is \\r and not a tombstone; -D '\\r\\n' reads such lines";
+  if (value !== '' && BLANK.test(value)) return 'has only spaces or line ends as its value, so it is not a tombstone';
   const isMarked = ANY_MARK.test(value) && BLANK.test(value.replace(ANY_MARK, '').replaceAll('\0', ''));
-  return isMarked ? 'has a byte-order mark as its value, so it is no tombstone; save UTF-8 without one' : null;
+  return isMarked ? 'has a byte-order mark as its value, so it is not a tombstone; save UTF-8 without one' : null;
 }
 
 function messageOf({ key, value }: Parts, { tombstone }: LineForm): Posted {

@@ -151,7 +151,7 @@ export function openSnapshotFile(disk: Disk, path: string): SnapshotFile {
     const { header, seed } = readHeader(file);
     const blocks = Math.ceil((file.size() - HEADER_BYTES) / BLOCK_BYTES);
     const readBlock = (number: number): Uint8Array => decodeBlock(file, number, number === blocks - 1, seed);
-    if (blocks < 1) throw corruptLog(path, HEADER_BYTES, 'the file ends too soon');
+    if (blocks < 1) throw corruptLog(path, HEADER_BYTES, 'the file is truncated');
     const contentBytes = (blocks - 1) * CONTENT_BYTES + readBlock(blocks - 1).length;
     return {
       path,
@@ -243,15 +243,15 @@ function decodeBlock(file: DiskFile, number: number, last: boolean, seed: number
   const offset = HEADER_BYTES + number * BLOCK_BYTES;
   const bytes = file.read(offset, BLOCK_BYTES);
   const refuse = (reason: string) => corruptLog(file.path, offset, reason);
-  if (bytes.length < BLOCK_HEAD_BYTES) throw refuse('the file ends too soon');
+  if (bytes.length < BLOCK_HEAD_BYTES) throw refuse('the file is truncated');
   const view = new DataView(bytes.buffer, bytes.byteOffset, BLOCK_HEAD_BYTES);
   if (view.getUint32(0, true) !== checksum(bytes.subarray(4), seed))
     throw refuse('the checksum of a block does not match');
-  if (view.getUint32(8, true) !== number) throw refuse(`block ${number} is not where it belongs`);
-  if ((view.getUint32(12, true) === 1) !== last) throw refuse('the file ends too soon');
+  if (view.getUint32(8, true) !== number) throw refuse(`block ${number} is out of place`);
+  if ((view.getUint32(12, true) === 1) !== last) throw refuse('the file is truncated');
   const content = bytes.subarray(BLOCK_HEAD_BYTES);
   if (view.getUint32(4, true) !== content.length || (!last && content.length < CONTENT_BYTES)) {
-    throw refuse('a block is not as long as it says');
+    throw refuse('a block does not match its declared length');
   }
   return content;
 }

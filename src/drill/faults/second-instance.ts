@@ -61,12 +61,14 @@ export async function joinSecond(context: FaultContext, group: string, arrival: 
   const second: Instance = Object.assign(service.start(2), { state: 'spare' });
   const ended = second.process.ended.then((how) => {
     const error = second.process.lastError() || 'no output';
-    return stage === 'admitted' && !PORT_IN_USE.test(error) ? Date.now() : refuse(`a second one ${how} (${error})`);
+    return stage === 'admitted' && !PORT_IN_USE.test(error)
+      ? Date.now()
+      : refuse(`a second instance ${how} (${error})`);
   });
   const limitMs = JOINING_MS + 2 * (service.connectMs ?? 0);
   const late = context
     .sleep(limitMs)
-    .then(() => (stage === 'starting' ? refuse(`a second one did not join within ${seconds(limitMs)}`) : ended));
+    .then(() => (stage === 'starting' ? refuse(`a second instance did not join within ${seconds(limitMs)}`) : ended));
   const joinedAt = await Promise.race([joined(), ended, late, refused.then(() => null)]);
   if (joinedAt === null) await context.supervisor.evict(second);
   return joinedAt;

@@ -169,7 +169,7 @@ export class Joining {
     const snapshot = this.#restoring;
     if (snapshot?.index !== index) return;
     this.#restoring = null;
-    if (!ok) throw new UnreadableLog(`the snapshot at ${index} is not a state of this state machine`);
+    if (!ok) throw new UnreadableLog(`this state machine cannot restore the snapshot at ${index}`);
     this.#options.tail.restored(snapshot);
     this.#due = true;
   }

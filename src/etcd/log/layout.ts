@@ -209,7 +209,7 @@ export function decodeJson(stored: KeyValue): Record<string, unknown> {
 }
 
 function malformed({ key }: KeyValue): UnreadableLog {
-  return new UnreadableLog(`${key} is not what Conclave writes there`);
+  return new UnreadableLog(`${key} has a value that Conclave did not write`);
 }
 
 function numberInKey(value: number): string {

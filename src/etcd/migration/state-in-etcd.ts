@@ -66,7 +66,7 @@ async function tryToRead(etcd: EtcdKeys): Promise<StateInEtcd | null> {
     const bytes = await readChunks(etcd, snapshot);
     if (bytes === null) return null;
     if (!state.restore(bytes, { ...snapshot, configuration: noMembers })) {
-      throw new UnreadableLog(`the snapshot at ${snapshot.index} is not a state of this state machine`);
+      throw new UnreadableLog(`this state machine cannot restore the snapshot at ${snapshot.index}`);
     }
   }
   if (!(await applyUpTo(etcd, state, head.index))) return null;

@@ -24,7 +24,8 @@ export class DecompressedBytes {
 
   /** Appends `length` bytes from `distance` bytes before the end on. Some may be written by this very call. */
   repeat(distance: number, length: number): void {
-    if (distance <= 0 || distance > this.#end) throw new MalformedMessage('compressed data refers to before its start');
+    if (distance <= 0 || distance > this.#end)
+      throw new MalformedMessage('the compressed data has a back-reference before its start');
     this.#makeRoom(length);
     const from = this.#end - distance;
     if (distance >= length) this.#bytes.copyWithin(this.#end, from, from + length);

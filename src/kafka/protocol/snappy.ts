@@ -17,7 +17,7 @@ export function decompressSnappy(bytes: Uint8Array, likeKafka = false): Uint8Arr
     const from = new ByteReader(block);
     const end = to.length + from.unsignedVarint();
     readBlock(from, to);
-    if (likeKafka && to.length !== end) throw new MalformedMessage('a Snappy block does not have the length it states');
+    if (likeKafka && to.length !== end) throw new MalformedMessage('a Snappy block does not match its declared length');
   };
   if (!FRAMED.equals(bytes.subarray(0, FRAMED.length))) read(bytes);
   else {

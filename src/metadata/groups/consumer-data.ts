@@ -190,7 +190,7 @@ class Reader {
 
   list<Value>(read: () => Value): Value[] {
     const count = this.int32();
-    if (count < 0) throw new RangeError('a list cannot be null');
+    if (count < 0) throw new RangeError('an array must not be null');
     const values: Value[] = [];
     while (values.length < count) values.push(read());
     return values;
@@ -198,7 +198,7 @@ class Reader {
 
   #take(length: number): Uint8Array {
     const end = this.#at + length;
-    if (length < 0 || end > this.#bytes.length) throw new RangeError('the bytes end too early');
+    if (length < 0 || end > this.#bytes.length) throw new RangeError('unexpected end of data');
     this.#at = end;
     return this.#bytes.subarray(end - length, end);
   }

@@ -37,7 +37,7 @@ function Pages({ noun, list: { term, size, number }, total }: PagesProps): JSX.E
   const last = Math.ceil(total / size);
   const turnTo = (wanted: number) => (event: { readonly currentTarget: Element }) => {
     go(withQuery({ [term]: wanted === 1 ? '' : String(wanted) }));
-    // The buttons are below the rows, and the next page is read from its top.
+    // Scroll back to the top of the panel: the paging buttons are below the rows.
     const panel = event.currentTarget.closest('.panel');
     if (panel !== null && panel.getBoundingClientRect().top < 0) panel.scrollIntoView();
   };

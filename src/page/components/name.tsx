@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { visibleName } from '../state/message-text.js';
 import { hashOf, type Route } from '../state/route.js';
 
-/** More would not fit on any screen. */
+/** The limit on displayed characters. More would not fit on any screen. */
 const MAX_LENGTH = 1_000;
 
 /** `to`: makes it a link. */

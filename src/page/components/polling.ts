@@ -8,7 +8,7 @@ const AGAIN_MS = 1_000;
  * cluster busy.
  */
 const PAUSE_FACTOR = 4;
-/** Most failures that take long are timeouts, whose cause may soon be gone. */
+/** The longest pause after a failed request. Most slow failures are timeouts, whose cause may soon be gone. */
 const LONGEST_AFTER_FAILURE_MS = 5_000;
 
 export interface Polled<Value> {
@@ -23,7 +23,7 @@ export interface Polled<Value> {
   readonly isCurrent: boolean;
 }
 
-/** A POST must change nothing, since it is repeated. */
+/** A request that is polled. If it is a POST, it must change nothing, since it is repeated. */
 interface Polling extends Reading {
   /** If true, a value is requested again only after a change that was made on this page. */
   readonly isPaused?: boolean;

@@ -21,7 +21,8 @@ export function ViewHead({ title, parent, facts = [], children }: ViewHeadProps)
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => {
     document.title = `${visibleName(title)} · Conclave`;
-    // The link that led here is gone, so the keyboard would have to start again at the top of the page.
+    // Move the focus to the new view: the link that led here is gone, so keyboard users would start again at the top of
+    // the page.
     if (document.activeElement === document.body) heading.current?.focus({ preventScroll: true });
     scrollTo(0, 0);
   }, [title]);

@@ -11,7 +11,7 @@ export interface BrokerState {
 export function brokerState(status: BrowsedBroker['status'], running: DashboardBroker | undefined): BrokerState {
   const state = running?.state ?? 'record';
   const tone = TONES[state];
-  // The status of a dead or paused broker adds nothing.
+  // For a dead or paused broker, the metadata status adds nothing.
   if (status === 'alive' || tone !== '') return { text: tone === '' ? state : `! ${state}`, tone };
   return { text: `! ${state}, ${status}`, tone: status === 'draining' ? 'warn' : 'bad' };
 }

@@ -5,7 +5,7 @@ export function isFound(clientId: string | null, find: string): boolean {
   return (clientId ?? '').includes(find);
 }
 
-/** Several clients may have the same id. */
+/** A key that identifies a client. The client id alone is not enough, since several clients may share it. */
 export function keyOfClient({ clientId, host, listener, principal, software }: ClientInfo): string {
   return JSON.stringify([clientId, host, listener, principal, software]);
 }

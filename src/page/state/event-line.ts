@@ -48,7 +48,7 @@ function describeController({ writer, here, term }: ClusterEvent): Pick<EventLin
   return { text: `${here === true ? 'this' : 'another'} process leads in term ${String(term)}`, tone: 'good' };
 }
 
-/** The event judges only the nodes, so the line does not call the whole cluster healthy. */
+/** Describes a health event. It covers only the nodes, so the line does not call the whole cluster healthy. */
 function describeHealth({ healthy, reasons }: ClusterEvent): Pick<EventLine, 'text' | 'tone'> {
   const texts = Array.isArray(reasons) ? (reasons as HealthProblem[]).map(reasonText) : [];
   if (healthy === true) return { text: ['connected and up to date', ...texts].join('; '), tone: 'good' };

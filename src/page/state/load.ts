@@ -2,7 +2,7 @@
 
 export const MAX_PER_SECOND = 10_000;
 export const MAX_SIZE = 100_000;
-/** The service accepts 1 MiB. */
+/** The size limit of one request, below the 1 MiB that the service accepts. */
 const MAX_BYTES = 900_000;
 /** What a message adds to its value in a request. */
 const MESSAGE_BYTES = 40;
@@ -22,7 +22,7 @@ export interface LoadProgress {
 export const NOTHING_SENT: LoadProgress = { atMs: 0, sent: 0, due: 0 };
 
 export interface Batch {
-  /** Their keys spread them over the partitions. */
+  /** The messages to write. Their keys spread them over the partitions. */
   readonly messages: readonly { readonly key: string; readonly value: string }[];
   readonly next: LoadProgress;
 }

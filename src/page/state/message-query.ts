@@ -5,7 +5,7 @@ const DEFAULT_COUNT = 50;
 /** The most messages that the service sends in one response. */
 export const MAX_COUNT = 1_000;
 
-/** A search for a text or a key may read the whole topic. */
+/** The timeout of a search, which may read the whole topic. */
 const SEARCH_MS = 60_000;
 const LIST_MS = 5_000;
 

@@ -65,7 +65,10 @@ export function lacksSchema(message: ServedMessage, part: keyof Expected, expect
   return expected[part] && decoded === undefined && message[part]?.startsWith('\0') === false;
 }
 
-/** A small number begins with 0, like the wire format of the registry, but has no id of a schema: those begin at 1. */
+/**
+ * Returns why a value was not decoded. A small binary number begins with 0 like the registry's wire format, but
+ * contains no schema id, since those begin at 1.
+ */
 export function whyUndecoded(text: string | null, reason: string | undefined): string | undefined {
   const isNumber =
     text !== null && text.length <= 8 && (text.length < 5 ? text.startsWith('\0') : text.startsWith('\0'.repeat(5)));

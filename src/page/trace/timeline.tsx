@@ -89,7 +89,7 @@ export function Timeline(props: TimelineProps): JSX.Element {
   );
 }
 
-/** The name of a mark stays in view, with an arrow if the mark does not. */
+/** The label of a mark. It stays in view, with an arrow if the mark itself is outside. */
 function Flag({ mark, span }: { readonly mark: Mark; readonly span: Span }): JSX.Element {
   const share = Math.max(0, Math.min(1, shareOf(span, mark.from)));
   return (
@@ -141,7 +141,7 @@ function useGestures({
   });
 }
 
-/** Browsers cannot place what lies millions of pixels away. */
+/** Formats a position as a clamped percentage, since browsers cannot place elements millions of pixels away. */
 function percent(share: number): string {
   return `${100 * Math.max(-1, Math.min(2, share))}%`;
 }

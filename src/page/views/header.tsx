@@ -43,7 +43,7 @@ export function Header({ state: { dashboard, connection } }: { readonly state: P
   );
 }
 
-/** The nodes may be healthy while brokers are missing, which matters more to a Kafka client. */
+/** The health indicator. Missing brokers count too: they matter more to a Kafka client than the nodes do. */
 function Health({ healthy, metadata, faults }: DashboardState): JSX.Element | null {
   if (!healthy) return <span class="bad">! not healthy</span>;
   if (metadata?.problems.length) return <span class="warn">! degraded</span>;
@@ -71,7 +71,7 @@ function connectionText(connection: Connection): string {
   }
 }
 
-/** The list of faults names these nodes, and says how they ended. */
+/** Problems that the list of faults already shows, with the nodes' names and how they ended. */
 const NAMED_AS_FAULTS = ['stoppedNodes', 'pausedNodes'];
 
 /** Shows one line for each problem, and nothing if there is none. */

@@ -182,7 +182,9 @@ function checkNames(root: Source, links: Links): void {
       reached.set(name, target);
       if (known === undefined) visit(target);
       else if (known.text !== target.text)
-        throw invalid(`${root.path} reaches both ${known.path} and ${target.path} as "${name}"; rename one of them`);
+        throw invalid(
+          `${root.path} refers to both ${known.path} and ${target.path} as "${name}", directly or indirectly; rename one of them`,
+        );
     }
   };
   visit(root);

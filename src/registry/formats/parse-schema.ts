@@ -45,7 +45,7 @@ function resolve(root: SchemaText, find: (reference: Reference) => SchemaText | 
     const found = find(reference);
     if (found?.schemaType !== root.schemaType) {
       const wanted = `version ${version} of subject ${JSON.stringify(subject)}`;
-      throw new InvalidSchema(`its reference ${name} needs a schema of the type ${root.schemaType} as ${wanted}`);
+      throw new InvalidSchema(`its reference ${name} requires ${wanted} to be a schema of type ${root.schemaType}`);
     }
     bytes += found.schema.length;
     if (seen.size > MAX_REFERENCES || bytes > MAX_REFERRED_BYTES) {

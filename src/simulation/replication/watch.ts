@@ -58,7 +58,9 @@ function isKnownAsDamaged(world: BrokerWorld, slot: Slot, replica: Replica): boo
   return true;
 }
 
-/** Checks a leader's commit. A leader whose followers are all fenced commits without waiting for them. */
+/**
+ * Records the leader's high watermark, and checks that a leader whose followers are all fenced commits without waiting.
+ */
 function watchCommit({ slot, broker }: Instance, { state, highWatermark, log }: Replica): void {
   slot.highWatermarks.set(state.key, highWatermark);
   const isAlone = state.replicas.every((id) => id === slot.id || broker.image.brokers.get(id)?.status !== 'alive');

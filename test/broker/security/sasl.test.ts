@@ -170,7 +170,7 @@ test('a refused client gets the reason, but does not learn which users exist', (
   const { receive, refusal } = createScenario();
   const { errorCode } = readResponse(saslHandshake, 1, receive(handshake('GSSAPI')));
   assert.is(errorCode, ErrorCode.UNSUPPORTED_SASL_MECHANISM);
-  assert.is(refusal(), `the client asks for "GSSAPI"; known are ${mechanisms.join(', ')}`);
+  assert.is(refusal(), `the client requested the mechanism "GSSAPI"; expected one of: ${mechanisms.join(', ')}`);
 });
 
 test('anything else before the authentication ends the connection', () => {
@@ -259,7 +259,7 @@ test('a session ends with its token, unless the same user authenticates again', 
   now += 20_000;
   for (const { receive } of scenarios) receive(askMetadata);
   assert.equal([renewed.served, silent.served, changed.served], [['request'], [], []]);
-  assert.is(silent.refusal(), 'the login of the client has expired');
+  assert.is(silent.refusal(), "the client's login has expired");
 });
 
 test('a client of Amazon MSK renews its login with another key, and stays the same user', () => {

@@ -84,7 +84,7 @@ test('plain lines keep their bytes, and each harm to a key or a tombstone gets o
     (await read('a:1;\nb:2', { ...KEYED, delimiter: Buffer.from(';') }))[1].join(),
     /^line 2 has a line end/,
   );
-  assert.match((await read('\ufeff\n', { key: 'a', tombstone: true }))[1].join(), /^line 1 .*no tombstone/);
+  assert.match((await read('\ufeff\n', { key: 'a', tombstone: true }))[1].join(), /^line 1 .*not a tombstone/);
   assert.match((await read('a: \n', KEYED))[1].join(), /^line 1 has only spaces/);
   assert.match((await read('a:1\rb:2\r', KEYED))[1].join(), /^line 1 contains more lines/);
   assert.equal(await read('a:\r\n', { ...KEYED, delimiter: Buffer.from('\r\n') }), [[['a', null]], []]);

@@ -102,7 +102,7 @@ for (const [name, find] of Object.entries(CLIENTS)) {
       producer.write('after');
       await cluster.topic('orders').messages({ ...wait, atLeast: 2 });
       await producer.end();
-      assert.match(lines.join(), 'the login of the client has expired');
+      assert.match(lines.join(), "the client's login has expired");
 
       const stranger = startLines([...environmentWith('another secret'), ...words]);
       stranger.write('refused');

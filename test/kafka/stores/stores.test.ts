@@ -58,8 +58,8 @@ test('a truststore gives its entries, and of a chain only the first certificate'
 test('a store that cannot be read gets its reason', () => {
   const mixed = Buffer.concat([file('root.pem'), file('bob.pem')]);
   for (const [bytes, passwords, reason] of [
-    [file('broker.jks'), { ofStore: 'wrong', ofKey }, /has another password/],
-    [file('legacy.p12'), { ofStore: 'wrong', ofKey }, /has another password/],
+    [file('broker.jks'), { ofStore: 'wrong', ofKey }, /has a different password/],
+    [file('legacy.p12'), { ofStore: 'wrong', ofKey }, /has a different password/],
     [file('legacy.p12'), { ofStore: undefined, ofKey: undefined }, /needs a password/],
     [file('broker.jks'), { ofStore, ofKey: 'wrong' }, /ssl.key.password does not open/],
     [file('broker.jks'), { ofStore, ofKey: undefined }, /needs ssl.key.password/],

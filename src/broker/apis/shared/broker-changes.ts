@@ -133,7 +133,7 @@ function refuseRepeatedPolicy(
   const before = (stored[key] ?? findSetting(key)?.default ?? '').split(',');
   const after = [...new Set([...before, ...appended.split(',')])].join();
   if (elementsOf(after).length === elementsOf(after, true).length) return null;
-  const reason = `${key} would have an element twice`;
+  const reason = `${key} would contain a duplicate element`;
   const describe = (): string => `appended to a list; Apache Kafka responds with INVALID_REQUEST: ${reason}`;
   return refusesLikeKafka(context, `setting-${key}`, describe) ? invalidRequest(reason) : null;
 }

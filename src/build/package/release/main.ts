@@ -34,7 +34,7 @@ const { values, positionals } = readOrExit(USAGE, () => {
   } as const;
   const parsed = parseArgs({ allowPositionals: true, options });
   const unknown = parsed.positionals.find((name) => !Object.hasOwn(TARGETS, name));
-  if (unknown !== undefined) throw new Error(`There is no target "${unknown}".`);
+  if (unknown !== undefined) throw new Error(`Unknown target "${unknown}".`);
   return parsed;
 });
 

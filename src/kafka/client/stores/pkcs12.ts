@@ -81,7 +81,7 @@ function decrypt(encrypted: Asn1, password: string | undefined): Asn1 {
   try {
     cipher = pbe.getCipher(oid, at(encrypted, 1, 1), given);
   } catch {
-    throw new UnreadableStore('is encrypted with another cipher than AES, Triple DES or RC2 with 40 bits');
+    throw new UnreadableStore('is encrypted with an unsupported cipher; use AES, Triple DES or 40-bit RC2');
   }
   cipher.update(util.createBuffer(bytesOf(at(encrypted, 2)).toString('latin1')));
   try {

@@ -68,7 +68,7 @@ function readStore(file: Buffer, password: string | undefined): Store {
     return { JKS: readJks, PKCS12: readPkcs12, PEM: readPem }[format](file, password);
   } catch (error) {
     if (error instanceof UnreadableStore) throw error;
-    throw new UnreadableStore(`is damaged: it begins as ${format}, but is cut off or has wrong bytes`, {
+    throw new UnreadableStore(`is damaged: it begins as ${format}, but is truncated or corrupt`, {
       cause: error,
     });
   }
@@ -76,7 +76,7 @@ function readStore(file: Buffer, password: string | undefined): Store {
 
 function readPem(file: Buffer): Store {
   const pem = strictPem(file.toString('latin1'));
-  if (pem === null) throw new Error('no block ends');
+  if (pem === null) throw new Error('a PEM block has no END line');
   const chain = Array.from(pem.matchAll(CERTIFICATE), ([block]) => new X509Certificate(block));
   const isLocked = pem.includes('ENCRYPTED');
   const plain = pem.includes('PRIVATE KEY-----') && !isLocked ? createPrivateKey(pem) : undefined;

@@ -21,7 +21,5 @@ export interface Store {
  * The error for a failed checksum. It depends on the password, so a wrong password looks the same as a damaged store.
  */
 export function wrongPassword(password: string | undefined): UnreadableStore {
-  return new UnreadableStore(
-    password === undefined ? 'needs a password' : 'has another password, or was changed after it was written',
-  );
+  return new UnreadableStore(password === undefined ? 'needs a password' : 'has a different password, or is damaged');
 }

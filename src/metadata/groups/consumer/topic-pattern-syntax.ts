@@ -86,7 +86,7 @@ class Parser {
 
   parse(): Expression {
     const expression = this.#choice();
-    if (this.#index < this.#text.length) throw new SyntaxError('a group is closed that was not opened');
+    if (this.#index < this.#text.length) throw new SyntaxError('unmatched closing parenthesis');
     return expression;
   }
 
@@ -120,7 +120,7 @@ class Parser {
     const count = this.#match(this.#count);
     if (count === null) return part;
     this.#match(/\?/y);
-    if (this.#isAtCount()) throw new SyntaxError('a repetition is repeated');
+    if (this.#isAtCount()) throw new SyntaxError('a quantifier must not follow another quantifier');
     const [sign, from, comma, to] = count;
     if (sign === '*') return { type: 'repetition', part, least: 0, most: Number.POSITIVE_INFINITY };
     if (sign === '+') return { type: 'repetition', part, least: 1, most: Number.POSITIVE_INFINITY };
@@ -129,7 +129,7 @@ class Parser {
     const open = to === '' ? Number.POSITIVE_INFINITY : Number(to);
     const most = comma === undefined ? least : open;
     const isInBounds = least <= MAX_COUNT && (most <= MAX_COUNT || to === '') && least <= most;
-    if (!isInBounds) throw new SyntaxError(`${sign} is no repetition`);
+    if (!isInBounds) throw new SyntaxError(`invalid quantifier ${sign}`);
     return { type: 'repetition', part, least, most };
   }
 
@@ -146,7 +146,7 @@ class Parser {
 
   #character(): Expression {
     if (this.#isExact ? this.#isAtCount() : /[*+?]/.test(this.#peek()))
-      throw new SyntaxError('there is nothing to repeat');
+      throw new SyntaxError('a quantifier has nothing to repeat');
     const characters = this.#escaped();
     return characters === null ? this.#literal(this.#next()) : { type: 'character', fits: this.#inAnyCase(characters) };
   }
@@ -169,14 +169,14 @@ class Parser {
     if (this.#depth > MAX_DEPTH) throw new SyntaxError('groups are nested too deeply');
     const expression = this.#choice();
     this.#depth -= 1;
-    if (!this.#takes(')')) throw new SyntaxError('a group is not closed');
+    if (!this.#takes(')')) throw new SyntaxError('missing closing parenthesis');
     this.#ignoresCase = ignoresCase;
     return expression;
   }
 
   #groupName(): void {
     const name = this.#match(/\?P?<(\w+)>/y)?.[1];
-    if (name === undefined) throw new SyntaxError('this group is not known');
+    if (name === undefined) throw new SyntaxError('unknown group syntax');
     if (this.#isExact && this.#groupNames.has(name)) throw new SyntaxError(`two groups are named ${name}`);
     this.#groupNames.add(name);
   }
@@ -191,7 +191,8 @@ class Parser {
       const named = this.#match(/\[:(\^?)(\w+):\]/y);
       if (named !== null) {
         const fits = CLASSES.get(named[2] ?? '') ?? this.#later(LATER_CLASSES.get(named[2] ?? ''));
-        if (fits === undefined || (named[2] ?? '').length === 1) throw new SyntaxError(`${named[0]} is not known`);
+        if (fits === undefined || (named[2] ?? '').length === 1)
+          throw new SyntaxError(`unknown character class ${named[0]}`);
         const characters = charactersOf(fits);
         include(named[1] === '^' ? negated(characters) : characters);
       } else include(this.#range());
@@ -207,7 +208,7 @@ class Parser {
     const from = first.indexOf(true);
     const to = last.indexOf(true);
     const isRange = [first, last].every((characters) => characters.filter(Boolean).length === 1) && from <= to;
-    if (!isRange) throw new SyntaxError('this is no range of characters');
+    if (!isRange) throw new SyntaxError('invalid character range');
     return first.map((_, code) => code >= from && code <= to);
   }
 
@@ -223,7 +224,7 @@ class Parser {
   }
 
   #later<Part>(part: Part): Part {
-    if (!this.#isExact) throw new SyntaxError('this is known only since rules 11');
+    if (!this.#isExact) throw new SyntaxError('this syntax requires rules version 11');
     return part;
   }
 
@@ -259,7 +260,7 @@ class Parser {
 
   #next(): string {
     const character = this.#peek();
-    if (character === '') throw new SyntaxError('the expression ends too soon');
+    if (character === '') throw new SyntaxError('unexpected end of the expression');
     this.#index += 1;
     return character;
   }

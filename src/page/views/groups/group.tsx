@@ -129,7 +129,10 @@ function readerOf(
   return member === undefined ? <span class="soft">no member</span> : <Name text={member} />;
 }
 
-/** Without a commit, the consumer's settings decide whether it will read these messages, so they are not lag. */
+/**
+ * Shows a partition's unread messages. Without a commit they are not lag, since the consumer's settings decide whether
+ * it will read them.
+ */
 function unreadOf({ offset, unread }: GroupPartition): JSX.Element {
   return offset === null && unread !== null ? <span class="soft">{whole(unread)} waiting</span> : <Lag lag={unread} />;
 }

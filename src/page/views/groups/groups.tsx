@@ -55,7 +55,10 @@ export function GroupList({ list, none = NO_GROUPS }: { list: Paged<GroupRow>; n
   );
 }
 
-/** Kafka's names for the states between two generations are long, and differ between its two protocols. */
+/**
+ * Shows a group's state in short words. Kafka's names for the rebalancing states are long, and differ between its two
+ * protocols.
+ */
 export function GroupState({ state }: Pick<GroupRow, 'state'>): JSX.Element {
   if (state === 'Stable') return <span class="badge good">stable</span>;
   if (state === 'Empty') return <span class="badge">empty</span>;

@@ -50,7 +50,7 @@ function Changes({ older, newer }: Readonly<Record<'older' | 'newer', SchemaVers
   );
 }
 
-/** Two versions may differ only in their references. */
+/** The lines to compare, including the references, since two versions may differ only in those. */
 function linesOf(version: SchemaVersion): string[] {
   const references = version.references?.map((each) => `// ${each.name} is version ${each.version} of ${each.subject}`);
   return [...(references ?? []), ...schemaText(version).trimEnd().split('\n')];

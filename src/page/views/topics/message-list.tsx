@@ -14,7 +14,7 @@ import { MessageView } from './message-view.js';
 import { useTopicSubjects, type TopicSubjects } from './topic-subjects.js';
 
 const PREVIEW_LENGTH = 300;
-/** Hex breaks into lines instead of ending at the edge of its cell. */
+/** The bytes shown in a preview. Hex wraps instead of being cut off at the edge of its cell. */
 const PREVIEW_BYTES = 48;
 const NAMED_PARTITIONS = 20;
 
@@ -23,7 +23,7 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
   const { open = '', follow } = filters;
   const query = messageQuery(filters);
   const path = `${pathOf('topics', topic)}/messages`;
-  // New rows would push the open message away while it is read.
+  // Pause while a message is open, since new rows would push it away.
   const isPaused = follow === 'false' || open !== '';
   const { search, timeoutMs } = query;
   const { value, failure, isCurrent } = usePolled<WithHeaders<ServedMessage[]>>(`${path}${search}`, {
@@ -64,7 +64,10 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
   );
 }
 
-/** Under other strategies for the names of subjects, only its messages show that a topic has schemas. */
+/**
+ * Whether keys and values should have a schema. With other subject name strategies, only a topic's messages show that
+ * it has schemas.
+ */
 function expectedOf(subjects: TopicSubjects, messages: readonly ServedMessage[]): Expected {
   return {
     key: subjects.key !== '' || messages.some(({ decodedKey }) => decodedKey !== undefined),

@@ -11,7 +11,7 @@ const PRODUCER = 36;
 const LEADER = 160;
 const FOLLOWER = 300;
 
-/** Null: the leader changed meanwhile, so the way is not known. */
+/** `copies` is null if the leader changed meanwhile, so that the path is unknown. */
 export function MessagePath({ copies }: { readonly copies: CopiedMessage | null }): JSX.Element {
   if (copies === null)
     return <p class="note">The leader has changed meanwhile, so the way of the message is unknown.</p>;

@@ -22,7 +22,7 @@ import { searchOf } from '../../state/route.js';
 import { formatName } from '../../state/schema-text.js';
 import { Hex } from './hex.js';
 
-/** A browser takes long to lay out more. */
+/** The characters shown at first, since a browser takes long to lay out more. */
 const FIRST_LENGTH = 20_000;
 const MAX_LENGTH = 8_000_000;
 /** The limit for a key or a header that is not text. */

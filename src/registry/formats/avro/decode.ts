@@ -96,7 +96,7 @@ class DataReader {
 
   /** Returns where the bytes begin. */
   #skip(length: number): number {
-    if (length < 0 || length > this.left) throw new InvalidData('the bytes end within the value');
+    if (length < 0 || length > this.left) throw new InvalidData('the data ends in the middle of the value');
     this.#at += length;
     return this.#at - length;
   }

@@ -68,7 +68,7 @@ export function runBounded<Result>(work: () => Result, fail: (reason: string) =>
   } catch (error) {
     const { code, name, message } = error as NodeJS.ErrnoException;
     if (code === 'ERR_SCRIPT_EXECUTION_TIMEOUT')
-      throw fail(`it takes over ${MAX_PATTERN_TIME_MS} ms, perhaps for a pattern`);
+      throw fail(`it takes more than ${MAX_PATTERN_TIME_MS} ms, possibly because of a slow pattern`);
     throw ['SyntaxError', 'RangeError', 'URIError'].includes(name) ? fail(message) : error;
   } finally {
     runner.context['work'] = undefined;

@@ -21,7 +21,7 @@ export function decodeMessage(type: MessageType, bytes: Uint8Array, fillsDefault
     return decoder.finish(type, decoder.read(type, { values: new Map() }, 1));
   } catch (error) {
     if (error instanceof InvalidData) throw error;
-    const reason = error instanceof RangeError ? 'they end too early' : (error as Error).message;
+    const reason = error instanceof RangeError ? 'they are truncated' : (error as Error).message;
     throw new InvalidData(`the bytes are not a ${type.fullName}: ${reason}`);
   }
 }

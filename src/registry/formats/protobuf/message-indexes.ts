@@ -41,7 +41,7 @@ export function readIndexes(linked: Indexed, bytes: Uint8Array): { type: Message
   // @kafkajs/confluent-schema-registry writes no indexes at all.
   const [first] = linked.messages;
   if (first !== undefined && (bytes[0] ?? LOWEST_TAG) >= LOWEST_TAG) return { type: first, body: bytes };
-  throw new InvalidData('the message indexes at the start of the bytes name no message of the schema');
+  throw new InvalidData('the message indexes at the start of the data match no message type in the schema');
 }
 
 function follow(messages: readonly MessageType[], reader: protobuf.Reader): MessageType | undefined {

@@ -39,7 +39,7 @@ function render(all: Lines): string {
       if (typeof line === 'string') text += `${line === '' ? indent.slice(2) : indent}${line}\n`;
       else write(line, `${indent}  `);
       if (text.length <= MAX_PROTOBUF_TEXT_LENGTH) continue;
-      throw new InvalidSchema(`the schema has more than ${MAX_PROTOBUF_TEXT_LENGTH} characters when it is laid out`);
+      throw new InvalidSchema(`the formatted schema has more than ${MAX_PROTOBUF_TEXT_LENGTH} characters`);
     }
   };
   write(all, '');
