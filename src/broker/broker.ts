@@ -549,7 +549,9 @@ export class Broker {
       );
   }
 
-  /** A request that waits for many partitions is woken once, since it then reads all of them. */
+  /**
+   * Wakes the requests that wait for changed partitions. Each is woken once, since it then reads all its partitions.
+   */
   #wakeForMoved(now: number): void {
     const isComparing = !this.#unproven.isEmpty;
     const woken = new Set<Waiting>();

@@ -4,7 +4,7 @@ import { compactionEnd, type CompactionOptions } from './log/compaction.js';
 import type { LogFolder } from './log-folder.js';
 import type { Replica } from './replication/replica.js';
 
-/** Between two steps, the broker serves its clients. */
+/** The pause between two compaction steps, in which the broker serves its clients. */
 const PAUSE_MS = 1;
 const RETRY_AFTER_MS = 60_000;
 

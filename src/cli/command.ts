@@ -15,7 +15,7 @@ export async function main(): Promise<number> {
     process.on(signal, () => interrupts.receive(signal));
   }
   interrupts.signal.addEventListener('abort', () => {
-    // Printed after the full screen, if there is one, was closed.
+    // Deferred, so that it is printed after the full-screen view has closed.
     if (process.stderr.isTTY) setImmediate(() => process.stderr.write('\nStopping; Ctrl-C again ends it at once\n'));
   });
   endWithReader('conclave');

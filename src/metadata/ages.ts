@@ -8,7 +8,7 @@ import { findSettings } from './settings/resource-settings.js';
 
 /** A thousand years. */
 export const MAX_AGE_MS = 31_557_600_000_000;
-/** The limit on marks. Beyond it, the second oldest call no longer ages what happened after the oldest. */
+/** The limit on marks. Beyond it the two oldest are merged, so that data created between those two calls ages less. */
 export const MAX_MARKS = 500;
 
 export interface AgeMark {

@@ -109,7 +109,8 @@ function restoreConfig(draft: ImageDraft, kept: TopicRecord, config: TopicConfig
 }
 
 /**
- * A partition keeps its brokers, even fenced ones. If one is no longer registered, the replicas are placed round-robin.
+ * Places a restored partition. It keeps its brokers, even fenced ones; if one is no longer registered, the replicas are
+ * placed round-robin.
  */
 function place(
   { partitions, replicationFactor, replicas }: BaselineTopic,

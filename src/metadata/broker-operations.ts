@@ -64,9 +64,9 @@ export function registerBroker(draft: ImageDraft, input: InputReader, context: O
 }
 
 /**
- * As in KRaft, the same incarnation may update its registration. Another incarnation takes over once the previous one
- * is fenced or shutting down, and is supervised if that one was. A broker without an incarnation is never recognised as
- * the same.
+ * Handles the registration of a known broker. As in KRaft, the same incarnation may update it. Another incarnation
+ * takes over once the previous one is fenced or shutting down, and is supervised if that one was. A broker without an
+ * incarnation is never recognised as the same.
  */
 function registeredAgain(
   { rules, takesOver }: { readonly rules: number; readonly takesOver: boolean },

@@ -19,7 +19,7 @@ export function makeTopicId(name: string, created: number): string {
   return bytes.toString('base64url');
 }
 
-/** The id of a topic from before there were ids is derived from its time of creation. */
+/** The topic's id. For a topic from before there were ids, it is derived from the creation time. */
 export function topicIdOf({ id, name, createdAt }: Readonly<TopicInfo>): string {
   return id ?? makeTopicId(name, createdAt);
 }

@@ -18,7 +18,7 @@ import { configOf } from './settings.js';
 /** The characters of an earlier schema that a message repeats. */
 const MAX_SHOWN = 10_000;
 
-/** Without a version in the path, the level of the subject chooses the versions. */
+/** Tests a schema's compatibility. Without a version in the path, the subject's level chooses the versions. */
 export function testCompatibility(call: Call): Outcome {
   const all = call.state.versions(call.subject);
   const number = call.version === '' ? null : versionNumber(call);

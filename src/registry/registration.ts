@@ -69,7 +69,7 @@ function showRegistered(call: Call, version: Version): Fields {
   return shown;
 }
 
-/** Only an import, which names the id too, may ask again for a version that exists. */
+/** Whether a request for an existing version is refused. Only an import, which names the id too, may repeat one. */
 function refusesRepetition(call: Call, { id, version }: RequestedIds): boolean {
   const action = `took version ${version} a second time; Confluent's takes only the next number`;
   return (
@@ -106,7 +106,7 @@ function checkMode(call: Call, hasId: boolean): void {
   throw new RegistryError('NOT_PERMITTED', `Subject ${call.subject} ${reason}.`);
 }
 
-/** Equal schemas have one id and one GUID in all subjects of a context. */
+/** Assigns the id and GUID. Equal schemas share them across all subjects of a context. */
 function identify(
   { state, subject }: Call,
   content: SchemaContent,
@@ -128,7 +128,7 @@ function identify(
   throw new RegistryError('NOT_PERMITTED', `${refusal} ${reason} Import the schema with a free id.`);
 }
 
-/** An import may fill a gap, or replace a version. */
+/** Chooses the version number. An import may fill a gap, or replace a version. */
 function chooseVersion(call: Call, wished: number | null, next: number): number {
   const version = wished === null || wished === NEXT ? next : wished;
   if (!isNumber(version))

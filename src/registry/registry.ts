@@ -99,7 +99,7 @@ export class Registry {
     }
   }
 
-  /** The time includes the wait for earlier work. */
+  /** Runs work after all earlier work. The timeout includes that wait. */
   #inTurn<Result>(timeoutMs: number, work: (client: KafkaClient) => Promise<Result>): Promise<Result> {
     const shell = this.#shell;
     const endsAt = shell.now() + timeoutMs;

@@ -140,7 +140,10 @@ export function readChunks(socket: Socket, receive: (chunk: Uint8Array) => void)
   else socket.on('data', receive).on('close', readRest);
 }
 
-/** `reason`: what OpenSSL says, such as "tlsv1 alert unknown ca" if the client does not trust the certificate. */
+/**
+ * Describes a TLS failure. `reason` is OpenSSL's, such as "tlsv1 alert unknown ca" if the client does not trust the
+ * certificate.
+ */
 function reasonOf(error: Error & { readonly code?: string; readonly reason?: string }): string {
   if (error.code === 'ERR_SSL_WRONG_VERSION_NUMBER') return 'the client does not use TLS, and this server does';
   if (error.code === 'ECONNRESET') return 'the client disconnected during the TLS handshake';

@@ -26,7 +26,7 @@ interface Wanted {
 }
 
 const LOCAL = { consistency: 'local', timeoutMs: 5_000 } as const;
-/** The same as in the pages that the store makes. */
+/** The default page size, the same as in the store's pages. */
 export const DEFAULT_ROWS = 50;
 export const MAX_ROWS = 200;
 

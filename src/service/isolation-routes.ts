@@ -16,7 +16,7 @@ type Body = Readonly<Record<string, unknown>>;
  * each test by this much.
  */
 const IDLE_TIMEOUT_MS = 3_000;
-/** Consumers notice a reset at their next heartbeat, which is due after 3 to 5 s by default. */
+/** How long to wait for consumers after a reset. They notice it at their next heartbeat, after 3 to 5 s by default. */
 const REJOIN_TIMEOUT_MS = 15_000;
 const MAX_NAME_LENGTH = 100;
 

@@ -1,7 +1,7 @@
 /** Marks a response whose list is incomplete. Released responses are bare arrays, so headers carry this. */
 import type { Context } from './route-table.js';
 
-/** Clients refuse a response whose headers have more than about 16 KiB. */
+/** The longest link, since clients refuse a response whose headers exceed about 16 KiB. */
 const MAX_LINK_LENGTH = 12_000;
 
 /** `changes`: the query parameters that differ in the next request. Null removes a parameter. */

@@ -49,7 +49,7 @@ export interface Brokers {
   stopped: boolean;
 }
 
-/** Keeps these ids separate from those of other reads and requests. */
+/** The first read id. It keeps these ids separate from those of other reads and requests. */
 const FIRST_READ = 2_000_000;
 /** The heartbeats of all brokers together. */
 const BEATS_PER_SESSION = 15;

@@ -8,7 +8,7 @@ import type { FileDurability } from '../consensus/storage/storage.js';
 
 export interface Plan {
   readonly nodes: number;
-  /** How many of them are members of the first configuration. The others join later, if at all. */
+  /** How many nodes are members of the first configuration. The others join later, if at all. */
   readonly voters: number;
   readonly electionTimeoutMs: number;
   readonly heartbeatIntervalMs: number;
@@ -28,7 +28,7 @@ export interface Plan {
   readonly clockSkew: number;
   /** The average time between two actions of the nemesis. */
   readonly nemesisIntervalMs: number;
-  /** The relative weights of its actions. */
+  /** The relative weights of the nemesis's actions. */
   readonly nemesisWeights: Readonly<Record<NemesisAction, number>>;
   readonly faultLengthMs: number;
   /** How often a leader fails at the moment when a partition heals. */
@@ -87,7 +87,7 @@ export const NEMESIS_ACTIONS = [
 ] as const;
 export type NemesisAction = (typeof NEMESIS_ACTIONS)[number];
 
-/** At least one of these always exists, so that faults can occur even in a single-node cluster. */
+/** Every plan has at least one of these actions, so that faults can occur even in a single-node cluster. */
 const PROCESS_ACTIONS: readonly NemesisAction[] = ['crash', 'crashAtEffect', 'pause'];
 
 export function drawPlan(random: Random, nodes: NodeRange, meanEvents: number): Plan {

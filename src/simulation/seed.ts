@@ -12,7 +12,7 @@ import { simulateReplication, type ReplicationResult } from './replication/repli
 import { simulateHelpers } from './replication/helper-calls.js';
 import { simulate, type SimulationOptions, type SimulationResult } from './simulation.js';
 
-/** Keeps these numbers separate from those of actions. */
+/** Selects a random sequence of its own. It is negative, so that it differs from all action numbers. */
 const WORKLOAD_PURPOSE = -2;
 const BROKERS_PURPOSE = -4;
 const SHARES_PURPOSE = -5;

@@ -8,7 +8,7 @@ import type { SimulationOptions, SimulationResult } from './simulation.js';
 export interface Shrunk {
   /** The numbers of the remaining actions. Without all others, the same check still fails. */
   readonly only: readonly number[];
-  /** The same actions in words, one line each. */
+  /** The remaining actions in words, one line each. */
   readonly steps: readonly string[];
   readonly attempts: number;
   readonly result: SimulationResult;

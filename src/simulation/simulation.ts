@@ -92,7 +92,7 @@ interface Cast {
 const COUNTED_ENTRIES = 100;
 const MEAN_EVENTS = 3_000;
 const MAXIMUM_NODES = 7;
-/** Keeps these numbers separate from those of actions. */
+/** Selects a random sequence of its own. It is negative, so that it differs from all action numbers. */
 const MAJORITY_PURPOSE = -1;
 
 export function simulate(options: SimulationOptions): SimulationResult {

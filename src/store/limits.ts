@@ -8,8 +8,8 @@ export const clientLimits = {
   /** The payloads in one `propose` message. A larger operation is still sent, alone. */
   maxBatchBytes: 1024 * 1024,
   /**
-   * `propose` messages with unanswered writes. The node works on one while the next is in flight. More messages would
-   * only be smaller: with 256 clients, each write would then cost a third more.
+   * The limit on `propose` messages with unanswered writes. The node works on one while the next is in flight. More
+   * messages would only be smaller: with 256 clients, each write would then cost a third more.
    */
   maxInFlightBatches: 2,
   /** Writes that were sent and not answered yet: the credit of the leading node. At the limit, nothing more is sent. */

@@ -41,7 +41,7 @@ export interface CallArguments extends CallLimits {
   /** On the clock of `performance.now()`. */
   readonly calledAtMs: number;
   readonly requestId: string | undefined;
-  /** The read need not be linearizable. */
+  /** Whether the read may skip the linearizability check. */
   readonly local: boolean;
 }
 

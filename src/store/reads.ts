@@ -246,7 +246,7 @@ export class Reads {
     this.#host.scheduleFlush();
   };
 
-  /** Does nothing if the caller no longer waits, or the read was repeated in the meantime. */
+  /** Parks a read at a node. Does nothing if the caller no longer waits, or the read was repeated in the meantime. */
   #park(link: ReadLink, read: Read, name: ParkedRead): void {
     if (read.link !== link || read.parked !== null || !this.#pending.has(read)) {
       link.forgetReads([name]);
@@ -279,8 +279,8 @@ export class Reads {
   }
 
   /**
-   * The node no longer leads, or cannot confirm that it does. The read is repeated after a pause, since a node that
-   * still refuses would otherwise be asked in a loop.
+   * Repeats a read after a pause, because the node no longer leads or cannot confirm that it does. Without the pause,
+   * it would be asked in a loop.
    */
   #askLater(link: ReadLink, read: Read): void {
     if (read.link !== link || !this.#pending.has(read)) return;

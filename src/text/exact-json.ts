@@ -66,7 +66,10 @@ const WITHOUT_JSON = [
   (value: unknown) => value instanceof Blob,
 ];
 
-/** `original`: the value before its `toJSON` was called. Null: JSON can express it. */
+/**
+ * Describes what JSON would lose of a value, or returns null if nothing. `original` is the value before its `toJSON`
+ * was called.
+ */
 function findLost(value: unknown, original: unknown): string | null {
   if (typeof value === 'number') return Number.isFinite(value) ? null : String(value);
   if (value === null) return types.isDate(original) ? 'an invalid Date' : null;

@@ -49,7 +49,7 @@ function featuresOf({ features }: Release, version: number) {
   };
 }
 
-/** A client names both the cluster and the broker that it expects, or neither. */
+/** Checks that a client names both the cluster and the broker that it expects, or neither. */
 export function isValidRequest(request: RequestOf<typeof apiVersions>, version: number): boolean {
   const { clientSoftwareName, clientSoftwareVersion, clusterId, nodeId } = request;
   if ((clusterId === null) !== (nodeId === -1)) return false;

@@ -36,7 +36,7 @@ export const consumerGroupDescribeHandler = defineHandler({
   },
 });
 
-/** A client that may not describe one of the assigned topics learns nothing about the group. */
+/** Hides the whole group from a client that may not describe one of its assigned topics. */
 function hideForbidden(exchange: RequestContext, group: DescribedGroup): DescribedGroup {
   const { groupId, members } = group;
   const topics = members.flatMap((each) => [

@@ -176,7 +176,10 @@ function refuseGaps(context: RequestContext, { name, assignments }: RequestedTop
     : null;
 }
 
-/** Everything but the name has been checked, so an invalid argument is a problem with the name. */
+/**
+ * Maps the store's result to Kafka's. Everything but the name has been checked, so an invalid argument means an invalid
+ * name.
+ */
 function outcomeOfTopic(broker: Broker, topic: RequestedTopic, error: ErrorValue): Outcome {
   const { name } = topic;
   if (error.code === 'TopicExists') return alreadyExists(name);
@@ -214,7 +217,7 @@ function newTopicOf(topic: RequestedTopic, broker: Broker): { name: string } & N
   return { name, config, partitions: assignment.length, replicationFactor: assignment[0]?.length ?? 0, assignment };
 }
 
-/** As in Kafka, the response repeats the given settings as they were written. */
+/** The result for a created topic. As in Kafka, it repeats the given settings as they were written. */
 function created(
   { broker, access, request }: Exchange<typeof createTopics>,
   info: Readonly<TopicInfo>,

@@ -46,7 +46,7 @@ function inRelease(group: DescribedGroup, release: Release): DescribedGroup {
   return { ...group, members: group.members.map((member) => ({ ...member, memberAssignment: new Uint8Array(0) })) };
 }
 
-/** As in Kafka, only a stable group shows its protocol and the subscriptions. */
+/** Describes a classic group. As in Kafka, only a stable one shows its protocol and subscriptions. */
 function describe(groupId: string, errorCode: ErrorNumber, found: GroupDescription | null | undefined): DescribedGroup {
   const isStable = found?.state === 'Stable';
   return {

@@ -167,12 +167,18 @@ function whenDue<Wanted extends WantedPartition>(
   if (session !== null) session.onWake = onWake;
 }
 
-/** Kafka completes a delayed fetch when the segment in which it started is rolled. */
+/**
+ * Whether the read starts a newly rolled segment. Kafka completes a delayed fetch when the segment in which it started
+ * is rolled.
+ */
 function beginsSegment({ extent, replica }: PlannedRead): boolean {
   return extent?.position === 0 && extent.segment !== replica?.log.segments[0];
 }
 
-/** A response never spans segments, so waiting cannot add data for a partition that is read from an older segment. */
+/**
+ * Whether the fetch can complete. A response never spans segments, so waiting cannot add data for a partition that is
+ * read from an older segment.
+ */
 function isEnough(reads: readonly PlannedRead[], minBytes: number): boolean {
   let bytes = 0;
   for (const read of reads) {
@@ -231,7 +237,7 @@ function send(exchange: FetchExchange, sessionId: number, results: readonly Resu
   exchange.respond({ sessionId, responses, throttleTimeMs, ...endpointsFor(exchange, partitions) });
 }
 
-/** Only adjacent partitions share a topic entry, since the partition order is significant. */
+/** Groups partitions by topic. Only adjacent ones share an entry, since the partition order is significant. */
 function byTopic<Partition>(entries: readonly (readonly [WantedPartition['topic'], Partition])[]) {
   const topics: { topic: string; topicId: string; partitions: Partition[] }[] = [];
   for (const [{ name, topicId }, partition] of entries) {

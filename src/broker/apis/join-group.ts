@@ -146,8 +146,8 @@ function callOf(exchange: Exchange<typeof joinGroup>, memberId: string): JoinGro
 }
 
 /**
- * A static leader that has merely restarted must skip the assignment. Older clients cannot be told that, so they get a
- * follower's response.
+ * Builds the response. A static leader that has merely restarted must skip the assignment; older clients cannot be told
+ * that, so they get a follower's response.
  */
 function responseOf(joined: JoinedGroup, version: number): Omit<ResponseOf<typeof joinGroup>, 'errorCode'> {
   const { memberId, generation: generationId, protocol: protocolName, leader, formerLeader } = joined;

@@ -114,7 +114,7 @@ function readPending(
   );
 }
 
-/** An open transaction may still change these offsets, so the client asks again. */
+/** Marks offsets that an open transaction may still change as unstable, so that the client asks again. */
 function markUnstable(topics: FetchedTopic[], pending: readonly TransactionPartition[]): FetchedTopic[] {
   if (pending.length === 0) return topics;
   const findOpen = indexByPartition(pending);
@@ -138,7 +138,7 @@ function refused({ partitionIndex }: Pick<FetchedPartition, 'partitionIndex'>, e
   return { partitionIndex, errorCode, committedOffset: -1, committedLeaderEpoch: -1, metadata: '' };
 }
 
-/** A member that was removed or has a stale epoch must not resume from offsets that other members committed. */
+/** Checks the member's epoch. A removed or stale member must not resume from offsets that other members committed. */
 function checkMember(
   exchange: RequestContext,
   { groupId, memberId = null, memberEpoch = -1 }: RequestedGroup,
@@ -194,7 +194,7 @@ function topicsOf(broker: Broker, requested: readonly RequestedTopic[] | null, c
   });
 }
 
-/** A topic that the client has not named is left out, since the client must not learn of it. */
+/** Hides forbidden topics. One that the client has not named is left out, since the client must not learn of it. */
 function hideForbidden(access: Access, topics: readonly FetchedTopic[], areNamed: boolean): FetchedTopic[] {
   return topics.flatMap((topic): FetchedTopic[] => {
     const errorCode = access.topic(Operation.Describe, topic.topicId === NO_UUID ? topic.name : topic);

@@ -340,7 +340,7 @@ function append(
   return typeof appended === 'number' ? { errorCode: appended } : appended;
 }
 
-/** A repeated batch is already in the log, and is not counted again. */
+/** Counts a write in the traffic. A duplicate batch is already in the log, and is not counted again. */
 function countWritten(broker: Broker, replica: LeaderReplica['replica'], messages: number, bytes: number): void {
   if (messages === 0) return;
   const { written, byTopic } = broker.traffic;

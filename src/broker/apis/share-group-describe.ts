@@ -26,7 +26,7 @@ export const shareGroupDescribeHandler = defineHandler({
   },
 });
 
-/** A client that may not describe one of the assigned topics learns nothing about the group. */
+/** Describes a share group. A client that may not describe one of the assigned topics learns nothing about it. */
 function describe({ broker, access }: RequestContext, group: GroupDescription): DescribedGroup {
   const { groupId, state: groupState, generation: groupEpoch, assignmentEpoch = groupEpoch, protocol } = group;
   const members = group.members.map((member) => {

@@ -34,7 +34,7 @@ export const streamsGroupDescribeHandler = defineHandler({
   },
 });
 
-/** A client that may not describe one of the topics learns nothing about the group. */
+/** Describes a streams group. A client that may not describe one of its topics learns nothing about it. */
 function describe(
   { broker, access, request }: Exchange<typeof streamsGroupDescribe>,
   group: GroupDescription,

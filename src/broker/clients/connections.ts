@@ -15,7 +15,10 @@ import { describeFetch } from './fetch-positions.js';
 import type { PartitionKey } from '../log/partition-state.js';
 import type { ReadPosition } from '../shortcuts/former-topics.js';
 
-/** franz-go and kafka-go close a connection after 20 to 30 idle seconds, and open another when they need it. */
+/**
+ * A connection that closes after this much silence counts as idle: franz-go and kafka-go close one after 20 to 30 idle
+ * seconds, and reconnect when needed.
+ */
 const IDLE_MS = 15_000;
 const MAX_CLOSED_CONNECTIONS = 1_000;
 const NONE = Object.freeze([]);

@@ -12,7 +12,7 @@ import type { Values } from '../connection/dispatch.js';
 type Subject = Pick<ClientError, 'topic' | 'partition' | 'group'>;
 type FoundError = Subject & Pick<ClientError, 'error' | 'message'>;
 
-/** A request for a thousand partitions must not push all other errors of its client out. */
+/** The limit per response, so that a request for a thousand partitions does not push out the client's other errors. */
 const MAX_ERRORS_OF_RESPONSE = 5;
 /** The field names that the APIs use for a partition index. */
 const PARTITION_FIELDS = ['partitionIndex', 'index', 'partition', 'partitionId'];

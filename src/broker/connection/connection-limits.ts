@@ -139,7 +139,7 @@ export class ConnectionLimits implements ConnectionObserver {
     return this.#addresses.get(name) ?? null;
   }
 
-  /** Delays add up, since Kafka accepts one connection after the other. */
+  /** The delay for a new connection. Delays add up, since Kafka accepts one connection after the other. */
   #delayOf(listener: string, now: number): number {
     const ofBroker = this.#isProtected(listener) ? MAX_INT : this.#broker.settings.number(RATE);
     const at = Math.max(now, this.#delayedUntil);

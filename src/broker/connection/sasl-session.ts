@@ -235,7 +235,7 @@ export class SaslSession implements Authentication {
   }
 }
 
-/** Programs match Kafka's message, so it comes first. */
+/** The message of a failed login. It begins with Kafka's wording, which programs match. */
 function messageOf({ forClient }: WrongCredentials, mechanism: string): string {
   if (forClient === INVALID_TOKEN) return forClient;
   const message =

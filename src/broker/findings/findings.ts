@@ -19,7 +19,7 @@ export interface Exemption extends Pick<Finding, 'rule' | 'clientId'> {
   readonly kind: 'exemption';
 }
 
-/** Clients that make up a new id for each connection would otherwise fill the memory. */
+/** The limit on findings. Clients that make up a new id for each connection would otherwise fill the memory. */
 const MAX_FINDINGS = 1_000;
 /** The rule of the final finding, which says that further findings were dropped. */
 const TOO_MANY = 'too-many-findings';

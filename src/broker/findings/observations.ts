@@ -46,7 +46,7 @@ export type Observation = SeenKeys | SeenWrite | SeenGeneration;
 /** A producer that writes no more than this has written "about one message". */
 export const FEW_MESSAGES = 2;
 export const MAX_KEY_BYTES = 48;
-/** Later messages of a connection to the same topic are not read, so that bulk writes keep their speed. */
+/** How many messages of one connection to one topic are inspected, so that bulk writes keep their speed. */
 const MAX_READ_MESSAGES = 1_000;
 /** The limits on observations until the next reset. They also bound the backlog for a blocked host thread. */
 const MAX_OBSERVATIONS = { keys: 20_000, write: 10_000, generation: 10_000 };

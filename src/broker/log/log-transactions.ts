@@ -51,7 +51,7 @@ export class LogTransactions {
     return this.#lastNumbers.get(producerId) ?? 0;
   }
 
-  /** `marker`: null for batches with messages. */
+  /** Records an appended batch. `marker` is null for batches with messages. */
   count({ producerId, baseOffset, isTransactional }: BatchHeader, marker: Marker | null): void {
     if (marker === null) {
       if (isTransactional && !this.#open.has(producerId)) this.#open.set(producerId, baseOffset);

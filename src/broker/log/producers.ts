@@ -5,7 +5,9 @@
 import type { BatchHeader } from '../../kafka/protocol/record-batch.js';
 
 const REMEMBERED_BATCHES = 5;
-/** The last five batches may be uncommitted. If they are truncated, the five before them are needed. */
+/**
+ * Twice as many are kept: the last five may be uncommitted, and if they are truncated, the five before them are needed.
+ */
 const KEPT_BATCHES = 2 * REMEMBERED_BATCHES;
 /** Sequence numbers have 32 bits, and continue with 0 after the highest. */
 const SEQUENCES = 2 ** 31;

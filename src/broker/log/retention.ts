@@ -31,7 +31,10 @@ type Schedule = Partial<Record<'log.retention.check.interval.ms' | 'log.initial.
 const KAFKA_CHECKS_EVERY_MS = 300_000;
 /** Kafka's default of `log.initial.task.delay.ms`. */
 const KAFKA_BEGINS_AFTER_MS = 30_000;
-/** With `retention.bytes=0`, consumers that keep up still get each message, as they do between Kafka's checks. */
+/**
+ * How long the newest messages always stay, so that with `retention.bytes=0` consumers that keep up still get each one,
+ * as between Kafka's checks.
+ */
 const NEWEST_STAYS_MS = 2_000;
 
 /**

@@ -78,7 +78,7 @@ export class FollowerSession {
     this.#changes.add(key);
   }
 
-  /** Followers learn the committed offset with their next records. If there are none, this sends it separately. */
+  /** Sends changed high watermarks separately. Followers otherwise learn them only with their next records. */
   sendHighWatermarks(): void {
     for (const [key, { highWatermark }] of this.#asked) {
       const replica = this.#replicaOf(key);

@@ -217,7 +217,10 @@ export class Leadership {
     return { baseOffset, lastOffset: baseOffset + header.count - 1, logAppendTimeMs: stampsOnAppend ? unixMs : -1 };
   }
 
-  /** As in Kafka, a transaction could hang forever if its partition were not verified (KIP-890). */
+  /**
+   * Refuses a transactional batch whose partition is not verified, since the transaction could otherwise hang forever
+   * (KIP-890).
+   */
   #refuseTransaction(
     { producerId, isTransactional }: BatchHeader,
     transaction: number | null,

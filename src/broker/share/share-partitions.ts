@@ -13,7 +13,7 @@ import type { ShareHost } from './host.js';
 import { LeaderCalls } from './leader-calls.js';
 
 const RETRY_MS = 200;
-/** An operation has at most 1 MiB, and one write up to 100 kB. */
+/** The size limit of the writes in one operation. An operation has at most 1 MiB, and one write up to 100 kB. */
 const MAX_WRITTEN_LENGTH = 256 * 1024;
 const WRITE_OVERHEAD = 400;
 

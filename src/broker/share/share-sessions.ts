@@ -8,7 +8,7 @@ import type { SharePartitions } from './share-partitions.js';
 export const OPENING_EPOCH = 0;
 export const CLOSING_EPOCH = -1;
 const MAX_EPOCH = 2 ** 31 - 1;
-/** As many as a fetch session may have. */
+/** The limit on partitions, the same as for fetch sessions. */
 const MAX_PARTITIONS = 100_000;
 
 export interface ShareMember {
@@ -38,7 +38,7 @@ export class ShareSession implements ShareMember {
     this.connection = connection;
   }
 
-  /** Each request starts with a different partition, so that none starves. */
+  /** The session's partitions, rotated for each request so that none starves. */
   get partitions(): SharedPartition[] {
     const all = [...this.#partitions.values()];
     const turn = (this.epoch - 1) % Math.max(1, all.length);

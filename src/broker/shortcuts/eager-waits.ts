@@ -63,7 +63,7 @@ export class EagerWaits {
   readonly #broker: Broker;
   readonly #paces = new WeakMap<Connection, Backoff>();
   readonly #patient = new WeakSet<Connection>();
-  /** A connection has at most one fetch that waits. */
+  /** The delayed fetches, by connection. Each has at most one. */
   readonly #waiting = new Map<Connection, { readonly clientId: string | null; readonly end: () => void }>();
 
   constructor(broker: Broker) {

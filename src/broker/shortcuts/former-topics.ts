@@ -57,7 +57,7 @@ export class FormerTopics {
     return offset > 0 && offset >= former.from && offset <= former.to;
   }
 
-  /** The consumer looks up a new position. */
+  /** Forgets a former position, because the consumer is looking up a new one. */
   forget(connection: object | undefined, topic: string, partition: number): void {
     if (connection !== undefined) this.#positions.get(connection)?.delete(partitionId(topic, partition));
   }

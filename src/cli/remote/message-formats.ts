@@ -115,7 +115,10 @@ export function formatMessage(message: PrintedMessage, format: OutputFormat, sty
   );
 }
 
-/** Words within binary data stay readable. A shorter run of letters is likely to be part of a number or a UUID. */
+/**
+ * Splits binary data so that words within it stay readable. A shorter run of letters is likely part of a number or a
+ * UUID.
+ */
 const WORDS_OR_BYTE = /[\w .,:/@-]{6,}|./gs;
 
 function forTerminal(bytes: Buffer): string {

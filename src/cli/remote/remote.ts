@@ -37,7 +37,7 @@ export interface RemoteTarget {
 }
 
 const CALL_TIMEOUT_MS = 60_000;
-/** A stream that has been silent for so long has lost its server. */
+/** A stream that has been silent for this long counts as disconnected. */
 const SILENCE_MS = 300_000;
 /** Time allowed for the response to arrive. */
 const RESPONSE_MS = 200;
@@ -276,6 +276,6 @@ function unreachable(url: string, method: string, cause: unknown, isKnown: boole
     return new Unreachable(`No cluster is running at ${url}. Start one with: conclave up`);
   }
   const outcome = method === 'GET' ? '' : ' The change may have taken effect.';
-  // A broker closes a connection that speaks HTTP, and so does a cluster that ends.
+  // Both a Kafka broker that receives HTTP and a cluster that is shutting down close the connection.
   return new Unreachable(`${url} did not respond: ${causeOf(cause)}.${outcome}${isKnown ? '' : ` ${advice}`}`);
 }

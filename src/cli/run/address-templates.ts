@@ -5,7 +5,7 @@ import type { Cluster } from '../../index.js';
 
 type Addresses = Pick<Cluster, 'bootstrapServers' | 'schemaRegistryUrl'>;
 
-/** Other braces are text, so that a template can be JSON. */
+/** Matches a placeholder. Other braces are literal text, so that a template can be JSON. */
 const PLACEHOLDER = /\{[\w.-]+\}/g;
 
 function valuesOf({ bootstrapServers, schemaRegistryUrl = '' }: Addresses): ReadonlyMap<string, string> {

@@ -42,7 +42,7 @@ export type TextSink = (text: string | null) => void;
 
 /** The time between SIGTERM and SIGKILL. */
 export const GRACE_MS = 2_000;
-/** A process that has left the command's group may keep its output open. */
+/** How long to wait for the last output, since a process that has left the command's group may keep the pipes open. */
 const LAST_OUTPUT_MS = 200;
 
 /**

@@ -16,7 +16,7 @@ interface State {
   readonly hasMessages: boolean;
 }
 
-/** A state that cannot be read counts as changed. */
+/** Implements `Freshness` for a cluster. A state that cannot be read counts as changed. */
 export class FreshStart implements Freshness {
   readonly #cluster: Cluster;
   #starts = 0;

@@ -65,7 +65,7 @@ export async function run(request: RunRequest, terminal: Terminal, interrupts: I
   return hasDied ? ExitCode.failure : end.exitCode;
 }
 
-/** Starts the cluster. The service is only prepared. */
+/** Starts the cluster, and prepares the user's service without starting it. */
 async function startBeside(
   request: Parameters<typeof startGiven>[0] & RunRequest,
   terminal: Terminal,
@@ -117,7 +117,7 @@ async function causesOfDeath(cluster: Cluster): Promise<string[]> {
   return brokers.every(({ state }) => state === 'failed') ? brokers.map(({ broker }) => of('broker', broker)) : [];
 }
 
-/** One sentence for each rule, since a suite may give every test its own client id or topic. */
+/** Summarizes the findings with one sentence per rule, since a suite may give every test its own client id or topic. */
 function summaryOf(findings: readonly Finding[]): string[] {
   return Array.from(groupBy(findings, ({ rule }) => rule).values(), (all) => {
     const more = new Set(all.map(({ message }) => message)).size - 1;

@@ -55,7 +55,7 @@ const IN_DSN = /:[^\s:@]{1,99}@(?=(?:tcp|unix)\()/g;
 /** Finds password values, which a diff or a message may repeat without their name. */
 const NAMED = /pass(?:word|wd|phrase)["'\]]{0,2} ?[:=] ?b?(["'])(\w[^\s"'\\]{5,99})\1/gi;
 const MAX_LEARNED = 50;
-/** Masking shorter secrets would hide ordinary words and numbers. */
+/** The shortest secret to mask. Masking shorter ones would hide ordinary words and numbers. */
 const MIN_LENGTH = 3;
 /**
  * Common passwords of throw-away databases. Masking every occurrence would reveal them, so they are masked only where

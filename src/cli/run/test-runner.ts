@@ -78,7 +78,10 @@ function ownerOf({ options: { client = '*' } }: DrillRequest, { hasFixedAddress 
     hasFixedAddress ? patterns.some((pattern) => fits(pattern, clientId ?? '')) : listener === SERVICE_LISTENER;
 }
 
-/** The service and the test write to one log. An excerpt has the end of each, so that neither pushes the other out. */
+/**
+ * Prepares one run. The service and the test write to one log, and an excerpt has the end of each, so that neither
+ * pushes the other out.
+ */
 function runOf(
   request: DrillRequest,
   served: GivenCluster,

@@ -99,8 +99,8 @@ export async function checkFailover(
 }
 
 /**
- * Followers learn a commit index slightly later. States are comparable only once all nodes have applied the same
- * entries.
+ * Dumps all nodes at the same applied index. Followers learn a commit index slightly later, and only then are the
+ * states comparable.
  */
 async function dumpsAtOneIndex(cluster: Subject['cluster'], wait: Wait): Promise<NodeDump[]> {
   for (;;) {

@@ -16,7 +16,7 @@ const TOPICS_AT_ONCE = 256;
 /** Kafka's `default.replication.factor`. */
 const DEFAULT_REPLICATION_FACTOR = 1;
 export const FIRST_PORT = 9_092;
-/** Brokers with higher ids have no port of their own. */
+/** The highest broker id that gets a port of its own. */
 export const MAX_ID_WITH_PORT = 50_000;
 
 /** A broker or topic that the store would refuse. */
@@ -175,8 +175,8 @@ async function createInSteps(store: FilledStore, topic: WantedTopic, shape: NewT
 }
 
 /**
- * During a reassignment, a partition has more replicas than the others of its topic. It is created with as many as they
- * have, those in sync first, and then the reassignment to all of them begins.
+ * Creates a topic with explicit replicas. A partition under reassignment has more replicas than the others: it is
+ * created with the usual number, in-sync ones first, and is then reassigned to all of them.
  */
 async function createPlaced(store: FilledStore, { placed, replicationFactor }: WantedTopic, wait: Wait): Promise<void> {
   const all = placed ?? [];

@@ -4,9 +4,9 @@ import { isPortTaken } from '../../platform/listen.js';
 import { usageError } from '../errors.js';
 import { FIRST_PORT, isOwn, MAX_ID_WITH_PORT } from './provision.js';
 
-/** Each broker is a thread. If there are more than this, none runs. */
+/** Each broker is a thread. If more than this many are requested, none runs. */
 export const MAX_RUNNING = 9;
-/** Each running broker keeps all metadata in its memory, and up to 4 kB more for each of its replicas. */
+/** The most partitions with which brokers run. Each keeps all metadata in memory, and up to 4 kB more per replica. */
 const MAX_PARTITIONS = 50_000;
 const MAX_PORT = 65_535;
 

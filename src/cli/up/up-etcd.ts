@@ -34,7 +34,7 @@ import { readEtcdInput } from './up-input.js';
 import { TimeLimit } from '../time-limit.js';
 import { packageVersion } from '../version.js';
 
-/** A reachable etcd responds sooner, or has no majority. */
+/** The connection timeout. A reachable etcd responds sooner, unless it has no majority. */
 const LONGEST_CONNECT_MS = 10_000;
 
 interface Run {
@@ -103,7 +103,7 @@ async function connect({ options, terminal, progress, wait }: Run, location: Etc
 
 const MADE_BY_OTHERS: ReadonlySet<ErrorCode> = new Set(['BrokerExists', 'TopicExists', 'PartitionExists']);
 
-/** Repeats while other processes create the same things, which then exist. */
+/** Fills the store. Retries if other processes create the same brokers and topics at the same time. */
 async function prepare(run: Run, store: ConnectedStore, requested: UpFilling): Promise<void> {
   const { progress, wait, options, terminal } = run;
   progress.begin('Reading the state');

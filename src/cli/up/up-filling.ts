@@ -66,7 +66,7 @@ function requestedBrokers(
   { hasSample }: ClusterDefaults,
   hasRacks: boolean,
 ): NewBroker[] {
-  // Brokers are paired in racks only for counts at which that fills the racks, and so spreads the leaders, evenly.
+  // Pair the brokers in racks only if that fills all racks evenly, and so spreads the leaders evenly.
   const isPaired = hasSample && count > 3 && (count < 8 || count % 6 === 0);
   if (hasRacks && ids.length === 0 && settings[0]?.['broker.rack'] === undefined)
     return localBrokers(count).map((broker, at) => (isPaired ? broker : { ...broker, rack: `rack-${(at % 3) + 1}` }));

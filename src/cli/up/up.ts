@@ -411,7 +411,10 @@ async function printState(
   stdout.write(`${nodeTable(status.nodes, colours)}\n\n${topicTable(topics, colours)}\n`);
 }
 
-/** Followers learn of commits with the next heartbeat. A first table in which they lag behind would be confusing. */
+/**
+ * Returns the status once the followers have learned of the last commits, since a first table in which they lag would
+ * be confusing.
+ */
 async function settledStatus(cluster: Cluster, wait: Wait): Promise<ClusterStatus> {
   for (;;) {
     const status = await cluster.status();

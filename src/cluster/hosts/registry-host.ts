@@ -18,7 +18,7 @@ import type { ResolvedOptions } from '../options/options.js';
 import type { SchemaRegistryOptions } from '../options/registry-options.js';
 import { asSentence } from '../../text/words.js';
 
-/** Allows time for the brokers to elect a leader for the registry's topic. */
+/** The timeout for opening the registry, which allows for the election of a leader for its topic. */
 const OPEN_TIMEOUT_MS = 30_000;
 const MAX_LOOKUPS = 10_000;
 const NAME = 'the schema registry';

@@ -13,7 +13,7 @@ export interface BaselineContent {
   readonly schemas: readonly Change[];
 }
 
-/** Leaves room in the operation for the list of brokers. */
+/** The size limit of a baseline, which leaves room in the operation for the list of brokers. */
 const MAX_BYTES = clientLimits.maxOperationBytes - 8 * 1024;
 
 const contents = new WeakMap<Baseline, BaselineContent>();

@@ -8,7 +8,7 @@ import type { WatchedCluster } from '../waits/cluster-snapshot.js';
 import type { BaselineContent } from './baseline.js';
 import type { KnownMetadata, KnownTopic } from '../waits/known-metadata.js';
 
-/** This many partitions with the longest names fit into one operation. */
+/** The partitions in one operation. This many fit even with the longest names. */
 const PARTITIONS_PER_OPERATION = 2_000;
 
 export interface Clearing extends WatchedCluster {

@@ -3,7 +3,7 @@ import { ClusterError } from '../../errors/errors.js';
 import type { Consumers } from '../waits/consumers.js';
 import type { WatchedCluster } from '../waits/cluster-snapshot.js';
 
-/** Longer than the usual heartbeat interval, and than a client's reconnect backoff. */
+/** How long a member may be silent. Longer than the usual heartbeat interval, and than a client's reconnect backoff. */
 const SILENCE_MS = 6_000;
 
 /**

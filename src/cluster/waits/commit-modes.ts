@@ -10,7 +10,7 @@ import type { Consumers } from './consumers.js';
 
 /** A commit this soon after a delivery or a write counts as prompt: it is taken to mark the end of that work. */
 const PROMPT_MS = 75;
-/** A timer is prompt now and then by chance, so a late commit weighs more than a prompt one. */
+/** The weight of a late commit. It exceeds that of a prompt one, since a timer is prompt now and then by chance. */
 const LATE_WEIGHT = 2;
 const LOWEST_SCORE = -2;
 const HIGHEST_SCORE = 4;

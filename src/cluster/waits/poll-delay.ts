@@ -3,12 +3,12 @@ import type { Clock } from '../../time/clock.js';
 import type { BrokerSet } from '../hosts/broker-set.js';
 
 /**
- * Some changes cause no broker activity, such as an expiring time limit, so a wait polls anyway. The longer it lasts,
- * the less often it polls.
+ * The shortest poll interval. Some changes, such as an expiring time limit, cause no broker activity, so a wait polls
+ * anyway: less often the longer it lasts.
  */
 const SHORTEST_SILENCE_MS = 10;
 const LONGEST_SILENCE_MS = 50;
-/** Keeps steady traffic from making the host poll continuously. */
+/** The longest enforced gap between polls, which keeps steady traffic from making the host poll continuously. */
 const LONGEST_GAP_MS = 10;
 
 export interface PolledCluster {

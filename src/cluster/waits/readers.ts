@@ -81,12 +81,12 @@ export class Readers {
     this.#fetchers = groupBy(this.fetchers, keyOf);
   }
 
-  /** With the same client id and partition. */
+  /** The fetchers with the same client id and partition. */
   fetchersLike(reader: Reader): readonly Fetcher[] {
     return this.#fetchers.get(keyOf(reader)) ?? [];
   }
 
-  /** With the same client id and partition. */
+  /** The members with the same client id and partition. */
   membersLike(reader: Reader): readonly MemberReader[] {
     return this.#namesakes.get(keyOf(reader)) ?? [];
   }

@@ -74,8 +74,8 @@ export function receiveAppendResponse(state: RaftState, peer: Progress, response
 }
 
 /**
- * Skips all entries of a term at once, so the search takes at most one round for each term in either log (end of paper
- * 5.3).
+ * Chooses where to continue after a refusal. It skips a whole term at once, so the search takes at most one round for
+ * each term in either log (end of paper 5.3).
  */
 function continueAfter(state: RaftState, { hintIndex, hintTerm }: AppendResponse): number {
   if (hintIndex < state.log.baseIndex) return hintIndex + 1;
@@ -83,7 +83,10 @@ function continueAfter(state: RaftState, { hintIndex, hintTerm }: AppendResponse
   return position.term <= hintTerm ? position.index + 1 : position.index;
 }
 
-/** A member that answers heartbeats but acknowledged nothing between two of them has probably missed an append. */
+/**
+ * Resends entries to a member that answers heartbeats but acknowledged nothing between two of them: it has probably
+ * missed an append.
+ */
 export function sendAgainAfterLoss(state: RaftState, peer: Progress): void {
   peer.probeSent = false;
   if (!peer.progressed) {

@@ -8,9 +8,9 @@ import { createNodeDisk } from './node-disk.js';
 import { clearSharedMemory, createSharedDisk, createSharedMemory } from './shared-disk.js';
 import type { NodeFiles, NodeMemory, StorageIdentity } from './storage.js';
 
-/** Enough for the nodes of two large clusters. */
+/** The most spare buffers to keep: enough for the nodes of two large clusters. */
 const MAX_SPARE = 36;
-/** Larger memory is left to the garbage collector. */
+/** The largest buffer that is kept for reuse. Larger ones are left to the garbage collector. */
 const MAX_SPARE_BYTES = 32 * 1024 * 1024;
 const spare: SharedArrayBuffer[] = [];
 

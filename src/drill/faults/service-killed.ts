@@ -83,7 +83,10 @@ export const killedBeforeAcceptance: Fault = {
   hasRecovered: hasAcceptedAgain,
 };
 
-/** `disturb` resolves with a request about the group, which it must hold with the given function. */
+/**
+ * Kills the service while a request about its group is held. `disturb` must hold that request with the given function,
+ * and resolves with it.
+ */
 async function killAt(
   context: FaultContext,
   disturb: (hold: () => Promise<unknown>) => Promise<FiredFault>,

@@ -6,7 +6,7 @@ import type { TestSpan, Recording } from '../recording.js';
 
 const MAX_KEY_LENGTH = 100;
 
-/** Drops the parents of a running subtest, whose names are prefixes of its name. */
+/** Returns the innermost running tests: a subtest's parents, whose names are prefixes of its name, are dropped. */
 export function innermostOf<Test extends { readonly name: string }>(running: readonly Test[]): Test[] {
   const isAround = (outer: Test, { name }: Test): boolean =>
     name.startsWith(outer.name) && /^[/(]|^ > /.test(name.slice(outer.name.length));

@@ -201,7 +201,7 @@ export function placeBatch(bytes: Uint8Array, baseOffset: number, leaderEpoch: n
   view.setInt32(LEADER_EPOCH, leaderEpoch);
 }
 
-/** For topics whose `message.timestamp.type` is `LogAppendTime`. */
+/** Sets the append time of a batch, for topics whose `message.timestamp.type` is `LogAppendTime`. */
 export function stampBatch(bytes: Uint8Array, timestamp: number): void {
   const view = new DataView(bytes.buffer, bytes.byteOffset, HEADER_BYTES);
   view.setInt16(ATTRIBUTES, view.getInt16(ATTRIBUTES) | LOG_APPEND_TIME);

@@ -17,7 +17,7 @@ import { NotYet } from '../../consensus/state-machine/state-machine.js';
 
 /** How often the resources that brokers report are written to the log, for all nodes. */
 const RECORDS_PER_SESSION = 4;
-/** With all their resources, this many brokers stay below the 1 MiB of an operation, above which etcd accepts none. */
+/** The brokers in one operation. With all their resources, they stay below etcd's limit of 1 MiB. */
 const BROKERS_PER_RECORD = 2_000;
 /** A proposal without effect after this time may have been dropped on its way into the log, and is repeated. */
 const PROPOSE_AGAIN_MS = 1_000;

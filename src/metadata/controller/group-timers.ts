@@ -20,7 +20,7 @@ import { expiry } from '../groups/retention.js';
 import type { Image } from '../image.js';
 import { checkIntervalMs, clusterSetting, offsetsRetentionMs } from '../settings/cluster-settings.js';
 
-/** Members whose ids have this length in total stay below the 1 MiB of an operation, above which etcd accepts none. */
+/** The total length of member ids in one operation, which keeps it below etcd's limit of 1 MiB. */
 const ID_LENGTH_PER_OPERATION = 128_000;
 const MEMBERS_PER_OPERATION = 500;
 /** A proposal without effect after this time was lost, or will have no effect, and is repeated. */

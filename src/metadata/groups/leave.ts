@@ -63,7 +63,10 @@ export function removeNamedMembers(draft: ImageDraft, input: InputReader, contex
   return { value };
 }
 
-/** As in Kafka, a member that waits for others does not expire, since it sends nothing until they have joined. */
+/**
+ * Removes expired members. As in Kafka, one that waits for others does not expire, since it sends nothing until they
+ * have joined.
+ */
 export function expireGroupMembers(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const silent = readMemberIds(input);
   return removeMembers(draft, input, context, {

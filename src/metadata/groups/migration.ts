@@ -87,7 +87,10 @@ export function toClassicGroup(group: Group, members: MemberList, rules: number)
   return Object.freeze({ ...settled, type: 'classic', state: 'Stable', members: classic });
 }
 
-/** All protocols of a consumer have the same subscription. Null: it cannot be read, or is too large. */
+/**
+ * Reads a member's subscription from its first protocol, since all have the same. Null if it cannot be read, or is too
+ * large.
+ */
 export function subscriptionOf([first]: readonly GroupProtocol[], rules: number): Subscription | null {
   const subscription = readSubscription(first?.metadata ?? '');
   if (subscription === null) return null;

@@ -331,7 +331,10 @@ function fenced({ rules }: ImageDraft, transaction: Transaction, timestamp: numb
   return { ...transaction, producerEpoch, previous, state: 'PrepareAbort', offsets: [], modifiedAt: timestamp };
 }
 
-/** The highest epoch is reserved for fencing. After the one before it, the producer gets a new producer id. */
+/**
+ * The producer's next epoch. The highest is reserved for fencing, so after the one before it, the producer gets a new
+ * producer id.
+ */
 function nextEpoch({ producerId, producerEpoch }: ProducerEpoch, unusedProducerId: number): ProducerEpoch {
   return producerEpoch + 1 < MAX_PRODUCER_EPOCH
     ? { producerId, producerEpoch: producerEpoch + 1 }

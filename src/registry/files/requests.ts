@@ -17,7 +17,7 @@ export class IncompatibleSchema extends ClusterError {
   }
 }
 
-/** No schema may have more references. */
+/** The limit on lookups, since no schema may have more references. */
 const MAX_LOOKUPS = 500;
 
 export const subjectPath = (subject: string): string => `/subjects/${encodeURIComponent(subject)}`;

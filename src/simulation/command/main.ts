@@ -13,7 +13,7 @@ import { replayCommand } from './replay.js';
 import { runSwarm } from './threads.js';
 
 const REPEAT_ONE_IN = 10;
-/** If the code fails everywhere, more failures than this add nothing. */
+/** The run stops after this many failures, since more add nothing. */
 const MAX_FAILURES = 10;
 const SHRINKING_MS = 60_000;
 const INTERRUPTED = 130;

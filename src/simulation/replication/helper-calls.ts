@@ -27,7 +27,7 @@ import type { ReplicationResult } from './replication.js';
 import { deliver, endInstance } from './turns.js';
 import { keyOf } from './watch.js';
 
-/** Keeps these numbers separate from those of actions. */
+/** Selects a random sequence of its own. It is negative, so that it differs from all action numbers. */
 const HELPERS_PURPOSE = -6;
 const DURATION_MS = 20_000;
 const WRITE_EVERY_MS = 100;
@@ -205,7 +205,7 @@ function clear({ world, outcomes }: Run, done: () => void): void {
   });
 }
 
-/** A leader deletes only what it has committed itself. */
+/** The offset up to which a clear deletes. A leader deletes only what it has committed itself. */
 function endOf({ state, leadership, log, isWhole }: Replica, ends: ReadonlyMap<string, number>): number {
   return isWhole ? Math.min(ends.get(state.key) ?? 0, leadership?.highWatermark ?? log.endOffset) : 0;
 }

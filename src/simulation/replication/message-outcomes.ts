@@ -93,7 +93,7 @@ export class MessageOutcomes {
     );
   }
 
-  /** A leader loses messages only by its own decision, so its log is compared with what it had before. */
+  /** Checks a broker's logs against their earlier contents, since a leader loses messages only by its own decision. */
   watch({ broker }: Instance): void {
     for (const replica of broker.replicas) {
       const { leadership, log } = replica;

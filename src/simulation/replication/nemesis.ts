@@ -160,8 +160,7 @@ function killAtDiskCall({ disk }: Slot, random: Random): void {
 }
 
 /**
- * A long pause looks like the end of the broker. Others become leaders, and the broker learns of that when it
- * continues.
+ * Pauses a broker. A long pause looks like its death: others become leaders, and it learns of that when it continues.
  */
 function pause(world: BrokerWorld, instance: Instance, random: Random): void {
   const { id } = instance.slot;

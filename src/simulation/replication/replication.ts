@@ -59,9 +59,11 @@ interface Cast {
   readonly visible: ReadonlySet<string>;
 }
 
-/** Keeps these numbers separate from those of actions. */
+/** Selects a random sequence of its own. It is negative, so that it differs from all action numbers. */
 const REPLICATION_PURPOSE = -3;
-/** Longer than a silent follower stays in sync, and longer than any request waits. */
+/**
+ * The duration of the phase without faults: longer than a silent follower stays in sync, and than any request waits.
+ */
 const PEACE_MS = 200_000;
 const CHECK_INTERVAL_MS = 100;
 

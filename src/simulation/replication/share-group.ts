@@ -18,7 +18,7 @@ import { keyOf, ledgerOf } from './watch.js';
 const GROUP_ID = 'queue';
 const VERSION = 2;
 const MEMBERS_PER_PARTITION = 3;
-/** So high that no message runs out of deliveries, and each must be finished by a member. */
+/** The delivery limit. It is so high that no message reaches it, and each must be finished by a member. */
 const MAX_DELIVERIES = 25;
 const { accept, release, reject } = Acknowledgement;
 /** Null: the member forgets the messages, so their lock must expire. */

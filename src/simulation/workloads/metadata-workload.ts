@@ -21,7 +21,7 @@ import type { Workload, WorkloadMachine } from './workload.js';
 export const BROKERS = 6;
 const TOPICS = ['a', 'b', 'c.d', 'c_d', 'constructor'];
 const MAX_PARTITIONS = 4;
-/** Large, so that topics of the same name differ in their time of creation. */
+/** The range of timestamps. It is large, so that topics of the same name differ in their time of creation. */
 const TIMES = 2 ** 40;
 const SEEDS = 1_000;
 const INCARNATIONS = ['first', 'second'];

@@ -59,7 +59,10 @@ function valueAfter({ key, op, value = '' }: ConfigChange, stored: Readonly<Reco
   ).join();
 }
 
-/** After a reassignment, Kafka's tools remove settings even if none were set, so a removal is always allowed. */
+/**
+ * Validates a change. A removal is always allowed, since Kafka's tools remove settings after a reassignment even if
+ * none were set.
+ */
 function problemOf(context: RequestContext, name: string, changes: readonly Change[]): string | null {
   const { image, options } = context.broker;
   const id = name || String(options.id);
@@ -121,7 +124,10 @@ function reasonOfKafka(name: string, before: EffectiveSettings, after: Effective
   return isLeap ? `can at most be halved or doubled, and is ${old}` : null;
 }
 
-/** Kafka trims the appended elements only after it has looked for them in the list. */
+/**
+ * Refuses an append that would repeat a cleanup policy. Kafka trims appended elements only after it has looked for them
+ * in the list.
+ */
 function refuseRepeatedPolicy(
   context: RequestContext,
   changes: readonly ConfigChange[],

@@ -95,8 +95,8 @@ export interface NamedMember {
 export type Callback<Value> = (errorCode: ErrorNumber, value: Value | null, error?: ErrorValue) => void;
 
 /**
- * A static member that was replaced gets FENCED_INSTANCE_ID. After any other error it would join again. `isCommit`:
- * Kafka ignores the instance id of a commit to a group of the consumer protocol.
+ * Calls the group as a member. A replaced static member gets FENCED_INSTANCE_ID, since it would rejoin after any other
+ * error. `isCommit`: Kafka ignores the instance id of a commit to a consumer protocol group.
  */
 export function callAsMember<Value>(
   broker: Broker,

@@ -1,6 +1,9 @@
 /** Runs the entries of a request that each need a call of their own, usually to the metadata store. */
 
-/** More concurrent calls would fill the store's queues, which other clients and the broker's heartbeats share. */
+/**
+ * The limit on concurrent calls. More would fill the store's queues, which other clients and the broker's heartbeats
+ * share.
+ */
 const MAX_OPEN_CALLS = 500;
 
 /** `done` receives the results in the order of the entries once the last has arrived, or at once if there are none. */

@@ -9,7 +9,7 @@ import type { RequestContext } from './handler.js';
 type Client = NonNullable<GroupMemberDescription['client']>;
 
 const MADE_HERE = /-member[0-9a-z]+$/;
-/** Leaves space for the rest of the id. */
+/** The longest client id within a member id, which leaves space for the rest. */
 const MAX_CLIENT_ID = 200;
 
 /** Returns null if the broker has just started and cannot generate unique ids yet. */

@@ -26,7 +26,9 @@ interface Commit {
   ) => ResponseOf<typeof offsetCommit>['topics'];
 }
 
-/** As in Kafka, each partition has its own result, and a missing one does not stop the others from being committed. */
+/**
+ * Reads a commit request. As in Kafka, each partition has its own result, and a missing one does not stop the others.
+ */
 export function readCommit(
   broker: Broker,
   topics: readonly (NamedTopic & { readonly partitions: readonly Committing[] })[],

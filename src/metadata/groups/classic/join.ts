@@ -87,7 +87,10 @@ export function reserveMember(draft: ImageDraft, input: InputReader, { timestamp
   return { value: null };
 }
 
-/** Kafka looks for the group before it refuses a join without protocols, and a new member creates it. */
+/**
+ * Handles a join without protocols. Kafka looks for the group before it refuses such a join, and a new member creates
+ * it.
+ */
 function openGroup(draft: ImageDraft, input: InputReader, timestamp: number): OperationResult {
   const groupId = readGroupId(input, { isJoined: true });
   const memberId = readMemberId(input);

@@ -69,7 +69,7 @@ function replacesConsumer({ before, instanceId }: Joining): boolean {
   return instanceId !== undefined && before !== undefined && !usesClassicProtocol(before);
 }
 
-/** The members that use the classic protocol need one of its protocols in common. */
+/** Whether a joining member shares a protocol with the other members that use the classic protocol. */
 export function supportsClassicProtocols(
   { members }: { readonly members: Iterable<GroupMember> },
   protocolType: string,
@@ -140,7 +140,7 @@ export function joinedClassicMember({ memberId, protocols, consumer }: Consumer)
   return { memberId, generation: consumer.memberEpoch, protocol: protocols[0]?.name ?? '', leader: '', members: [] };
 }
 
-/** A topic may have been deleted since the member joined. */
+/** The encoded assignment of a classic member, without topics that were deleted since it joined. */
 export function assignmentOfClassicMember(image: ReadableImage, { subscribed = [] }: Group, member: Consumer): string {
   const existing = subscribed.filter(({ name, topicId }) => {
     const info = findReadTopic(image, name)?.info;

@@ -75,7 +75,7 @@ function refuseOtherGroup(
   return refuseType(group, 'consumer') ?? rejected('GroupNotFound', `group ${groupId} ${problem}`);
 }
 
-/** The first consumer moves a group of the classic protocol to this one. Its offsets stay. */
+/** The group to join. The first consumer converts a classic group to this protocol, and its offsets stay. */
 function groupToJoin(
   image: ReadableImage,
   known: Group | undefined,

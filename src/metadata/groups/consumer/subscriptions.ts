@@ -38,7 +38,10 @@ export function subscribedTopicsOf(image: ReadableImage, members: MemberList): S
   return topics.sort((a, b) => compareCodeUnits(a.name, b.name));
 }
 
-/** Most heartbeats see the same topics as the one before. */
+/**
+ * The topics that the patterns match. The result is cached, since most heartbeats see the same topics as the one
+ * before.
+ */
 function matchedBy({ names, patterns, matched }: Wanted, image: ReadableImage): readonly SubscribedTopic[] {
   const search = (): SubscribedTopic[] =>
     Array.from(eachTopicRecord(image), ({ info }) => info)

@@ -71,7 +71,7 @@ function groupFor(known: Group | undefined, beat: StreamsBeat, timestamp: number
   return memberEpoch > 0 ? unknownMember(groupId, memberId) : groupNotFound(groupId);
 }
 
-/** A member with an older topology may join, and gets a status that says so. */
+/** Checks a member's topology. A member with an older one may join, and gets a status that says so. */
 function refuseTopology(known: Topology, given: Topology | null): Refusal {
   if (given === null || given.epoch < known.epoch || isSame(known, given)) return undefined;
   return rejected('InvalidArgument', 'Topology updates are not supported yet.');
@@ -174,7 +174,10 @@ function traitsOf(member: Consumer, { instanceId }: StreamsBeat): unknown {
   return instanceId === undefined ? [...always, userEndpoint, client, rebalanceTimeoutMs] : always;
 }
 
-/** The first member of an empty group starts a delay, in which others can join before any task is assigned. */
+/**
+ * Updates the assignment. The first member of an empty group starts a delay, in which others can join before any task
+ * is assigned.
+ */
 function withAssignment(group: StreamsGroup, context: Context, { taskCounts }: TopicPlan): StreamsGroup {
   const { beat, timestamp } = context;
   if (context.group.members.length === 0 && beat.firstDelayMs > 0)

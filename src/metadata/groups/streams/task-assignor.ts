@@ -66,7 +66,10 @@ function listTasks(demand: Demand, seats: readonly Slot[]): Task[] {
   return table.flat().sort((a, b) => a.number - b.number);
 }
 
-/** A task stays where it is, or goes to a member that has a copy of its state, or to the one with the fewest. */
+/**
+ * Assigns the active tasks. A task stays where it is, or goes to a member with a copy of its state, or else to the one
+ * with the fewest tasks.
+ */
 function assignActive(seats: readonly Slot[], tasks: readonly Task[]): void {
   const share = Math.floor(tasks.length / seats.length);
   const allowed = new Set(seats);

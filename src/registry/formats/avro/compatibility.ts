@@ -91,7 +91,7 @@ class Resolution {
   }
 }
 
-/** Namespaces do not count, except in aliases. */
+/** Compares type names. Namespaces do not count, except in aliases. */
 function compareNames(reader: NamedType, writer: NamedType, path: string): Found {
   if (splitName(reader.name)[1] === splitName(writer.name)[1] || reader.aliases.includes(writer.name)) return [];
   return found('NAME_MISMATCH', path, `the reader has the name ${reader.name}, and the writer ${writer.name}`);

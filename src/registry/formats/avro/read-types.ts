@@ -63,7 +63,7 @@ export class TypeReader {
     return this.#find(typeName, space);
   }
 
-  /** A name that its namespace lacks may be one without a namespace. */
+  /** Finds a named type. A name that is not in the enclosing namespace may belong to a type without one. */
   #find(name: string, space: string): AvroType {
     if (isPrimitive(name)) return { typeName: name, properties: new Map() };
     const full = qualify(name, space);

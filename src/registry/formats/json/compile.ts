@@ -172,7 +172,7 @@ function splitFragment(text: string): [string, string] {
   }
 }
 
-/** A name that is not a URL stands for itself. */
+/** Resolves a reference against a base URL. A name that is not a URL stands for itself. */
 function resolveUrl(text: string, base: string): string {
   const [name] = splitFragment(text);
   if (name === '') return base;

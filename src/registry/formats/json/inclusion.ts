@@ -145,7 +145,7 @@ class Inclusion {
     return rules.length > 0 ? rules : [object.additionalProperties ?? ANYTHING];
   }
 
-  /** Which names two different patterns share is not known. */
+  /** Compares the rules for undeclared properties. It is not known which names two different patterns both match. */
   #undeclared(writer: Rule, reader: Rule): boolean {
     const written = writer.patternProperties ?? {};
     const read = reader.patternProperties ?? {};

@@ -18,7 +18,7 @@ export interface Shape extends Readonly<Partial<Record<Bound | 'multipleOf', num
   /** The keywords that it was made of. Parts of a combination count as one if these are equal. */
   readonly source: ReadonlyMap<string, Json>;
   readonly hasDefault?: boolean;
-  /** It has `"connect.type": "bytes"`. */
+  /** Whether the schema has `"connect.type": "bytes"`. */
   readonly isBytes?: boolean;
   /** The parts of a combination, or the single subschema of `not`. */
   readonly parts?: readonly Shape[];

@@ -72,7 +72,10 @@ function readType(kind: 'Message' | 'Enum', type: described.TypeDescriptor, cont
   };
 }
 
-/** A group becomes part of its field. The entry of a map stays a message, as in Confluent. */
+/**
+ * Reads a container's declarations. A proto2 group becomes part of its field. A map entry stays a message, as in
+ * Confluent.
+ */
 function readContents(
   container: Pick<described.MessageDescriptor, 'nestedType' | 'enumType' | 'extension'>,
   fields: readonly Field[],

@@ -29,7 +29,10 @@ export function likenessOf(linked: LinkedFile): string {
   return digest([encodeDescriptor(descriptor), ...names.sort()].join('\n'));
 }
 
-/** A path is a digest of its names, because each item of a long list repeats it. */
+/**
+ * Yields the leaves of an option value. Each path is a digest of its names, because every item of a long list repeats
+ * it.
+ */
 function leavesOf(value: OptionValue, path: string, scope: Scope): [path: string, literal: string][] {
   if (typeof value === 'string') {
     return [[path, isQuoted(value) ? quote(unquote(value)) : String(readInteger(value) ?? readFloat(value) ?? value)]];

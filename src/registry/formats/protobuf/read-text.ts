@@ -106,7 +106,10 @@ function typeStatements(context: Context): Statements {
   };
 }
 
-/** The printed text must describe the same message. So oneofs come last, and so do the messages that fields imply. */
+/**
+ * Completes a message so that its printed text describes the same message: oneofs come last, and so do the messages
+ * that fields imply.
+ */
 function finish(draft: Draft): Message {
   const rank = ({ isImplied, options }: Message): number => (isImplied === true ? 1 + Math.sign(options.length) : 0);
   draft.fields.sort((a, b) => Number(a.oneof !== undefined) - Number(b.oneof !== undefined));

@@ -32,7 +32,7 @@ export function isScalar(type: string): type is Scalar {
   return Object.hasOwn(SCALARS, type);
 }
 
-/** The float nearest to 0.1 is 0.10000000149…, and is shown as the 0.1 that was sent. */
+/** Returns the shortest decimal for a float, so that 0.10000000149… is shown as the 0.1 that was sent. */
 export function shortenFloat(value: number): number {
   for (let digits = 6; digits <= 9 && value !== 0; digits += 1) {
     const short = Number(value.toPrecision(digits));
