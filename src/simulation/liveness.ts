@@ -47,8 +47,9 @@ export function runMajority(world: World, random: Random): MajorityReport | null
   const goal = history.committed.length + 1;
   let deadlineMs = 0;
   let caughtUp = -1;
+  const measureProgress = createProgressMeter(majority, world.nodes);
   const isDone = (): boolean => {
-    const progress = caughtUpBytes(majority);
+    const progress = measureProgress();
     if (progress > caughtUp) {
       caughtUp = progress;
       deadlineMs = queue.nowMs + MAJORITY_LIMIT_TIMEOUTS * plan.electionTimeoutMs;
@@ -66,13 +67,24 @@ export function runMajority(world: World, random: Random): MajorityReport | null
   return { size: majority.length, timeouts: (queue.nowMs - startMs) / plan.electionTimeoutMs };
 }
 
-/** Bytes of log and snapshot. Grows only while a follower receives what it lacks. */
-function caughtUpBytes(nodes: readonly SimulatedNode[]): number {
-  let sum = 0;
-  for (const { state, disk } of nodes) {
-    sum += Math.min(lastSyncedIndex(disk), state?.commitIndex ?? 0) + (state?.receiving?.offset ?? 0) / 1e6;
-  }
-  return sum;
+/**
+ * Returns a number that grows only while a follower receives what it lacks. A new leader's commit index may be 0 until
+ * its followers have caught up, so its match indexes count too. They count only up to the longest log at the start,
+ * since a leader that appends without ever committing makes no progress.
+ */
+function createProgressMeter(nodes: readonly SimulatedNode[], all: readonly SimulatedNode[]): () => number {
+  const longest = Math.max(...all.map(({ disk }) => lastSyncedIndex(disk)));
+  const matched = new Map<number, number>();
+  return () => {
+    let sum = 0;
+    for (const { member, matchIndex } of all.flatMap(({ state }) => (state?.role === 'leader' ? state.peers : [])))
+      matched.set(member.id, Math.max(matched.get(member.id) ?? 0, Math.min(matchIndex, longest)));
+    for (const { member, state, disk } of nodes) {
+      sum += Math.min(lastSyncedIndex(disk), state?.commitIndex ?? 0) + (state?.receiving?.offset ?? 0) / 1e6;
+      sum += matched.get(member.id) ?? 0;
+    }
+    return sum;
+  };
 }
 
 /**

@@ -84,4 +84,10 @@ test('the same seed gives the same trace, and another seed another', () => {
   assert.is(new Set(results.map((result) => result.traceHash)).size, results.length);
 });
 
+test('followers that catch up are progress, although the commit index of their new leader is still 0', () => {
+  const { failure, majority } = simulateSeed({ seed: 3_203_701_388, nodes: { from: 1, to: 7 } });
+  assert.is(failure?.message, undefined);
+  assert.ok((majority?.timeouts ?? 0) > 10, 'the seed still needs more than the limit');
+});
+
 test.run();
