@@ -74,7 +74,7 @@ class StateStore implements StateStoreControl {
   readonly #node: MessagePort;
   readonly #machine: HostedStateMachine;
   readonly #state: ReplicatedState;
-  readonly #store: SnapshotStore;
+  readonly #snapshotStore: SnapshotStore;
   readonly #snapshots: SnapshotKeeping;
   readonly #meters: MetadataStoreMeters;
   /** Null for a custom state machine, which has no controller. */
@@ -92,7 +92,7 @@ class StateStore implements StateStoreControl {
   readonly #publisher: Publisher | null;
   /** Chunks of the snapshot being received. */
   #received: Uint8Array[] = [];
-  readonly #desks = new Set<ReadQueue>();
+  readonly #readQueues = new Set<ReadQueue>();
   /** Serves the reads that other processes forward to the controller on this node. */
   readonly #forwarded: ReadQueue;
   /** The size of applied entries that were not requested again yet. */
@@ -104,10 +104,10 @@ class StateStore implements StateStoreControl {
     this.#machine = machine;
     this.#controllerHolder = controller === null ? null : new ControllerHolder(controller, pendingRules);
     this.#state = createReplicatedState(machine, context.config.bootstrap);
-    this.#store = openStore(context.config, this.#state);
+    this.#snapshotStore = openStore(context.config, this.#state);
     this.#meters = new MetadataStoreMeters(this.#state.appliedIndex);
     this.#snapshots = new SnapshotKeeping({
-      store: this.#store,
+      store: this.#snapshotStore,
       snapshotEntries: context.config.snapshotEntries,
       appliedIndex: () => this.#state.appliedIndex,
       capture: () => this.#state.capture(),
@@ -152,7 +152,7 @@ class StateStore implements StateStoreControl {
   }
 
   stop(): void {
-    for (const readQueue of this.#desks) readQueue.stop();
+    for (const readQueue of this.#readQueues) readQueue.stop();
     this.#deadlines.close();
     this.#snapshots.stop();
     for (const { port } of this.#brokers.values()) port.close();
@@ -184,11 +184,11 @@ class StateStore implements StateStoreControl {
         this.#detachBroker(message.broker);
         return;
       case 'leadership':
-        if (this.#controllerHolder?.update(message.leadership, this.#moment()) === true) this.#askAgain();
+        if (this.#controllerHolder?.update(message.leadership, this.#moment()) === true) this.#retryParked();
         this.#control();
         return;
       case 'snapshotRead':
-        this.#postNode({ kind: 'snapshotChunk', to: message.read.to, ...this.#store.read(message.read) });
+        this.#postNode({ kind: 'snapshotChunk', to: message.read.to, ...this.#snapshotStore.read(message.read) });
         return;
       case 'snapshotWrite':
         this.#receiveChunk(message.write);
@@ -210,7 +210,7 @@ class StateStore implements StateStoreControl {
       this.#consumedBytes = 0;
     }
     this.#snapshots.applied(bytes);
-    for (const readQueue of this.#desks) readQueue.applied();
+    for (const readQueue of this.#readQueues) readQueue.applied();
     this.#control();
   }
 
@@ -240,7 +240,7 @@ class StateStore implements StateStoreControl {
     const broker = this.#brokers.get(instanceId);
     if (broker === undefined) return;
     this.#brokers.delete(instanceId);
-    this.#desks.delete(broker.reads);
+    this.#readQueues.delete(broker.reads);
     this.#publisher?.unsubscribeAll(broker.post);
     for (const [session, client] of this.#sessions) if (client === broker) this.#sessions.delete(session);
     broker.port.off('message', broker.receive);
@@ -296,7 +296,7 @@ class StateStore implements StateStoreControl {
     this.#received = [];
     // An older snapshot than the applied state contains nothing new.
     const isNew = snapshot.index > this.#state.appliedIndex;
-    const ok = !isNew || this.#state.restore(Buffer.concat(chunks), snapshot);
+    const ok = !isNew || this.#state.restore(Buffer.concat(chunks), snapshot, endNode);
     if (isNew && ok) {
       this.#meters.received();
       this.#context.log('info', 'snapshot received', { index: snapshot.index, term: snapshot.term });
@@ -304,11 +304,11 @@ class StateStore implements StateStoreControl {
       this.#snapshots.keepReceived({ description: snapshot, received: true, serialize: () => chunks });
     }
     this.#postNode({ kind: 'snapshotRestored', index: snapshot.index, ok });
-    this.#askAgain();
+    this.#retryParked();
   }
 
-  #askAgain(): void {
-    for (const readQueue of this.#desks) readQueue.retryParked();
+  #retryParked(): void {
+    for (const readQueue of this.#readQueues) readQueue.retryParked();
   }
 
   #openReadQueue(post: (message: AnsweredReads) => void, inPieces?: ReadQueueOptions['inPieces']): ReadQueue {
@@ -319,7 +319,7 @@ class StateStore implements StateStoreControl {
       appliedIndex: () => this.#state.appliedIndex,
       post,
     });
-    this.#desks.add(readQueue);
+    this.#readQueues.add(readQueue);
     return readQueue;
   }
 
@@ -338,13 +338,22 @@ class StateStore implements StateStoreControl {
   }
 }
 
+/** The leader would send the same snapshot again and again, and the user's `restore` would never take it. */
+function endNode(error: Error): never {
+  throw error;
+}
+
 /** Starts with the newest snapshot, if the node has one. */
 function openStore({ files }: StateStoreConfig, state: ReplicatedState): SnapshotStore {
   if (files === null) return createVolatileSnapshots(state.capture());
   const { store, newest } = openFileSnapshots(diskOf(files, 'snapshots'), files.folder, files.identity);
-  if (newest !== null && !state.restore(newest.content, newest.description)) {
+  let problem = 'this state machine cannot restore its content';
+  if (
+    newest !== null &&
+    !state.restore(newest.content, newest.description, ({ message }) => (problem += `. ${message.replace(/\.$/, '')}`))
+  ) {
     store.close();
-    throw corruptLog(newest.path, 0, 'this state machine cannot restore its content');
+    throw corruptLog(newest.path, 0, problem);
   }
   if (files.memory === null) return store;
   const log = diskOf(files, 'log');

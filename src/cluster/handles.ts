@@ -2,7 +2,7 @@
  * The objects through which users control a node or a link. They check arguments, and settle every promise within its
  * deadline.
  */
-import { ClusterError, invalid } from '../errors/errors.js';
+import { ClusterError, invalid, messageOf } from '../errors/errors.js';
 import { contentOf } from '../offline/entry-content.js';
 import { readFlag, readOptions, type Wait } from '../store/options.js';
 import { integer } from '../store/start-options.js';
@@ -54,7 +54,7 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
     async takeSnapshot(given) {
       const deadline = wait(given, `a snapshot of node ${node.id}`);
       if (node.paused) throw new ClusterError('Timeout', `Node ${node.id} is paused.`);
-      const taken = node.running().store.call('takeSnapshot', [], remainingMs(deadline));
+      const taken = node.running().store.call('takeSnapshot', [], remainingMs(deadline)).catch(withCode);
       return { index: await endsBy(taken, deadline) };
     },
     async entries(given) {
@@ -74,11 +74,16 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
       const deadline = wait(given, `a dump of node ${node.id}`, ['state']);
       const withState = readFlag(given, 'state', true);
       if (node.paused) throw new ClusterError('Timeout', `Node ${node.id} is paused.`);
-      const response = node.running().store.call('dump', [withState], remainingMs(deadline));
+      const response = node.running().store.call('dump', [withState], remainingMs(deadline)).catch(withCode);
       const { appliedIndex, stateHash, state } = await endsBy(response, deadline);
       return { appliedIndex, stateHash, state };
     },
   };
+}
+
+/** The `snapshot()` of a user's state machine may fail. Its error then arrives from the thread without a code. */
+function withCode(error: unknown): never {
+  throw error instanceof ClusterError ? error : invalid(messageOf(error));
 }
 
 function describeEntry(

@@ -10,7 +10,7 @@ import { openUnaddressed, type Result } from '../consensus/state-machine/envelop
 import { ControllerHolder } from '../consensus/state-machine/controller-holder.js';
 import { createReplicatedState, type ReplicatedState } from '../consensus/state-machine/exactly-once.js';
 import { toJson } from '../consensus/state-machine/plain-data.js';
-import type { HostedStateMachine } from '../consensus/state-machine/state-machine.js';
+import { atIndex, type HostedStateMachine } from '../consensus/state-machine/state-machine.js';
 import { demand } from './checks/violation.js';
 import { digestBytes, digestValue } from './digest.js';
 import type { SnapshotFile } from './disk/disk.js';
@@ -55,17 +55,28 @@ export interface MachineOptions {
 
 /** Creates a machine from the bytes of a snapshot alone. */
 export function createMachine({ workload, plan, outcomes }: MachineOptions, snapshot: SnapshotFile): Machine {
-  const { description, bytes } = snapshot;
+  const { description } = snapshot;
   const inner = workload.createMachine(plan);
   const changedKeys = new Set<string>();
   const replicated = createReplicatedState(watched(inner.hosted, outcomes, changedKeys), description.configuration);
   const controllerHolder = inner.controlled === undefined ? null : new ControllerHolder(inner.controlled.controller);
-  const machine: Machine = { replicated, inner, controllerHolder, changedKeys, appliedIndex: description.index };
-  if (description.index === 0) return machine;
-  const restored = replicated.restore(bytes, description);
-  demand(restored, 'snapshot and tail equal full replay', () => `the snapshot at ${description.index} is refused`);
-  inner.restored();
+  const machine: Machine = { replicated, inner, controllerHolder, changedKeys, appliedIndex: 0 };
+  restoreSnapshot(machine, snapshot);
   return machine;
+}
+
+/** As on a thread, a snapshot is restored into the running machine, unless that has already applied as much. */
+export function restoreSnapshot(machine: Machine, { description, bytes }: SnapshotFile): void {
+  if (description.index <= machine.appliedIndex) return;
+  let reason = '';
+  const restored = machine.replicated.restore(bytes, description, ({ message }) => (reason = `. ${message}`));
+  demand(
+    restored,
+    'snapshot and tail equal full replay',
+    () => `the snapshot at ${description.index} is refused${reason}`,
+  );
+  machine.appliedIndex = description.index;
+  machine.inner.restored();
 }
 
 /** Runs commands without their numbers, and requires that each operation runs only once. */
@@ -106,7 +117,8 @@ export function applyRun(machine: Machine, run: EntryRun, outcomes: Outcomes): v
 }
 
 function applyPart(machine: Machine, run: EntryRun, outcomes: Outcomes): void {
-  const results = machine.replicated.applyRuns([run]);
+  // A thread gets its own copy of the entries, which its state machine may keep or change.
+  const results = machine.replicated.applyRuns([{ ...run, data: new Uint8Array(run.data) }]);
   machine.appliedIndex = machine.replicated.appliedIndex;
   let answered = 0;
   for (let position = 0; position < run.count; position += 1) {
@@ -115,7 +127,7 @@ function applyPart(machine: Machine, run: EntryRun, outcomes: Outcomes): void {
     compareResults(outcomes, run.firstIndex + position, must(results[answered], 'an answer'));
     answered += 1;
   }
-  machine.inner.check();
+  atIndex(machine.appliedIndex, () => machine.inner.check());
   if (machine.appliedIndex % COMPARED_EVERY === 0) compareStates(machine, outcomes);
 }
 

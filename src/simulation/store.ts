@@ -13,13 +13,13 @@ import { lastSyncedIndex, type SnapshotFile } from './disk/disk.js';
 import { digestBytes } from './digest.js';
 import { countFault } from './faults.js';
 import { followApplied } from './controlling.js';
-import { applyRun, captureSnapshot, createMachine } from './machine.js';
+import { applyRun, captureSnapshot, restoreSnapshot } from './machine.js';
 import { useStorage } from './node-lifecycle.js';
 import { readSnapshotPart, writeSnapshot } from './disk/node-files.js';
 import { requestMore } from './pulling.js';
 import type { SimulatedNode } from './simulated-node.js';
 import { deliver, later } from './inputs.js';
-import { happened, machineOptions, log, type World } from './world.js';
+import { happened, log, type World } from './world.js';
 
 export function applyRuns(world: World, node: SimulatedNode, runs: readonly EntryRun[]): void {
   let bytes = 0;
@@ -140,7 +140,7 @@ function install(world: World, node: SimulatedNode, file: SnapshotFile): boolean
     () => `node ${node.member.id} restores ${index} over ${node.machine.appliedIndex}`,
   );
   if (!keepSnapshot(world, node, file)) return false;
-  node.machine = createMachine(machineOptions(world), file);
+  restoreSnapshot(node.machine, file);
   node.readQueue?.retryParked();
   return true;
 }

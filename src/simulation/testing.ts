@@ -21,6 +21,8 @@ export interface SimulateOptions<Machine extends StateMachine = StateMachine> ex
   readonly stateMachine: () => Machine;
   /** Returns the next operation of a client, as the bytes that `apply` receives. */
   readonly operations: (random: Draw) => Uint8Array;
+  /** Returns the next request for `query`, which must not change the state. Default: no bytes. */
+  readonly queries?: (random: Draw) => Uint8Array;
   /**
    * Conditions that must always hold, by name. Checked after operations are applied and after a snapshot is restored.
    */
@@ -65,6 +67,7 @@ const DEFAULT_SEEDS = 100;
 const NAMES = Object.keys({
   stateMachine: true,
   operations: true,
+  queries: true,
   invariants: true,
   seeds: true,
   from: true,

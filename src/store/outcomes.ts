@@ -1,5 +1,7 @@
 /** The errors that end a call without a response, with the same wording for writes and reads. */
+import type { StateMachineError } from '../consensus/state-machine/state-machine.js';
 import { ClusterError, invalid, toClusterError, type ErrorValue } from '../errors/errors.js';
+import { asSentence } from '../text/words.js';
 import type { Interruption } from './call.js';
 import type { Write } from './write.js';
 
@@ -45,6 +47,13 @@ export function stopped(): ClusterError {
 
 export function leaderLostForGood(): ClusterError {
   return new ClusterError('NoLeader', 'A majority of the voters is permanently lost.', { permanent: true });
+}
+
+/** `ended`: the error that the call would have without this explanation. Its code and details stay. */
+export function machineFailed(failure: StateMachineError, ended = new ClusterError('NoLeader', '')): ClusterError {
+  const { message, method, index, cause } = failure;
+  const text = `${asSentence(message)} That has ended a majority of the nodes. Fix the state machine, and start them again.`;
+  return new ClusterError(ended.code, text, { ...ended.details, method, index }, { cause });
 }
 
 export function overloaded(what: string): ClusterError {

@@ -11,10 +11,11 @@ import type { ClusterError } from '../errors/errors.js';
 import { packPayloads, payloadAt, type PackedPayloads } from '../consensus/raft/entries.js';
 import type { ResultRun } from '../consensus/state-machine/result-runs.js';
 import { openEnvelope, sealEnvelope, sealOpening } from '../consensus/state-machine/envelope.js';
+import type { StateMachineError } from '../consensus/state-machine/state-machine.js';
 import type { AbortWatch, ResultForm, Interruption } from './call.js';
 import { ResultMeter, FailureCounts } from './client-metrics.js';
 import { clientLimits } from './limits.js';
-import { notLeader, otherOperation, outcomeUnknown, overloaded } from './outcomes.js';
+import { machineFailed, notLeader, otherOperation, outcomeUnknown, overloaded } from './outcomes.js';
 import type { Target } from './attached-node.js';
 import {
   SendWindow,
@@ -159,11 +160,11 @@ export class Proposals {
   }
 
   /** Ends all writes, since no response can arrive any more. `certain`: the error for writes that were never sent. */
-  endAll(certain: () => ClusterError): void {
+  endAll(certain: () => ClusterError, machineError?: StateMachineError): void {
     this.#list.visit((write) => {
       if (write.opensSession) this.#settle(write);
       else if (write.timesSent === 0) this.#fail(write, certain());
-      else this.#expire(write, 'Stopped');
+      else this.#expire(write, 'Stopped', machineError);
     });
   }
 
@@ -276,12 +277,13 @@ export class Proposals {
     if (moved.signal !== undefined) this.#host.aborts.add(moved.signal, moved);
   }
 
-  #expire(write: Write, cause: Interruption): void {
+  #expire(write: Write, cause: Interruption, machineError?: StateMachineError): void {
     this.#detach(write);
     write.session.addUnknown(write.sequence);
     if (this.#window.holds(write.batch)) this.#expired.add(write);
     else this.#forget(write);
-    write.reject(this.failures.counted(outcomeUnknown(write, cause)));
+    const error = outcomeUnknown(write, cause);
+    write.reject(this.failures.counted(machineError === undefined ? error : machineFailed(machineError, error)));
   }
 
   #fail(write: Write, error: ClusterError): void {

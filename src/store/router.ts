@@ -4,6 +4,7 @@
  * The thread of each broker has a router of its own.
  */
 import type { MessagePort } from 'node:worker_threads';
+import type { StateMachineError } from '../consensus/state-machine/state-machine.js';
 import { toClusterError, type ClusterError, type ErrorValue } from '../errors/errors.js';
 import { isControllerRequest } from '../metadata/controller-requests.js';
 import type { NodeToHost, StoreToHost } from '../ports/messages.js';
@@ -12,7 +13,7 @@ import type { Encoding } from './encode-operation.js';
 import { nextTick, performance, setImmediate } from '../time/real-time.js';
 import { AbortWatch, type ResultForm, type CallLimits, type Interruption, DeadlineWatch } from './call.js';
 import { readClientMetrics, type ClientMetrics } from './client-metrics.js';
-import { leaderLostForGood, neverSent, stopped } from './outcomes.js';
+import { leaderLostForGood, machineFailed, neverSent, stopped } from './outcomes.js';
 import { AttachedNode, type Target, NodeEvent } from './attached-node.js';
 import type { CallArguments } from './options.js';
 import { Proposals } from './proposals.js';
@@ -57,6 +58,7 @@ export class Router {
   #beginnings = 0;
   #ended: 'stopped' | 'leaderLost' | null = null;
   #stopReason = stopped;
+  #machineError: StateMachineError | null = null;
 
   constructor(options: RouterOptions) {
     this.options = options;
@@ -125,6 +127,14 @@ export class Router {
     this.#proposals.endAll(leaderLostForGood);
     this.#reads.endAll(leaderLostForGood, false);
     this.watches.failAll(leaderLostForGood());
+  }
+
+  /** A failure of the user's state machine has left no majority running. Calls fail at once, until null is set. */
+  setMachineError(error: StateMachineError | null): void {
+    this.#machineError = error;
+    if (error === null || this.#ended !== null) return;
+    this.#proposals.endAll(() => machineFailed(error), error);
+    this.#reads.endAll(() => machineFailed(error), false);
   }
 
   /** Throws `NoLeader`, marked as permanent, once a majority is lost for good. */
@@ -199,7 +209,9 @@ export class Router {
   #refusal(call: CallArguments, local: boolean): ClusterError | null {
     if (this.#ended === 'stopped') return this.#stopReason();
     if (call.signal?.aborted === true) return this.neverSent('Aborted');
-    return this.#ended === 'leaderLost' && !local ? leaderLostForGood() : null;
+    if (local) return null;
+    if (this.#ended === 'leaderLost') return leaderLostForGood();
+    return this.#machineError && machineFailed(this.#machineError);
   }
 
   #route(lane: ReadLane): ReadLink | null {

@@ -66,7 +66,7 @@ test('a throw in apply stops its node and names the index', () =>
     assert.ok(['OutcomeUnknown', 'NoLeader'].includes(code), code);
     const status = await cluster.status();
     assert.is(status.nodes[0]?.role, 'stopped');
-    assert.match(status.problems.join('\n'), /failed on entry \d+/);
+    assert.match(status.problems.join('\n'), /apply\(\) failed on entry \d+/);
   }));
 
 test('a missing module fails the start, and is named', async () => {

@@ -167,6 +167,7 @@ export class ClusterHost {
         this.links.attach(id, instance);
         this.brokers.attachNode(node);
         if (!this.#mayQuiesce) this.#sendQuiescence(instance);
+        this.router.setMachineError(null);
         this.events.emit('node', { node: id, change: 'started' });
       },
       onEnd: (instance, stopReason) => {
@@ -280,6 +281,9 @@ export class ClusterHost {
 
   #checkMajority(): void {
     this.router.setPermanentlyLost(this.membership.lostForGood());
+    // Every node applies the same entries, so a mistake in the user's state machine soon ends a majority.
+    const failed = [...this.nodes.values()].find(({ machineError }) => machineError !== null);
+    this.router.setMachineError(this.membership.majorityRuns() ? null : (failed?.machineError ?? null));
   }
 
   #noticeEnd(id: number, stopReason: string): void {

@@ -9,6 +9,7 @@ import type { NodePorts } from '../../broker/control/host-messages.js';
 import type { RaftLimits } from '../../consensus/raft/limits.js';
 import type { Configuration, Member } from '../../consensus/raft/messages.js';
 import type { RaftStatus } from '../../consensus/raft/status.js';
+import { isStateMachineError, type StateMachineError } from '../../consensus/state-machine/state-machine.js';
 import type { NodeFiles } from '../../consensus/storage/storage.js';
 import { PROTOCOL_VERSION, type Hello } from '../../consensus/transport/messages.js';
 import { ClusterError, toClusterError, type ErrorCode } from '../../errors/errors.js';
@@ -68,6 +69,7 @@ export class NodeHost {
   #endingAs: 'killed' | 'stopped' | null = null;
   #crash: string | null = null;
   #refusal: ClusterError | null = null;
+  #machineError: StateMachineError | null = null;
 
   constructor(options: NodeHostOptions) {
     this.id = options.id;
@@ -100,6 +102,11 @@ export class NodeHost {
   /** The error that ended the previous incarnation. Null if it was ended on purpose. */
   get crash(): string | null {
     return this.#crash;
+  }
+
+  /** The failure of the user's state machine that ended the previous incarnation, if any. */
+  get machineError(): StateMachineError | null {
+    return this.#machineError;
   }
 
   /** The storage error that keeps the node down: `CorruptLog` or `StorageFailed`. */
@@ -168,6 +175,7 @@ export class NodeHost {
     this.#endingAs = null;
     this.#crash = null;
     this.#refusal = null;
+    this.#machineError = null;
     this.#options.onStart(instance, hostNode.port1, hostStore.port1);
     void instance.ended.then((end) => this.#end(instance, end));
     return instance;
@@ -283,6 +291,7 @@ export class NodeHost {
     this.#paused = false;
     this.#stopReason = this.#endingAs ?? crashReason(end);
     this.#crash = crashMessage(end);
+    this.#machineError = end.kind === 'crashed' && isStateMachineError(end.cause) ? end.cause : null;
     if (end.kind === 'failed') this.refuse(toClusterError(end.error));
     this.#options.onEnd(instance, this.#stopReason);
   }

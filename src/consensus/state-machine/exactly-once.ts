@@ -18,7 +18,8 @@ import type { WritePosition } from './request-id.js';
 import { parseGeneratedRequestId } from './request-id.js';
 import { requestIdDigests, RequestIdTable } from './request-id-table.js';
 import { MAX_RESULTS, MAX_SESSIONS, sessionLines, SessionTable } from './session-table.js';
-import type { ApplyContext, CapturedState, HostedStateMachine } from './state-machine.js';
+import type { ApplyContext, CapturedState, HostedStateMachine, StateMachineError } from './state-machine.js';
+import { atIndex, MethodFailure } from './state-machine.js';
 
 export interface CapturedReplicatedState extends CapturedState {
   /** Contains the configuration in force at its index. */
@@ -40,9 +41,9 @@ export interface ReplicatedState {
   capture(): CapturedReplicatedState;
   /**
    * Returns false if the bytes are not the described snapshot. Throws `UnsupportedVersion` if a newer program wrote
-   * them. In both cases the state is unchanged.
+   * them. In both cases the state is unchanged. `onFailure` first learns if a user's method was the reason for false.
    */
-  restore(bytes: Uint8Array, description: SnapshotDescription): boolean;
+  restore(bytes: Uint8Array, description: SnapshotDescription, onFailure?: (error: StateMachineError) => void): boolean;
   /** The machine's state, as plain data. */
   dump(): unknown;
   /** Covers the machine's state, the sessions and the request ids, but not the messages of kept errors. */
@@ -102,7 +103,7 @@ class ExactlyOnceState implements ReplicatedState {
     const index = this.#appliedIndex;
     const term = this.#appliedTerm;
     const configuration = this.#configuration;
-    const machine = this.#machine.capture();
+    const machine = atIndex(index, () => this.#machine.capture());
     const sessions = this.#sessions.capture();
     const requestIds = this.#requestIds.capture();
     return {
@@ -111,7 +112,11 @@ class ExactlyOnceState implements ReplicatedState {
     };
   }
 
-  restore(bytes: Uint8Array, { index, term, configuration }: SnapshotDescription): boolean {
+  restore(
+    bytes: Uint8Array,
+    { index, term, configuration }: SnapshotDescription,
+    onFailure?: (error: StateMachineError) => void,
+  ): boolean {
     try {
       const snapshot = decodeSnapshot(bytes);
       if (snapshot.index !== index || snapshot.term !== term) return false;
@@ -121,6 +126,7 @@ class ExactlyOnceState implements ReplicatedState {
     } catch (error) {
       // The snapshot is valid, but a newer program wrote it, so this node cannot use it.
       if (error instanceof ClusterError && error.code === 'UnsupportedVersion') throw error;
+      if (error instanceof MethodFailure) onFailure?.(error.at(index));
       return false;
     }
     this.#appliedIndex = index;
@@ -130,13 +136,13 @@ class ExactlyOnceState implements ReplicatedState {
   }
 
   dump(): unknown {
-    return this.#machine.dump();
+    return atIndex(this.#appliedIndex, () => this.#machine.dump());
   }
 
   digest(): string {
     const { horizon, sessions } = this.#sessions.list();
     return digestOf([
-      this.#machine.digest(),
+      atIndex(this.#appliedIndex, () => this.#machine.digest()),
       digestOf([String(horizon), ...sessionLines(sessions, outcomeToDigest)]),
       ...requestIdDigests(this.#requestIds.capture()),
     ]);
@@ -222,6 +228,7 @@ class ExactlyOnceState implements ReplicatedState {
     try {
       return this.#machine.apply(command, context);
     } catch (cause) {
+      if (cause instanceof MethodFailure) throw cause.at(context.index);
       const reason = messageOf(cause);
       throw new Error(`The state machine failed on entry ${context.index}: ${reason}`, { cause });
     }

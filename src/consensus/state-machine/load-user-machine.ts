@@ -1,6 +1,6 @@
 /** Loads a user's own state machine from the module that creates it. */
 import type { HostedStateMachine, StateMachine } from './state-machine.js';
-import { hostUserMachine } from './user-machine.js';
+import { checkUserMachine, hostUserMachine } from './user-machine.js';
 
 /** Rejects with an `InvalidArgument` that names the module and has the original error as its cause. */
 export async function loadUserMachine(module: string): Promise<HostedStateMachine> {
@@ -8,12 +8,13 @@ export async function loadUserMachine(module: string): Promise<HostedStateMachin
     const { default: create } = (await import(module)) as { default: () => StateMachine | Promise<StateMachine> };
     if (typeof create !== 'function') throw new TypeError('its default export must be a function');
     const machine = await create();
-    for (const method of ['apply', 'snapshot', 'restore'] as const) {
-      if (typeof machine[method] !== 'function') throw new TypeError(`it has no method ${method}`);
-    }
+    checkUserMachine(machine);
     return hostUserMachine(machine);
   } catch (cause) {
-    const error = new Error(`stateMachine: ${module} does not provide a state machine: ${String(cause)}`, { cause });
+    const isTypeScript = (cause as { code?: unknown } | null)?.code === 'ERR_UNKNOWN_FILE_EXTENSION';
+    const advice = isTypeScript ? '. This version of Node loads only JavaScript, so name the compiled file.' : '';
+    const problem = `stateMachine: ${module} does not provide a state machine: ${String(cause)}${advice}`;
+    const error = new Error(problem, { cause });
     throw Object.assign(error, { code: 'InvalidArgument' });
   }
 }

@@ -3,7 +3,7 @@
  * parked until the record that it needs has changed. There is no clock here: callers enforce their own deadlines, and
  * say when they stop waiting. So the number of parked reads is limited by the reads that callers may have pending.
  */
-import type { ErrorValue } from '../../errors/errors.js';
+import { messageOf, type ErrorValue } from '../../errors/errors.js';
 import {
   nameOfParked,
   type AnsweredReads,
@@ -13,7 +13,7 @@ import {
   type ReadResults,
   type ReadBatch,
 } from '../engine.js';
-import { NotYet, type HostedStateMachine } from './state-machine.js';
+import { MethodFailure, NotYet, type HostedStateMachine } from './state-machine.js';
 
 interface Parked extends ParkedRead {
   readonly request: unknown;
@@ -180,7 +180,9 @@ export class ReadQueue {
       return value instanceof NotYet ? value : { value };
     } catch (error) {
       // A user's own machine may throw here. Only this read fails.
-      return { error: { code: 'InvalidArgument', message: `The query failed: ${String(error)}` } };
+      const named = error instanceof MethodFailure ? error.at(this.#options.appliedIndex()) : null;
+      const message = named?.message ?? `The query failed: ${messageOf(error)}`;
+      return { error: { code: 'InvalidArgument', message } };
     }
   }
 }

@@ -2,17 +2,60 @@
  * What a cluster replicates: the public `StateMachine`, and the interface through which the metadata-store actor hosts
  * one. Knows neither Raft nor metadata.
  */
+import { messageOf } from '../../errors/errors.js';
 
-/** A user's own state machine. Every node applies the same entries in the same order, and must reach the same state. */
+/**
+ * A user's own state machine. Every node applies the same entries in the same order, and must reach the same state. All
+ * methods are synchronous.
+ */
 export interface StateMachine {
   /**
-   * Applies one entry and returns its result. Must be deterministic, and must not throw: a throw ends the node. `entry`
-   * is valid only during the call.
+   * Applies one entry, and returns its result as plain data. Must be deterministic, and must not throw: a throw ends
+   * the node.
    */
   apply(entry: Uint8Array, context: ApplyContext): unknown;
+  /** Reads the state without changing it. Whatever it throws reaches the caller as `InvalidArgument`. */
   query?(request: Uint8Array): unknown;
+  /** Returns the whole state. The snapshot replaces the log entries that were applied so far. */
   snapshot(): Uint8Array;
+  /** Replaces the whole state. The machine may already have applied entries. */
   restore(snapshot: Uint8Array): void;
+}
+
+/** A method of a user's state machine has thrown, or has returned something unusable. */
+export class MethodFailure extends Error {
+  readonly method: keyof StateMachine;
+
+  constructor(method: keyof StateMachine, cause: unknown) {
+    super(messageOf(cause), { cause });
+    this.method = method;
+  }
+
+  /** The error for the user. It is plain, since only such fields survive the way to another thread. */
+  at(index: number): StateMachineError {
+    const { method, message, cause } = this;
+    const where = method === 'apply' ? `on entry ${index}` : `at log index ${index}`;
+    const error = new Error(`The state machine's ${method}() failed ${where}: ${message}`, { cause });
+    return Object.assign(error, { method, index });
+  }
+}
+
+export interface StateMachineError extends Error {
+  readonly method: keyof StateMachine;
+  readonly index: number;
+}
+
+export function isStateMachineError(error: unknown): error is StateMachineError {
+  return error instanceof Error && 'method' in error && 'index' in error;
+}
+
+/** Names the log index in the failure of a user's method. Other errors stay as they are. */
+export function atIndex<Result>(index: number, work: () => Result): Result {
+  try {
+    return work();
+  } catch (error) {
+    throw error instanceof MethodFailure ? error.at(index) : error;
+  }
 }
 
 export interface ApplyContext {

@@ -1,44 +1,93 @@
 /**
- * Hosts a user's own `StateMachine` in place of the metadata machine. Its results are copied, since a machine may later
- * change what it returned, and must be plain data (`plain-data.ts`). A throw in `apply` is not caught, and ends the
- * node.
+ * Hosts a user's own `StateMachine` in place of the metadata machine, on threads and in the simulator alike. Everything
+ * that it returns is checked and copied, since a wrong snapshot would replace the log, and since the machine may later
+ * change what it returned.
  */
-import { invalid, messageOf } from '../../errors/errors.js';
+import { isPromise, isUint8Array } from 'node:util/types';
+import { invalid } from '../../errors/errors.js';
 import { digestOf } from './digest.js';
 import { copyPlain } from './plain-data.js';
-import type { HostedStateMachine, StateMachine } from './state-machine.js';
+import { MethodFailure, type HostedStateMachine, type StateMachine } from './state-machine.js';
 
+/** Throws a `TypeError` for a value that cannot work as a state machine. */
+export function checkUserMachine(machine: StateMachine): void {
+  for (const method of ['apply', 'snapshot', 'restore'] as const) {
+    if (typeof machine[method] !== 'function') throw new TypeError(`it has no method ${method}`);
+  }
+  // This mistake would otherwise show only at the first snapshot, which a short test may never reach.
+  if (Object.prototype.toString.call(machine.snapshot) === '[object AsyncFunction]')
+    throw new TypeError('its snapshot() is async, but must return the bytes at once');
+}
+
+/** Each method of the result throws a `MethodFailure` if the user's method throws, or returns something unusable. */
 export function hostUserMachine(machine: StateMachine): HostedStateMachine {
+  const snapshot = (): Uint8Array => attempt('snapshot', () => toBytes(synchronous(machine.snapshot())));
   return {
     begin: () => undefined,
     end: () => undefined,
-    apply: (command, context) => copyPlain(machine.apply(command, context)),
+    apply: (command, context) => attempt('apply', () => copyPlain(synchronous(machine.apply(command, context)))),
     query(request) {
       if (machine.query === undefined) throw invalid('This state machine has no query method.');
       if (!(request instanceof Uint8Array)) throw invalid('A query must be a Uint8Array.');
-      try {
-        return machine.query(request);
-      } catch (error) {
-        throw invalid(messageOf(error));
-      }
+      // A result that cannot be cloned would end the thread when it is posted.
+      return attempt('query', () => structuredClone(synchronous(machine.query?.(request))));
     },
     // The machine changes its state in place, so the snapshot must be taken now and not on demand.
     capture() {
-      const snapshot = Uint8Array.from(machine.snapshot());
-      return { serialize: () => [snapshot] };
+      const bytes = snapshot();
+      return { serialize: () => [bytes] };
     },
-    restore(snapshot) {
-      const before = Uint8Array.from(machine.snapshot());
+    restore(bytes) {
+      const before = snapshot();
       try {
-        machine.restore(Uint8Array.from(snapshot));
+        attempt('restore', () => restoreAtOnce(machine, bytes, snapshot));
       } catch (error) {
-        machine.restore(before);
+        attempt('restore', () => restoreAtOnce(machine, before, snapshot));
         throw error;
       }
     },
-    dump: () => readable(machine.snapshot()),
-    digest: () => digestOf([machine.snapshot()]),
+    dump: () => readable(snapshot()),
+    digest: () => digestOf([snapshot()]),
   };
+}
+
+function attempt<Result>(method: keyof StateMachine, call: () => Result): Result {
+  try {
+    return call();
+  } catch (cause) {
+    throw new MethodFailure(method, cause);
+  }
+}
+
+function synchronous<Result>(result: Result): Result {
+  if (!isPromise(result)) return result;
+  // Its rejection would end the thread with an error that names no method.
+  result.catch(() => undefined);
+  throw new TypeError('it returned a promise, but must be synchronous');
+}
+
+/** An async `restore` works if it awaits nothing, since it has then finished when it returns. */
+function restoreAtOnce(machine: StateMachine, bytes: Uint8Array, snapshot: () => Uint8Array): void {
+  const result = (machine.restore as (bytes: Uint8Array) => unknown).call(machine, Uint8Array.from(bytes));
+  if (isPromise(result) && Buffer.compare(snapshot(), bytes) !== 0) synchronous(result);
+}
+
+/** Accepts any list of bytes, such as a plain array. `Uint8Array.from` would turn other values into wrong bytes. */
+function toBytes(snapshot: unknown): Uint8Array {
+  if (isUint8Array(snapshot) || snapshot instanceof Int8Array) return new Uint8Array(snapshot);
+  const isList =
+    typeof snapshot === 'object' && snapshot !== null && (Symbol.iterator in snapshot || 'length' in snapshot);
+  if (!isList) throw new TypeError(`it must return a Uint8Array, but returned ${typeNameOf(snapshot)}`);
+  return Uint8Array.from(snapshot as Iterable<unknown>, (element, position) => {
+    const byte = typeof element === 'boolean' ? Number(element) : element;
+    if (typeof byte === 'number' && byte === (byte & 0xff)) return byte;
+    const shown = typeof byte === 'number' ? String(byte) : typeNameOf(byte);
+    throw new TypeError(`it must return bytes from 0 to 255, but element ${position} is ${shown}`);
+  });
+}
+
+function typeNameOf(value: unknown): string {
+  return `a value of type ${Object.prototype.toString.call(value).slice('[object '.length, -1)}`;
 }
 
 /** Shows a snapshot as JSON if it contains any, and otherwise as hexadecimal text. */

@@ -6,7 +6,7 @@ import { ControllerHolder } from '../../../src/consensus/state-machine/controlle
 import { openRules } from '../../../src/consensus/state-machine/envelope.js';
 import type { HostedController } from '../../../src/consensus/state-machine/hosted-controller.js';
 
-const test = suite('controller seat');
+const test = suite('controller holder');
 
 const moment = { now: 0, unixMs: 0, appliedIndex: 0 };
 

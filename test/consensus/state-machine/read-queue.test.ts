@@ -6,7 +6,7 @@ import { ReadQueue } from '../../../src/consensus/state-machine/read-queue.js';
 import type { HostedStateMachine } from '../../../src/consensus/state-machine/state-machine.js';
 import { NotYet } from '../../../src/consensus/state-machine/state-machine.js';
 
-const test = suite('read desk');
+const test = suite('read queue');
 
 /** Answers a key with its value; one without a value has no answer yet. */
 function createScenario() {
@@ -117,7 +117,7 @@ test('a query that throws fails without the others', () => {
   const { readQueue: desk, posted, set } = createScenario();
   set('a', '1');
   desk.answerLocal({ id: 7, requests: ['bad', 'a'] });
-  const error = { code: 'InvalidArgument', message: 'The query failed: Error: no such thing' };
+  const error = { code: 'InvalidArgument', message: 'The query failed: no such thing' };
   assert.equal(posted, [{ ...answered(7, 0, [undefined, '1']), errors: [{ position: 0, error }] }]);
 });
 

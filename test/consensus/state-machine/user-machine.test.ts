@@ -1,7 +1,7 @@
 /** A user's own state machine in place of the metadata. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { StateMachine } from '../../../src/consensus/state-machine/state-machine.js';
+import type { MethodFailure, StateMachine } from '../../../src/consensus/state-machine/state-machine.js';
 import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
 import { createListMachine } from './replicated-tester.js';
 
@@ -41,7 +41,7 @@ test('a snapshot that is not JSON is shown as hexadecimal', () => {
   assert.is(hosted.dump(), '00ff');
 });
 
-test('a query that the machine lacks, or that throws, is an invalid argument', () => {
+test('a query that the machine lacks is an invalid argument, and one that throws is named', () => {
   const without: StateMachine = { apply: () => null, snapshot: () => bytes('[]'), restore: () => undefined };
   assert.throws(() => hostUserMachine(without).query(bytes('')), isInvalid);
   assert.throws(() => hostUserMachine(createListMachine()).query({ type: 'metadata' }), isInvalid);
@@ -51,7 +51,10 @@ test('a query that the machine lacks, or that throws, is an invalid argument', (
       throw new Error('thrown');
     },
   };
-  assert.throws(() => hostUserMachine(throwing).query(bytes('')), isInvalid);
+  assert.throws(
+    () => hostUserMachine(throwing).query(bytes('')),
+    (error: MethodFailure) => error.method === 'query' && error.message === 'thrown',
+  );
 });
 
 function isInvalid(error: Error & { code?: string }): boolean {
