@@ -1,6 +1,6 @@
 /**
  * What `spring.test.ts` leaves out for its time.
- * @proof A service runs 200 tests, and Maven downloads Quarkus and a second release of Spring.
+ * @proof A service runs 200 tests, and Maven downloads Quarkus and two more releases of Spring.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -11,7 +11,10 @@ const test = suite('the JVM launcher under Spring, in full');
 test('a service with transactions lives through 200 tests', () =>
   passInSpring(200, '-Dtest=LivingServiceTest', '-Dturns=200'));
 
-test('the launcher works with Spring Boot 4, JUnit 6 and Testcontainers 2', () => passInSpring(43, '-Pboot4'));
+test('the launcher and the drop-ins work with the oldest supported Spring Boot', () =>
+  passInSpring(43, '-Dboot=3.4.0'));
+
+test('the launcher and the drop-ins work with the newest supported Spring Boot', () => passInSpring(43, '-Pboot4'));
 
 test('the drop-ins borrow the cluster of conclave run', () => passUnderRun(1, '-Dtest=Borrowing'));
 

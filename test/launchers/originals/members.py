@@ -4,10 +4,13 @@ import json
 import re
 from unittest.mock import patch
 
-from testcontainers.community.kafka import KafkaContainer as Original
-
 from conclave import ConclaveError
 from conclave.testcontainers import KafkaContainer
+
+try:
+    from testcontainers.community.kafka import KafkaContainer as Original
+except ModuleNotFoundError:
+    from testcontainers.kafka import KafkaContainer as Original
 
 
 def members_of(container):

@@ -58,7 +58,7 @@ const SPRING: Record<string, { artifacts: Artifact[]; kinds: string[] }> = {
     ],
     kinds: ['ZK', 'Kraft'],
   },
-  '4.0.0': { artifacts: [['org.testcontainers', 'testcontainers-kafka', '2.0.2']], kinds: ['Kraft'] },
+  '4.2.1': { artifacts: [['org.testcontainers', 'testcontainers-kafka', '2.0.5']], kinds: ['Kraft'] },
 };
 
 /** Where brokers listen and store, and what only a controller has. */
@@ -118,15 +118,20 @@ for (const [version, { artifacts, kinds }] of Object.entries(SPRING)) {
   }
 }
 
-test("each member of Python's container is accounted for", async () => {
-  const path = [inRepository('src/launchers/python'), await installWithPip('testcontainers==4.15.0')].join(delimiter);
+async function checkPython(version: string): Promise<void> {
+  const installed = await installWithPip(`testcontainers==${version}`);
+  const path = [inRepository('src/launchers/python'), installed].join(delimiter);
   const { stdout } = await runProgram(folder, 'env', [`PYTHONPATH=${path}`, 'python3', '-B', own('members.py')]);
   const { original, ours, refused } = JSON.parse(stdout) as Record<'original' | 'ours' | 'refused', string[]>;
   check('Python', original, ours, refused);
-});
+}
 
-test("each member of Node's containers is accounted for, and ours has the type of a started container", async () => {
-  const installed = await installWithNpm('@testcontainers/kafka@12.2.0', 'testcontainers@12.2.2');
+// These are the oldest and the newest supported versions.
+for (const version of ['4.8.0', '4.15.0'])
+  test(`each member of Python's container ${version} is accounted for`, () => checkPython(version));
+
+async function checkNode(kafkaVersion: string, coreVersion: string): Promise<void> {
+  const installed = await installWithNpm(`@testcontainers/kafka@${kafkaVersion}`, `testcontainers@${coreVersion}`);
   const file = join(folder, 'types.mts');
   const from = (path: string): string => JSON.stringify(join(installed, 'node_modules', path, 'build/index.js'));
   const source = `import { KafkaContainer, StartedKafkaContainer } from ${from('@testcontainers/kafka')};
@@ -162,6 +167,13 @@ test("each member of Node's containers is accounted for, and ours has the type o
     });
   const ours = original.filter((name) => objects.some((object) => name in object));
   check('Node', original, ours, original.filter(isRefused));
-});
+}
+
+for (const [kafka, core] of [
+  ['10.28.0', '10.28.0'],
+  ['12.2.0', '12.2.2'],
+] as const)
+  test(`each member of Node's containers ${kafka} is accounted for, and ours has the type of a started container`, () =>
+    checkNode(kafka, core));
 
 test.run();

@@ -1,4 +1,4 @@
-<!-- Run with -Djar=PATH -Dembedded=PATH. The profile boot4 takes Spring Boot 4, Spring for Kafka 4, JUnit 6 and Testcontainers 2. -->
+<!-- Run with -Djar=PATH -Dembedded=PATH. The profile boot4 takes the newest supported Spring Boot, with JUnit 6 and Testcontainers 2. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>example</groupId>
@@ -85,7 +85,7 @@
     <profile>
       <id>boot4</id>
       <properties>
-        <boot>4.0.0</boot>
+        <boot>4.2.1</boot>
         <containers.junit>testcontainers-junit-jupiter</containers.junit>
       </properties>
       <dependencies>

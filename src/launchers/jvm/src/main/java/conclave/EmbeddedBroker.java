@@ -1,11 +1,14 @@
 package conclave;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.utils.AppInfoParser;
+import java.util.Properties;
+import org.apache.kafka.clients.admin.AdminClient;
 import org.springframework.kafka.test.EmbeddedKafkaBroker;
 
 /** A broker that starts a cluster with the defaults of Spring's. It is public for those in conclave-embedded-kafka. */
@@ -81,7 +84,7 @@ public abstract class EmbeddedBroker extends ConclaveBroker {
     // Spring adds this setting to those of the test, and Conclave has it anyway.
     settings.remove(TRANSACTION_REPLICAS, String.valueOf(Math.min(3, count)));
     // Spring runs the release of Kafka whose client is on the class path.
-    var defaults = new ArrayList<>(List.of("--brokers=" + count, "--like=kafka:" + AppInfoParser.getVersion()));
+    var defaults = new ArrayList<>(List.of("--brokers=" + count, "--like=kafka:" + clientVersion()));
     defaults.add("--first-broker-id=0");
     ownDefaults().forEach(setting -> defaults.add("--prefer=" + setting));
     var flags = new ArrayList<>(portFlags());
@@ -96,6 +99,17 @@ public abstract class EmbeddedBroker extends ConclaveBroker {
   public synchronized void destroy() {
     if (running != null) running.stop();
     running = null;
+  }
+
+  /** No public class of Kafka has the version. If its jar does not name it either, Kafka 4's defaults apply. */
+  private static String clientVersion() {
+    var properties = new Properties();
+    try (var file = AdminClient.class.getResourceAsStream("/kafka/kafka-version.properties")) {
+      if (file != null) properties.load(file);
+    } catch (IOException error) {
+      throw new UncheckedIOException(error);
+    }
+    return properties.getProperty("version", "latest").strip();
   }
 
   private List<String> portFlags() {

@@ -12,16 +12,17 @@ import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.core.SpringProperties;
+import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
+import org.springframework.test.context.TestConstructor;
 import org.springframework.test.context.TestContextAnnotationUtils;
 import org.springframework.test.context.cache.DefaultCacheAwareContextLoaderDelegate;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
-import org.springframework.test.context.support.PropertyProvider;
-import org.springframework.test.context.support.TestConstructorUtils;
 import org.springframework.util.ClassUtils;
 
 /** Starts the cluster of a Spring context before its beans. Only a test that uses Spring loads this class. */
@@ -29,6 +30,8 @@ final class SpringSupport implements ContextCustomizerFactory {
   static final String CLUSTER = "conclaveKafkaCluster";
   private static final String BROKER = "org.springframework.kafka.test.EmbeddedKafkaBroker";
   private static final String TEST_CLUSTER = "conclaveTestCluster";
+  private static final List<String> INJECTING = List.of(
+      "org.springframework.beans.factory.annotation.Autowired", "jakarta.inject.Inject", "javax.inject.Inject");
 
   @Override
   public ContextCustomizer createContextCustomizer(Class<?> test, List<ContextConfigurationAttributes> attributes) {
@@ -42,8 +45,14 @@ final class SpringSupport implements ContextCustomizerFactory {
 
   /** Whether Spring supplies all parameters of this constructor, whatever their annotations. */
   static boolean autowires(Constructor<?> constructor, ExtensionContext context) {
-    PropertyProvider settings = name -> context.getConfigurationParameter(name).orElse(null);
-    return TestConstructorUtils.isAutowirableConstructor(constructor, context.getRequiredTestClass(), settings);
+    if (INJECTING.stream().anyMatch(MergedAnnotations.from(constructor)::isPresent)) return true;
+    Class<?> test = context.getRequiredTestClass();
+    var declared = TestContextAnnotationUtils.findMergedAnnotation(test, TestConstructor.class);
+    if (declared != null) return declared.autowireMode() == TestConstructor.AutowireMode.ALL;
+    String property = TestConstructor.TEST_CONSTRUCTOR_AUTOWIRE_MODE_PROPERTY_NAME;
+    String mode = SpringProperties.getProperty(property);
+    if (mode == null) mode = context.getConfigurationParameter(property).orElse("");
+    return mode.strip().equalsIgnoreCase("all");
   }
 
   /** Whether Spring supplies this parameter, for which it loads the context. */

@@ -149,7 +149,7 @@ class ClassesTest {
   /** The cached producer uses the topic of the set-up, so a clear alone would keep that for the next class. */
   @SpringBootTest(classes = Service.class)
   @ConclaveTest(brokers = 1, betweenTests = "clear")
-  static class InSpring {
+  abstract static class InSpring {
     @Autowired KafkaTemplate<String, String> template;
 
     @BeforeAll
@@ -163,11 +163,14 @@ class ClassesTest {
     }
   }
 
+  /** Spring Boot 4.2 gives a subclass another context than the class with the annotation, so both are subclasses. */
+  static class InSpringOnce extends InSpring {}
+
   static class InSpringAgain extends InSpring {}
 
   @Test
   void classesThatShareAContextShareOnlyWhatTheApplicationHasPrepared() {
-    assertPass(4, InSpring.class, InSpringAgain.class);
+    assertPass(4, InSpringOnce.class, InSpringAgain.class);
     assertEquals(1, Set.copyOf(USED).size());
     assertEnded(USED.get(0));
   }
