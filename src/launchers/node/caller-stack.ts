@@ -1,5 +1,6 @@
 /** Makes errors point at the line of the test that has called us, and not into Conclave. */
 import { types } from 'node:util';
+import { callBound, withoutAddedArguments } from './arguments.js';
 
 type Callable = (...given: never[]) => unknown;
 
@@ -16,7 +17,7 @@ export function blameCallerOf(entry: Callable): (error: unknown) => never {
   };
 }
 
-/** Applies `blameCallerOf` to each method and getter of the class. */
+/** Applies `blameCallerOf` to each method and getter of the class, and lets the methods serve as callbacks. */
 export function hideOwnFrames({ prototype }: { prototype: object }): void {
   const fields: Record<string, { value?: Callable; get?: Callable }> = Object.getOwnPropertyDescriptors(prototype);
   for (const [name, { value, get }] of Object.entries(fields)) {
@@ -27,10 +28,17 @@ export function hideOwnFrames({ prototype }: { prototype: object }): void {
 }
 
 function blaming(method: Callable): () => unknown {
+  const bind = (...given: [self: unknown, ...never[]]): Callable =>
+    entryOf((self, all) => callBound(() => method.apply(self, all))).bind(...given);
+  const entry = entryOf((self, all) => method.apply(self, all));
+  return Object.defineProperty(entry, 'bind', { value: bind });
+}
+
+function entryOf(call: (self: unknown, given: never[]) => unknown): (...given: never[]) => unknown {
   return function entry(this: unknown, ...given: never[]): unknown {
     const blame = blameCallerOf(entry);
     try {
-      const result = method.apply(this, given);
+      const result = call(this, withoutAddedArguments(given));
       return types.isPromise(result) ? result.catch(blame) : result;
     } catch (error) {
       return blame(error);

@@ -73,6 +73,28 @@ test('arguments without an effect are refused', async () => {
   assert.match(await refusalOf(loose.evictMember('one', { timeoutMs: 5 })), 'timeoutMs has no effect');
 });
 
+test('a helper serves as a callback, whatever its caller adds', async (context) => {
+  /* oxlint-disable typescript/unbound-method -- the second argument binds them */
+  const ids = [1, 2].map(cluster.broker, cluster).map(({ id }) => id);
+  const names = ['orders'].map(cluster.topic, cluster).map(({ name }) => name);
+  new Set([1]).forEach(cluster.node, cluster);
+  /* oxlint-enable typescript/unbound-method */
+  assert.equal([ids, names], [[1, 2], ['orders']]);
+
+  await cluster.brokerLink(1, 2).cut();
+  await Promise.resolve({ earlier: 'result' }).then(cluster.heal.bind(cluster));
+  assert.not.match(JSON.stringify(await cluster.call('GET /v1/broker-links')), '"isCut":true');
+
+  const nodeContext = new (class TestContext {
+    readonly signal = AbortSignal.abort();
+  })();
+  const vitestContext = Object.assign(() => undefined, { task: {} });
+  const hook: (...given: never[]) => Promise<unknown> = cluster.listTopics.bind(cluster);
+  for (const added of [context, nodeContext, vitestContext]) assert.equal(await hook(added as never), await hook());
+  const loose: { heal(...given: unknown[]): Promise<void> } = cluster;
+  assert.match(await refusalOf(loose.heal(1)), 'Argument 1 has no effect');
+});
+
 test('a direct call has the answers and refusals of HTTP', async () => {
   for (const [method, path] of [
     ['GET', '/livez'],
