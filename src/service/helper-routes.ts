@@ -43,6 +43,10 @@ function addClusterRoutes(app: RouteTable, { served: { cluster } }: Parts): void
     const id = readInteger(context.req.param('id'), 'The broker id');
     return context.json(await ownCluster(cluster).broker(id).settings());
   });
+  app.get('/v1/brokers/:id/listeners', (context) => {
+    const id = readInteger(context.req.param('id'), 'The broker id');
+    return context.json(ownCluster(cluster).broker(id).listeners);
+  });
   app.get('/v1/groups/:id/rebalances', async (context) =>
     context.json(await ownCluster(cluster).rebalances(context.req.param('id'), readOf(context))),
   );

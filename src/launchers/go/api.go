@@ -284,6 +284,16 @@ type BrokerSetting struct {
 	IsIgnored bool   `json:"isIgnored"`
 }
 
+// BrokerListener is a result of a call.
+type BrokerListener struct {
+	Name     string `json:"name"`
+	Protocol string `json:"protocol"`
+	// The host and port that the listener advertises to clients.
+	Address string `json:"address"`
+	// The host and port on which it listens.
+	BoundAddress string `json:"boundAddress"`
+}
+
 // BrokerLinkStatus is a result of a call.
 type BrokerLinkStatus struct {
 	Ends    []int `json:"ends"`
@@ -1055,6 +1065,11 @@ func (h Broker) Address() (string, error) {
 // Settings lists the settings of the broker.
 func (h Broker) Settings() ([]BrokerSetting, error) {
 	return call[[]BrokerSetting](h.client, request{"GET /v1/brokers/{}/configs", []any{h.ID}, members{}, nil})
+}
+
+// Listeners lists the client listeners of the broker, with their addresses.
+func (h Broker) Listeners() ([]BrokerListener, error) {
+	return call[[]BrokerListener](h.client, request{"GET /v1/brokers/{}/listeners", []any{h.ID}, members{}, nil})
 }
 
 // Kill ends the broker at once, like kill -9.

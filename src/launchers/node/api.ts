@@ -260,6 +260,15 @@ export interface BrokerSetting {
   isIgnored: boolean;
 }
 
+export interface BrokerListener {
+  name: string;
+  protocol: string;
+  /** The host and port that the listener advertises to clients. */
+  address: string;
+  /** The host and port on which it listens. */
+  boundAddress: string;
+}
+
 export interface BrokerLinkStatus {
   ends: Array<number>;
   isCut: boolean;
@@ -1092,6 +1101,12 @@ export class Broker {
   async settings(): Promise<Array<BrokerSetting>> {
     checkArguments('settings()', arguments);
     return await this.client.call<Array<BrokerSetting>>('GET /v1/brokers/{}/configs', [this.id], {});
+  }
+
+  /** Lists the client listeners of the broker, with their addresses. */
+  async listeners(): Promise<Array<BrokerListener>> {
+    checkArguments('listeners()', arguments);
+    return await this.client.call<Array<BrokerListener>>('GET /v1/brokers/{}/listeners', [this.id], {});
   }
 
   /** Ends the broker at once, like kill -9. */

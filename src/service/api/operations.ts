@@ -605,6 +605,11 @@ const ofBrokers: Record<string, Operation> = {
     gives: listOf(is.SETTING),
     calls: ['broker.settings'],
   },
+  'GET /v1/brokers/:id/listeners': {
+    does: 'lists the client listeners of the broker, with their addresses',
+    gives: listOf(is.LISTENER),
+    calls: ['broker.listeners'],
+  },
   ...actionsOf('broker'),
   'GET /v1/broker-links': { does: 'lists the links between brokers', gives: listOf(is.BROKER_LINK) },
   'POST /v1/broker-links/heal': { does: 'heals all links between brokers', gives: listOf(is.BROKER_LINK) },

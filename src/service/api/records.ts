@@ -143,6 +143,13 @@ export const PARTITION = record<Library.PartitionInfo>('PartitionInfo', {
 const broker = { id: int32, addr: string, rack: string, status: string, state: string };
 export const BROKER = record<typeof broker>('DescribedBroker', broker);
 
+export const LISTENER = record<Library.BrokerListener>('BrokerListener', {
+  name: string,
+  protocol: string,
+  address: described(string, 'The host and port that the listener advertises to clients.'),
+  boundAddress: described(string, 'The host and port on which it listens.'),
+});
+
 export const SETTING = record<Library.BrokerSetting>('BrokerSetting', {
   key: string,
   value: textOrNull,

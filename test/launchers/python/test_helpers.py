@@ -111,3 +111,16 @@ sys.stdin.read()
             while True:
                 connect(address).close()
                 time.sleep(0.05)
+
+
+def test_each_listener_has_its_address():
+    settings = {
+        "listeners": "INSIDE://127.0.0.1:0,OUTSIDE://127.0.0.1:0",
+        "advertised.listeners": "INSIDE://127.0.0.1:0,OUTSIDE://localhost:0",
+        "listener.security.protocol.map": "INSIDE:PLAINTEXT,OUTSIDE:PLAINTEXT",
+    }
+    with start_cluster(brokers=1, settings=settings) as cluster:
+        inside, outside = cluster.broker(1).listeners()
+        assert (inside.name, outside.name, outside.protocol) == ("INSIDE", "OUTSIDE", "PLAINTEXT")
+        assert inside.bound_address != outside.bound_address
+        assert outside.address == outside.bound_address.replace("127.0.0.1", "localhost")

@@ -298,6 +298,16 @@ class BrokerSetting:
 
 
 @dataclass(frozen=True)
+class BrokerListener:
+    name: str
+    protocol: str
+    address: str
+    """The host and port that the listener advertises to clients."""
+    bound_address: str
+    """The host and port on which it listens."""
+
+
+@dataclass(frozen=True)
 class BrokerLinkStatus:
     ends: list[int]
     is_cut: bool
@@ -964,6 +974,11 @@ class Broker:
         """Lists the settings of the broker."""
         return load(list[BrokerSetting], self._client.call("GET /v1/brokers/{}/configs", [self.id], {}))
     settings_async = awaitable(settings)
+
+    def listeners(self) -> list[BrokerListener]:
+        """Lists the client listeners of the broker, with their addresses."""
+        return load(list[BrokerListener], self._client.call("GET /v1/brokers/{}/listeners", [self.id], {}))
+    listeners_async = awaitable(listeners)
 
     def kill(self) -> None:
         """Ends the broker at once, like kill -9."""

@@ -137,6 +137,14 @@ public final class Api {
 
   public record BrokerSetting(String key, String value, String source, boolean isIgnored) {}
 
+  /**
+   * A result of a call.
+   *
+   * @param address The host and port that the listener advertises to clients.
+   * @param boundAddress The host and port on which it listens.
+   */
+  public record BrokerListener(String name, String protocol, String address, String boundAddress) {}
+
   public record BrokerLinkStatus(List<Integer> ends, boolean isCut, int delayMs) {}
 
   public record CaughtPartition(String topic, int partition, Long offset, int count) {}
@@ -959,6 +967,11 @@ public final class Api {
     /** Lists the settings of the broker. */
     public List<BrokerSetting> settings() {
       return Json.loadAll(BrokerSetting.class, client.call("GET /v1/brokers/{}/configs", List.of(id), Map.of()));
+    }
+
+    /** Lists the client listeners of the broker, with their addresses. */
+    public List<BrokerListener> listeners() {
+      return Json.loadAll(BrokerListener.class, client.call("GET /v1/brokers/{}/listeners", List.of(id), Map.of()));
     }
 
     /** Ends the broker at once, like kill -9. */
