@@ -181,6 +181,27 @@ def test_finds_the_set_up(of_session, topics):
     assert topics == ["session"]
 """
 
+OWN_RESET = """
+import pytest
+
+@pytest.fixture(scope="module")
+def kafka_cluster(kafka_session_cluster):
+    return kafka_session_cluster
+
+@pytest.fixture(scope="module")
+def bills(kafka_cluster):
+    kafka_cluster.create_topic("bills")
+    if SETS_BASELINE:
+        kafka_cluster.set_baseline()
+
+@pytest.fixture(autouse=True)
+def fresh(kafka_cluster):
+    kafka_cluster.reset()
+
+def test_fails(bills, topics):
+    assert topics == ["bills", "another"]
+"""
+
 KEPT_TOPICS = """
 import threading, time
 import pytest
@@ -215,13 +236,13 @@ def test_kept(service, kafka_cluster, run):
 """
 
 
-def run_suite(folder, options, *modules):
+def run_suite(folder, options, *modules, exit_code=0):
     (folder / "conftest.py").write_text(f"OPTIONS = {options!r}\n{CONFTEST}")
     for number, text in enumerate(modules):
         (folder / f"test_{number}.py").write_text(text)
     words = [sys.executable, "-m", "pytest", "-W", "error"]
     result = subprocess.run(words, cwd=folder, capture_output=True, text=True, check=False)
-    assert result.returncode == 0, result.stdout
+    assert result.returncode == exit_code, result.stdout
     return result.stdout
 
 
@@ -232,6 +253,13 @@ def test_set_up_lasts_for_its_scope_and_no_longer(tmp_path):
 def test_a_suite_that_overrides_kafka_cluster_decides_when_it_is_emptied(tmp_path):
     modules = [OWN_FIXTURE.replace("SCOPE", scope) for scope in ["session", "module"]]
     assert " 10 passed in " in run_suite(tmp_path, {}, *modules, OVERRIDES_IN_CLASSES)
+
+
+@pytest.mark.parametrize("sets_baseline", [False, True])
+def test_a_failure_in_that_suite_names_the_fixtures_that_its_reset_has_undone(tmp_path, sets_baseline):
+    output = run_suite(tmp_path, {}, f"SETS_BASELINE = {sets_baseline}\n{OWN_RESET}", exit_code=1)
+    assert ("these fixtures created: bills, kafka_cluster." in output) is not sets_baseline
+    assert ("Call set_baseline()" in output) is not sets_baseline
 
 
 def test_reference_data_stays_and_nothing_waits_for_heartbeats(tmp_path):

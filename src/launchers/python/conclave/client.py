@@ -47,12 +47,15 @@ class Client:
         if token:
             self._headers["Authorization"] = f"Bearer {token}"
         self._interrupted: list[_socket.socket] = []
+        self.on_call: Callable[[str, Mapping[str, Any]], None] | None = None
 
     def end_interrupted_calls(self) -> None:
         while self._interrupted:
             self._interrupted.pop().close()
 
     def call(self, route: str, gaps: Sequence[object], members: Mapping[str, Any]) -> Any:
+        if self.on_call is not None:
+            self.on_call(route, members)
         method, path = route.split(" ", 1)
         if gaps:
             path = path.format(*(quote(str(gap), safe="") for gap in gaps))

@@ -13,6 +13,8 @@ import pytest
 from .client import ConclaveError
 from .cluster import KafkaCluster
 from .fixture_graph import SESSION_FIXTURE, TEST_FIXTURE, is_emptied_for
+from .lost_set_ups import LostSetUps
+from .reporting import add_section
 
 __tracebackhide__ = True
 
@@ -34,6 +36,7 @@ class Isolation:
         self._has_leftovers = False
         self._scope_owner: object = None
         """The class or module to which the newest scope belongs. None: it belongs to a fixture."""
+        self._lost = LostSetUps()
 
     def pytest_collection_finish(self, session: pytest.Session) -> None:
         for item in session.items:
@@ -52,6 +55,8 @@ class Isolation:
         self, fixturedef: pytest.FixtureDef[Any], request: pytest.FixtureRequest
     ) -> Generator[None, Any, None]:
         cluster, test = self._cluster, self._test
+        if cluster is not None and self._is_left_out(fixturedef, request, cluster):
+            self._lost.leave_out(fixturedef.argname)
         if test is not None and fixturedef.scope == "function":
             self._begin_early(test)
         elif test is not None and cluster is not None and self._is_set_up(fixturedef, cluster):
@@ -63,6 +68,14 @@ class Isolation:
             self._cluster = outcome.get_result()
             self._has_leftovers = False
             self._scope_owner = None
+            self._lost = LostSetUps()
+            if isinstance(self._cluster, KafkaCluster):
+                self._cluster._client.on_call = self._lost.on_call
+
+    @pytest.hookimpl(tryfirst=True)
+    def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
+        if report.failed and self._test in self._overriding and (note := self._lost.note()):
+            add_section(report, "Conclave: the set-up is not in the baseline", note)
 
     def begin_test(self, cluster: KafkaCluster, test: pytest.Item) -> None:
         """A baseline that the test sets lasts until its class ends, or else its module."""
@@ -86,6 +99,16 @@ class Isolation:
     def _is_set_up(self, fixture: pytest.FixtureDef[Any], cluster: KafkaCluster) -> bool:
         is_left_alone = fixture.argname == TEST_FIXTURE and not _serves_overrides(cluster)
         return not is_left_alone and not self._users.isdisjoint(fixture.argnames)
+
+    def _is_left_out(
+        self, fixture: pytest.FixtureDef[Any], request: pytest.FixtureRequest, cluster: KafkaCluster
+    ) -> bool:
+        """Whether this set-up serves a suite with its own kafka_cluster, and does not join the baseline."""
+        if fixture.scope == "function" or request.node not in self._overriding or _serves_overrides(cluster):
+            return False
+        if self._is_set_up(fixture, cluster):
+            return request.node not in self._isolated
+        return not (self._users | self._lost.fixtures).isdisjoint(fixture.argnames)
 
     def _set_up(
         self, cluster: KafkaCluster, test: pytest.Item, request: pytest.FixtureRequest

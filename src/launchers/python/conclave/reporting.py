@@ -94,11 +94,7 @@ class Reporting:
         if not report.failed:
             return
         for heading, *lines in self._publish(report.nodeid):
-            # Unlike the report's own sections, those of a traceback are also in JUnit's XML and with --show-capture=no.
-            if add_section := getattr(report.longrepr, "addsection", None):
-                add_section(heading, "\n".join(lines))
-            else:
-                report.sections.append((heading, "\n".join(lines)))
+            add_section(report, heading, "\n".join(lines))
 
     @pytest.hookimpl(hookwrapper=True, optionalhook=True)
     def pytest_timeout_set_timer(self, item: pytest.Item, settings: Any) -> Generator[None, Any, None]:
@@ -137,6 +133,14 @@ class Reporting:
     def _publish(self, test: str) -> list[list[str]]:
         watched = list(self._watched.items())
         return [(report or cluster._report(test)).publish() for cluster, report in watched]
+
+
+def add_section(report: pytest.TestReport, heading: str, text: str) -> None:
+    """Unlike the report's own sections, those of a traceback are also in JUnit's XML and with --show-capture=no."""
+    if add_to_traceback := getattr(report.longrepr, "addsection", None):
+        add_to_traceback(heading, text)
+    else:
+        report.sections.append((heading, text))
 
 
 def _is_failing(test: pytest.Item) -> bool:
