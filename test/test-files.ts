@@ -2,8 +2,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { sep } from 'node:path';
 
-const sources = new URL('../../test/', import.meta.url);
-
 export interface TestFile {
   /** The path of the source below `test`. `dist` may still hold the output of a deleted test. */
   readonly path: string;
@@ -15,7 +13,7 @@ export interface TestFile {
   readonly hasFullForm: boolean;
 }
 
-export function findTestFiles(): TestFile[] {
+export function findTestFiles(sources = new URL('../../test/', import.meta.url)): TestFile[] {
   const paths = readdirSync(sources, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.test.ts'));
   return paths
     .map((path) => path.replaceAll(sep, '/'))

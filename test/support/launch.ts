@@ -41,3 +41,5 @@ for (const file of process.argv.splice(2)) {
   hasFailed ||= process.exitCode !== 0;
 }
 process.exitCode = hasFailed ? 1 : 0;
+// A failed test may have left a child process or a port, which would keep this process until its watchdog.
+if (hasFailed) setTimeout(() => process.exit(), 5000).unref();

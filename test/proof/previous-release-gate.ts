@@ -1,0 +1,103 @@
+/**
+ * Runs the previous release's launcher tests and recipes, unchanged, in a copy of this checkout, so that they get its
+ * packages. A file that fails for a reworded message runs again with the new words, which checks its later assertions.
+ */
+import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { must } from '../../src/errors/assert.js';
+import { IN_FULL } from '../support/in-full.js';
+import { runProgram } from '../support/installed-package.js';
+import { listTrackedFiles, repositoryRoot } from '../support/repository.js';
+import { runSideBySide } from '../support/side-by-side.js';
+import { runTestFiles, type TestReport } from '../support/test-process.js';
+import { findTestFiles } from '../test-files.js';
+import type { Gate, GateOptions } from './gate.js';
+import { REWORDED } from './reworded-messages.js';
+
+const PREVIOUS_RELEASE = '350d706f';
+const FOLDERS = ['test/launchers/', 'test/recipes/'];
+const TIMEOUT_MS = 20 * 60_000;
+const root = fileURLToPath(repositoryRoot);
+
+/** By the path of the test file below `test`. */
+type Reports = ReadonlyMap<string, TestReport>;
+
+const isFromRelease = (path: string): boolean => FOLDERS.some((folder) => path.startsWith(folder));
+
+export const gate: Gate = async (options) => {
+  process.env[IN_FULL] = 'true';
+  const copy = mkdtempSync(join(tmpdir(), 'conclave-previous-'));
+  try {
+    await fillCopy(copy);
+    const files = findTestFiles(pathToFileURL(join(copy, 'test/')))
+      .filter(({ path, isProof }) => !isProof && isFromRelease(`test/${path}`))
+      .map(({ path }) => path);
+    const unchanged = await runFiles(copy, files, options);
+    const listed = Object.keys(REWORDED);
+    const failing = listed.filter((file) => (unchanged.get(file)?.failed ?? 0) > 0);
+    const stale = [...listed.filter((file) => !failing.includes(file)), ...reword(copy)];
+    const reworded = await runFiles(copy, failing, options);
+    const regressions = [...new Map([...unchanged, ...reworded])].filter(([, report]) => !hasPassed(report));
+    for (const entry of stale) options.tell(`This entry of REWORDED is stale: ${entry}`);
+    for (const [file, { problem = '', output }] of regressions) options.tell(`FAIL  ${file} ${problem}\n${output}`);
+    const rerun = `${failing.length} files again with the new messages: ${totalsOf(reworded)}`;
+    return [
+      {
+        gate: 'previous-release',
+        goal: `the launcher tests and recipes of ${PREVIOUS_RELEASE} pass, apart from listed messages`,
+        reached: `${files.length} files unchanged: ${totalsOf(unchanged)}; ${rerun}; ${stale.length} stale entries`,
+        anchor: '',
+        passed: files.length > 0 && stale.length + regressions.length === 0,
+      },
+    ];
+  } finally {
+    rmSync(copy, { recursive: true, force: true });
+  }
+};
+
+async function fillCopy(copy: string): Promise<void> {
+  const tracked = must(listTrackedFiles(), 'the proof runs in a git checkout');
+  // With `dist`, only what differs is built.
+  for (const path of [...tracked.filter((each) => !isFromRelease(each)), 'dist'])
+    cpSync(join(root, path), join(copy, path), { recursive: true });
+  symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'));
+  const archive = join(copy, 'previous.tar');
+  await runProgram(root, 'git', ['archive', `--output=${archive}`, PREVIOUS_RELEASE, ...FOLDERS]);
+  await runProgram(copy, 'tar', ['-xf', archive]);
+}
+
+async function runFiles(copy: string, files: readonly string[], { progress }: GateOptions): Promise<Reports> {
+  await runProgram(copy, process.execPath, ['src/build/build.js', '--tests']);
+  const reports = new Map<string, TestReport>();
+  const run = async (file: string): Promise<void> => {
+    const report = await runTestFiles([join(copy, 'dist/test', file.replace(/\.ts$/, '.js'))], TIMEOUT_MS);
+    reports.set(file, report);
+    progress(`${file}: ${report.passed} passed, ${report.failed} failed`);
+  };
+  await runSideBySide(files.map((file) => () => run(file)));
+  return reports;
+}
+
+/** Puts the new messages into the copy. Returns the entries whose old message is not in their file. */
+function reword(copy: string): string[] {
+  const rewordings = [...new Set(Object.values(REWORDED).flat())];
+  return rewordings.flatMap(([file, before, after]) => {
+    const path = join(copy, 'test/launchers', file);
+    const text = readFileSync(path, 'utf8');
+    writeFileSync(path, text.replaceAll(before, after));
+    return text.includes(before) ? [] : [`${file}: ${before}`];
+  });
+}
+
+/** As in CI, a test that lacks a program is a failure. */
+function hasPassed({ failed, skipped, output }: TestReport): boolean {
+  return failed + skipped === 0 && !/\bskipped: /.test(output);
+}
+
+function totalsOf(reports: Reports): string {
+  const sum = (field: 'passed' | 'failed'): number =>
+    [...reports.values()].reduce((total, report) => total + report[field], 0);
+  return `${sum('passed')} passed, ${sum('failed')} failed`;
+}
