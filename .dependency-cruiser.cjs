@@ -320,7 +320,10 @@ const shape = [
       "An import that leads nowhere fails at run time. The package's own name leads to what is yet to be built; " +
       'one client runs in a folder of its own, with what it needs.',
     from: {},
-    to: { couldNotResolve: true, pathNot: '^(conclave|conclave/(testing|vitest|jest|node-test)|@platformatic/kafka)$' },
+    to: {
+      couldNotResolve: true,
+      pathNot: '^(conclave|conclave/(testing|vitest|jest|node-test|uvu)|@platformatic/kafka)$',
+    },
   },
 ];
 

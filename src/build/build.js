@@ -43,7 +43,7 @@ const launcher = (name) => `dist/src/launchers/node/${name}.js`;
 const ENTRIES = [
   'dist/src/index.js',
   'dist/src/simulation/testing.js',
-  ...['jest', 'node-test', 'testcontainers'].map(launcher),
+  ...['jest', 'node-test', 'uvu', 'testcontainers'].map(launcher),
 ];
 
 /**

@@ -45,11 +45,11 @@ export function parseIds(text: string): number[] {
   return text.split(',').map(parseId);
 }
 
-export function countUpTo(largest: number): (text: string) => number {
+export function countUpTo(largest: number, smallest = 1): (text: string) => number {
   return (text) => {
     const count = /^\d+$/.test(text) ? Number(text) : NaN;
-    if (count >= 1 && count <= largest) return count;
-    throw new InvalidArgumentError(`It must be an integer from 1 to ${largest}.`);
+    if (count >= smallest && count <= largest) return count;
+    throw new InvalidArgumentError(`It must be an integer from ${smallest} to ${largest}.`);
   };
 }
 

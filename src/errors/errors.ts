@@ -86,8 +86,20 @@ export class ClusterError extends Error {
     super(message, options);
     this.code = code;
     this.retryable = RETRYABLE.has(code) && details['permanent'] !== true;
-    this.details = details;
+    this.details = printableByUvu(details);
   }
+}
+
+/**
+ * uvu takes the `details` of any error for a string, and calls its `split`. If that throws, uvu skips the remaining
+ * tests and exits with 0. The added method is not enumerable, so comparisons, JSON and copies do not see it.
+ */
+function printableByUvu(details: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
+  return Object.defineProperty({ ...details }, 'split', { value: noLines, writable: true, configurable: true });
+}
+
+function noLines(): string[] {
+  return [];
 }
 
 export function invalid(message: string, details?: ErrorValue['details']): ClusterError {

@@ -53,7 +53,7 @@ test.before(() => {
   write('src/simulation/testing.ts', 'export {};\n');
   write('src/cli/main.ts', "import { two } from '../runtime/two.js';\nconsole.log(two);\n");
   write('test/first.test.ts', "import { two } from '../src/runtime/two.js';\nexport const four: number = 2 * two;\n");
-  for (const launcher of ['fixture', 'jest', 'node-test', 'testcontainers', 'vitest', 'vitest-fixtures']) {
+  for (const launcher of ['fixture', 'jest', 'node-test', 'uvu', 'testcontainers', 'vitest', 'vitest-fixtures']) {
     write(`src/launchers/node/${launcher}.ts`, 'export {};\n');
   }
   for (const actor of ['raft-node', 'metadata-store', 'transport-link', 'etcd-log', 'broker', 'schema-registry']) {

@@ -18,11 +18,10 @@ const node = (...words: string[]): Promise<Output> => runProgram(root, process.e
 
 const recipes = suite('recipes');
 
-if (isInFull)
-  recipes('uvu', async () => {
-    const { stdout } = await node('node_modules/uvu/bin.js', 'test/recipes', 'uvu\\.test\\.js$');
-    assert.match(stdout, /Passed: +3\b/);
-  });
+recipes('uvu', async () => {
+  const { stdout } = await node('node_modules/uvu/bin.js', 'test/recipes', 'uvu\\.test\\.js$');
+  assert.match(stdout, /Passed: +3\b/);
+});
 
 recipes("node's own test runner", async () => {
   const { stdout } = await node('--test', '--test-reporter=tap', 'test/recipes/node-test.test.js');

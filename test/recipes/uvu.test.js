@@ -1,57 +1,32 @@
-/**
- * A cluster in uvu: one for the suite, and everything that a test breaks is repaired before the next. `npx uvu` runs
- * it.
- */
-import { ClusterError, startCluster } from 'conclave';
-import { suite } from 'uvu';
+/** Three Raft nodes without brokers in uvu. Killed nodes are back, and topics are gone, before each test. */
+import { testCluster } from 'conclave/uvu';
+import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 
-const cluster = await startCluster({ nodes: 3 });
-const store = cluster.store();
-await store.registerBroker({ id: 1, addr: '127.0.0.1:9092' });
-let killed;
+const cluster = testCluster(test, { brokers: 0, nodes: 3 });
 
-const failover = suite('failover');
-failover.after(() => cluster.stop()); // no thread is left, so uvu ends
+test.before(() => cluster.inProcess.store().registerBroker({ id: 1, addr: '127.0.0.1:9092' }));
 
-async function repair() {
-  for (const { id, role } of (await cluster.status()).nodes) if (role === 'stopped') await cluster.node(id).restart();
-  await cluster.waitForHealthy();
-}
-
-/**
- * uvu 0.5.6 skips the rest of a suite and exits with 0 if a hook throws, or if a test throws an error whose `details`
- * are not a text. So the repair is a part of each test, and a ClusterError becomes a plain one.
- */
-function test(title, body) {
-  failover(title, async () => {
-    try {
-      await repair();
-      await body();
-    } catch (error) {
-      throw error instanceof ClusterError ? new Error(`${error.code}: ${error.message}`) : error;
-    }
-  });
-}
-
-test('a write is acknowledged even if the leader is killed before it', async () => {
-  killed = await cluster.waitForLeader();
+test('a write is acknowledged although the leader is killed', async () => {
+  const store = cluster.inProcess.store();
+  const killed = await cluster.inProcess.waitForLeader();
   await killed.kill();
   await store.createTopic('orders', { partitions: 3, replicationFactor: 1 });
-  assert.is.not((await cluster.waitForLeader()).id, killed.id);
+  assert.is.not((await cluster.inProcess.waitForLeader()).id, killed.id);
 });
 
-test('and the killed node has the write once it is back', async () => {
-  const topic = await cluster.store({ node: killed.id }).getTopic('orders'); // only this node responds
-  assert.is(topic?.name, 'orders');
+test('the next test has every node, and no topic of the last test', async () => {
+  const { nodes } = await cluster.status();
+  assert.equal(nodes.filter(({ role }) => role !== 'stopped').length, 3);
+  assert.equal(await cluster.inProcess.store().listTopics(), []);
 });
 
 test('a refused write has an error code', async () => {
-  const code = await store.createTopic('orders', { partitions: 1, replicationFactor: 1 }).then(
-    () => 'none',
-    (error) => error.code,
-  );
-  assert.is(code, 'TopicExists');
+  const error = await cluster.inProcess
+    .store()
+    .deleteTopic('orders')
+    .catch((thrown) => thrown);
+  assert.is(error.code, 'TopicNotFound');
 });
 
-failover.run();
+test.run();

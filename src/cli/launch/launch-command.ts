@@ -36,6 +36,7 @@ export interface LaunchRequest {
 /** What a launcher passes on from its user, as JSON. */
 export interface LaunchOptions extends TestOptions {
   brokers?: number;
+  nodes?: number;
   strict?: boolean;
   schemaRegistry?: boolean;
   schemas?: string;
@@ -74,7 +75,12 @@ interface ParsedLaunchOptions extends ParsedClusterOptions, ParsedTestOptions {
 
 /** The variable that `run` and `drill` set to the URL of their cluster, which launchers may reset. */
 export const GIVEN_VARIABLE = 'CONCLAVE_TEST_CLUSTER';
-export const LAUNCH_DEFAULTS: ClusterDefaults = { brokers: 3, hasSample: false, hasFreePorts: true };
+export const LAUNCH_DEFAULTS: ClusterDefaults = {
+  brokers: 3,
+  hasSample: false,
+  hasFreePorts: true,
+  mayLackBrokers: true,
+};
 
 /** Flags that are refused, because a launcher empties its cluster. */
 const REFUSED = ['data', 'durability', 'wipe', 'read-only'];
@@ -199,6 +205,7 @@ export function requestFor(options: LaunchOptions): LaunchRequest {
 function flagsOf(json: string): string[] {
   const {
     brokers,
+    nodes,
     strict,
     schemaRegistry,
     schemas,
@@ -210,6 +217,7 @@ function flagsOf(json: string): string[] {
   } = readLaunchOptions(json);
   return [
     ...(brokers === undefined ? [] : [`--brokers=${brokers}`]),
+    ...(nodes === undefined ? [] : [`--nodes=${nodes}`]),
     ...(strict === undefined ? [] : [strict ? '--strict' : '--no-strict']),
     ...(schemaRegistry === true ? ['--schema-registry'] : []),
     ...(schemas === undefined ? [] : [`--schemas=${schemas}`]),
@@ -225,6 +233,7 @@ const isFlag = (value: unknown): boolean => typeof value === 'boolean';
 const isTexts = (value: unknown): boolean => Array.isArray(value) && value.every((each) => typeof each === 'string');
 const FORMS: Readonly<Record<keyof LaunchOptions, readonly [string, (value: unknown) => boolean]>> = {
   brokers: ['a number', Number.isInteger],
+  nodes: ['a number', Number.isInteger],
   strict: ['true or false', isFlag],
   schemaRegistry: ['true or false', isFlag],
   schemas: ['the path of a folder', (value) => typeof value === 'string'],

@@ -89,6 +89,8 @@ export interface ClusterDefaults {
   /** Whether the brokers and the HTTP service listen on any free ports. */
   readonly hasFreePorts: boolean;
   readonly hasAdvice?: boolean;
+  /** Whether `--brokers 0` is allowed, for tests that use only the metadata store. */
+  readonly mayLackBrokers?: boolean;
 }
 
 export const UP_DEFAULTS: ClusterDefaults = { brokers: 6, hasSample: true, hasFreePorts: false };
@@ -173,13 +175,14 @@ export function addClusterOptions(command: Command, defaults: ClusterDefaults): 
   return addSecurityOptions(command);
 }
 
-function addWorkOptions(command: Command, { brokers, hasSample, hasFreePorts }: ClusterDefaults): Command {
+function addWorkOptions(command: Command, defaults: ClusterDefaults): Command {
+  const { brokers, hasSample, hasFreePorts, mayLackBrokers = false } = defaults;
   return command
     .addOption(
       new Option(
         '--brokers <count>',
-        `brokers to start; with more than 9, all are only registered (default: ${brokers}, or those of the topic file)`,
-      ).argParser(countUpTo(1_000)),
+        `brokers to start; with more than 9, all are only registered (default: ${brokers}, or those of the topic file or of --data)`,
+      ).argParser(countUpTo(1_000, mayLackBrokers ? 0 : 1)),
     )
     .option('--topics <file>', `file with the topics to create (default: ${hasSample ? 'sample topics' : 'none'})`)
     .addOption(offsetOption('in the topic file'))

@@ -84,6 +84,11 @@ export class Fixture {
     return this.#isolation.expectSetUp();
   }
 
+  /** Call this after a set-up if hooks of the first test may run before `beginTest`. It never rejects. */
+  expectTests(group: unknown): Promise<void> {
+    return this.#isolation.expectTests(group);
+  }
+
   /** `group`: anything that is the same for the tests of one `describe`. A second call gets the result of the first. */
   beginTest(test: object, name: string, group: unknown, timeoutMs: number): Promise<void> {
     const begin = async (): Promise<void> => {

@@ -57,6 +57,15 @@ export class Isolation {
     });
   }
 
+  /** Ends the set-up before the first test is announced, so that whatever happens next belongs to that test. */
+  expectTests(group: unknown): Promise<void> {
+    return this.#quietly(async () => {
+      await this.#keepChanges().catch(warn);
+      await this.#empty();
+      this.#group = group;
+    });
+  }
+
   forgetTest(test: object): void {
     this.#tests.delete(test);
   }

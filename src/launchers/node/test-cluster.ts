@@ -11,6 +11,8 @@ import type { Client } from './client.js';
 import { Topic } from './topic.js';
 
 export interface TestClusterOptions extends Omit<ClusterOptions, 'betweenTests' | 'settings'> {
+  /** The number of Raft nodes. With `brokers: 0`, the cluster has only these. Default: 1. */
+  nodes?: number;
   /** Broker settings, under Kafka's names. */
   settings?: Readonly<Record<string, string | number | boolean>>;
   /** With reset, offsets begin at 0 in each test. With keep, messages and faults stay. Default: clear. */
@@ -50,7 +52,7 @@ export class TestCluster extends ClusterCalls {
 
   /** The addresses for a Kafka client. */
   get bootstrapServers(): string[] {
-    return this.#running().launched.bootstrapServers.split(',');
+    return this.#running().launched.bootstrapServers.match(/[^,]+/g) ?? [];
   }
 
   get schemaRegistryUrl(): string | undefined {

@@ -1,5 +1,5 @@
 /** What a test must see of its cluster in each scenario, whichever runner runs it. The README explains the format. */
-export type Runner = 'vitest' | 'jest' | 'node-test' | 'pytest' | 'junit' | 'go';
+export type Runner = 'vitest' | 'jest' | 'node-test' | 'uvu' | 'pytest' | 'junit' | 'go';
 
 export interface Scenario {
   readonly story: string;
@@ -35,27 +35,27 @@ export const TABLE: Readonly<Record<string, Scenario>> = {
     story:
       'A fixture that no test asks for leaves "own" for each of two tests. At its end it looks, and leaves "late".',
     sees: { first: OWN, next: OWN, after: OWN },
-    absent: ['jest', 'node-test', 'go'],
+    absent: ['uvu', 'jest', 'node-test', 'go'],
   },
   'hooks-outside': {
     story: 'A group has its own cluster. The group around it leaves "own" before each test, and looks after each.',
     sees: { first: OWN, next: OWN, after: OWN },
-    absent: OUTSIDE_NODE,
+    absent: ['uvu', ...OUTSIDE_NODE],
   },
   'fixture-of-file': {
     story: 'A fixture of the whole file, which the first test needs, leaves "prepared". The second test looks.',
     sees: { next: PREPARED },
-    absent: ['jest', 'node-test', ...OUTSIDE_NODE],
+    absent: ['uvu', 'jest', 'node-test', ...OUTSIDE_NODE],
   },
   'clean-up-of-test': {
     story: 'A test leaves "own", and a clean-up that it or its hook has registered looks, and leaves "late".',
     sees: { 'clean-up': OWN, next: EMPTY },
-    absent: ['jest'],
+    absent: ['uvu', 'jest'],
   },
   'clean-up-of-set-up': {
     story: 'The outermost set-up returns or registers a clean-up, which looks.',
     sees: { 'clean-up': ALIVE },
-    absent: ['jest', 'node-test'],
+    absent: ['uvu', 'jest', 'node-test'],
   },
   'last-hook': {
     story: 'The outermost teardown looks.',
@@ -76,6 +76,7 @@ export const TABLE: Readonly<Record<string, Scenario>> = {
   'teardown-leaves': {
     story: 'A teardown leaves "late", and throws. The set-up of the next group leaves "prepared", and its test looks.',
     sees: { next: PREPARED },
+    absent: ['uvu'],
   },
   'teardown-undoes': {
     story: 'A set-up leaves "prepared", and its teardown deletes that topic. The next group looks.',
@@ -84,36 +85,37 @@ export const TABLE: Readonly<Record<string, Scenario>> = {
   skip: {
     story: 'A test leaves "left", and skips itself. The next looks, and does the same. The next group looks.',
     sees: { next: EMPTY, later: EMPTY },
-    absent: ['jest'],
+    absent: ['uvu', 'jest'],
   },
   retry: {
     story: 'A test looks, leaves "left" and fails. It runs again, and looks.',
     sees: { first: EMPTY, again: EMPTY },
-    absent: ['node-test', 'go'],
+    absent: ['uvu', 'node-test', 'go'],
   },
   timeout: {
     story: 'A test leaves "left", and runs out of time. The next test looks.',
     sees: { next: EMPTY },
-    absent: ['go'],
+    absent: ['uvu', 'go'],
   },
   'nested-groups': {
     story: 'A set-up leaves "outer", and a test "left". The set-up of a group inside leaves "inner". Its tests look.',
     sees: { first: 'inner outer |', next: 'inner outer |' },
+    absent: ['uvu'],
   },
   subtests: {
     story: 'A test leaves "own". Its subtest looks, then the test itself, and then the next test.',
     sees: { inside: OWN, around: OWN, next: EMPTY },
-    absent: ['vitest', 'jest'],
+    absent: ['uvu', 'vitest', 'jest'],
   },
   concurrent: {
     story: 'Between ordinary tests, two run at once. Both leave "own", and one looks after the other has ended.',
     sees: { slower: 'own | own own', next: EMPTY },
-    absent: ['pytest'],
+    absent: ['uvu', 'pytest'],
   },
   'concurrent-groups': {
     story: 'Two groups run at once. A set-up leaves "prepared" before the other group ends. Its second test looks.',
     sees: { next: PREPARED },
-    absent: ['jest', ...OUTSIDE_NODE],
+    absent: ['uvu', 'jest', ...OUTSIDE_NODE],
   },
   'same-name': {
     story: 'Two adjacent groups have one name. The set-up of the second leaves "prepared", and its two tests look.',
@@ -124,12 +126,12 @@ export const TABLE: Readonly<Record<string, Scenario>> = {
     story:
       'The file awaits a test that leaves "left". Then it declares a set-up that leaves "prepared", and two tests.',
     sees: { first: PREPARED, next: PREPARED },
-    absent: ['vitest', 'jest', ...OUTSIDE_NODE],
+    absent: ['uvu', 'vitest', 'jest', ...OUTSIDE_NODE],
   },
   'work-between-tests': {
     story: 'The file awaits its last test, and then other work. After that it uses the cluster.',
     sees: {},
-    absent: ['vitest', 'jest', ...OUTSIDE_NODE],
+    absent: ['uvu', 'vitest', 'jest', ...OUTSIDE_NODE],
     refused: { 'node-test': 'await other work in a hook, not between tests' },
   },
   'leftover-in-use': {

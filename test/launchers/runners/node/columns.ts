@@ -54,3 +54,10 @@ export async function checkNodeTest(node: string): Promise<void> {
     await run(folder, [node, '--test-reporter=spec', 'in-node-test.mjs']);
   });
 }
+
+export async function checkUvu(): Promise<void> {
+  await checkColumn('uvu', async (run, folder) => {
+    writeProject(folder, { conclave: inRepository('.'), uvu: inRepository('node_modules/uvu') });
+    await run(folder, [process.execPath, 'in-uvu.mjs']);
+  });
+}

@@ -3,12 +3,13 @@
  * @long Each runner is a process.
  */
 import { suite } from 'uvu';
-import { checkJest, checkNodeTest, checkVitest } from './columns.js';
+import { checkJest, checkNodeTest, checkUvu, checkVitest } from './columns.js';
 
 const test = suite("the table in Node's runners");
 
 test('Vitest 4', () => checkVitest('stack'));
 test('Jest 30', () => checkJest('30.5.2'));
 test('node:test', () => checkNodeTest(process.execPath));
+test('uvu', checkUvu);
 
 test.run();

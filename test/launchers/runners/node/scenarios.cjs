@@ -36,6 +36,18 @@ function verbsOf(scenario, clusterOf) {
   return { leave, look, lookAndLeave };
 }
 
+/** A producer that writes to its own topic, and stays connected. */
+function clientOf(topic, clusterOf) {
+  let producer;
+  const write = async () => {
+    const kafka = new Kafka({ clientId: topic, brokers: clusterOf().bootstrapServers, logLevel: logLevel.NOTHING });
+    producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
+    await Promise.all([clusterOf().createTopic(topic), producer.connect()]);
+    await producer.send({ topic, messages: [{ value: 'left' }] });
+  };
+  return { write, disconnect: () => producer.disconnect().then(() => clusterOf().waitForIdle()) };
+}
+
 function hooks({ scenario, test, beforeAll, afterAll, beforeEach, afterEach, describe, testCluster }) {
   scenario('set-up', ({ leave, look, lookAndLeave }) => {
     beforeAll(() => leave('prepared'));
@@ -152,18 +164,8 @@ function groups({ scenario, test, concurrently, beforeAll, afterAll, describe, c
       for (const step of ['first', 'next']) test(step, () => look(step));
     });
   });
-  const clientOf = (topic) => {
-    let producer;
-    const write = async () => {
-      const kafka = new Kafka({ clientId: topic, brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING });
-      producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
-      await Promise.all([cluster.createTopic(topic), producer.connect()]);
-      await producer.send({ topic, messages: [{ value: 'left' }] });
-    };
-    return { write, disconnect: () => producer.disconnect().then(() => cluster.waitForIdle()) };
-  };
   scenario('leftover-in-use', ({ leave, look }) => {
-    const client = clientOf('leftover-in-use.left');
+    const client = clientOf('leftover-in-use.left', () => cluster);
     test('writes', client.write);
     describe('next', () => {
       beforeAll(() => leave('prepared'));
@@ -172,7 +174,7 @@ function groups({ scenario, test, concurrently, beforeAll, afterAll, describe, c
     });
   });
   scenario('leftover-of-group', ({ look }) => {
-    const client = clientOf('leftover-of-group.left');
+    const client = clientOf('leftover-of-group.left', () => cluster);
     describe('writes', () => {
       afterAll(client.disconnect);
       test('writes', client.write);
@@ -211,4 +213,4 @@ function defineScenarios(runner) {
   return all;
 }
 
-module.exports = { defineConcurrentGroups, defineScenarios, fail };
+module.exports = { clientOf, defineConcurrentGroups, defineScenarios, fail, OPTIONS, verbsOf };

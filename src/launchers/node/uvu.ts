@@ -1,0 +1,119 @@
+/** `conclave/uvu`. uvu has no global hooks, so the cluster is given to its suites. Only public hooks are used. */
+import { relative } from 'node:path';
+import { invalid } from '../../errors/errors.js';
+import { Fixture } from './fixture.js';
+import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
+
+export type { TestCluster, TestClusterOptions };
+
+/** What uvu passes to each hook and test of a suite. */
+export interface UvuContext {
+  readonly __suite__: string;
+  readonly __test__: string;
+}
+
+type AddHook = (hook: (context: UvuContext) => Promise<void>) => void;
+
+/** The part of uvu's `test`, or of the result of its `suite()`, that the launcher uses. */
+export interface UvuSuite {
+  readonly before: AddHook & { each: AddHook };
+  readonly after: AddHook & { each: AddHook };
+  run(): void;
+}
+
+/** The fixture of each suite that is running, by its context. */
+const fixtures = new WeakMap<UvuContext, Fixture>();
+
+/**
+ * Gives the tests of these suites one cluster, which is emptied between them. Call it before `run()`.
+ *
+ *     const cluster = testCluster(test, { topics: ['orders'] });
+ */
+export function testCluster(suites: UvuSuite | readonly UvuSuite[], options: TestClusterOptions = {}): StartingCluster {
+  const all: readonly unknown[] = [suites].flat();
+  if (all.length === 0 || !all.every(isSuite))
+    throw invalid("Pass uvu's test, or a suite, as the first argument: testCluster(test, options).");
+  const fixture = new Fixture(options, testCluster as () => unknown);
+  const unfinished = new Set(all);
+  for (const suite of all) {
+    addHooks(suite, fixture, async () => {
+      unfinished.delete(suite);
+      if (unfinished.size === 0) await fixture.stop();
+    });
+  }
+  return fixture.cluster;
+}
+
+/**
+ * Wraps a test, so that its error also says what the brokers saw. uvu's hooks cannot tell whether a test has failed.
+ *
+ *     test('an order is billed', withReport(async () => { … }));
+ */
+export function withReport<Context extends UvuContext>(
+  test: (context: Context) => unknown,
+): (context: Context) => Promise<void> {
+  return async (context) => {
+    try {
+      await test(context);
+    } catch (error) {
+      const report = (await fixtures.get(context)?.explain(nameOf(context))) ?? [];
+      if (error instanceof Error && report.length > 0) error.message += `\n\n${report.join('\n')}`;
+      throw error;
+    }
+  };
+}
+
+function addHooks(suite: UvuSuite, fixture: Fixture, end: () => Promise<void>): void {
+  /** The hooks of the user that have begun and have not all returned. */
+  let pending: 'before' | 'after.each' | null = 'before';
+  let test = {};
+  suite.before(async (context) => {
+    fixtures.set(context, fixture);
+    // uvu would swallow an error of this hook. A failed start fails each test instead.
+    await fixture.beginHooks(suite, 'set-up');
+  });
+  suite.before.each((context) => {
+    test = {};
+    pending = 'after.each';
+    return fixture.beginTest(test, nameOf(context), suite, Infinity);
+  });
+  // Hooks run in the order of their declaration, so those that must be last are added just before the run.
+  const run = suite.run.bind(suite);
+  suite.run = () => {
+    suite.before(async () => {
+      pending = null;
+      await fixture.endHooks(suite);
+      await fixture.expectTests(suite);
+    });
+    suite.after.each(async () => {
+      pending = null;
+      await fixture.endTest(test);
+    });
+    suite.after(async () => {
+      await fixture.endHooks(suite);
+      await end();
+    });
+    run();
+  };
+  suite.after(async (context) => {
+    if (pending !== null) failRun(context, pending);
+    await fixture.forgetTest(test);
+    await fixture.endHooks(suite);
+    await fixture.beginHooks(suite, 'teardown');
+  });
+}
+
+/** If one of these hooks throws, uvu skips the remaining tests of the suite without a word, and exits with 0. */
+function failRun({ __suite__: name }: UvuContext, hook: string): void {
+  const suite = name === '' ? 'the suite' : `the suite "${name}"`;
+  process.stderr.write(`\nThe hook ${hook} of ${suite} has thrown, so uvu has skipped the remaining tests.\n`);
+  process.once('exit', () => (process.exitCode ||= 1));
+}
+
+function isSuite(given: unknown): given is UvuSuite {
+  return typeof given === 'function' && 'run' in given && 'before' in given && 'after' in given;
+}
+
+function nameOf({ __suite__: suite, __test__: test }: UvuContext): string {
+  return [relative('.', process.argv[1] ?? '.'), suite, test].filter((part) => part !== '').join(' ');
+}
