@@ -29,7 +29,7 @@ import { checkAddress, serve } from './serving.js';
 import { countsText, factLines, topicTable } from '../output/tables.js';
 import type { Terminal } from '../output/terminal.js';
 import { UP_DEFAULTS, type UpEtcdRequest } from './up-command.js';
-import { hasLocalBrokers, hasOnlySample, type UpFilling } from './up-filling.js';
+import type { UpFilling } from './up-filling.js';
 import { readEtcdInput } from './up-input.js';
 import { TimeLimit } from '../time-limit.js';
 import { packageVersion } from '../version.js';
@@ -105,16 +105,12 @@ const MADE_BY_OTHERS: ReadonlySet<ErrorCode> = new Set(['BrokerExists', 'TopicEx
 
 /** Fills the store. Retries if other processes create the same brokers and topics at the same time. */
 async function prepare(run: Run, store: ConnectedStore, requested: UpFilling): Promise<void> {
-  const { progress, wait, options, terminal } = run;
+  const { progress, wait, terminal } = run;
   progress.begin('Reading the state');
-  let isFirst = true;
-  for (;;) {
-    const found = await store.metadata(wait);
-    const isAsked = !requested.isSample || options.brokers !== null;
-    const isWanted = isAsked || (hasOnlySample(found, requested) && hasLocalBrokers(found));
-    const wanted = isWanted ? requested : { brokers: [], fenced: [], topics: [] };
-    if (isFirst) for (const line of differencesFrom(found, wanted)) remark(terminal.stderr, line);
-    isFirst = false;
+  let found = await store.metadata(wait);
+  const wanted = requested.forStore(found);
+  for (const line of differencesFrom(found, wanted)) remark(terminal.stderr, line);
+  for (; ; found = await store.metadata(wait)) {
     const missing = missingFrom(found, wanted);
     const { brokers, topics } = missing;
     if (isComplete(missing)) {

@@ -5,7 +5,7 @@ import { ClusterError, topicConfigOf, type ClusterMetadata, type NewBroker } fro
 import type { NamedTopic } from './broker-config-options.js';
 import { usageError } from '../errors.js';
 import { readImportFile, type ProvisioningPlan, type WantedTopic } from '../input/import-file.js';
-import { addressOf, isOwn, localBrokers } from './provision.js';
+import { addressOf, localBrokers } from './provision.js';
 import { MAX_RUNNING } from './run-brokers.js';
 import type { ClusterDefaults, UpWork } from './up-command.js';
 import type { UpConfig } from './up-config.js';
@@ -15,10 +15,10 @@ const SAMPLE_TOPICS = fileURLToPath(new URL('../../../../src/cli/sample-topics.y
 const DEFAULT_REPLICAS = 3;
 
 export interface UpFilling extends ProvisioningPlan {
-  /** Whether the topics are the built-in sample, which nobody requested. */
-  readonly isSample: boolean;
   /** A file or the settings have chosen the ids of the brokers. */
   readonly hasGivenIds: boolean;
+  /** The part to add to a store that has these contents. No default adds to a store that was filled before. */
+  readonly forStore: (found: ClusterMetadata) => ProvisioningPlan;
 }
 
 /** Combines the brokers of the topic file, the requested ones, and the topics. `runsBrokers`: false with etcd. */
@@ -42,14 +42,22 @@ export async function fillingOf(
     return rack === undefined ? broker : { ...broker, rack };
   });
   const brokers = [...listed, ...requested.filter(({ id }) => !listed.some((broker) => broker.id === id))];
-  const alive = brokers.length - file.fenced.length;
-  const topics = [
+  const topicsFor = (alive: number): WantedTopic[] => [
     ...(isSample ? file.topics.map((topic) => fitted(topic, alive)) : file.topics),
     ...config.topics.map((topic) => wantedTopic(topic, config.settings[0], alive)),
   ];
-  const twice = config.topics.find(({ name }) => topics.filter((topic) => topic.name === name).length > 1);
+  const plan = { brokers, fenced: file.fenced, topics: topicsFor(brokers.length - file.fenced.length) };
+  const twice = config.topics.find(({ name }) => plan.topics.filter((topic) => topic.name === name).length > 1);
   if (twice !== undefined) throw usageError(`Topic "${twice.name}" is named twice.`);
-  return { brokers, fenced: file.fenced, topics, isSample, hasGivenIds: listed.length + config.ids.length > 0 };
+  const hasGivenIds = listed.length + config.ids.length > 0;
+  const forStore = (found: ClusterMetadata): ProvisioningPlan => {
+    const stored = Object.keys(found.brokers).length;
+    if (stored + Object.keys(found.topics).length === 0) return plan;
+    const keepsBrokers = count === null && !hasGivenIds && stored > 0;
+    const kept = keepsBrokers ? { brokers: [], fenced: [], topics: topicsFor(stored) } : plan;
+    return isSample ? { ...kept, topics: [] } : kept;
+  };
+  return { ...plan, hasGivenIds, forStore };
 }
 
 async function readFilling(path: string | null, brokerOffset: number): Promise<ProvisioningPlan> {
@@ -103,14 +111,4 @@ export function wantedTopic(
   } catch (error) {
     throw error instanceof ClusterError ? usageError(`Topic "${name}": ${error.message}`) : error;
   }
-}
-
-/** True if there are only topics of the sample, since an earlier run may have been interrupted while creating them. */
-export function hasOnlySample({ topics }: ClusterMetadata, sample: ProvisioningPlan): boolean {
-  return Object.keys(topics).every((topic) => topic === '_schemas' || sample.topics.some(({ name }) => name === topic));
-}
-
-/** True if there are only brokers that `up` registers. */
-export function hasLocalBrokers({ brokers }: ClusterMetadata): boolean {
-  return Object.values(brokers).every(isOwn);
 }

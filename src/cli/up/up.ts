@@ -53,7 +53,7 @@ import {
   type UpRequest,
 } from './up-command.js';
 import type { UpConfig } from './up-config.js';
-import { hasOnlySample, type UpFilling } from './up-filling.js';
+import type { UpFilling } from './up-filling.js';
 import { readClusterInput } from './up-input.js';
 import { TimeLimit } from '../time-limit.js';
 import { packageVersion } from '../version.js';
@@ -317,8 +317,9 @@ async function prepare(run: Run, cluster: Cluster, requested: UpFilling, startMs
   const store = cluster.store();
   const found = await store.metadata(wait);
   const recovered = countsOf(found);
-  const isWanted = !requested.isSample || hasOnlySample(found, requested);
-  const filling = { ...requested, topics: isWanted ? requested.topics : [] };
+  const filling = requested.forStore(found);
+  if (options.brokers !== null && recovered.brokers > options.brokers)
+    remark(terminal.stderr, `the cluster keeps its ${recovered.brokers} brokers; --brokers says ${options.brokers}`);
   for (const line of differencesFrom(found, filling)) remark(terminal.stderr, line);
   if (recovered.brokers > cluster.brokerIds.length) progress.end(`${countsText(recovered)} found`);
 

@@ -58,6 +58,23 @@ test('--data: a cluster with topics of its own gets no sample, and keeps them as
   assert.is(summaryOf({ ...third, stderr: '' }).partitions, 2);
 });
 
+test('a restart adds no default brokers or sample topics, and fits a new topic to the stored brokers', async () => {
+  const up = ['up', '--data', dataFolder('shape'), '--port', '0', '--listen', '127.0.0.1:0', '-o', 'json'];
+  const startAndStop = async (...flags: string[]) => {
+    const command = startCommand([...up, ...flags]);
+    await command.waitForOutput('the state', (stdout) => stdout.endsWith('}\n'));
+    command.child.kill('SIGTERM');
+    const { stdout, stderr } = await command.ended;
+    const { bootstrapServers, topics } = JSON.parse(stdout) as { bootstrapServers: string[]; topics: unknown[] };
+    return { counts: [bootstrapServers.length, topics.length], stderr };
+  };
+  assert.equal((await startAndStop('--nodes', '1', '--brokers', '2', '--empty')).counts, [2, 0]);
+  assert.equal((await startAndStop()).counts, [2, 0]);
+  assert.equal((await startAndStop('--topic', 'orders')).counts, [2, 1]);
+  assert.match((await startAndStop('--brokers', '1')).stderr, 'keeps its 2 brokers; --brokers says 1');
+  assert.equal((await startAndStop('--brokers', '3')).counts, [3, 1]);
+});
+
 test('--wipe: a node that refuses its files is reported, and filled again from the others', async () => {
   const data = dataFolder('wiped');
   summaryOf(await runCommand(['up', '--data', data, '--check', '-o', 'json', ...(await smallCluster(folder))]));
