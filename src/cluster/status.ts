@@ -120,7 +120,8 @@ function nodeFindings(node: NodeStatus, committed: number, failure = 'it was sto
 function linkFindings({ ends, state, lastError }: LinkStatus): Finding[] {
   if (state === 'connected') return [];
   const name = ends.join('-');
-  const cause = lastError === undefined ? '' : `: ${lastError}`;
+  // A cut is its own cause. The last error is then from an earlier connection.
+  const cause = lastError === undefined || state === 'cut' ? '' : `: ${lastError}`;
   return [{ reason: 'unconnectedLinks', name, line: `link ${name} is ${state}${cause}` }];
 }
 

@@ -25,10 +25,15 @@ export function attach(link: Link, expected: Hello, now: number): void {
   const earlierInstanceId = end.attached?.instanceId ?? expected.instanceId;
   if (earlierInstanceId !== expected.instanceId) detached(link, { end: end.id, instanceId: earlierInstanceId });
   end.attached = expected;
+  // An error from before this attempt is not the reason why the link is down now.
+  const other = otherEnd(link, end);
+  if (link.lastError === endedError(end.id)) link.lastError = other.attached === null ? endedError(other.id) : null;
   end.framesTaken = 0;
-  otherEnd(link, end).outgoing.uncreditedFrames = 0;
+  other.outgoing.uncreditedFrames = 0;
   dial(link, now);
 }
+
+const endedError = (id: number): string => `node ${id} has ended`;
 
 /** Called when the port of that run of the node has closed, because its threads have ended. */
 export function detached(link: Link, { end: id, instanceId }: Sender): void {
@@ -38,7 +43,7 @@ export function detached(link: Link, { end: id, instanceId }: Sender): void {
   end.knownPeer = null;
   for (const { outgoing } of link.ends) discardQueue(outgoing);
   link.connection = { phase: 'idle' };
-  link.lastError = `node ${id} has ended`;
+  link.lastError = endedError(id);
   reportDeaths(link);
 }
 

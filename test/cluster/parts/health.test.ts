@@ -30,7 +30,11 @@ test('every reason appears once, with all that it names, and each problem has on
       node(3, { paused: true, appliedIndex: 4_000 }),
       node(4, { role: 'stopped' }),
     ],
-    links: [link(1, 2, { state: 'cut' }), link(2, 3), link(1, 3, { state: 'connecting', lastError: 'refused' })],
+    links: [
+      link(1, 2, { state: 'cut', lastError: 'of an earlier connection' }),
+      link(2, 3),
+      link(1, 3, { state: 'connecting', lastError: 'refused' }),
+    ],
     failures: new Map([[4, 'it was killed']]),
     metadata: null,
   });

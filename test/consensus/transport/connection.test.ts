@@ -223,4 +223,10 @@ connection('a frame that nothing hinders leaves in the same call, as it came', (
   assert.ok(post?.message.kind === 'frame' && post.message.messages === messages && post.message.fromInstanceId === 10);
 });
 
+connection('a node that is attached again is no longer named as the reason', () => {
+  const scenario = connectedScenario();
+  restart(scenario, 1);
+  assert.is(report(scenario.link).lastError, undefined);
+});
+
 connection.run();
