@@ -58,8 +58,11 @@ export function ClusterView({ tab }: { readonly tab: string | undefined }): JSX.
 function Running({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
   const { history } = usePageState();
   const { brokers, engine } = dashboard;
+  // Without brokers, the Raft nodes are the only thing that runs, so they come first.
+  const isRaftFirst = brokers.length === 0;
   return (
     <>
+      {isRaftFirst && <Metadata dashboard={dashboard} />}
       <Brokers />
       {brokers.length > 0 && (
         <div class={brokers.length > 1 ? 'halves' : ''}>
@@ -69,7 +72,7 @@ function Running({ dashboard }: { readonly dashboard: DashboardState }): JSX.Ele
       )}
       {engine === null && <Faults dashboard={dashboard} />}
       <AllPartitions />
-      <Metadata dashboard={dashboard} />
+      {!isRaftFirst && <Metadata dashboard={dashboard} />}
     </>
   );
 }
