@@ -9,6 +9,7 @@ import { ErrorCode } from '../kafka/protocol/error-codes.js';
 import { changedPartitionsOf, listPartitionsOf, type TopicRecord } from '../metadata/image.js';
 import type { TopicInfo } from '../metadata/model.js';
 import { topicIdOf } from '../metadata/topic-id.js';
+import type { TransactionPartition } from '../metadata/transactions/transaction.js';
 import { ViewImage } from '../metadata/watching/view-image.js';
 import { NOTHING_CLEARED, type ClearedOffsets } from './shortcuts/cleared-offsets.js';
 import { ClientQuotas } from './client-quotas.js';
@@ -17,6 +18,7 @@ import { Deadlines } from './deadlines.js';
 import { EagerWaits } from './shortcuts/eager-waits.js';
 import type { Endpoint } from './endpoints.js';
 import { FetchSessions } from './fetch-sessions.js';
+import { ErrorHints } from './findings/error-hints.js';
 import { Findings } from './findings/findings.js';
 import { FormerTopics } from './shortcuts/former-topics.js';
 import { abortHanging } from './hanging-transactions.js';
@@ -87,6 +89,7 @@ export class Broker {
   readonly waits = new EagerWaits(this);
   readonly quotas = new ClientQuotas();
   readonly findings = new Findings();
+  readonly hints = new ErrorHints();
   readonly observations = new Observations(this);
   readonly activityTracker: ActivityTracker;
   readonly fetchSessions: FetchSessions;
@@ -350,6 +353,14 @@ export class Broker {
     return `${this.options.incarnationId} ${this.#lastCorrelationId}`;
   }
 
+  isUnwritable({ topic, partition }: TransactionPartition): boolean {
+    const record = this.#image.findTopic(topic);
+    const info = this.#image.findPartition(topic, partition);
+    if (record === undefined || info === undefined) return false;
+    const state = stateOf({ ...record.info, config: this.#topicDefaults.apply(record.info.config) }, info);
+    return state.leader === 0 || state.isr.length < state.minInsyncReplicas;
+  }
+
   askLeader(id: number, message: PeerEndTransaction): void {
     if (id === this.options.id) this.#endTransaction(id, message);
     else this.shell.sendToBroker(id, message);
@@ -362,6 +373,8 @@ export class Broker {
       const replica = record === undefined ? undefined : this.replicaOf(record.info, named.partition);
       const leadership = replica?.leadership ?? null;
       if (replica === undefined || leadership === null) continue;
+      // As in Kafka, a marker is a write with acks=all.
+      if (replica.state.isr.length < replica.state.minInsyncReplicas) continue;
       this.logs.attempt(replica, () => leadership.endTransaction({ commits, number }, writer, this.shell.unixMs()));
       if (!replica.log.transactions.hasEnded(writer.producerId, number)) continue;
       this.#move(replica.state.key);

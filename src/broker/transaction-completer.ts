@@ -20,12 +20,16 @@ import { agedSince } from '../metadata/ages.js';
 const REPEAT_EVERY_MS = 100;
 /** The retry delay after the metadata store failed to respond. */
 const ASK_STORE_AGAIN_MS = 1_000;
+/** How long a response waits for markers. The metadata may still list a paused or cut-off broker as in sync. */
+const MAX_RESPONSE_DELAY_MS = 2_000;
 
 export interface TransactionCompleterHost {
   readonly deadlines: Deadlines;
   readonly image: ViewImage;
   readonly shell: { now(): number; unixMs(): number; readonly callStore: CallStore };
   nextCorrelationId(): CorrelationId;
+  /** Whether the partition exists, but has no leader or fewer in-sync replicas than `min.insync.replicas`. */
+  isUnwritable(partition: TransactionPartition): boolean;
   /** `id`: may be this broker itself. */
   askLeader(id: number, message: PeerEndTransaction): void;
 }
@@ -36,9 +40,13 @@ interface Ending {
   readonly number: number;
   /** After a reset of the cluster, another producer uses the same transactional id and numbers. */
   readonly producerId: number;
+  readonly producerEpoch: number;
   /** Partitions whose log may lack the outcome, by `partitionId`. */
   readonly open: Map<string, TransactionPartition>;
   isCompleting: boolean;
+  /** Requests no longer wait for the remaining markers. */
+  isStalled: boolean;
+  readonly respondBy: number;
   readonly done: (() => void)[];
 }
 
@@ -57,7 +65,10 @@ export class TransactionCompleter {
     this.#host = host;
   }
 
-  /** Calls back when all partitions have the outcome. */
+  /**
+   * Calls back when all partitions have the outcome, or when the others cannot take it now. Their markers are written
+   * once they can.
+   */
   finish(transactionalId: string, ending: EndingTransaction, done: () => void): void {
     if (!ending.isOpen) {
       done();
@@ -65,10 +76,11 @@ export class TransactionCompleter {
     }
     const known = this.#endings.get(transactionalId);
     if (known !== undefined && isSame(known, ending)) {
-      known.done.push(done);
+      if (known.isStalled) done();
+      else known.done.push(done);
       return;
     }
-    const { number, producerId, partitions } = ending;
+    const { number, producerId, producerEpoch, partitions } = ending;
     const open = new Map(partitions.map((each) => [partitionId(each.topic, each.partition), each]));
     // The earlier transaction is over, but its requests still need their responses.
     const waiting = [...(known?.done.splice(0) ?? []), done];
@@ -77,12 +89,28 @@ export class TransactionCompleter {
       correlationId: this.#host.nextCorrelationId(),
       number,
       producerId,
+      producerEpoch,
       open,
       isCompleting: false,
+      isStalled: false,
+      respondBy: this.#host.shell.now() + MAX_RESPONSE_DELAY_MS,
       done: waiting,
     };
     this.#endings.set(transactionalId, next);
     this.#ask(next, ending);
+  }
+
+  /** The producer epoch of a transaction whose outcome is decided, if requests have stopped waiting for its markers. */
+  stalledEpoch(transactionalId: string): number | undefined {
+    const ending = this.#endings.get(transactionalId);
+    return ending?.isStalled === true ? ending.producerEpoch : undefined;
+  }
+
+  /** The transaction's partitions, without those that are known to have its marker. */
+  pendingPartitions({ transactionalId, ending, partitions }: DescribedTransaction): readonly TransactionPartition[] {
+    const known = this.#endings.get(transactionalId);
+    if (known === undefined || ending === undefined || !isSame(known, ending)) return partitions;
+    return [...known.open.values()];
   }
 
   onEnded({ correlationId, partitions }: PeerEnded): void {
@@ -90,6 +118,7 @@ export class TransactionCompleter {
       if (ending.correlationId !== correlationId) continue;
       for (const { topic, partition } of partitions) ending.open.delete(partitionId(topic, partition));
       this.#completeIfDone(ending);
+      if (this.#isBlocked(ending)) this.#stall(ending);
     }
   }
 
@@ -111,8 +140,8 @@ export class TransactionCompleter {
   }
 
   /**
-   * Completes this transaction if its outcome is decided, and otherwise when it times out. `ended` is called once no
-   * decided outcome is left to write, unless the metadata store fails.
+   * Completes this transaction if its outcome is decided, and otherwise when it times out. `ended` is called as by
+   * `finish`, or at once if no outcome is decided, unless the metadata store fails.
    */
   take(transactionalId: string, ended = (): void => undefined): void {
     this.#read(transactionalId, (found) => {
@@ -170,12 +199,27 @@ export class TransactionCompleter {
       this.#host.askLeader(leader, { kind: 'endTransaction', correlationId, partitions, commits, number, writer });
     }
     this.#completeIfDone(ending);
+    if (this.#isBlocked(ending)) this.#stall(ending);
     if (ending.open.size > 0) this.#askLater(ending);
+  }
+
+  /** Whether markers are missing, and none of them can be written until the metadata changes. */
+  #isBlocked({ open }: Ending): boolean {
+    return open.size > 0 && [...open.values()].every((partition) => this.#host.isUnwritable(partition));
+  }
+
+  #stall(ending: Ending): void {
+    ending.isStalled = true;
+    for (const each of ending.done.splice(0)) each();
   }
 
   #askLater(ending: Ending): void {
     this.#host.deadlines.add(this.#host.shell.now() + REPEAT_EVERY_MS, () => {
-      if (this.#endings.get(ending.transactionalId) === ending && !ending.isCompleting) this.#askAgain(ending);
+      if (this.#endings.get(ending.transactionalId) !== ending || ending.isCompleting) return;
+      const isBlocked = this.#isBlocked(ending);
+      if (isBlocked || this.#host.shell.now() >= ending.respondBy) this.#stall(ending);
+      if (isBlocked) this.#askLater(ending);
+      else this.#askAgain(ending);
     });
   }
 

@@ -47,7 +47,8 @@ export const describeTransactionsHandler = defineHandler({
 
 /** Kafka lists a group in a transaction as the `__consumer_offsets` partition that stores its offsets. */
 function describe(transaction: DescribedTransaction, { access, broker }: RequestContext): TransactionResponse {
-  const { transactionalId, state, timeoutMs, startedAt, producerId, producerEpoch, partitions } = transaction;
+  const { transactionalId, state, timeoutMs, startedAt, producerId, producerEpoch } = transaction;
+  const partitions = broker.transactionEnds.pendingPartitions(transaction);
   const ofGroups = new Set(
     transaction.offsets.map(({ groupId }) => partitionOfGroup(groupId, broker.offsetsTopic.partitions)),
   );

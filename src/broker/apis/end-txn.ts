@@ -1,4 +1,7 @@
-/** EndTxn: responds once all partitions have the outcome, so that a consumer that reads afterwards sees it. */
+/**
+ * EndTxn: responds once the available partitions have the outcome, so that a consumer that reads afterwards sees it.
+ * As in Kafka, it does not wait for the others.
+ */
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { endTxn } from '../../kafka/protocol/schemas/transactions.js';
 import { Operation } from '../security/access-rules.js';
@@ -23,8 +26,13 @@ export const endTxnHandler = defineHandler({
     }
     const raisesEpoch = header.version >= RAISES_EPOCHS;
     const data = { transactionalId, producerId, producerEpoch, commits, raisesEpoch, unusedProducerId };
+    // While markers are missing, Kafka tells the client to retry a repeated EndTxn, and that of the next transaction.
+    const stalledEpoch = broker.transactionEnds.stalledEpoch(transactionalId);
     proposeToTransaction(exchange, { type: 'end_transaction', data }, (errorCode, ending) => {
-      if (ending === null) respond({ errorCode });
+      const isTooEarly = errorCode === ErrorCode.INVALID_TXN_STATE && raisesEpoch && producerEpoch === stalledEpoch;
+      if (ending === null) respond({ errorCode: isTooEarly ? ErrorCode.CONCURRENT_TRANSACTIONS : errorCode });
+      else if (broker.options.strict && ending.isOpen && ending.producerEpoch === stalledEpoch)
+        respond({ errorCode: ErrorCode.CONCURRENT_TRANSACTIONS });
       else {
         const next = { producerId: ending.producerId, producerEpoch: ending.producerEpoch };
         broker.transactionEnds.finish(transactionalId, ending, () => respond({ errorCode, ...next }));

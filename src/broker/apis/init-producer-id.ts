@@ -8,7 +8,7 @@ import { Operation } from '../security/access-rules.js';
 import { defineHandler, type Exchange } from './shared/handler.js';
 import { coordinatorErrorOf, fencedErrorOf, proposeToTransaction } from './shared/transactions.js';
 
-/** An abort that takes longer than this is waiting for a leaderless partition. */
+/** An abort that takes longer than this is waiting for a broker that does not respond. */
 const MAX_ABORT_WAIT_MS = 1_000;
 
 export const initProducerIdHandler = defineHandler({
