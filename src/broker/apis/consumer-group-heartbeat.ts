@@ -6,6 +6,7 @@ import { UPGRADE_RULE } from '../../metadata/groups/claims.js';
 import type { ConsumerHeartbeat, ConsumerHeartbeatAnswer, TopicPartitions } from '../../metadata/groups/operations.js';
 import { isTopicPattern, topicPattern } from '../../metadata/groups/consumer/topic-pattern.js';
 import { MAX_PARTITIONS_PER_TOPIC, MIN_SESSION_TIMEOUT_MS } from '../../metadata/limits.js';
+import { withHint } from '../findings/error-hints.js';
 import { refusesLikeKafka } from '../findings/findings.js';
 import { Operation } from '../security/access-rules.js';
 import { assignorsIn, hasConsumerProtocol, preferredAssignor } from '../settings/consumer-protocol.js';
@@ -15,7 +16,6 @@ import { isWrongCoordinator } from './shared/brokers.js';
 import { callAsMember, callWithClaims, type Callback } from './shared/groups.js';
 import { defineHandler, topLevelError, type Exchange, type RequestContext } from './shared/handler.js';
 import { makeMemberId, senderOf } from './shared/member-ids.js';
-import { withAdvice } from './shared/kafka-messages.js';
 import type { ErrorValue } from '../../errors/errors.js';
 
 type Request = RequestOf<typeof consumerGroupHeartbeat>;
@@ -57,7 +57,8 @@ export const consumerGroupHeartbeatHandler = defineHandler({
       { ...request, memberId, groupInstanceId: request.instanceId },
       beat,
       (errorCode, result, error) => {
-        const errorMessage = error === undefined ? null : messageOf(errorCode, error, { ...request, memberId });
+        const errorMessage =
+          error === undefined ? null : messageOf(exchange, errorCode, error, { ...request, memberId });
         if (error?.details?.['rule'] === UPGRADE_RULE)
           respond({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage });
         else if (result === null) respond({ errorCode, errorMessage });
@@ -78,8 +79,13 @@ export const consumerGroupHeartbeatHandler = defineHandler({
   },
 });
 
-/** Builds the error message: Kafka's wording, followed by the message from the metadata store. */
-function messageOf(errorCode: ErrorNumber, { message, details }: ErrorValue, request: Request): string {
+/** Kafka's message where it is known, and otherwise that of the metadata store. */
+function messageOf(
+  context: RequestContext,
+  errorCode: ErrorNumber,
+  { message, details }: ErrorValue,
+  request: Request,
+): string {
   const { groupId, memberId, memberEpoch } = request;
   const epoch = details?.['memberEpoch'];
   if (errorCode === ErrorCode.FENCED_MEMBER_EPOCH && typeof epoch === 'number') {
@@ -87,7 +93,7 @@ function messageOf(errorCode: ErrorNumber, { message, details }: ErrorValue, req
     return `${has} than the one known by the group coordinator (${epoch}). The member must abandon all its partitions and rejoin.`;
   }
   if (errorCode === ErrorCode.UNKNOWN_MEMBER_ID)
-    return withAdvice(`Member ${memberId} is not a member of group ${groupId}.`, message);
+    return withHint(context, `Member ${memberId} is not a member of group ${groupId}.`, message);
   return message;
 }
 

@@ -12,6 +12,7 @@ import { CLUSTER_METADATA_TOPIC, type NewTopic, type TopicInfo } from '../../met
 import { makeTopicId, topicIdOf } from '../../metadata/topic-id.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
 import type { Broker } from '../broker.js';
+import { withHint } from '../findings/error-hints.js';
 import { refusesLikeKafka } from '../findings/findings.js';
 import { Operation } from '../security/access-rules.js';
 import { defaultPartitions, defaultReplicationFactor } from './shared/brokers.js';
@@ -28,7 +29,6 @@ import {
   tooFewBrokers,
   tooFewPartitions,
   tooFewReplicas,
-  withAdvice,
 } from './shared/kafka-messages.js';
 
 type RequestedTopic = RequestOf<typeof createTopics>['topics'][number];
@@ -73,7 +73,7 @@ export function createTopicsFor(exchange: Exchange<typeof createTopics>): void {
     const problem = refusalOf(exchange, topic) ?? (isNew ? reservation.take(partitionsOf(topic, broker)) : null);
     // A name error takes precedence over other errors. If it is the only one, the store reports it, since its metadata
     // may be newer.
-    const refusal = problem && (nameRefusal(broker, name) ?? problem);
+    const refusal = problem && (nameRefusal(exchange, name) ?? problem);
     if (refusal === null) wanted.push({ ...newTopicOf(topic, broker), ...AS_IN_KAFKA });
     else results.set(name, refused(name, refusal));
   }
@@ -96,7 +96,7 @@ export function createTopicsFor(exchange: Exchange<typeof createTopics>): void {
       if ('error' in result)
         results.set(
           name,
-          refused(name, outcomeOfTopic(broker, must(topics.get(name), 'a requested topic')[0], result.error)),
+          refused(name, outcomeOfTopic(exchange, must(topics.get(name), 'a requested topic')[0], result.error)),
         );
       else results.set(name, created(exchange, result.topic, topics.get(name)?.[0].configs ?? []));
     }
@@ -135,7 +135,9 @@ function refuseTotal(context: RequestContext, total: number): Outcome | null {
 /** Topic names by collision key. Built only for requests that have errors. */
 const namesByKey = new WeakMap<ViewImage, ReadonlyMap<string, string>>();
 
-function nameRefusal({ image, settings: { release } }: Broker, name: string): Outcome | null {
+function nameRefusal(context: RequestContext, name: string): Outcome | null {
+  const { image } = context.broker;
+  const { release } = context.broker.settings;
   const errorCode = ErrorCode.INVALID_TOPIC_EXCEPTION;
   if (!TOPIC_NAME.test(name)) return { errorCode, errorMessage: invalidName(name, release) };
   const names =
@@ -143,7 +145,9 @@ function nameRefusal({ image, settings: { release } }: Broker, name: string): Ou
   namesByKey.set(image, names);
   const existing = names.get(collisionKey(name));
   if (existing === name) return alreadyExists(name);
-  return existing === undefined ? null : { errorCode, errorMessage: collidingName(name, existing, release) };
+  if (existing === undefined) return null;
+  const hint = "names must differ in more than '.' and '_'";
+  return { errorCode, errorMessage: withHint(context, collidingName(name, existing, release), hint) };
 }
 
 /** The checks are in Kafka's order. */
@@ -180,17 +184,18 @@ function refuseGaps(context: RequestContext, { name, assignments }: RequestedTop
  * Maps the store's result to Kafka's. Everything but the name has been checked, so an invalid argument means an invalid
  * name.
  */
-function outcomeOfTopic(broker: Broker, topic: RequestedTopic, error: ErrorValue): Outcome {
+function outcomeOfTopic(context: RequestContext, topic: RequestedTopic, error: ErrorValue): Outcome {
+  const { broker } = context;
   const { name } = topic;
   if (error.code === 'TopicExists') return alreadyExists(name);
   if (error.code === 'NotEnoughBrokers') {
     const factor =
       topic.replicationFactor === AS_CONFIGURED ? defaultReplicationFactor(broker) : topic.replicationFactor;
     const message = tooFewBrokers(factor, broker.image.brokers.size, broker.settings.release);
-    return { errorCode: ErrorCode.INVALID_REPLICATION_FACTOR, errorMessage: withAdvice(message, error.message) };
+    return { errorCode: ErrorCode.INVALID_REPLICATION_FACTOR, errorMessage: withHint(context, message, error.message) };
   }
   if (error.code !== 'InvalidArgument') return outcomeOf({ error });
-  return nameRefusal(broker, name) ?? { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, errorMessage: error.message };
+  return nameRefusal(context, name) ?? { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, errorMessage: error.message };
 }
 
 function partitionsOf({ numPartitions, assignments }: RequestedTopic, broker: Broker): number {

@@ -35,7 +35,8 @@ export function findErrors(broker: Broker, request: Request, response: object): 
   const visit = (entry: Values, above: readonly Values[]): void => {
     const code = (entry['errorCode'] ?? entry['partitionErrorCode'] ?? ErrorCode.NONE) as number;
     if (code !== ErrorCode.NONE && !isRoutine(broker, request, code)) {
-      const message = textIn([entry], 'errorMessage');
+      const sent = textIn([entry], 'errorMessage');
+      const message = sent === null ? null : broker.hints.explain(sent);
       found.push({ error: errorName(code), message, ...subjectOf(broker, [entry, ...above], request) });
     }
     for (const name in entry) {

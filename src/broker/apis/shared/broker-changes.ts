@@ -2,6 +2,7 @@
 import { ErrorCode } from '../../../kafka/protocol/error-codes.js';
 import type { ConfigChange } from '../../../metadata/model.js';
 import { allowedValues, canonicalText, elementsOf } from '../../../metadata/settings/setting-values.js';
+import { withHint } from '../../findings/error-hints.js';
 import { refusesLikeKafka } from '../../findings/findings.js';
 import { problemOfAddressLimits } from '../../settings/address-limits.js';
 import { findBaseSetting, findSetting, ruleOf } from '../../settings/catalog.js';
@@ -11,7 +12,6 @@ import type { RequestContext } from './handler.js';
 import { invalidRequest, SUCCESS, type Outcome } from './outcome.js';
 import { ruleIn } from './setting-checks.js';
 import { invalidValue } from './setting-messages.js';
-import { withAdvice } from './kafka-messages.js';
 
 const OF_LISTENERS_FOR_ALL =
   /^listener\.name\.[^.]*\.(max\.connections|max\.connection\.creation\.rate|num\.network\.threads)$/;
@@ -98,14 +98,15 @@ function problemOfValue(context: RequestContext, name: string, value: string): s
   if (setting.changes === undefined) {
     const names = release.isBefore('4.0') ? `Set(${name})` : `[${name}]`;
     const advice = `${name} cannot be changed while the cluster runs; give it at the start`;
-    return withAdvice(`Cannot update these configs dynamically: ${names}`, advice);
+    return withHint(context, `Cannot update these configs dynamically: ${names}`, advice);
   }
   const rule = ruleOf(setting);
   if (rule === undefined) return null;
   const ofKafka = ruleIn(release, setting.topic, rule);
   if (canonicalText(ofKafka, value) === undefined) {
     const message = invalidValue(name, ofKafka, value, release);
-    if (canonicalText(rule, value) === undefined) return withAdvice(message, `${name} must be ${allowedValues(rule)}`);
+    if (canonicalText(rule, value) === undefined)
+      return withHint(context, message, `${name} must be ${allowedValues(rule)}`);
     const describe = (): string => `set ${name}; Apache Kafka responds with INVALID_REQUEST: ${message}`;
     if (refusesLikeKafka(context, `setting-${name}`, describe)) return message;
   }
@@ -154,7 +155,7 @@ function refuseMinIsr(context: RequestContext, name: string, changes: readonly C
       ? `Cluster-level ${SET_FOR_CLUSTER} cannot be removed`
       : `Broker-level ${SET_FOR_CLUSTER} cannot be altered`;
   const advice = `${SET_FOR_CLUSTER} can be set only for all brokers, and cannot be removed`;
-  const errorMessage = withAdvice(`${change} while ELR is enabled.`, advice);
+  const errorMessage = withHint(context, `${change} while ELR is enabled.`, advice);
   const describe = (): string =>
     `changed the settings of brokers; Apache Kafka responds with INVALID_CONFIG: ${errorMessage}`;
   const isRefused = refusesLikeKafka(context, `setting-${SET_FOR_CLUSTER}`, describe);

@@ -5,6 +5,7 @@ import type { alterConfigs } from '../../../kafka/protocol/schemas/administratio
 import type { ConfigChange } from '../../../metadata/model.js';
 import { isList } from '../../../metadata/settings/setting-values.js';
 import { TOPIC_SETTINGS } from '../../../metadata/settings/topic-settings.js';
+import { withHint } from '../../findings/error-hints.js';
 import { refusesLikeKafka } from '../../findings/findings.js';
 import type { Access } from '../../security/access.js';
 import { changeGroupSettings } from './alter-settings.js';
@@ -15,7 +16,7 @@ import { invalidRequest, outcomeOf, type Outcome } from './outcome.js';
 import { splitRepeated } from './repeated-entries.js';
 import { refuseChanges } from './setting-checks.js';
 import { TOPIC_NAME } from './topics.js';
-import { invalidName, withAdvice } from './kafka-messages.js';
+import { invalidName } from './kafka-messages.js';
 
 type Altered = ResponseOf<typeof alterConfigs>['responses'][number];
 
@@ -90,23 +91,23 @@ function refusalOf(context: RequestContext, alteration: Alteration): Outcome | n
   const missing = changes.filter(({ op, value }) => op !== 'delete' && value === undefined).map(({ key }) => key);
   if (missing.length > 0) return invalidRequest(`Null value not supported for : ${missing.join(', ')}`);
   if (resourceType !== TOPIC_RESOURCE && kind === undefined)
-    return invalidRequest(withAdvice(`Unknown resource type ${resourceType}`, NO_SETTINGS));
+    return invalidRequest(withHint(context, `Unknown resource type ${resourceType}`, NO_SETTINGS));
   const other = refuseOtherBroker(context, alteration);
   if (other !== null) return other;
   const takesElements = (key: string): boolean =>
     kind === 'broker' ? isListOfBrokers(key) : kind === undefined && isListSetting(key);
   const notList = changes.find(({ key, op }) => (op === 'append' || op === 'subtract') && !takesElements(key));
-  if (notList !== undefined) return refuseElements(notList, kind === 'broker');
+  if (notList !== undefined) return refuseElements(context, notList, kind === 'broker');
   if (kind !== 'broker' && resourceName === '')
     return invalidRequest(`Default ${kind ?? 'topic'} resources are not allowed.`);
   return null;
 }
 
-function refuseElements({ key, op }: ConfigChange, isOfBroker: boolean): Outcome {
+function refuseElements(context: RequestContext, { key, op }: ConfigChange, isOfBroker: boolean): Outcome {
   const message = isOfBroker
     ? `Config value ${op} is not allowed for config key: ${key}`
     : `Can't ${op.toUpperCase()} to key ${key} because its type is not LIST.`;
-  const errorMessage = withAdvice(message, `${key} is not a list: it can only be set or deleted`);
+  const errorMessage = withHint(context, message, `${key} is not a list: it can only be set or deleted`);
   return { errorCode: ErrorCode.INVALID_CONFIG, errorMessage };
 }
 

@@ -22,10 +22,6 @@ export function standardError<Code extends number>(errorCode: Code): { errorCode
   return { errorCode, errorMessage: STANDARD_MESSAGES[errorCode] ?? null };
 }
 
-export function withAdvice(message: string, advice: string): string {
-  return `${message} (${advice})`;
-}
-
 /** Kafka's message for an invalid topic name. */
 export function invalidName(name: string, release: Release): string {
   const allowed = "ASCII alphanumerics, '.', '_' and '-'";
@@ -45,8 +41,7 @@ export function invalidName(name: string, release: Release): string {
 }
 
 export function collidingName(name: string, existing: string, release: Release): string {
-  const message = `Topic '${name}' collides with existing ${release.has('kraft') ? 'topic' : 'topics'}: ${existing}`;
-  return withAdvice(message, "names must differ in more than '.' and '_'");
+  return `Topic '${name}' collides with existing ${release.has('kraft') ? 'topic' : 'topics'}: ${existing}`;
 }
 
 export function tooFewPartitions(release: Release): string {

@@ -11,9 +11,9 @@ import { conflictIn } from '../../../metadata/settings/topic-config-rules.js';
 import { alterConfig, settingText } from '../../../metadata/settings/topic-config.js';
 import { TOPIC_SETTINGS } from '../../../metadata/settings/topic-settings.js';
 import { NEWEST_RULES } from '../../../versions/rules.js';
+import { withHint } from '../../findings/error-hints.js';
 import { refusesLikeKafka } from '../../findings/findings.js';
 import type { RequestContext } from './handler.js';
-import { withAdvice } from './kafka-messages.js';
 import { invalidRequest, type Outcome } from './outcome.js';
 import { onceEach } from './repeated-entries.js';
 import { invalidValue } from './setting-messages.js';
@@ -52,7 +52,7 @@ export function refuseChanges(
   const config = alterConfig(before ?? defaultTopicConfig(), input, NEWEST_RULES);
   if (input.problem !== undefined) {
     const message = changes.map((change) => problemOfValue(change, release)).find((each) => each !== null);
-    return invalidConfig(message === undefined ? input.problem : withAdvice(message, input.problem));
+    return invalidConfig(message === undefined ? input.problem : withHint(context, message, input.problem));
   }
   for (const change of changes) {
     const { key, op } = change;
@@ -60,7 +60,7 @@ export function refuseChanges(
     if (reason === null) continue;
     const describe = (): string => `set ${key}; Apache Kafka responds with INVALID_CONFIG: ${reason.advice}`;
     if (refusesLikeKafka(context, `setting-${key}`, describe))
-      return invalidConfig(withAdvice(reason.message, reason.advice));
+      return invalidConfig(withHint(context, reason.message, reason.advice));
   }
   // The store decides about an existing topic, whose settings may have changed since this broker learned them.
   const conflict = before === undefined ? conflictIn(config) : undefined;
