@@ -8,11 +8,17 @@ import { NO_UUID } from '../../kafka/protocol/fields.js';
 import { describeTopicPartitions } from '../../kafka/protocol/schemas/cluster.js';
 import { compareCodeUnits } from '../../metadata/code-units.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
-import type { ViewImage } from '../../metadata/watching/view-image.js';
 import { brokerSetting } from '../settings/catalog.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler } from './shared/handler.js';
-import { describePartition, errorOfName, isInternal, listedTopics, visibleTopics } from './shared/topics.js';
+import {
+  describePartition,
+  errorOfName,
+  isInternal,
+  listedTopics,
+  reportsEligibleLeaders,
+  visibleTopics,
+} from './shared/topics.js';
 import type { Broker } from '../broker.js';
 
 type Request = RequestOf<typeof describeTopicPartitions>;
@@ -53,7 +59,7 @@ function describe(broker: Broker, { topics: requested, responsePartitionLimit, c
     if (name < first.topicName) continue;
     if (left === 0) return { topics, nextCursor: { topicName: name, partitionIndex: 0 } };
     const start = name === first.topicName ? first.partitionIndex : 0;
-    const topic = describeTopic(image, name, [start, start + left]);
+    const topic = describeTopic(broker, name, [start, start + left]);
     topics.push(topic);
     left -= topic.partitions.length;
     const next = start + topic.partitions.length;
@@ -64,18 +70,21 @@ function describe(broker: Broker, { topics: requested, responsePartitionLimit, c
   return { topics };
 }
 
-function describeTopic(image: ViewImage, name: string, [start, end]: readonly [number, number]): TopicResponse {
+function describeTopic(broker: Broker, name: string, [start, end]: readonly [number, number]): TopicResponse {
+  const { image } = broker;
   const info = image.findTopic(name)?.info;
   if (info === undefined) return { errorCode: errorOfName(name), name, topicId: NO_UUID, partitions: [] };
   const partitions = image
     .listPartitions(name)
     .slice(start, end)
-    .map((partition) => ({
-      errorCode: ErrorCode.NONE,
-      ...describePartition(partition),
-      // Always empty: a replica outside the ISR can never become leader here without data loss.
-      eligibleLeaderReplicas: [],
-      lastKnownElr: [],
-    }));
+    .map((partition) => {
+      const eligible = reportsEligibleLeaders(broker, partition) ? partition.isr : [];
+      return {
+        errorCode: ErrorCode.NONE,
+        ...describePartition(broker, partition),
+        eligibleLeaderReplicas: eligible,
+        lastKnownElr: eligible,
+      };
+    });
   return { errorCode: ErrorCode.NONE, name, topicId: topicIdOf(info), isInternal: isInternal(info), partitions };
 }

@@ -4,7 +4,7 @@ import { listPartitionReassignments } from '../../kafka/protocol/schemas/adminis
 import { isReassigning } from '../../metadata/partitions/reassignment.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler } from './shared/handler.js';
-import { allPartitions } from './shared/topics.js';
+import { allPartitions, replicasOf } from './shared/topics.js';
 
 export const listPartitionReassignmentsHandler = defineHandler({
   api: listPartitionReassignments,
@@ -25,11 +25,11 @@ export const listPartitionReassignmentsHandler = defineHandler({
       partitions: partitions
         .flatMap((partition) => broker.image.findPartition(topic, partition) ?? [])
         .filter(isReassigning)
-        .map(({ partition, replicas, addingReplicas = [], removingReplicas = [] }) => ({
-          partitionIndex: partition,
-          replicas,
-          addingReplicas,
-          removingReplicas,
+        .map((info) => ({
+          partitionIndex: info.partition,
+          replicas: replicasOf(info),
+          addingReplicas: info.addingReplicas ?? [],
+          removingReplicas: info.removingReplicas ?? [],
         })),
     }));
     respond({ errorCode: ErrorCode.NONE, topics: topics.filter(({ partitions }) => partitions.length > 0) });

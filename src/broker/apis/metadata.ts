@@ -161,7 +161,9 @@ function describeCluster(
 ): Response {
   const brokers = runningBrokers(broker);
   const found =
-    wanted === null ? listedTopics(broker).map(describe) : wanted.map((topic) => responseFor(broker, topic));
+    wanted === null
+      ? listedTopics(broker).map((record) => describe(broker, record))
+      : wanted.map((topic) => responseFor(broker, topic));
   const running = brokers.map(({ id }) => id);
   const topics = header.version === 0 && broker.options.strict ? found.map((topic) => onlyOn(running, topic)) : found;
   return {
@@ -196,7 +198,7 @@ function keyOf({ topicId, name }: RequestedTopic): string {
 
 function responseFor(broker: Broker, { name, topicId }: RequestedTopic): TopicResponse {
   const record = findTopic(broker, { name: name ?? '', topicId });
-  if (record !== undefined) return describe(record);
+  if (record !== undefined) return describe(broker, record);
   if (topicId !== NO_UUID) return { errorCode: ErrorCode.UNKNOWN_TOPIC_ID, name: null, topicId, partitions: [] };
   return {
     errorCode: errorOfName(name ?? ''),
@@ -207,7 +209,7 @@ function responseFor(broker: Broker, { name, topicId }: RequestedTopic): TopicRe
   };
 }
 
-function describe(record: TopicRecord): TopicResponse {
+function describe(broker: Broker, record: TopicRecord): TopicResponse {
   const { info } = record;
   return {
     errorCode: ErrorCode.NONE,
@@ -216,7 +218,7 @@ function describe(record: TopicRecord): TopicResponse {
     isInternal: isInternal(info),
     partitions: listPartitionsOf(record).map((partition) => ({
       errorCode: partition.leader === 0 ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.NONE,
-      ...describePartition(partition),
+      ...describePartition(broker, partition),
     })),
   };
 }

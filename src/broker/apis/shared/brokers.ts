@@ -40,9 +40,11 @@ export function defaultPartitions({ options, settings }: Pick<Broker, 'options' 
   return settings.lentPartitions ?? options.defaultPartitions;
 }
 
-/** The configured factor, limited by the number of running brokers. */
+/** The configured factor, limited by the number of running brokers. Like Kafka, strict brokers count stopped ones too. */
 export function defaultReplicationFactor(broker: Broker): number {
-  return Math.min(broker.options.defaultReplicationFactor, runningBrokers(broker).length);
+  const { options, image, runningIds } = broker;
+  const usable = options.strict ? [...runningIds].filter((id) => image.brokers.has(id)) : runningBrokers(broker);
+  return Math.min(options.defaultReplicationFactor, usable.length);
 }
 
 export function runningBrokers({ image, runningIds }: Broker): readonly Readonly<BrokerInfo>[] {

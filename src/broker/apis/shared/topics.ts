@@ -122,15 +122,30 @@ export function refuseMissing({ settings }: Broker, name: string): Outcome {
     : { errorCode, errorMessage: invalidName(name, settings.release) };
 }
 
+/** During a reassignment, Kafka lists the replicas that will be removed last, in ascending order. */
+export function replicasOf({ replicas, removingReplicas }: PartitionInfo): readonly number[] {
+  if (removingReplicas === undefined) return replicas;
+  return [...replicas.filter((id) => !removingReplicas.includes(id)), ...removingReplicas];
+}
+
+/**
+ * The metadata keeps the last in-sync replica of an offline partition in the ISR. Since KIP-966, Kafka reports it as an
+ * eligible leader replica instead.
+ */
+export function reportsEligibleLeaders({ options, settings }: Broker, { leader }: PartitionInfo): boolean {
+  return leader === 0 && options.strict && settings.release.has('eligibleLeaders');
+}
+
 export function describePartition(
+  broker: Broker,
   partition: PartitionInfo,
 ): Omit<ResponseOf<typeof metadata>['topics'][number]['partitions'][number], 'errorCode'> {
   return {
     partitionIndex: partition.partition,
     leaderId: partition.leader === 0 ? -1 : partition.leader,
     leaderEpoch: kafkaEpochOf(partition),
-    replicaNodes: partition.replicas,
-    isrNodes: partition.isr,
+    replicaNodes: replicasOf(partition),
+    isrNodes: reportsEligibleLeaders(broker, partition) ? [] : partition.isr,
     offlineReplicas: partition.offlineReplicas,
   };
 }
