@@ -45,7 +45,7 @@ const GATES: readonly GatePlan[] = [
   { name: 'etcd', minutes: 5 },
   { name: 'node-22', minutes: 5 },
   { name: 'packages', minutes: 8 },
-  { name: 'previous-release', minutes: 12 },
+  { name: 'previous-release', minutes: 20 },
   { name: 'marked', minutes: 15 },
   { name: 'clients', minutes: 14 },
   { name: 'windows', minutes: 10 },

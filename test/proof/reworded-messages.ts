@@ -43,6 +43,7 @@ export const REWORDED: Readonly<Record<string, readonly Rewording[]>> = {
     ['node/library-forms.test.ts', 'the options of moveLeader', 'The options of moveLeader'],
     ['node/library-forms.test.ts', "'argument ", "'Argument "],
   ],
+  // Unchanged, this file waits for the old message until its timeout of five minutes.
   'launchers/runners/node/current.test.ts': [
     ['runners/node/in-node-test.mjs', "'has ended'", "'stopped when its tests ended'"],
   ],
