@@ -21,7 +21,8 @@ import {
 } from './message-ages.js';
 import type { PartitionInfo, ResourceSettings } from './model.js';
 import type { OperationContext, OperationHandler } from './operation-handler.js';
-import { findSettings, listSettings, putSettings, removeSettings } from './settings/resource-settings.js';
+import { findSettings, listSettings } from './settings/resource-settings.js';
+import { putSettings, removeSettings } from './settings/settings-operations.js';
 import { topicIdOf } from './topic-id.js';
 import { forgetExpiredIds } from './transactions/expiry.js';
 import { abortLateTransactions } from './transactions/transaction-handlers.js';

@@ -38,14 +38,14 @@ import {
 import { alterReassignments } from './partitions/reassignment-operations.js';
 import { beginAfterRecovery, uniqueIndex } from './recovery.js';
 import { indexesOf, type Indexes } from './indexes.js';
-import { followReplicas } from './partitions/replication-factor.js';
+import { followReplicas } from './partitions/follow-replicas.js';
 import { resetMetadata } from './reset.js';
-import { alterSettings, clearSettings } from './settings/resource-settings.js';
+import { alterSettings, clearSettings } from './settings/settings-operations.js';
 import { alterTopicConfigs, updateTopic } from './settings/topic-config-operations.js';
 import { createTopic, createTopics, deleteTopic } from './topic-operations.js';
 import { TRANSACTION_HANDLERS } from './transactions/transaction-handlers.js';
 import { has, NEWEST_RULES } from '../versions/rules.js';
-import { noteGroups, reserveRecords } from './offsets-topic/state.js';
+import { noteGroups, reserveRecords } from './offsets-topic/state-operations.js';
 import { ageMessages, ageMetadata, bindingOlderAges } from './age-operations.js';
 import { WIDEST_SETTINGS } from './settings/cluster-settings.js';
 import { alterShareOffsets, writeShareState } from './groups/share/share-state.js';

@@ -5,7 +5,7 @@
 import { must } from '../errors/assert.js';
 import { has } from '../versions/rules.js';
 import { beginOn } from './broker-states.js';
-import { addTopic, growTopic, putPartitions, replaceTopic } from './image-draft.js';
+import { addTopic, changeTopic, putPartitions } from './image-draft.js';
 import { collisionKey, findCollision, findPartition, findTopic, listBrokers, listTopicRecords } from './image.js';
 import type { Image, ImageDraft, TopicRecord } from './image.js';
 import type { InputReader } from './input-reader.js';
@@ -14,7 +14,8 @@ import { defaultTopicConfig, type PartitionInfo, type ResourceSettings, type Top
 import type { OperationContext } from './operation-handler.js';
 import { checkRegistered } from './partitions/assignment.js';
 import { newPartition } from './partitions/partition.js';
-import { isLasting, putSettings, readSettings } from './settings/resource-settings.js';
+import { isLasting } from './settings/resource-settings.js';
+import { putSettings, readSettings } from './settings/settings-operations.js';
 import { mergeConfig } from './settings/topic-config.js';
 import { conflictIn } from './settings/topic-config-rules.js';
 import { makeTopicId } from './topic-id.js';
@@ -70,7 +71,8 @@ export interface CheckedBaseline {
 export function readBaseline(input: InputReader, draft: ImageDraft, context: OperationContext): CheckedBaseline {
   const settings = input.readers('settings', Infinity).map((each) => readSettings(each));
   const topics = input.readers('topics', Infinity).map((topic) => {
-    const config = mergeConfig(defaultTopicConfig(), topic.nested('config'), draft.rules);
+    const config = defaultTopicConfig();
+    mergeConfig(config, topic.nested('config'), draft.rules);
     const conflict = conflictIn(config);
     if (conflict !== undefined) topic.reportProblem(`${conflict}.`, conflict);
     const { partitions, replicationFactor } = readTopicShape(topic);
@@ -105,7 +107,10 @@ export function readBaseline(input: InputReader, draft: ImageDraft, context: Ope
 
 function restoreConfig(draft: ImageDraft, kept: TopicRecord, config: TopicConfig, context: OperationContext): void {
   if (JSON.stringify(kept.info.config) === JSON.stringify(config)) return;
-  replaceTopic(draft, kept, { ...kept.info, config, modifiedAt: context.timestamp });
+  changeTopic(draft, kept, (topic) => {
+    topic.config = config;
+    topic.modifiedAt = context.timestamp;
+  });
 }
 
 /**
@@ -150,8 +155,11 @@ function restorePartitions(
   const added = newPartitions(draft, topic, places, timestamp).filter(
     ({ partition }) => partition >= kept.info.numPartitions,
   );
-  const { replicationFactor } = topic;
-  growTopic(draft, kept, { ...kept.info, numPartitions: places.length, replicationFactor, modifiedAt: timestamp });
+  changeTopic(draft, kept, (next) => {
+    next.numPartitions = places.length;
+    next.replicationFactor = topic.replicationFactor;
+    next.modifiedAt = timestamp;
+  });
   putPartitions(draft, topic.name, added);
 }
 

@@ -18,6 +18,7 @@ import {
 } from './limits.js';
 import type { BrokerInfo, BrokerResources, BrokerStatus } from './model.js';
 import type { OperationContext, OperationHandler } from './operation-handler.js';
+import { update } from './update.js';
 
 const STATUSES: readonly BrokerStatus[] = ['alive', 'dead', 'draining', 'unreachable'];
 
@@ -77,16 +78,23 @@ function registeredAgain(
   const { id, addr, rack, incarnationId } = wanted;
   if (incarnationId === undefined) return rejected('BrokerExists', `broker ${id} is already registered`);
   if (incarnationId === known.incarnationId) {
-    return { value: { ...known, addr, rack, resources: { ...known.resources, ...resources } } };
+    const value = update(known, (broker) => {
+      broker.addr = addr;
+      broker.rack = rack;
+      Object.assign(broker.resources, resources);
+    });
+    return { value };
   }
   const mayTakeOver = takesOver || (has(rules, 'takeOverInShutdown') ? !isActive(known) : isFenced(known));
   if (!mayTakeOver) {
     const advice = 'stop that process, or wait until it is fenced';
     return rejected('BrokerExists', `another incarnation of broker ${id} is still running; ${advice}`);
   }
-  const next = known.supervised === undefined ? { ...wanted } : { ...wanted, supervised: known.supervised };
   const hasKept = wanted.logs === undefined || wanted.logs.id === known.logs?.id;
-  if (hasKept && known.logs !== undefined) next.logs = known.logs;
+  const next = update(wanted, (broker) => {
+    if (known.supervised) broker.supervised = true;
+    if (hasKept && known.logs !== undefined) broker.logs = known.logs;
+  });
   return { value: next };
 }
 
@@ -96,8 +104,7 @@ function replaced(
   next: BrokerInfo,
   context: OperationContext,
 ): OperationResult {
-  if (next.brokerEpoch === known.brokerEpoch && equalBrokers(next, known)) return { value: known };
-  placeBroker(draft, next, context);
+  if (next !== known) placeBroker(draft, next, context);
   return { value: next };
 }
 
@@ -132,16 +139,20 @@ export function unregisterBroker(draft: ImageDraft, input: InputReader, context:
 export function updateBroker(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const id = input.integer('id', 1, MAX_BROKER_ID);
   const change = input.nested('change');
-  const known = findBroker(draft, id);
   const wanted: Partial<BrokerInfo> = {};
   if (change.has('addr')) wanted.addr = readAddress(change);
   if (change.has('rack')) wanted.rack = readRack(change);
   if (change.has('status')) wanted.status = change.choice('status', STATUSES) ?? 'alive';
-  if (change.has('resources')) wanted.resources = { ...(known?.resources ?? NO_RESOURCES), ...readResources(change) };
+  const resources = readResources(change);
   if (change.has('lastHeartbeat')) wanted.lastHeartbeat = change.integer('lastHeartbeat', 0, Number.MAX_SAFE_INTEGER);
   if (input.problem !== undefined) return malformed(input.problem);
+  const known = findBroker(draft, id);
   if (known === undefined) return rejected('BrokerNotFound', `broker ${id} is not registered`);
-  return replaced(draft, known, { ...known, ...wanted }, context);
+  const next = update(known, (broker) => {
+    Object.assign(broker, wanted);
+    Object.assign(broker.resources, resources);
+  });
+  return replaced(draft, known, next, context);
 }
 
 function readAddress(input: InputReader): string {
@@ -184,17 +195,6 @@ export function readResources(input: InputReader): Partial<BrokerResources> {
   return resources;
 }
 
-function equalBrokers(a: Readonly<BrokerInfo>, b: Readonly<BrokerInfo>): boolean {
-  return (
-    a.addr === b.addr &&
-    a.rack === b.rack &&
-    a.status === b.status &&
-    a.lastHeartbeat === b.lastHeartbeat &&
-    a.supervised === b.supervised &&
-    (a.resources === b.resources || RESOURCE_NAMES.every((name) => a.resources[name] === b.resources[name]))
-  );
-}
-
 // ------------------------------------------------------------ proposed by the controller
 
 // Each operation names the registration that it concerns, and changes nothing if there is a newer one (KIP-631).
@@ -213,12 +213,10 @@ function statusChange(statusAfter: (info: Readonly<BrokerInfo>) => BrokerStatus)
     if (input.problem !== undefined) return malformed(input.problem);
     const found = findRegistration(draft, registration);
     if ('error' in found) return found;
-    const known = found.value;
-    const status = statusAfter(known);
-    if (status === known.status) return { value: known };
-    const next = { ...known, status };
-    placeBroker(draft, next, context);
-    return { value: next };
+    const next = update(found.value, (broker) => {
+      broker.status = statusAfter(broker);
+    });
+    return replaced(draft, found.value, next, context);
   };
 }
 
@@ -240,14 +238,12 @@ export function recordHeartbeats(
   for (const beat of beats) {
     const found = findRegistration(draft, beat);
     if ('error' in found) continue;
-    const known = found.value;
-    const next: BrokerInfo = {
-      ...known,
-      resources: { ...known.resources, ...beat.resources },
-      lastHeartbeat: Math.max(known.lastHeartbeat, timestamp - beat.agoMs),
-      supervised: true,
-    };
-    if (!equalBrokers(next, known)) putBroker(draft, next);
+    const next = update(found.value, (broker) => {
+      Object.assign(broker.resources, beat.resources);
+      broker.lastHeartbeat = Math.max(broker.lastHeartbeat, timestamp - beat.agoMs);
+      broker.supervised = true;
+    });
+    if (next !== found.value) putBroker(draft, next);
     updated.push(next);
   }
   return { value: updated };

@@ -13,10 +13,10 @@ import { MAX_OFFSETS_PER_COMMIT } from './limits.js';
 import type { OperationContext } from './operation-handler.js';
 import { readTopicPartition } from './partitions/partition-operations.js';
 import { removeTopics } from './reset.js';
-import { removeSettings } from './settings/resource-settings.js';
+import { removeSettings } from './settings/settings-operations.js';
 import { eachTransaction } from './transactions/transaction-image.js';
 import { decodeDeliveries, decodeRuns } from './groups/share/stored-deliveries.js';
-import { dropPending } from './transactions/pending-offsets.js';
+import { dropPending } from './transactions/pending-commits.js';
 
 export function clearMetadata(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const topics = readNames(input, 'topics');

@@ -18,6 +18,7 @@ import {
   transactionBucket,
 } from './image.js';
 import type { BrokerInfo, PartitionInfo, TopicInfo } from './model.js';
+import { frozen, update, type Draft } from './update.js';
 
 export function draftOf(base: Image): ImageDraft {
   const { rules, recoveries, resetEpoch, version, lastModified } = base;
@@ -69,8 +70,7 @@ export function writeDraft(draft: ImageDraft, into: MutableImage): void {
 /** Adds or replaces a broker. */
 export function putBroker(draft: ImageDraft, broker: BrokerInfo): void {
   const before = findBroker(draft, broker.id);
-  Object.freeze(broker.resources);
-  draft.changedBrokers.set(broker.id, Object.freeze(broker));
+  draft.changedBrokers.set(broker.id, frozen(broker));
   draft.changes.push({ kind: 'broker', before, after: broker });
 }
 
@@ -81,26 +81,21 @@ export function removeBroker(draft: ImageDraft, broker: Readonly<BrokerInfo>): v
 
 /** Adds a topic with its initial partitions. */
 export function addTopic(draft: ImageDraft, info: TopicInfo, partitions: readonly PartitionInfo[]): void {
-  const record = withPartitions(new TopicRecord(frozenTopic(info), emptyChunks(info.numPartitions)), partitions);
+  const record = withPartitions(new TopicRecord(frozen(info), emptyChunks(info.numPartitions)), partitions);
   draft.changedTopics.set(collisionKey(info.name), record);
   draft.changes.push({ kind: 'topicAndPartitions', before: undefined, after: record });
 }
 
-/** Replaces the record of a topic, and keeps its partitions. */
-export function replaceTopic(draft: ImageDraft, { info: before, chunks }: TopicRecord, info: TopicInfo): void {
-  assert(info.numPartitions === before.numPartitions, 'a topic has as many places as its partitions need');
-  draft.changedTopics.set(collisionKey(info.name), new TopicRecord(frozenTopic(info), chunks));
-  draft.changes.push({ kind: 'topic', before, after: info });
+/** Updates the record of a topic, and keeps its partitions. */
+export function changeTopic(draft: ImageDraft, record: TopicRecord, recipe: (topic: Draft<TopicInfo>) => void): void {
+  replaceTopic(draft, record, update(record.info, recipe));
 }
 
-/** Replaces the record of a topic, and makes room for more partitions. */
-export function growTopic(draft: ImageDraft, { info: before, chunks }: TopicRecord, info: TopicInfo): void {
-  const longer = emptyChunks(info.numPartitions).map((empty, position) => {
-    const chunk = chunks[position];
-    if (chunk === undefined) return empty;
-    return chunk.length === empty.length ? chunk : [...chunk, ...empty.slice(chunk.length)];
-  });
-  draft.changedTopics.set(collisionKey(info.name), new TopicRecord(frozenTopic(info), longer));
+/** Replaces the record of a topic. It keeps its partitions, and gets room for more if their number has grown. */
+export function replaceTopic(draft: ImageDraft, { info: before, chunks }: TopicRecord, info: TopicInfo): void {
+  assert(info.numPartitions >= before.numPartitions, 'a topic never loses partitions');
+  const grown = info.numPartitions > before.numPartitions ? grownChunks(chunks, info.numPartitions) : chunks;
+  draft.changedTopics.set(collisionKey(info.name), new TopicRecord(frozen(info), grown));
   draft.changes.push({ kind: 'topic', before, after: info });
 }
 
@@ -157,12 +152,12 @@ function emptyChunks(numPartitions: number): Chunk[] {
   return chunks;
 }
 
-function frozenTopic(info: TopicInfo): Readonly<TopicInfo> {
-  Object.freeze(info.config.extra);
-  Object.freeze(info.config.setToDefault);
-  Object.freeze(info.config.exactValues);
-  Object.freeze(info.config);
-  return Object.freeze(info);
+function grownChunks(chunks: readonly Chunk[], numPartitions: number): Chunk[] {
+  return emptyChunks(numPartitions).map((empty, position) => {
+    const chunk = chunks[position];
+    if (chunk === undefined) return empty;
+    return chunk.length === empty.length ? chunk : [...chunk, ...empty.slice(chunk.length)];
+  });
 }
 
 /**

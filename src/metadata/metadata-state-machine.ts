@@ -40,8 +40,8 @@ import type { KeptChange } from './watching/kept-change.js';
 import type { Group } from './groups/group-record.js';
 
 /**
- * Creates drafts only of the image itself. Records freeze themselves. Freezing every container too would cost a third
- * of the throughput, and more for single writes.
+ * Produces the root of the next image. Records are frozen when they are stored. Freezing every bucket too would cost a
+ * third of the throughput, and more for single writes.
  */
 const immer = new Immer({ autoFreeze: false });
 

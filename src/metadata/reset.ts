@@ -13,8 +13,9 @@ import type { InputReader } from './input-reader.js';
 import { MAX_BROKER_ID, MAX_BROKERS_PER_OPERATION } from './limits.js';
 import type { OperationContext } from './operation-handler.js';
 import { settingsKey } from './model.js';
-import { emptyOffsetsTopic, OFFSETS_TOPIC_KEY } from './offsets-topic/state.js';
-import { removeSettings } from './settings/resource-settings.js';
+import { OFFSETS_TOPIC_KEY } from './offsets-topic/state.js';
+import { emptyOffsetsTopic } from './offsets-topic/state-operations.js';
+import { removeSettings } from './settings/settings-operations.js';
 import { eachTransaction } from './transactions/transaction-image.js';
 
 /** Result: null. */

@@ -29,7 +29,7 @@ import { MAX_BROKER_ID, MAX_PARTITIONS_PER_TOPIC, MAX_REPLICATION_FACTOR, MAX_ST
 import { sorted, type LongWork } from './long-work.js';
 import { partitionId, type BrokerInfo, type PartitionInfo, type ResourceSettings, type TopicInfo } from './model.js';
 import { checkLeader, checkReassignment, checkSubset } from './partitions/assignment.js';
-import { putStoredSettings } from './settings/resource-settings.js';
+import { putStoredSettings } from './settings/settings-operations.js';
 import { conflictIn } from './settings/topic-config-rules.js';
 import { readStoredConfig } from './settings/topic-config.js';
 import { isTopicId } from './topic-id.js';

@@ -44,8 +44,8 @@ export function createTopic(draft: ImageDraft, input: InputReader, context: Oper
   const shape = readTopicShape(input);
   const assignment = readAssignment(input, draft.rules);
   const leaderEpoch = readFirstLeaderEpoch(input, draft);
-  const initial = initialConfig(draft.rules);
-  const config = input.has('config') ? mergeConfig(initial, input.nested('config'), draft.rules) : initial;
+  const config = initialConfig(draft.rules);
+  if (input.has('config')) mergeConfig(config, input.nested('config'), draft.rules);
   const isReserved = has(draft.rules, 'reservedTopicName') && name === CLUSTER_METADATA_TOPIC;
   if (isReserved)
     input.reportProblem(

@@ -14,6 +14,7 @@ import type { BrokerHeartbeat, BrokerInfo, BrokerResources, HeartbeatAnswer, Ope
 import type { RecordHeartbeats } from '../operations.js';
 import type { Moment } from '../../consensus/state-machine/hosted-controller.js';
 import { NotYet } from '../../consensus/state-machine/state-machine.js';
+import { update } from '../update.js';
 
 /** How often the resources that brokers report are written to the log, for all nodes. */
 const RECORDS_PER_SESSION = 4;
@@ -143,7 +144,11 @@ export class BrokerSessions implements ControllerPart {
     const shown = new Map(brokers);
     for (const [id, info] of brokers) {
       const heartbeat = this.#sessionOf(info)?.beatUnixMs ?? 0;
-      if (heartbeat > info.lastHeartbeat) shown.set(id, Object.freeze({ ...info, lastHeartbeat: heartbeat }));
+      if (heartbeat <= info.lastHeartbeat) continue;
+      const latest = update(info, (broker) => {
+        broker.lastHeartbeat = heartbeat;
+      });
+      shown.set(id, latest);
     }
     return shown;
   }

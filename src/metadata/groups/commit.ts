@@ -14,7 +14,7 @@ import type { OperationContext } from '../operation-handler.js';
 import { readTopicPartition, type TopicPartition } from '../partitions/partition-operations.js';
 import { topicIdOf } from '../topic-id.js';
 import { topicNotFound } from '../topic-operations.js';
-import { dropPending } from '../transactions/pending-offsets.js';
+import { dropPending } from '../transactions/pending-commits.js';
 import { readClaims, refuseGeneration, refuseInstance, refuseVersion } from './claims.js';
 import { findGroup, putGroup, putOffsets } from './group-image.js';
 import {
@@ -30,7 +30,8 @@ import {
 } from './group-input.js';
 import { usesClassicProtocol, type GroupMember } from './group-member.js';
 import { readerKeyOf } from './streams/tasks.js';
-import { emptyGroup, hasEpochs, type GroupRecord, type Group } from './group-record.js';
+import { hasEpochs, type GroupRecord, type Group } from './group-record.js';
+import { emptyGroup } from './group-changes.js';
 import { refuseType } from './group-types.js';
 import type { CommittedOffset } from './offsets.js';
 import type { Claims, RefusedOffset } from './operations.js';

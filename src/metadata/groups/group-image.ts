@@ -17,6 +17,7 @@ import {
   type OffsetPlace,
 } from './offsets.js';
 import { subscribedTopics } from './classic/server-assignment.js';
+import { frozen, update } from '../update.js';
 
 const NONE: readonly CommittedOffset[] = Object.freeze([]);
 
@@ -48,7 +49,7 @@ export function putOffsets(
 function replace(draft: ImageDraft, known: GroupRecord | undefined, group: Group, change: OffsetChange): void {
   const before = known && { group: known.group, offsets: change.before };
   draft.changes.push({ kind: 'group', before, after: { group, offsets: change.after } });
-  draft.changedGroups.set(group.groupId, new GroupRecord(group, change.table));
+  draft.changedGroups.set(group.groupId, new GroupRecord(frozen(group), change.table));
 }
 
 /** One side of a change with all offsets, for a group that is created or removed. */
@@ -64,21 +65,25 @@ export function putMembers(draft: ImageDraft, group: Group): void {
   const before = findGroup(draft, group.groupId)?.group;
   const isAbandoned =
     before?.state === 'CompletingRebalance' && group.type === 'classic' && group.members !== before.members;
-  const members =
-    has(draft.rules, 'dropAbandonedAssignments') && isAbandoned
-      ? group.members.map((member) => (isBytes(member.assignment) ? { ...member, assignment: '' } : member))
-      : group.members;
-  const next = members === group.members ? group : Object.freeze({ ...group, members });
-  putGroup(draft, withGenerationTopics(next, before, draft.rules));
+  const updated = update(group, (next) => {
+    if (has(draft.rules, 'dropAbandonedAssignments') && isAbandoned) {
+      next.members = group.members.updateEach((member) => {
+        if (isBytes(member.assignment)) member.assignment = '';
+      });
+    }
+    if (before?.generation !== group.generation || hasEpochs(group)) delete next.generationTopics;
+    else if (group.generationTopics === undefined) {
+      const topics = topicsOfClients(before, draft.rules);
+      if (topics !== null) next.generationTopics = [...topics];
+    }
+  });
+  putGroup(draft, updated);
 }
 
-function withGenerationTopics(group: Group, before: Group | undefined, rules: number): Group {
-  const { generationTopics: known, ...rest } = group;
-  if (before?.generation !== group.generation || hasEpochs(group))
-    return known === undefined ? group : Object.freeze(rest);
-  const [first] = hasEpochs(before) ? [] : before.members;
-  const topics = known === undefined && first?.client !== undefined ? subscribedTopics(before, rules) : null;
-  return topics === null ? group : Object.freeze({ ...rest, generationTopics: Object.freeze([...topics]) });
+/** The subscribed topics of a classic group of Kafka clients. Null for other groups. */
+function topicsOfClients(group: Group, rules: number): ReadonlySet<string> | null {
+  const [first] = hasEpochs(group) ? [] : group.members;
+  return first?.client === undefined ? null : subscribedTopics(group, rules);
 }
 
 export function removeGroup(draft: ImageDraft, record: GroupRecord): void {

@@ -73,7 +73,7 @@ export function readInstanceId(input: InputReader): Pick<GroupMember, 'instanceI
 export function readClient(input: InputReader): Pick<GroupMember, 'client'> {
   if (!has(input.rules, 'memberHosts') || !input.has('client')) return {};
   const client = input.nested('client');
-  return { client: Object.freeze({ id: readName(client, 'id'), host: readName(client, 'host') }) };
+  return { client: { id: readName(client, 'id'), host: readName(client, 'host') } };
 }
 
 /** Stands for a missing generation. */

@@ -69,27 +69,6 @@ export interface ConsumerMember {
   readonly received?: readonly { readonly memberEpoch: number; readonly partitions: Assignment }[];
 }
 
-export function frozenMember(member: GroupMember): GroupMember {
-  if (!Object.isFrozen(member.protocols)) {
-    member.protocols.forEach(Object.freeze);
-    Object.freeze(member.protocols);
-  }
-  if (member.consumer !== undefined && !Object.isFrozen(member.consumer)) freezeConsumer(member.consumer);
-  return Object.freeze(member);
-}
-
-function freezeConsumer(consumer: ConsumerMember): void {
-  const received = Object.freeze(consumer.received)?.map((each) => Object.freeze(each).partitions) ?? [];
-  for (const partitions of [consumer.assigned, consumer.revoking, consumer.target, ...received]) {
-    if (Object.isFrozen(partitions)) continue;
-    Object.values(partitions).forEach(Object.freeze);
-    Object.freeze(partitions);
-  }
-  Object.freeze(consumer.topics);
-  Object.freeze(consumer.permitted);
-  Object.freeze(consumer);
-}
-
 export function metadataOf({ protocols }: GroupMember, protocol: string): string {
   return protocols.find(({ name }) => name === protocol)?.metadata ?? '';
 }

@@ -4,7 +4,7 @@
  * changes the state. Kafka's state Dead is a group without a record.
  */
 import type { GroupMember } from './group-member.js';
-import { MemberList } from './member-list.js';
+import type { MemberList } from './member-list.js';
 import type { CommittedOffset, OffsetTable } from './offsets.js';
 import type { StreamsState } from './streams/model.js';
 
@@ -81,20 +81,6 @@ export interface GroupSide {
   readonly offsets: readonly CommittedOffset[];
 }
 
-export function emptyGroup(groupId: string, timestamp: number): Group {
-  return Object.freeze({
-    groupId,
-    type: 'classic',
-    state: 'Empty',
-    stateSince: timestamp,
-    protocolType: '',
-    protocol: '',
-    generation: 0,
-    leader: '',
-    members: MemberList.of([]),
-  });
-}
-
 /**
  * Whether the group has member epochs, as every type but classic does. The server then assigns, and each member follows
  * through heartbeats.
@@ -105,14 +91,6 @@ export function hasEpochs(group: Group): group is Group & Required<Pick<Group, '
 
 export function isReserved({ reserved = [] }: Group, memberId: string): boolean {
   return reserved.some((each) => each.memberId === memberId);
-}
-
-/** Returns the same group if none of the ids is reserved. */
-export function withoutReserved(group: Group, memberIds: readonly string[]): Group {
-  const { reserved = [], ...rest } = group;
-  const kept = Object.freeze(reserved.filter(({ memberId }) => !memberIds.includes(memberId)));
-  if (kept.length === reserved.length) return group;
-  return Object.freeze(kept.length === 0 ? rest : { ...rest, reserved: kept });
 }
 
 /**

@@ -5,7 +5,7 @@ import type { Refusal } from '../partitions/assignment.js';
 import { CLASSIC_CONDITIONS } from './classic/conditions.js';
 import { withoutMembers } from './classic/rebalance.js';
 import { CONSUMER_CONDITIONS } from './consumer/conditions.js';
-import { withoutConsumers } from './consumer/consumer-groups.js';
+import { withoutConsumers } from './consumer/transitions.js';
 import type { Condition, Group, GroupType } from './group-record.js';
 import { SHARE_CONDITIONS, withoutShareMembers } from './share/share-groups.js';
 import { STREAMS_CONDITIONS, withoutStreamsMembers } from './streams/streams-groups.js';

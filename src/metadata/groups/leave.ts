@@ -21,7 +21,8 @@ import {
 } from './group-input.js';
 import type { GroupMember } from './group-member.js';
 import type { Group } from './group-record.js';
-import { hasEpochs, isReserved, withoutReserved } from './group-record.js';
+import { hasEpochs, isReserved } from './group-record.js';
+import { withoutReserved } from './group-changes.js';
 import type { Removal } from './operations.js';
 import { withoutLate, withoutMembers } from './classic/rebalance.js';
 import { withoutLeavers } from './group-types.js';

@@ -2,7 +2,8 @@
  * The members of a group as an immutable list in the order in which they joined. Changing one member creates another
  * list, at a cost that hardly grows with their number. This matters because a group changes as often as it has members.
  */
-import { frozenMember, type GroupMember } from './group-member.js';
+import type { GroupMember } from './group-member.js';
+import { frozen, update, type Draft } from '../update.js';
 
 /** The number of members that are copied together when one of them changes. */
 const MEMBERS_PER_CHUNK = 128;
@@ -44,7 +45,7 @@ export class MemberList implements Iterable<GroupMember> {
   static of(members: readonly GroupMember[]): MemberList {
     const chunks: GroupMember[][] = [];
     for (let from = 0; from < members.length; from += MEMBERS_PER_CHUNK) {
-      chunks.push(members.slice(from, from + MEMBERS_PER_CHUNK).map(frozenMember));
+      chunks.push(members.slice(from, from + MEMBERS_PER_CHUNK).map(frozen));
     }
     const unready = members.reduce((count, { ready }) => count + (ready ? 0 : 1), 0);
     return new MemberList(chunks, { length: members.length, unready, end: members.length }, null);
@@ -76,7 +77,7 @@ export class MemberList implements Iterable<GroupMember> {
   /** Replaces the member with the id `replacedId`, or adds the member at the end if there is none. */
   with(member: GroupMember, replacedId = member.memberId): MemberList {
     const index = this.#indexed().slots.get(replacedId);
-    return this.#changed([[index ?? this.#end, frozenMember(member)]]);
+    return this.#changed([[index ?? this.#end, frozen(member)]]);
   }
 
   without(memberIds: Iterable<string>): MemberList {
@@ -87,8 +88,14 @@ export class MemberList implements Iterable<GroupMember> {
     return next.#end > 2 * next.length + MEMBERS_PER_CHUNK ? MemberList.of([...next]) : next;
   }
 
-  map(change: (member: GroupMember) => GroupMember): MemberList {
-    return MemberList.of(Array.from(this, change));
+  /** Updates every member. The recipe gets a draft, and the member as it was, which is faster to read. */
+  updateEach(recipe: (draft: Draft<GroupMember>, member: GroupMember) => void): MemberList {
+    return MemberList.of(Array.from(this, (member) => update(member, (draft) => recipe(draft, member))));
+  }
+
+  /** The same members, none of which is `ready`. */
+  allUnready(): MemberList {
+    return MemberList.of(Array.from(this, (member) => withReady(member, false)));
   }
 
   /** Compares with an earlier list of the same group: returns the removed ids, and the new or changed members. */
@@ -160,6 +167,13 @@ export class MemberList implements Iterable<GroupMember> {
     this.#index = index;
     return index;
   }
+}
+
+export function withReady(member: GroupMember, ready: boolean): GroupMember {
+  if (member.ready === ready) return member;
+  return update(member, (draft) => {
+    draft.ready = ready;
+  });
 }
 
 function addTo(index: MemberIndex, member: GroupMember, position: number): void {

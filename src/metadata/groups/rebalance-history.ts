@@ -9,7 +9,8 @@ import { setNewest } from '../../collections/recent-map.js';
 import type { ImageDraft } from '../image.js';
 import { MAX_GENERATION } from '../limits.js';
 import { decodeOperation } from '../operation-codec.js';
-import { emptyGroup, hasEpochs, type Group } from './group-record.js';
+import { hasEpochs, type Group } from './group-record.js';
+import { emptyGroup } from './group-changes.js';
 import { findMemberCauses, findOtherCause, topicSizesOf, type GroupStep, type TopicSizes } from './rebalance-causes.js';
 import type { RecordedRebalance } from './recorded-rebalance.js';
 

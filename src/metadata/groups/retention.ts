@@ -9,7 +9,7 @@ import type { InputReader } from '../input-reader.js';
 import type { TopicInfo } from '../model.js';
 import type { OperationContext } from '../operation-handler.js';
 import { offsetsRetentionMs } from '../settings/cluster-settings.js';
-import { dropPending } from '../transactions/pending-offsets.js';
+import { dropPending } from '../transactions/pending-commits.js';
 import { findGroup, putOffsets, removeGroup } from './group-image.js';
 import { groupNotFound, readGroupId } from './group-input.js';
 import type { GroupRecord } from './group-record.js';

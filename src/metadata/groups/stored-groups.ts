@@ -32,6 +32,7 @@ import { eachShard } from './offsets.js';
 import { GROUP_TYPE_NAMES } from './group-types.js';
 import { readStreamsMember, readStreamsState } from './streams/streams-input.js';
 import { isTaskKey } from './streams/tasks.js';
+import { update } from '../update.js';
 
 const STATES: readonly GroupState[] = [
   'Empty',
@@ -135,7 +136,9 @@ function readGroupRecord(draft: ImageDraft, record: unknown): Group {
   const more = input.readers('members', MAX_GROUP_MEMBERS).map(readMember);
   assert(input.problem === undefined, `group members in the snapshot are invalid: ${input.problem ?? ''}`);
   const group = must(known, 'every member is of a group');
-  return Object.freeze({ ...group, members: MemberList.of([...group.members, ...more]) });
+  return update(group, (next) => {
+    next.members = MemberList.of([...group.members, ...more]);
+  });
 }
 
 function readGroup(input: InputReader): Group {
@@ -158,7 +161,7 @@ function readGroup(input: InputReader): Group {
     ...(input.has('reserved') ? { reserved: readReserved(input) } : {}),
   };
   assert(input.problem === undefined, `a group in the snapshot is invalid: ${input.problem ?? ''}`);
-  return Object.freeze(group);
+  return group;
 }
 
 function readMember(input: InputReader): GroupMember {
@@ -182,13 +185,14 @@ function readMember(input: InputReader): GroupMember {
 function readTopics(input: InputReader): readonly string[] {
   const names = input.list('generationTopics', Number.MAX_SAFE_INTEGER);
   for (const name of names) if (typeof name !== 'string') input.report('generationTopics', 'an array of strings', name);
-  return Object.freeze(names.map(String));
+  return names.map(String);
 }
 
 function readReserved(input: InputReader): NonNullable<Group['reserved']> {
-  const read = (each: InputReader): { memberId: string; until: number } =>
-    Object.freeze({ memberId: readMemberId(each), until: each.integer('until', 0, Number.MAX_SAFE_INTEGER) });
-  return Object.freeze(input.readers('reserved', MAX_GROUP_MEMBERS).map(read));
+  return input.readers('reserved', MAX_GROUP_MEMBERS).map((each) => ({
+    memberId: readMemberId(each),
+    until: each.integer('until', 0, Number.MAX_SAFE_INTEGER),
+  }));
 }
 
 function readReceived(input: InputReader, isKey: IsKey): NonNullable<ConsumerMember['received']> {

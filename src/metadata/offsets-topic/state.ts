@@ -4,13 +4,10 @@
  * successor never assigns a lower one.
  */
 import { has } from '../../versions/rules.js';
-import { malformed, type OperationResult } from '../operation-result.js';
-import { findTopic, TopicRecord, PARTITIONS_PER_CHUNK, type ImageDraft, type ReadableImage } from '../image.js';
-import type { InputReader } from '../input-reader.js';
-import { MAX_OFFSETS_PARTITIONS } from '../limits.js';
+import { findTopic, TopicRecord, PARTITIONS_PER_CHUNK, type ReadableImage } from '../image.js';
 import { defaultTopicConfig, settingsKey, type ResourceSettings } from '../model.js';
 import { newPartition } from '../partitions/partition.js';
-import { findSettings, putSettings } from '../settings/resource-settings.js';
+import { findSettings } from '../settings/resource-settings.js';
 import { makeTopicId } from '../topic-id.js';
 
 export const OFFSETS_TOPIC = '__consumer_offsets';
@@ -19,12 +16,11 @@ export const OFFSETS_TOPIC_ID = makeTopicId(OFFSETS_TOPIC, 0);
 const DEFAULT_OFFSETS_PARTITIONS = 50;
 export const OFFSETS_TOPIC_KEY = settingsKey({ kind: 'offsetsTopic', name: '' });
 /** A marker resource that exists from the first group until a reset. */
-const USE = { kind: 'offsetsTopic', name: 'used' } as const;
-export const OFFSETS_TOPIC_USE_KEY = settingsKey(USE);
+export const OFFSETS_TOPIC_USE = { kind: 'offsetsTopic', name: 'used' } as const;
+export const OFFSETS_TOPIC_USE_KEY = settingsKey(OFFSETS_TOPIC_USE);
 
 /** Only closed segments are compacted, and the log may be in memory. */
 const SEGMENT_BYTES = 1024 * 1024;
-const MAX_RESERVED = 2 ** 31;
 
 export interface OffsetsTopicState {
   /** The number of resets that have emptied the topic. */
@@ -48,38 +44,6 @@ export function offsetsTopicState(stored: ResourceSettings | undefined): Offsets
 
 export function offsetsTopicIn(image: ReadableImage): OffsetsTopicState {
   return offsetsTopicState(findSettings(image, OFFSETS_TOPIC_KEY));
-}
-
-function put(draft: ImageDraft, { resets, starts, ends }: OffsetsTopicState): void {
-  const values = { resets: String(resets), starts: starts.join(), ends: ends.join() };
-  putSettings(draft, { kind: 'offsetsTopic', name: '', values });
-}
-
-export function reserveRecords(draft: ImageDraft, input: InputReader): OperationResult {
-  const counts = input.integers('counts', { from: 0, to: MAX_RESERVED }, MAX_OFFSETS_PARTITIONS);
-  if (input.problem !== undefined) return malformed(input.problem);
-  const { resets, ...known } = offsetsTopicIn(draft);
-  const { starts, ends } = known.ends.length > 0 ? known : { starts: counts.map(() => 0), ends: counts.map(() => 0) };
-  const state = { resets, starts, ends: ends.map((end, partition) => end + (counts[partition] ?? 0)) };
-  if (state.ends.join() !== known.ends.join()) put(draft, state);
-  return { value: state };
-}
-
-/** Records that a group exists. Kafka creates the topic for the first group, so topic lists omit it until then. */
-export function noteGroups(draft: ImageDraft): void {
-  if (!draft.changes.some((change) => change.kind === 'group' && change.after !== undefined)) return;
-  if (has(draft.rules, 'offsetsTopic') && findSettings(draft, OFFSETS_TOPIC_USE_KEY) === undefined)
-    putSettings(draft, { ...USE, values: { groups: 'true' } });
-}
-
-/** Empties the topic for a reset. Its offsets continue where they were. */
-export function emptyOffsetsTopic(draft: ImageDraft, hadGroups: boolean): void {
-  const { resets, starts, ends } = offsetsTopicIn(draft);
-  const hadRecords = hadGroups || starts.join() !== ends.join();
-  if (!has(draft.rules, 'offsetsTopic') || !hadRecords) return;
-  put(draft, { resets: resets + 1, starts: ends, ends });
-  // Before the first read, there is no state to keep. The change still marks the reset in the change history.
-  if (ends.length === 0) putSettings(draft, { kind: 'offsetsTopic', name: '', values: {} });
 }
 
 /** The topic as clients see it. `leader`: its only replica. */

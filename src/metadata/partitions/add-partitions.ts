@@ -6,7 +6,7 @@ import { checkAssignment, checkCount } from './assignment.js';
 import { beginOn } from '../broker-states.js';
 import type { ImageDraft, ReadableImage, TopicRecord } from '../image.js';
 import { findTopic, listPartitionsOf } from '../image.js';
-import { growTopic } from '../image-draft.js';
+import { changeTopic } from '../image-draft.js';
 import type { InputReader } from '../input-reader.js';
 import { MAX_BROKER_ID, MAX_PARTITIONS_PER_TOPIC } from '../limits.js';
 import { newPartition } from './partition.js';
@@ -42,7 +42,10 @@ export function addPartitions(draft: ImageDraft, input: InputReader, context: Op
   const partitions = lists.value.map((replicas, index) =>
     newPartition({ topic, partition: first + index, replicas, ...beginOn(draft, replicas) }, timestamp, leaderEpoch),
   );
-  growTopic(draft, record, { ...info, numPartitions: total, modifiedAt: Math.max(info.modifiedAt, timestamp) });
+  changeTopic(draft, record, (next) => {
+    next.numPartitions = total;
+    next.modifiedAt = Math.max(info.modifiedAt, timestamp);
+  });
   writePartitions(draft, partitions);
   return { value: partitions };
 }

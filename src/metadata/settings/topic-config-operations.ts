@@ -8,18 +8,19 @@ import type { ImageDraft } from '../image.js';
 import { findTopic } from '../image.js';
 import { replaceTopic } from '../image-draft.js';
 import type { InputReader } from '../input-reader.js';
-import type { TopicConfig, TopicInfo } from '../model.js';
+import type { TopicConfig } from '../model.js';
 import type { OperationContext } from '../operation-handler.js';
-import { alterConfig, equalConfigs, initialConfig, mergeConfig } from './topic-config.js';
+import { applyConfigChanges, equalConfigs, initialConfig, mergeConfig } from './topic-config.js';
 import { conflictIn } from './topic-config-rules.js';
 import { readTopicName, topicNotFound } from '../topic-operations.js';
+import { update } from '../update.js';
 
 export function updateTopic(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
-  return changeConfig(draft, input, context, (base) => mergeConfig(base, input.nested('config'), draft.rules));
+  return changeConfig(draft, input, context, (config) => mergeConfig(config, input.nested('config'), draft.rules));
 }
 
 export function alterTopicConfigs(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
-  return changeConfig(draft, input, context, (base) => alterConfig(base, input, draft.rules));
+  return changeConfig(draft, input, context, (config) => applyConfigChanges(config, input, draft.rules));
 }
 
 /**
@@ -30,17 +31,22 @@ function changeConfig(
   draft: ImageDraft,
   input: InputReader,
   { timestamp }: OperationContext,
-  change: (base: Readonly<TopicConfig>) => TopicConfig,
+  change: (config: TopicConfig) => void,
 ): OperationResult {
   const name = readTopicName(input, 'name');
   const record = findTopic(draft, name);
-  const config = change(record?.info.config ?? initialConfig(draft.rules));
-  if (input.problem !== undefined) return malformed(input.problem);
-  if (record === undefined) return topicNotFound(name);
-  const conflict = conflictIn(config, record.info.config);
-  if (conflict !== undefined) return malformed(conflict);
-  if (equalConfigs(config, record.info.config)) return { value: record.info };
-  const next: TopicInfo = { ...record.info, config, modifiedAt: Math.max(record.info.modifiedAt, timestamp) };
+  if (record === undefined) {
+    change(initialConfig(draft.rules));
+    return input.problem === undefined ? topicNotFound(name) : malformed(input.problem);
+  }
+  const { info } = record;
+  const next = update(info, (topic) => {
+    change(topic.config);
+    topic.modifiedAt = Math.max(info.modifiedAt, timestamp);
+  });
+  const problem = input.problem ?? conflictIn(next.config, info.config);
+  if (problem !== undefined) return malformed(problem);
+  if (equalConfigs(next.config, info.config)) return { value: info };
   replaceTopic(draft, record, next);
   return { value: next };
 }

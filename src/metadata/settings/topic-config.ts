@@ -2,6 +2,9 @@
  * The settings of one topic: reads our own form (typed fields, and all others as strings in `extra`), applies changes
  * by Kafka's names, and compares settings. `topic-settings.ts` defines the allowed values. Each entry of `extra` has a
  * setting's name and a canonical string. Names of typed fields are refused there, in our spelling and in Kafka's.
+ *
+ * Functions that return nothing mutate the config, which is a new one or an immer draft. Brokers call the others, and
+ * must not load immer.
  */
 import { has, NEWEST_RULES, RULES } from '../../versions/rules.js';
 import type { InputReader } from '../input-reader.js';
@@ -28,21 +31,21 @@ const EXACT_NAMES = [...FIELDS, ...LISTS.map(([name]) => name)];
 /** For a topic without any settings, by this version of the metadata's rules. */
 export function initialConfig(rules: number): TopicConfig {
   const config = defaultTopicConfig();
-  return has(rules, 'kafkaTopicSettings') ? config : { ...config, compressionType: 'none' };
+  if (!has(rules, 'kafkaTopicSettings')) config.compressionType = 'none';
+  return config;
 }
 
-/** Returns `base` with the values from `input`. Invalid if the input has a problem. `extra` is merged name by name. */
-export function mergeConfig(base: Readonly<TopicConfig>, input: InputReader, rules: number): TopicConfig {
-  const config = copyOf(base);
+/** Sets the values from `input`, and merges `extra` name by name. The config is invalid if the input has a problem. */
+export function mergeConfig(config: TopicConfig, input: InputReader, rules: number): void {
   putFields(config, input, rules);
   if (input.has('extra')) putExtra(config, input.nested('extra'), rules);
   if (rules >= RULES_WITH_EXACT_VALUES) putExactValues(config, input);
-  if (!has(rules, 'kafkaTopicSettings')) return config;
+  if (!has(rules, 'kafkaTopicSettings')) return;
   const listed = readSetToDefault(input);
   const isWhole = isWholeConfig((field) => input.has(field));
   const isGiven = (field: TypedField): boolean => input.has(field) && input.value(field) !== 'none';
-  const wasSet = (field: TypedField): boolean => !input.has(field) && base.setToDefault?.includes(field) === true;
-  return withSetFields(config, (field) => listed.includes(field) || (!isWhole && (isGiven(field) || wasSet(field))));
+  const wasSet = (field: TypedField): boolean => !input.has(field) && config.setToDefault?.includes(field) === true;
+  markSetFields(config, (field) => listed.includes(field) || (!isWhole && (isGiven(field) || wasSet(field))));
 }
 
 /**
@@ -141,13 +144,13 @@ function readSetToDefault(input: InputReader): TypedField[] {
 }
 
 /** Records which typed fields were explicitly set. A field that differs from its default certainly was. */
-function withSetFields(config: TopicConfig, isSet: (field: TypedField) => boolean): TopicConfig {
+function markSetFields(config: TopicConfig, isSet: (field: TypedField) => boolean): void {
   const defaults = defaultTopicConfig();
-  const { setToDefault: _, exactValues, ...rest } = config;
-  if (rest.compressionType === 'none') rest.compressionType = defaults.compressionType;
-  const setToDefault = FIELDS.filter((field) => rest[field] === defaults[field] && isSet(field));
-  // The fields are in snapshot order, so that equal configs have equal digests.
-  return { ...rest, ...(exactValues && { exactValues }), ...(setToDefault.length > 0 && { setToDefault }) };
+  if (config.compressionType === 'none') config.compressionType = defaults.compressionType;
+  const setToDefault = FIELDS.filter((field) => isSet(field) && config[field] === defaults[field]);
+  // The field always comes last, since a baseline compares configs as JSON.
+  delete config.setToDefault;
+  if (setToDefault.length > 0) config.setToDefault = setToDefault;
 }
 
 /** Returns `base` with the values in `input`, by Kafka's names. Invalid if the input has a problem. */
@@ -158,12 +161,19 @@ export function setByName(base: Readonly<TopicConfig>, input: InputReader): Topi
     if (input.problem !== undefined) break;
   }
   const fields = new Set(input.names().map((name) => TYPED_FIELDS.get(name)));
-  return withSetFields(config, (field) => fields.has(field));
+  markSetFields(config, (field) => fields.has(field));
+  return config;
 }
 
 /** Returns `base` after the incremental `changes` in `input` (KIP-339). Invalid if the input has a problem. */
 export function alterConfig(base: Readonly<TopicConfig>, input: InputReader, rules: number): TopicConfig {
   const config = copyOf(base);
+  applyConfigChanges(config, input, rules);
+  return config;
+}
+
+/** Like `alterConfig`, but in place. */
+export function applyConfigChanges(config: TopicConfig, input: InputReader, rules: number): void {
   const changed = new Map<string, boolean>();
   const maxChanges = TOPIC_SETTINGS.size - (has(rules, 'internalSegmentBytes') ? 0 : 1);
   for (const change of input.readers('changes', maxChanges)) {
@@ -173,9 +183,9 @@ export function alterConfig(base: Readonly<TopicConfig>, input: InputReader, rul
     alterSetting(config, key, change, rules);
     if (input.problem !== undefined) break;
   }
-  if (!has(rules, 'kafkaTopicSettings')) return config;
+  if (!has(rules, 'kafkaTopicSettings')) return;
   const isSet = new Map([...TYPED_FIELDS].map(([name, field]) => [field, changed.get(name)]));
-  return withSetFields(config, (field) => isSet.get(field) ?? base.setToDefault?.includes(field) === true);
+  markSetFields(config, (field) => isSet.get(field) ?? config.setToDefault?.includes(field) === true);
 }
 
 /** The effective value: the one that was set, or the default. `name`: the name of a setting. */

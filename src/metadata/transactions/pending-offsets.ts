@@ -1,15 +1,5 @@
-/**
- * The offsets of open transactions. Kafka writes them to the group's log at once, so their order among other commits
- * and deletions is that of TxnOffsetCommit, not that of the transaction's end. Rules before version 11 do not follow
- * this.
- */
-import { has } from '../../versions/rules.js';
-import { findGroup, putGroup, putOffsets } from '../groups/group-image.js';
-import { emptyGroup } from '../groups/group-record.js';
-import { findOffset, NO_OFFSETS, type CommittedOffset } from '../groups/offsets.js';
-import type { ImageDraft } from '../image.js';
+/** The list of offsets that an open transaction will commit. `pending-commits.ts` applies them to the groups. */
 import { partitionId } from '../model.js';
-import { listWithOffsets, putTransaction } from './transaction-image.js';
 import type { PendingOffsets, TransactionPartition } from './transaction.js';
 
 export function withPending(pending: readonly PendingOffsets[], added: PendingOffsets): readonly PendingOffsets[] {
@@ -17,45 +7,6 @@ export function withPending(pending: readonly PendingOffsets[], added: PendingOf
   const replaced = new Set(added.offsets.map(idOf));
   const offsets = [...before.filter((each) => !replaced.has(idOf(each))), ...added.offsets];
   return [...pending.filter(({ groupId }) => groupId !== added.groupId), { groupId: added.groupId, offsets }];
-}
-
-/** Creates the group. The offsets are never dated before those that they replace, even if the clock has gone back. */
-export function beginPending(draft: ImageDraft, added: PendingOffsets, timestamp: number): PendingOffsets {
-  const { groupId } = added;
-  const committed = findGroup(draft, groupId)?.offsets;
-  if (committed === undefined) putGroup(draft, emptyGroup(groupId, timestamp));
-  const offsets = added.offsets.map((each) => {
-    return { ...each, committedAt: Math.max(timestamp, findOffset(committed ?? NO_OFFSETS, each)?.committedAt ?? 0) };
-  });
-  return { groupId, offsets };
-}
-
-/** Leaves out the offsets that a later commit has overtaken. */
-export function commitNewest(draft: ImageDraft, { groupId, offsets }: PendingOffsets, timestamp: number): void {
-  const record = findGroup(draft, groupId);
-  const before = record?.offsets ?? NO_OFFSETS;
-  const newest = offsets.filter((each) => (findOffset(before, each)?.committedAt ?? 0) <= each.committedAt);
-  putOffsets(draft, record?.group ?? emptyGroup(groupId, timestamp), newest);
-}
-
-/**
- * Drops pending offsets when a group or some of its offsets are deleted. If `places` is null, drops all of the group's.
- */
-export function dropPending(
-  draft: ImageDraft,
-  groupId: string,
-  partitions: readonly TransactionPartition[] | null,
-): void {
-  if (!has(draft.rules, 'kafkaPendingOffsets')) return;
-  const ids = new Set(partitions?.map(idOf));
-  const stays = (offset: CommittedOffset): boolean => partitions !== null && !ids.has(idOf(offset));
-  const isAffected = (each: PendingOffsets): boolean => each.groupId === groupId && !each.offsets.every(stays);
-  for (const transaction of listWithOffsets(draft).filter(({ offsets }) => offsets.some(isAffected))) {
-    const offsets = transaction.offsets.map((each) =>
-      isAffected(each) ? { groupId, offsets: each.offsets.filter(stays) } : each,
-    );
-    putTransaction(draft, { ...transaction, offsets });
-  }
 }
 
 export function idOf({ topic, partition }: TransactionPartition): string {

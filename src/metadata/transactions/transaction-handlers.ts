@@ -15,8 +15,15 @@ import { sinceRule, type OperationContext, type OperationHandler } from '../oper
 import { endingOf } from './ending.js';
 import { expireTransactionalIds, forgetExpiredIds } from './expiry.js';
 import type { TransactionOperationData } from './operations.js';
-import { beginPending, commitNewest, idOf, withPending } from './pending-offsets.js';
-import { countTransactions, eachTransaction, findTransaction, putTransaction } from './transaction-image.js';
+import { idOf, withPending } from './pending-offsets.js';
+import { beginPending, commitNewest } from './pending-commits.js';
+import {
+  changeTransaction,
+  countTransactions,
+  eachTransaction,
+  findTransaction,
+  putTransaction,
+} from './transaction-image.js';
 import { readClaim, readPartitions, readTimeout, readTransactionalId } from './transaction-input.js';
 import {
   identityOf,
@@ -27,6 +34,7 @@ import {
   type TransactionState,
 } from './transaction.js';
 import { ageAt } from '../ages.js';
+import type { Draft } from '../update.js';
 
 export const TRANSACTION_HANDLERS: Readonly<Record<keyof TransactionOperationData, OperationHandler>> = {
   init_producer: sinceRule('transactions', initProducer),
@@ -68,10 +76,21 @@ function renew(draft: ImageDraft, known: Transaction, renewal: Renewal): Operati
   const isRepeated = current !== null && isSameProducer(current, known.previous);
   if (current !== null && !isRepeated && !isSameProducer(current, known)) return producerFenced(known);
   // A producer that goes on after an error repeats its request, still under its old epoch.
-  if (known.state === 'Ongoing') putTransaction(draft, { ...fenced(draft, known, timestamp), previous: current });
+  if (known.state === 'Ongoing') {
+    changeTransaction(draft, known, (transaction) => {
+      fence(transaction, draft.rules, timestamp);
+      transaction.previous = current;
+    });
+  }
   if (known.state === 'Ongoing' || isEnding(known)) return { value: { ending: true } };
   const next = isRepeated ? identityOf(known) : nextEpoch(known, unusedProducerId);
-  putTransaction(draft, { ...known, ...next, previous: current, timeoutMs, state: 'Empty', modifiedAt: timestamp });
+  changeTransaction(draft, known, (transaction) => {
+    Object.assign(transaction, next);
+    transaction.previous = current;
+    transaction.timeoutMs = timeoutMs;
+    transaction.state = 'Empty';
+    transaction.modifiedAt = timestamp;
+  });
   return { value: next };
 }
 
@@ -84,7 +103,7 @@ function abortToRenew(
   if (current !== null && current.producerEpoch !== known.producerEpoch && !abortsAny) {
     return rejected('InvalidTransaction', `a newer producer has an open transaction of ${known.transactionalId}`);
   }
-  putTransaction(draft, fenced(draft, known, timestamp));
+  changeTransaction(draft, known, (next) => fence(next, draft.rules, timestamp));
   return { value: { ending: true } };
 }
 
@@ -115,7 +134,7 @@ function addToTransaction(draft: ImageDraft, input: InputReader, { timestamp }: 
   const added = readPartitions(input);
   const groupId = has(draft.rules, 'transactionGroups') && input.has('groupId') ? readGroupId(input) : null;
   if (input.problem !== undefined) return malformed(input.problem);
-  const found = openFor(draft, producer, timestamp);
+  const found = findWritable(draft, producer);
   if ('error' in found) return found;
   const refusal = added
     .map((topicPartition) => refusePartition(draft, topicPartition))
@@ -128,11 +147,12 @@ function addToTransaction(draft: ImageDraft, input: InputReader, { timestamp }: 
     return rejected('Overloaded', `a transaction has at most ${MAX_PARTITIONS_PER_TRANSACTION} partitions`);
   }
   const addsGroup = groupId !== null && !hasGroup(transaction, groupId);
-  const offsets = addsGroup ? [...transaction.offsets, { groupId, offsets: [] }] : transaction.offsets;
-  if (found.isNew || addsGroup || partitions.length > known.size) {
-    putTransaction(draft, { ...transaction, partitions, offsets });
-  }
-  return { value: { number: transaction.number, timeoutMs: transaction.timeoutMs } };
+  const { number, timeoutMs } = changeTransaction(draft, transaction, (next) => {
+    ensureOpen(next, draft.rules, timestamp);
+    if (partitions.length > known.size) next.partitions = partitions;
+    if (addsGroup) next.offsets = [...transaction.offsets, { groupId, offsets: [] }];
+  });
+  return { value: { number, timeoutMs } };
 }
 
 function hasGroup({ offsets }: Transaction, groupId: string): boolean {
@@ -148,7 +168,7 @@ function addOffsetsToTransaction(
   const commit = readPendingCommit(draft, input, timestamp);
   const needsGroup = has(draft.rules, 'transactionGroups') && input.flag('needsGroup');
   if (input.problem !== undefined) return malformed(input.problem);
-  const found = openFor(draft, producer, timestamp);
+  const found = findWritable(draft, producer);
   if ('error' in found) return found;
   const { transaction } = found;
   if (needsGroup && !hasGroup(transaction, readGroupId(input))) {
@@ -159,7 +179,10 @@ function addOffsetsToTransaction(
   }
   if ('error' in commit) return commit;
   const added = has(draft.rules, 'kafkaPendingOffsets') ? beginPending(draft, commit, timestamp) : commit;
-  putTransaction(draft, { ...transaction, offsets: withPending(transaction.offsets, added) });
+  changeTransaction(draft, transaction, (next) => {
+    ensureOpen(next, draft.rules, timestamp);
+    next.offsets = withPending(transaction.offsets, added);
+  });
   return { value: commit.refused.length === 0 ? null : commit.refused };
 }
 
@@ -177,10 +200,16 @@ function endTransaction(draft: ImageDraft, input: InputReader, { timestamp }: Op
   const refusal = refuseEnder(draft, known, producer, hasEnded) ?? refuseEnd(known, raisesEpoch && !commits);
   if (refusal !== undefined) return refusal;
   if (commits) commitOffsets(draft, known, timestamp);
-  const next = raisesEpoch ? { ...nextEpoch(known, unusedProducerId), previous: identityOf(known) } : {};
-  const startedAt = startOf(draft, known, timestamp);
-  const ended: Transaction = { ...known, ...next, state, offsets: [], startedAt, modifiedAt: timestamp };
-  putTransaction(draft, ended);
+  const ended = changeTransaction(draft, known, (next) => {
+    if (raisesEpoch) {
+      Object.assign(next, nextEpoch(known, unusedProducerId));
+      next.previous = identityOf(known);
+    }
+    next.state = state;
+    next.offsets = [];
+    next.startedAt = startOf(draft, known, timestamp);
+    next.modifiedAt = timestamp;
+  });
   return { value: endingOf(draft, ended) };
 }
 
@@ -238,14 +267,14 @@ function abortLateTransaction(draft: ImageDraft, input: InputReader, { timestamp
   if ('error' in found) return found;
   const { transaction } = found;
   if (transaction !== null && isLate(draft, transaction, timestamp))
-    putTransaction(draft, fenced(draft, transaction, timestamp));
+    changeTransaction(draft, transaction, (next) => fence(next, draft.rules, timestamp));
   return { value: null };
 }
 
 /** Returns the transactional ids of the aborted transactions. */
 export function abortLateTransactions(draft: ImageDraft, timestamp: number): string[] {
   const late = [...eachTransaction(draft)].filter((transaction) => isLate(draft, transaction, timestamp));
-  for (const transaction of late) putTransaction(draft, fenced(draft, transaction, timestamp));
+  for (const transaction of late) changeTransaction(draft, transaction, (next) => fence(next, draft.rules, timestamp));
   return late.map(({ transactionalId }) => transactionalId).sort();
 }
 
@@ -258,8 +287,11 @@ function completeTransaction(draft: ImageDraft, input: InputReader, { timestamp 
   if ('error' in found) return found;
   const { transaction } = found;
   if (transaction !== null && isEnding(transaction)) {
-    const state = completed(transaction.state);
-    putTransaction(draft, { ...transaction, state, partitions: [], modifiedAt: timestamp });
+    changeTransaction(draft, transaction, (next) => {
+      next.state = completed(transaction.state);
+      next.partitions = [];
+      next.modifiedAt = timestamp;
+    });
   }
   return { value: null };
 }
@@ -284,25 +316,31 @@ function readProducer(input: InputReader, rules: number): Producer {
   return { transactionalId: readTransactionalId(input, rules), ...readClaim(input, rules) };
 }
 
-/** The open transaction of this producer, or a new one. */
-function openFor(
+/** The record of this producer, if it has an open transaction or may begin one. */
+function findWritable(
   draft: ImageDraft,
   producer: Producer,
-  timestamp: number,
-): { readonly transaction: Transaction; readonly isNew: boolean } | NonNullable<Refusal> {
+): { readonly transaction: Transaction } | NonNullable<Refusal> {
   const known = findTransaction(draft, producer.transactionalId);
   if (known === undefined) return unknownProducer(producer.transactionalId);
   const refusal = refuseProducer(known, producer);
   if (refusal !== undefined) return refusal;
-  if (known.state === 'Ongoing') return { transaction: known, isNew: false };
   if (isEnding(known)) {
     return rejected('TransactionEnding', `the last transaction of ${producer.transactionalId} is still ending`);
   }
-  const times = { startedAt: timestamp, modifiedAt: timestamp };
+  return { transaction: known };
+}
+
+/** Begins a transaction, unless one is open. */
+function ensureOpen(transaction: Draft<Transaction>, rules: number, timestamp: number): void {
+  if (transaction.state === 'Ongoing') return;
   // Markers use the previous producer id as long as it is remembered.
-  const previous =
-    has(draft.rules, 'kafkaProducerEpochs') && known.previous?.producerId !== known.producerId ? null : known.previous;
-  return { transaction: { ...known, previous, state: 'Ongoing', number: known.number + 1, ...times }, isNew: true };
+  if (has(rules, 'kafkaProducerEpochs') && transaction.previous?.producerId !== transaction.producerId)
+    transaction.previous = null;
+  transaction.state = 'Ongoing';
+  transaction.number += 1;
+  transaction.startedAt = timestamp;
+  transaction.modifiedAt = timestamp;
 }
 
 function refuseProducer(known: Transaction, given: ProducerEpoch): Refusal {
@@ -324,11 +362,13 @@ function unknownProducer(transactionalId: string): NonNullable<Refusal> {
  * Aborts the transaction under the next epoch, so that its producer cannot write any more. Since rules version 11, that
  * producer may ask for the new epoch until another producer has started.
  */
-function fenced({ rules }: ImageDraft, transaction: Transaction, timestamp: number): Transaction {
-  const producerEpoch = transaction.producerEpoch + 1;
-  const previous =
-    has(rules, 'kafkaProducerEpochs') && producerEpoch < MAX_PRODUCER_EPOCH ? identityOf(transaction) : null;
-  return { ...transaction, producerEpoch, previous, state: 'PrepareAbort', offsets: [], modifiedAt: timestamp };
+function fence(transaction: Draft<Transaction>, rules: number, timestamp: number): void {
+  const mayAsk = has(rules, 'kafkaProducerEpochs') && transaction.producerEpoch + 1 < MAX_PRODUCER_EPOCH;
+  transaction.previous = mayAsk ? identityOf(transaction) : null;
+  transaction.producerEpoch += 1;
+  transaction.state = 'PrepareAbort';
+  transaction.offsets = [];
+  transaction.modifiedAt = timestamp;
 }
 
 /**

@@ -2,6 +2,7 @@
 import type { Image, ImageDraft, ReadableImage } from '../image.js';
 import { isDraft, transactionBucket } from '../image.js';
 import type { Transaction } from './transaction.js';
+import { frozen, update, type Draft } from '../update.js';
 
 export function findTransaction(image: ReadableImage, transactionalId: string): Transaction | undefined {
   if (!isDraft(image)) return image.transactions[transactionBucket(transactionalId)]?.get(transactionalId);
@@ -46,6 +47,16 @@ export function listWithOffsets(image: ReadableImage): Transaction[] {
 const NO_CHANGES: ReadonlyMap<string, Transaction | null> = new Map();
 
 export function putTransaction(draft: ImageDraft, transaction: Transaction): void {
-  for (const { offsets } of transaction.offsets) offsets.forEach(Object.freeze);
-  draft.changedTransactions.set(transaction.transactionalId, Object.freeze(transaction));
+  draft.changedTransactions.set(transaction.transactionalId, frozen(transaction));
+}
+
+/** Updates and stores a transaction, and returns the new record. */
+export function changeTransaction(
+  draft: ImageDraft,
+  known: Transaction,
+  recipe: (transaction: Draft<Transaction>) => void,
+): Transaction {
+  const next = update(known, recipe);
+  if (next !== findTransaction(draft, next.transactionalId)) putTransaction(draft, next);
+  return next;
 }

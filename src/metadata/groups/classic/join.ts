@@ -13,7 +13,7 @@ import type { OperationContext } from '../../operation-handler.js';
 import { maxSessionMs, mayMigrate } from '../../settings/cluster-settings.js';
 import { readClaims, refuseInstance } from '../claims.js';
 import { supportsClassicProtocols, withClassicMember, type Joining } from '../consumer/classic-members.js';
-import { withoutConsumers } from '../consumer/consumer-groups.js';
+import { withoutConsumers } from '../consumer/transitions.js';
 import { findGroup, putGroup, putMembers } from '../group-image.js';
 import {
   limitOf,
@@ -28,9 +28,11 @@ import {
 } from '../group-input.js';
 import { usesClassicProtocol, type GroupMember, type GroupProtocol } from '../group-member.js';
 import type { Group } from '../group-record.js';
-import { emptyGroup, isReserved, withoutReserved } from '../group-record.js';
-import { sameProtocols, supportsProtocols, withJoined, withReplaced } from './rebalance.js';
+import { isReserved } from '../group-record.js';
+import { emptyGroup, withoutReserved } from '../group-changes.js';
+import { joinMember, replaceMember, sameProtocols, supportsProtocols } from './rebalance.js';
 import { refuseType } from '../group-types.js';
+import { update } from '../../update.js';
 
 interface JoinRequest extends Omit<GroupMember, 'assignment' | 'ready'> {
   readonly groupId: string;
@@ -82,8 +84,10 @@ export function reserveMember(draft: ImageDraft, input: InputReader, { timestamp
   if (refusal !== undefined || group.type === 'consumer') return refusal ?? { value: null };
   const others = (group.reserved ?? []).filter(({ until }) => until > timestamp).slice(1 - MAX_GROUP_MEMBERS);
   const until = Math.min(timestamp + sessionTimeoutMs, Number.MAX_SAFE_INTEGER);
-  const reserved = Object.freeze([...others, Object.freeze({ memberId, until })]);
-  putGroup(draft, Object.freeze({ ...group, reserved }));
+  const reserving = update(group, (next) => {
+    next.reserved = [...others, { memberId, until }];
+  });
+  putGroup(draft, reserving);
   return { value: null };
 }
 
@@ -131,11 +135,12 @@ function findKnown(group: Group, request: JoinRequest): GroupMember | undefined 
 function withMember(image: ImageDraft, known: Group, joining: Joining, timestamp: number): OperationResult<Group> {
   if (known.type === 'consumer') return withClassicMember(image, known, joining, timestamp);
   const { before, member, protocolType } = joining;
-  const group = { ...known, protocolType };
-  const isReplaced = before !== undefined && before.memberId !== member.memberId;
-  return {
-    value: isReplaced ? withReplaced(group, before, member, timestamp) : withJoined(group, member, timestamp),
-  };
+  const value = update(known, (group) => {
+    group.protocolType = protocolType;
+    if (before === undefined || before.memberId === member.memberId) joinMember(group, member, timestamp);
+    else replaceMember(group, before, member, timestamp);
+  });
+  return { value };
 }
 
 /** Finds the member that a restarted static member replaces. */

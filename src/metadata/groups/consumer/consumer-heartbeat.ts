@@ -7,26 +7,19 @@ import type { ReadableImage } from '../../image.js';
 import { MAX_REBALANCE_TIMEOUT_MS } from '../../limits.js';
 import type { Assignment } from '../assignors.js';
 import { refuseSecond, refuseUpgrade } from '../claims.js';
-import {
-  emptyConsumerGroup,
-  isConsumer,
-  NEW_CONSUMER,
-  withConsumer,
-  withoutConsumers,
-  withReconciled,
-  withSubscription,
-  type Consumer,
-} from './consumer-groups.js';
+import { isConsumer, NEW_CONSUMER, type Consumer } from './consumer-groups.js';
+import { emptyConsumerGroup, withConsumer, withoutConsumers, withReconciled, withSubscription } from './transitions.js';
 import { LEAVES, LEAVES_TEMPORARILY, type ParsedHeartbeat } from './consumer-input.js';
 import { groupNotFound, refuseFull, staleMemberEpoch, unknownMember } from '../group-input.js';
-import { usesClassicProtocol, type ConsumerMember } from '../group-member.js';
+import { usesClassicProtocol } from '../group-member.js';
 import type { Group } from '../group-record.js';
-import { toConsumerGroup, whyNotMovable } from '../migration.js';
+import { toConsumerGroup, whyNotMovable } from '../convert-group.js';
 import type { ConsumerHeartbeatAnswer } from '../operations.js';
 import { areSameSets, isSubset, NO_PARTITIONS } from '../partition-sets.js';
 import { areSameNames } from './subscriptions.js';
 import { mayMigrate } from '../../settings/cluster-settings.js';
 import { refuseType } from '../group-types.js';
+import { update } from '../../update.js';
 
 /** Kafka's group.consumer.session.timeout.ms. */
 const DEFAULT_SESSION_TIMEOUT_MS = 45_000;
@@ -203,13 +196,11 @@ function left({ image, group, beat, before, timestamp }: HeartbeatContext): Hear
 
 /** The state of a static member that has left temporarily. */
 export function pausedMember(member: Consumer, rules: number): Consumer {
-  const consumer = {
-    ...member.consumer,
-    memberEpoch: LEAVES_TEMPORARILY,
-    revoking: NO_PARTITIONS,
-    ...(has(rules, 'lateCommits') ? { received: [] } : {}),
-  };
-  return { ...member, consumer };
+  return update(member, ({ consumer }) => {
+    consumer.memberEpoch = LEAVES_TEMPORARILY;
+    consumer.revoking = NO_PARTITIONS;
+    if (has(rules, 'lateCommits')) consumer.received = [];
+  });
 }
 
 /** Returns the same member if the heartbeat changes nothing. */
@@ -220,16 +211,23 @@ export function changed(beat: ParsedHeartbeat, before: Consumer | undefined, rul
     known.memberId !== memberId ||
     (has(rules, 'kafkaStaticConsumers') && known.consumer.memberEpoch === LEAVES_TEMPORARILY);
   if (!isReplaced && bringsNothing(beat, known)) return known;
-  const consumer = { ...known.consumer, ...changes, ...(isReplaced ? { memberEpoch: 0, previousMemberEpoch: 0 } : {}) };
-  return {
-    ...known,
-    memberId,
-    ...(instanceId === undefined ? {} : { instanceId }),
-    ...(client === undefined ? {} : { client }),
-    sessionTimeoutMs: beat.sessionTimeoutMs ?? known.sessionTimeoutMs,
-    rebalanceTimeoutMs: beat.rebalanceTimeoutMs ?? known.rebalanceTimeoutMs,
-    consumer: withoutEmptyPattern(consumer),
-  };
+  return update(known, (member) => {
+    member.memberId = memberId;
+    if (instanceId !== undefined) member.instanceId = instanceId;
+    if (client !== undefined) member.client = client;
+    member.sessionTimeoutMs = beat.sessionTimeoutMs ?? known.sessionTimeoutMs;
+    member.rebalanceTimeoutMs = beat.rebalanceTimeoutMs ?? known.rebalanceTimeoutMs;
+    const consumer = Object.assign(member.consumer, changes);
+    if (isReplaced) {
+      consumer.memberEpoch = 0;
+      consumer.previousMemberEpoch = 0;
+    }
+    // An empty regex removes the pattern subscription.
+    if ((consumer.pattern ?? '') === '') {
+      delete consumer.pattern;
+      delete consumer.permitted;
+    }
+  });
 }
 
 function bringsNothing(beat: ParsedHeartbeat, known: Consumer): boolean {
@@ -247,12 +245,6 @@ function bringsNothing(beat: ParsedHeartbeat, known: Consumer): boolean {
     given.every((value, index) => value === stored[index]) &&
     Object.entries(changes).every(([name, value]) => isSameValue(known.consumer[name as keyof typeof changes], value))
   );
-}
-
-/** An empty regex removes the pattern subscription. */
-function withoutEmptyPattern(member: ConsumerMember): ConsumerMember {
-  const { pattern = '', permitted: _, ...consumer } = member;
-  return pattern === '' ? consumer : member;
 }
 
 /** A member that migrates from the classic protocol keeps only its partitions. */

@@ -16,6 +16,7 @@ import {
   unionOf,
   type Holds,
 } from '../partition-sets.js';
+import { update } from '../../update.js';
 
 export interface ReconcileContext {
   /** The current generation of the group, to which the member's target belongs. */
@@ -41,8 +42,11 @@ export function reconciled(member: ConsumerMember, circumstances: ReconcileConte
     isSameEpoch && !has(circumstances.rules, 'kafkaReconciliation') ? member.previousMemberEpoch : member.memberEpoch;
   const isSame = areSameSets(assigned, member.assigned) && areSameSets(revoking, member.revoking);
   if (isSame && isSameEpoch && previousMemberEpoch === member.previousMemberEpoch) return member;
-  const received = has(circumstances.rules, 'lateCommits') ? { received: receivedAfter(member, step) } : {};
-  return { ...member, ...step, previousMemberEpoch, ...received };
+  return update(member, (next) => {
+    Object.assign(next, step);
+    next.previousMemberEpoch = previousMemberEpoch;
+    if (has(circumstances.rules, 'lateCommits')) next.received = receivedAfter(member, step);
+  });
 }
 
 /** Returns null if the member must first revoke partitions. */
@@ -102,11 +106,10 @@ export function heldSince({ assigned, revoking, received = [] }: ConsumerMember,
 }
 
 /** Whether the member has exactly what it should have in this generation. */
-export function hasReachedTarget(
-  { memberEpoch, revoking, assigned, target }: ConsumerMember,
-  generation: number,
-): boolean {
-  return memberEpoch === generation && isEmptySet(revoking) && areSameSets(assigned, target);
+export function hasReachedTarget(member: ConsumerMember, generation: number): boolean {
+  return (
+    member.memberEpoch === generation && isEmptySet(member.revoking) && areSameSets(member.assigned, member.target)
+  );
 }
 
 type Owners = ReadonlyMap<string, ReadonlyMap<number, string>>;

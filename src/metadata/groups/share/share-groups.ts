@@ -1,17 +1,19 @@
 /**
- * The transitions of a share group (KIP-932) as functions from one group to the next. As under the consumer protocol,
- * every change begins a generation with a new target for each member. But no partition is exclusive, so a member gets
- * its target at its next heartbeat, and the group is Stable whenever it has members.
+ * The transitions of a share group (KIP-932). As under the consumer protocol, every change begins a generation with a
+ * new target for each member. But no partition is exclusive, so a member gets its target at its next heartbeat, and the
+ * group is Stable whenever it has members.
  */
 import type { ReadableImage } from '../../image.js';
 import { findReadTopic } from '../../offsets-topic/state.js';
 import { topicIdOf } from '../../topic-id.js';
-import { isConsumer, nextEpoch, type ChangedConsumer, type Consumer } from '../consumer/consumer-groups.js';
+import { isConsumer, type Consumer } from '../consumer/consumer-groups.js';
+import { beginEpochWithoutTargets, nextEpoch, type ChangedConsumer } from '../consumer/transitions.js';
 import { areSameTopics, hasSameSubscription, subscribedTopicsOf, topicIdsFor } from '../consumer/subscriptions.js';
-import { emptyGroup, type Condition, type Group, type SubscribedTopic } from '../group-record.js';
-import type { MemberList } from '../member-list.js';
+import type { Condition, Group, SubscribedTopic } from '../group-record.js';
+import { emptyGroup, setState } from '../group-changes.js';
 import { NO_PARTITIONS } from '../partition-sets.js';
 import { assignShares } from './simple-assignor.js';
+import { update, type Draft } from '../../update.js';
 
 const SHARE_ASSIGNOR = 'simple';
 
@@ -27,7 +29,7 @@ export const SHARE_CONDITIONS: readonly Condition[] = [
 
 export function emptyShareGroup(groupId: string, timestamp: number): Group {
   const share = { type: 'share', protocolType: 'share', protocol: SHARE_ASSIGNOR } as const;
-  return Object.freeze({ ...emptyGroup(groupId, timestamp), ...share, generation: 1, subscribed: [] });
+  return { ...emptyGroup(groupId, timestamp), ...share, generation: 1, subscribed: [] };
 }
 
 /** Members leave or are removed. As in Kafka, their partitions are distributed at the next heartbeat. */
@@ -37,10 +39,14 @@ export function withoutShareMembers(
   ids: Iterable<string>,
   timestamp: number,
 ): Group {
-  const { assignmentEpoch = group.generation, ...rest } = group;
-  const members = group.members.without(ids).map((member) => ({ ...member, ready: false }));
-  const next = { ...rest, generation: nextEpoch(group), subscribed: subscribedTopicsOf(image, members) };
-  return withMembers(members.length === 0 ? next : { ...next, assignmentEpoch }, members, timestamp);
+  return update(group, (next) => {
+    next.members = group.members.without(ids);
+    next.subscribed = subscribedTopicsOf(image, next.members);
+    beginEpochWithoutTargets(next);
+    if (next.members.length > 0) return;
+    delete next.assignmentEpoch;
+    setState(next, 'Empty', timestamp);
+  });
 }
 
 interface Beat extends ChangedConsumer {
@@ -57,12 +63,17 @@ export function withShareMember(image: ReadableImage, known: Group, beat: Beat, 
   const subscribed = subscribedTopicsOf(image, members);
   const assignable = isDelayed ? preparedOf(subscribed, known) : subscribed;
   const isChanged = hasNewTopics(known, beat, subscribed) || hasUnassigned(known, assignable);
-  let group = members === known.members ? known : { ...known, members };
-  if (isChanged) group = { ...group, generation: nextEpoch(group), subscribed };
-  if (isChanged || group.assignmentEpoch !== undefined) group = withTargets(group, assignable, image.rules);
-  if (isChanged && isDelayed) group = { ...group, prepared: withPrepared(image, known, subscribed) };
-  group = withArrived(group, member.memberId);
-  return group === known ? known : withMembers(group, group.members, timestamp);
+  return update(known, (group) => {
+    group.members = members;
+    if (isChanged) {
+      group.generation = nextEpoch(known);
+      group.subscribed = subscribed;
+      if (isDelayed) group.prepared = withPrepared(image, known, subscribed);
+    }
+    if (isChanged || known.assignmentEpoch !== undefined) assignTargets(group, assignable, image.rules);
+    moveToTarget(group, member.memberId);
+    setState(group, 'Stable', timestamp);
+  });
 }
 
 function hasNewTopics(known: Group, { before, member }: Beat, subscribed: readonly SubscribedTopic[]): boolean {
@@ -98,32 +109,26 @@ function hasUnassigned({ prepared, assignmentEpoch, members }: Group, topics: re
   );
 }
 
-function withTargets(
-  { assignmentEpoch: _, ...group }: Group,
-  topics: readonly SubscribedTopic[],
-  rules: number,
-): Group {
+function assignTargets(group: Draft<Group>, topics: readonly SubscribedTopic[], rules: number): void {
   const subscribers = [...group.members].filter(isConsumer).map(({ memberId, consumer }) => {
     return { memberId, topics: topicIdsFor(consumer, topics, rules), owned: consumer.target };
   });
   const targets = assignShares(subscribers, new Map(topics.map(({ topicId, partitions }) => [topicId, partitions])));
-  const members = group.members.map((member) => {
-    const consumer = { ...(member as Consumer).consumer, target: targets.get(member.memberId) ?? NO_PARTITIONS };
-    return { ...member, consumer, ready: false };
+  group.members = group.members.updateEach((member, { memberId }) => {
+    if (member.consumer !== undefined) member.consumer.target = targets.get(memberId) ?? NO_PARTITIONS;
+    member.ready = false;
   });
-  return { ...group, members };
+  delete group.assignmentEpoch;
 }
 
-function withArrived(group: Group, memberId: string): Group {
+function moveToTarget(group: Draft<Group>, memberId: string): void {
   const member = group.members.find(memberId) as Consumer;
-  if (member.ready) return group;
-  const { memberEpoch: previousMemberEpoch, target: assigned } = member.consumer;
-  const consumer = { ...member.consumer, memberEpoch: group.generation, previousMemberEpoch, assigned };
-  return { ...group, members: group.members.with({ ...member, consumer, ready: true }) };
-}
-
-function withMembers(group: Group, members: MemberList, timestamp: number): Group {
-  const state = members.length === 0 ? 'Empty' : 'Stable';
-  const stateSince = state === group.state ? group.stateSince : Math.max(group.stateSince, timestamp);
-  return Object.freeze({ ...group, state, stateSince, members });
+  if (member.ready) return;
+  const moved = update(member, (next) => {
+    next.consumer.previousMemberEpoch = member.consumer.memberEpoch;
+    next.consumer.memberEpoch = group.generation;
+    next.consumer.assigned = member.consumer.target;
+    next.ready = true;
+  });
+  group.members = group.members.with(moved);
 }

@@ -1,22 +1,21 @@
 /**
- * The transitions of a streams group (KIP-1071) as functions from one group to the next. As under the consumer
- * protocol, each change begins a generation with a target for each member. The targets may follow later: after the
- * first delay, or at the next heartbeat after a member has left.
+ * The transitions of a streams group (KIP-1071). As under the consumer protocol, each change begins a generation with a
+ * target for each member. The targets may follow later: after the first delay, or at the next heartbeat after a member
+ * has left.
  */
 import type { ReadableImage } from '../../image.js';
 import { compareCodeUnits } from '../../code-units.js';
 import { findReadTopic } from '../../offsets-topic/state.js';
 import { topicIdOf } from '../../topic-id.js';
 import { sharePartitions } from '../consumer/conditions.js';
-import { isConsumer, nextEpoch } from '../consumer/consumer-groups.js';
-import { hasReachedTarget } from '../consumer/reconciliation.js';
-import type { GroupMember } from '../group-member.js';
-import { emptyGroup, type Condition, type Group, type GroupState, type SubscribedTopic } from '../group-record.js';
-import type { MemberList } from '../member-list.js';
+import { beginEpochWithoutTargets, setTargets } from '../consumer/transitions.js';
+import type { Condition, Group, GroupState, SubscribedTopic } from '../group-record.js';
+import { emptyGroup, setState } from '../group-changes.js';
 import { NO_PARTITIONS } from '../partition-sets.js';
-import { inputsOf, type StreamsState, type Topology } from './model.js';
+import { inputsOf, type Topology } from './model.js';
 import { assignTasks } from './task-assignor.js';
 import { isActiveKey } from './tasks.js';
+import { update, type Draft } from '../../update.js';
 
 export type StreamsGroup = Group & Required<Pick<Group, 'streams' | 'subscribed'>>;
 
@@ -55,23 +54,9 @@ export function inputTopicsOf(image: ReadableImage, { subtopologies }: Topology)
   });
 }
 
-export function withStreams(group: StreamsGroup, changes: Partial<StreamsState>): StreamsGroup {
-  return { ...group, streams: { ...group.streams, ...changes } };
-}
-
-/** The targets stay those of an earlier generation until `withTargets`. */
-export function withNextEpoch(group: StreamsGroup): StreamsGroup {
-  const members = group.members.map((member) => (member.ready ? { ...member, ready: false } : member));
-  const assignmentEpoch = group.assignmentEpoch ?? group.generation;
-  return { ...group, generation: nextEpoch(group), assignmentEpoch, members };
-}
-
 /** `taskCounts`: by subtopology. Only a subtopology with a changelog is stateful, and so gets standby tasks. */
-export function withTargets(
-  { assignmentEpoch: _, ...group }: StreamsGroup,
-  taskCounts: readonly number[],
-): StreamsGroup {
-  const { delayedUntil: _ended, ...streams } = group.streams;
+export function assignTargets(group: Draft<StreamsGroup>, taskCounts: readonly number[]): void {
+  const { streams } = group;
   const demand = streams.topology.subtopologies.map(({ stateChangelogTopics }, position) => ({
     tasks: taskCounts[position] ?? 0,
     standbys: stateChangelogTopics.length > 0 ? streams.standbyReplicas : 0,
@@ -83,35 +68,28 @@ export function withTargets(
     former: consumer?.assigned ?? NO_PARTITIONS,
   }));
   const targets = assignTasks(workers, demand);
-  const members = group.members.map((member) => {
-    if (!isConsumer(member)) return member;
-    const consumer = { ...member.consumer, target: targets.get(member.memberId) ?? NO_PARTITIONS };
-    return { ...member, consumer, ready: hasReachedTarget(consumer, group.generation) };
-  });
-  return { ...group, streams, members };
-}
-
-/** Adds the member, or replaces the one with the id `replacedId`. */
-export function withMember(group: StreamsGroup, member: GroupMember, replacedId = member.memberId): StreamsGroup {
-  const ready = isConsumer(member) && hasReachedTarget(member.consumer, group.generation);
-  return { ...group, members: group.members.with({ ...member, ready }, replacedId) };
+  setTargets(group, ({ memberId }) => targets.get(memberId));
+  delete streams.delayedUntil;
 }
 
 /** Members leave or are removed. An empty group keeps its topology, and forgets a demand to shut down. */
 export function withoutStreamsMembers(_: ReadableImage, group: Group, ids: Iterable<string>, timestamp: number): Group {
   if (!isStreamsGroup(group)) return group;
-  const members: MemberList = group.members.without(ids);
-  const next = withNextEpoch({ ...group, members });
-  if (members.length > 0) return finished(next, timestamp);
-  const { shutdownBy: _over, ...streams } = next.streams;
-  return finished(withTargets({ ...next, streams, subscribed: [] }, []), timestamp);
+  return update(group, (next) => {
+    next.members = group.members.without(ids);
+    beginEpochWithoutTargets(next);
+    if (next.members.length === 0) {
+      next.subscribed = [];
+      delete next.streams.shutdownBy;
+      assignTargets(next, []);
+    }
+    updateStreamsState(next, timestamp);
+  });
 }
 
 /** The last step of each change. */
-export function finished(group: StreamsGroup, timestamp: number): StreamsGroup {
-  const state = stateOf(group);
-  const stateSince = state === group.state ? group.stateSince : Math.max(group.stateSince, timestamp);
-  return Object.freeze({ ...group, state, stateSince, streams: Object.freeze(group.streams) });
+export function updateStreamsState(group: Draft<StreamsGroup>, timestamp: number): void {
+  setState(group, stateOf(group), timestamp);
 }
 
 function stateOf({ members, streams }: StreamsGroup): GroupState {

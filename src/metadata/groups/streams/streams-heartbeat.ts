@@ -8,6 +8,7 @@ import { MAX_GENERATION } from '../../limits.js';
 import { findReadTopic } from '../../offsets-topic/state.js';
 import type { Refusal } from '../../partitions/assignment.js';
 import type { Consumer } from '../consumer/consumer-groups.js';
+import { beginEpochWithoutTargets, putConsumer } from '../consumer/transitions.js';
 import { changed, findMember, pausedMember, refuseBeat, refuseTakenId } from '../consumer/consumer-heartbeat.js';
 import { LEAVES } from '../consumer/consumer-input.js';
 import { areSameTopics } from '../consumer/subscriptions.js';
@@ -17,11 +18,12 @@ import { refuseType } from '../group-types.js';
 import { areSameSets, NO_PARTITIONS } from '../partition-sets.js';
 import { hostsOf, statusesOf } from './described.js';
 import type { StreamsHeartbeatAnswer, Topology } from './model.js';
-import { emptyStreamsGroup, finished, inputTopicsOf, isStreamsGroup, withMember } from './streams-groups.js';
-import { withNextEpoch, withoutStreamsMembers, withStreams, withTargets, type StreamsGroup } from './streams-groups.js';
+import { assignTargets, emptyStreamsGroup, inputTopicsOf, isStreamsGroup } from './streams-groups.js';
+import { updateStreamsState, withoutStreamsMembers, type StreamsGroup } from './streams-groups.js';
 import { NEW_STREAMS_MEMBER, type StreamsBeat } from './streams-input.js';
 import { assignmentOf, freeTasksFor, reconciledTasks, tasksOf } from './tasks.js';
 import { planTopics, type TopicPlan } from './topic-plan.js';
+import { update, type Draft } from '../../update.js';
 
 interface Result {
   readonly group: Group;
@@ -97,20 +99,33 @@ function left({ image, group: known, beat, before, timestamp }: Context): Result
   const group = withShutdown(known, beat);
   if (memberEpoch === LEAVES || before === undefined)
     return { group: withoutStreamsMembers(image, group, [memberId], timestamp), answer: result };
-  return { group: finished(withMember(group, pausedMember(before, image.rules)), timestamp), answer: result };
+  const paused = update(group, (next) => {
+    putConsumer(next, pausedMember(before, image.rules));
+    updateStreamsState(next, timestamp);
+  });
+  return { group: paused, answer: result };
 }
 
 /** As in Kafka, a group does not remember the hosts' epoch or a shutdown from the heartbeat that creates it. */
 function stayed(context: Context, plan: TopicPlan, known: Group | undefined): Result {
   const { beat, before, timestamp } = context;
   const existed = known === context.group;
-  const assigned = withAssignment(withChanges(context, plan), context, plan);
-  const { group: moved, member } = withReconciled(existed ? withShutdown(assigned, beat) : assigned, context);
+  const moved = update(context.group, (next) => {
+    applyChanges(next, context, plan);
+    updateAssignment(next, context, plan);
+    reconcile(next, context);
+    updateStreamsState(next, timestamp);
+  });
+  const member = moved.members.find(beat.memberId) as Consumer;
   const { hasNewTasks, hasNewHosts } = differences(before, member);
   const { topology, endpointEpoch: formerEpoch } = moved.streams;
   const endpointEpoch = hasNewHosts ? (formerEpoch % MAX_GENERATION) + 1 : formerEpoch;
-  const next = hasNewHosts && existed ? withStreams(moved, { endpointEpoch }) : moved;
-  const group = next === context.group ? next : finished(next, timestamp);
+  let group = existed ? withShutdown(moved, beat) : moved;
+  if (existed && hasNewHosts) {
+    group = update(group, ({ streams }) => {
+      streams.endpointEpoch = endpointEpoch;
+    });
+  }
   const result = {
     memberEpoch: member.consumer.memberEpoch,
     tasks: beat.memberEpoch === 0 || hasNewTasks ? tasksOf(topology, member.consumer.assigned) : null,
@@ -130,9 +145,13 @@ function differences(before: Consumer | undefined, member: Consumer): { hasNewTa
 }
 
 /** Begins a generation if the member, the topics or the number of standbys have changed. */
-function withChanges({ image, group, beat, before }: Context, { problem }: TopicPlan): StreamsGroup {
+function applyChanges(
+  next: Draft<StreamsGroup>,
+  { image, group, beat, before }: Context,
+  { problem }: TopicPlan,
+): void {
   const member = changedMember(beat, before, image.rules);
-  const next = member === before ? group : withMember(group, member, before?.memberId);
+  if (member !== before) putConsumer(next, member, before?.memberId);
   const { topology, isReady, standbyReplicas, changelogPartitions } = group.streams;
   const subscribed = inputTopicsOf(image, topology);
   const now = {
@@ -147,7 +166,10 @@ function withChanges({ image, group, beat, before }: Context, { problem }: Topic
     isSame(traitsOf(before, beat), traitsOf(member, beat)) &&
     isSame(now, { isReady, standbyReplicas, changelogPartitions }) &&
     areSameTopics(subscribed, group.subscribed);
-  return isAsBefore ? next : withNextEpoch(withStreams({ ...next, subscribed }, now));
+  if (isAsBefore) return;
+  next.subscribed = subscribed;
+  Object.assign(next.streams, now);
+  beginEpochWithoutTargets(next);
 }
 
 /**
@@ -157,10 +179,14 @@ function withChanges({ image, group, beat, before }: Context, { problem }: Topic
 function changedMember(beat: StreamsBeat, before: Consumer | undefined, rules: number): Consumer {
   const member = changed(beat, before, rules);
   const known = member.streams ?? NEW_STREAMS_MEMBER;
-  const { userEndpoint, ...withoutHost } = known;
-  const losesHost = beat.memberEpoch === 0 && userEndpoint !== undefined && beat.member.userEndpoint === undefined;
-  const streams = Object.freeze({ ...(losesHost ? withoutHost : known), ...beat.member });
-  return member.streams !== undefined && isSame(streams, known) ? member : { ...member, streams };
+  const streams = update(known, (next) => {
+    if (beat.memberEpoch === 0 && beat.member.userEndpoint === undefined) delete next.userEndpoint;
+    Object.assign(next, beat.member);
+  });
+  if (member.streams !== undefined && isSame(streams, known)) return member;
+  return update(member, (next) => {
+    next.streams = streams;
+  });
 }
 
 /**
@@ -178,17 +204,17 @@ function traitsOf(member: Consumer, { instanceId }: StreamsBeat): unknown {
  * Updates the assignment. The first member of an empty group starts a delay, in which others can join before any task
  * is assigned.
  */
-function withAssignment(group: StreamsGroup, context: Context, { taskCounts }: TopicPlan): StreamsGroup {
+function updateAssignment(group: Draft<StreamsGroup>, context: Context, { taskCounts }: TopicPlan): void {
   const { beat, timestamp } = context;
   if (context.group.members.length === 0 && beat.firstDelayMs > 0)
-    return withStreams(group, { delayedUntil: Math.min(timestamp + beat.firstDelayMs, Number.MAX_SAFE_INTEGER) });
-  const isDue = group.assignmentEpoch !== undefined && timestamp >= (group.streams.delayedUntil ?? 0);
-  return isDue ? withTargets(group, taskCounts) : group;
+    group.streams.delayedUntil = Math.min(timestamp + beat.firstDelayMs, Number.MAX_SAFE_INTEGER);
+  else if (group.assignmentEpoch !== undefined && timestamp >= (group.streams.delayedUntil ?? 0))
+    assignTargets(group, taskCounts);
 }
 
-function withReconciled(group: StreamsGroup, { beat, image }: Context): { group: StreamsGroup; member: Consumer } {
+function reconcile(group: Draft<StreamsGroup>, { beat, image }: Context): void {
   const member = group.members.find(beat.memberId) as Consumer;
-  if (member.ready) return { group, member };
+  if (member.ready) return;
   const consumer = reconciledTasks(member.consumer, {
     generation: group.assignmentEpoch ?? group.generation,
     owned: beat.owned,
@@ -196,13 +222,17 @@ function withReconciled(group: StreamsGroup, { beat, image }: Context): { group:
     newTopicIds: null,
     isFree: freeTasksFor(group.members, member),
   });
-  if (consumer === member.consumer) return { group, member };
-  const moved = { ...member, consumer };
-  return { group: withMember(group, moved), member: moved };
+  const moved = update(member, (next) => {
+    next.consumer = consumer;
+  });
+  if (moved !== member) putConsumer(group, moved);
 }
 
 function withShutdown(group: StreamsGroup, { shutsDown, memberId }: StreamsBeat): StreamsGroup {
-  return shutsDown && group.streams.shutdownBy === undefined ? withStreams(group, { shutdownBy: memberId }) : group;
+  if (!shutsDown) return group;
+  return update(group, ({ streams }) => {
+    streams.shutdownBy ??= memberId;
+  });
 }
 
 /** Compares values that the same reader has built, so their fields are in the same order. */

@@ -1,4 +1,4 @@
-/** Reads heartbeats of streams groups, and what snapshots keep of them. Everything that is returned is frozen. */
+/** Reads heartbeats of streams groups, and what snapshots keep of them. */
 import { compareCodeUnits } from '../../code-units.js';
 import type { InputReader } from '../../input-reader.js';
 import { MAX_GENERATION, MAX_SUBTOPOLOGIES } from '../../limits.js';
@@ -10,13 +10,13 @@ import type { TaskIds, TaskOffset, Tasks, Topology } from './model.js';
 const ANY_LENGTH = Number.MAX_SAFE_INTEGER;
 const INT32 = { from: -(2 ** 31), to: 2 ** 31 - 1 };
 
-export const NEW_STREAMS_MEMBER: StreamsMember = Object.freeze({
+export const NEW_STREAMS_MEMBER: StreamsMember = {
   topologyEpoch: -1,
   processId: '',
-  clientTags: Object.freeze([]),
-  taskOffsets: Object.freeze([]),
-  taskEndOffsets: Object.freeze([]),
-});
+  clientTags: [],
+  taskOffsets: [],
+  taskEndOffsets: [],
+};
 
 export interface StreamsBeat extends ParsedHeartbeat {
   readonly topology: Topology | null;
@@ -51,7 +51,7 @@ export function readStreamsHeartbeat(input: InputReader, maxSessionMs?: number):
 }
 
 export function readStreamsState(input: InputReader): StreamsState {
-  return Object.freeze({
+  return {
     topology: readTopology(input.nested('topology')),
     isReady: input.flag('isReady'),
     changelogPartitions: readInt32(input, 'changelogPartitions'),
@@ -59,12 +59,12 @@ export function readStreamsState(input: InputReader): StreamsState {
     endpointEpoch: input.integer('endpointEpoch', 0, MAX_GENERATION),
     ...readWhere(input, 'delayedUntil', (name) => input.integer(name, 0, Number.MAX_SAFE_INTEGER)),
     ...readWhere(input, 'shutdownBy', (name) => readMemberId(input, name)),
-  });
+  };
 }
 
 export function readStreamsMember(input: InputReader): StreamsMember {
   const topologyEpoch = readInt32(input, 'topologyEpoch');
-  return Object.freeze({ ...NEW_STREAMS_MEMBER, ...readMemberChanges(input), topologyEpoch });
+  return { ...NEW_STREAMS_MEMBER, ...readMemberChanges(input), topologyEpoch };
 }
 
 function readMemberChanges(input: InputReader): Partial<StreamsMember> {
@@ -83,18 +83,18 @@ function readTopology(input: InputReader): Topology {
   if (new Set(subtopologies.map(({ subtopologyId }) => subtopologyId)).size < subtopologies.length)
     input.reportProblem('Two subtopologies have the same id.', 'two subtopologies have the same id');
   subtopologies.sort((a, b) => compareCodeUnits(a.subtopologyId, b.subtopologyId));
-  return Object.freeze({ epoch: readInt32(input, 'epoch'), subtopologies: Object.freeze(subtopologies) });
+  return { epoch: readInt32(input, 'epoch'), subtopologies: subtopologies };
 }
 
 function readSubtopology(input: InputReader): Subtopology {
-  return Object.freeze({
+  return {
     subtopologyId: readName(input, 'subtopologyId'),
     sourceTopics: readNames(input, 'sourceTopics'),
     repartitionSinkTopics: readNames(input, 'repartitionSinkTopics'),
     repartitionSourceTopics: readEach(input, 'repartitionSourceTopics', readInternalTopic),
     stateChangelogTopics: readEach(input, 'stateChangelogTopics', readInternalTopic),
     copartitioned: readEach(input, 'copartitioned', (each) => ({ topics: readNames(each, 'topics') })),
-  });
+  };
 }
 
 function readInternalTopic(input: InputReader): InternalTopic {
@@ -127,7 +127,7 @@ function readTaskOffset(input: InputReader): TaskOffset {
 }
 
 function readEndpoint(input: InputReader): Endpoint {
-  return Object.freeze({ host: readName(input, 'host'), port: input.integer('port', 0, 65_535) });
+  return { host: readName(input, 'host'), port: input.integer('port', 0, 65_535) };
 }
 
 function readKeyValue(input: InputReader): KeyValue {
@@ -141,9 +141,9 @@ function readInt32(input: InputReader, name: string): number {
 function readNames(input: InputReader, member: string): readonly string[] {
   const names = input.list(member, ANY_LENGTH);
   for (const name of names) if (typeof name !== 'string') input.report(member, 'an array of names', name);
-  return Object.freeze([...names] as string[]);
+  return [...names] as string[];
 }
 
 function readEach<Item>(input: InputReader, name: string, read: (each: InputReader) => Item): readonly Item[] {
-  return Object.freeze(input.readers(name, ANY_LENGTH).map((each) => Object.freeze(read(each))));
+  return input.readers(name, ANY_LENGTH).map(read);
 }

@@ -18,6 +18,7 @@ import {
   type Holds,
 } from '../partition-sets.js';
 import { inputsOf, type TaskIds, type Tasks, type Topology } from './model.js';
+import { update } from '../../update.js';
 
 export const ACTIVE = 'a';
 export const STANDBY = 's';
@@ -108,7 +109,10 @@ export function reconciledTasks(member: ConsumerMember, circumstances: Reconcile
   };
   const promoted = standbysOf(member.assigned, member.target);
   const demoted = selectFrom(standbysOf(member.target, member.assigned), circumstances.isFree);
-  const next = reconciled({ ...member, assigned: unionOf(without(member.assigned, promoted), demoted) }, circumstances);
+  const swapped = update(member, (draft) => {
+    draft.assigned = unionOf(without(member.assigned, promoted), demoted);
+  });
+  const next = reconciled(swapped, circumstances);
   const assigned = unionOf(next.assigned, without(promoted, standbysOf(promoted, next.assigned)));
   // As in Kafka, a second revocation in a row has an epoch of its own.
   const memberEpoch =
@@ -119,7 +123,11 @@ export function reconciledTasks(member: ConsumerMember, circumstances: Reconcile
     areSameSets(assigned, member.assigned) &&
     areSameSets(next.revoking, member.revoking) &&
     [memberEpoch, next.previousMemberEpoch].join() === [member.memberEpoch, member.previousMemberEpoch].join();
-  return isSame ? member : { ...next, assigned, memberEpoch };
+  if (isSame) return member;
+  return update(next, (draft) => {
+    draft.assigned = assigned;
+    draft.memberEpoch = memberEpoch;
+  });
 }
 
 function without(tasks: Assignment, others: Assignment): Assignment {

@@ -1,0 +1,25 @@
+/** Keeps a topic's `replicationFactor` equal to that of its first partition. */
+import type { ImageDraft } from '../image.js';
+import { findTopic } from '../image.js';
+import { changeTopic } from '../image-draft.js';
+import { replicationFactorOf } from './replication-factor.js';
+
+/** Updates the records of topics after an operation has changed their partitions. */
+export function followReplicas(draft: ImageDraft, timestamp: number): void {
+  let names: Set<string> | undefined;
+  for (const change of draft.changes) {
+    if (change.kind !== 'partition' || change.before?.replicas === change.after?.replicas) continue;
+    if (change.after !== undefined) (names ??= new Set()).add(change.after.topic);
+  }
+  if (names === undefined) return;
+  for (const name of names) {
+    const record = findTopic(draft, name);
+    if (record === undefined) continue;
+    const replicationFactor = replicationFactorOf(record);
+    if (replicationFactor === record.info.replicationFactor) continue;
+    changeTopic(draft, record, (topic) => {
+      topic.replicationFactor = replicationFactor;
+      topic.modifiedAt = Math.max(topic.modifiedAt, timestamp);
+    });
+  }
+}
