@@ -26,10 +26,10 @@ export const endTxnHandler = defineHandler({
     }
     const raisesEpoch = header.version >= RAISES_EPOCHS;
     const data = { transactionalId, producerId, producerEpoch, commits, raisesEpoch, unusedProducerId };
-    // While markers are missing, Kafka tells the client to retry a repeated EndTxn, and that of the next transaction.
+    // While markers are missing, Kafka tells the client to retry any further EndTxn.
     const stalledEpoch = broker.transactionEnds.stalledEpoch(transactionalId);
     proposeToTransaction(exchange, { type: 'end_transaction', data }, (errorCode, ending) => {
-      const isTooEarly = errorCode === ErrorCode.INVALID_TXN_STATE && raisesEpoch && producerEpoch === stalledEpoch;
+      const isTooEarly = errorCode === ErrorCode.INVALID_TXN_STATE && stalledEpoch !== undefined;
       if (ending === null) respond({ errorCode: isTooEarly ? ErrorCode.CONCURRENT_TRANSACTIONS : errorCode });
       else if (broker.options.strict && ending.isOpen && ending.producerEpoch === stalledEpoch)
         respond({ errorCode: ErrorCode.CONCURRENT_TRANSACTIONS });

@@ -48,6 +48,7 @@ for (const [condition, replicas] of [
       await cluster.broker(2).kill();
       assert.is(await end(true), ErrorCode.NONE);
       assert.is(await end(true), ErrorCode.CONCURRENT_TRANSACTIONS);
+      assert.is(await end(false), ErrorCode.CONCURRENT_TRANSACTIONS);
       assert.is(await end(false, 1), ErrorCode.CONCURRENT_TRANSACTIONS);
       await cluster.broker(2).restart();
       await cluster.waitForHealthy({ brokers: true, ...WAIT });

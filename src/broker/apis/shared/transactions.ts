@@ -38,6 +38,9 @@ const KNOWS_FENCING: ReadonlyMap<number, number> = new Map([
   [endTxn.key, 2],
 ]);
 
+/** For these, Kafka checks the producer only once the last transaction has all its markers. */
+const WAIT_FOR_MARKERS: ReadonlySet<string> = new Set(['add_to_transaction', 'init_producer']);
+
 export function fencedErrorOf({ header: { apiKey, version } }: RequestContext): ErrorNumber {
   const isKnown = version >= (KNOWS_FENCING.get(apiKey) ?? Number.POSITIVE_INFINITY);
   return isKnown ? ErrorCode.PRODUCER_FENCED : ErrorCode.INVALID_PRODUCER_EPOCH;
@@ -60,12 +63,24 @@ export function proposeToTransaction<Type extends keyof TransactionOperationData
     else {
       const error = ERRORS[result.error.code] ?? ErrorCode.COORDINATOR_NOT_AVAILABLE;
       const rule = result.error.details?.['rule'];
-      done(
-        error === ErrorCode.PRODUCER_FENCED ? fencedErrorOf(exchange) : error,
-        null,
-        typeof rule === 'string' ? rule : undefined,
-      );
+      const refuse = (code: ErrorNumber): void => done(code, null, typeof rule === 'string' ? rule : undefined);
+      const refusal = error === ErrorCode.PRODUCER_FENCED ? fencedErrorOf(exchange) : error;
+      const isWrongProducer = error === ErrorCode.PRODUCER_FENCED || error === ErrorCode.INVALID_PRODUCER_ID_MAPPING;
+      if (isWrongProducer && exchange.broker.options.strict && WAIT_FOR_MARKERS.has(operation.type)) {
+        checkStalled(exchange.broker, operation.data, (isStalled) =>
+          refuse(isStalled ? ErrorCode.CONCURRENT_TRANSACTIONS : refusal),
+        );
+      } else refuse(refusal);
     }
+  });
+}
+
+/** Finds out whether the transaction is ending, and has a partition that cannot take its marker now. */
+function checkStalled(broker: Broker, data: object, done: (isStalled: boolean) => void): void {
+  const { transactionalId } = data as Producer;
+  broker.shell.callStore('query', [{ type: 'get_transaction', transactionalId }], (result) => {
+    const found = 'error' in result ? undefined : (result.value.value as DescribedTransaction | undefined);
+    done(found?.ending?.partitions.some((partition) => broker.isUnwritable(partition)) === true);
   });
 }
 
