@@ -236,17 +236,26 @@ test('kafka-configs creates a user who can log in at every broker, also after a 
     const setPassword = (password: string): string =>
       `${alice} --alter --add-config SCRAM-SHA-256=[iterations=8192,password=${password}]`;
     await withCluster('users', options, async (cluster) => {
-      assert.match(await logIn(cluster, 'first'), 'wrong user name or password');
+      assert.match(
+        await logIn(cluster, 'first'),
+        /Invalid username or password|invalid credentials with SASL mechanism/,
+      );
       await run(cluster, setPassword('first'), /Completed updating config for user alice/);
       await run(cluster, `${settings} users --describe`, /'alice' are SCRAM-SHA-256=iterations=8192/);
       assert.is(await logIn(cluster, 'first'), 'every broker lets her in');
       await run(cluster, setPassword('second'), /Completed/);
-      assert.match(await logIn(cluster, 'first'), 'wrong user name or password');
+      assert.match(
+        await logIn(cluster, 'first'),
+        /Invalid username or password|invalid credentials with SASL mechanism/,
+      );
     });
     await withCluster('users again', options, async (cluster) => {
       assert.is(await logIn(cluster, 'second'), 'every broker lets her in');
       await run(cluster, `${alice} --alter --delete-config SCRAM-SHA-256`, /Completed/);
-      assert.match(await logIn(cluster, 'second'), 'wrong user name or password');
+      assert.match(
+        await logIn(cluster, 'second'),
+        /Invalid username or password|invalid credentials with SASL mechanism/,
+      );
       await run(
         cluster,
         `${alice} --alter --delete-config SCRAM-SHA-256`,

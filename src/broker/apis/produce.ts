@@ -14,6 +14,7 @@ import {
 import { produce } from '../../kafka/protocol/schemas/records.js';
 import type { Broker } from '../broker.js';
 import { WRITE_RATE } from '../client-quotas.js';
+import { withHint } from '../findings/error-hints.js';
 import { refusesLikeKafka } from '../findings/findings.js';
 import { validateBatch, type Refusal } from '../log/log-validator.js';
 import type { Appended } from '../replication/leadership.js';
@@ -291,6 +292,11 @@ function write(exchange: ProduceExchange, request: Write, transaction: number | 
   }
 }
 
+function explained(exchange: ProduceExchange, { hint, ...refusal }: Refusal): Refusal {
+  if (hint === undefined) return refusal;
+  return { ...refusal, errorMessage: withHint(exchange, refusal.errorMessage ?? '', hint) };
+}
+
 function beginsTransaction(exchange: ProduceExchange, { replica }: LeaderReplica, batch: Uint8Array): boolean {
   const header = exchange.request.transactionalId === null ? null : readHeader(batch);
   return header !== null && needsConfirmation(exchange, replica.log, header);
@@ -328,7 +334,7 @@ function append(
   const refuses = (rule: string, describe: () => string): boolean => refusesLikeKafka(exchange, rule, describe);
   const release = exchange.isOwn ? null : broker.settings.release;
   const batch = validateBatch(given, state, { unixMs, isStrict: broker.options.strict, release, refuses });
-  if ('errorCode' in batch) return batch;
+  if ('errorCode' in batch) return explained(exchange, batch);
   if (transaction === null && isHeldUp(exchange, replica, batch))
     return { errorCode: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER };
   if (!broker.logs.hasRoom(batch.length)) return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR };

@@ -235,12 +235,12 @@ export class SaslSession implements Authentication {
   }
 }
 
-/** The message of a failed login. It begins with Kafka's wording, which programs match. */
+/** The message of a failed login. Wrong credentials get exactly Kafka's, which programs match. */
 function messageOf({ forClient }: WrongCredentials, mechanism: string): string {
   if (forClient === INVALID_TOKEN) return forClient;
   const message =
     mechanism === 'PLAIN'
       ? 'Authentication failed: Invalid username or password'
       : `Authentication failed during authentication due to invalid credentials with SASL mechanism ${mechanism}`;
-  return `${message}; ${forClient ?? `wrong user name or password (${mechanism})`}`;
+  return forClient === null ? message : `${message}; ${forClient}`;
 }

@@ -12,10 +12,10 @@ export class ErrorHints {
   /** By Kafka's message. */
   readonly #hints = new Map<string, string>();
 
-  /** Returns whether the hint is new. */
+  /** Returns whether the message is new. */
   add(message: string, hint: string): boolean {
     const key = keptText(message);
-    const isNew = this.#hints.get(key) !== keptText(hint);
+    const isNew = !this.#hints.has(key);
     setNewest(this.#hints, key, keptText(hint), MAX_HINTS);
     return isNew;
   }

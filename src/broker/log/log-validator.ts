@@ -38,6 +38,8 @@ export interface ValidationOptions {
 export interface Refusal {
   readonly errorCode: ErrorNumber;
   readonly errorMessage?: string;
+  /** See `withHint`. */
+  readonly hint?: string;
   /** The invalid records, so that the producer can resend the others. */
   readonly recordErrors?: readonly RecordError[];
 }
@@ -225,7 +227,7 @@ class LogValidator {
     if (this.#options.release === null) return `The message ${problem}.`;
     const advice = `the message ${problem}`;
     if (this.#state.stampsOnAppend || timestamp === NO_TIMESTAMP) return `Invalid timestamp type in message: ${advice}`;
-    return `${timestampOutOfRange(batchIndex, timestamp, this.#options.unixMs, this.#state.validation)} (${advice})`;
+    return timestampOutOfRange(batchIndex, timestamp, this.#options.unixMs, this.#state.validation);
   }
 
   /** A frame of uncompressed blocks must not be refused for its size, so it counts as large as with gzip. */

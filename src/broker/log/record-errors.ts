@@ -12,6 +12,7 @@ export interface RecordError {
 interface RefusedRecords {
   readonly errorCode: ErrorNumber;
   readonly errorMessage: string;
+  readonly hint?: string;
   readonly recordErrors: readonly RecordError[];
 }
 
@@ -37,7 +38,7 @@ export function timestampOutOfRange(
   return `Timestamp ${timestamp} of message with offset ${offset} is out of range. The timestamp should be within ${range}`;
 }
 
-/** Many clients show only the batch's error message, so it always includes the first record's error. */
+/** Where Kafka's message for the batch lacks the first record's error, that error is the hint. */
 export function refuseRecords(
   errorCode: ErrorNumber,
   recordErrors: readonly RecordError[],
@@ -50,7 +51,8 @@ export function refuseRecords(
   if (isOfTime || !release.has('listsRecordErrors')) {
     return {
       errorCode,
-      errorMessage: `${start}${isOfTime ? ' due to invalid timestamp' : ''}: ${first}`,
+      errorMessage: `${start}${isOfTime ? ' due to invalid timestamp' : ''}`,
+      hint: first,
       recordErrors,
     };
   }

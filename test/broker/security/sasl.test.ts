@@ -163,7 +163,7 @@ test('a refused client gets the reason, but does not learn which users exist', (
     const { receive, refusal } = createScenario();
     receive(handshake('PLAIN'));
     const { errorCode, errorMessage } = readResponse(saslAuthenticate, 2, receive(token(credentials)));
-    const reason = 'Authentication failed: Invalid username or password; wrong user name or password (PLAIN)';
+    const reason = 'Authentication failed: Invalid username or password';
     assert.equal([errorCode, errorMessage], [ErrorCode.SASL_AUTHENTICATION_FAILED, reason]);
     assert.match(refusal(), /^authentication failed: /);
   }

@@ -218,7 +218,7 @@ test('a login is disturbed only by a fault that names its API', () =>
     await cluster.disturbRequests({ api: 'SaslAuthenticate', error: 'SASL_AUTHENTICATION_FAILED' });
     assert.match(await connect('secret'), /SASL/);
     await cluster.disturbRequests({ api: ['SaslHandshake', 'SaslAuthenticate'], delayMs: 1, count: 4 });
-    assert.match(await connect('wrong'), /wrong user name or password/);
+    assert.match(await connect('wrong'), /Invalid username or password|invalid credentials with SASL mechanism/);
     assert.is(await connect('secret'), 'connected');
     const apis = new Set<string>();
     await cluster.disturbRequests({ count: Infinity, hold: ({ api }) => apis.add(api) });

@@ -68,7 +68,10 @@ test('clients log in with every mechanism over TLS, also after the leading broke
         await write(clientOf(cluster, { ssl, sasl }), mechanism);
       }
       const sasl = { mechanism, username: 'alice', password: 'another' } as SASLOptions;
-      assert.match(await refusalOf(write(clientOf(cluster, { ssl, sasl }), '')), 'wrong user name or password');
+      assert.match(
+        await refusalOf(write(clientOf(cluster, { ssl, sasl }), '')),
+        /Invalid username or password|invalid credentials with SASL mechanism/,
+      );
     }
     assert.match(await refusalOf(write(clientOf(cluster, { ssl }), '')), 'Closed connection');
     const sasl = { mechanism: 'scram-sha-256', username: 'alice', password: users.alice } as const;
@@ -97,7 +100,10 @@ test('a client with a wrong password waits for its refusal', () =>
     const sasl = { mechanism: 'plain', username: 'alice', password: 'a guess' } as const;
     const admin = clientOf(cluster, { sasl, retry: { retries: 0 } }).admin();
     const before = performance.now();
-    assert.match(await refusalOf(admin.connect()), 'wrong user name or password');
+    assert.match(
+      await refusalOf(admin.connect()),
+      /Invalid username or password|invalid credentials with SASL mechanism/,
+    );
     assert.ok(performance.now() - before >= 100);
     await admin.disconnect();
   }));

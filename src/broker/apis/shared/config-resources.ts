@@ -14,7 +14,7 @@ import type { Exchange, RequestContext } from './handler.js';
 import { mapConcurrently } from './map-concurrently.js';
 import { invalidRequest, outcomeOf, type Outcome } from './outcome.js';
 import { splitRepeated } from './repeated-entries.js';
-import { refuseChanges } from './setting-checks.js';
+import { refuseChanges, refuseConflict } from './setting-checks.js';
 import { TOPIC_NAME } from './topics.js';
 import { invalidName } from './kafka-messages.js';
 
@@ -163,7 +163,7 @@ function alterTopic(
   broker.shell.callStore('alterTopicConfigs', [resourceName, changes, { validateOnly }], (reply) => {
     const isInvalid = 'error' in reply && reply.error.code === 'InvalidArgument';
     const outcome = outcomeOf(reply);
-    if (isInvalid) done({ ...outcome, errorCode: ErrorCode.INVALID_CONFIG });
+    if (isInvalid) done(refuseConflict(context, reply.error.message));
     else if (outcome.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) done(outcome);
     else done({ ...outcome, errorMessage: `The topic '${resourceName}' does not exist.` });
   });

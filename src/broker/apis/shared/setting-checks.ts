@@ -64,7 +64,13 @@ export function refuseChanges(
   }
   // The store decides about an existing topic, whose settings may have changed since this broker learned them.
   const conflict = before === undefined ? conflictIn(config) : undefined;
-  return conflict === undefined ? null : invalidConfig(conflict);
+  return conflict === undefined ? null : refuseConflict(context, conflict);
+}
+
+/** The metadata's message about the compaction lags is Kafka's, followed by a hint. */
+export function refuseConflict(context: RequestContext, problem: string): Outcome {
+  const [, message, hint] = /^(conflict topic config setting .*?): (.*)$/.exec(problem) ?? [];
+  return invalidConfig(message === undefined || hint === undefined ? problem : withHint(context, message, hint));
 }
 
 /** The values that a release takes for a topic setting, or for its synonym among the settings of brokers. */
