@@ -2,16 +2,18 @@
 import { must } from '../../src/errors/assert.js';
 import { authenticate } from '../../src/kafka/client/authentication.js';
 import { Connection, ConnectionLost } from '../../src/kafka/client/connection.js';
-import type { Api } from '../../src/kafka/protocol/api.js';
+import type { Api, RequestOf } from '../../src/kafka/protocol/api.js';
 import { NO_UUID, type Draft, type Fields, type Message } from '../../src/kafka/protocol/fields.js';
 import { readResponse, writeRequest } from '../../src/kafka/protocol/frames.js';
 import { releaseOf } from '../../src/kafka/protocol/releases.js';
+import type { createTopics } from '../../src/kafka/protocol/schemas/administration.js';
 import { apiVersions, metadata } from '../../src/kafka/protocol/schemas/cluster.js';
 import { findCoordinator } from '../../src/kafka/protocol/schemas/groups.js';
 import { alterClientQuotas, describeClientQuotas } from '../../src/kafka/protocol/schemas/quotas.js';
 import { pause, within } from '../support/pause.js';
 import { Names, PASSWORD } from './names.js';
 import { messagesIn, Normaliser } from './normaliser.js';
+import { STOPPED_ID, type Outages, type Participant } from './outages.js';
 import { Transcript } from './transcript.js';
 
 export const BROKER_IDS = [1, 2, 3] as const;
@@ -50,6 +52,7 @@ export interface Pending<Response> {
 
 export interface ClientsTerms {
   readonly addresses: readonly string[];
+  readonly outages?: Outages | undefined;
   readonly lane: number;
   readonly transcript?: Transcript;
   /** How long Kafka may take before a request counts as waiting. */
@@ -62,19 +65,53 @@ type Outcome<Response> = Response | 'closed' | 'waiting';
 
 export class Clients {
   readonly names: Names;
+  /** The names in this run's CreateTopics requests. Listing all topics is slow while many runs share the cluster. */
+  readonly createdTopics = new Set<string>();
   readonly #terms: Required<ClientsTerms>;
   readonly #normaliser: Normaliser;
   /** The connections that carry no request now. */
   readonly #idle = new Map<string, Connection>();
   readonly #all = new Set<Connection>();
-  /** No broker stops, so no coordinator moves. */
+  /** Coordinators move only when a broker stops or starts. */
   readonly #coordinators = new Map<string, number>();
   #marks = 0;
+  #participant: Participant | null = null;
+  #isDegraded = false;
 
   constructor(terms: ClientsTerms) {
-    this.#terms = { transcript: new Transcript(), patienceMs: 0, kafkaVersion: undefined, ...terms };
+    this.#terms = {
+      transcript: new Transcript(),
+      patienceMs: 0,
+      kafkaVersion: undefined,
+      outages: undefined,
+      ...terms,
+    };
     this.names = new Names(terms.lane);
     this.#normaliser = new Normaliser(this.names);
+  }
+
+  get runningIds(): readonly number[] {
+    return BROKER_IDS.filter((id) => !this.#isDegraded || id !== STOPPED_ID);
+  }
+
+  /** Waits until all brokers run. They keep running until this run calls `setDegraded` or `leaveOutage`. */
+  async joinOutage(): Promise<void> {
+    this.#participant = await must(this.#terms.outages, 'a cluster whose broker can be stopped').join();
+  }
+
+  /** Stops or restarts the broker, together with the other runs. While it is down, broker 1 gets its requests. */
+  async setDegraded(isDegraded: boolean): Promise<void> {
+    if (isDegraded === this.#isDegraded) return;
+    await must(this.#participant, 'a scenario with stopsBroker').switchBroker();
+    this.#isDegraded = isDegraded;
+    this.#coordinators.clear();
+    for (const key of this.#idle.keys()) if (key.startsWith(`${STOPPED_ID} `)) this.#idle.delete(key);
+    await this.settle();
+  }
+
+  /** `cleanUp` runs while no broker stops or starts. */
+  async leaveOutage(cleanUp: () => Promise<void>): Promise<void> {
+    await cleanUp().finally(() => this.#participant?.leave());
   }
 
   /** Sends a request, and records the response. Null: the broker has closed the connection, or is silent. */
@@ -92,6 +129,10 @@ export class Clients {
       route,
       await within(outcome, RESPONSE_TIMEOUT_MS, 'waiting'),
     );
+    if (api.name === 'CreateTopics') {
+      for (const { name } of (request as unknown as RequestOf<typeof createTopics>).topics)
+        this.createdTopics.add(name);
+    }
     const isTrial = (request as { readonly validateOnly?: boolean }).validateOnly === true;
     if (CHANGES_METADATA.test(api.name) && !isTrial) await this.settle();
     return response === 'waiting' ? null : response;
@@ -184,7 +225,7 @@ export class Clients {
       await this.look(alterClientQuotas, 1, { entries, validateOnly: false }, { broker: through });
       const knows = async (broker: number): Promise<boolean> =>
         (await this.look(describeClientQuotas, 1, filter, { broker })).entries?.length === (remove ? 0 : 1);
-      await Promise.all(BROKER_IDS.map((broker) => this.until(() => knows(broker))));
+      await Promise.all(this.runningIds.map((broker) => this.until(() => knows(broker))));
     }
   }
 
@@ -219,8 +260,9 @@ export class Clients {
     api: Api<Request, Response>,
     wanted: number,
     request: Draft<Request>,
-    { broker = 1, user = 'admin', client = 'client' }: Omit<Route, 'normalise'>,
+    { broker: addressed = 1, user = 'admin', client = 'client' }: Omit<Route, 'normalise'>,
   ): Promise<{ readonly connection: Connection; readonly outcome: Promise<Outcome<Message<Response>>> }> {
+    const broker = this.#isDegraded && addressed === STOPPED_ID ? 1 : addressed;
     const version = this.#versionOf(api, wanted);
     const frame = withClientId(
       writeRequest(api as unknown as Api<Request>, version, this.names.forCluster(request)),

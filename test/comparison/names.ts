@@ -21,14 +21,21 @@ export function isForeign(name: string): boolean {
   return ANY_PREFIX.test(name);
 }
 
+const drawPrefix = (): string => `qx${randomInt(36 ** 4, 36 ** 5).toString(36)}-`;
+
 export class Names {
-  readonly #run = `qx${randomInt(36 ** 4, 36 ** 5).toString(36)}-`;
+  #run = drawPrefix();
   readonly #lane: string;
   /** A name that is foreign to every run. */
   readonly hidden = this.#run.replace('qx', 'qz');
 
   constructor(lane: number) {
     this.#lane = lanePrefix(lane);
+  }
+
+  /** Draws another prefix, which gives the run other coordinators. Call this before any name is in use. */
+  redraw(): void {
+    this.#run = drawPrefix();
   }
 
   /** Replaces `@` and `%` in all strings. */

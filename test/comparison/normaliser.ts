@@ -74,6 +74,7 @@ export class Normaliser {
 
   #scalar(value: Json, name: string, use: string): Json {
     if (NO_VALUE.has(value) || (name === 'sessionId' && value === 0)) return value;
+    if (name === 'coordinatorEpoch') return 0;
     if (ARBITRARY.has(name)) return 'any';
     if (GENERATED_IDS.has(name)) return this.#idOf(name, value, use);
     if (typeof value === 'string') return shortened(value.replace(UUID, (id) => this.#idOf('uuid', id, use)));
@@ -98,8 +99,15 @@ export class Normaliser {
     const batches = Array.from(batchesIn(bytes), (batch): Json => {
       rest -= batch.length;
       const header = readHeader(batch);
+      const messages = this.#messages(batch);
       const size = header?.compression === 0 ? batch.length : 'any';
-      return { ...(this.#value({ ...header, bytes: size }, '', use) as object), messages: this.#messages(batch) };
+      return {
+        ...(this.#value({ ...header, bytes: size }, '', use) as object),
+        messages:
+          header?.isControl === true && use === 'response' && header.isTransactional
+            ? withoutEpoch(messages)
+            : messages,
+      };
     });
     return rest === 0 ? batches : [...batches, { partialBytes: rest }];
   }
@@ -111,6 +119,16 @@ export class Normaliser {
       return 'malformed';
     }
   }
+}
+
+/** A marker's value ends with the coordinator's epoch, which grows with each outage of a shared cluster. */
+function withoutEpoch(markers: Json): Json {
+  if (!Array.isArray(markers)) return markers;
+  return (markers as { readonly value: string; readonly content: string }[]).map((marker) => ({
+    ...marker,
+    value: `${marker.value.slice(0, -4)}\0\0\0\0`,
+    content: `${marker.content.slice(0, -5)}\0\0\0\0\0`,
+  }));
 }
 
 /** The error messages of a response, each once, without ids and times. */

@@ -18,9 +18,14 @@ test.before(async () => {
 });
 test.after(() => conclave[Symbol.asyncDispose]() as Promise<void>);
 
-for (const scenario of scenarios) {
+for (const scenario of scenarios.filter(({ stopsBroker }) => !stopsBroker)) {
   test(`${scenario.name}: the responses are those of Apache Kafka`, () => assertReplay(conclave, scenario));
 }
+
+test('while a broker is down, the responses are those of Apache Kafka', async () => {
+  const degraded = scenarios.filter(({ stopsBroker }) => stopsBroker);
+  await Promise.all(degraded.map((scenario) => assertReplay(conclave, scenario)));
+});
 
 test('the recordings have every API in every version', () => {
   const reach = new Reach();

@@ -11,14 +11,18 @@ const LANES = 8;
 const MAX_SHOWN_SCRIPTS = 3;
 
 /** Fails for a difference that is no listed departure. `kafkaVersion`: that of `side`, if it is an older one. */
-export async function assertReplay({ addresses }: Side, scenario: Scenario, kafkaVersion?: string): Promise<void> {
+export async function assertReplay(
+  { addresses, outages }: Side,
+  scenario: Scenario,
+  kafkaVersion?: string,
+): Promise<void> {
   const departures = await loadDepartures(kafkaVersion);
   const recordings = readRecordings(scenario, kafkaVersion).map((recording) => ({ ...recording, scenario }));
   assert.ok(recordings.length > 0);
   const scripts: string[] = [];
-  await inLanes(recordings, LANES, async (recording, lane) => {
+  await inLanes(recordings, scenario.stopsBroker ? recordings.length : LANES, async (recording, lane) => {
     const transcript = new Transcript(recording.responses, departures);
-    await runSequence(recording, { addresses, lane, transcript, kafkaVersion });
+    await runSequence(recording, { addresses, outages, lane, transcript, kafkaVersion });
     const [difference] = transcript.differences;
     if (difference !== undefined)
       scripts.push(`${recording.title}\n${scriptOf(transcript, difference).split('\n').slice(-20).join('\n')}`);

@@ -3,6 +3,7 @@ import { randomInt } from 'node:crypto';
 import { Command, Option } from 'commander';
 import { countUpTo } from '../../src/cli/options.js';
 import { loadDepartures } from './departure.js';
+import { kafkaAt } from './kafka-control.js';
 import { MAX_LANES } from './names.js';
 import { jarsOf, OLDER_RELEASES, scenariosOf } from './older-releases.js';
 import { Reach } from './reach.js';
@@ -15,8 +16,9 @@ import { startConclave, startKafka } from './sides.js';
 interface Options {
   readonly count: number;
   readonly seed: number;
-  readonly lanes: number;
+  readonly lanes?: number;
   readonly shrink: boolean;
+  readonly degraded?: true;
   readonly keep?: true;
   readonly record?: true;
   readonly serve?: true;
@@ -25,6 +27,9 @@ interface Options {
   readonly release?: string;
 }
 
+const LANES = 6;
+/** They share each restart of a broker, and need no users of their own. */
+const DEGRADED_LANES = 100;
 const USUAL_SHARE = 10;
 /** Their replay must take only seconds. */
 const SEEDS_OF_OLDER_RELEASE = 6;
@@ -33,14 +38,19 @@ const PROGRESS_EVERY = 100;
 const all = await loadScenarios();
 const command = new Command('npm run compare --')
   .description('Compares generated sequences of requests with Apache Kafka. Exits with 1 if one differs.')
-  .argument('[scenario...]', `default: all of ${all.map(({ name }) => name).join(', ')}`)
+  .argument('[scenario...]', `any of ${all.map(({ name }) => name).join(', ')}; default: all that stop no broker`)
+  .option('--degraded', 'run the scenarios that stop a broker')
   .option('--count <sequences>', 'how many sequences to run', countUpTo(1_000_000), 200)
   .addOption(
     new Option('--seed <first>', 'the seed of the first')
       .argParser(countUpTo(2 ** 31))
       .default(randomInt(1_000, 2 ** 30), 'random'),
   )
-  .option('--lanes <count>', 'how many run at once', countUpTo(MAX_LANES), 6)
+  .option(
+    '--lanes <count>',
+    `how many run at once (default: ${LANES}, or ${DEGRADED_LANES} that stop a broker)`,
+    countUpTo(DEGRADED_LANES),
+  )
   .option('--no-shrink', 'show only the last request of each difference')
   .option('--keep', 'keep the shrunk scripts for recording, and sequences that reach a new error')
   .option('--record', "record Kafka's responses for npm test instead")
@@ -52,10 +62,19 @@ const command = new Command('npm run compare --')
 const options = command.opts<Options>();
 const { release } = options;
 const offered = scenariosOf(all, release);
-const chosen = offered.filter(({ name }) => command.args.length === 0 || command.args.includes(name));
+const chosen = offered.filter(({ name, stopsBroker }) =>
+  command.args.length === 0 ? stopsBroker === options.degraded : command.args.includes(name),
+);
 for (const name of command.args) {
   if (!chosen.some((scenario) => scenario.name === name)) command.error(`there is no scenario ${name}; see --help`);
 }
+const isDegraded = chosen.some(({ stopsBroker }) => stopsBroker);
+if (isDegraded && !chosen.every(({ stopsBroker }) => stopsBroker))
+  command.error('Scenarios that stop a broker cannot run together with others.');
+const lanes = options.lanes ?? (isDegraded ? DEGRADED_LANES : LANES);
+if (!isDegraded && lanes > MAX_LANES) command.error(`These scenarios can run in at most ${MAX_LANES} lanes.`);
+/** All scenarios' settings apply to Kafka, but the short broker sessions only where they are needed. */
+const configuring = offered.filter(({ stopsBroker }) => isDegraded || stopsBroker !== true);
 
 async function record(search: Search, scenario: Scenario): Promise<void> {
   const length = Math.min(scenario.recordedSeeds, release === undefined ? Infinity : SEEDS_OF_OLDER_RELEASE);
@@ -64,7 +83,7 @@ async function record(search: Search, scenario: Scenario): Promise<void> {
   const drawn = seeds.map((seed) => ({ title: `seed ${seed}`, steps: drawSequence(scenario, seed) }));
   const scripts = [...kept, ...drawn].map((script, place) => ({ ...script, scenario, place }));
   const recordings: (Recording | null)[] = [];
-  await inLanes(scripts, options.lanes, async (script, lane) => {
+  await inLanes(scripts, lanes, async (script, lane) => {
     const responses = (await search.record(script, lane)) ?? (await search.record(script, lane));
     recordings[script.place] = responses === null ? null : { title: script.title, steps: script.steps, responses };
     if (responses === null) console.log(`${scenario.name}, ${script.title}: left out, since Kafka does not repeat it`);
@@ -92,7 +111,7 @@ async function explore(search: Search): Promise<Map<string, Compared & { readonl
   const recorded = new Reach();
   if (options.keep) for (const { responses } of all.flatMap((each) => readRecordings(each))) recorded.add(responses);
   const counts = { done: 0, differing: 0, cutShort: 0, unrepeatable: [] as string[] };
-  await inLanes(items, options.lanes, async ({ scenario, seed }, lane) => {
+  await inLanes(items, lanes, async ({ scenario, seed }, lane) => {
     const sequence = { scenario, steps: drawSequence(scenario, seed) };
     const compared = await search
       .compare(sequence, lane, (difference) => found.has(signatureOf(difference)))
@@ -125,7 +144,7 @@ async function explore(search: Search): Promise<Map<string, Compared & { readonl
 
 async function compare(search: Search): Promise<void> {
   const found = Array.from(await explore(search), ([signature, compared]) => ({ ...compared, signature }));
-  await inLanes(found, options.lanes, async ({ signature, seed, ...first }, lane) => {
+  await inLanes(found, lanes, async ({ signature, seed, ...first }, lane) => {
     const { scenario, steps, here, kafka } = options.shrink ? await search.shrink(first, signature, lane) : first;
     const difference = here.differences.find((each) => signatureOf(each) === signature);
     if (difference === undefined) return;
@@ -140,14 +159,19 @@ async function compare(search: Search): Promise<void> {
 
 if (options.kafka === undefined) console.error('Starting Apache Kafka');
 const kafka =
-  options.kafka === undefined ? await startKafka(options.jars ?? (await jarsOf(release)), offered, release) : null;
-const addresses = kafka?.addresses ?? options.kafka?.split(',') ?? [];
+  options.kafka === undefined ? await startKafka(options.jars ?? (await jarsOf(release)), configuring, release) : null;
+const served = options.kafka?.split(',') ?? [];
+const target = kafka ?? kafkaAt(served.slice(0, -1), served.at(-1) ?? '');
+const { addresses } = target;
 if (options.serve)
-  console.log(`--kafka ${addresses.join()}\nWithout a password: ${kafka?.plainAddresses.join() ?? ''}`);
+  console.log(
+    `--kafka ${[...addresses, kafka?.control].join()}\nWithout a password: ${kafka?.plainAddresses.join() ?? ''}`,
+  );
 else {
   await using conclave = await startConclave(offered, release);
   await using _kafka = kafka;
-  const search = new Search(addresses, conclave.addresses, await loadDepartures(release), release);
-  if (options.record) for (const scenario of chosen) await record(search, scenario);
+  const search = new Search(target, conclave, await loadDepartures(release), release);
+  if (options.record && isDegraded) await Promise.all(chosen.map((scenario) => record(search, scenario)));
+  else if (options.record) for (const scenario of chosen) await record(search, scenario);
   else await compare(search);
 }

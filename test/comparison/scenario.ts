@@ -32,7 +32,9 @@ export interface Scenario<State = unknown> {
   readonly recordedSeeds: number;
   /** It changes what all sequences share, so nothing runs beside it. */
   readonly runsAlone?: true;
-  /** Each error message of Kafka must be the beginning of one of Conclave's. */
+  /** It stops a broker. It runs only beside other such scenarios, and shares each outage with them. */
+  readonly stopsBroker?: true;
+  /** Each error message of Kafka must be one of Conclave's. */
   readonly comparesMessages?: true;
   /** Broker settings for both clusters, and for Kafka only. They apply to all scenarios. */
   readonly settings?: Settings;

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Departure } from './departure.js';
 import type { Step } from './scenario.js';
 import { runSequence, signatureOf, type Sequence } from './sequence.js';
+import type { Target } from './sides.js';
 import { Transcript, type FoundDifference, type Observation } from './transcript.js';
 
 /**
@@ -23,17 +24,12 @@ function withoutMessages([label, response]: Observation): Observation {
 }
 
 export class Search {
-  readonly #kafka: readonly string[];
-  readonly #conclave: readonly string[];
+  readonly #kafka: Target;
+  readonly #conclave: Target;
   readonly #departures: readonly Departure[];
   readonly #kafkaVersion: string | undefined;
 
-  constructor(
-    kafka: readonly string[],
-    conclave: readonly string[],
-    departures: readonly Departure[],
-    kafkaVersion?: string,
-  ) {
+  constructor(kafka: Target, conclave: Target, departures: readonly Departure[], kafkaVersion?: string) {
     this.#kafkaVersion = kafkaVersion;
     this.#kafka = kafka;
     this.#conclave = conclave;
@@ -101,7 +97,7 @@ export class Search {
     const kafka = await this.#onKafka(sequence, lane, patienceMs);
     const transcript = new Transcript(kafka.observations, this.#departures);
     const here = await runSequence(sequence, {
-      addresses: this.#conclave,
+      ...this.#conclave,
       lane,
       transcript,
       kafkaVersion: this.#kafkaVersion,
@@ -111,7 +107,7 @@ export class Search {
 
   #onKafka(sequence: Sequence, lane: number, patienceMs: number): Promise<Transcript> {
     return runSequence(sequence, {
-      addresses: this.#kafka,
+      ...this.#kafka,
       lane,
       patienceMs,
       transcript: new Transcript(),

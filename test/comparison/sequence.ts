@@ -25,6 +25,7 @@ export async function runSequence(
   transcript.comparesMessages = scenario.comparesMessages === true;
   const clients = new Clients(terms);
   const state = scenario.state();
+  if (scenario.stopsBroker) await clients.joinOutage();
   try {
     for (const [place, [name, given]] of steps.entries()) {
       transcript.step = place;
@@ -35,7 +36,7 @@ export async function runSequence(
     // An operation may rely on a response that has just differed.
     if (!(error instanceof Diverged) && transcript.differences.length === 0) throw error;
   } finally {
-    await cleanUp(clients, transcript).finally(() => clients.close());
+    await clients.leaveOutage(() => cleanUp(clients, transcript)).finally(() => clients.close());
   }
   return transcript;
 }

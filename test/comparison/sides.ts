@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { javaArguments } from '../../bench/kafka/jars.js';
 import { findFreePorts } from '../../bench/peers/free-ports.js';
 import { ServerProcesses } from '../../bench/peers/server-processes.js';
+import { parseAddress } from '../../src/broker/endpoints.js';
 import { PASSWORD_MECHANISMS } from '../../src/broker/security/sasl-users.js';
 import { startCluster } from '../../src/index.js';
 import { releaseOf } from '../../src/kafka/protocol/releases.js';
@@ -12,17 +13,28 @@ import { findCoordinator } from '../../src/kafka/protocol/schemas/groups.js';
 import { initProducerId } from '../../src/kafka/protocol/schemas/records.js';
 import { eventually } from '../support/deadline.js';
 import { BROKER_IDS, Clients } from './clients.js';
+import { kafkaAt } from './kafka-control.js';
 import { PASSWORD, USERS } from './names.js';
+import { Outages, STOPPED_ID } from './outages.js';
 import type { Scenario, Settings } from './scenario.js';
 
-export interface Side extends AsyncDisposable {
+export interface Target {
   readonly addresses: readonly string[];
+  readonly outages: Outages;
 }
+
+export type Side = Target & AsyncDisposable;
 
 const CLUSTER_ID = 'Y29uY2xhdmUtdGVzdHMwMA';
 const CONTROLLER_ID = 100;
 const START_MS = 300_000;
-const JVM_FLAGS = ['-Xmx2g', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
+const JVM_FLAGS = [
+  '-Xmx2g',
+  '-XX:TieredStopAtLevel=1',
+  '-XX:+UseSerialGC',
+  // Kafka retries a marker below `min.insync.replicas` without a pause, and would log each failure.
+  '-Dorg.slf4j.simpleLogger.log.kafka.server.ReplicaManager=off',
+];
 const SECURITY = 'org.apache.kafka.common.security';
 
 /** Kafka's defaults, except where Conclave has others, and where a timer would make responses depend on the time. */
@@ -71,14 +83,14 @@ function merged(settings: readonly (Settings | undefined)[]): Settings {
   return Object.fromEntries(settings.flatMap((each) => Object.entries(each ?? {})));
 }
 
-/** `plainAddresses` need no password. */
+/** `plainAddresses` need no password. `control`: see `kafkaAt`. */
 export async function startKafka(
   jars: string,
   scenarios: readonly Scenario[],
   release?: string,
-): Promise<Side & { readonly plainAddresses: readonly string[] }> {
+): Promise<Side & { readonly plainAddresses: readonly string[]; readonly control: string }> {
   const processes = new ServerProcesses('kafka');
-  const [controller, ...others] = (await findFreePorts(7)).map((port) => `127.0.0.1:${port}`);
+  const [controller, control = '', ...others] = (await findFreePorts(8)).map((port) => `127.0.0.1:${port}`);
   const addresses = others.slice(0, 3);
   const plainAddresses = others.slice(3);
   const hasZooKeeper = releaseOf({ kafkaVersion: release }).isBefore('3.3');
@@ -117,10 +129,15 @@ export async function startKafka(
   const words = hasZooKeeper
     ? [launcher('ZooKeeperBrokers'), controller ?? '', join(processes.folder, 'zookeeper'), ...files.slice(1)]
     : [launcher('Brokers'), CLUSTER_ID, ...files];
-  processes.start('java', javaArguments(jars, JVM_FLAGS, words));
+  processes.start('java', javaArguments(jars, [...JVM_FLAGS, `-Dcontrol.port=${parseAddress(control).port}`], words));
   const isReady = (): Promise<boolean> => hasCoordinators(addresses, release).catch(() => false);
   await processes.whenReady(() => eventually(isReady, 'Apache Kafka serves', START_MS), START_MS);
-  return { addresses, plainAddresses, [Symbol.asyncDispose]: () => processes[Symbol.asyncDispose]() };
+  return {
+    ...kafkaAt(addresses, control),
+    plainAddresses,
+    control,
+    [Symbol.asyncDispose]: () => processes[Symbol.asyncDispose](),
+  };
 }
 
 /** Kafka creates its internal topics, and takes its first producer ids, only when a client needs them. */
@@ -159,5 +176,10 @@ export async function startConclave(scenarios: readonly Scenario[], kafkaVersion
       ...(Object.keys(config).length > 0 ? { config } : {}),
     },
   });
-  return { addresses: cluster.bootstrapServers, [Symbol.asyncDispose]: () => cluster.stop() };
+  const broker = cluster.broker(STOPPED_ID);
+  const outages = new Outages({
+    stop: () => broker.kill(),
+    start: () => broker.restart(),
+  });
+  return { addresses: cluster.bootstrapServers, outages, [Symbol.asyncDispose]: () => cluster.stop() };
 }

@@ -12,7 +12,7 @@ export interface Exchange {
   readonly sender: string;
   readonly request: Json;
   readonly response: Json;
-  /** The error messages of the response. With `comparesMessages`, each of Kafka's must begin one of Conclave's. */
+  /** The error messages of the response. With `comparesMessages`, each of Kafka's must be one of Conclave's. */
   readonly messages: readonly string[];
 }
 
@@ -80,7 +80,7 @@ export class Transcript {
 
   #compareMessages(here: readonly string[], kafka: readonly string[] = []): Found[] {
     if (!this.comparesMessages) return [];
-    const missing = kafka.filter((sentence) => !here.some((message) => message.startsWith(sentence)));
+    const missing = kafka.filter((sentence) => !here.includes(sentence));
     return missing.map((sentence) => ['message', sentence, here.join(' | ')]);
   }
 

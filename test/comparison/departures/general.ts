@@ -4,10 +4,10 @@ import type { Departure } from '../departure.js';
 
 export const departures: readonly Departure[] = [
   {
-    request: 'any that fails with a common error',
-    kafka: 'its own message, or none',
-    here: "the same code, and Kafka's message, which advice may follow",
-    reason: 'programs match the message, and people need to know what to do',
+    request: 'any that fails with a common error for which Kafka has no message',
+    kafka: 'no message',
+    here: 'the same code, perhaps with a message',
+    reason: 'people need to know what to do',
   },
   {
     request: 'any that fails with a rare error, as for quotas or damaged batches, or that has several faults',

@@ -120,8 +120,7 @@ async function awaitFollower(
     place: [topic, partition],
     bounds,
   } of located) {
-    const replicas = (ASSIGNMENTS as Record<string, number[][]>)[topic]?.[partition];
-    if (bounds.leader === broker || replicas?.includes(broker) !== true) continue;
+    if (bounds.leader === broker || !bounds.isr.includes(broker)) continue;
     const partitions = [{ partition, fetchOffset: bounds.end, partitionMaxBytes: 0 }];
     const request = {
       maxWaitMs: 0,

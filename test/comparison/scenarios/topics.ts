@@ -13,7 +13,7 @@ import {
 import { describeCluster, describeTopicPartitions, metadata } from '../../../src/kafka/protocol/schemas/cluster.js';
 import { BROKER_IDS, type Clients } from '../clients.js';
 import { defineScenario, mostly, operation, versionOf } from '../scenario.js';
-import { createTopic, finishReassignments, TIMEOUT_MS, UNKNOWN_ID } from './shared/topics.js';
+import { createTopic, finishReassignments, noteStalledReassignment, TIMEOUT_MS, UNKNOWN_ID } from './shared/topics.js';
 
 /** The id that each name had last. */
 type Ids = Map<string, string>;
@@ -232,14 +232,22 @@ const reassign = operation(
     allowReplicationFactorChange: mostly(fc.constant(true), false),
   }),
   async (clients, { version, broker, topics: given, allowReplicationFactorChange }) => {
+    const moving = (await clients.look(listPartitionReassignments, 0, { topics: null })).topics;
+    const isMoving = (name: string, index: number): boolean =>
+      moving.some((topic) => topic.name === name && topic.partitions.some((each) => each.partitionIndex === index));
+    // A new target for a reassignment in progress is a listed departure.
+    const allowed = given.filter(
+      ({ name, partitionIndex, replicas }) => replicas === null || !isMoving(name, partitionIndex),
+    );
     // Two changes of one partition would race with its replicas.
     const topics = [
       ...new Map(
-        given.map(({ name, ...each }) => [`${name} ${each.partitionIndex}`, { name, partitions: [each] }]),
+        allowed.map(({ name, ...each }) => [`${name} ${each.partitionIndex}`, { name, partitions: [each] }]),
       ).values(),
     ];
     await clients.ask(alterPartitionReassignments, version, { topics, allowReplicationFactorChange }, { broker });
     await finishReassignments(clients);
+    await noteStalledReassignment(clients);
   },
 );
 

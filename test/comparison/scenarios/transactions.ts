@@ -9,7 +9,7 @@ import {
   describeProducers,
   listTransactions,
 } from '../../../src/kafka/protocol/schemas/transactions.js';
-import { BROKER_IDS, type Clients } from '../clients.js';
+import type { Clients } from '../clients.js';
 import { defineScenario, mostly, operation, versionOf } from '../scenario.js';
 import {
   act,
@@ -158,7 +158,7 @@ const list = operation(2, filters, async (clients, { version, producers, ...filt
   );
   const request = { ...filter, producerIdFilters };
   const lists = await Promise.all(
-    BROKER_IDS.map((broker) => clients.look(listTransactions, version, request, { broker })),
+    clients.runningIds.map((broker) => clients.look(listTransactions, version, request, { broker })),
   );
   const transactionStates = lists.flatMap((each) => each.transactionStates);
   clients.observe(`ListTransactions ${version}`, { ...lists[0], transactionStates });

@@ -65,6 +65,7 @@ export interface Bounds {
   readonly epoch: number;
   readonly start: number;
   readonly end: number;
+  readonly isr: readonly number[];
 }
 
 /** Waits until the leader knows how far its log is committed. */
@@ -74,7 +75,8 @@ export async function boundsOf(clients: Clients, [name, partitionIndex]: Place):
     allowAutoTopicCreation: false,
   });
   const known = topics[0]?.partitions.find((each) => each.partitionIndex === partitionIndex);
-  if (known === undefined) return { leader: 1, epoch: 0, start: 0, end: 0 };
+  if (known === undefined || known.leaderId < 0)
+    return { leader: 1, epoch: known?.leaderEpoch ?? 0, start: 0, end: 0, isr: [] };
   const offsetAt = async (timestamp: number): Promise<number> => {
     const request = { replicaId: -1, topics: [{ name, partitions: [{ partitionIndex, timestamp }] }] };
     return (
@@ -83,7 +85,7 @@ export async function boundsOf(clients: Clients, [name, partitionIndex]: Place):
   };
   let end = -1;
   await clients.until(async () => (end = await offsetAt(-1)) >= 0);
-  return { leader: known.leaderId, epoch: known.leaderEpoch, start: await offsetAt(-2), end };
+  return { leader: known.leaderId, epoch: known.leaderEpoch, start: await offsetAt(-2), end, isr: known.isrNodes };
 }
 
 export function offsetIn({ start, end }: Bounds, [side, distance]: readonly [string, number]): number {
@@ -101,7 +103,8 @@ export async function locate<Entry extends { readonly place: Place }>(
 ): Promise<{ readonly broker: number; readonly located: (Entry & { readonly bounds: Bounds })[] }> {
   const located = [];
   for (const entry of entries) located.push({ ...entry, bounds: await boundsOf(clients, entry.place) });
-  return { broker: broker ?? located[0]?.bounds.leader ?? 1, located };
+  const chosen = clients.runningIds.find((id) => id === broker);
+  return { broker: chosen ?? located[0]?.bounds.leader ?? 1, located };
 }
 
 /** Neighbours of the same topic share an entry. */

@@ -12,6 +12,7 @@ import {
 import type { ProducerEpoch } from '../../../../src/metadata/transactions/transaction.js';
 import { BROKER_IDS, type Clients } from '../../clients.js';
 import { mostly, operation, versionOf } from '../../scenario.js';
+import type { OwnPartition } from './topics.js';
 
 /** Kafka also limits the writes of its coordinator to this time, so it cannot be much shorter. */
 export const SHORT_MS = 500;
@@ -31,11 +32,13 @@ export interface Producing {
   readonly producers: readonly Producer[];
   /** Sends the last request again. */
   repeat: () => Promise<unknown>;
+  /** The partitions that cannot take a marker while a broker is down. */
+  unwritable: readonly OwnPartition[];
 }
 
 export function createProducers(): Producing {
   const producers = ['@x', '@y'].map((id) => ({ transactionalId: id, identities: [], isNew: false, isHasty: false }));
-  return { producers, repeat: () => Promise.resolve() };
+  return { producers, repeat: () => Promise.resolve(), unwritable: [] };
 }
 
 /** Who sends a request, and what is wrong with that. */
@@ -80,18 +83,34 @@ export function brokerFor({ fault }: Sender, right: number): number {
 export async function act(clients: Clients, state: Producing, given: Sender, send: () => Promise<unknown>) {
   state.repeat = async () => {
     await send();
-    await awaitOutcome(clients, producerOf(state, given));
+    await awaitOutcome(clients, state, producerOf(state, given));
   };
   await state.repeat();
 }
 
-async function awaitOutcome(clients: Clients, { transactionalId, isHasty }: Producer): Promise<void> {
+/** Waits until every marker is written that can be. */
+export async function awaitOutcome(
+  clients: Clients,
+  { unwritable }: Producing,
+  { transactionalId, isHasty }: Producer,
+): Promise<void> {
   const broker = await clients.coordinatorOf('transaction', transactionalId);
+  let stalled: OwnPartition[] = [];
   await clients.until(async () => {
     const described = await clients.look(describeTransactions, 0, { transactionalIds: [transactionalId] }, { broker });
-    return !(isHasty ? /Prepare|Ongoing/ : /Prepare/).test(described.transactionStates[0]?.transactionState ?? '');
+    const { transactionState = '', topics = [] } = described.transactionStates[0] ?? {};
+    const pending = transactionState.startsWith('Prepare') ? topics : [];
+    stalled = unwritable.filter(({ topic, partitionIndex }) =>
+      pending.some((each) => each.topic === topic && each.partitions.includes(partitionIndex)),
+    );
+    if (stalled.length > 0) return stalled.length === pending.flatMap(({ partitions }) => partitions).length;
+    return !(isHasty ? /Prepare|Ongoing/ : /Prepare/).test(transactionState);
   });
+  if (stalled.some(({ leaderId }) => leaderId < 0)) clients.observe(AWAITS_OFFLINE_PARTITION, null);
 }
+
+/** Marks the place at which a departure begins. */
+export const AWAITS_OFFLINE_PARTITION = 'a transaction that waits for an offline partition';
 
 async function routeOf(clients: Clients, given: Sender, transactionalId: string): Promise<{ broker: number }> {
   return { broker: brokerFor(given, await clients.coordinatorOf('transaction', transactionalId)) };
@@ -120,7 +139,7 @@ export async function initProducer(clients: Clients, start: Start, state: Produc
   await act(clients, state, by, async () => {
     let response = await clients.ask(initProducerId, version, request, route);
     if (response?.errorCode === ErrorCode.CONCURRENT_TRANSACTIONS && version !== 2) {
-      await awaitOutcome(clients, producer);
+      await awaitOutcome(clients, state, producer);
       response = await clients.ask(initProducerId, version, request, route);
     }
     if (response?.errorCode !== ErrorCode.NONE) return;

@@ -7,7 +7,8 @@ import {
 } from '../../../../src/kafka/protocol/schemas/administration.js';
 import { NO_UUID } from '../../../../src/kafka/protocol/fields.js';
 import { metadata } from '../../../../src/kafka/protocol/schemas/cluster.js';
-import type { Clients } from '../../clients.js';
+import { BROKER_IDS, type Clients } from '../../clients.js';
+import { STOPPED_ID } from '../../outages.js';
 
 export const TIMEOUT_MS = 30_000;
 /** The id of a topic that never exists. */
@@ -31,13 +32,47 @@ export async function createTopic(
   return created?.errorCode === 0 ? created.topicId : UNKNOWN_ID;
 }
 
-/** Kafka's reassignments go on after the response. */
+export interface OwnPartition {
+  readonly topic: string;
+  readonly partitionIndex: number;
+  readonly leaderId: number;
+  readonly replicaNodes: readonly number[];
+  readonly isrNodes: readonly number[];
+}
+
+/** The partitions of this run's topics. */
+export async function ownPartitions(clients: Clients): Promise<OwnPartition[]> {
+  const topics = [...clients.createdTopics]
+    .filter((name) => name.startsWith('@'))
+    .map((name) => ({ name, topicId: NO_UUID }));
+  const response = await clients.look(metadata, 12, { topics, allowAutoTopicCreation: false });
+  return response.topics.flatMap(({ name, partitions }) => partitions.map((each) => ({ ...each, topic: name ?? '' })));
+}
+
+/** Kafka's reassignments go on after the response. While a broker is down, they go only as far as they can. */
 export async function finishReassignments(clients: Clients): Promise<void> {
+  const { runningIds } = clients;
+  const hasCaughtUp = ({ leaderId, replicaNodes, isrNodes }: OwnPartition): boolean =>
+    leaderId < 0 || replicaNodes.every((id) => isrNodes.includes(id) || !runningIds.includes(id));
   await clients.until(async () => {
+    if (runningIds.length < BROKER_IDS.length) return (await ownPartitions(clients)).every(hasCaughtUp);
     const { topics } = await clients.look(listPartitionReassignments, 0, { topics: null });
     return !topics.some(({ name }) => name.includes('@'));
   });
   await clients.settle();
+}
+
+/** Labels the number of reassignments that are in progress and keep the stopped broker. A departure begins there. */
+export const AWAITS_KEPT_REPLICA = 'StalledReassignments';
+
+export async function noteStalledReassignment(clients: Clients): Promise<void> {
+  if (clients.runningIds.length === BROKER_IDS.length) return;
+  const { topics } = await clients.look(listPartitionReassignments, 0, { topics: null });
+  const moving = topics.filter(({ name }) => name.includes('@')).flatMap(({ partitions }) => partitions);
+  const keepsStopped = ({ replicas, addingReplicas, removingReplicas }: (typeof moving)[number]): boolean =>
+    replicas.includes(STOPPED_ID) && ![...addingReplicas, ...removingReplicas].includes(STOPPED_ID);
+  const count = moving.filter(keepsStopped).length;
+  clients.observe(AWAITS_KEPT_REPLICA, count);
 }
 
 /** Makes the next replica the preferred one, and elects it. */

@@ -1,0 +1,49 @@
+/** Departures while a broker is down. */
+import type { Departure } from '../departure.js';
+import { AWAITS_OFFLINE_PARTITION } from '../scenarios/shared/producers.js';
+import { AWAITS_KEPT_REPLICA } from '../scenarios/shared/topics.js';
+
+export const departures: readonly Departure[] = [
+  {
+    request: 'any about a transaction that has ended while one of its partitions is offline',
+    kafka: 'skips that marker and completes the transaction, which then stays open in the partition',
+    here: 'writes the marker when the partition is back; until then the next transaction gets `CONCURRENT_TRANSACTIONS`',
+    reason: 'committed messages must become readable; Kafka also waits like this below `min.insync.replicas`',
+    matches: ({ path, here }) => path === 'next request' && here === AWAITS_OFFLINE_PARTITION,
+    endsRun: true,
+  },
+  {
+    request: 'DescribeProducers after a transaction coordinator has moved',
+    kafka: 'a higher `coordinatorEpoch`',
+    here: '0',
+    reason: 'coordinators have no state of their own, and so no epoch',
+  },
+  {
+    request: 'DescribeTopicPartitions of a partition that has a leader and is below `min.insync.replicas`',
+    kafka: 'lists the replicas that left the ISR last as eligible leaders',
+    here: 'lists none',
+    reason: 'only in-sync replicas are elected here',
+    matches: ({ path, here }) => path.endsWith('.eligibleLeaderReplicas') && JSON.stringify(here) === '[]',
+  },
+  {
+    request: 'AlterPartitionReassignments that keeps a replica on a stopped broker',
+    kafka: 'may finish once the added replicas are in sync',
+    here: 'finishes when the kept replica is in sync too',
+    reason: 'stored metadata logs are replayed by this rule, and no in-sync copy is dropped early',
+    matches: ({ api, kafka, here }) => api === AWAITS_KEPT_REPLICA && Number(here) > Number(kafka),
+    endsRun: true,
+  },
+  {
+    request: 'AlterPartitionReassignments with a new target that drops a replica which is still being added',
+    kafka: 'may never finish the reassignment',
+    here: 'finishes it once the new target is in sync',
+    reason: 'the partition would keep replicas that nobody wants',
+  },
+  {
+    request: 'any about a group or a transaction whose coordinator has stopped',
+    kafka:
+      '`COORDINATOR_LOAD_IN_PROGRESS` for a moment, or `COORDINATOR_NOT_AVAILABLE` while its internal topic lacks replicas',
+    here: 'another broker serves it at once',
+    reason: 'their state is in the metadata; a fault can inject these errors',
+  },
+];
