@@ -1,7 +1,16 @@
 /** Departures while a broker is down. */
-import type { Departure } from '../departure.js';
+import type { Departure, Difference } from '../departure.js';
 import { AWAITS_OFFLINE_PARTITION } from '../scenarios/shared/producers.js';
 import { AWAITS_KEPT_REPLICA } from '../scenarios/shared/topics.js';
+
+/** Whether DescribeTransactions has shown a transaction that lacked markers, and last showed that none does. */
+function hasResumed(earlier: Difference['earlier']): boolean {
+  const wereStalled = earlier
+    .filter(({ label }) => label.startsWith('DescribeTransactions'))
+    .map(({ response }) => JSON.stringify(response).includes('"Prepare'));
+  // Each step describes both producers.
+  return wereStalled.includes(true) && !wereStalled.slice(-2).includes(true);
+}
 
 export const departures: readonly Departure[] = [
   {
@@ -10,6 +19,15 @@ export const departures: readonly Departure[] = [
     here: 'writes the marker when the partition is back; until then the next transaction gets `CONCURRENT_TRANSACTIONS`',
     reason: 'committed messages must become readable; Kafka also waits like this below `min.insync.replicas`',
     matches: ({ path, here }) => path === 'next request' && here === AWAITS_OFFLINE_PARTITION,
+    endsRun: true,
+  },
+  {
+    request: 'Fetch after the coordinator of a transaction has moved while markers were missing',
+    kafka: 'writes all markers again, so a partition may have two',
+    here: 'each partition has one',
+    reason: 'a log takes each marker only once, and consumers skip markers',
+    matches: ({ api, path, kafka, here, earlier }) =>
+      api === 'Fetch' && path.endsWith('.highWatermark') && Number(kafka) > Number(here) && hasResumed(earlier),
     endsRun: true,
   },
   {
