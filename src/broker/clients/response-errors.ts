@@ -35,8 +35,7 @@ export function findErrors(broker: Broker, request: Request, response: object): 
   const visit = (entry: Values, above: readonly Values[]): void => {
     const code = (entry['errorCode'] ?? entry['partitionErrorCode'] ?? ErrorCode.NONE) as number;
     if (code !== ErrorCode.NONE && !isRoutine(broker, request, code)) {
-      const sent = textIn([entry], 'errorMessage');
-      const message = sent === null ? null : broker.hints.explain(sent);
+      const message = messageOf(broker, entry);
       found.push({ error: errorName(code), message, ...subjectOf(broker, [entry, ...above], request) });
     }
     for (const name in entry) {
@@ -50,6 +49,11 @@ export function findErrors(broker: Broker, request: Request, response: object): 
   };
   visit(response as Values, []);
   return found;
+}
+
+function messageOf({ hints }: Broker, entry: Values): string | null {
+  const sent = textIn([entry], 'errorMessage');
+  return sent === null ? null : hints.explain(sent);
 }
 
 function isRoutine({ options }: Broker, { api, message }: Request, code: number): boolean {

@@ -27,7 +27,7 @@ async function beginTransaction(cluster: Cluster, replicas: number[]) {
   const written = await ask(leader, produce, { transactionalId: 'shop', acks: -1, ...WAIT, topicData }, 12);
   assert.is(written.responses[0]?.partitionResponses[0]?.errorCode, ErrorCode.NONE);
   return async (committed: boolean, epochsLater = 0): Promise<number | string | undefined> => {
-    const request = { ...producer, producerEpoch: (producer.producerEpoch ?? 0) + epochsLater, committed };
+    const request = { ...producer, producerEpoch: producer.producerEpoch + epochsLater, committed };
     const errorCode = ask(address, endTxn, request, 5).then((response) => response.errorCode);
     return within(errorCode, RESPONSE_MS, 'no response');
   };

@@ -40,7 +40,7 @@ export function defaultPartitions({ options, settings }: Pick<Broker, 'options' 
   return settings.lentPartitions ?? options.defaultPartitions;
 }
 
-/** The configured factor, limited by the number of running brokers. Like Kafka, strict brokers count stopped ones too. */
+/** The configured factor, limited by the number of running brokers. Strict brokers count stopped ones too. */
 export function defaultReplicationFactor(broker: Broker): number {
   const { options, image, runningIds } = broker;
   const usable = options.strict ? [...runningIds].filter((id) => image.brokers.has(id)) : runningBrokers(broker);

@@ -9,7 +9,7 @@ import { operation } from '../../scenario.js';
 import type { Place } from './logs.js';
 import { createTopic, finishReassignments, ownPartitions, type OwnPartition } from './topics.js';
 
-export interface Layout {
+interface Layout {
   readonly assignment: readonly (readonly number[])[];
   readonly minInsyncReplicas: number;
 }
