@@ -74,7 +74,8 @@ const EXTENDED = ['cluster', 'topic'];
 const WRAPPED = ['topic.send', 'topic.trace'];
 const TIMEOUT = { timeoutMs: described(int32, 'How long the call may wait.') };
 
-const CLUSTER_OPTIONS = record<LaunchOptions>('ClusterOptions', {
+/** Launchers serve Kafka clients, so they give the number of Raft nodes only through `arguments`. */
+const CLUSTER_OPTIONS = record<Omit<LaunchOptions, 'nodes'>>('ClusterOptions', {
   brokers: described(int32, 'Default: 3.'),
   strict: described(orZero(boolean), 'The brokers refuse what Apache Kafka refuses. Default: true.'),
   schemaRegistry: boolean,

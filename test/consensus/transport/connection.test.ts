@@ -225,7 +225,7 @@ connection('a frame that nothing hinders leaves in the same call, as it came', (
 
 connection('a node that is attached again is no longer named as the reason', () => {
   const scenario = connectedScenario();
-  restart(scenario, 1);
+  restart(scenario, 1, 11);
   assert.is(report(scenario.link).lastError, undefined);
 });
 
