@@ -68,16 +68,16 @@ async function checkAges(cluster: Cluster): Promise<void> {
   assert.equal(await read(), [['new'], []]);
 }
 
-/** Its clear is replayed under the rules of its time, which gave no partitions back. */
-async function checkClear(cluster: Cluster): Promise<void> {
-  assert.is((await cluster.store().getTopic('shrunk'))?.numPartitions, 1);
+/** A clear is replayed under the rules of its time. Only since rules 15 does it give partitions back. */
+async function checkClear(cluster: Cluster, partitions: number): Promise<void> {
+  assert.is((await cluster.store().getTopic('shrunk'))?.numPartitions, partitions);
   assert.equal(
     (await cluster.topic('shrunk').messages(WAIT)).map(({ offset, value }) => [offset, value]),
     [[1, 'kept']],
   );
 }
 
-for (const commit of ['6713551', 'a9abee24', '00084bd7', 'cb6b2e9a'])
+for (const commit of ['6713551', 'a9abee24', '00084bd7', 'cb6b2e9a', '350d706f'])
   test(`all that ${commit} wrote is there, and the folder takes more`, () =>
     withDataDir(async (dataDir) => {
       const fixture = new URL(`test/upgrade/brokers-${commit}.json.gz`, repositoryRoot);
@@ -100,8 +100,9 @@ for (const commit of ['6713551', 'a9abee24', '00084bd7', 'cb6b2e9a'])
         if (commit !== '6713551') await checkSchemas(cluster);
         const [sent] = await cluster.topic('trimmed').send(['new'], WAIT);
         assert.is(sent?.offset, 20);
-        if (commit === 'cb6b2e9a') await checkClear(cluster);
-        if (['00084bd7', 'cb6b2e9a'].includes(commit)) await checkAges(cluster);
+        if (commit === 'cb6b2e9a') await checkClear(cluster, 1);
+        if (commit === '350d706f') await checkClear(cluster, 3);
+        if (!['6713551', 'a9abee24'].includes(commit)) await checkAges(cluster);
       });
     }));
 

@@ -38,10 +38,10 @@ await withDataDir(async (dataDir) => {
     await cluster.store().deleteTopic('shrunk');
     await create('shrunk', { retentionMs: -1 });
     const user = await PartitionClient.open(cluster, 'shrunk');
-    await cluster.topic('shrunk').send('cleared');
+    await cluster.topic('shrunk').send({ value: 'cleared', partition: 0 });
     await user.fetch(0);
     await cluster.clear();
-    await cluster.topic('shrunk').send('kept');
+    await cluster.topic('shrunk').send({ value: 'kept', partition: 0 });
     user.connection.close();
   }
   // Commit 00084bd7 is the first that can age. This comes first, so that nothing else is older.
