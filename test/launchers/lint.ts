@@ -23,9 +23,9 @@ const linters: Readonly<Record<string, () => Promise<unknown>>> = {
     await run('src/launchers/python', 'env', `PYTHONPATH=${tools}`, ...mypy);
   },
   async go() {
-    const { stdout } = await run('.', 'gofmt', '-d', 'src', 'test');
+    const { stdout } = await run('.', 'gofmt', '-d', 'src', 'test', 'bench');
     if (stdout !== '') throw new Error(stdout);
-    for (const module of ['src/launchers/go', 'test/launchers/go', 'test/launchers/runners/go'])
+    for (const module of ['src/launchers/go', 'test/launchers/go', 'test/launchers/runners/go', 'bench/peers/go'])
       await run(module, 'go', 'vet', '.');
   },
   mvn() {
