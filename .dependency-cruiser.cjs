@@ -322,7 +322,7 @@ const shape = [
     from: {},
     to: {
       couldNotResolve: true,
-      pathNot: '^(conclave|conclave/(testing|vitest|jest|node-test|uvu)|@platformatic/kafka)$',
+      pathNot: '^(conclave|conclave/(testing|bench|vitest|jest|node-test|uvu)|@platformatic/kafka)$',
     },
   },
 ];

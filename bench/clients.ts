@@ -50,6 +50,7 @@ function figuresOf(
   const chart = 'throughput-by-clients';
   const rate = rateFigure(work, cluster, { chart: { chart, series: 'Conclave, memory', at: clients } });
   const floorRate = rateFigure(`floor, ${countText(clients)}`, floor, {
+    isReference: true,
     chart: { chart, series: 'floor: bare threads', at: clients },
   });
   const share = shareFigure(
@@ -64,7 +65,7 @@ function figuresOf(
     floorRate,
     rate,
     share,
-    medianFigure(`floor, ${countText(clients)}: median`, floor),
+    medianFigure(`floor, ${countText(clients)}: median`, floor, { isReference: true }),
     medianFigure(`${work}: median`, cluster),
     { name: `${work}: median, in times of the floor's`, ...ratio, note: '' },
   ];

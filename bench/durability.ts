@@ -58,7 +58,7 @@ function oneClient(results: ModeResults, syncUs: number): Figure[] {
   };
   const note = `${probedSyncs} in a row`;
   return [
-    { name: 'one write and sync of this disk: median', value: syncUs, unit: 'µs', note },
+    { name: 'one write and sync of this disk: median', value: syncUs, unit: 'µs', isReference: true, note },
     ...(['memory', 'os', 'fsync'] as const).map((mode) => {
       return medianFigure(
         `update leader, ${mode}, ${countText(1)}: median`,

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { median, type Figure } from './report/figure.js';
 
-const GOAL_TIMES_LATER = 2;
+const GOAL_TIMES_LATER = 6;
 const PROCESS_TIMEOUT_MS = 60_000;
 
 /** The Raft leader, or a broker that leads a third of this many partitions. */

@@ -126,7 +126,7 @@ export async function measureFloor(): Promise<Figure[]> {
   const figures: Figure[] = [];
   for (const clients of [1, 16, 64, 256, 1024, 4096]) {
     const results = await inTurns({ floor: floor.run }, clients, { rounds: 2, runMs: 600, warmUpMs: 200 });
-    figures.push(rateFigure(`floor alone, ${countText(clients)}`, results.floor));
+    figures.push(rateFigure(`floor alone, ${countText(clients)}`, results.floor, { isReference: true }));
   }
   return figures;
 }

@@ -4,7 +4,8 @@
  * reads, linearizable and local.
  */
 import { startCluster, type MetadataStore } from '../src/index.js';
-import { runClosedLoop } from './load/closed-loop.js';
+import { benchmark } from './harness/benchmark.js';
+import { storeLoads } from './harness/store-loads.js';
 import type { Figure } from './report/figure.js';
 import { startFloor } from './floor.js';
 import { contender, countText, inTurns, rateFigure, shareFigure, type Contender, type Turns } from './load/in-turns.js';
@@ -35,7 +36,7 @@ async function writeFigures(sides: Record<'floor' | 'cluster' | 'mixed', Contend
   const mix = `a mix of writes on ${MIX.topics.toLocaleString('en-US')} topics, ${countText(manyClients)}`;
   const work = `update leader on 10,000 partitions, ${countText(manyClients)}`;
   return [
-    rateFigure(`floor beside update leader, ${countText(manyClients)}`, floor),
+    rateFigure(`floor beside update leader, ${countText(manyClients)}`, floor, { isReference: true }),
     rateFigure(work, cluster),
     shareFigure(`${work}: of the floor`, cluster, floor, { goal: { atLeast: goals.throughputPercent } }),
     rateFigure(mix, mixed),
@@ -57,22 +58,20 @@ async function otherOperations(store: MetadataStore, updates: Contender, turns: 
       await add(`read a partition, ${consistency}`, clients, contender(read));
     }
   }
-  for (const clients of [1, manyClients]) await add('create topic of 3 partitions', clients, topicCreation(store));
-  return figures;
-}
-
-/** Topics are deleted again outside the measurement, so that the state keeps its size. */
-function topicCreation(store: MetadataStore): Contender {
-  return async (clients, durationMs) => {
-    let created = 0;
-    const result = await runClosedLoop(clients, durationMs, () => {
-      created += 1;
-      return store.createTopic(`created-${created}`, { partitions: 3, replicationFactor: 3 });
+  const { measurements } = await benchmark(
+    storeLoads.filter(({ name }) => name === 'createTopic'),
+    { clients: [1, manyClients], repeats: turns.rounds },
+  );
+  for (const { clients, operationsPerSecond: value, repeats, latency, firstError } of measurements) {
+    if (firstError !== undefined || latency === null) throw new Error(firstError);
+    figures.push({
+      name: `create topic of 3 partitions, ${countText(clients)}`,
+      value,
+      unit: 'ops/s',
+      repeats,
+      latency,
+      note: '',
     });
-    const names = Array.from({ length: created }, (_, number) => `created-${number + 1}`);
-    for (let at = 0; at < names.length; at += 1000) {
-      await Promise.all(names.slice(at, at + 1000).map((name) => store.deleteTopic(name)));
-    }
-    return result;
-  };
+  }
+  return figures;
 }

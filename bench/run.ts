@@ -1,29 +1,31 @@
 /**
  * The benchmark runner: `npm run bench -- [flags]` or `conclave bench [flags]`; `--help` lists the flags and exit
- * codes. It runs the benchmarks of this folder one after another, each alone on the machine. It prints all figures with
- * the machine and the settings, and the goals at the end.
+ * codes. With a load, see `load-command.ts`. The suite runs its questions one after another, each alone on the machine.
+ * It prints all figures with the machine and the settings, and the goals at the end.
  */
-import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { coloursFor, type Colours } from '../src/cli/output/screen.js';
+import { ClusterError } from '../src/errors/errors.js';
 import { endWithReader } from '../src/platform/closed-output.js';
 import { oneLine } from '../src/text/printable.js';
+import { isLoad, runLoadCommand } from './load-command.js';
 import { drawCharts } from './report/charts.js';
 import { compareAnswers, type Answer } from './report/compare.js';
+import { openFiles, writeJson, type SavedRun } from './report/files.js';
 import { isMet } from './report/figure.js';
-import { circumstancesText, describeCircumstances, type Circumstances } from './report/machine.js';
+import { circumstancesText, describeCircumstances } from './report/machine.js';
 import { createProgress } from './report/progress.js';
-import { questions, questionsFor, type Question } from './questions.js';
-import { ExitCode, parseSettings, type Settings } from './settings.js';
+import { questions, questionsFor, refuseUnusedFlags, type Question } from './questions.js';
+import { ExitCode, parseSettings, UsageError, type Settings } from './settings.js';
 import { changeTable, figureTable, goalTable } from './report/tables.js';
 
-interface Run extends Circumstances {
+interface Run extends SavedRun {
   /** How long each benchmark took. */
   readonly seconds: Readonly<Record<string, number>>;
   /** Benchmarks that ended in an error. */
   readonly failed: readonly string[];
-  readonly figures: readonly Answer[];
 }
 
 const EXPLANATION = `A write counts once it is committed, applied and answered. Each figure is measured in turns with
@@ -39,17 +41,23 @@ endWithReader('bench');
 process.exitCode = await main();
 
 async function main(): Promise<number> {
-  let settings: Settings | undefined;
-  let before: Run | null;
+  const words = process.argv.slice(2);
   try {
-    settings = parseSettings(process.argv.slice(2), names, (text) => process.stdout.write(text));
-    if (settings === undefined) return ExitCode.ok;
-    before = openFiles(settings);
+    return await (isLoad(words[0]) ? runLoadCommand(words[0] ?? '', words.slice(1)) : runSuite(words));
   } catch (error) {
-    console.error(`bench: ${oneLine(error instanceof Error ? error.message : String(error))}`);
-    return ExitCode.usage;
+    const isUsage = error instanceof UsageError || (error instanceof ClusterError && error.code === 'InvalidArgument');
+    // Any other error comes from a user's load, so its stack helps.
+    console.error(isUsage ? `bench: ${oneLine(error.message)}` : error);
+    return isUsage ? ExitCode.usage : ExitCode.worse;
   }
+}
+
+async function runSuite(words: readonly string[]): Promise<number> {
+  const settings = parseSettings(words, names, (text) => process.stdout.write(text));
+  if (settings === undefined) return ExitCode.ok;
   const asked = questionsFor(settings);
+  refuseUnusedFlags(asked, settings);
+  const before = openFiles(settings);
   const run: Run = { ...describeCircumstances(settings.quick), ...(await answerAll(asked, settings)) };
   writeFiles(run, settings);
   const isMissed = run.figures.some((figure) => !isMet(figure));
@@ -57,16 +65,8 @@ async function main(): Promise<number> {
   return run.failed.length > 0 || (before === null ? isMissed : isWorse) ? ExitCode.worse : ExitCode.ok;
 }
 
-/** Checks all files before anything is measured. Returns the run to compare with. */
-function openFiles({ compare, charts, json }: Settings): Run | null {
-  const before = compare === null ? null : readRun(compare);
-  if (charts !== null) mkdirSync(charts, { recursive: true });
-  if (json !== null) closeSync(openSync(json, 'a'));
-  return before;
-}
-
 /** Prints everything. Returns whether a figure is worse than before by more than the threshold. */
-function report(run: Run, before: Run | null, { only, thresholdPercent }: Settings): boolean {
+function report(run: Run, before: SavedRun | null, { only, thresholdPercent }: Settings): boolean {
   const colours = coloursFor(process.stdout, process.env);
   console.log(`${circumstancesText(run)}\n\n${EXPLANATION}\n\n${figureTable(run.figures, colours)}`);
   const isWorse = before === null ? false : printChanges(before, run, thresholdPercent, colours);
@@ -120,22 +120,18 @@ async function answerAll(
 function writeFiles(run: Run, { json, charts }: Settings): void {
   if (json !== null) {
     const figures = run.figures.map((figure) => ({ ...figure, ...(figure.goal && { met: isMet(figure) }) }));
-    writeFileSync(json, `${JSON.stringify({ ...run, figures }, null, 2)}\n`);
+    writeJson(json, { ...run, figures });
   }
   if (charts === null) return;
   for (const [name, svg] of drawCharts(run.figures)) writeFileSync(join(charts, name), svg);
 }
 
-function readRun(path: string): Run {
-  const run: unknown = JSON.parse(readFileSync(path, 'utf8'));
-  if (typeof run === 'object' && run !== null && 'figures' in run && Array.isArray(run.figures)) return run as Run;
-  throw new TypeError(`${path} is not a file written by --json.`);
-}
-
-function printChanges(before: Run, now: Run, thresholdPercent: number, colours: Colours): boolean {
+function printChanges(before: SavedRun, now: Run, thresholdPercent: number, colours: Colours): boolean {
   const changes = compareAnswers(before.figures, now.figures, thresholdPercent);
   console.log(`\nsince ${circumstancesText(before)}\n\n${changeTable(changes, colours)}`);
   const worse = changes.filter(({ verdict }) => verdict === 'worse').length;
-  console.log(`\n${worse} of ${changes.length} figures worse by more than ${thresholdPercent} %`);
+  console.log(
+    `\n${worse} of ${changes.length} figures worse by more than ${thresholdPercent} %, and beyond the spread of their repeats`,
+  );
   return worse > 0;
 }

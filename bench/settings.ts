@@ -23,6 +23,9 @@ export interface Settings {
  */
 export const ExitCode = { ok: 0, worse: 1, usage: 2 } as const;
 
+/** A wrong command line or file. Its message is one line. */
+export class UsageError extends Error {}
+
 const defaultThresholdPercent = 20;
 
 const help = (questions: readonly string[]): string => `
@@ -30,6 +33,7 @@ Questions:
   ${questions.join(', ')}
 
 Examples:
+  $ conclave bench ops                              operations a second, in under a minute
   $ conclave bench --quick                          only the figures with a goal, in about two minutes
   $ conclave bench --json before.json               everything, in seven minutes; 22 more with Apache Kafka
   $ conclave bench --compare before.json            what has changed since
@@ -38,24 +42,31 @@ Examples:
   $ conclave bench --charts charts                  also draws SVG charts
 
 Each figure and what it is compared with are measured in turns, so that a busy machine slows both.
-Programs to compare with (etcd, nats-server) are used where they are installed.
+Programs to compare with (etcd, nats-server, Go) are used where they are installed.
+A goal is a regression limit, with a margin below what Conclave reaches on an idle machine.
 
 Exit codes:
   0    done: without --compare every goal is reached
-  1    with --compare: a figure is worse by more than the threshold; without: a goal is missed;
-       or a question ended in an error
+  1    with --compare: a figure is worse beyond the threshold and the spread of its repeats;
+       without: a goal is missed; or a question ended in an error
   2    wrong command line, or a file that cannot be read or written`;
 
-/** Prints the help and returns undefined when help is asked for. Throws a `TypeError` with a message of one line. */
+/** Prints the help and returns undefined when help is asked for. Throws a `UsageError`. */
 export function parseSettings(
   words: readonly string[],
   questions: readonly string[],
   print: (text: string) => void,
 ): Settings | undefined {
   const command = new Command('conclave bench')
-    .description('Measures clusters on this machine, next to what they are compared with.')
+    .usage('ops [options]\n       conclave bench ./load.mjs [options]\n       conclave bench [options]')
+    .description(
+      'With ops, measures the operations of the store. With a module, measures your own load. See conclave bench ops --help.\n\n' +
+        "Otherwise runs Conclave's own suite, which these options are for.",
+    )
     .option('--quick', 'measure only figures with a goal, for a shorter time', false)
-    .addOption(new Option('--only <questions>', 'these questions, comma-separated').argParser(listOf(questions)))
+    .addOption(
+      new Option('--only <questions>', 'these questions, comma-separated').argParser(listOf(questions, 'a question')),
+    )
     .option('--json <file>', 'write all figures, with machine and settings, to this file')
     .option('--compare <file>', 'print what has changed since the run that wrote this file')
     .addOption(
@@ -67,20 +78,31 @@ export function parseSettings(
     .option('--kafka-jars <folder>', 'the jars of Apache Kafka, for the questions that compare with it')
     .option('--checkout <folder>', "a built checkout of another commit, for 'kafka-start' to compare with")
     .option('--warm-rounds <count>', "end 'kafka-warm' after this many rounds, instead of at most 12", parseRounds)
-    .addHelpText('after', help(questions))
-    .exitOverride()
-    .configureOutput({ writeOut: print, writeErr: () => undefined });
+    .addHelpText('after', help(questions));
+  const options = parseCommand<ParsedOptions>(command, words, print);
+  if (options === undefined) return undefined;
+  const { threshold, ...given } = options;
+  if (given.compare === undefined && command.getOptionValueSource('threshold') === 'cli')
+    throw new UsageError('--threshold has no effect without --compare.');
+  const absent = { only: null, json: null, compare: null, charts: null, kafkaJars: null, checkout: null };
+  return { ...absent, ...given, thresholdPercent: threshold };
+}
+
+/** Prints the help and returns undefined when help is asked for. Throws a `UsageError`. */
+export function parseCommand<Options extends object>(
+  command: Command,
+  words: readonly string[],
+  print: (text: string) => void,
+): Options | undefined {
+  command.exitOverride().configureOutput({ writeOut: print, writeErr: () => undefined });
   try {
     command.parse(words, { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return undefined;
-    throw new TypeError(error.message.replace(/^error: /, '').replace(/\s*\n\s*/g, ' '));
+    throw new UsageError(error.message.replace(/^error: /, '').replace(/\s*\n\s*/g, ' '));
   }
-  const options = command.opts<ParsedOptions>();
-  const { threshold, ...given } = options;
-  const absent = { only: null, json: null, compare: null, charts: null, kafkaJars: null, checkout: null };
-  return { ...absent, ...given, thresholdPercent: threshold };
+  return command.opts() as Options;
 }
 
 interface ParsedOptions {
@@ -95,12 +117,13 @@ interface ParsedOptions {
   readonly warmRounds?: number;
 }
 
-function listOf(questions: readonly string[]): (text: string, before?: readonly string[]) => string[] {
+/** `kind`: what one of the `known` names is, with its article. */
+export function listOf(known: readonly string[], kind: string): (text: string, before?: readonly string[]) => string[] {
   return (text, before = []) => {
     const names = text.split(',').map((name) => name.trim());
-    const unknown = names.find((name) => !questions.includes(name));
+    const unknown = names.find((name) => !known.includes(name));
     if (unknown === undefined) return [...before, ...names];
-    throw new InvalidArgumentError(`'${unknown}' is not a question; choose from ${questions.join(', ')}.`);
+    throw new InvalidArgumentError(`'${unknown}' is not ${kind}; choose from ${known.join(', ')}.`);
   };
 }
 
@@ -109,7 +132,7 @@ function parseRounds(text: string): number {
   throw new InvalidArgumentError('It must be a number of rounds, such as 8.');
 }
 
-function parsePercent(text: string): number {
+export function parsePercent(text: string): number {
   const percent = /^\d+(\.\d+)?$/.test(text) ? Number(text) : NaN;
   if (percent >= 0) return percent;
   throw new InvalidArgumentError('It must be a number of percent, such as 20.');

@@ -26,7 +26,14 @@ export async function measureStart({ quick }: { readonly quick: boolean }): Prom
     clusterMs.push(cluster);
   }
   const started: Figure[] = [
-    { name: 'nine bare threads up', value: median(threadsMs), unit: 'ms', repeats: threadsMs, note: '' },
+    {
+      name: 'nine bare threads up',
+      value: median(threadsMs),
+      unit: 'ms',
+      repeats: threadsMs,
+      isReference: true,
+      note: '',
+    },
     { name: 'three nodes ready', value: median(clusterMs), unit: 'ms', repeats: clusterMs, note: '' },
     {
       name: 'three nodes ready, in times of nine bare threads',

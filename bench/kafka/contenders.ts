@@ -29,6 +29,11 @@ export type ContenderName =
 
 export const KAFKA_AND_CONCLAVE = ['Apache Kafka', 'Conclave on disk', 'Conclave in memory'] as const;
 
+/** Whether the contender is a peer or bare threads, and runs none of Conclave's code. */
+export function isReference(contender: string): boolean {
+  return !contender.startsWith('Conclave');
+}
+
 type Started = Omit<Brokers, 'name' | 'readyMs'> & Partial<Pick<Brokers, 'readyMs'>>;
 
 const STARTS: Record<ContenderName, (folder: string, jars: string | null) => Promise<Started>> = {

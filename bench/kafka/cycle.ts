@@ -11,7 +11,7 @@ import { startCluster } from '../../src/index.js';
 import { importInstalled, notInstalled } from '../peers/availability.js';
 import { median, type Figure } from '../report/figure.js';
 import type { Settings } from '../settings.js';
-import { BROKERS, HOW_TO_GET_KAFKA, jarsOf } from './contenders.js';
+import { BROKERS, HOW_TO_GET_KAFKA, isReference, jarsOf } from './contenders.js';
 import { LONG_RUN } from './jars.js';
 import { startJava } from './java-client.js';
 import { startKafka } from './server.js';
@@ -50,7 +50,7 @@ export async function measureCycle(settings: Settings): Promise<Figure[]> {
       return JSON.parse(await java.read()) as number[];
     },
   });
-  const figures = [...(await measure(inJava('classic', 10), sides)), ...(await measure(inJava('consumer', 2), sides))];
+  const figures = [...(await measure(inJava('classic', 3), sides)), ...(await measure(inJava('consumer', 1.8), sides))];
   if (kafkajs === null) figures.push(notInstalled('kafkajs', 'npm install --no-save kafkajs@2.2.4'));
   else {
     const { Kafka: Library, logLevel, Partitioners } = kafkajs.default;
@@ -112,17 +112,18 @@ async function measure(client: Client, sides: Readonly<Record<string, readonly s
       if (round >= Math.floor((client.rounds * 2) / 3)) cycles.get(name)?.push(times);
     }
   }
-  const figures = new Map([...cycles].map(([name, all]) => [name, figureOf(`${client.name}: ${name}`, all)]));
+  const figures = new Map([...cycles].map(([name, all]) => [name, figureOf(client, name, all)]));
   const ofKafka = must(figures.get(KAFKA), KAFKA);
   const ofEager = must(figures.get(EAGER), EAGER);
   const ratio = { value: ofKafka.value / ofEager.value, unit: 'x', goal: { atLeast: client.goal }, note: '' } as const;
   return [...figures.values(), { name: `${ofEager.name}, times the speed of Apache Kafka`, ...ratio }];
 }
 
-function figureOf(name: string, cycles: readonly (readonly number[])[]): Figure {
+function figureOf(client: Client, side: string, cycles: readonly (readonly number[])[]): Figure {
   const between = (from: number, to: number): number[] =>
     cycles.map((times) => must(times[to], 'a time') - must(times[from], 'a time'));
   const note = STEPS.map((step, index) => `${step} ${Math.round(median(between(index, index + 1)))}`).join(', ');
   const repeats = between(0, STEPS.length);
-  return { name: `cycle of a test, ${name}`, value: median(repeats), unit: 'ms', repeats, note };
+  const name = `cycle of a test, ${client.name}: ${side}`;
+  return { name, value: median(repeats), unit: 'ms', repeats, isReference: isReference(side), note };
 }

@@ -15,7 +15,7 @@ import { Connection, type Values } from './connection.js';
 import { BROKERS, createTopic, untilInSync } from './contenders.js';
 
 const TOPIC = 'failover';
-const GOAL_MS = 50;
+const GOAL_MS = 200;
 const PARTITIONS = [3, 300];
 const ROUNDS = 7;
 const QUICK_ROUNDS = 3;

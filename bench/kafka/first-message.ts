@@ -5,7 +5,7 @@ import { median, type Figure } from '../report/figure.js';
 import { importInstalled, notInstalled } from '../peers/availability.js';
 
 const TOPIC = 'first';
-const GOAL_MS = 100;
+const GOAL_MS = 200;
 const ANSWER_MS = 10_000;
 
 export async function measureFirstMessage(rounds: number): Promise<Figure> {

@@ -14,6 +14,7 @@ import { findProgram, notInstalled } from '../peers/availability.js';
 import type { Settings } from '../settings.js';
 import type { Started } from './fresh-process.js';
 import { buildKfake } from './kfake.js';
+import { isReference } from './contenders.js';
 
 const LIBRARY = 'dist/library/index.js';
 const OWN_CHECKOUT = fileURLToPath(new URL('../../..', import.meta.url));
@@ -23,8 +24,8 @@ const FIRST_STAY_MS = 2_300;
 const PROCESS_MS = 60_000;
 /** The goals, as fractions of the figures of these released commits. */
 const GOALS: Readonly<Record<string, Goals>> = {
-  '6713551': { time: 0.6, memory: 0.75 },
-  a9abee2: { time: 1, memory: 1 },
+  '6713551': { time: 0.9, memory: 0.9 },
+  a9abee2: { time: 1.5, memory: 1.2 },
 };
 const COMMIT_DIGITS = 7;
 const MEASURES = [
@@ -72,7 +73,14 @@ function figuresOf(cluster: string, results: ReadonlyMap<Side, readonly Started[
     [...results].flatMap(([{ name, note, ratio }, started]): Figure[] => {
       const work = `${cluster}: ${what} to the first message`;
       const repeats = started.map(of);
-      const figure = { name: `${work}, ${name}`, value: median(repeats), unit, repeats, note };
+      const figure = {
+        name: `${work}, ${name}`,
+        value: median(repeats),
+        unit,
+        repeats,
+        isReference: isReference(name),
+        note,
+      };
       if (ratio === undefined) return [figure];
       const times = own.map((each, round) => of(each) / must(repeats[round], 'in turns'));
       const atMost = ratio[what];

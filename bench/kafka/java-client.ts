@@ -2,13 +2,10 @@
  * Runs programs with Kafka's Java client. For the loads of `Loads.java`, it measures the CPU time that the brokers take
  * meanwhile.
  */
-import { spawn } from 'node:child_process';
-import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { startLineProgram, type LineProgram } from '../load/line-program.js';
 import type { Brokers } from './contenders.js';
 import { javaArguments } from './jars.js';
-
-const KEPT_CHARACTERS = 2_000;
 
 export type Method = 'produce' | 'consume' | 'share' | 'sendOne' | 'passOn' | 'commit' | 'transact';
 
@@ -36,29 +33,9 @@ function sleepsOf({ processes }: Brokers): number {
   return processes === null ? process.resourceUsage().voluntaryContextSwitches : Number.NaN;
 }
 
-interface JavaProgram extends Disposable {
-  write(line: string): void;
-  read(): Promise<string>;
-}
-
-export function startJava(jars: string, file: 'Loads.java' | 'Cycle.java' | 'Suite.java'): JavaProgram {
+export function startJava(jars: string, file: 'Loads.java' | 'Cycle.java' | 'Suite.java'): LineProgram {
   const source = fileURLToPath(new URL(`../../../bench/kafka/${file}`, import.meta.url));
-  const child = spawn('java', javaArguments(jars, [], [source]));
-  const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
-  let stderr = '';
-  child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr = (stderr + text).slice(-KEPT_CHARACTERS)));
-  child.stdin.on('error', () => undefined); // the end of its output reports it
-  const end = (): void => {
-    child.kill('SIGKILL');
-    process.off('exit', end);
-  };
-  process.on('exit', end);
-  const read = async (): Promise<string> => {
-    const line = await lines.next();
-    if (line.done) throw new Error(`Kafka's Java client has ended. Its output: ${stderr.trim() || 'none'}`);
-    return line.value;
-  };
-  return { write: (line) => void child.stdin.write(`${line}\n`), read, [Symbol.dispose]: end };
+  return startLineProgram("Kafka's Java client", 'java', javaArguments(jars, [], [source]));
 }
 
 export function startJavaClient(jars: string, { runMs, messages }: RoundSize): JavaClient {

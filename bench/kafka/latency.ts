@@ -5,7 +5,7 @@ import { batchOf } from '../../src/kafka/protocol/records.js';
 import type { Figure } from '../report/figure.js';
 import { contender, inTurns, medianFigure, medianOf, ratios, type Turns } from '../load/in-turns.js';
 import { Connection } from './connection.js';
-import { createTopic, type Brokers, type ContenderName } from './contenders.js';
+import { createTopic, isReference, type Brokers, type ContenderName } from './contenders.js';
 
 const TOPIC = 'latency';
 const MESSAGE_BYTES = 100;
@@ -56,7 +56,7 @@ export async function measureLatency(contenders: readonly Brokers[], turns: Turn
   const work = 'one message in flight, acks=all';
   const kafka = results['Apache Kafka'];
   return Object.entries(results).flatMap(([name, runs]): Figure[] => {
-    const own = medianFigure(`${work}: ${name}`, runs);
+    const own = medianFigure(`${work}: ${name}`, runs, { isReference: isReference(name) });
     if (kafka === undefined || runs === kafka) return [own];
     const ratio = { unit: 'x', ...ratios(runs, kafka, medianOf), goal: { atMost: 1 }, note: '' } as const;
     return [own, { name: `${work}: ${name}, times Apache Kafka`, ...ratio }];

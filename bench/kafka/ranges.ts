@@ -11,6 +11,7 @@ import type { Settings } from '../settings.js';
 import {
   createTopic,
   deleteTopic,
+  isReference,
   jarsOf,
   KAFKA_AND_CONCLAVE,
   withContenders,
@@ -85,6 +86,7 @@ async function measurePoint(
     value: median(repeats),
     unit: 'MB/s',
     repeats,
+    isReference: isReference(series),
     chart: { chart, series, at },
     note: '',
   }));

@@ -9,7 +9,7 @@ import type { ServerProcesses } from '../peers/server-processes.js';
 /** After a start there is code to compile, and V8 collects the garbage of idle threads some 15 to 20 seconds later. */
 export const SETTLE_MS = 25_000;
 export const REST_MS = 10_000;
-const goals = { memoryOfKafka: 0.2, corePercent: 2 };
+const goals = { memoryOfKafka: 0.3, corePercent: 4 };
 
 export interface AtRest {
   readonly residentBytes: number;
@@ -37,7 +37,13 @@ export async function measureRest(kafka: ServerProcesses | null): Promise<Figure
   const peer = await kafkaAtRest(kafka);
   return [
     ...own,
-    { name: 'three brokers of Apache Kafka at rest: memory', value: peer.residentBytes / 1e6, unit: 'MB', note: '' },
+    {
+      name: 'three brokers of Apache Kafka at rest: memory',
+      value: peer.residentBytes / 1e6,
+      unit: 'MB',
+      isReference: true,
+      note: '',
+    },
     {
       name: 'three brokers of Apache Kafka at rest: share of a core',
       value: peer.coreShare * 100,

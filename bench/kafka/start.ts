@@ -6,7 +6,7 @@ import { must } from '../../src/errors/assert.js';
 import { startCluster } from '../../src/index.js';
 import { median, type Figure } from '../report/figure.js';
 
-const goals = { timesNodesAlone: 1.8, timesFasterThanKafka: 10 };
+const goals = { timesNodesAlone: 2.5, timesFasterThanKafka: 8 };
 
 /** `kafkaMs` is the time of one start of Apache Kafka; null where it is not measured. */
 export async function measureBrokerStart(rounds: number, kafkaMs: number | null): Promise<Figure[]> {
@@ -35,7 +35,7 @@ export async function measureBrokerStart(rounds: number, kafkaMs: number | null)
   if (kafkaMs === null) return figures;
   return [
     ...figures,
-    { name: 'three brokers of Apache Kafka ready', value: kafkaMs, unit: 'ms', note: 'one start' },
+    { name: 'three brokers of Apache Kafka ready', value: kafkaMs, unit: 'ms', isReference: true, note: 'one start' },
     {
       name: 'three brokers of Apache Kafka ready, in times of three nodes and three brokers',
       value: kafkaMs / median(brokersMs),

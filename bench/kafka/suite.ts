@@ -5,6 +5,7 @@
 import type { Cluster } from '../../src/index.js';
 import { median, type Figure } from '../report/figure.js';
 import { startJava } from './java-client.js';
+import { isReference } from './contenders.js';
 
 const TESTS_IN_A_TURN = 20;
 
@@ -65,5 +66,12 @@ export async function measureSuite(jars: string, { kafka, conclave }: Sides, rou
 function figureOf({ name, times }: Side): Figure {
   const repeats = times.map(({ totalMs }) => totalMs);
   const note = `isolation ${median(times.map(({ isolationMs }) => isolationMs)).toFixed(1)}`;
-  return { name: `test of a living service, Java client: ${name}`, value: median(repeats), unit: 'ms', repeats, note };
+  return {
+    name: `test of a living service, Java client: ${name}`,
+    value: median(repeats),
+    unit: 'ms',
+    repeats,
+    isReference: isReference(name),
+    note,
+  };
 }

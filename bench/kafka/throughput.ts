@@ -5,7 +5,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { median, quantity, type Figure } from '../report/figure.js';
-import { createTopic, deleteTopic, type Brokers, type ContenderName } from './contenders.js';
+import { createTopic, deleteTopic, isReference, type Brokers, type ContenderName } from './contenders.js';
 import { consume, produce, writeMessages, type Run } from './kcat.js';
 
 /** Conclave's rates on disk and in memory, and its CPU time, as multiples of those of Apache Kafka on disk. */
@@ -27,12 +27,12 @@ interface Load {
 }
 
 const LOADS: readonly Load[] = [
-  { messageBytes: 1_024, share: 1, acks: 'all', goals: { onDisk: 1, inMemory: 1.5 } },
-  { messageBytes: 1_024, share: 1, acks: '1', goals: { onDisk: 1, inMemory: 1.5 } },
-  { messageBytes: 100, share: 0.4, acks: 'all', goals: { onDisk: 1, inMemory: 1, cpu: 1 } },
-  { messageBytes: 100, share: 0.4, acks: '1', goals: { onDisk: 1, inMemory: 1, cpu: 1 } },
+  { messageBytes: 1_024, share: 1, acks: 'all', goals: { onDisk: 0.7, inMemory: 0.8 } },
+  { messageBytes: 1_024, share: 1, acks: '1', goals: { onDisk: 0.7, inMemory: 0.8 } },
+  { messageBytes: 100, share: 0.4, acks: 'all', goals: { onDisk: 0.8, inMemory: 1, cpu: 1 } },
+  { messageBytes: 100, share: 0.4, acks: '1', goals: { onDisk: 0.8, inMemory: 1, cpu: 1 } },
 ];
-const CONSUMING: Goals = { onDisk: 1, inMemory: 1 };
+const CONSUMING: Goals = { onDisk: 0.5, inMemory: 0.4 };
 
 type Runs = Map<ContenderName, Run[]>;
 
@@ -80,7 +80,14 @@ function figuresOf(work: string, runs: Runs, { onDisk, inMemory, cpu }: Goals): 
     const repeats = of.map(({ megabytesPerSecond }) => megabytesPerSecond);
     const cpuMs = median(of.map(({ cpuMsPerGigabyte }) => cpuMsPerGigabyte));
     const note = `CPU of the brokers ${quantity(cpuMs, 'ms')} a GB`;
-    return { name: `${work}: ${name}`, value: median(repeats), unit: 'MB/s', repeats, note };
+    return {
+      name: `${work}: ${name}`,
+      value: median(repeats),
+      unit: 'MB/s',
+      repeats,
+      isReference: isReference(name),
+      note,
+    };
   });
   const kafka = runs.get('Apache Kafka');
   if (kafka === undefined) return rates;

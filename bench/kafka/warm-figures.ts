@@ -1,7 +1,7 @@
 /** What the rounds of the warm loads show: whether a side is warm, its rates and ratios, and the goals. Pure. */
 import { must } from '../../src/errors/assert.js';
 import { goalWithin, median, quantity, type Figure } from '../report/figure.js';
-import type { ContenderName } from './contenders.js';
+import { isReference, type ContenderName } from './contenders.js';
 import type { Method, Round } from './java-client.js';
 
 const WARM_ROUNDS = 3;
@@ -77,6 +77,7 @@ function rateOf({ work, topic }: Load, side: Side): Figure {
     value: scale * warmOf(side),
     unit,
     repeats: side.rounds.slice(-WARM_ROUNDS).map(({ rate }) => scale * rate),
+    isReference: isReference(side.name),
     note: `${cpu}; ${quantity(scale * coldOf(side), unit)} in the first of ${side.rounds.length} rounds`,
   };
 }

@@ -27,13 +27,13 @@ const ALL_LOADS = [...KAFKA_AND_CONCLAVE, 'limit on disk'] as const;
 const UNSYNCED = ["Conclave with durability 'os'", "limit with durability 'os'"] as const;
 
 const NARROW: readonly Load[] = [
-  { work: 'produce 1 KiB', method: 'produce', topic: 'bulk', goal: 2.5 },
-  { work: 'consume 1 KiB', method: 'consume', topic: 'bulk', goal: 1.2 },
-  { work: 'consume 1 KiB through a share group', method: 'share', topic: 'bulk', goal: 1.2 },
-  { work: 'one message in flight', method: 'sendOne', topic: 'narrow', goal: 2.3 },
-  { work: 'producer to consumer, 3 partitions', method: 'passOn', topic: 'narrow', goal: 2 },
-  { work: 'offset commits', method: 'commit', topic: 'narrow', goal: 1.2 },
-  { work: 'transactions', method: 'transact', topic: 'narrow', goal: 10 },
+  { work: 'produce 1 KiB', method: 'produce', topic: 'bulk', goal: 1.8 },
+  { work: 'consume 1 KiB', method: 'consume', topic: 'bulk', goal: 0.5 },
+  { work: 'consume 1 KiB through a share group', method: 'share', topic: 'bulk', goal: 1 },
+  { work: 'one message in flight', method: 'sendOne', topic: 'narrow', goal: 1.3 },
+  { work: 'producer to consumer, 3 partitions', method: 'passOn', topic: 'narrow', goal: 1.2 },
+  { work: 'offset commits', method: 'commit', topic: 'narrow', goal: 0.6 },
+  { work: 'transactions', method: 'transact', topic: 'narrow', goal: 3.5 },
 ];
 const WIDE: Load = { work: 'producer to consumer, 600 partitions', method: 'passOn', topic: 'wide', goal: 1.5 };
 

@@ -11,6 +11,8 @@ export interface Turns {
   readonly runMs: number;
   /** Warm-up of each contender before the first round. */
   readonly warmUpMs: number;
+  /** Whether every other round is in reverse order, so that no contender always runs first. */
+  readonly isBalanced?: boolean;
 }
 
 /** Runs a contender with this many clients for this long. */
@@ -32,14 +34,14 @@ export function contender(call: () => Promise<unknown>): Contender {
 export async function inTurns<Name extends string>(
   contenders: Readonly<Record<Name, Contender>>,
   clients: number,
-  { rounds, runMs, warmUpMs }: Turns,
+  { rounds, runMs, warmUpMs, isBalanced = false }: Turns,
 ): Promise<Record<Name, LoopResult[]>> {
   const names = Object.keys(contenders) as Name[];
   const results = Object.fromEntries(names.map((name) => [name, []])) as unknown as Record<Name, LoopResult[]>;
   for (const name of names) await contenders[name](clients, warmUpMs);
   for (let round = 0; round < rounds; round += 1) {
-    for (const name of names) {
-      await contenders[name](clients, runMs * settleShare);
+    for (const name of isBalanced && round % 2 === 1 ? names.toReversed() : names) {
+      if (names.length > 1) await contenders[name](clients, runMs * settleShare);
       results[name].push(await contenders[name](clients, runMs));
     }
   }

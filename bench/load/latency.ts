@@ -32,7 +32,7 @@ export function latencyText({ p50Us, p90Us, p99Us, p999Us }: Latency): string {
   return parts.map(([name, us]) => `${name} ${durationText(us)}`).join(', ');
 }
 
-function durationText(us: number): string {
+export function durationText(us: number): string {
   const inMs = us >= 1000;
   const value = Number((inMs ? us / 1000 : us).toPrecision(3));
   return `${value.toLocaleString('en-US')} ${inMs ? 'ms' : 'µs'}`;

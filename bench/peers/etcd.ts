@@ -1,16 +1,18 @@
 /**
- * Conclave beside etcd: three `etcd` processes through the client `etcd3`, and three nodes with synced files here. The
- * same bytes are the value of a key there and an opaque entry here. They run in turns, each alone on the machine.
+ * Conclave beside etcd: three `etcd` processes, and three nodes with synced files here. The same bytes are the value of
+ * a key there and an opaque entry here. They run in turns, each alone on the machine. etcd is driven through its own Go
+ * client. Without Go it is driven through the Node client `etcd3`, which then limits its rates.
  */
 import { must } from '../../src/errors/assert.js';
 import { startCluster } from '../../src/index.js';
 import { withDataDir } from '../load/data-dir.js';
 import { goalWithin, median, quantity, type Figure } from '../report/figure.js';
-import { countText } from '../load/in-turns.js';
+import { contender, countText, type Contender } from '../load/in-turns.js';
 import { leaderChanges, registerBrokers } from '../load/leader-changes.js';
 import { opaqueEntry, startOpaqueCluster } from '../load/opaque-entries.js';
 import { findProgram, importInstalled, notInstalled } from './availability.js';
-import { startEtcd, type InstalledEtcd } from './etcd-cluster.js';
+import { startEtcd, type EtcdCluster, type InstalledEtcd } from './etcd-cluster.js';
+import { buildGoProgram, startGoPeer, type GoProgram } from './go-program.js';
 import {
   compareRates,
   FIRST_WARM_UP_MS,
@@ -23,7 +25,6 @@ import {
 } from './side-by-side.js';
 import { startFloor } from '../floor.js';
 
-const peer = 'etcd';
 const keyCount = 1000;
 const manyClients = 1024;
 const readers = 64;
@@ -53,9 +54,13 @@ interface ConclaveRun extends Omit<EtcdRun, 'version'> {
 
 export async function measureEtcd({ quick }: { readonly quick: boolean }): Promise<Figure[]> {
   const program = findProgram('etcd');
-  if (program === null) return [notInstalled(peer, 'apt-get install etcd-server')];
+  if (program === null) return [notInstalled('etcd', 'apt-get install etcd-server')];
   const library = await importInstalled(() => import('etcd3'));
-  if (library === null) return [notInstalled(peer, 'npm install --no-save etcd3@1.1.2')];
+  if (library === null) return [notInstalled('etcd', 'npm install --no-save etcd3@1.1.2')];
+  return withDataDir(async (folder) => measure({ program, library }, await buildGoProgram(folder), quick));
+}
+
+async function measure(installed: InstalledEtcd, go: GoProgram, quick: boolean): Promise<Figure[]> {
   const runMs = quick ? 600 : 1200;
   const loads: Loads = {
     writes: loadsOf(quick ? [manyClients, 1] : [manyClients, 256, 1], runMs),
@@ -65,7 +70,7 @@ export async function measureEtcd({ quick }: { readonly quick: boolean }): Promi
   const conclaveReady: Ready[] = [];
   const bareReady: Ready[] = [];
   for (let start = 0; start < startsAlone; start += 1) {
-    etcdReady.push(await startEtcdAlone({ program, library }));
+    etcdReady.push(await startEtcdAlone(installed));
     conclaveReady.push(await startConclave(() => Promise.resolve({})));
     bareReady.push(await startBareThreads());
   }
@@ -73,12 +78,14 @@ export async function measureEtcd({ quick }: { readonly quick: boolean }): Promi
   const ofConclave: ConclaveRun[] = [];
   const rounds = quick ? 1 : 3;
   for (let round = 0; round < rounds; round += 1) {
-    ofEtcd.push(await runEtcd({ program, library }, loads));
+    ofEtcd.push(await runEtcd(installed, go, loads));
     ofConclave.push(await runConclave(loads));
   }
+  const peer = 'path' in go ? 'etcd' : 'etcd through etcd3';
   return [
-    ...writeFigures(loads, ofEtcd, ofConclave),
-    ...otherFigures(ofEtcd, ofConclave),
+    ...('path' in go ? [] : [notInstalled("etcd's Go client", go.advice)]),
+    ...writeFigures(peer, loads, ofEtcd, ofConclave),
+    ...otherFigures(peer, ofEtcd, ofConclave),
     ...readyFigures([...etcdReady, ...ofEtcd], [...conclaveReady, ...ofConclave], bareReady, ofEtcd[0]?.version ?? ''),
   ];
 }
@@ -105,15 +112,23 @@ function startConclave<T>(use: (propose: () => Promise<unknown>) => Promise<T>):
   });
 }
 
-async function runEtcd(installed: InstalledEtcd, loads: Loads): Promise<EtcdRun> {
+async function runEtcd(installed: InstalledEtcd, go: GoProgram, loads: Loads): Promise<EtcdRun> {
   await using etcd = await startEtcd(installed);
-  const { client, processes, readyMs, version } = etcd;
-  const nextKey = inTurn(keyCount);
-  const value = Buffer.from(opaqueEntry);
-  const put = (): Promise<unknown> => client.put(nextKey()).value(value).exec();
-  const get = (): Promise<unknown> => client.get(nextKey()).buffer();
+  const { endpoint, processes, readyMs, version } = etcd;
+  using goClient = 'path' in go ? startGoPeer(go.path, 'etcd', endpoint) : null;
+  const { put, get } =
+    goClient === null ? throughEtcd3(etcd) : { put: goClient.contender('write'), get: goClient.contender('read') };
   const writes = await runLoads(loads.writes, put, processes);
   return { readyMs, version, writes, reads: await runLoad(loads.reads, get, processes) };
+}
+
+function throughEtcd3({ client }: EtcdCluster): Record<'put' | 'get', Contender> {
+  const nextKey = inTurn(keyCount);
+  const value = Buffer.from(opaqueEntry);
+  return {
+    put: contender(() => client.put(nextKey()).value(value).exec()),
+    get: contender(() => client.get(nextKey()).buffer()),
+  };
 }
 
 /** Returns `count` keys in turn, again and again. */
@@ -128,21 +143,29 @@ function inTurn(count: number): () => string {
 }
 
 async function runConclave(loads: Loads): Promise<ConclaveRun> {
-  const opaque = await startConclave(async (propose) => ({ writes: await runLoads(loads.writes, propose) }));
+  const opaque = await startConclave(async (propose) => ({ writes: await runLoads(loads.writes, contender(propose)) }));
   return withDataDir(async (dataDir) => {
     await using cluster = await startCluster({ nodes: 3, dataDir });
     const store = cluster.store();
     await registerBrokers(store);
     const { call } = await leaderChanges(store, 'etcd', state);
-    const updateLeader = await runLoad(must(loads.writes[0], 'the most clients'), call);
+    const updateLeader = await runLoad(must(loads.writes[0], 'the most clients'), contender(call));
     const [topic] = await store.listTopics();
     const { name } = must(topic, 'it has been created');
-    const reads = await runLoad(loads.reads, () => store.getPartition(name, 0));
+    const reads = await runLoad(
+      loads.reads,
+      contender(() => store.getPartition(name, 0)),
+    );
     return { ...opaque, updateLeader, reads };
   });
 }
 
-function writeFigures(loads: Loads, ofEtcd: readonly EtcdRun[], ofConclave: readonly ConclaveRun[]): Figure[] {
+function writeFigures(
+  peer: string,
+  loads: Loads,
+  ofEtcd: readonly EtcdRun[],
+  ofConclave: readonly ConclaveRun[],
+): Figure[] {
   return loads.writes.flatMap(({ clients }, load) => {
     const timesAtLeast = goals.opaque[clients];
     const chart = 'throughput-by-clients';
@@ -160,13 +183,13 @@ function writeFigures(loads: Loads, ofEtcd: readonly EtcdRun[], ofConclave: read
       ...(timesAtLeast === undefined ? {} : { timesAtLeast }),
       charts: {
         ofConclave: { chart, series: 'Conclave, fsync', at: clients },
-        ofPeer: { chart, series: 'etcd, fsync', at: clients },
+        ofPeer: { chart, series: `${peer}, fsync`, at: clients },
       },
     });
   });
 }
 
-function otherFigures(ofEtcd: readonly EtcdRun[], ofConclave: readonly ConclaveRun[]): Figure[] {
+function otherFigures(peer: string, ofEtcd: readonly EtcdRun[], ofConclave: readonly ConclaveRun[]): Figure[] {
   const manyPuts = ofEtcd.map(({ writes }) => must(writes[0], 'the most clients'));
   return [
     ...compareRates({
@@ -203,7 +226,7 @@ function readyFigures(
   const { atLeast, remark } = goalWithin(goals.ready, limit);
   const ofLimit = `nine bare threads, the limit, reach ${quantity(limit, 'x')}`;
   return [
-    { name: `${work}: etcd`, ...etcd, note: `etcd ${version}; at times it needs a second election` },
+    { name: `${work}: etcd`, ...etcd, isReference: true, note: `etcd ${version}; at times it needs a second election` },
     { name: `${work}: Conclave`, ...conclave, note: '' },
     {
       name: `${work}: times faster than etcd`,

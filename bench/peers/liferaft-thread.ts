@@ -10,6 +10,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import memdown from 'memdown';
 import { must } from '../../src/errors/assert.js';
 import { opaqueEntry } from '../load/opaque-entries.js';
+import { contender } from '../load/in-turns.js';
 import { runLoad, type Load } from './side-by-side.js';
 
 const names = ['one', 'two', 'three'];
@@ -54,4 +55,4 @@ function proposer(leader: LifeRaft): () => Promise<void> {
 
 const [first] = startNodes();
 const propose = proposer(await elect(must(first, 'there are three')));
-parentPort?.postMessage(await runLoad(workerData as Load, propose));
+parentPort?.postMessage(await runLoad(workerData as Load, contender(propose)));

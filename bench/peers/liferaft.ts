@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { must } from '../../src/errors/assert.js';
 import type { Figure } from '../report/figure.js';
-import { countText } from '../load/in-turns.js';
+import { contender, countText } from '../load/in-turns.js';
 import { opaqueEntry, startOpaqueCluster } from '../load/opaque-entries.js';
 import { importInstalled, notInstalled } from './availability.js';
 import { compareRates, loadsOf, ofLoad, runLoads, type Load, type Run } from './side-by-side.js';
@@ -33,7 +33,12 @@ export async function measureLiferaft({ quick }: { readonly quick: boolean }): P
   for (let round = 0; round < rounds; round += 1) {
     ofPeer.push(await runLiferaft(must(loads.at(-1), 'the lone client')));
     await using cluster = await startOpaqueCluster({});
-    ofConclave.push(await runLoads(loads, () => cluster.propose(opaqueEntry)));
+    ofConclave.push(
+      await runLoads(
+        loads,
+        contender(() => cluster.propose(opaqueEntry)),
+      ),
+    );
   }
   return loads.flatMap(({ clients }, load) => {
     const work = `writes of 128 bytes, memory, ${countText(clients)}`;

@@ -4,7 +4,7 @@
  */
 import { withDataDir } from '../load/data-dir.js';
 import { median, type Figure } from '../report/figure.js';
-import { countText } from '../load/in-turns.js';
+import { contender, countText } from '../load/in-turns.js';
 import { opaqueEntry, startOpaqueCluster } from '../load/opaque-entries.js';
 import { findProgram, importInstalled, notInstalled } from './availability.js';
 import { startNats, type InstalledNats } from './nats-cluster.js';
@@ -56,6 +56,7 @@ export async function measureNats({ quick }: { readonly quick: boolean }): Promi
       value: median(readyMs),
       unit: 'ms',
       repeats: readyMs,
+      isReference: true,
       note: `nats-server ${ofNats[0]?.version ?? ''}, one stream on three servers`,
     },
   ];
@@ -64,12 +65,16 @@ export async function measureNats({ quick }: { readonly quick: boolean }): Promi
 async function runNats(installed: InstalledNats, loads: readonly Load[]): Promise<NatsRun> {
   await using nats = await startNats(installed);
   const { processes, readyMs, version } = nats;
-  return { readyMs, version, writes: await runLoads(loads, () => nats.publish(opaqueEntry), processes) };
+  const publish = contender(() => nats.publish(opaqueEntry));
+  return { readyMs, version, writes: await runLoads(loads, publish, processes) };
 }
 
 function runConclave(loads: readonly Load[]): Promise<Run[]> {
   return withDataDir(async (dataDir) => {
     await using cluster = await startOpaqueCluster({ dataDir });
-    return await runLoads(loads, () => cluster.propose(opaqueEntry));
+    return await runLoads(
+      loads,
+      contender(() => cluster.propose(opaqueEntry)),
+    );
   });
 }

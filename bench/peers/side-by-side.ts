@@ -4,12 +4,12 @@
  * load.
  */
 import type { ChartPoint } from '../report/chart-list.js';
-import { runClosedLoop, type LoopResult } from '../load/closed-loop.js';
+import type { LoopResult } from '../load/closed-loop.js';
 import { median, quantity, type Figure } from '../report/figure.js';
-import { LONE_WARM_UP_MS, rateFigure, rateOf, ratios } from '../load/in-turns.js';
+import { LONE_WARM_UP_MS, rateFigure, rateOf, ratios, type Contender } from '../load/in-turns.js';
 import type { ServerProcesses } from './server-processes.js';
 
-/** `cpuUs` is the CPU time of this process: all of Conclave, or the peer's client. */
+/** `cpuUs` is the CPU time of all of Conclave, or of the peer's client. */
 export interface Run extends LoopResult {
   /**
    * CPU time of the peer's servers for each operation; null where there are no servers, or the platform does not report
@@ -37,20 +37,16 @@ export function loadsOf(counts: readonly number[], runMs: number): Load[] {
   });
 }
 
-export async function runLoads(
-  loads: readonly Load[],
-  call: () => Promise<unknown>,
-  servers?: ServerProcesses,
-): Promise<Run[]> {
+export async function runLoads(loads: readonly Load[], run: Contender, servers?: ServerProcesses): Promise<Run[]> {
   const runs: Run[] = [];
-  for (const load of loads) runs.push(await runLoad(load, call, servers));
+  for (const load of loads) runs.push(await runLoad(load, run, servers));
   return runs;
 }
 
-export async function runLoad(load: Load, call: () => Promise<unknown>, servers?: ServerProcesses): Promise<Run> {
-  await runClosedLoop(load.clients, load.warmUpMs, call);
+export async function runLoad(load: Load, run: Contender, servers?: ServerProcesses): Promise<Run> {
+  await run(load.clients, load.warmUpMs);
   const beforeMs = servers?.cpuMs() ?? null;
-  const result = await runClosedLoop(load.clients, load.runMs, call);
+  const result = await run(load.clients, load.runMs);
   const afterMs = servers?.cpuMs() ?? null;
   const serversMs = beforeMs === null || afterMs === null ? null : afterMs - beforeMs;
   return { ...result, serversCpuUs: serversMs === null ? null : (serversMs * 1000) / result.latencyNs.count };
@@ -73,7 +69,7 @@ export function compareRates({ work, peer, ofConclave, ofPeer, timesAtLeast, cha
   const goal = timesAtLeast === undefined ? {} : { goal: { atLeast: timesAtLeast } };
   const chartOf = (chart: ChartPoint | undefined): Partial<Figure> => (chart === undefined ? {} : { chart });
   return [
-    rateFigure(`${work}: ${peer}`, ofPeer, { ...chartOf(charts?.ofPeer), ...serversNote(ofPeer) }),
+    rateFigure(`${work}: ${peer}`, ofPeer, { ...chartOf(charts?.ofPeer), ...serversNote(ofPeer), isReference: true }),
     rateFigure(`${work}: Conclave`, ofConclave, chartOf(charts?.ofConclave)),
     {
       name: `${work}: times ${peer}`,

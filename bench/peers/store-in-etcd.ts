@@ -34,7 +34,10 @@ export async function measureStoreInEtcd({ quick }: { readonly quick: boolean })
   const ofPuts = `puts, ${countText(manyClients)}`;
   const ofWrites = `update leader, ${countText(manyClients)}`;
   return [
-    rateFigure(`${ofPuts}: etcd`, ofMany.put, { note: `etcd ${etcd.version}, three processes` }),
+    rateFigure(`${ofPuts}: etcd`, ofMany.put, {
+      isReference: true,
+      note: `etcd ${etcd.version}, three processes, through etcd3`,
+    }),
     rateFigure(`${ofWrites}: Conclave on etcd`, ofMany.store),
     {
       name: `${ofWrites}: times etcd's puts`,
@@ -43,7 +46,7 @@ export async function measureStoreInEtcd({ quick }: { readonly quick: boolean })
       goal: { atLeast: timesPuts },
       note: 'turn by turn',
     },
-    medianFigure(`conditional transaction, ${countText(1)}: etcd`, ofOne.transaction),
+    medianFigure(`conditional transaction, ${countText(1)}: etcd`, ofOne.transaction, { isReference: true }),
     medianFigure(`update leader, ${countText(1)}: Conclave on etcd`, ofOne.store),
     {
       name: `update leader, ${countText(1)}: times one conditional transaction`,

@@ -1,6 +1,6 @@
 /**
  * Compares an earlier run with this one, figure by figure, and finds the figures that got worse by more than a
- * threshold. Pure.
+ * threshold, and beyond the spread of their repeats. Pure.
  */
 import type { Figure } from './figure.js';
 
@@ -38,7 +38,8 @@ function changeOf(before: Answer | undefined, answer: Answer, thresholdPercent: 
   const was = valueOf(before);
   const is = valueOf(answer);
   const changePercent = was === null || is === null || was === 0 ? null : (is / was - 1) * 100;
-  const verdict = changePercent === null ? '' : check(changePercent * sign(answer), thresholdPercent);
+  const isNoise = changePercent === null || before === undefined || overlap(before, answer);
+  const verdict = isNoise ? '' : verdictOf(changePercent * sign(answer), thresholdPercent);
   return { question, name, unit, before: was, now: is, changePercent, verdict };
 }
 
@@ -53,16 +54,24 @@ function valueOf(answer: Answer | undefined): number | null {
   return value === undefined || value === null || Number.isNaN(value) ? null : value;
 }
 
-function check(gainPercent: number, thresholdPercent: number): Change['verdict'] {
+/** Whether some repeat of one run lies within the repeats of the other. */
+function overlap(one: Figure, other: Figure): boolean {
+  const ofOne = one.repeats ?? [one.value];
+  const ofOther = other.repeats ?? [other.value];
+  return Math.min(...ofOne) <= Math.max(...ofOther) && Math.min(...ofOther) <= Math.max(...ofOne);
+}
+
+function verdictOf(gainPercent: number, thresholdPercent: number): Change['verdict'] {
   if (gainPercent < -thresholdPercent) return 'worse';
   return gainPercent > thresholdPercent ? 'better' : '';
 }
 
 /**
- * +1 where more is better, -1 where less is, 0 where neither is known. The goal of a ratio shows which of them it is.
+ * +1 where more is better, -1 where less is, and 0 where a change is no verdict on Conclave. A ratio also changes with
+ * the floor or the peer that it is divided by, so only the figures that it is made from count.
  */
-function sign({ unit, goal }: Figure): 1 | -1 | 0 {
-  if (goal !== undefined) return 'atMost' in goal ? -1 : 1;
+function sign({ unit, isReference }: Figure): 1 | -1 | 0 {
+  if (isReference === true) return 0;
   switch (unit) {
     case 'ops/s':
     case 'MB/s':

@@ -18,6 +18,8 @@ export interface Figure {
   readonly unit: Unit;
   /** Absent where the figure only serves for comparison. */
   readonly goal?: { readonly atMost: number } | { readonly atLeast: number };
+  /** Set for a floor or a peer. It runs none of Conclave's code, so its change is never a regression. */
+  readonly isReference?: boolean;
   /** The result of each repeat; `value` is their median. */
   readonly repeats?: readonly number[];
   /** Latency of single operations, over all repeats. */

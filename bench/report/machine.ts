@@ -11,7 +11,7 @@ export interface Circumstances {
   readonly configuration: Readonly<Record<string, string | number | boolean>>;
 }
 
-export function describeCircumstances(quick: boolean): Circumstances {
+export function describeMachine(): Omit<Circumstances, 'configuration'> {
   const [loadAverage = 0] = loadavg();
   return {
     startedAt: new Date().toISOString(),
@@ -23,6 +23,12 @@ export function describeCircumstances(quick: boolean): Circumstances {
       platform: `${process.platform} ${process.arch}`,
       loadAverage: Number(loadAverage.toFixed(1)),
     },
+  };
+}
+
+export function describeCircumstances(quick: boolean): Circumstances {
+  return {
+    ...describeMachine(),
     configuration: {
       conclave: packageVersion(),
       quick,

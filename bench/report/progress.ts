@@ -1,7 +1,8 @@
 /**
- * A progress bar on a terminal; elsewhere nothing is printed. The progress is estimated from the time that each
- * benchmark usually takes, since a benchmark that reported its own progress would have to stop measuring.
+ * Progress on stderr. The suite's is estimated from the time that each question usually takes, since a question that
+ * reported its own progress would have to stop measuring.
  */
+import { oneLine } from '../../src/text/printable.js';
 
 interface Screen {
   readonly isTTY?: boolean;
@@ -32,10 +33,32 @@ export function barText(steps: readonly Step[], step: number, elapsedSeconds: nu
   // A benchmark that takes longer than usual stops the bar, so that it never goes back.
   const done = sum(steps.slice(0, step)) + Math.min(elapsedSeconds, seconds);
   const share = total === 0 ? 1 : done / total;
-  const filled = Math.round(share * cells);
-  const bar = '█'.repeat(filled) + '░'.repeat(cells - filled);
   const place = `${name} (${step + 1} of ${steps.length})`;
-  return `${bar} ${Math.round(share * 100)} %  ${place}  ${Math.ceil(total - done)} s left`;
+  return `${barOf(share)}  ${place}  ${Math.ceil(total - done)} s left`;
+}
+
+function barOf(share: number): string {
+  const filled = Math.round(share * cells);
+  return `${'█'.repeat(filled)}${'░'.repeat(cells - filled)} ${Math.round(share * 100)} %`;
+}
+
+/** For steps of about equal length. Without a terminal, each step is a line. */
+export function createStepProgress(screen: Screen): {
+  readonly show: (step: { readonly name: string; readonly done: number; readonly total: number }) => void;
+  readonly end: () => void;
+} {
+  const end = (): void => {
+    if (screen.isTTY === true) screen.write(clearLine);
+  };
+  process.once('exit', end); // Ctrl-C must not leave the bar before the prompt
+  return {
+    show({ name, done, total }) {
+      const place = `${oneLine(name)} (${done + 1} of ${total})`;
+      const bar = `${barOf(done / total)}  ${place}`.slice(0, (screen.columns || 80) - 1);
+      screen.write(screen.isTTY === true ? clearLine + bar : `Measuring ${place}\n`);
+    },
+    end,
+  };
 }
 
 export function createProgress(screen: Screen, steps: readonly Step[]): Progress {

@@ -1,6 +1,7 @@
 /** The tables that a run prints: all figures, what has changed, and at the end the goals. */
 import type { Colours } from '../../src/cli/output/screen.js';
 import { table } from '../../src/cli/output/tables.js';
+import { oneLine } from '../../src/text/printable.js';
 import type { Answer, Change } from './compare.js';
 import { detailText, goalText, isMeasured, isMet, quantity, reachedText, verdictText } from './figure.js';
 
@@ -38,11 +39,20 @@ export function changeTable(changes: readonly Change[], colours: Colours): strin
   const changeText = ({ changePercent }: Change): string =>
     changePercent === null ? '-' : `${changePercent < 0 ? '' : '+'}${changePercent.toFixed(1)} %`;
   const verdicts = { worse: colours.red('worse'), better: colours.green('better'), '': '' };
+  // The figures of a load belong to no question.
+  const hasQuestions = changes.some(({ question }) => question !== '');
   return table(
-    [['QUESTION'], ['FIGURE'], ['BEFORE', 'right'], ['NOW', 'right'], ['CHANGE', 'right'], ['']],
+    [
+      ...(hasQuestions ? [['QUESTION'] as const] : []),
+      ['FIGURE'],
+      ['BEFORE', 'right'],
+      ['NOW', 'right'],
+      ['CHANGE', 'right'],
+      [''],
+    ],
     changes.map((change) => [
-      change.question,
-      change.name,
+      ...(hasQuestions ? [change.question] : []),
+      oneLine(change.name),
       valueText(change.before, change),
       valueText(change.now, change),
       changeText(change),

@@ -161,7 +161,7 @@ function remoteCommands(ask: (request: RemoteRequest) => void): Command[] {
 
 function programCommands(ask: (request: ProgramRequest) => void): Command[] {
   const programs = {
-    bench: 'measure throughput, latency and failover on this machine',
+    bench: 'measure operations a second (bench ops), your own load, or the whole suite',
     simulate: 'run many clusters under faults in simulated time, or replay one',
   };
   return (['bench', 'simulate'] as const).map((command) =>

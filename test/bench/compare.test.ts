@@ -21,15 +21,16 @@ test('a rate that fell, and a time that grew, by more than the threshold is wors
   assert.is(verdict({ value: 100, unit }, { value: 79, unit }), 'better');
 });
 
-test('a ratio is judged by its goal, and not at all without one', () => {
-  const ratio = (value: number, goal?: Answer['goal']): Partial<Answer> => ({
-    value,
-    unit: 'x',
-    ...(goal && { goal }),
-  });
-  assert.is(verdict(ratio(1), ratio(2, { atMost: 3 })), 'worse');
-  assert.is(verdict(ratio(1), ratio(2, { atLeast: 1 })), 'better');
-  assert.is(verdict(ratio(1), ratio(2)), '');
+test('a change within the spread of the repeats is no verdict', () => {
+  const before = { value: 100, repeats: [70, 100, 110] };
+  assert.is(verdict(before, { value: 60, repeats: [50, 60, 75] }), '');
+  assert.is(verdict(before, { value: 60, repeats: [50, 60, 65] }), 'worse');
+});
+
+test('a floor or a peer is never judged, nor is a ratio to one', () => {
+  assert.is(verdict({ value: 100 }, { value: 10, isReference: true }), '');
+  const ratio = { unit: 'x', goal: { atLeast: 1 } } as const;
+  assert.is(verdict({ ...ratio, value: 4 }, { ...ratio, value: 2 }), '');
 });
 
 test('changes are reported in percent of the earlier value', () => {

@@ -96,7 +96,16 @@ const turns = suite('turns');
 
 function result(operationsPerSecond: number, latenciesMs: readonly number[] = [1]): LoopResult {
   const latencyNs = histogramOf(latenciesMs);
-  return { operationsPerSecond, medianUs: 1000, p99Us: 1000, longestUs: 1000, cpuUs: 7, latencyNs };
+  return {
+    operationsPerSecond,
+    medianUs: 1000,
+    p99Us: 1000,
+    longestUs: 1000,
+    cpuUs: 7,
+    latencyNs,
+    failed: 0,
+    firstError: undefined,
+  };
 }
 
 turns('a rate is the median of its repeats, its percentiles are those of all', () => {

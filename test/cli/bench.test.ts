@@ -43,17 +43,19 @@ test('an invalid file to compare with is refused before anything is measured', a
 test('a run prints its figures, the changes, and last the goals, and writes all of it to a file', async () => {
   const before = join(folder, 'before.json');
   const now = join(folder, 'now.json');
-  const threadsBefore = { question: 'start', name: 'nine bare threads up', value: 0.001, unit: 'ms', note: '' };
-  await writeFile(
-    before,
-    JSON.stringify({ startedAt: 'once', machine: {}, configuration: {}, figures: [threadsBefore] }),
-  );
+  const names = ['nine bare threads up', 'three nodes ready'];
+  const figures = names.map((name) => ({ question: 'start', name, value: 0.001, unit: 'ms', note: '' }));
+  await writeFile(before, JSON.stringify({ startedAt: 'once', machine: {}, configuration: {}, figures }));
   const words = ['bench', '--quick', '--only', 'start', '--compare', before, '--json', now];
   const { exitCode, stdout, stderr } = await runCommand(words);
   assert.is(stderr, '');
   assert.is(exitCode, 1, 'threads were never started in a microsecond');
-  assert.match(stdout, /start +nine bare threads up +0\.001 ms .* worse\n/);
-  assert.match(stdout, /\nWORK +REACHED +GOAL\nthree nodes ready, in times of nine bare threads .* x +<= 2 x .*\n/);
+  assert.match(stdout, /start +three nodes ready +0\.001 ms .* worse\n/);
+  assert.not.match(stdout, /start +nine bare threads up .* worse\n/);
+  assert.match(
+    stdout,
+    /\nWORK +REACHED +GOAL\nthree nodes ready, in times of nine bare threads .* x +<= [\d.]+ x .*\n/,
+  );
   assert.match(stdout, /\n\n[01] of 1 goals reached\n$/);
   const run = JSON.parse(await readFile(now, 'utf8')) as {
     machine: object;
@@ -61,6 +63,23 @@ test('a run prints its figures, the changes, and last the goals, and writes all 
   };
   assert.ok('cpu' in run.machine);
   assert.equal([...new Set(run.figures.map(({ question }) => question))], ['start']);
+});
+
+test('a flag without effect is refused', async () => {
+  const { exitCode, stderr } = await runCommand(['bench', '--only', 'operations', '--charts', folder]);
+  assert.is(exitCode, 2);
+  assert.match(stderr, '--charts has no effect on these questions');
+  assert.is((await runCommand(['bench', 'ops', '--threshold', '5'])).exitCode, 2);
+});
+
+test('a module is measured, saved and drawn', async () => {
+  const json = join(folder, 'counter.json');
+  const flags = ['--nodes', '1', '--warm-up-ms', '0', '--run-ms', '50', '--json', json, '--charts', folder];
+  const { exitCode, stdout } = await runCommand(['bench', './bench/examples/counter.mjs', ...flags]);
+  assert.is(exitCode, 0);
+  assert.match(stdout, /\ncounter +1 +256 +memory +[\d,]+ /);
+  assert.match(await readFile(json, 'utf8'), '"operationsPerSecond"');
+  assert.match(await readFile(join(folder, 'throughput.svg'), 'utf8'), 'counter, 1 node, 256 clients, memory');
 });
 
 test('without the program the command names what is missing', async () => {

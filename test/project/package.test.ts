@@ -23,7 +23,9 @@ const readSources = [
 
 /** The pages of the manual beside the code, with their pictures, the recipes, and the sources of the Go module. */
 const isManual = (path: string): boolean =>
-  /^(src|actors|bench|test)\/.*\.(md|svg|png)$|^src\/launchers\/go\/|^test\/recipes\/([\w.-]+\.js$|\w+\/)/.test(path);
+  /^(src|actors|bench|test)\/.*\.(md|svg|png)$|^src\/launchers\/go\/|^bench\/examples\/|^test\/recipes\/([\w.-]+\.js$|\w+\/)/.test(
+    path,
+  );
 
 /** Files that are neither documents nor programs, nor types of a program. */
 function surplusIn(files: readonly string[]): string[] {
@@ -31,7 +33,7 @@ function surplusIn(files: readonly string[]): string[] {
     /^dist\/(?!test\/|actors\/|packages\/|src\/(build|launchers\/generator)\/)/.test(path);
   const isKept = (path: string): boolean => !/\.(map|tsbuildinfo)$|(^|\/)\./.test(path);
   const isTyped = (path: string): boolean =>
-    !/\.[cm]?ts$/.test(path) || /^dist\/(commonjs\/)?src\/.*\.d\.ts$/.test(path);
+    !/\.[cm]?ts$/.test(path) || /^dist\/(bench|(commonjs\/)?src)\/.*\.d\.ts$/.test(path);
   return files.filter(
     (path) =>
       !documents.includes(path) &&
@@ -81,7 +83,7 @@ files('tests, maps, sources and what the compiler notes are surplus', () => {
     'dist/actors/raft-node.js',
     'dist/src/index.js.map',
     'dist/tsconfig.tsbuildinfo',
-    'dist/bench/run.d.ts',
+    'dist/threads/broker.d.ts',
     'dist/src/index.ts',
     'src/index.ts',
     'test/run.ts',
@@ -154,8 +156,8 @@ installed('publint finds nothing', async () => {
 });
 
 installed('its types are found as its modules are, from either kind of module and by bundlers', async () => {
-  // Vitest itself can only be imported.
-  const rules = ['--profile', 'node16', '--exclude-entrypoints', 'vitest'];
+  // Vitest itself can only be imported, and so can the benchmark.
+  const rules = ['--profile', 'node16', '--exclude-entrypoints', 'vitest', 'bench'];
   await tool('@arethetypeswrong/cli/dist/index.js', here().tarball, ...rules);
 });
 

@@ -123,7 +123,10 @@ test('a refusal has its reason; calls without a status, or without an answer in 
   await withConnection(
     () => undefined,
     async (connection) => {
-      assert.equal(await errorOf(connection.call('/any', REQUEST, 50)), [GrpcStatus.unavailable, 'the request timed out']);
+      assert.equal(await errorOf(connection.call('/any', REQUEST, 50)), [
+        GrpcStatus.unavailable,
+        'the request timed out',
+      ]);
     },
   );
 });

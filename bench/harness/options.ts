@@ -1,0 +1,81 @@
+/** Checks the loads and the options of a benchmark before anything is measured, and adds the defaults. */
+import { invalid } from '../../src/errors/errors.js';
+import { refuseUnknown } from '../../src/input/known-names.js';
+import { clientLimits } from '../../src/store/limits.js';
+import type { BenchmarkOptions, Durability, Load } from './types.js';
+
+export const DURABILITIES: readonly Durability[] = ['memory', 'os', 'fsync'];
+export const DEFAULTS = {
+  nodes: [3],
+  clients: [256],
+  durability: ['memory'],
+  warmUpMs: 1_000,
+  runMs: 400,
+  repeats: 3,
+} as const;
+/** Many short runs let a drift of the machine affect both builds alike. */
+export const CHECKOUT_DEFAULTS = { runMs: 200, repeats: 11 } as const;
+
+const HOOKS = ['setup', 'beforeRun', 'afterRun'] as const;
+export const LOAD_FIELDS = ['name', 'stateMachine', 'clusterOptions', 'maxOperations', 'operation', ...HOOKS] as const;
+/** The options of a cluster that the benchmark sets itself. */
+const SWEPT = ['nodes', 'dataDir', 'durability', 'stateMachine'];
+const MAX_NODES = 9;
+/** A store refuses more pending operations with `Overloaded`. */
+const MAX_CLIENTS = clientLimits.maxPendingOperations;
+const MAX_MS = 3_600_000;
+const MAX_REPEATS = 1_000;
+
+export type ResolvedOptions = BenchmarkOptions & Required<Pick<BenchmarkOptions, keyof typeof DEFAULTS>>;
+
+export function resolveOptions(given: BenchmarkOptions): ResolvedOptions {
+  refuseUnknown(given, [...Object.keys(DEFAULTS), 'checkout', 'profile', 'onProgress'], 'option');
+  const present = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
+  const options: ResolvedOptions = { ...DEFAULTS, ...(given.checkout !== undefined && CHECKOUT_DEFAULTS), ...present };
+  checkList('nodes', options.nodes, (count) => checkInteger('nodes', count, 1, MAX_NODES));
+  checkList('clients', options.clients, (count) => checkInteger('clients', count, 1, MAX_CLIENTS));
+  checkList('durability', options.durability, (mode) => {
+    if (!DURABILITIES.includes(mode)) throw invalid(`durability must be memory, os or fsync, but got "${mode}".`);
+  });
+  checkInteger('warmUpMs', options.warmUpMs, 0, MAX_MS);
+  checkInteger('runMs', options.runMs, 1, MAX_MS);
+  checkInteger('repeats', options.repeats, 1, MAX_REPEATS);
+  if (options.profile === true && options.checkout !== undefined)
+    throw invalid('A profile would mix the threads of two builds. Use either profile or checkout.');
+  return options;
+}
+
+export function checkLoads(loads: readonly Load[]): void {
+  const [first] = loads;
+  if (first === undefined) throw invalid('A benchmark needs at least one load.');
+  for (const load of loads) {
+    refuseUnknown(load, LOAD_FIELDS, 'field of a load');
+    if (typeof load.name !== 'string' || load.name === '') throw invalid('A load needs a name.');
+    const wrong =
+      typeof load.operation === 'function' ? HOOKS.find((name) => !isFunctionOrAbsent(load, name)) : 'operation';
+    if (wrong !== undefined) throw invalid(`The load "${load.name}" needs a function as its ${wrong}.`);
+    checkInteger('maxOperations', load.maxOperations ?? 1, 1, Number.MAX_SAFE_INTEGER);
+    const swept = SWEPT.find((name) => name in (load.clusterOptions ?? {}));
+    if (swept !== undefined) throw invalid(`The benchmark sets ${swept} itself. Remove it from clusterOptions.`);
+    if (String(load.stateMachine) !== String(first.stateMachine) || load.clusterOptions !== first.clusterOptions)
+      throw invalid(
+        'The loads of one benchmark share a cluster, so they need the same stateMachine and clusterOptions.',
+      );
+  }
+}
+
+function isFunctionOrAbsent(load: Load, name: (typeof HOOKS)[number]): boolean {
+  return ['function', 'undefined'].includes(typeof load[name]);
+}
+
+function checkList<Value>(name: string, values: readonly Value[], check: (value: Value) => void): void {
+  const isList: boolean = Array.isArray(values);
+  if (!isList || values.length === 0) throw invalid(`${name} must be an array with at least one value.`);
+  if (new Set(values).size < values.length) throw invalid(`${name} has a value twice.`);
+  for (const value of values) check(value);
+}
+
+function checkInteger(name: string, value: number, least: number, most: number): void {
+  if (Number.isInteger(value) && value >= least && value <= most) return;
+  throw invalid(`${name} must be an integer from ${least} to ${most}, but got ${value}.`);
+}

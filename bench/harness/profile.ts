@@ -1,0 +1,114 @@
+/**
+ * Profiles all threads of this process through Node's inspector, and sums their samples by actor and function. A thread
+ * is recognised by the bundle that it runs, so the actors need no code for this.
+ */
+import type { Profiler as Protocol } from 'node:inspector';
+import { Session } from 'node:inspector/promises';
+import { coloursFor } from '../../src/cli/output/screen.js';
+import { table } from '../../src/cli/output/tables.js';
+
+export interface ActorProfile {
+  /** `raft-node`, `metadata-store`, `transport-link`, `broker`, or `host` for the thread of the clients. */
+  readonly actor: string;
+  /** The time in which the threads of this actor were not idle. */
+  readonly busyMs: number;
+  /** By the time in the function itself, without its callees. `(program)` is native code. */
+  readonly functions: readonly { readonly name: string; readonly selfMs: number }[];
+}
+
+const ACTOR_BUNDLE = /[\\/]threads[\\/](raft-node|metadata-store|transport-link|broker|schema-registry)\.cjs$/;
+const KEPT_FUNCTIONS = 50;
+const SHOWN_FUNCTIONS = 6;
+const MAX_NAME_LENGTH = 60;
+
+type Send = (method: string) => Promise<unknown>;
+
+export class Profiler {
+  /** By actor, and then by function. */
+  readonly #selfMs = new Map<string, Map<string, number>>();
+
+  readonly record = async <Result>(work: () => Promise<Result>): Promise<Result> => {
+    const session = new Session();
+    session.connect();
+    try {
+      const threads = [(method: string) => session.post(method), ...(await attachWorkers(session))];
+      const sendToAll = (method: string): Promise<unknown[]> => Promise.all(threads.map((send) => send(method)));
+      await sendToAll('Profiler.enable');
+      await sendToAll('Profiler.start');
+      const result = await work();
+      const stopped = (await sendToAll('Profiler.stop')) as Protocol.StopReturnType[];
+      for (const [thread, { profile }] of stopped.entries())
+        this.#add(thread === 0 ? 'host' : actorOf(profile), profile);
+      return result;
+    } finally {
+      session.disconnect();
+    }
+  };
+
+  summarize(): ActorProfile[] {
+    const actors = Array.from(this.#selfMs, ([actor, byName]) => {
+      const functions = Array.from(byName, ([name, selfMs]) => ({ name, selfMs })).sort((a, b) => b.selfMs - a.selfMs);
+      return {
+        actor,
+        busyMs: sum(functions.map(({ selfMs }) => selfMs)),
+        functions: functions.slice(0, KEPT_FUNCTIONS),
+      };
+    });
+    return actors.filter(({ busyMs }) => busyMs > 0).sort((a, b) => b.busyMs - a.busyMs);
+  }
+
+  #add(actor: string, { nodes, samples = [], timeDeltas = [] }: Protocol.Profile): void {
+    const names = new Map(nodes.map(({ id, callFrame }) => [id, nameOf(callFrame)]));
+    const byName = this.#selfMs.get(actor) ?? new Map<string, number>();
+    this.#selfMs.set(actor, byName);
+    for (const [sample, node] of samples.entries()) {
+      const name = names.get(node) ?? '(idle)';
+      if (name !== '(idle)') byName.set(name, (byName.get(name) ?? 0) + (timeDeltas[sample] ?? 0) / 1_000);
+    }
+  }
+}
+
+/** Resolves with a function for each worker thread, which sends it a command of the inspector's protocol. */
+async function attachWorkers(session: Session): Promise<Send[]> {
+  const workers: string[] = [];
+  const pending = new Map<number, (result: unknown) => void>();
+  let lastId = 0;
+  session.on('NodeWorker.attachedToWorker', ({ params }) => workers.push(params.sessionId));
+  session.on('NodeWorker.receivedMessageFromWorker', ({ params }) => {
+    const { id = 0, result } = JSON.parse(params.message) as { id?: number; result?: unknown };
+    pending.get(id)?.(result);
+  });
+  await session.post('NodeWorker.enable', { waitForDebuggerOnStart: false });
+  return workers.map((sessionId) => async (method) => {
+    const id = (lastId += 1);
+    const result = new Promise((resolve) => pending.set(id, resolve));
+    await session.post('NodeWorker.sendMessageToWorker', { sessionId, message: JSON.stringify({ id, method }) });
+    return result;
+  });
+}
+
+function actorOf({ nodes }: Protocol.Profile): string {
+  return nodes.map(({ callFrame }) => ACTOR_BUNDLE.exec(callFrame.url)?.[1]).find(Boolean) ?? 'other';
+}
+
+function nameOf({ functionName, url, lineNumber }: Protocol.ProfileNode['callFrame']): string {
+  const name = functionName || '(anonymous)';
+  return url === '' ? name : `${name} (${url.split(/[\\/]/).at(-1) ?? ''}:${lineNumber + 1})`;
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}
+
+/** A table of the busiest functions of each actor, in percent of the busy time of all threads. */
+export function formatProfile(profile: readonly ActorProfile[]): string {
+  const totalMs = sum(profile.map(({ busyMs }) => busyMs));
+  const share = (ms: number): string => `${((100 * ms) / totalMs).toFixed(1)} %`;
+  const rows = profile.flatMap(({ actor, busyMs, functions }) => [
+    [actor, '', share(busyMs)],
+    ...functions
+      .slice(0, SHOWN_FUNCTIONS)
+      .map(({ name, selfMs }) => ['', name.slice(0, MAX_NAME_LENGTH), share(selfMs)]),
+  ]);
+  return table([['ACTOR'], ['FUNCTION'], ['BUSY TIME', 'right']], rows, coloursFor({ write: () => true }, {}));
+}

@@ -1,0 +1,88 @@
+/** What a user gives to the harness, and what it returns. Types only. */
+import type { Cluster, ClusterOptions, MetadataStore } from '../../src/index.js';
+import type { Latency } from '../load/latency.js';
+import type { ActorProfile } from './profile.js';
+
+/** `memory` has no files. With files, `os` leaves a write to the operating system, and `fsync` syncs it. */
+export type Durability = 'memory' | 'os' | 'fsync';
+
+export interface LoadContext<State = unknown> {
+  readonly cluster: Cluster;
+  /** The cluster's metadata store. Reading it throws if the load has a `stateMachine`. */
+  readonly store: MetadataStore;
+  /** What `setup` has returned for this cluster. */
+  readonly state: State;
+}
+
+/** The work to measure. Only `operation` is timed. */
+export interface Load<State = unknown> {
+  readonly name: string;
+  /** The module of your own state machine. Default: the metadata store. */
+  readonly stateMachine?: URL;
+  /** Further options of `startCluster`, such as `snapshotEntries`. */
+  readonly clusterOptions?: Omit<ClusterOptions, 'nodes' | 'dataDir' | 'durability' | 'stateMachine'>;
+  /** Called once for each cluster. */
+  setup?(context: LoadContext<undefined>): State | Promise<State>;
+  /** A run ends early after this many operations. */
+  readonly maxOperations?: number;
+  /** Called before each run, and before the warm-up. */
+  beforeRun?(context: LoadContext<State>): unknown;
+  /** One operation. It counts once its promise resolves. `sequence` counts the calls on this cluster from 0. */
+  operation(context: LoadContext<State>, sequence: number): PromiseLike<unknown>;
+  /** Called after each run, for instance to delete what the run has created. */
+  afterRun?(context: LoadContext<State>): unknown;
+}
+
+/** Every combination of `nodes`, `clients` and `durability` is measured. */
+export interface BenchmarkOptions {
+  /** Default: [3]. */
+  readonly nodes?: readonly number[];
+  /** How many operations are in flight. Each client begins its next one when the last has ended. Default: [256]. */
+  readonly clients?: readonly number[];
+  /** Default: ['memory']. */
+  readonly durability?: readonly Durability[];
+  /** The unmeasured time before the runs of each combination. Default: 1000. */
+  readonly warmUpMs?: number;
+  /** The length of one run. Default: 400, or 200 with `checkout`. */
+  readonly runMs?: number;
+  /** The number of runs. Default: 3, or 11 with `checkout`. */
+  readonly repeats?: number;
+  /** The folder of another built Conclave. Its runs alternate with those of this one. */
+  readonly checkout?: string;
+  /** Adds one run under the CPU profiler to each combination, which does not count for the rates. */
+  readonly profile?: boolean;
+  /** Called when a combination begins. */
+  readonly onProgress?: (step: { readonly name: string; readonly done: number; readonly total: number }) => void;
+}
+
+export interface Throughput {
+  /** The median of `repeats`. */
+  readonly operationsPerSecond: number;
+  /** The rate of each run. */
+  readonly repeats: readonly number[];
+  /** Half the distance between the fastest and the slowest run, in percent of the median. */
+  readonly spreadPercent: number;
+  /** Null if no operation has succeeded. */
+  readonly latency: Latency | null;
+  /** The CPU time of the whole process for each successful operation. Null if none has succeeded. */
+  readonly cpuUs: number | null;
+  /** The operations that failed in the measured runs. They count neither for the rate nor for the latency. */
+  readonly failed: number;
+  /** The first of their errors. */
+  readonly firstError?: string;
+}
+
+export interface Measurement extends Throughput {
+  readonly load: string;
+  readonly nodes: number;
+  readonly clients: number;
+  readonly durability: Durability;
+  /** The same on the build of `checkout`. */
+  readonly checkout?: Throughput;
+}
+
+export interface BenchmarkResult {
+  readonly measurements: readonly Measurement[];
+  /** With `profile`: the sum over all combinations, the busiest actor first. */
+  readonly profile?: readonly ActorProfile[];
+}

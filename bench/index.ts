@@ -1,0 +1,16 @@
+/** `conclave/bench`: the harness of `conclave bench`, for scripts. */
+/// <reference types="node" preserve="true" />
+export { benchmark } from './harness/benchmark.js';
+export { formatProfile, type ActorProfile } from './harness/profile.js';
+export { drawChart, formatTable } from './harness/report.js';
+export { storeLoads } from './harness/store-loads.js';
+export type {
+  BenchmarkOptions,
+  BenchmarkResult,
+  Durability,
+  Load,
+  LoadContext,
+  Measurement,
+  Throughput,
+} from './harness/types.js';
+export type { Latency } from './load/latency.js';

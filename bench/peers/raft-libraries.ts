@@ -1,0 +1,54 @@
+/**
+ * Conclave beside etcd-io/raft and hashicorp/raft. Each has three nodes in one process, with logs in memory. The nodes
+ * of the libraries share their memory and pass pointers, where Conclave's threads exchange copies.
+ */
+import { startCluster } from '../../src/index.js';
+import { withDataDir } from '../load/data-dir.js';
+import { contender, countText, inTurns, rateFigure, rateOf, ratios, type Contender } from '../load/in-turns.js';
+import { leaderChanges, registerBrokers } from '../load/leader-changes.js';
+import { opaqueEntry, startOpaqueCluster } from '../load/opaque-entries.js';
+import type { Figure } from '../report/figure.js';
+import { notInstalled } from './availability.js';
+import { buildGoProgram, startGoPeer } from './go-program.js';
+
+const LIBRARIES = ['etcd-io/raft', 'hashicorp/raft'] as const;
+const CLIENT_COUNTS = [256, 1];
+const STATE = { topics: 100, partitionsEach: 100 };
+
+export function measureRaftLibraries({ quick }: { readonly quick: boolean }): Promise<Figure[]> {
+  return withDataDir(async (folder) => {
+    const program = await buildGoProgram(folder);
+    if ('advice' in program) return [notInstalled(LIBRARIES.join(' and '), program.advice)];
+    const turns = { rounds: quick ? 3 : 5, runMs: quick ? 300 : 600, warmUpMs: 2_000 };
+
+    const compare = async (load: string, operation: 'write' | 'updateLeader', own: Contender): Promise<Figure[]> => {
+      using etcd = startGoPeer(program.path, 'etcd-io/raft');
+      using hashicorp = startGoPeer(program.path, 'hashicorp/raft');
+      const sides = {
+        Conclave: own,
+        'etcd-io/raft': etcd.contender(operation),
+        'hashicorp/raft': hashicorp.contender(operation),
+      };
+      const figures: Figure[] = [];
+      for (const clients of CLIENT_COUNTS) {
+        const results = await inTurns(sides, clients, turns);
+        const work = `${load}, memory, ${countText(clients)}`;
+        figures.push(rateFigure(`${work}: Conclave`, results.Conclave));
+        for (const library of LIBRARIES) {
+          const times = ratios(results.Conclave, results[library], rateOf);
+          figures.push(rateFigure(`${work}: ${library}`, results[library], { isReference: true }));
+          figures.push({ name: `${work}: times ${library}`, unit: 'x', ...times, note: 'turn by turn' });
+        }
+      }
+      return figures;
+    };
+
+    await using opaque = await startOpaqueCluster({});
+    const propose = contender(() => opaque.propose(opaqueEntry));
+    const writes = await compare('writes of 128 bytes', 'write', propose);
+    await using cluster = await startCluster({ nodes: 3 });
+    await registerBrokers(cluster.store());
+    const { call } = await leaderChanges(cluster.store(), 'topic', STATE);
+    return [...writes, ...(await compare('update leader on 10,000 partitions', 'updateLeader', contender(call)))];
+  });
+}

@@ -1,0 +1,33 @@
+/** The files of `--json`, `--compare` and `--charts`. */
+import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { messageOf } from '../../src/errors/errors.js';
+import { UsageError, type Settings } from '../settings.js';
+import type { Answer } from './compare.js';
+import type { Circumstances } from './machine.js';
+
+export interface SavedRun extends Circumstances {
+  readonly figures: readonly Answer[];
+}
+
+/** Checks all files before anything is measured. Returns the run to compare with. Throws a `UsageError`. */
+export function openFiles({ compare, charts, json }: Pick<Settings, 'compare' | 'charts' | 'json'>): SavedRun | null {
+  try {
+    const before = compare === null ? null : readRun(compare);
+    if (charts !== null) mkdirSync(charts, { recursive: true });
+    if (json !== null) closeSync(openSync(json, 'a'));
+    return before;
+  } catch (error) {
+    throw new UsageError(messageOf(error));
+  }
+}
+
+export function writeJson(path: string, run: object): void {
+  writeFileSync(path, `${JSON.stringify(run, null, 2)}\n`);
+}
+
+function readRun(path: string): SavedRun {
+  const text = readFileSync(path, 'utf8');
+  const run: unknown = text.trimStart().startsWith('{') ? JSON.parse(text) : null;
+  if (typeof run === 'object' && run !== null && 'figures' in run && Array.isArray(run.figures)) return run as SavedRun;
+  throw new TypeError(`${path} is not a file written by --json.`);
+}

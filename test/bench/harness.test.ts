@@ -1,0 +1,111 @@
+/** `conclave/bench`: what it measures, what it refuses, and how it judges two builds. */
+import { fileURLToPath } from 'node:url';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { compareWithCheckout } from '../../bench/harness/report.js';
+import { benchmark, drawChart, formatTable, storeLoads, type Load, type Measurement } from '../../bench/index.js';
+import { repositoryRoot } from '../support/repository.js';
+
+const test = suite('benchmark harness');
+
+const BRIEF = { nodes: [1], clients: [2], warmUpMs: 0, runMs: 20, repeats: 1 };
+const reads: Load = { name: 'reads', operation: ({ store }) => store.listBrokers() };
+
+function measurement(repeats: readonly number[], more: Partial<Measurement> = {}): Measurement {
+  const times = { latency: null, cpuUs: null, failed: 0, spreadPercent: 0 };
+  const combination = { load: 'reads', nodes: 3, clients: 1, durability: 'memory' } as const;
+  return { ...combination, ...times, operationsPerSecond: repeats[0] ?? 0, repeats, ...more };
+}
+
+async function refusal(load: object, options: object = BRIEF): Promise<string> {
+  const result = await benchmark(load as Load, options).catch((error: unknown) => error);
+  assert.is((result as { code?: string }).code, 'InvalidArgument');
+  return (result as Error).message;
+}
+
+test('every combination is measured, after one set-up for each cluster', async () => {
+  let setups = 0;
+  const load = { ...reads, setup: () => (setups += 1) };
+  const options = { ...BRIEF, clients: [1, 4], durability: ['memory', 'os'], repeats: 2 } as const;
+  const { measurements } = await benchmark(load, options);
+  assert.equal(
+    measurements.map(({ durability, clients, repeats }) => `${durability} ${clients} ${repeats.length}`),
+    ['memory 1 2', 'memory 4 2', 'os 1 2', 'os 4 2'],
+  );
+  assert.is(setups, 2);
+  assert.ok(measurements.every(({ operationsPerSecond }) => operationsPerSecond > 0));
+});
+
+test('a failed operation is counted and shown, and is no success', async () => {
+  const load: Load = { name: 'missing', maxOperations: 5, operation: ({ store }) => store.deleteTopic('none') };
+  const result = await benchmark(load, { ...BRIEF, runMs: 60_000 });
+  const [{ operationsPerSecond, failed, latency } = measurement([])] = result.measurements;
+  assert.equal({ operationsPerSecond, failed, latency }, { operationsPerSecond: 0, failed: 5, latency: null });
+  assert.match(formatTable(result), /5 failed, and are not counted\. The first:\n {2}\w+: .*none/);
+});
+
+test('every load of "bench ops" succeeds, and the table fits 100 columns', async () => {
+  const result = await benchmark(storeLoads, BRIEF);
+  assert.equal(
+    result.measurements.filter((each) => each.failed > 0 || each.operationsPerSecond === 0),
+    [],
+  );
+  const latency = { p50Us: 123_456, p90Us: 0, p99Us: 12_345_678, p999Us: 0, longestUs: 0 };
+  const widest = measurement([12_345_678], { load: 'x'.repeat(50), clients: 65_536, latency, cpuUs: 123_456 });
+  const lines = formatTable({ measurements: [...result.measurements, widest] }).split('\n');
+  assert.ok(lines.every((line) => line.length <= 100));
+});
+
+test('a profile names the actors', async () => {
+  const load: Load = {
+    name: 'writes',
+    setup: ({ store }) => store.registerBroker({ id: 1, addr: 'broker-1:9092' }),
+    operation: ({ store }, sequence) => store.updateBroker(1, { rack: `r${sequence}` }),
+  };
+  const { profile = [] } = await benchmark(load, { ...BRIEF, clients: [64], runMs: 500, profile: true });
+  const actors = profile.map(({ actor }) => actor);
+  for (const actor of ['host', 'raft-node', 'metadata-store']) assert.ok(actors.includes(actor), actors.join());
+});
+
+test('the runs of two builds alternate, and neither always goes first', async () => {
+  const clusters: unknown[] = [];
+  const order: number[] = [];
+  const load: Load = {
+    ...reads,
+    setup: ({ cluster }) => clusters.push(cluster),
+    beforeRun: ({ cluster }) => order.push(clusters.indexOf(cluster)),
+  };
+  const { measurements } = await benchmark(load, { ...BRIEF, repeats: 2, checkout: fileURLToPath(repositoryRoot) });
+  // After the warm-up of both, each measured run follows a short unmeasured one.
+  assert.equal(order, [0, 1, 0, 0, 1, 1, 1, 1, 0, 0]);
+  assert.is(measurements[0]?.checkout?.repeats.length, 2);
+});
+
+test('a wrong load or option is refused', async () => {
+  assert.match(await refusal({ name: 'reads' }), 'needs a function as its operation');
+  assert.match(await refusal({ ...reads, setUp: () => 1 }), /setUp.*setup/);
+  assert.match(await refusal(reads, { client: [1] }), /client.*clients/);
+  assert.match(await refusal(reads, { clients: [0] }), 'clients must be an integer from 1');
+  assert.match(await refusal(reads, { durability: ['disk'] }), 'memory, os or fsync');
+  assert.match(await refusal(reads, { checkout: '/nowhere' }), 'has no dist/library/index.js');
+  assert.match(await refusal({ ...reads, maxOperations: 0 }), 'maxOperations must be an integer from 1');
+  assert.match(await refusal({ name: 'not awaited', operation: () => 1 }), 'must return the promise');
+});
+
+test('a checkout is judged run by run, so a drift of the machine is no regression', () => {
+  const drifting = [100, 50, 200, 80, 120];
+  const verdict = (factors: readonly number[]): string => {
+    const repeats = drifting.map((rate, run) => rate * (factors[run] ?? 1));
+    return compareWithCheckout(measurement(repeats, { checkout: measurement(drifting) }), 15).verdict;
+  };
+  assert.is(verdict([0.7, 0.7, 0.7, 0.7, 0.7]), 'worse');
+  assert.is(verdict([1.3, 1.3, 1.3, 1.3, 1.3]), 'better');
+  assert.is(verdict([0.9, 0.9, 0.9, 0.9, 0.9]), '');
+  assert.is(verdict([0.7, 0.7, 0.7, 1.2, 1.3]), '');
+});
+
+test("a load's name stays text in the chart", () => {
+  assert.not.match(drawChart({ measurements: [measurement([1], { load: '<b>&' })] }), '<b>');
+});
+
+test.run();
