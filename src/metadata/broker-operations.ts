@@ -16,21 +16,12 @@ import {
   MAX_INCARNATION_ID_LENGTH,
   MAX_RACK_LENGTH,
 } from './limits.js';
-import type { BrokerInfo, BrokerResources, BrokerStatus } from './model.js';
+import { NO_RESOURCES, type BrokerInfo, type BrokerResources, type BrokerStatus } from './model.js';
 import type { OperationContext, OperationHandler } from './operation-handler.js';
 import { update } from './update.js';
 
 const STATUSES: readonly BrokerStatus[] = ['alive', 'dead', 'draining', 'unreachable'];
 
-export const NO_RESOURCES: Readonly<BrokerResources> = {
-  diskTotalBytes: 0,
-  diskUsedBytes: 0,
-  diskAvailableBytes: 0,
-  networkBandwidthBytesPerSecond: 0,
-  cpuCores: 0,
-  memoryTotalBytes: 0,
-  memoryUsedBytes: 0,
-};
 const RESOURCE_NAMES = Object.keys(NO_RESOURCES) as (keyof BrokerResources)[];
 
 /** A host name, an IPv4 address, or an IPv6 address in brackets, followed by a port. */

@@ -19,6 +19,16 @@ export interface BrokerResources {
   memoryUsedBytes: number;
 }
 
+export const NO_RESOURCES: Readonly<BrokerResources> = {
+  diskTotalBytes: 0,
+  diskUsedBytes: 0,
+  diskAvailableBytes: 0,
+  networkBandwidthBytesPerSecond: 0,
+  cpuCores: 0,
+  memoryTotalBytes: 0,
+  memoryUsedBytes: 0,
+};
+
 export interface BrokerInfo {
   id: number;
   /** host:port */

@@ -12,7 +12,7 @@ import type { PeerMessage } from '../../../src/broker/replication/peer-messages.
 import { HEARTBEATS_PER_SESSION } from '../../../src/broker/shell.js';
 import { BrokerSet, type BrokerAccess } from '../../../src/cluster/hosts/broker-set.js';
 import { ClusterError, type MetadataStore } from '../../../src/index.js';
-import { NO_RESOURCES } from '../../../src/metadata/broker-operations.js';
+import { NO_RESOURCES } from '../../../src/metadata/model.js';
 import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
 import type { Plan } from '../plan.js';
 import { BrokerInstance } from './broker-instance.js';
