@@ -255,7 +255,7 @@ const packages = [
   packagesOnlyIn({
     name: 'jose-only-for-signed-tokens',
     packages: ['jose'],
-    in: '^src/broker/security/signed-token\\.ts$|^test/',
+    in: '^src/broker/security/(signed-token|signing-keys)\\.ts$|^test/',
     comment: 'A broker without keys for tokens does not load it.',
   }),
   packagesOnlyIn({
@@ -288,12 +288,13 @@ const packages = [
   },
   {
     name: 'only-the-simulation-command-does-io',
-    comment: 'Pure folders import no built-in of Node but the digest and types; the linter forbids their globals.',
+    comment:
+      'Pure folders import no built-in of Node but the digest, types and type checks; the linter forbids their globals.',
     from: {
       path: '^src/(consensus/(raft|transport|state-machine)|metadata|simulation|etcd/log)/',
       pathNot: '^src/(simulation/command/|consensus/state-machine/digest\\.ts$)',
     },
-    to: { dependencyTypes: ['core'], dependencyTypesNot: ['type-only'] },
+    to: { dependencyTypes: ['core'], dependencyTypesNot: ['type-only'], pathNot: '^util/types$' },
   },
 ];
 

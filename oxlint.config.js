@@ -64,9 +64,9 @@ const realTimers = [
   'queueMicrotask',
 ];
 const TAKE_REAL_TIME = 'A test may have put a fake in its place: take that of src/time/real-time.ts.';
-/** `node:zlib` only computes: its synchronous functions neither read nor write anything. */
+/** `node:util/types` and the synchronous functions of `node:zlib` only compute: they neither read nor write. */
 const nodeBuiltins = {
-  group: ['node:*', 'node:*/**', '!node:zlib'],
+  group: ['node:*', 'node:*/**', '!node:zlib', '!node:util/types'],
   message: 'A pure folder imports no Node built-in.',
 };
 const realTime = { regex: '/real-time\\.js$', message: 'Time comes in with the input.' };
@@ -152,6 +152,7 @@ export default defineConfig({
         'src/broker/apis/list.ts',
         'src/runtime/thread.ts',
         'src/page/vite.config.ts',
+        'bench/index.ts',
         'bench/load/no-op-machine.ts',
       ],
       rules: {
@@ -164,7 +165,7 @@ export default defineConfig({
           },
           {
             selector: 'ExportAllDeclaration, ExportNamedDeclaration[source]',
-            message: 'Only src/index.ts passes exports on.',
+            message: 'Only an entry point passes exports on.',
           },
         ],
       },
@@ -221,7 +222,7 @@ export default defineConfig({
       rules: { 'no-restricted-imports': 'off' },
     },
     {
-      files: ['test/**/*.ts', 'bench/**/*.ts', 'src/cli/**/*.ts', 'src/simulation/command/*.ts'],
+      files: ['test/**/*.ts', 'bench/**/*.{ts,mjs}', 'src/cli/**/*.ts', 'src/simulation/command/*.ts'],
       rules: { 'no-console': 'off' }, // they talk to a terminal
     },
     {
@@ -255,6 +256,9 @@ export default defineConfig({
         ],
       },
     },
-    { files: ['test/support/**/*.ts'], rules: { 'no-restricted-globals': 'off', 'no-restricted-imports': 'off' } },
+    {
+      files: ['test/support/**/*.ts', 'test/watch.ts'],
+      rules: { 'no-restricted-globals': 'off', 'no-restricted-imports': 'off' },
+    },
   ],
 });

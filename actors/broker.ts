@@ -5,6 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { lookup } from 'node:dns';
 import type { Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { MessagePort } from 'node:worker_threads';
 import { must } from '../src/errors/assert.js';
 import type { Broker } from '../src/broker/broker.js';
@@ -147,6 +148,7 @@ class BrokerActor implements BrokerControl {
       randomBytes: () => randomBytes(SALT_BYTES),
       unixMs: () => Date.now(),
       agedSince: (unixMs: number) => agedSince(this.#broker.image, unixMs),
+      sleep: (ms: number) => sleep(ms, undefined, { ref: false }),
       readKeys: async (url: URL, client: ClientTls) =>
         (await import('../src/platform/read-url.js')).readUrl(url, client),
       findKeys: (...names: readonly [string, ScramMechanism]) => findScramKeys(this.#broker.image, ...names),

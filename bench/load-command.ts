@@ -11,7 +11,7 @@ import { formatProfile } from './harness/profile.js';
 import { compareWithCheckout, describeFailures, drawChart, formatTable } from './harness/report.js';
 import { storeLoads } from './harness/store-loads.js';
 import type { BenchmarkOptions, BenchmarkResult, Load, Measurement } from './harness/types.js';
-import { compareAnswers, type Answer, type Change } from './report/compare.js';
+import { compareAnswers, type Answer } from './report/compare.js';
 import { openFiles, writeJson } from './report/files.js';
 import { describeMachine } from './report/machine.js';
 import { createStepProgress } from './report/progress.js';
@@ -55,9 +55,8 @@ export function isLoad(word = ''): boolean {
 export async function runLoadCommand(target: string, words: readonly string[]): Promise<number> {
   const flags = parseFlags(target, words);
   if (flags === undefined) return ExitCode.ok;
-  const { only, json, charts, compare, threshold, ...options } = flags;
-  const loads =
-    target === 'ops' ? storeLoads.filter(({ name }) => only?.includes(name) ?? true) : [await importLoad(target)];
+  const { only, json, charts, compare, threshold: _, ...options } = flags;
+  const loads = await loadsOf(target, only);
   const before = openFiles({ json: json ?? null, charts: charts ?? null, compare: compare ?? null });
   if (before !== null) checkComparable(before.figures, loads, flags);
   const machine = describeMachine();
@@ -69,12 +68,12 @@ export async function runLoadCommand(target: string, words: readonly string[]): 
   const { cpu, cores, node } = machine.machine;
   console.log(`${cpu}, ${cores} cores, Node ${node}\n\n${formatTable(result)}`);
   if (result.profile !== undefined) console.log(`\n${formatProfile(result.profile)}`);
-  const isWorse = printChanges(
-    result,
-    before && compareAnswers(before.figures, figures, threshold ?? THRESHOLD_PERCENT.compare),
-    flags,
-  );
+  const isWorse = printChanges(result, before?.figures, flags);
   return isWorse || result.measurements.flatMap(describeFailures).length > 0 ? ExitCode.worse : ExitCode.ok;
+}
+
+async function loadsOf(target: string, only: readonly string[] = STORE_LOADS): Promise<Load[]> {
+  return target === 'ops' ? storeLoads.filter(({ name }) => only.includes(name)) : [await importLoad(target)];
 }
 
 function parseFlags(target: string, words: readonly string[]): Flags | undefined {
@@ -112,7 +111,7 @@ function parseFlags(target: string, words: readonly string[]): Flags | undefined
     );
   if (target === 'ops')
     command.option('--only <operations>', 'these operations, comma-separated', listOf(STORE_LOADS, 'an operation'));
-  const flags = parseCommand<Flags>(command, words, (text) => process.stdout.write(text));
+  const flags = parseCommand(command, words, (text) => process.stdout.write(text))?.opts<Flags>();
   const comparisons = [flags?.checkout, flags?.compare].filter((each) => each !== undefined).length;
   if (comparisons === 2) throw new UsageError('Use either --checkout or --compare.');
   if (comparisons === 0 && flags?.threshold !== undefined)
@@ -169,12 +168,14 @@ function checkComparable(earlier: readonly Answer[], loads: readonly Load[], fla
     );
 }
 
-/** Returns whether there is a regression. `sinceFile`: the changes since the run of `--compare`. */
+/** Returns whether there is a regression. `earlier`: the figures of the file of `--compare`. */
 function printChanges(
   { measurements }: BenchmarkResult,
-  sinceFile: Change[] | null,
+  earlier: readonly Answer[] | undefined,
   { checkout, threshold }: Flags,
 ): boolean {
+  const sinceFile =
+    earlier && compareAnswers(earlier, measurements.map(figureOf), threshold ?? THRESHOLD_PERCENT.compare);
   const changes =
     checkout === undefined
       ? sinceFile?.filter(({ now }) => now !== null)

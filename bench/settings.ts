@@ -79,7 +79,7 @@ export function parseSettings(
     .option('--checkout <folder>', "a built checkout of another commit, for 'kafka-start' to compare with")
     .option('--warm-rounds <count>', "end 'kafka-warm' after this many rounds, instead of at most 12", parseRounds)
     .addHelpText('after', help(questions));
-  const options = parseCommand<ParsedOptions>(command, words, print);
+  const options = parseCommand(command, words, print)?.opts<ParsedOptions>();
   if (options === undefined) return undefined;
   const { threshold, ...given } = options;
   if (given.compare === undefined && command.getOptionValueSource('threshold') === 'cli')
@@ -89,11 +89,11 @@ export function parseSettings(
 }
 
 /** Prints the help and returns undefined when help is asked for. Throws a `UsageError`. */
-export function parseCommand<Options extends object>(
+export function parseCommand(
   command: Command,
   words: readonly string[],
   print: (text: string) => void,
-): Options | undefined {
+): Command | undefined {
   command.exitOverride().configureOutput({ writeOut: print, writeErr: () => undefined });
   try {
     command.parse(words, { from: 'user' });
@@ -102,7 +102,7 @@ export function parseCommand<Options extends object>(
     if (error.exitCode === 0) return undefined;
     throw new UsageError(error.message.replace(/^error: /, '').replace(/\s*\n\s*/g, ' '));
   }
-  return command.opts() as Options;
+  return command;
 }
 
 interface ParsedOptions {

@@ -28,7 +28,8 @@ interface Sweep {
  * Measures the throughput of a load. Several loads share each cluster, and run one after the other. Rejects with
  * `InvalidArgument` for a wrong load or option, and with the error of a `setup` that fails.
  *
- *     const result = await benchmark({ name: 'reads', operation: ({ store }) => store.listBrokers() }, { clients: [1, 64] });
+ *     const load = { name: 'reads', operation: ({ store }) => store.listBrokers() };
+ *     const result = await benchmark(load, { clients: [1, 64] });
  *     console.log(formatTable(result));
  */
 export async function benchmark<State>(

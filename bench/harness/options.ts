@@ -4,7 +4,7 @@ import { refuseUnknown } from '../../src/input/known-names.js';
 import { clientLimits } from '../../src/store/limits.js';
 import type { BenchmarkOptions, Durability, Load } from './types.js';
 
-export const DURABILITIES: readonly Durability[] = ['memory', 'os', 'fsync'];
+const DURABILITIES: readonly Durability[] = ['memory', 'os', 'fsync'];
 export const DEFAULTS = {
   nodes: [3],
   clients: [256],

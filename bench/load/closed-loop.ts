@@ -1,7 +1,7 @@
 /**
  * A closed loop: each of a number of clients issues its next call once the last one is answered. The same loop drives
- * a user's load, the floor, the cluster and its peers, so that its own cost cancels out of their ratios. Only calls that
- * have succeeded count.
+ * a user's load, the floor, the cluster and its peers, so that its own cost cancels out of their ratios. Only calls
+ * that have succeeded count.
  */
 import type { RecordableHistogram } from 'node:perf_hooks';
 import { histogramOf } from './latency.js';

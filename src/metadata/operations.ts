@@ -231,7 +231,7 @@ export interface AlterReassignments {
 }
 
 /**
- * Result: null. Groups with members stay, and so do the topics of the baseline that still have its number of partitions.
+ * Result: null. Groups with members stay, and so do the baseline's topics that still have its number of partitions.
  */
 export interface ClearMetadata {
   baseline?: MetadataBaseline;

@@ -28,7 +28,7 @@ export class SchemasTopic {
   #next = 0;
   /** False: a write of unknown outcome, perhaps of an earlier process, may still become visible. */
   #isSettled = false;
-  /** False: the topic may lack the schemas from before a reset. */
+  /** Whether the topic holds the retired schemas, which are those from before a reset whose ids stay readable. */
   #hasRetired = true;
   /** The baseline while it is in the state, but perhaps not in the topic. */
   #unwritten: readonly Change[] = [];

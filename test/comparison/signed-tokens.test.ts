@@ -217,7 +217,7 @@ test('the reason is logged once, although the client never acknowledges the refu
 test('known keys outlive a failed refresh, and a later refresh replaces them', async () => {
   let now = 10_000;
   let served = (): Promise<string> => Promise.resolve(keysOf(own));
-  const sources = { readKeys: () => served(), unixMs: () => now };
+  const sources = { readKeys: () => served(), unixMs: () => now, sleep: () => new Promise<void>(() => undefined) };
   const keys = new SigningKeys({ keysUrl: 'http://127.0.0.1:1/keys', refreshMs: 5_000 }, sources);
   const first = await keys.get();
   now += 6_000;
@@ -231,7 +231,8 @@ test('known keys outlive a failed refresh, and a later refresh replaces them', a
 test('the JAAS options name the stores for the key server, whose redirects are followed within its protocol', async () => {
   const openssl = opensslProgram('a key server with TLS');
   if (openssl === null) return;
-  const { caFile, certFile, keyFile, remove } = makeCertificates(openssl);
+  const certificates = makeCertificates(openssl);
+  const { caFile, certFile, keyFile } = certificates;
   const [ca, cert, key] = [caFile, certFile, keyFile].map((path) => readFileSync(path, 'utf8'));
   const locations: Record<string, string> = { '/moved': '/keys', '/plain': 'http://127.0.0.1:1/keys' };
   const server = createTlsServer({ ca, cert, key, requestCert: true }, ({ url = '' }, response) => {
@@ -257,7 +258,7 @@ test('the JAAS options name the stores for the key server, whose redirects are f
     assert.match(await attempt('/keys', ''), 'cannot get its keys');
   } finally {
     server.close().closeAllConnections();
-    remove();
+    certificates.remove();
   }
 });
 

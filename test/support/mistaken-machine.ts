@@ -83,7 +83,7 @@ const MISTAKES = {
   }),
   'restore awaits': (state) => ({ restore: async (bytes) => restore(state, await Promise.resolve(decode(bytes))) }),
   'restore is async without awaiting': (state) => ({
-    restore: (bytes) => Promise.resolve(restore(state, decode(bytes))),
+    restore: async (bytes) => restore(state, decode(bytes)),
   }),
 } satisfies Record<string, (state: State) => Methods>;
 

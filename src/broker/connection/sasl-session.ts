@@ -194,7 +194,10 @@ export class SaslSession implements Authentication {
     }
   }
 
-  /** The principal for an AWS access key. At Amazon it is the role's session, which outlives its keys. A renewal therefore keeps the user. */
+  /**
+   * The principal for an AWS access key. At Amazon it is the role's session, which outlives its keys. A renewal
+   * therefore keeps the user.
+   */
   #userOf(named: string, accessKey: SaslResponse['accessKey']): string {
     const login = this.#login;
     if (login === null || accessKey === undefined) return named;
@@ -205,7 +208,8 @@ export class SaslSession implements Authentication {
     return login.accessKey === undefined ? named : login.user;
   }
 
-  #complete({ mechanism, header }: PendingExchange, named: string, response: SaslResponse): void {
+  #complete(begun: PendingExchange, named: string, response: SaslResponse): void {
+    const { mechanism, header } = begun;
     const { expiresAt, repeatsNonce = false, accessKey } = response;
     const user = this.#userOf(named, accessKey);
     const describe = (): string =>
@@ -215,23 +219,29 @@ export class SaslSession implements Authentication {
     }
     const changed = 'a client cannot change its user when it authenticates again';
     if (user !== (this.user ?? user)) throw new WrongCredentials(changed, changed);
-    const end = Math.min(
-      expiresAt ?? Infinity,
-      this.#users.unixMs() + (this.#users.lifetimesMs[mechanism] ?? Infinity),
-    );
-    const describeExpiry = (): string =>
-      'sent a token that expires in over 292 years, probably with "exp" in milliseconds; Apache Kafka closes the connection';
-    const isEndless = end !== Infinity && end - this.#users.unixMs() > MAX_LIFETIME_MS;
-    if (isEndless && this.#refuses(header, 'token-expiry', describeExpiry))
-      throw new ClientRefused(`authentication failed: the client ${describeExpiry()}`, []);
     this.#login = {
       user,
       mechanism,
       at: this.#users.unixMs(),
-      expiresAt: end === Infinity ? null : end,
+      expiresAt: this.#endOfSession(begun, expiresAt),
       accessKey: this.#login?.accessKey ?? accessKey,
     };
     this.#begun = null;
+  }
+
+  /** The earlier of the token's expiry and the listener's limit, in Unix ms. Null if there is neither. */
+  #endOfSession({ mechanism, header }: PendingExchange, expiresAt: SaslResponse['expiresAt']): number | null {
+    const end = Math.min(
+      expiresAt ?? Infinity,
+      this.#users.unixMs() + (this.#users.lifetimesMs[mechanism] ?? Infinity),
+    );
+    if (end === Infinity) return null;
+    const describeExpiry = (): string =>
+      'sent a token that expires in over 292 years, probably with "exp" in milliseconds; Apache Kafka closes the connection';
+    const isEndless = end - this.#users.unixMs() > MAX_LIFETIME_MS;
+    if (isEndless && this.#refuses(header, 'token-expiry', describeExpiry))
+      throw new ClientRefused(`authentication failed: the client ${describeExpiry()}`, []);
+    return end;
   }
 }
 

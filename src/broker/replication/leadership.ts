@@ -194,8 +194,8 @@ export class Leadership {
   }
 
   /**
-   * Appends a batch that has passed `validateBatch`. `transaction`: the number of the producer's open transaction, if the
-   * metadata has confirmed that it includes this partition. Returns 'unconfirmed' for a transaction's first batch
+   * Appends a batch that has passed `validateBatch`. `transaction`: the number of the producer's open transaction, if
+   * the metadata has confirmed that it includes this partition. Returns 'unconfirmed' for a transaction's first batch
    * without that confirmation.
    */
   append(batch: Uint8Array, { unixMs, transaction }: AppendOptions): Appended | ErrorNumber | 'unconfirmed' {

@@ -58,6 +58,7 @@ export interface SaslSources {
   /** Finds the SCRAM keys that were set through the Admin API, or returns null. */
   readonly findKeys: (user: string, mechanism: ScramMechanism) => ScramKeys | null;
   readonly readKeys?: KeySources['readKeys'];
+  readonly sleep?: KeySources['sleep'];
 }
 
 export class SaslUsers {
@@ -76,7 +77,7 @@ export class SaslUsers {
 
   constructor(
     { mechanisms, passwords, lifetimesMs = {}, tokenRules = null }: SaslConfig,
-    { randomBytes, unixMs, findKeys, readKeys, agedSince = () => 0, verifiedUsers }: SaslSources,
+    { randomBytes, unixMs, findKeys, readKeys, sleep, agedSince = () => 0, verifiedUsers }: SaslSources,
   ) {
     this.verifiedUsers = verifiedUsers ?? { names: new Set(), isOpenEnded: false };
     this.agedSince = agedSince;
@@ -87,7 +88,7 @@ export class SaslUsers {
     this.#findKeys = findKeys;
     this.#passwords = passwords;
     if (tokenRules === null) return;
-    const sources = { readKeys: must(readKeys, 'a source of keys'), unixMs };
+    const sources = { readKeys: must(readKeys, 'a source of keys'), sleep: must(sleep, 'a timer for keys'), unixMs };
     const check = import('./signed-token.js').then(({ createTokenCheck }) => createTokenCheck(tokenRules, sources));
     this.checkSigned = async (token) => (await check)(token);
   }

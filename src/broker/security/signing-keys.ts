@@ -3,7 +3,6 @@ import { createLocalJWKSet, type JWK, type JWTVerifyGetKey } from 'jose';
 import { messageOf } from '../../errors/errors.js';
 import { isObject } from '../../input/objects.js';
 import type { ClientTls } from '../../platform/http-client.js';
-import { setTimeout } from '../../time/real-time.js';
 import { WrongCredentials } from './wrong-credentials.js';
 
 export interface KeyLocation {
@@ -17,6 +16,7 @@ export interface KeySources {
   /** Resolves with the text of a file or a response. */
   readonly readKeys: (url: URL, tls: ClientTls) => Promise<string>;
   readonly unixMs: () => number;
+  readonly sleep: (ms: number) => Promise<void>;
 }
 
 /** After a failure, or a token with an unknown key, the broker asks the server at most this often. */
@@ -45,10 +45,8 @@ export class SigningKeys {
   async get(): Promise<JWTVerifyGetKey> {
     if (this.#keys === null) return this.#load();
     const isStale = this.#sources.unixMs() - this.#loadedAt >= this.#location.refreshMs && this.#mayReload;
-    if (isStale || this.#url.protocol === 'file:') {
-      const waited = new Promise((resolve) => setTimeout(resolve, REFRESH_WAIT_MS).unref());
-      await Promise.race([this.#load().catch(() => undefined), waited]);
-    }
+    if (isStale || this.#url.protocol === 'file:')
+      await Promise.race([this.#load().catch(() => undefined), this.#sources.sleep(REFRESH_WAIT_MS)]);
     return this.#keys;
   }
 

@@ -47,7 +47,10 @@ const MENTIONS = new RegExp(`${SECRET}|key|pass|authorization`, 'i');
 const IN_GO = /(Pass(?:word)?:)()("?)[^\s"}]+\3/g;
 const IN_JAAS = /(\buser_[\w.-]{1,99}=)(\\?")[^"]{0,999}?\2/g;
 const IN_URL = /(:\/\/[^\s/:@]*:)[^\s/@]+@/g;
-/** A JSON Web Token, whose parts begin with `{` and a quote or white space, and the signed URL of Amazon MSK in base64 or as it is. */
+/**
+ * A JSON Web Token, whose parts begin with `{` and a quote or white space, and the signed URL of Amazon MSK in base64
+ * or as it is.
+ */
 const LOGIN_TOKEN =
   /(?<![\w-])(?:e[wy][AJko0][\w-]{7,65536}\.e[wy][AJko0][\w.-]+|aHR0cHM6Ly9rYWZrYS[\w-]+)|(?<=x-amz-signature\W{1,5})[\da-f]{64}/gi;
 /** The password in a Go MySQL DSN. */

@@ -192,16 +192,11 @@ function readSasl(own: ListenerSettings, given: SaslConfig | null): SaslConfig {
   const tokenRules = mechanisms.includes('OAUTHBEARER') ? readTokenRules(own.all, nameForTokens) : null;
   const passwords = new Map<string, string>();
   const forKeyServer: Record<string, string> = {};
-  const hasKeyServer = /^https:/i.test(tokenRules?.keysUrl ?? '');
-  for (const mechanism of mechanisms) {
-    if (mechanism !== 'OAUTHBEARER') own.refuseOthers({ [HANDLER]: null, [`${mechanism}.${HANDLER}`]: null });
-    const name = own.all.nameFor(own.endpoint.name, `${mechanism}.sasl.jaas.config`) ?? own.nameOf('sasl.jaas.config');
-    for (const [option, value] of jaasOptions(own.all.text(name) ?? '')) {
-      if (option.startsWith('unsecuredValidator')) throw wrongSetting(name, `has ${option}, which is not supported`);
-      if (option.startsWith('user_') && value !== '') passwords.set(option.slice('user_'.length), value);
-      else if (hasKeyServer && KEY_SERVER_OPTION.test(option)) forKeyServer[option] = value;
-      else if (!INTER_BROKER_OPTION.test(option)) own.all.ignoredJaasOptions.add(option);
-    }
+  const hasKeyServer = tokenRules !== null && /^https:/i.test(tokenRules.keysUrl);
+  for (const [option, value] of mechanisms.flatMap((mechanism) => readJaasOptions(own, mechanism))) {
+    if (option.startsWith('user_') && value !== '') passwords.set(option.slice('user_'.length), value);
+    else if (hasKeyServer && KEY_SERVER_OPTION.test(option)) forKeyServer[option] = value;
+    else if (!INTER_BROKER_OPTION.test(option)) own.all.ignoredJaasOptions.add(option);
   }
   return {
     mechanisms,
@@ -209,6 +204,15 @@ function readSasl(own: ListenerSettings, given: SaslConfig | null): SaslConfig {
     lifetimesMs: readLifetimes(own, mechanisms),
     tokenRules: tokenRules && { ...tokenRules, keysTls: readKeyServerTls(forKeyServer, own.endpoint) },
   };
+}
+
+function readJaasOptions(own: ListenerSettings, mechanism: string): (readonly [option: string, value: string])[] {
+  if (mechanism !== 'OAUTHBEARER') own.refuseOthers({ [HANDLER]: null, [`${mechanism}.${HANDLER}`]: null });
+  const name = own.all.nameFor(own.endpoint.name, `${mechanism}.sasl.jaas.config`) ?? own.nameOf('sasl.jaas.config');
+  const options = [...jaasOptions(own.all.text(name) ?? '')];
+  for (const [option] of options)
+    if (option.startsWith('unsecuredValidator')) throw wrongSetting(name, `has ${option}, which is not supported`);
+  return options;
 }
 
 /** As in Kafka, these stores come from the JAAS options, and not from the broker's settings of the same names. */

@@ -1,6 +1,6 @@
 /**
- * Holds a node's controller, which acts only while the node leads. Its proposals name the open admission, so that
- * nothing from an earlier leadership enters the log during a later one.
+ * Holds a node's controller, which acts only while the node leads. Each proposal carries `admission`, the number of
+ * the period in which the leader takes proposals. So none from an earlier leadership enters the log during a later one.
  */
 import { packPayloads, type PackedPayloads } from '../raft/entries.js';
 import type { Leadership } from '../raft/messages.js';

@@ -3,7 +3,7 @@
  * that it returns is checked and copied, since a wrong snapshot would replace the log, and since the machine may later
  * change what it returned.
  */
-import { isPromise, isUint8Array } from 'node:util/types';
+import { isAsyncFunction, isPromise, isUint8Array } from 'node:util/types';
 import { invalid } from '../../errors/errors.js';
 import { digestOf } from './digest.js';
 import { copyPlain } from './plain-data.js';
@@ -15,7 +15,7 @@ export function checkUserMachine(machine: StateMachine): void {
     if (typeof machine[method] !== 'function') throw new TypeError(`it has no method ${method}`);
   }
   // This mistake would otherwise show only at the first snapshot, which a short test may never reach.
-  if (Object.prototype.toString.call(machine.snapshot) === '[object AsyncFunction]')
+  if (isAsyncFunction(Reflect.get(machine, 'snapshot')))
     throw new TypeError('its snapshot() is async, but must return the bytes at once');
 }
 
@@ -67,9 +67,13 @@ function synchronous<Result>(result: Result): Result {
 }
 
 /** An async `restore` works if it awaits nothing, since it has then finished when it returns. */
-function restoreAtOnce(machine: StateMachine, bytes: Uint8Array, snapshot: () => Uint8Array): void {
-  const result = (machine.restore as (bytes: Uint8Array) => unknown).call(machine, Uint8Array.from(bytes));
-  if (isPromise(result) && Buffer.compare(snapshot(), bytes) !== 0) synchronous(result);
+function restoreAtOnce(
+  machine: { restore(bytes: Uint8Array): unknown },
+  bytes: Uint8Array,
+  snapshot: () => Uint8Array,
+): void {
+  const result = machine.restore(Uint8Array.from(bytes));
+  if (isPromise(result) && Buffer.compare(snapshot(), bytes) !== 0) void synchronous(result);
 }
 
 /** Accepts any list of bytes, such as a plain array. `Uint8Array.from` would turn other values into wrong bytes. */

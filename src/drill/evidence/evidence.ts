@@ -61,7 +61,7 @@ function ofLateWrite({ run: { account }, hit, idleMs }: Comparison): Evidence[] 
   return [{ kind: idleMs > SILENCE_MS ? 'note' : 'delay', text }];
 }
 
-/** Reports errors that occur in no quiet run. A real fault also reaches the test's own clients. */
+/** Reports errors that clients got after the fault, and in no run without a fault. The test's own clients count too. */
 function ofErrors({ run, quiet, hit }: Comparison): Evidence[] {
   const errorsIn = ({ account }: Run): Map<string, ClientRequest[]> =>
     groupBy(

@@ -43,7 +43,7 @@ export interface Plan {
   readonly namings: Namings;
   readonly steps: readonly Step[];
   readonly gaps: readonly Gap[];
-  /** The steps at the first moment that the selection leaves out. */
+  /** The steps that are in scope but not planned. Each fault and place is listed once, with the moment 'first'. */
   readonly unchosen: readonly Step[];
   /** The ids of all places that the test has, of any client. */
   readonly places: readonly string[];

@@ -36,7 +36,8 @@ export interface ParsedSchema {
   /** The bytes that follow the id in a message. `messageType`: which one of a Protobuf file. Throws `InvalidData`. */
   encode(value: unknown, messageType?: string): Uint8Array;
   /**
-   * Returns plain data: what JSON has, `Uint8Array`, and `bigint` where a number would be rounded. Throws `InvalidData`.
+   * Returns plain data: what JSON has, `Uint8Array`, and `bigint` where a number would be rounded.
+   * Throws `InvalidData`.
    */
   decode(bytes: Uint8Array): unknown;
 }
@@ -57,7 +58,8 @@ export interface Incompatibility {
   /** A sentence that names the place. It says "the reader" and "the writer", since either may be the new schema. */
   readonly description: string;
   /**
-   * The reader can read all data, but Confluent's registry forbids the change. Without `strict` it is only a finding.
+   * The reader can read all data, but Confluent's registry forbids the change. Without `strict`, the change is
+   * accepted and only reported.
    */
   readonly isStrict?: true;
 }

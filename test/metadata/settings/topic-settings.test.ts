@@ -147,7 +147,7 @@ test('an unknown name is answered with the nearest one', () => {
       `unknown topic setting "${name}"; the nearest is ${nearest}`,
     ]);
   }
-  assert.ok(unknownSetting('x'.repeat(1_000_000)).length < 120);
+  assert.ok(unknownSetting('x'.repeat(1_000_000)).every((text) => text.length < 120));
 });
 
 test('the six typed fields have the defaults of a new topic', () => {
