@@ -10,6 +10,8 @@ import { coordinatorErrorOf, proposeToTransaction } from './shared/transactions.
 
 /** Since this version, the producer gets its next epoch with each transaction (KIP-890). */
 const RAISES_EPOCHS = 5;
+/** From the version `RAISES_EPOCHS` on, Kafka reports these only once the last transaction has all its markers. */
+const WRONG_PRODUCER: readonly number[] = [ErrorCode.PRODUCER_FENCED, ErrorCode.INVALID_PRODUCER_ID_MAPPING];
 
 export const endTxnHandler = defineHandler({
   api: endTxn,
@@ -29,7 +31,8 @@ export const endTxnHandler = defineHandler({
     // While markers are missing, Kafka tells the client to retry any further EndTxn.
     const stalledEpoch = broker.transactionEnds.stalledEpoch(transactionalId);
     proposeToTransaction(exchange, { type: 'end_transaction', data }, (errorCode, ending) => {
-      const isTooEarly = errorCode === ErrorCode.INVALID_TXN_STATE && stalledEpoch !== undefined;
+      const isHidden = broker.options.strict && raisesEpoch && WRONG_PRODUCER.includes(errorCode);
+      const isTooEarly = stalledEpoch !== undefined && (errorCode === ErrorCode.INVALID_TXN_STATE || isHidden);
       if (ending === null) respond({ errorCode: isTooEarly ? ErrorCode.CONCURRENT_TRANSACTIONS : errorCode });
       else if (broker.options.strict && ending.isOpen && ending.producerEpoch === stalledEpoch)
         respond({ errorCode: ErrorCode.CONCURRENT_TRANSACTIONS });

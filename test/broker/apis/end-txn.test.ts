@@ -50,6 +50,7 @@ for (const [condition, replicas] of [
       assert.is(await end(true), ErrorCode.CONCURRENT_TRANSACTIONS);
       assert.is(await end(false), ErrorCode.CONCURRENT_TRANSACTIONS);
       assert.is(await end(false, 1), ErrorCode.CONCURRENT_TRANSACTIONS);
+      assert.is(await end(true, 5), ErrorCode.CONCURRENT_TRANSACTIONS);
       await cluster.broker(2).restart();
       await cluster.waitForHealthy({ brokers: true, ...WAIT });
       assert.equal(await readValues(cluster), ['tea']);
