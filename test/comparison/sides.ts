@@ -177,9 +177,18 @@ export async function startConclave(scenarios: readonly Scenario[], kafkaVersion
     },
   });
   const broker = cluster.broker(STOPPED_ID);
+  let isStopping = false;
   const outages = new Outages({
     stop: () => broker.kill(),
-    start: () => broker.restart(),
+    // The restart after the last run may overlap with the end of the cluster.
+    start: () =>
+      broker.restart().catch((error: unknown) => {
+        if (!isStopping) throw error;
+      }),
   });
-  return { addresses: cluster.bootstrapServers, outages, [Symbol.asyncDispose]: () => cluster.stop() };
+  const stop = (): Promise<void> => {
+    isStopping = true;
+    return cluster.stop();
+  };
+  return { addresses: cluster.bootstrapServers, outages, [Symbol.asyncDispose]: stop };
 }

@@ -12,6 +12,12 @@ function hasResumed(earlier: Difference['earlier']): boolean {
   return wereStalled.includes(true) && !wereStalled.slice(-2).includes(true);
 }
 
+function hasElectedUnclean(earlier: Difference['earlier']): boolean {
+  return earlier.some(
+    ({ label, request }) => label.startsWith('ElectLeaders') && JSON.stringify(request).includes('"electionType":1'),
+  );
+}
+
 export const departures: readonly Departure[] = [
   {
     request: 'any about a transaction that has ended while one of its partitions is offline',
@@ -42,6 +48,15 @@ export const departures: readonly Departure[] = [
     here: 'lists none',
     reason: 'only in-sync replicas are elected here',
     matches: ({ path, here }) => path.endsWith('.eligibleLeaderReplicas') && JSON.stringify(here) === '[]',
+  },
+  {
+    request: 'an unclean election among several running replicas',
+    kafka: 'elects the first of the replica list',
+    here: 'elects the one whose broker has had its logs longest',
+    reason: 'a wiped replica has lost more messages, and stored metadata logs are replayed by this rule',
+    matches: ({ path, kafka, here, earlier }) =>
+      path.endsWith('.leaderId') && Number(kafka) > 0 && Number(here) > 0 && hasElectedUnclean(earlier),
+    endsRun: true,
   },
   {
     request: 'AlterPartitionReassignments that keeps a replica on a stopped broker',
