@@ -24,6 +24,12 @@ const deadline = { timeout: 60_000, killSignal: 'SIGKILL' } as const;
 const pages = readPages().map(({ path, text }) => ({ path, blocks: readCodeBlocks(text) }));
 const folder = mkdtempSync(join(tmpdir(), 'conclave-pages-'));
 
+/** The blocks that `drill/services/example.test.ts` and `state-machine-page.test.ts` run. */
+const RUN_ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
+  'src/docs/guides/drill-example.md': ['javascript'],
+  'src/docs/guides/state-machine.md': ['ts', 'ts'],
+};
+
 /** The arguments of each `npx conclave`, `conclave` or `npm start --` in a shell script. */
 function conclaveCommands(script: string): string[][] {
   return script
@@ -55,8 +61,8 @@ const examples = suite('pages');
 examples.before(() => {
   mkdirSync(join(folder, 'node_modules'));
   symlinkSync(fileURLToPath(repositoryRoot), join(folder, 'node_modules', 'conclave'));
-  const kafkajs = new URL('node_modules/kafkajs', repositoryRoot);
-  symlinkSync(fileURLToPath(kafkajs), join(folder, 'node_modules', 'kafkajs'));
+  for (const name of ['kafkajs', 'uvu'])
+    symlinkSync(fileURLToPath(new URL(`node_modules/${name}`, repositoryRoot)), join(folder, 'node_modules', name));
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
 });
 examples.after(() => rmSync(folder, { recursive: true }));
@@ -120,11 +126,9 @@ for (const { path, blocks } of pages) {
 
   examples(`${path}: code that a reader may copy is JavaScript, which is run here`, () => {
     const unknown = blocks.filter(({ language }) => /^(ts|typescript|javascript|mjs|bash|shell)$/.test(language));
-    // This block needs a cluster, so `drill/services/example.test.ts` runs it.
-    const runElsewhere = path === 'src/docs/guides/drill-example.md' ? ['javascript'] : [];
     assert.equal(
       unknown.map(({ language }) => language),
-      runElsewhere,
+      RUN_ELSEWHERE[path] ?? [],
     );
   });
 }

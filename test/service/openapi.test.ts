@@ -105,6 +105,7 @@ test('every call of the launchers gets a response of the described form', async 
     ...['groups', 'groups/:id=g/rebalances', 'clients', 'findings', 'requests', 'acls'].map((of) => `GET /v1/${of}`),
     ...['topics', 'partitions', 'topics/:name=a/offsets', 'brokers/:id=1'].map((of) => `GET /v1/${of}`),
     'GET /v1/brokers/:id=1/configs',
+    'GET /v1/brokers/:id=1/listeners',
     'POST /v1/topics/:name=a/read',
     'POST /v1/groups/:id=g/evict',
     ...['status', 'brokers', 'topics/:name=a', 'groups/:id=g'].map((of) => `GET /v1/${of}`),

@@ -107,6 +107,8 @@ test('a wrong snapshot never replaces the log, so the corrected machine has ever
     await withCluster('corrected', { ...options, stateMachine: moduleWith('none') }, async (cluster) => {
       assert.ok(written.length > 0);
       assert.equal(((await cluster.query(NO_BYTES)) as number[]).slice(0, written.length), written);
+      // The next start must have a snapshot to restore.
+      await cluster.node(1).takeSnapshot();
     });
     const error = await failureOf(startCluster({ ...options, stateMachine: moduleWith('restore awaits') }));
     assert.match(error.message, /restore\(\) failed at log index \d+: it returned a promise/);

@@ -13,7 +13,7 @@ export CONCLAVE_KEPT=1 NODE_OPTIONS="${CONCLAVE_NODE_OPTIONS-}"
 
 node=$bin/node
 if ! problem=$(NODE_OPTIONS='' "$node" --version 2>&1) && ! node=$(command -v node); then
-  echo "conclave: $bin/node does not run here ($problem), and there is no node on PATH: install Node.js, or the archive for this platform" >&2
+  echo "conclave: $bin/node does not run here ($problem), and node was not found on PATH. Install Node.js, or the archive for this platform." >&2
   exit 126
 fi
 exec "$node" "$bin/../dist/src/cli/main.js" "$@"

@@ -36,7 +36,7 @@ async function oddNames(): Promise<void> {
   const names = ['orders', 'Orders', 'con', 'aux.events', 'nul.x', 'end.', 'x'.repeat(200)];
   await withCluster(async (cluster) => {
     for (const name of names) await cluster.topic(name).send(name);
-    await assert.rejects(startCluster({ dataDir }), { message: new RegExp(`in use by process ${process.pid}$`) });
+    await assert.rejects(startCluster({ dataDir }), { message: new RegExp(`in use by process ${process.pid}\\.$`) });
   });
   await withCluster(async (cluster) => {
     for (const name of names) assert.deepEqual(await valuesOf(cluster, name), [name]);
