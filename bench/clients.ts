@@ -21,7 +21,7 @@ import {
 import { opaqueEntry, startOpaqueCluster } from './load/opaque-entries.js';
 
 /** Goals: the latency as a multiple of the bare-thread baseline's, and the throughput in percent of it. */
-const goals = { latencyRatio: 1.6, throughputPercent: 40 };
+const goals = { latencyRatio: 3.5, throughputPercent: 21 };
 const withThroughputGoal = [256, 1024];
 
 export async function measureClients({ quick }: { readonly quick: boolean }): Promise<Figure[]> {

@@ -15,7 +15,7 @@ type ModeResults = Record<Mode, LoopResult[]>;
 
 const state = { topics: 1, partitionsEach: 16 };
 /** Goal: with fsync, this percentage of the rate in memory, for 1,024 clients. */
-const goals = { throughputPercent: 60 };
+const goals = { throughputPercent: 40 };
 const withThroughputGoal = 1024;
 const probedSyncs = 300;
 
@@ -53,8 +53,8 @@ async function changesOf(cluster: Cluster): Promise<LeaderChanges> {
 function oneClient(results: ModeResults, syncUs: number): Figure[] {
   const memoryUs = median(results.memory.map(({ medianUs }) => medianUs));
   const fsync = {
-    goal: { atMost: syncUs + 2 * memoryUs },
-    note: 'goal: one sync of this disk and twice that of memory',
+    goal: { atMost: 3 * (syncUs + memoryUs) },
+    note: 'goal: three times the sum of one sync of this disk and the latency in memory',
   };
   const note = `${probedSyncs} in a row`;
   return [

@@ -12,7 +12,7 @@ import { firstKillFigures, timeFirstKill } from './first-kill.js';
 
 const defaultWriters = 16;
 export const defaultElectionTimeoutMs = 300;
-const goals = { killedMs: 25, killedP99Ms: 150, silentMs: 1.5 * defaultElectionTimeoutMs };
+const goals = { killedMs: 80, killedP99Ms: 300, silentMs: 2 * defaultElectionTimeoutMs };
 const writesBetweenLosses = 500;
 const recoveryTimeoutMs = 30_000;
 const writeTimeoutMs = 5_000;

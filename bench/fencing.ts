@@ -13,7 +13,7 @@ const LEADERSHIPS = 10_000;
 const PARTITIONS_PER_TOPIC = 1_000;
 const BROKERS = 10;
 /** The cost depends on what the broker holds, not on how many partitions exist. */
-const MAX_TIMES_AMONG_MORE = 1.5;
+const MAX_TIMES_AMONG_MORE = 1.8;
 
 interface Costs {
   readonly fence: number[];

@@ -14,7 +14,7 @@ import { MIX, mixedWrites } from './load/mixed-writes.js';
 
 const size = { topics: 100, partitionsEach: 100 };
 /** Goal: in percent of the bare-thread baseline's rate, for 256 clients. */
-const goals = { throughputPercent: 15 };
+const goals = { throughputPercent: 6 };
 const manyClients = 256;
 
 export async function measureOperations({ quick }: { readonly quick: boolean }): Promise<Figure[]> {

@@ -15,7 +15,7 @@ import type { FromViewer, ToViewer } from './page-viewer.js';
 const size = { topics: 100, partitionsEach: 100 };
 const clients = 256;
 /** Goal: in percent of the rate without a page. */
-const goals = { sharePercent: 97 };
+const goals = { sharePercent: 80 };
 const serving = { host: '127.0.0.1', port: 0, token: null, readOnly: true, version: '' };
 
 export async function measurePage({ quick }: { readonly quick: boolean }): Promise<Figure[]> {

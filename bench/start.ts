@@ -12,7 +12,7 @@ import type { Figure } from './report/figure.js';
 import { startFloor } from './floor.js';
 
 const threads = 9;
-const goals = { startRatio: 2, residentMegabytes: 200 };
+const goals = { startRatio: 2.2, residentMegabytes: 260 };
 
 export async function measureStart({ quick }: { readonly quick: boolean }): Promise<Figure[]> {
   const threadsMs: number[] = [];

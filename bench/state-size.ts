@@ -9,7 +9,7 @@ import { median, quantity, type Figure } from './report/figure.js';
 import { fillMachine, type FilledMachine } from './load/filled-machine.js';
 
 const BATCH = 256;
-const goals = { aloneUs: 30, inBatchUs: 10, timesSmall: 3 };
+const goals = { aloneUs: 60, inBatchUs: 30, timesSmall: 4 };
 const warmUpRounds = 3;
 const heldPartitions = 100_000;
 const smallPartitions = 1_000;

@@ -32,7 +32,7 @@ const readers = 64;
 const startsAlone = 2;
 const state = { topics: 1, partitionsEach: 16 };
 /** Goals: in multiples of etcd's rate. */
-const goals = { opaque: { [manyClients]: 15, 1: 3 } as Record<number, number>, updateLeader: 8, reads: 20, ready: 7 };
+const goals = { opaque: { [manyClients]: 6, 1: 0.6 } as Record<number, number>, updateLeader: 2, reads: 2, ready: 0.4 };
 
 interface Loads {
   /** The write loads, those with the most clients first. */

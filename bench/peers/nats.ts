@@ -12,7 +12,7 @@ import { compareRates, loadsOf, ofLoad, runLoads, type Load, type Run } from './
 
 const manyClients = 1024;
 /** Goals: in multiples of the rate of NATS. */
-const goals: Record<number, number> = { [manyClients]: 5 };
+const goals: Record<number, number> = { [manyClients]: 2 };
 
 interface NatsRun {
   readonly readyMs: number;

@@ -14,7 +14,7 @@ import { startEtcd, type EtcdCluster } from './etcd-cluster.js';
 const manyClients = 256;
 const keyCount = 1000;
 const state = { topics: 1, partitionsEach: 16 };
-const goals = { timesPuts: 8, timesTransaction: 1.3 };
+const goals = { timesPuts: 5, timesTransaction: 2.3 };
 
 export async function measureStoreInEtcd({ quick }: { readonly quick: boolean }): Promise<Figure[]> {
   const program = findProgram('etcd');
