@@ -17,7 +17,7 @@ const root = fileURLToPath(repositoryRoot);
 
 test('its TypeScript project passes its uvu tests', () =>
   withDataDir(async (cwd) => {
-    const blocks = readCodeBlocks(readProjectFile('src/docs/guides/state-machine.md'));
+    const blocks = readCodeBlocks(readProjectFile('src/docs/guides/state-machine.md') ?? '');
     const [machine = '', tests = ''] = blocks.filter(({ language }) => language === 'ts').map(({ code }) => code);
     writeFileSync(join(cwd, 'tally.ts'), machine);
     writeFileSync(join(cwd, 'tally.test.ts'), tests);
