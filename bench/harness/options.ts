@@ -14,7 +14,7 @@ export const DEFAULTS = {
   repeats: 3,
 } as const;
 /** Many short runs let a drift of the machine affect both builds alike. */
-export const CHECKOUT_DEFAULTS = { runMs: 200, repeats: 11 } as const;
+export const CHECKOUT_DEFAULTS = { runMs: 200, repeats: 21 } as const;
 
 const HOOKS = ['setup', 'beforeRun', 'afterRun'] as const;
 export const LOAD_FIELDS = ['name', 'stateMachine', 'clusterOptions', 'maxOperations', 'operation', ...HOOKS] as const;

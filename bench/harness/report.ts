@@ -53,14 +53,14 @@ export function describeFailures(measurement: Measurement): string[] {
 
 /**
  * The two builds ran in turns, so each pair of runs gives a ratio that a drift of the machine hardly changes. A change
- * counts if the median ratio is beyond the threshold, and nine in ten ratios are on its side of 1.
+ * counts if the median ratio is beyond the threshold, and three in four ratios are on its side of 1.
  */
 export function compareWithCheckout(measurement: Measurement, thresholdPercent: number): Change {
   const { repeats, operationsPerSecond: now, checkout } = measurement;
   const ratios = repeats.map((rate, run) => rate / (checkout?.repeats[run] ?? Number.NaN));
   const changePercent = (median(ratios) - 1) * 100;
-  const isWorse = changePercent < -thresholdPercent && quantile(ratios, 0.9) < 1;
-  const isBetter = changePercent > thresholdPercent && quantile(ratios, 0.1) > 1;
+  const isWorse = changePercent < -thresholdPercent && quantile(ratios, 0.75) < 1;
+  const isBetter = changePercent > thresholdPercent && quantile(ratios, 0.25) > 1;
   return {
     question: '',
     name: nameOf(measurement),

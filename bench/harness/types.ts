@@ -45,7 +45,7 @@ export interface BenchmarkOptions {
   readonly warmUpMs?: number;
   /** The length of one run. Default: 400, or 200 with `checkout`. */
   readonly runMs?: number;
-  /** The number of runs. Default: 3, or 11 with `checkout`. */
+  /** The number of runs. Default: 3, or 21 with `checkout`. */
   readonly repeats?: number;
   /** The folder of another built Conclave. Its runs alternate with those of this one. */
   readonly checkout?: string;
