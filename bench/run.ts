@@ -53,6 +53,9 @@ async function main(): Promise<number> {
 }
 
 async function runSuite(words: readonly string[]): Promise<number> {
+  const [first = '--'] = words;
+  if (!first.startsWith('-'))
+    throw new UsageError(`Unknown load "${first}". Use ops, or the path of a module, such as ./load.mjs.`);
   const settings = parseSettings(words, names, (text) => process.stdout.write(text));
   if (settings === undefined) return ExitCode.ok;
   const asked = questionsFor(settings);

@@ -65,6 +65,12 @@ test('a run prints its figures, the changes, and last the goals, and writes all 
   assert.equal([...new Set(run.figures.map(({ question }) => question))], ['start']);
 });
 
+test('a mistyped load is refused with the forms that work', async () => {
+  const { exitCode, stderr } = await runCommand(['bench', 'opps']);
+  assert.is(exitCode, 2);
+  assert.match(stderr, 'Unknown load "opps". Use ops, or the path of a module');
+});
+
 test('a flag without effect is refused', async () => {
   const { exitCode, stderr } = await runCommand(['bench', '--only', 'operations', '--charts', folder]);
   assert.is(exitCode, 2);
