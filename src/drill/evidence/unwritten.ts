@@ -81,8 +81,8 @@ function acksOf({ request }: Write): unknown {
 }
 
 /**
- * Returns lost messages that the client considered written. Of a dead leader's writes, all but the one that the fault
- * held may have been replicated.
+ * Returns lost messages that the client considered written. If the leader was killed, only the write that the fault
+ * held back is certainly lost, since the others may have been replicated.
  */
 function lostByLeader({ run: { account }, hit }: Comparison, balances: readonly TopicComparison[]): Sent[] {
   const missing = new Set(balances.flatMap((each) => each.missing.map(contentOf)));
