@@ -94,6 +94,9 @@ const brokerParts = ['log', 'replication', 'security', 'findings', 'shortcuts', 
 /** The folders of `src/drill`, in the same order. */
 const drillParts = ['service', 'places', 'faults', 'plan', 'evidence', 'verdicts', 'output', 'trace', 'runs'];
 
+/** The folders of `src/service`, in the same order. */
+const serviceParts = ['requests', 'results', 'api', 'isolation', 'live', 'routes', 'http'];
+
 const pathOf = (part) => `^src/${part}[/.]`;
 
 function rulesOf([part, { may = [], types = [] }], place) {
@@ -146,6 +149,7 @@ const folders = [
   },
   ...inOrder('broker', brokerParts),
   ...inOrder('drill', drillParts),
+  ...inOrder('service', serviceParts),
   {
     name: 'broker-knows-no-instrument',
     from: { path: '^src/broker/([^/]+$|share/|settings/)' },

@@ -3,7 +3,7 @@
  * automatically, and pauses while the page is hidden.
  */
 import type { ClusterEvent } from '../index.js';
-import type { DashboardState } from '../service/dashboard-state.js';
+import type { DashboardState } from '../service/live/dashboard-state.js';
 import { ApiFailure, ask } from './api.js';
 import type { PageEvent } from './state/page-state.js';
 import { createEventReader } from './state/sse.js';

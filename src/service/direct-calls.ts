@@ -4,11 +4,11 @@
  */
 import { ClusterError } from '../errors/errors.js';
 import { clearTimeout, setImmediate, setTimeout } from '../time/real-time.js';
-import { checkLength, parseBody } from './body.js';
-import { errorBody, errorStatus, noRoute } from './error-response.js';
+import { checkLength, parseBody } from './requests/body.js';
+import { errorBody, errorStatus, noRoute } from './requests/error-response.js';
 import type { ServiceLimits } from './limits.js';
-import { checkFields, checkQuery } from './parameters.js';
-import type { Context, Route } from './route-table.js';
+import { checkFields, checkQuery } from './api/parameters.js';
+import type { Context, Route } from './requests/route-table.js';
 
 export interface ServiceRequest {
   readonly method: string;

@@ -6,13 +6,13 @@ import { createServer, type Server } from 'node:http';
 import type { Cluster, ConnectedStore } from '../index.js';
 import { listen, type Listening } from '../platform/listen.js';
 import { clearTimeout, performance, setTimeout, withRealTicks } from '../time/real-time.js';
-import { bracketed } from './bracketed.js';
+import { bracketed } from './http/bracketed.js';
 import { directCalls, type SendToService } from './direct-calls.js';
-import { errorBody } from './error-response.js';
-import type { HttpApp } from './http-app.js';
+import { errorBody } from './requests/error-response.js';
+import type { HttpApp } from './http/http-app.js';
 import { serviceLimits, type ServiceLimits } from './limits.js';
 import type { Parts, ServiceOptions } from './parts.js';
-import { routesOf } from './routes.js';
+import { routesOf } from './routes/routes.js';
 import { servedOf } from './served.js';
 
 export interface Service {
@@ -36,7 +36,7 @@ export async function startService(
   const routes = routesOf(parts);
   let loading: Promise<HttpApp> | undefined;
   const load = (): Promise<HttpApp> =>
-    (loading ??= import('./http-app.js').then(({ createHttpApp }) => createHttpApp(parts, routes)));
+    (loading ??= import('./http/http-app.js').then(({ createHttpApp }) => createHttpApp(parts, routes)));
   const server = createHttpServer(load, parts);
   const listening = await withRealTicks(() => listen(server, options));
   if (options.isUnrefed === true) listening.unref();

@@ -1,6 +1,6 @@
 /** A picture of a cluster of three as the service sends it, with any changes that a test makes. */
 import type { DirectionReport } from '../../src/index.js';
-import type { DashboardNode, DashboardState } from '../../src/service/dashboard-state.js';
+import type { DashboardNode, DashboardState } from '../../src/service/live/dashboard-state.js';
 import { createDirection } from '../../src/consensus/transport/direction.js';
 
 export function node(id: number, changes: Partial<DashboardNode> = {}): DashboardNode {

@@ -7,7 +7,7 @@ import { eventLine, MAX_LINES } from '../../src/page/state/event-line.js';
 import { STEPS } from '../../src/page/state/history.js';
 import { initialState, withNews, type PageState } from '../../src/page/state/page-state.js';
 import { sampleMessages } from '../../src/page/state/traffic.js';
-import type { DashboardState } from '../../src/service/dashboard-state.js';
+import type { DashboardState } from '../../src/service/live/dashboard-state.js';
 import { direction, node, dashboard } from './canned-dashboard.js';
 
 const test = suite('state of the live page');

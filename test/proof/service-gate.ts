@@ -1,7 +1,7 @@
 /** S1: malformed requests to the HTTP service. Each is refused, the cluster does not change, and memory is bounded. */
 import { isDeepStrictEqual } from 'node:util';
 import { startCluster } from '../../src/index.js';
-import { sendMalformed } from '../service/malformed-campaign.js';
+import { sendMalformed } from '../service/http/malformed-campaign.js';
 import { registerBrokers } from '../support/clusters.js';
 import { heldBytes } from '../support/memory.js';
 import type { Gate } from './gate.js';

@@ -6,7 +6,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { packageVersion } from '../../src/cli/version.js';
 import { connectKafka, startCluster, type Cluster } from '../../src/index.js';
-import type { ServedMessage } from '../../src/service/served-messages.js';
+import type { ServedMessage } from '../../src/service/results/served-messages.js';
 import { withCluster } from '../support/clusters.js';
 import { mainFile, printed, runCommand } from '../support/cli/command.js';
 import { runProgram } from '../support/installed-package.js';

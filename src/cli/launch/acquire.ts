@@ -1,7 +1,7 @@
 /** Gets a cluster for a launcher: a new one in this process, or a loan of the one that `run` or `drill` provides. */
 
 import type { Cluster } from '../../index.js';
-import type { ErrorBody } from '../../service/error-response.js';
+import type { ErrorBody } from '../../service/requests/error-response.js';
 import { messageOf } from '../../errors/errors.js';
 import type { SendToService, ServiceResponse } from '../../service/direct-calls.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
@@ -35,8 +35,8 @@ async function startOwn({ cluster: options, wanted }: LaunchRequest, terminal: T
     import('../up/up.js'),
     import('./cluster-pool.js'),
   ]);
-  const { baselinesOf } = await import('../../service/baselines.js');
-  const { useTestOptions } = await import('../../service/test-options.js');
+  const { baselinesOf } = await import('../../service/isolation/baselines.js');
+  const { useTestOptions } = await import('../../service/isolation/test-options.js');
   const served = await startServed(options, terminal, LAUNCH_DEFAULTS, {
     ...tracing(options, terminal),
     isUnrefed: true,

@@ -1,7 +1,7 @@
 /** `conclave topic consume`: prints the messages of a topic, partition by partition and page by page. */
 import type { PartitionOffsets } from '../../index.js';
 import { printableJson } from '../../text/printable.js';
-import type { ServedMessage } from '../../service/served-messages.js';
+import type { ServedMessage } from '../../service/results/served-messages.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import { formatMessage, type OutputFormat } from './message-formats.js';
 import type { Position } from './positions.js';

@@ -10,7 +10,7 @@ import type {
   ServedSubject,
   SubjectPage,
   SubjectRow,
-} from '../../service/schema-routes.js';
+} from '../../service/routes/schema-routes.js';
 import { counted } from '../../text/words.js';
 import { ExitCode } from '../errors.js';
 import { withLineFeeds } from '../../input/text-input.js';

@@ -4,7 +4,7 @@ import { listFaults } from '../../cluster/faults/faults-in-force.js';
 import { contentOf } from '../../cluster/isolation/baseline.js';
 import type { Freshness } from '../../drill/service/service.js';
 import type { Baseline, Cluster } from '../../index.js';
-import { baselinesOf, SCHEMAS_TOPIC } from '../../service/baselines.js';
+import { baselinesOf, SCHEMAS_TOPIC } from '../../service/isolation/baselines.js';
 
 /** A cluster's state, serialized so that equal states give equal strings. */
 interface State {

@@ -18,7 +18,7 @@ import {
 import { printableJson } from '../../text/printable.js';
 import type { Lending } from '../../service/parts.js';
 import type { Service } from '../../service/service.js';
-import { withSettings } from '../../service/served-topics.js';
+import { withSettings } from '../../service/results/served-topics.js';
 import { asSentence, capitalized, counted } from '../../text/words.js';
 import { checkFailover, countsOf, elapsedMs, pause, type CheckReport } from './check.js';
 import { CommandError, ExitCode, remark, usageError } from '../errors.js';

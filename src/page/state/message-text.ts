@@ -4,7 +4,7 @@
  */
 import { indentJson, type Shown } from '../../text/indented-json.js';
 import { isBinary } from '../../text/printable.js';
-import type { ServedMessage } from '../../service/served-messages.js';
+import type { ServedMessage } from '../../service/results/served-messages.js';
 
 export type Form = 'text' | 'json' | 'hex';
 

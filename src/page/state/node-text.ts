@@ -1,5 +1,5 @@
 /** The texts for a node, and what its loss would mean for the others. */
-import type { DashboardNode } from '../../service/dashboard-state.js';
+import type { DashboardNode } from '../../service/live/dashboard-state.js';
 
 export function roleText({ role, paused, stopReason, answers }: DashboardNode): string {
   if (role === 'stopped')

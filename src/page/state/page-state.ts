@@ -1,6 +1,6 @@
 /** The complete state of the page, and how each update changes it. Pure: `feed.ts` delivers the updates. */
 import type { ClusterEvent } from '../../index.js';
-import type { DashboardState } from '../../service/dashboard-state.js';
+import type { DashboardState } from '../../service/live/dashboard-state.js';
 import { eventLine, MAX_LINES, type EventLine } from './event-line.js';
 import { addToHistory, emptyHistory, type History } from './history.js';
 import { sampleMessages, trafficBetween, type DirectionTraffic, type DrawnMessage } from './traffic.js';

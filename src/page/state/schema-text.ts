@@ -1,5 +1,5 @@
 /** Shows what the schema registry has. */
-import type { SchemaVersion } from '../../service/schema-routes.js';
+import type { SchemaVersion } from '../../service/routes/schema-routes.js';
 import { showValue } from './message-text.js';
 
 export const FORMATS: Readonly<Record<string, string>> = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };

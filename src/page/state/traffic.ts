@@ -3,7 +3,7 @@
  * counted. Only counted messages are drawn.
  */
 import type { DirectionReport } from '../../index.js';
-import type { DashboardState } from '../../service/dashboard-state.js';
+import type { DashboardState } from '../../service/live/dashboard-state.js';
 
 /** The shape of a drawn message, which stands for one or more kinds. */
 export type Shape = 'append' | 'acknowledge' | 'heartbeat' | 'vote' | 'snapshot' | 'read' | 'transfer' | 'lost';

@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import { memo } from 'preact/compat';
 import { useMemo } from 'preact/hooks';
-import type { DashboardState } from '../../service/dashboard-state.js';
+import type { DashboardState } from '../../service/live/dashboard-state.js';
 import { AbilitiesContext } from '../abilities.js';
 import { useRoute } from '../location.js';
 import { usePageState } from '../store.js';

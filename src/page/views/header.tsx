@@ -1,6 +1,6 @@
 /** The links to the views, whether the cluster is well, and whether this page is up to date. */
 import type { JSX } from 'preact';
-import type { DashboardState } from '../../service/dashboard-state.js';
+import type { DashboardState } from '../../service/live/dashboard-state.js';
 import { Tabs } from '../components/view.js';
 import { useRoute } from '../location.js';
 import { plural, whole } from '../state/numbers.js';

@@ -1,6 +1,6 @@
 /** The first view: where clients connect, what needs attention, and the beginning of the topics, groups and brokers. */
 import type { JSX } from 'preact';
-import type { GroupRow, TopicRow } from '../../service/browse-routes.js';
+import type { GroupRow, TopicRow } from '../../service/routes/browse-routes.js';
 import { useAbilities } from '../abilities.js';
 import { CopyButton } from '../components/copy-button.js';
 import { useServedPage, type Paged } from '../components/paging.js';

@@ -1,5 +1,5 @@
 /** Describes the table of operations in OpenAPI 3.1. */
-import type { ErrorBody } from '../error-response.js';
+import type { ErrorBody } from '../requests/error-response.js';
 import { OPERATIONS, parametersOf, SUBJECTS, type Operation } from './operations.js';
 import { boolean, object, record, recordsIn, string, described, int32, type Fields, type Shape } from './shape.js';
 

@@ -1,6 +1,6 @@
 /** The request and response shapes of the test helpers' routes. Each is bound to its type in the library. */
 import type * as Library from '../../index.js';
-import type { WholeMessage } from '../whole-messages.js';
+import type { WholeMessage } from '../results/whole-messages.js';
 import {
   any,
   bytes,

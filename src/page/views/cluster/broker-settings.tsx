@@ -1,7 +1,7 @@
 /** The settings of one broker as DescribeConfigs has them: each with the value in force, and where that comes from. */
 import type { JSX } from 'preact';
 import type { BrokerSetting } from '../../../index.js';
-import type { DashboardState } from '../../../service/dashboard-state.js';
+import type { DashboardState } from '../../../service/live/dashboard-state.js';
 import { SelectField } from '../../components/fields.js';
 import { Listing } from '../../components/listing.js';
 import { Name } from '../../components/name.js';

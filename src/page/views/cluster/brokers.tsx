@@ -1,7 +1,7 @@
 /** One row for each broker: its address, whether it runs, how many messages pass, and what can be done to it. */
 import type { JSX } from 'preact';
 import type { BrowsedBroker } from '../../../index.js';
-import type { DashboardBroker } from '../../../service/dashboard-state.js';
+import type { DashboardBroker } from '../../../service/live/dashboard-state.js';
 import { useAbilities } from '../../abilities.js';
 import { post } from '../../api.js';
 import { useAction, type Action } from '../../components/action.js';

@@ -1,6 +1,6 @@
 /** The last minute: the messages of Kafka clients, and the operations and latencies of the metadata. */
 import type { JSX } from 'preact';
-import type { DashboardClient, DashboardState } from '../../../service/dashboard-state.js';
+import type { DashboardClient, DashboardState } from '../../../service/live/dashboard-state.js';
 import { STEPS, type History, type Step } from '../../state/history.js';
 import { compact, duration, niceCeiling, plural } from '../../state/numbers.js';
 import { Panel } from '../../components/panel.js';

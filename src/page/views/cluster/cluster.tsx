@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import { memo } from 'preact/compat';
 import { useState } from 'preact/hooks';
-import type { DashboardState } from '../../../service/dashboard-state.js';
+import type { DashboardState } from '../../../service/live/dashboard-state.js';
 import { Panel } from '../../components/panel.js';
 import { OnlyProblems } from '../../components/search.js';
 import { Facts, Tabs, ViewHead } from '../../components/view.js';

@@ -1,7 +1,7 @@
 /** A network partition: which node is in which group, and what that cuts. By keyboard here, by pointer in the ring. */
 import type { JSX } from 'preact';
 import { post } from '../../api.js';
-import type { DashboardState } from '../../../service/dashboard-state.js';
+import type { DashboardState } from '../../../service/live/dashboard-state.js';
 import {
   assign,
   cutsOf,

@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { post } from '../../api.js';
-import type { DashboardState } from '../../../service/dashboard-state.js';
+import type { DashboardState } from '../../../service/live/dashboard-state.js';
 import { compact, plural, whole } from '../../state/numbers.js';
 import type { DirectionTraffic } from '../../state/traffic.js';
 import { useAction } from '../../components/action.js';

@@ -3,7 +3,7 @@
  */
 import type { JSX } from 'preact';
 import { post } from '../../api.js';
-import type { DashboardState } from '../../../service/dashboard-state.js';
+import type { DashboardState } from '../../../service/live/dashboard-state.js';
 import { faultText } from '../../../cluster/faults/link-fault-text.js';
 import type { Selection } from '../../state/link-text.js';
 import { compact } from '../../state/numbers.js';

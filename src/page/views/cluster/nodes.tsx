@@ -1,7 +1,7 @@
 /** One row per Raft node: its role, its position in the log, and its actions. */
 import type { JSX } from 'preact';
 import { post } from '../../api.js';
-import type { DashboardNode, DashboardState } from '../../../service/dashboard-state.js';
+import type { DashboardNode, DashboardState } from '../../../service/live/dashboard-state.js';
 import { logWindow, type LogWindow } from '../../state/log-window.js';
 import { leavesNoMajority, roleText, termTone } from '../../state/node-text.js';
 import { whole } from '../../state/numbers.js';

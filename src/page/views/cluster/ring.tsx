@@ -5,7 +5,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import type { DirectionReport } from '../../../index.js';
-import type { DashboardLink, DashboardNode, DashboardState } from '../../../service/dashboard-state.js';
+import type { DashboardLink, DashboardNode, DashboardState } from '../../../service/live/dashboard-state.js';
 import { groupOf, isSplit, type Groups } from '../../state/groups.js';
 import { roleText, termTone } from '../../state/node-text.js';
 import { besideLine, directionLine, placeNodes, pointOn, RING, type Line, type Point } from '../../state/ring.js';

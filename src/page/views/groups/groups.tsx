@@ -1,6 +1,6 @@
 /** The list of consumer groups with their lag. */
 import type { JSX } from 'preact';
-import type { GroupRow } from '../../../service/browse-routes.js';
+import type { GroupRow } from '../../../service/routes/browse-routes.js';
 import { Listing } from '../../components/listing.js';
 import { Name } from '../../components/name.js';
 import { useServedPage, type Paged } from '../../components/paging.js';

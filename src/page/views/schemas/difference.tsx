@@ -1,7 +1,7 @@
 /** What has changed between two versions of a subject, always from the older to the newer one. */
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import type { SchemaVersion, ServedSubject } from '../../../service/schema-routes.js';
+import type { SchemaVersion, ServedSubject } from '../../../service/routes/schema-routes.js';
 import { pathOf } from '../../api.js';
 import { FailureNote } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';

@@ -1,7 +1,7 @@
 /** The button and the dialog that register a schema, under any subject or as the next version of one. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { RegisteredSchema, SchemaVersion } from '../../../service/schema-routes.js';
+import type { RegisteredSchema, SchemaVersion } from '../../../service/routes/schema-routes.js';
 import { pathOf, read } from '../../api.js';
 import { Dialog, DialogButton } from '../../components/dialog.js';
 import { SelectField, TextField } from '../../components/fields.js';

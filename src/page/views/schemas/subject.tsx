@@ -1,6 +1,6 @@
 /** The view of one subject: its settings, its versions, and one of them with its references, or what it has changed. */
 import type { JSX } from 'preact';
-import type { SchemaVersion, ServedSubject } from '../../../service/schema-routes.js';
+import type { SchemaVersion, ServedSubject } from '../../../service/routes/schema-routes.js';
 import { useAbilities } from '../../abilities.js';
 import { pathOf } from '../../api.js';
 import { CopyButton } from '../../components/copy-button.js';

@@ -1,6 +1,6 @@
 /** The list of the schema registry's subjects. */
 import type { JSX } from 'preact';
-import type { SubjectRow } from '../../../service/schema-routes.js';
+import type { SubjectRow } from '../../../service/routes/schema-routes.js';
 import { useAbilities } from '../../abilities.js';
 import { Listing } from '../../components/listing.js';
 import { Name } from '../../components/name.js';

@@ -1,6 +1,6 @@
 /** Lists the messages that the search finds, and shows one completely below its row. */
 import type { JSX } from 'preact';
-import type { ServedMessage } from '../../../service/served-messages.js';
+import type { ServedMessage } from '../../../service/results/served-messages.js';
 import { pathOf, type WithHeaders } from '../../api.js';
 import { FailureNote } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';

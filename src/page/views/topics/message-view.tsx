@@ -1,7 +1,7 @@
 /** One message with its key and headers. The value is shown decoded, as text, as indented JSON, or as bytes. */
 import { Fragment, type JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { ServedMessage } from '../../../service/served-messages.js';
+import type { ServedMessage } from '../../../service/results/served-messages.js';
 import { CopyButton } from '../../components/copy-button.js';
 import { FailureNote } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';

@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { TracedMessage } from '../../../index.js';
-import type { SubjectPage } from '../../../service/schema-routes.js';
+import type { SubjectPage } from '../../../service/routes/schema-routes.js';
 import { useAbilities } from '../../abilities.js';
 import { pathOf, read } from '../../api.js';
 import { useAction } from '../../components/action.js';

@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { ConfigChange } from '../../../index.js';
-import type { ServedSetting as Setting } from '../../../service/served-topics.js';
+import type { ServedSetting as Setting } from '../../../service/results/served-topics.js';
 import { useAbilities } from '../../abilities.js';
 import { patch, pathOf } from '../../api.js';
 import { Dialog, DialogButton } from '../../components/dialog.js';

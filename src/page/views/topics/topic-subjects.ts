@@ -1,5 +1,5 @@
 /** The subjects that are named after a topic. Serializers use them unless they are told otherwise. */
-import type { SubjectPage } from '../../../service/schema-routes.js';
+import type { SubjectPage } from '../../../service/routes/schema-routes.js';
 import { useAbilities } from '../../abilities.js';
 import { read } from '../../api.js';
 import { usePolled } from '../../components/polling.js';

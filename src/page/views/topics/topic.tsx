@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { BrowsePage } from '../../../index.js';
-import type { GroupRow, TopicRow } from '../../../service/browse-routes.js';
+import type { GroupRow, TopicRow } from '../../../service/routes/browse-routes.js';
 import { useAbilities } from '../../abilities.js';
 import { pathOf, post, remove } from '../../api.js';
 import { ConfirmedButton } from '../../components/confirmed-button.js';

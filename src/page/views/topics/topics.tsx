@@ -1,6 +1,6 @@
 /** The list of topics with their message counts. */
 import type { JSX } from 'preact';
-import type { TopicRow } from '../../../service/browse-routes.js';
+import type { TopicRow } from '../../../service/routes/browse-routes.js';
 import { useAbilities } from '../../abilities.js';
 import { Listing } from '../../components/listing.js';
 import { Name } from '../../components/name.js';

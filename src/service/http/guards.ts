@@ -1,0 +1,107 @@
+/**
+ * Checks every request before its route: its rate, the host name that it uses (another site may have pointed its own
+ * name at this machine), the page that it comes from, its token, and whether it may change anything.
+ */
+import { createHash, timingSafeEqual } from 'node:crypto';
+import { isIP } from 'node:net';
+import { performance } from '../../time/real-time.js';
+import { PAGE_PATHS } from '../routes/page-routes.js';
+import { checkLength } from '../requests/body.js';
+import { hasBody } from './http-body.js';
+import { Refusal } from '../requests/error-response.js';
+import type { Parts, ServiceOptions } from '../parts.js';
+import { bracketed } from './bracketed.js';
+import { createRateLimit } from './rate-limit.js';
+import type { App, Context } from './web.js';
+
+type Guard = (context: Context) => void;
+
+/**
+ * Paths that need no token: the health checks, which reveal nothing else, and the files of the live page, which contain
+ * no data of the cluster. The page itself asks for a token if one is needed.
+ */
+const OPEN_PATHS: ReadonlySet<string> = new Set(['/livez', '/readyz', ...PAGE_PATHS]);
+const PROBE_PATHS = ['/livez', '/readyz', '/v1/health'];
+
+export function addGuards(app: App, { options, limits }: Parts): void {
+  const guards: Guard[] = [
+    rateGuard(createRateLimit(limits, () => performance.now())),
+    hostGuard(options),
+    originGuard,
+    ...(options.token === null ? [] : [tokenGuard(options.token)]),
+    ...(options.readOnly ? [readOnlyGuard] : []),
+    (context) => checkLength(context.req.path, limits, Number(context.env.incoming.headers['content-length'] ?? 0)),
+    typeGuard,
+  ];
+  app.use(async (context, next) => {
+    for (const guard of guards) guard(context);
+    await next();
+  });
+}
+
+function rateGuard(take: (address: string) => boolean): Guard {
+  return ({ env: { incoming } }) => {
+    if (take(incoming.socket.remoteAddress ?? '')) return;
+    throw new Refusal('Overloaded', 'Too many requests from this address.');
+  };
+}
+
+function hostGuard({ host: listenHost, token }: ServiceOptions): Guard {
+  const own = new Set(['localhost', '127.0.0.1', '[::1]', bracketed(listenHost.toLowerCase())]);
+  // A service that listens on all addresses does not know them all. A name could belong to anyone, but an IP address is
+  // this machine's.
+  const isEverywhere = listenHost === '0.0.0.0' || listenHost === '::';
+  return (context) => {
+    const { hostname } = new URL(context.req.url);
+    if (own.has(hostname)) return;
+    if (isEverywhere && isIP(hostname.replace(/^\[|\]$/g, '')) !== 0) return;
+    // The name of a container has no dot, so no site can own it. Where a token protects the data, probes may use any
+    // name.
+    const isContainer = /^[a-z][\w-]*$/.test(hostname);
+    const isProbe = PROBE_PATHS.includes(context.req.path);
+    if (token === null ? isContainer && isProbe : isContainer || isProbe) return;
+    throw new Refusal('Forbidden', 'The Host header does not name this service.');
+  };
+}
+
+/** Refuses requests from other sites. Browsers send an Origin header; other clients do not. */
+function originGuard(context: Context): void {
+  const { origin, 'sec-fetch-site': site } = context.env.incoming.headers;
+  const isForeign = origin !== undefined && hostOf(origin) !== new URL(context.req.url).host;
+  const isEmbedded = (site === 'cross-site' || site === 'same-site') && context.req.path.startsWith('/v1/');
+  if (isForeign || isEmbedded) throw new Refusal('Forbidden', 'The request comes from a page on another site.');
+}
+
+function hostOf(origin: string): string | null {
+  return URL.canParse(origin) ? new URL(origin).host : null;
+}
+
+function tokenGuard(token: string): Guard {
+  const expected = digest(`Bearer ${token}`);
+  return (context) => {
+    if (OPEN_PATHS.has(context.req.path)) return;
+    const given = digest(context.env.incoming.headers.authorization ?? '');
+    if (timingSafeEqual(given, expected)) return;
+    throw new Refusal('Unauthorized', 'This service requires a token. Send the header Authorization: Bearer TOKEN', {
+      headers: { 'WWW-Authenticate': 'Bearer' },
+    });
+  };
+}
+
+/** Hashes a token, so that the compared values always have equal length. */
+function digest(text: string): Buffer {
+  return createHash('sha256').update(text).digest();
+}
+
+function readOnlyGuard({ env: { incoming } }: Context): void {
+  if (incoming.method === 'GET' || incoming.method === 'HEAD') return;
+  throw new Refusal('ReadOnly', 'This service is read-only.');
+}
+
+/** Requires JSON bodies. A form on another site can send text without a preflight request, but not JSON. */
+function typeGuard({ env: { incoming } }: Context): void {
+  if (!hasBody(incoming)) return;
+  const [type = ''] = (incoming.headers['content-type'] ?? '').split(';');
+  if (type.trim().toLowerCase() === 'application/json') return;
+  throw new Refusal('UnsupportedMediaType', 'The request body must be application/json.');
+}

@@ -1,0 +1,87 @@
+/** Serves the routes over HTTP, behind the guards. It is loaded at the first request. */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { getRequestListener, RequestError } from '@hono/node-server';
+import { Hono } from 'hono';
+import { methodNotAllowed } from 'hono/method-not-allowed';
+import { matchedRoutes } from 'hono/route';
+import { errorBody, errorStatus, invalid, noRoute, Refusal } from '../requests/error-response.js';
+import { EventStreams } from '../live/event-streams.js';
+import { addGuards } from './guards.js';
+import { readBody } from './http-body.js';
+import { LongResponses } from './long-responses.js';
+import { checkFields, checkQuery } from '../api/parameters.js';
+import type { Parts } from '../parts.js';
+import { DashboardBuilder } from '../live/dashboard-builder.js';
+import type { Route } from '../requests/route-table.js';
+import { addStreamRoutes } from './stream-routes.js';
+import type { App, Context } from './web.js';
+
+export interface HttpApp {
+  readonly app: App;
+  readonly streams: EventStreams;
+  readonly answer: (incoming: IncomingMessage, outgoing: ServerResponse) => Promise<void>;
+}
+
+export function createHttpApp(parts: Parts, routes: readonly Route[]): HttpApp {
+  const { served, limits } = parts;
+  const streams = new EventStreams({ served, limits, dashboards: new DashboardBuilder(parts) });
+  const app: App = new Hono();
+  app.onError((error, context) => errorResponse(context, error));
+  app.notFound((context) => errorResponse(context, noRoute([])));
+  addGuards(app, parts);
+  app.use(
+    methodNotAllowed({ app, onMethodNotAllowed: (context, methods) => errorResponse(context, noRoute(methods)) }),
+  );
+  addParameters(app, parts);
+  addTable(app, routes, new LongResponses(limits));
+  addStreamRoutes(app, parts, streams);
+  const answer = getRequestListener((request, bindings) => app.fetch(request, bindings), {
+    // The service must not replace global types of the whole process.
+    overrideGlobalObjects: false,
+    errorHandler: (error) => {
+      const isMalformed = error instanceof RequestError;
+      const reported = isMalformed ? invalid('The request is malformed.') : error;
+      return Response.json(errorBody(reported), { status: isMalformed ? 400 : 500 });
+    },
+  });
+  return { app, streams, answer };
+}
+
+/** Routes find the body in `context.var`. */
+function addParameters(app: App, { limits }: Parts): void {
+  app.use('/v1/*', async (context: Context, next) => {
+    const route = matchedRoutes(context).at(-1);
+    // A handler for all methods is not part of the API, and checks its own parameters.
+    if (route !== undefined && route.method !== 'ALL') {
+      checkQuery(route, context.req.queries());
+      const body = await readBody(context, limits);
+      checkFields(route, body);
+      context.set('body', body);
+    }
+    await next();
+  });
+}
+
+function addTable(app: App, routes: readonly Route[], longResponses: LongResponses): void {
+  for (const { method, path, handle } of routes) {
+    app.on(method, path as '/:name', (context) =>
+      handle<Response>({
+        req: context.req,
+        var: context.var,
+        signal: () => context.req.raw.signal,
+        header: (name, value) => context.header(name, value),
+        json: (value, status) => context.json(value, status),
+        longJson: (read) => longResponses.send(context, read),
+        text: (text, status, headers) => context.text(text, status, headers),
+        noContent: () => context.body(null, 204),
+      }),
+    );
+  }
+}
+
+function errorResponse(context: Context, error: unknown): Response {
+  const status = errorStatus(error);
+  const headers = error instanceof Refusal ? error.headers : {};
+  const retry = status === 429 ? { 'Retry-After': '1' } : {};
+  return context.json(errorBody(error), status, { ...headers, ...retry });
+}

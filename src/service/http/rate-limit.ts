@@ -1,0 +1,25 @@
+/** Limits the requests of each client address with a token bucket. */
+import { setNewest } from '../../collections/recent-map.js';
+import type { ServiceLimits } from '../limits.js';
+
+interface Bucket {
+  requests: number;
+  atMs: number;
+}
+
+type RateLimits = Pick<ServiceLimits, 'burstRequests' | 'requestsPerSecond' | 'addresses'>;
+
+/** The returned function tells whether one more request from an address is allowed. */
+export function createRateLimit(limits: RateLimits, nowMs: () => number): (address: string) => boolean {
+  const { burstRequests, requestsPerSecond, addresses } = limits;
+  /** Keyed by address. The one that was used last comes at the end. */
+  const buckets = new Map<string, Bucket>();
+  return (address) => {
+    const now = nowMs();
+    const { requests, atMs } = buckets.get(address) ?? { requests: burstRequests, atMs: now };
+    const available = Math.min(burstRequests, requests + ((now - atMs) * requestsPerSecond) / 1_000);
+    const isWithin = available >= 1;
+    setNewest(buckets, address, { requests: isWithin ? available - 1 : available, atMs: now }, addresses);
+    return isWithin;
+  };
+}

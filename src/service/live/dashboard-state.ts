@@ -1,0 +1,76 @@
+/**
+ * The state of the cluster that the live page receives several times a second: current facts, and counters that only
+ * grow, from which the page computes rates. Its size depends only on the number of nodes and running brokers. Types
+ * only.
+ */
+import type {
+  BrokerCounts,
+  BrokerMetrics,
+  DirectionReport,
+  EtcdStatus,
+  HealthProblem,
+  LinkStatus,
+  MetadataHealth,
+  NodeStatus,
+} from '../../index.js';
+
+export interface DashboardState {
+  /** Unix ms. */
+  readonly at: number;
+  /** The version of the package. */
+  readonly version: string;
+  readonly readOnly: boolean;
+  /** Empty: no broker runs here. */
+  readonly bootstrapServers: readonly string[];
+  /** Null: no schema registry runs here. */
+  readonly schemaRegistryUrl: string | null;
+  /** How long the service has been running. */
+  readonly upMs: number;
+  /** Null: the cluster's own nodes order the entries. */
+  readonly engine: EtcdStatus | null;
+  readonly leader: number | null;
+  readonly term: number;
+  /** These three are updated less often than the rest. */
+  readonly healthy: boolean;
+  readonly reasons: readonly HealthProblem[];
+  readonly metadata: MetadataHealth | null;
+  readonly nodes: readonly DashboardNode[];
+  readonly links: readonly DashboardLink[];
+  /** The brokers that run in this process or can be restarted. */
+  readonly brokers: readonly DashboardBroker[];
+  /** The number of active faults, and the descriptions of the first few. */
+  readonly faults: { readonly total: number; readonly texts: readonly string[] };
+  readonly client: DashboardClient;
+}
+
+/** For a dead, paused or unresponsive node, the counters are the last known ones. */
+export interface DashboardNode extends Omit<NodeStatus, 'leader' | 'firstLogIndex'> {
+  /** Whether the node has just reported its counters. */
+  readonly answers: boolean;
+}
+
+export interface DashboardBroker extends Pick<BrokerMetrics, 'state'> {
+  readonly id: number;
+  /** Null if the broker does not respond. */
+  readonly counts: Pick<BrokerCounts, 'messagesInPerSecond' | 'messagesOutPerSecond' | 'partitionsLed'> | null;
+}
+
+export interface DashboardLink extends Pick<LinkStatus, 'ends' | 'state' | 'reconnects' | 'lastError'> {
+  readonly directions: readonly DirectionReport[];
+}
+
+export interface DashboardClient {
+  readonly writesPending: number;
+  readonly readsPending: number;
+  readonly writesAnswered: number;
+  readonly readsAnswered: number;
+  /** Since the previous update. Null if there were no writes. */
+  readonly writeLatency: DashboardLatency | null;
+  readonly readLatency: DashboardLatency | null;
+}
+
+/** In milliseconds, from a sample of the calls. */
+export interface DashboardLatency {
+  readonly p50Ms: number;
+  readonly p99Ms: number;
+}

@@ -1,0 +1,63 @@
+/** Reads a request: its body as a JSON object of limited size, and the numbers and words in its path and query. */
+import type { ReadOptions } from '../../index.js';
+import { parseMessages } from '../../text/exact-json.js';
+import { invalid, Refusal } from './error-response.js';
+import type { ServiceLimits } from '../limits.js';
+import type { Context } from './route-table.js';
+
+function hasMessages(path: string): boolean {
+  return /^\/v1\/topics\/[^/]+\/(messages|trace)$/.test(path);
+}
+
+/** Throws `TooLarge`. Messages get more room, since those of Kafka's default size must fit in Base64 too. */
+export function checkLength(path: string, limits: ServiceLimits, bytes: number): void {
+  const most = hasMessages(path) ? limits.messagesBodyBytes : limits.bodyBytes;
+  if (bytes > most) throw new Refusal('TooLarge', `The request body exceeds the limit of ${most} bytes.`);
+}
+
+/** The cluster checks the field types. Numbers in message values keep their exact digits. */
+export function parseBody(path: string, bytes: Buffer): Readonly<Record<string, unknown>> {
+  const body = parse(bytes, hasMessages(path));
+  if (typeof body === 'object' && body !== null && !Array.isArray(body)) return body as Record<string, unknown>;
+  throw invalid('The body must be a JSON object.');
+}
+
+function parse(bytes: Buffer, keepsDigits: boolean): unknown {
+  try {
+    const text = new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+    return keepsDigits ? parseMessages(text) : JSON.parse(text);
+  } catch {
+    throw invalid('The body is not valid UTF-8 JSON.');
+  }
+}
+
+/** The time that the client allows for the response. Without the header, a call has the cluster's default deadline. */
+export function waitOf(context: Context): { timeoutMs?: number } {
+  const text = context.req.header('conclave-timeout-ms');
+  return text === undefined ? {} : { timeoutMs: readInteger(text, 'Conclave-Timeout-Ms') };
+}
+
+/** Options for a read that may work without a leader. The cluster validates `consistency`. */
+export function readOf(context: Context): ReadOptions {
+  const consistency = context.req.query('consistency') as ReadOptions['consistency'];
+  return { ...waitOf(context), ...(consistency !== undefined && { consistency }) };
+}
+
+/** For a call that may wait long. It ends when the client goes away. */
+export function longWaitOf(context: Context): { timeoutMs?: number; signal: AbortSignal } {
+  return { ...waitOf(context), signal: context.signal() };
+}
+
+/** `what`: names the value in the error. */
+export function readInteger(text: string | undefined, what: string): number {
+  if (text !== undefined && /^\d{1,15}$/.test(text)) return Number(text);
+  throw invalid(`${what} must be an integer.`);
+}
+
+/** Reads a query parameter. Undefined if it is absent. */
+export function readFlag(context: Context, name: string): boolean | undefined {
+  const text = context.req.query(name);
+  if (text === undefined || text === 'true' || text === 'false')
+    return text === undefined ? undefined : text === 'true';
+  throw invalid(`${name} must be true or false.`);
+}

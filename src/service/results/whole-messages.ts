@@ -1,0 +1,40 @@
+/** Messages in the form in which launchers read them: never cut, and with the bytes of every part beside its text. */
+import { decodedJson } from '../../text/exact-json.js';
+import type { TopicMessage } from '../../index.js';
+
+/** The raw fields are in Base64. */
+export interface WholeMessage extends Pick<TopicMessage, 'partition' | 'offset' | 'timestamp' | 'key' | 'value'> {
+  readonly headers: Readonly<Record<string, string>>;
+  readonly rawKey: string | null;
+  readonly rawValue: string | null;
+  readonly rawHeaders: Readonly<Record<string, (string | null)[]>>;
+  readonly decodedKey?: string;
+  readonly undecodable?: string;
+}
+
+/** For a message that was read as bytes, or with its schema. */
+export function wholeMessage(message: TopicMessage<unknown>): WholeMessage {
+  const { partition, offset, timestamp, key, schema, keySchema, undecodable } = message;
+  const bytes = message.rawValue ?? (message.value as Uint8Array | null);
+  const raw = new Map(Object.entries(message.rawHeaders ?? {}));
+  const headers = Object.entries(message.headers);
+  return {
+    partition,
+    offset,
+    timestamp,
+    key,
+    value: schema === undefined ? bytes && Buffer.from(bytes).toString() : decodedJson(message.value),
+    headers: Object.fromEntries(headers.map(([name, texts]) => [name, [texts].flat().at(-1) ?? ''])),
+    rawKey: base64Of(message.rawKey ?? key),
+    rawValue: base64Of(bytes),
+    rawHeaders: Object.fromEntries(
+      headers.map(([name, texts]) => [name, [raw.has(name) ? raw.get(name) : texts].flat().map(base64Of)]),
+    ),
+    ...(keySchema && { decodedKey: decodedJson(message.decodedKey) }),
+    ...(undecodable !== undefined && { undecodable }),
+  };
+}
+
+function base64Of(field: string | Uint8Array | null = null): string | null {
+  return field === null ? null : Buffer.from(field).toString('base64');
+}

@@ -1,0 +1,42 @@
+/** The health checks. Unlike `healthy` in the library, they also fail if brokers were started and none serves. */
+import { findBrokerProblems, whyNoBrokerServes } from '../../cluster/broker-health.js';
+import { invalid } from '../requests/error-response.js';
+import { faultsBesideHealth } from '../../cluster/faults/faults-in-force.js';
+import type { Parts } from '../parts.js';
+import { isEtcd, type ServedStatus } from '../served.js';
+import type { RouteTable } from '../requests/route-table.js';
+
+/** The two probes respond with plain text, and need no token. */
+export function addHealthRoutes(app: RouteTable, { served }: Parts): void {
+  app.get('/livez', (context) => context.text('ok'));
+  app.get('/readyz', async (context) => {
+    const reason = whyNotReady(await served.status());
+    return reason === null ? context.text('ok') : context.text(reason, 503);
+  });
+  app.get('/v1/health', async (context) => {
+    const brokers = context.req.query('brokers') ?? 'false';
+    if (brokers !== 'true' && brokers !== 'false') throw invalid('brokers must be true or false.');
+    const status = await served.status();
+    const faults = served.cluster === null || isEtcd(status) ? [] : faultsBesideHealth(served.cluster, status);
+    return context.json({ ...healthOf(status, brokers === 'true'), ...(faults.length > 0 && { faults }) });
+  });
+}
+
+/** Null: the cluster accepts writes and confirms reads, and Kafka clients can connect if it has brokers. */
+function whyNotReady(status: ServedStatus): string | null {
+  if (isEtcd(status)) return status.joined && status.problem === null ? null : status.problems.join('; ');
+  if (status.leader === null) return status.problems.join('; ');
+  return whyNoBrokerServes(status)[0]?.detail ?? null;
+}
+
+/** Includes the current leader: a node, or a process. */
+function healthOf(status: ServedStatus, needsAllBrokers: boolean): object {
+  const { metadata } = status;
+  const ofBrokers = needsAllBrokers ? findBrokerProblems(status) : whyNoBrokerServes(status);
+  const healthy = status.healthy && ofBrokers.length === 0;
+  const reasons = [...status.reasons, ...ofBrokers];
+  if (!isEtcd(status))
+    return { healthy, leader: status.leader, reasons, metadata, brokerProblems: status.brokerProblems };
+  const { engine, controller, writer, refused } = status;
+  return { healthy, engine, controller, writer, reasons, refused, metadata };
+}

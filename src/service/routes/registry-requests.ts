@@ -1,0 +1,16 @@
+/** Sends requests to the schema registry of the served cluster. */
+import { ClusterError, type Cluster } from '../../index.js';
+import { ownRegistries } from '../../cluster/own-registry.js';
+import type { SendToRegistry } from '../../registry/host-messages.js';
+import { Refusal } from '../requests/error-response.js';
+
+export function registryOf(cluster: Cluster | null): SendToRegistry {
+  return async (method, path, body) => {
+    const registry = cluster?.schemaRegistryUrl === undefined ? undefined : ownRegistries.get(cluster);
+    if (registry === undefined)
+      throw new Refusal('NotFound', 'This cluster has no schema registry. Start it with --schema-registry.');
+    return registry.send(method, path, body).catch(() => {
+      throw new ClusterError('Stopped', 'The schema registry does not respond.');
+    });
+  };
+}
