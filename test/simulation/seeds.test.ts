@@ -90,4 +90,6 @@ test('followers that catch up are progress, although the commit index of their n
   assert.ok((majority?.timeouts ?? 0) > 10, 'the seed still needs more than the limit');
 });
 
+test('a late acknowledgement stays true while the follower truncates its log for a newer term', () => run(5_004_301));
+
 test.run();

@@ -74,8 +74,9 @@ function checkNotRemoved(leader: Member, { configurations, commitIndex }: RaftSt
   throw new Violation('removed leader', `node ${leader.id} leads on although its removal at ${index} is committed`);
 }
 
+/** A write of a newer term may truncate the follower's log, so the check ends when that write begins. */
 function hasSynced(follower: Disk, leader: Disk, term: number, index: number): boolean {
-  if (syncedTerm(follower) !== term || index <= follower.baseIndex) return true;
+  if (follower.term > term || syncedTerm(follower) !== term || index <= follower.baseIndex) return true;
   if (index > lastSyncedIndex(follower)) return false;
   const own = writtenTermAt(leader, index);
   return own === null || own === writtenTermAt(follower, index);
