@@ -49,7 +49,9 @@ export function putOffsets(
 function replace(draft: ImageDraft, known: GroupRecord | undefined, group: Group, change: OffsetChange): void {
   const before = known && { group: known.group, offsets: change.before };
   draft.changes.push({ kind: 'group', before, after: { group, offsets: change.after } });
-  draft.changedGroups.set(group.groupId, new GroupRecord(frozen(group), change.table));
+  // An offset commit keeps the stored group, which is already frozen.
+  const stored = group === known?.group ? group : frozen(group);
+  draft.changedGroups.set(group.groupId, new GroupRecord(stored, change.table));
 }
 
 /** One side of a change with all offsets, for a group that is created or removed. */
