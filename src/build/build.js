@@ -78,7 +78,7 @@ const library = {
   async make() {
     for (const path of library.written()) fs.rmSync(path);
     const bundled = await bundleLibrary(
-      [...ENTRIES, launcher('fixture'), launcher('vitest-fixtures')],
+      [...ENTRIES, ...['fixture', 'vitest-events', 'vitest-fixtures'].map(launcher)],
       'dist/src/cli/command.js',
     );
     // Only an ES module can import Vitest. In its new place, this one finds the bundles that it imports.

@@ -53,7 +53,8 @@ test.before(() => {
   write('src/simulation/testing.ts', 'export {};\n');
   write('src/cli/main.ts', "import { two } from '../runtime/two.js';\nconsole.log(two);\n");
   write('test/first.test.ts', "import { two } from '../src/runtime/two.js';\nexport const four: number = 2 * two;\n");
-  for (const launcher of ['fixture', 'jest', 'node-test', 'uvu', 'testcontainers', 'vitest', 'vitest-fixtures']) {
+  const forVitest = ['vitest', 'vitest-events', 'vitest-fixtures'];
+  for (const launcher of ['fixture', 'jest', 'node-test', 'uvu', 'testcontainers', ...forVitest]) {
     write(`src/launchers/node/${launcher}.ts`, 'export {};\n');
   }
   for (const actor of ['raft-node', 'metadata-store', 'transport-link', 'etcd-log', 'broker', 'schema-registry']) {

@@ -1,6 +1,7 @@
 /** Jest tells a hook nothing about its test, so the launcher uses the state of its runner, jest-circus. */
 import { invalid } from '../../errors/errors.js';
 import { HOOK_TIMEOUT_MS } from './fixture.js';
+import { installedVersionOf, RunnerCheck, type Shape } from './runner-check.js';
 
 export type Work = () => Promise<void>;
 
@@ -36,12 +37,45 @@ export interface CircusState {
   readonly randomize?: boolean;
 }
 
+const TEST_SHAPE: Shape = {
+  name: 'string',
+  parent: 'object',
+  concurrent: 'any',
+  timeout: 'any',
+  errors: 'array',
+  fn: 'function',
+};
+
+export const check = new RunnerCheck(() => `Jest ${installedVersionOf('jest')}`, 'Jest 29 and 30');
+
 export function findState(): CircusState {
   const key = Object.getOwnPropertySymbols(globalThis).find(({ description }) => description === 'JEST_STATE_SYMBOL');
-  if (key !== undefined && 'beforeAll' in globalThis) return Reflect.get(globalThis, key) as CircusState;
-  throw invalid(
-    "conclave/jest needs Jest's default runner and its globals. For other runners, use conclave/vitest or conclave/node-test.",
-  );
+  if (key === undefined && process.env['JEST_WORKER_ID'] !== undefined)
+    throw check.error("the state of Jest's default runner, jest-circus, was not found");
+  if (key === undefined || !('beforeAll' in globalThis))
+    throw invalid(
+      "conclave/jest needs Jest's default runner and its globals. For other runners, use conclave/vitest or conclave/node-test.",
+    );
+  const state = Reflect.get(globalThis, key) as CircusState;
+  check.expectShape('state', state, {
+    rootDescribeBlock: 'object',
+    currentDescribeBlock: 'object',
+    currentlyRunningTest: 'object',
+    testTimeout: 'any',
+  });
+  checkBlock(state.rootDescribeBlock);
+  return state;
+}
+
+/** Checks the fields that the launcher uses, in all that the block has declared so far. */
+export function checkBlock(block: Block): void {
+  check.expectShape('describeBlock', block, { hooks: 'array', children: 'array' });
+  for (const hook of block.hooks)
+    check.expectShape('hook', hook, { type: 'string', fn: 'function', parent: 'object', timeout: 'any' });
+  for (const child of block.children) {
+    if (child.type === 'test') check.expectShape('test', child, TEST_SHAPE);
+    else checkBlock(child);
+  }
 }
 
 export function hookOf(parent: Block, type: Hook['type'], fn: Work, timeout = HOOK_TIMEOUT_MS): Hook {

@@ -2,14 +2,33 @@
 import { relative } from 'node:path';
 import { Fixture, HOOK_TIMEOUT_MS } from './fixture.js';
 import { encloseConcurrentTests } from './jest-concurrent.js';
-import { blocksIn, findState, hookOf, type Block, type CircusState, type Hook, type Work } from './jest-state.js';
+import {
+  blocksIn,
+  check,
+  checkBlock,
+  findState,
+  hookOf,
+  type Block,
+  type CircusState,
+  type Hook,
+  type Work,
+} from './jest-state.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
 
 export type { TestCluster, TestClusterOptions };
 
-type Globals = Record<'beforeAll' | 'afterEach' | 'afterAll', (work: Work, timeoutMs: number) => void> & {
+type Globals = Record<
+  'beforeAll' | 'beforeEach' | 'afterEach' | 'afterAll',
+  (work: Work, timeoutMs: number) => void
+> & {
   readonly expect: { getState(): { currentTestName?: string; testPath?: string } };
 };
+
+interface EnclosedTests {
+  isRunning(): boolean;
+  /** Removes the hooks around each test. */
+  leave(): void;
+}
 
 const globals = globalThis as unknown as Globals;
 
@@ -24,24 +43,31 @@ export function testCluster(options: TestClusterOptions = {}): StartingCluster {
     const report = (await fixture.explain(nameOf())).join('\n');
     if (report !== '') test.errors.push({ message: report, stack: report });
   };
-  let waits: Hook[] = [];
-  let leaveTests = (): void => undefined;
+  let waits: Hook[] | null = null;
+  let tests: EnclosedTests | null = null;
   // All hooks are declared when the first one runs.
   const arrange: Work = () => {
+    checkBlock(root);
     for (const block of blocksIn(own).slice(1)) encloseHooks(fixture, block);
     waits = encloseConcurrentTests(fixture, own, state, (test) => nameOf(test.name));
     return Promise.resolve();
   };
   const start: Work = () => {
-    leaveTests = encloseTests(fixture, state, waits);
+    check.expectCall("the launcher's beforeAll hook", waits !== null);
+    tests = encloseTests(fixture, state, waits ?? []);
     return fixture.start();
   };
   const stop: Work = () => {
-    leaveTests();
+    tests?.leave();
     return fixture.stop();
+  };
+  const expectTest: Work = () => {
+    check.expectCall("the launcher's beforeEach hook", tests?.isRunning() === true);
+    return Promise.resolve();
   };
   root.hooks.unshift(hookOf(root, 'beforeAll', arrange));
   globals.beforeAll(start, HOOK_TIMEOUT_MS);
+  globals.beforeEach(expectTest, HOOK_TIMEOUT_MS);
   globals.afterEach(explain, HOOK_TIMEOUT_MS);
   globals.afterAll(stop, HOOK_TIMEOUT_MS);
   insertLaterHooksBefore(stop, own);
@@ -52,25 +78,27 @@ function nameOf(test = globals.expect.getState().currentTestName ?? ''): string 
   return `${relative('.', globals.expect.getState().testPath ?? '')} ${test}`;
 }
 
-/**
- * The hooks of outer blocks belong to a test too, so ours go on the outermost block. Returns a function that removes
- * them.
- */
-function encloseTests(fixture: Fixture, state: CircusState, waits: readonly Hook[]): () => void {
+/** The hooks of outer blocks belong to a test too, so ours go on the outermost block. */
+function encloseTests(fixture: Fixture, state: CircusState, waits: readonly Hook[]): EnclosedTests {
   const { rootDescribeBlock: root } = state;
   let running: object | null = null;
   const begin = hookOf(root, 'beforeEach', () => {
+    check.expectCall("the launcher's afterEach hook", running === null);
     const test = state.currentlyRunningTest;
     running = {};
     return fixture.beginTest(running, nameOf(), test?.parent, test?.timeout ?? state.testTimeout);
   });
   const end = hookOf(root, 'afterEach', async () => {
-    // After a failed `beforeAll`, Jest calls only the hooks after a test.
-    if (running !== null) await fixture.endTest(running);
+    const ended = running;
     running = null;
+    // After a failed `beforeAll`, Jest calls only the hooks after a test.
+    if (ended !== null) await fixture.endTest(ended);
   });
   root.hooks = [...waits, begin, ...root.hooks, end];
-  return () => (root.hooks = root.hooks.filter((hook) => ![...waits, begin, end].includes(hook)));
+  return {
+    isRunning: () => running !== null,
+    leave: () => (root.hooks = root.hooks.filter((hook) => ![...waits, begin, end].includes(hook))),
+  };
 }
 
 /** The file's own teardown still needs the cluster. */

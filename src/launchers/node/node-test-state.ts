@@ -1,5 +1,6 @@
 /** Node's runner tells a hook nothing about other suites, so the launcher uses the runner's own objects. */
 import { executionAsyncResource } from 'node:async_hooks';
+import { RunnerCheck, type Shape } from './runner-check.js';
 
 type Kind = 'before' | 'beforeEach' | 'afterEach' | 'after';
 
@@ -20,14 +21,33 @@ export interface Group {
 /** `run` calls all hooks of that kind. `context` is their argument. */
 type Watcher = (group: Group, kind: Kind, context: unknown, run: () => Promise<void>) => Promise<void>;
 
+const GROUP_SHAPE: Shape = {
+  parent: 'object',
+  subtests: 'array',
+  startTime: 'any',
+  endTime: 'any',
+  hooks: 'object',
+  createHook: 'function',
+  runHook: 'function',
+};
+
+export const check = new RunnerCheck(() => `node:test of Node ${process.versions.node}`, 'Node 20, 22 and 24');
+
 const watchers = new Set<Watcher>();
 let isPatched = false;
 
-/** Call it in a hook, before any `await`. Null: this runner is built differently, as those of Deno and Bun are. */
+/** Call it in a hook, before any `await`. Null in Deno and Bun, whose runners are built differently. */
 export function groupOfRunningHook(): Group | null {
-  const { parentTest: group } = executionAsyncResource() as { parentTest?: Partial<Group> | null };
-  const isKnown = typeof group?.runHook === 'function' && group.hooks !== undefined && group.subtests !== undefined;
-  return isKnown ? (group as Group) : null;
+  const hook = executionAsyncResource() as { parentTest: Group };
+  try {
+    check.expectShape('TestHook', hook, { parentTest: 'object', fn: 'function' });
+    check.expectShape('Test', hook.parentTest, GROUP_SHAPE);
+    check.expectShape('Test.hooks', hook.parentTest.hooks, { before: 'array', beforeEach: 'array', after: 'array' });
+    return hook.parentTest;
+  } catch (error) {
+    if ('Deno' in globalThis || 'Bun' in globalThis) return null;
+    throw error;
+  }
 }
 
 /** Whether it is a suite below `outer`, and not part of a test there. */
@@ -69,6 +89,8 @@ function patch(group: Group): void {
   while (!Object.hasOwn(prototype, 'runHook')) prototype = Object.getPrototypeOf(prototype) as Group;
   const { runHook } = prototype;
   prototype.runHook = function (kind, given) {
+    if (kind === 'before' && this.constructor.name === 'Suite')
+      check.expectShape('Suite', this, { reportedType: 'string' });
     const runFrom = ([watcher, ...later]: readonly Watcher[]): Promise<void> =>
       watcher?.(this, kind, given.ctx, () => runFrom(later)) ?? runHook.call(this, kind, given);
     return runFrom([...watchers]);

@@ -5,6 +5,7 @@ import { after, afterEach, before, beforeEach, type TestContext } from 'node:tes
 import { setImmediate } from '../../time/real-time.js';
 import { Fixture } from './fixture.js';
 import {
+  check,
   delayLaterSetUps,
   groupOfRunningHook,
   hasBegunLastTest,
@@ -17,6 +18,11 @@ import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cl
 export type { TestCluster, TestClusterOptions };
 
 type Test = TestContext & { readonly passed: boolean };
+
+type Hook = (context: unknown) => Promise<void>;
+
+/** Whether the runner has begun this test without going through `watchHooks`. */
+type WasMissed = (context: unknown) => boolean;
 
 const ENDED_EARLY =
   ' node:test ends a file once its declared tests have ended, so await other work in a hook, not between tests.';
@@ -37,15 +43,22 @@ export function testCluster(options: TestClusterOptions = {}): StartingCluster {
     const group = `${own?.subtests.length ?? 0} ${test.fullName.slice(0, -test.name.length)}`;
     return fixture.beginTest(test, nameOf(test), group, Infinity);
   };
-  before(() => {
-    own = groupOfRunningHook();
-    if (own !== null) {
-      addStop = null;
-      encloseHooks(fixture, own, begin);
-    }
-    return fixture.start();
+  let wasMissed: WasMissed = () => false;
+  const ownHook = stoppingOnError(fixture, (context) => {
+    check.expectCall('runHook', !wasMissed(context));
+    return begin(context);
   });
-  beforeEach(begin);
+  before(
+    stoppingOnError(fixture, () => {
+      own = groupOfRunningHook();
+      if (own !== null) {
+        addStop = null;
+        wasMissed = encloseHooks(fixture, own, ownHook);
+      }
+      return fixture.start();
+    }),
+  );
+  beforeEach(ownHook);
   afterEach(async (context) => {
     const test = context as Test;
     test.after(async () => {
@@ -60,8 +73,22 @@ export function testCluster(options: TestClusterOptions = {}): StartingCluster {
   return fixture.cluster;
 }
 
+/** If a check of the runner throws, no later hook can be trusted to stop the cluster, and the process would never end. */
+function stoppingOnError(fixture: Fixture, hook: Hook): Hook {
+  return (context) => {
+    try {
+      return hook(context);
+    } catch (error) {
+      return fixture.stop().then(() => Promise.reject(error as Error));
+    }
+  };
+}
+
 /** `begin` is our `beforeEach`, which must run before those that were declared earlier or further out. */
-function encloseHooks(fixture: Fixture, own: Group, begin: (context: unknown) => Promise<void>): void {
+function encloseHooks(fixture: Fixture, own: Group, begin: Hook): WasMissed {
+  const watched = new WeakSet<object>();
+  // A test that is running already may be past the watcher.
+  let seesAll = own.subtests.every(({ startTime, endTime }) => startTime === null || endTime !== null);
   const prepared = new WeakSet<Group>();
   const around = async (group: Group, hooks: 'set-up' | 'teardown', run: () => Promise<void>): Promise<void> => {
     await fixture.beginHooks(group, hooks);
@@ -73,6 +100,7 @@ function encloseHooks(fixture: Fixture, own: Group, begin: (context: unknown) =>
     if (isFile) await new Promise((resolve) => setImmediate(resolve));
     if (isFile && own.subtests.at(-1)?.endTime === null) return;
     unwatch();
+    seesAll = false;
     await fixture.stop(isFile ? ENDED_EARLY : '');
   };
   const tearDown = async (run: () => Promise<void>): Promise<void> => {
@@ -81,8 +109,10 @@ function encloseHooks(fixture: Fixture, own: Group, begin: (context: unknown) =>
   };
   delayLaterSetUps(own, () => fixture.catchUp());
   const unwatch = watchHooks(own, (group, kind, context, run) => {
-    if (kind === 'beforeEach' && group.hooks.beforeEach.some(({ fn }) => fn === begin))
+    if (kind === 'beforeEach' && context !== undefined && group.hooks.beforeEach.some(({ fn }) => fn === begin)) {
+      watched.add(context as object);
       return begin(context).then(run, run);
+    }
     if (kind === 'after' && group === own) return tearDown(run).finally(stop);
     return isInside(group, own) ? runInside(group, kind, run) : run();
   });
@@ -96,6 +126,7 @@ function encloseHooks(fixture: Fixture, own: Group, begin: (context: unknown) =>
     await (group.hooks.after.length > 0 ? around(group, 'teardown', run) : run());
     if (group.parent === own && mayDeclareMore(own)) await fixture.expectSetUp();
   };
+  return (context) => seesAll && !watched.has(context as object);
 }
 
 /** A file that awaits its tests can prepare more between them. Its `before` then runs at once. */

@@ -5,7 +5,8 @@
 import * as vitest from 'vitest';
 import { Fixture, HOOK_TIMEOUT_MS } from './fixture.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
-import { watchScopedFixtures, type Collector } from './vitest-fixtures.js';
+import { check, checkEndedTasks, expectEnd, expectEvent, hasCustomRunner, noteEvent } from './vitest-events.js';
+import { checkScopedFixtures, watchScopedFixtures, type Collector } from './vitest-fixtures.js';
 
 export type { TestCluster, TestClusterOptions };
 
@@ -39,6 +40,8 @@ listen(prototype, 'onBeforeRunSuite', beginSuite);
 
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */
 export function testCluster(options: TestClusterOptions = {}): StartingCluster {
+  check.expectShape('suite', getCurrentSuite(), { on: 'function' });
+  checkScopedFixtures(getCurrentSuite(), vitest.test);
   const fixture = new Fixture(options, testCluster);
   // A custom runner may not extend Vitest's, and then only these hooks are available.
   const isHeard = (): boolean => allRunning().includes(fixture);
@@ -46,18 +49,43 @@ export function testCluster(options: TestClusterOptions = {}): StartingCluster {
   declared.set(marker, fixture);
   getCurrentSuite().on('beforeAll', marker);
   watchScopedFixtures(getCurrentSuite(), allRunning);
-  vitest.beforeAll(() => fixture.start(), HOOK_TIMEOUT_MS);
+  vitest.beforeAll(() => {
+    check.expectCall('onBeforeRunSuite', isHeard() || hasCustomRunner());
+    return fixture.start();
+  }, HOOK_TIMEOUT_MS);
   vitest.beforeEach(async ({ task, onTestFinished }) => {
-    if (!isHeard())
-      onTestFinished(() => finish(fixture, task, true).then(() => fixture.expectSetUp()), HOOK_TIMEOUT_MS);
+    if (isHeard()) checkEvents(task);
+    else onTestFinished(() => finish(fixture, task, true).then(() => fixture.expectSetUp()), HOOK_TIMEOUT_MS);
     await begin(fixture, task);
   }, HOOK_TIMEOUT_MS);
-  vitest.afterAll(() => (isHeard() ? undefined : fixture.stop()), HOOK_TIMEOUT_MS);
+  vitest.afterAll(() => (isHeard() ? checkEndedTasks() : fixture.stop()), HOOK_TIMEOUT_MS);
   return fixture.cluster;
 }
 
-/** Vitest 4.1 moved these internals, and warns about imports from their former locations. */
+function checkEvents(test: Test): void {
+  checkEndedTasks();
+  expectEvent(test, 'onBeforeRunTask');
+  expectEvent(test, 'onBeforeTryTask');
+  expectEnd(test);
+}
+
 async function loadInternals(): Promise<Internals> {
+  const internals = await findInternals().catch(() => {
+    throw check.error('it exports neither TestRunner nor VitestTestRunner');
+  });
+  check.expectShape('TestRunner', internals, { getCurrentSuite: 'function', getSuiteHooks: 'function' });
+  check.expectShape('TestRunner', internals.prototype, {
+    onBeforeRunSuite: 'function',
+    onAfterRunSuite: 'function',
+    onBeforeRunTask: 'function',
+    onBeforeTryTask: 'function',
+    onAfterRunTask: 'function',
+  });
+  return internals;
+}
+
+/** Vitest 4.1 moved these internals, and warns about imports from their former locations. */
+async function findInternals(): Promise<Internals> {
   const { TestRunner } = vitest as unknown as { TestRunner?: Internals };
   if (TestRunner !== undefined) return TestRunner;
   const load = (name: string): Promise<unknown> => import(/* @vite-ignore */ name);
@@ -78,6 +106,7 @@ function listen<Event extends Exclude<keyof Runner, 'config'>>(
 ): void {
   const former = runner[event] as Hook;
   runner[event] = async function (this: Runner, ...given: Parameters<Runner[Event]>) {
+    noteEvent(given[0], event);
     await former.apply(this, given);
     await listener(given[0], this);
   } as Hook;
@@ -111,9 +140,11 @@ async function beginSuite(suite: Suite, runner: Runner): Promise<void> {
   }
   if (!willRun(suite)) return;
   const hooks = getSuiteHooks(suite);
+  check.expectShape('hooks', hooks, { beforeAll: 'array', afterAll: 'array' });
   const own = hooks.beforeAll.flatMap((hook) => declared.get(hook) ?? []);
   const outer = fixturesAround(suite);
   running.set(suite, own);
+  expectEnd(suite);
   await forEach(outer, (fixture) => fixture.endHooks(suite.suite ?? suite.file));
   if (hooks.beforeAll.length + hooks.afterAll.length + (hooks.aroundAll?.length ?? 0) > 0) {
     await forEach(outer, (fixture) => fixture.beginHooks(suite, 'set-up'));
@@ -149,8 +180,14 @@ async function beginTry(test: Test): Promise<void> {
   await beginTest(test);
   // An `aroundEach` still needs its messages, so a test ends with its task unless it is skipped or may run again.
   const isOver = ({ result, retry, repeats }: Test): boolean =>
-    result?.pending === true || Boolean(repeats) || (result?.state === 'fail' && Boolean(retry));
-  const finishAll = (): Promise<void> => forEach(fixturesAround(test), (each) => finish(each, test, isOver(test)));
+    result?.pending === true ||
+    result?.state === 'skip' ||
+    Boolean(repeats) ||
+    (result?.state === 'fail' && Boolean(retry));
+  const finishAll = (): Promise<void> => {
+    noteEvent(test, 'onFinished');
+    return forEach(fixturesAround(test), (each) => finish(each, test, isOver(test)));
+  };
   // The first `onFinished` hook runs last.
   (test.onFinished ??= []).unshift(finishAll);
 }

@@ -21,12 +21,12 @@ function writeProject(
 /** The entry is a copy, since through a link it would import the project's own Vitest. */
 function installForVitest(conclave: string): void {
   for (const path of ['package.json', 'dist/library/vitest.js']) cpSync(inRepository(path), join(conclave, path));
-  for (const path of ['dist/library/fixture.js', 'dist/library/vitest-fixtures.js'])
+  for (const path of ['fixture', 'vitest-events', 'vitest-fixtures'].map((name) => `dist/library/${name}.js`))
     symlinkSync(inRepository(path), join(conclave, path));
 }
 
 /** `hooks`: its `sequence.hooks`. Without packages to install, it is the project's own Vitest. */
-export async function checkVitest(hooks: string, ...packages: string[]): Promise<void> {
+export async function checkVitest(hooks: string, packages: string[] = [], node = process.execPath): Promise<void> {
   await checkColumn('vitest', async (run, folder) => {
     const home = packages.length === 0 ? inRepository('.') : await installWithNpm(...packages);
     writeProject(folder, { vitest: join(home, 'node_modules/vitest') });
@@ -35,7 +35,7 @@ export async function checkVitest(hooks: string, ...packages: string[]): Promise
     const server = '{ deps: { external: [/\\.cjs$/] } }';
     const settings = `include: ['in-vitest.mjs'], testTimeout: ${TIMEOUT_MS}, hookTimeout: ${TIMEOUT_MS}`;
     writeFileSync(join(folder, 'vitest.config.mjs'), `export default { test: { ${settings}, server: ${server} } };`);
-    await run(folder, [process.execPath, 'node_modules/vitest/vitest.mjs', 'run', `--sequence.hooks=${hooks}`]);
+    await run(folder, [node, 'node_modules/vitest/vitest.mjs', 'run', `--sequence.hooks=${hooks}`]);
   });
 }
 

@@ -3,6 +3,7 @@
  * @long Each runner is a process.
  */
 import { suite } from 'uvu';
+import { checkRenamings } from './changed-runner.js';
 import { checkJest, checkNodeTest, checkUvu, checkVitest } from './columns.js';
 
 const test = suite("the table in Node's runners");
@@ -11,5 +12,14 @@ test('Vitest 4', () => checkVitest('stack'));
 test('Jest 30', () => checkJest('30.5.2'));
 test('node:test', () => checkNodeTest(process.execPath));
 test('uvu', checkUvu);
+test('a launcher that cannot find a private part of its runner fails', () =>
+  checkRenamings(
+    {
+      name: `node:test of Node ${process.versions.node}`,
+      launcher: 'node-test',
+      command: [process.execPath, 'a.test.mjs'],
+    },
+    [[/node-test\.cjs$/, 'runHook']],
+  ));
 
 test.run();
