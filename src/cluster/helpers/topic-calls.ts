@@ -13,6 +13,7 @@ import type { RunningBrokers } from '../hosts/running-brokers.js';
 import type { SchemaMessages } from './schema-messages.js';
 import {
   cursorText,
+  filtersOf,
   shownMessage,
   textOf,
   type MessagePage,
@@ -89,8 +90,7 @@ export async function read(
     return collectMessages(client, topic, wanted);
   });
   const { atLeast } = selection;
-  const given = (['partition', 'offset', 'time', 'key'] as const).filter((name) => selection[name] !== null);
-  const filters = contains === '' ? given : [...given, 'contains'];
+  const filters = filtersOf({ selection, contains });
   const found = await ((atLeast > 0
     ? cluster.explain?.({ kind: 'messages', topic, atLeast, filters }, waiting)
     : null) ?? waiting);

@@ -14,6 +14,7 @@ import { readMessages } from './new-messages.js';
 import type { RunningBrokers } from '../hosts/running-brokers.js';
 import type { PlainSending, TopicCall } from './topic-calls.js';
 import {
+  filtersOf,
   PAGING,
   readSelection,
   SELECTION,
@@ -78,7 +79,11 @@ async function readPage<Value>(
   const page = import('./topic-calls.js').then(
     ({ read }) => read({ cluster, topic, deadline }, reading) as Promise<MessagePage<Value>>,
   );
-  return noteOf(cluster)({ name: 'messages', subject: topic }, page, ({ messages }) => ({ count: messages.length }));
+  const bounds = (['limit', 'last', 'cursor'] as const).filter((name) => selection[name] !== null);
+  const filters = [...filtersOf(reading), ...bounds];
+  return noteOf(cluster)({ name: 'messages', subject: topic, filters }, page, ({ messages }) => ({
+    count: messages.length,
+  }));
 }
 
 function noteOf({ note = (_, work) => work }: HelperContext): NoteCall {

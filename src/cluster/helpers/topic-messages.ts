@@ -178,6 +178,15 @@ export function readSelection(
   return { selection, ...readForm(given), partial: readFlag(given, 'partial') };
 }
 
+/** The names of the given options that leave out messages by their place or content. */
+export function filtersOf({
+  selection,
+  contains,
+}: Pick<ReturnType<typeof readSelection>, 'selection' | 'contains'>): string[] {
+  const given = (['partition', 'offset', 'time', 'key'] as const).filter((name) => selection[name] !== null);
+  return contains === '' ? given : [...given, 'contains'];
+}
+
 /** The id of the topic, and then `.PARTITION-OFFSET` for each partition. It needs no escapes in a URL. */
 export function cursorText({ topicId, offsets }: Cursor): string {
   return [topicId, ...Array.from(offsets, (place) => place.join('-'))].join('.');

@@ -14,13 +14,15 @@ export interface HelperCall {
   error: string | null;
   /** How many messages it has sent or read. */
   count?: number;
+  /** The names of the options that selected among the messages of a read. */
+  filters?: readonly string[];
   /** The first few messages that the call sent. */
   sent?: readonly { readonly partition: number; readonly offset: number; readonly key: string | null }[];
 }
 
 /** Settles as `work` does. `outcome` says what its result adds to the call. */
 export type NoteCall = <Result>(
-  call: Pick<HelperCall, 'name' | 'subject'>,
+  call: Pick<HelperCall, 'name' | 'subject' | 'filters'>,
   work: Promise<Result>,
   outcome?: (result: Result) => Pick<HelperCall, 'count' | 'sent'>,
 ) => Promise<Result>;

@@ -22,12 +22,11 @@ export function findCause(
   const { topic, atLeast, filters } = awaited;
   const timeline = timelines.find((each) => each.topic === topic);
   if (timeline === undefined) return findRefusal(seen, topic);
-  const { messages, undecided, aborted, writes } = timeline;
-  if (filters.length > 0 || messages + undecided + aborted < atLeast) return null;
-  if (messages < atLeast && undecided > 0)
-    return `topic ${topic} has ${counted(undecided, 'message')} of a transaction that is not committed`;
+  const { messages, undecided, writes } = timeline;
+  // Aborted messages prove nothing: the test may have intended the abort, and be waiting for another message.
+  if (filters.length > 0 || messages + undecided < atLeast) return null;
   if (messages < atLeast)
-    return `topic ${topic} has ${counted(aborted, 'message')} of aborted transactions, which readers skip`;
+    return `topic ${topic} has ${counted(undecided, 'message')} of a transaction that is not committed`;
   const [first] = writes.toSorted((one, other) => one.firstAt - other.firstAt);
   if (!seen.isComplete || endedAt === null || first === undefined || first.firstAt <= endedAt) return null;
   return `the wait timed out before ${first.who} wrote to topic ${topic}, at ${timeOf(seen, first.firstAt)}`;

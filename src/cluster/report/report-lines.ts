@@ -2,8 +2,10 @@
 import type { ClientInfo } from '../../broker/clients/client-info.js';
 import { printable } from '../../text/printable.js';
 import { asSentence, counted } from '../../text/words.js';
+import type { HelperCall } from './call-log.js';
 import { findCause, type UnmetWait } from './causes.js';
 import { followMessages, type MessageTimeline, type Step } from './message-timelines.js';
+import { offlineLines, stoppedFetchLines } from './stalls.js';
 import type { TestActivity, SeenGroup } from './test-activity.js';
 import { listed, nameOf, refusalTexts, timeOf } from './words.js';
 
@@ -11,7 +13,7 @@ import { listed, nameOf, refusalTexts, timeOf } from './words.js';
 const MAX_LINES = 14;
 const MAX_LINE_LENGTH = 300;
 /** How many lines of each section a timeout error quotes if no cause was found. */
-const QUOTED = { Fault: 1, Refused: 1, Written: 2, Client: 2 };
+const QUOTED = { Fault: 1, Offline: 1, Refused: 1, Written: 2, Client: 2 };
 
 type Sections = Record<string, readonly string[]>;
 
@@ -58,7 +60,7 @@ function sectionsOf(seen: TestActivity, wait: UnmetWait | null): Sections {
     Refused: refusalLines(seen).filter((line) => line !== cause),
     Group: seen.groups?.map(groupText) ?? [],
     Fault: seen.faults,
-    Earlier: seen.earlierWork.map((work) => `work may have outlasted the last clear, at which ${work}`),
+    Offline: offlineLines(seen),
   };
 }
 
@@ -86,8 +88,11 @@ function firstOf(lines: readonly string[], most: number): string[] {
 function waitText(seen: TestActivity, { awaited, endedAt }: UnmetWait): string {
   const end = endedAt === null ? '' : `, timed out at ${timeOf(seen, endedAt)}`;
   if (awaited.kind !== 'messages') return `for the ${awaited.kind} of group ${awaited.groupId}${end}`;
-  const filters = awaited.filters.length === 0 ? '' : `, selected by ${listed(awaited.filters)}`;
-  return `for ${counted(awaited.atLeast, 'message')} in topic ${awaited.topic}${filters}${end}`;
+  return `for ${counted(awaited.atLeast, 'message')} in topic ${awaited.topic}${filtersText(awaited.filters)}${end}`;
+}
+
+function filtersText(filters: readonly string[]): string {
+  return filters.length === 0 ? '' : `, selected by ${listed(filters)}`;
 }
 
 function timelineText(seen: TestActivity, timeline: MessageTimeline): string {
@@ -128,13 +133,16 @@ function placeText({ partitions }: MessageTimeline): string {
 /** The last read of each topic. */
 function readLines(seen: TestActivity): string[] {
   const reads = seen.calls.filter(({ name, count }) => name === 'messages' && count !== undefined);
-  return Array.from(
-    new Map(reads.map((call) => [call.subject, call])).values(),
-    ({ subject, count = 0, at, endedAt }) =>
-      count === 0
-        ? `${subject}: the test looked at ${timeOf(seen, at)} without waiting, and got no message`
-        : `${subject}: the test got ${counted(count, 'message')} at ${timeOf(seen, endedAt ?? at)}`,
-  );
+  return Array.from(new Map(reads.map((call) => [call.subject, call])).values(), (call) => readText(seen, call));
+}
+
+function readText(seen: TestActivity, read: HelperCall): string {
+  const { subject, count = 0, filters = [], at, endedAt } = read;
+  const previous = seen.calls.slice(0, seen.calls.indexOf(read)).findLast(({ name }) => name !== 'messages');
+  const hasWaited = previous?.name === 'waitForIdle' || previous?.name === 'waitForGroup';
+  if (count === 0 && filters.length === 0 && !hasWaited)
+    return `${subject}: the test looked at ${timeOf(seen, at)} without waiting, and got no message`;
+  return `${subject}: the test got ${counted(count, 'message')} at ${timeOf(seen, endedAt ?? at)}${filtersText(filters)}`;
 }
 
 function clientLines(seen: TestActivity): string[] {
@@ -152,7 +160,9 @@ function clientLines(seen: TestActivity): string[] {
     (start) =>
       `${nameOf(start)} began to read topic ${start.topic} at its end, at ${timeOf(seen, start.at)}, and so after messages of this test`,
   );
-  return [...new Set([...lateLines, ...clients.flatMap((client) => clientText(seen, client))])];
+  return [
+    ...new Set([...lateLines, ...stoppedFetchLines(seen), ...clients.flatMap((client) => clientText(seen, client))]),
+  ];
 }
 
 /** Describes a client. Its writes are reported with the messages instead. */

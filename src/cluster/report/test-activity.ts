@@ -1,11 +1,16 @@
 /** Gathers what the brokers have seen since a test began. It runs only after a failure, so it may take its time. */
+import { clientOf } from '../../broker/apis/shared/member-ids.js';
 import type { ClientInfo } from '../../broker/clients/client-info.js';
 import type { Activity, ConnectionRecord, LateStart } from '../../broker/clients/activity.js';
 import type { Written, LogEnds } from '../../broker/control/written-since.js';
+import type { NamedPartition } from '../../broker/log/partition-state.js';
 import { ClusterError } from '../../errors/errors.js';
-import { subscriptionOf } from '../../metadata/groups/readers.js';
+import type { GroupDescription } from '../../metadata/groups/queries.js';
+import { readPartitionsOf, subscriptionOf } from '../../metadata/groups/readers.js';
+import type { PartitionInfo } from '../../metadata/model.js';
 import type { ConsumerGroup } from '../../store/consumer-groups.js';
 import { deadlineIn, endsBy } from '../../store/waiting.js';
+import { Date } from '../../time/real-time.js';
 import type { Cluster } from '../cluster.js';
 import { listFaults } from '../faults/faults-in-force.js';
 import { isOpen } from '../waits/idle.js';
@@ -22,11 +27,18 @@ export interface TestStart {
 
 export interface SeenGroup extends ConsumerGroup {
   readonly subscribed: readonly string[];
+  /** Empty for a share group, whose members send no Fetch. */
+  readonly assignments: readonly ConsumedPartition[];
+}
+
+export interface ConsumedPartition extends NamedPartition {
+  readonly clientId: string;
 }
 
 export interface TestActivity {
   /** In Unix ms. */
   readonly beganAt: number;
+  readonly gatheredAt: number;
   readonly calls: readonly HelperCall[];
   /** One entry for each partition with new messages. */
   readonly written: readonly Written[];
@@ -39,8 +51,8 @@ export interface TestActivity {
   readonly groups: readonly SeenGroup[] | null;
   readonly openTransactions: readonly string[];
   readonly lateStarts: readonly LateStart[];
-  /** What may still have been in flight at the clear before the test. */
-  readonly earlierWork: readonly string[];
+  /** The partitions whose leader is missing or has ended. */
+  readonly offline: readonly PartitionInfo[];
   readonly faults: readonly string[];
   readonly bootstrapServers: readonly string[];
 }
@@ -64,12 +76,13 @@ export async function gatherTestActivity(
       if (error instanceof ClusterError) return null;
       throw error;
     });
+  const gatheredAt = Date.now();
   const writing = orNull(since.ends.then((ends) => brokers.writtenSince(ends)));
-  const [written, clients, groups, transactions, activity, faults] = await Promise.all([
+  const [written, clients, groups, known, activity, faults] = await Promise.all([
     writing,
     orNull(brokers.clients()),
     orNull(listGroups(reported)),
-    orNull(brokers.readMetadata().then((known) => known.transactions)),
+    orNull(brokers.readMetadata()),
     // Read after the logs, so that the activity includes the writer of each message.
     orNull(writing.then(() => brokers.activity(true))),
     orNull(readFaults(cluster)),
@@ -77,18 +90,20 @@ export async function gatherTestActivity(
   const beganAt = since.unixMs;
   const { connections, lateStarts, completeSince } = activity ?? NO_ACTIVITY;
   const present = clients?.filter(({ leftAt }) => leftAt === null || leftAt >= beganAt) ?? [];
+  const partitions = [...(known?.topics.values() ?? [])].flatMap((topic) => topic.partitions);
   return {
     beganAt,
+    gatheredAt,
     calls: since.calls,
     written: written?.filter(({ topic }) => topic !== '_schemas') ?? [],
     clients: present.map((client) => ({ ...client, errors: client.errors.filter(({ at }) => at >= beganAt) })),
     connections,
     isComplete: written !== null && clients !== null && completeSince <= beganAt,
     groups,
-    openTransactions: transactions?.filter(isOpen).map((each) => each.transactionalId) ?? [],
+    openTransactions: known?.transactions.filter(isOpen).map((each) => each.transactionalId) ?? [],
     lateStarts: lateStarts.filter(({ at }) => at >= beganAt),
-    earlierWork: brokers.lastClear.possibleWork,
-    faults: faults ?? [],
+    offline: partitions.filter(({ leader }) => leader === 0 || faults?.endedBrokers.includes(leader)),
+    faults: faults?.texts ?? [],
     bootstrapServers: cluster.bootstrapServers,
   };
 }
@@ -96,12 +111,25 @@ export async function gatherTestActivity(
 async function listGroups({ cluster, store }: ReportedCluster): Promise<SeenGroup[]> {
   const withSubscription = async (group: ConsumerGroup): Promise<SeenGroup> => {
     const described = group.members === 0 ? undefined : await store.groups.describe(group.groupId);
-    return { ...group, subscribed: described === undefined ? [] : [...subscriptionOf(described)].sort() };
+    if (described === undefined) return { ...group, subscribed: [], assignments: [] };
+    return { ...group, subscribed: [...subscriptionOf(described)].sort(), assignments: assignmentsOf(described) };
   };
   return Promise.all((await cluster.consumerGroups()).map(withSubscription));
 }
 
-async function readFaults(cluster: Cluster): Promise<string[]> {
+function assignmentsOf(group: GroupDescription): ConsumedPartition[] {
+  if (group.type === 'share') return [];
+  const clientIds = new Map(group.members.map((member) => [member.memberId, clientOf(member).id]));
+  return Array.from(readPartitionsOf(group), ({ memberId, topic, partition }) => {
+    return { clientId: clientIds.get(memberId) ?? '', topic, partition };
+  });
+}
+
+async function readFaults(cluster: Cluster): Promise<{ texts: string[]; endedBrokers: number[] }> {
   const [status, metrics] = await Promise.all([cluster.status(), cluster.metrics({ metadata: false })]);
-  return listFaults(cluster, status, metrics).map(({ text }) => text);
+  const ended = metrics.brokers.filter(({ state }) => state !== 'running' && state !== 'paused');
+  return {
+    texts: listFaults(cluster, status, metrics).map(({ text }) => text),
+    endedBrokers: ended.map(({ broker }) => broker),
+  };
 }

@@ -2,6 +2,7 @@
  * Keeps what a report needs to know of the present test: its beginning, its calls and its waits. That is cheap while
  * tests pass.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { ClusterError } from '../../errors/errors.js';
 import { Date } from '../../time/real-time.js';
 import type { TestWatch } from '../cluster.js';
@@ -19,6 +20,7 @@ export class TestReports {
   readonly #calls: CallLog;
   #beginning = emptyBeginning();
   #waits = new Set<UnmetWait>();
+  /** The last wait that timed out, unless the test has repeated it with success. */
   #lastUnmet: UnmetWait | null = null;
 
   constructor(reach: () => ReportedCluster, calls: CallLog) {
@@ -54,7 +56,9 @@ export class TestReports {
     const waits = this.#waits;
     waits.add(wait);
     try {
-      return await waiting;
+      const result = await waiting;
+      if (isDeepStrictEqual(this.#lastUnmet?.awaited, awaited)) this.#lastUnmet = null;
+      return result;
     } catch (error) {
       if (!(error instanceof ClusterError) || error.code !== 'Timeout' || waits !== this.#waits) throw error;
       const unmet = (this.#lastUnmet = { awaited, endedAt: Date.now() });

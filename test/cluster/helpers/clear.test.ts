@@ -354,12 +354,7 @@ withOrders(
       'has received offsets 2 to 3 of partition 0 of topic orders, and has not committed that',
     );
     await cluster.clear();
-    assert.match((await cluster.watchTest().report()).join('\n'), /Earlier .* has received offsets 2 to 3/);
-    await cluster.topic('orders').send('e');
-    await member.fetch(4);
-    await commit(5);
-    await cluster.clear();
-    assert.not.match((await cluster.watchTest().report()).join('\n'), 'Earlier');
+    assert.not.match((await cluster.watchTest().report()).join('\n'), 'offsets 2 to 3');
   },
 );
 

@@ -263,6 +263,59 @@ mistake(
 );
 
 mistake(
+  'the filter of a read selects nothing',
+  [/Read +bills: the test got 0 messages at [\d,]+ ms, selected by key$/m],
+  async ({ cluster }) => {
+    await cluster.topic('bills').send({ key: 'a', value: 'tea' });
+    await cluster.topic('bills').messages({ key: 'A' });
+  },
+);
+
+mistake('the test waits, and nothing comes', [/Read +orders: the test got 0 messages at/], async (scenario) => {
+  await scenario.cluster.store().createTopic('orders', { partitions: 1, replicationFactor: 2 });
+  await scenario.cluster.waitForIdle();
+  await scenario.cluster.topic('orders').messages();
+});
+
+mistake(
+  'the test aborts on purpose, and forgets to send',
+  [/Written +bills: 0 messages, 1 aborted/],
+  async (scenario) => {
+    const producer = await scenario.producer({ transactionalId: 'payer', retry: { retries: 20 } });
+    const transaction = await producer.transaction();
+    await transaction.send({ topic: 'bills', messages: [{ value: 'tea' }] });
+    await transaction.abort();
+    await scenario.awaitBill();
+  },
+);
+
+mistake(
+  'the consumer is paused',
+  [/Client +client biller has not fetched partition 0 of topic orders .*, so it may be paused/],
+  async (scenario) => {
+    (await scenario.consume('orders')).pause([{ topic: 'orders' }]);
+    await scenario.order();
+    await scenario.awaitBill({ timeoutMs: 800 });
+  },
+);
+
+mistake('a wait succeeds at the second attempt', [/^Conclave.*\n +Written/], async (scenario) => {
+  await scenario.awaitBill();
+  await scenario.cluster.topic('bills').send('tea');
+  await scenario.awaitBill({ timeoutMs: 60_000 });
+});
+
+mistake(
+  'the only replica is on a dead broker',
+  [/Offline +no broker leads partition 0 of topic bills: the only replica is on broker \d$/m],
+  async ({ cluster }) => {
+    await cluster.store().createTopic('bills', { partitions: 1, replicationFactor: 1 });
+    const [partition] = await cluster.store().listPartitions('bills');
+    await cluster.broker(partition?.leader ?? 0).kill();
+  },
+);
+
+mistake(
   'a broker is still dead, and has lost its record',
   [/Fault +broker 2 was killed/, /orders: .*; no delivery is on record/],
   async (scenario) => {

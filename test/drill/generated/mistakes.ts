@@ -103,7 +103,7 @@ export const MISTAKES: Record<string, Mistake> = {
     },
   },
   'uncommitted transaction': {
-    shows: /a transaction that is not committed|aborted transactions/,
+    shows: /a transaction that is not committed|\d+ aborted/,
     causes: /transaction/,
     needs: { parts: [] },
     async play(test) {

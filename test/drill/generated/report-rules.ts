@@ -12,6 +12,7 @@ const CLOCK_MS = 25;
 const TIME = '([\\d,]+) ms';
 const WHO = '(?:client )?(the test|the drill|\\w+)';
 const MESSAGES = '(\\d+) messages?';
+const PARTITIONS = 'partitions? ([\\d, ]+)(?: and \\d+ more)? of topic (\\w+)';
 const NAMES = '(\\w+(?:, (?!and )\\w+(?=[,.]|$)(?<!lag))*)';
 
 /** The ledger as the report can have seen it. */
@@ -106,10 +107,6 @@ export function reportRules(test: WatchedTest, said: Said, { causes, fault }: Pl
     ['Cause:? +(?=(\\S.*))', (cause) => causes?.test(cause) === true],
     // A slow machine has that too, and it claims nothing about the clients.
     ['(?:Written:? +nothing|no delivery) is on record, but the record is incomplete', () => true],
-    [
-      'Earlier +work may have outlasted the last clear, at which .*',
-      () => test.ledger.sent.length > view.messages('orders')[0].length,
-    ],
     ['Written:? +nothing', () => view.bounds('produce', ({ error }) => error === null)[0].length === 0],
     ['Written|Read|Client|Refused|Group|\\(and \\d+ more\\)', () => true],
     ...waitRules(view),
@@ -142,8 +139,8 @@ function waitRules(view: View): Rule[] {
       },
     ],
     [
-      `topic (\\w+) has ${MESSAGES} of (?:a transaction that is not committed|(aborted) transactions, which readers skip)`,
-      (topic, count, state) => isShort(topic) && fitsCount(count, view.messages(topic, state ? 'aborted' : 'open')),
+      `topic (\\w+) has ${MESSAGES} of a transaction that is not committed`,
+      (topic, count) => isShort(topic) && fitsCount(count, view.messages(topic, 'open')),
     ],
     [
       `group "(\\w+)" does not exist(?: \\(existing groups: ${NAMES}\\))?`,
@@ -261,6 +258,14 @@ function clientRules(view: View): Rule[] {
       'client (\\w+) asked for topic (\\w+) while that did not exist, and got (\\w+)',
       (client, topic, error) => refusals('Metadata', topic, client, error)[1].length > 0,
     ],
+    [
+      `client (\\w+) has not fetched ${PARTITIONS} (?:during this test|since ${TIME}), so it may be paused or busy`,
+      (client, numbers, topic, time) => {
+        const asksFor = (entry: Entry) => entry.topic === topic && numbers.split(', ').includes(`${entry.partition}`);
+        const [sure] = view.bounds('fetch', (act) => act.client === client && act.entries.some(asksFor));
+        return sure.every(({ began }) => time !== '' && view.isTime(time, { began, ended: Infinity }));
+      },
+    ],
     ['client (\\w+)', (client) => ledger.all('connect', { client: (view.client = client) }).length > 0],
     [
       `has asked for the messages of ${NAMES}`,
@@ -303,6 +308,10 @@ function faultRules({ fault, test: { ledger } }: View): Rule[] {
     [
       'Fault +Produce requests of client "(\\w+)" for topic "(\\w+)" get the error (\\w+) \\(.*\\)',
       (client, topic, error) => fault === 'outage' && struck(client, topic, error),
+    ],
+    [
+      `Offline:? +no broker leads ${PARTITIONS}: the (?:only replica is on broker \\d|replicas are on brokers [\\d, ]+ \\(.*?\\))`,
+      () => fault === 'leader-lost',
     ],
     ['Fault +GET requests to the schema registry for "\\S+" get the error 503', () => fault === 'registry-outage'],
     [
