@@ -11,7 +11,7 @@ const FETCH_GAP_MS = 250;
 export function offlineLines({ offline }: TestActivity): string[] {
   const alike = groupBy(offline, (each) => JSON.stringify([each.topic, replicasText(each)]));
   return Array.from(alike.values(), (partitions) => {
-    const first = partitions[0] as PartitionInfo;
+    const first = partitions[0];
     return `no broker leads ${partitionsText(partitions)}: ${replicasText(first)}`;
   });
 }
@@ -43,7 +43,7 @@ export function stoppedFetchLines(seen: TestActivity): string[] {
   return Array.from(alike.values(), (partitions) => {
     const lastAt = partitions.reduce((last, { at }) => Math.max(last, at), 0);
     const since = lastAt < seen.beganAt ? 'during this test' : `since ${timeOf(seen, lastAt)}`;
-    const who = nameOf(partitions[0] as ConsumedPartition);
+    const who = nameOf(partitions[0]);
     return `${who} has not fetched ${partitionsText(partitions)} ${since}, so it may be paused or busy`;
   });
 }

@@ -15,6 +15,7 @@ import type { Cluster } from '../cluster.js';
 import { listFaults } from '../faults/faults-in-force.js';
 import { isOpen } from '../waits/idle.js';
 import type { WatchedCluster } from '../waits/cluster-snapshot.js';
+import type { KnownMetadata } from '../waits/known-metadata.js';
 import type { HelperCall } from './call-log.js';
 
 /** The moment at which a test began. */
@@ -89,8 +90,8 @@ export async function gatherTestActivity(
   ]);
   const beganAt = since.unixMs;
   const { connections, lateStarts, completeSince } = activity ?? NO_ACTIVITY;
+  const { texts, endedBrokers } = faults ?? { texts: [], endedBrokers: [] };
   const present = clients?.filter(({ leftAt }) => leftAt === null || leftAt >= beganAt) ?? [];
-  const partitions = [...(known?.topics.values() ?? [])].flatMap((topic) => topic.partitions);
   return {
     beganAt,
     gatheredAt,
@@ -102,8 +103,8 @@ export async function gatherTestActivity(
     groups,
     openTransactions: known?.transactions.filter(isOpen).map((each) => each.transactionalId) ?? [],
     lateStarts: lateStarts.filter(({ at }) => at >= beganAt),
-    offline: partitions.filter(({ leader }) => leader === 0 || faults?.endedBrokers.includes(leader)),
-    faults: faults?.texts ?? [],
+    offline: known === null ? [] : findOffline(known, endedBrokers),
+    faults: texts,
     bootstrapServers: cluster.bootstrapServers,
   };
 }
@@ -115,6 +116,11 @@ async function listGroups({ cluster, store }: ReportedCluster): Promise<SeenGrou
     return { ...group, subscribed: [...subscriptionOf(described)].sort(), assignments: assignmentsOf(described) };
   };
   return Promise.all((await cluster.consumerGroups()).map(withSubscription));
+}
+
+function findOffline({ topics }: KnownMetadata, endedBrokers: readonly number[]): PartitionInfo[] {
+  const partitions = [...topics.values()].flatMap((topic) => topic.partitions);
+  return partitions.filter(({ leader }) => leader === 0 || endedBrokers.includes(leader));
 }
 
 function assignmentsOf(group: GroupDescription): ConsumedPartition[] {

@@ -73,7 +73,7 @@ export function testCluster(options: TestClusterOptions = {}): StartingCluster {
   return fixture.cluster;
 }
 
-/** If a check of the runner throws, no later hook can be trusted to stop the cluster, and the process would never end. */
+/** After a failed check of the runner, no later hook can be trusted to stop the cluster and end the process. */
 function stoppingOnError(fixture: Fixture, hook: Hook): Hook {
   return (context) => {
     try {

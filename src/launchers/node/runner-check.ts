@@ -1,4 +1,4 @@
-/** The launchers use private parts of their runners. If one has changed, tests fail instead of losing their isolation. */
+/** The launchers use private parts of their runners. If one has changed, tests must fail, not lose their isolation. */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
