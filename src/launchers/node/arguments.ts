@@ -66,7 +66,8 @@ export const fromLibrary = {
     const [place, broker, ...surplus] = given;
     if (!isRecord(place)) return given;
     checkArguments('moveLeader(topicPartition, brokerId)', [place, broker, ...surplus]);
-    const { topic, partition, ...others } = place;
+    // The partitions that `hold` gets also have these two fields.
+    const { topic, partition, offset: _offset, count: _count, ...others } = place;
     return [topic, partition, { ...others, ...named('broker', broker) }];
   },
   moveCoordinator: ([target, broker, ...surplus]: Given): Given => [

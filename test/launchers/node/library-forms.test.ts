@@ -19,6 +19,8 @@ test('a broker is named by position or by name', async () => {
   assert.match(await refusalOf(cluster.moveLeader({ topic: 'orders', partition: 0 }, 9)), '9');
   assert.is(await cluster.moveLeader({ topic: 'orders', partition: 0 }, other), other);
   assert.is(await cluster.moveLeader('orders', 0, { broker: 3 - other }), 3 - other);
+  const caught = { topic: 'orders', partition: 0, offset: 7, count: 1 };
+  assert.is(await cluster.moveLeader(caught, other), other, 'a partition of a held request has further fields');
   for (const id of [1, 1, 2]) assert.is(await cluster.moveCoordinator({ group: 'billing' }, id), id);
   assert.is(await cluster.moveCoordinator({ group: 'billing', broker: 2 }), 2);
 });
