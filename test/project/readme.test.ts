@@ -2,7 +2,7 @@
  * The code on every page of the documentation works. Each `js` block runs as a separate program, in a folder where
  * `conclave` is installed. A block whose first line is `// name.js` is kept under that name for the later blocks of its
  * page. A comment after `console.log` must be what that call prints. Each `conclave` command of a `sh` block is parsed
- * by the program's own parser, and each npm script exists.
+ * by the program's own parser, and each npm script exists. A part of a recipe runs with its recipe instead.
  * @long It runs every program and command of the pages.
  */
 import { execFile } from 'node:child_process';
@@ -70,8 +70,8 @@ examples.after(() => rmSync(folder, { recursive: true }));
 examples('blocks are found with their language, text and line', () => {
   const found = readCodeBlocks('# Title\n\n```sh\nnpm test\n```\n\n```js\nlet a = 1;\n```\n');
   assert.equal(found, [
-    { language: 'sh', code: 'npm test\n', line: 3 },
-    { language: 'js', code: 'let a = 1;\n', line: 7 },
+    { language: 'sh', code: 'npm test\n', line: 3, quotes: null },
+    { language: 'js', code: 'let a = 1;\n', line: 7, quotes: null },
   ]);
 });
 
@@ -104,7 +104,7 @@ const { scripts } = JSON.parse(must(readProjectFile('package.json'), 'the packag
 };
 
 for (const { path, blocks } of pages) {
-  const programs = blocks.filter(({ language }) => language === 'js');
+  const programs = blocks.filter(({ language, quotes }) => language === 'js' && quotes !== 'part of recipe');
   for (const [at, { code, line }] of programs.entries()) {
     examples(
       `${path}: the program at line ${line} runs to its end, and prints the results that it states`,

@@ -86,7 +86,7 @@ test('pytest: the last step of the CI job, the README, the launcher, and two wor
   for (const [place, line, count] of [
     [folder, must(job.jobs.test.steps.at(-1)?.run, 'the job ends with a command'), 6],
     [own, 'pytest test_helpers.py test_isolation.py test_event_loop.py test_container.py test_reports.py', 28],
-    [own, 'pytest test_manual.py', 6],
+    [own, 'pytest test_manual.py', 8],
     [own, 'conclave run --nodes 1 --brokers 2 -- pytest test_borrowing.py', 1],
     [own, 'conclave run --nodes 1 --brokers 1 -- pytest -n 2 --dist each test_workers.py', 2],
   ] as const) {
@@ -120,7 +120,7 @@ test('the JVM: the recipe for JUnit, the launcher with two forks, and in full th
   for (const [folder, line, count] of [
     [copyOf('junit'), `mvn ${install} test`, 1],
     ...(isInFull ? [[copyOf('java'), 'mvn test', 2] as const] : []),
-    [testsOf('jvm'), 'mvn test -DforkCount=2', 18],
+    [testsOf('jvm'), 'mvn test -DforkCount=2', 19],
   ] as const) {
     const { stdout } = await shell(folder, line, ...variables);
     assert.match(stdout, new RegExp(`Tests run: ${count}, Failures: 0, Errors: 0, Skipped: 0\\S*$`, 'm'));

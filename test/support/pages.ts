@@ -13,6 +13,8 @@ export interface CodeBlock {
   code: string;
   /** Of the opening fence, from 1. */
   line: number;
+  /** What a comment before the block says: that it is a whole recipe, or a part of one. */
+  quotes: 'recipe' | 'part of recipe' | null;
 }
 
 export function readPages(): Page[] {
@@ -22,11 +24,11 @@ export function readPages(): Page[] {
 }
 
 export function readCodeBlocks(markdown: string): CodeBlock[] {
-  return [...markdown.matchAll(/^```(\w*)\n([\s\S]*?)^```$/gm)].map((match) => ({
-    language: match[1] ?? '',
-    code: match[2] ?? '',
-    line: markdown.slice(0, match.index).split('\n').length,
-  }));
+  return [...markdown.matchAll(/^```(\w*)\n([\s\S]*?)^```$/gm)].map((match) => {
+    const linesBefore = markdown.slice(0, match.index).split('\n');
+    const quotes = /^<!-- (recipe|part of recipe): /.exec(linesBefore.at(-3) ?? '')?.[1] ?? null;
+    return { language: match[1] ?? '', code: match[2] ?? '', line: linesBefore.length, quotes } as CodeBlock;
+  });
 }
 
 const withoutBlocks = (markdown: string): string => markdown.replace(/^```[\s\S]*?^```$/gm, '');

@@ -130,8 +130,8 @@ export function brokerCommands(ask: AskRemote): Command {
 
 function addVerb(ask: AskRemote): Command {
   return verb('add', 'start another broker')
-    .addOption(new Option('--id <id>', 'default: the next free one').argParser(parseId))
-    .addOption(new Option('--port <port>', 'default: a free one').argParser(parseWholeNumber))
+    .addOption(new Option('--id <id>', 'its id (default: the next free one)').argParser(parseId))
+    .addOption(new Option('--port <port>', 'its port (default: a free one)').argParser(parseWholeNumber))
     .option('--rack <name>', 'the rack that it is in')
     .action((options: ParsedRemoteOptions & AddedBroker) => {
       const { id, port, rack } = options;

@@ -61,7 +61,11 @@ function produceVerb(ask: AskRemote): Command {
         .argParser(repeatable(parseHeader))
         .default([], 'none'),
     )
-    .addOption(new Option('-p, --partition <number>', 'default: by the key, or else 0').argParser(parseWholeNumber))
+    .addOption(
+      new Option('-p, --partition <number>', 'where to write (default: by the key, or else 0)').argParser(
+        parseWholeNumber,
+      ),
+    )
     .addOption(
       new Option('--partitioner <name>', 'whose choice of partitions to follow (default: "java")').choices([
         'java',

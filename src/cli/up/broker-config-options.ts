@@ -53,10 +53,22 @@ export function addBrokerConfigOptions(command: Command): Command {
       repeatable(parseTopic),
     )
     .option('--empty', 'create no sample topics')
-    .option('--port <port>', 'port of the first broker; the others take the next free ones; 0: any', parsePort)
-    .option('--first-broker-id <id>', "with 0, Kafka's clients see each broker's id lower by 1", parseFirstId)
+    .option(
+      '--port <port>',
+      'port of the first broker; the others take the next free ones; 0: any (default: 9092 with up, else any)',
+      parsePort,
+    )
+    .option(
+      '--first-broker-id <id>',
+      "with 0, Kafka's clients see each broker's id lower by 1 (default: 1)",
+      parseFirstId,
+    )
     .option('--racks <names>', 'racks that new brokers take in turn, such as east,west', parseRacks)
-    .option('--kafka-version <release>', 'offer only the APIs of this release of Kafka, such as 3.6', parseRelease)
+    .option(
+      '--kafka-version <release>',
+      'offer only the APIs of this release of Kafka, such as 3.6 (default: 4.4)',
+      parseRelease,
+    )
     .option(
       '--config <properties>',
       "Kafka's server.properties for one broker (may be repeated for more)",

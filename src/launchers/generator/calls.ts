@@ -76,14 +76,17 @@ const TIMEOUT = { timeoutMs: described(int32, 'How long the call may wait.') };
 
 /** Launchers serve Kafka clients, so they give the number of Raft nodes only through `arguments`. */
 const CLUSTER_OPTIONS = record<Omit<LaunchOptions, 'nodes'>>('ClusterOptions', {
-  brokers: described(int32, 'Default: 3.'),
+  brokers: described(int32, 'How many brokers. Default: 3.'),
   strict: described(orZero(boolean), 'The brokers refuse what Apache Kafka refuses. Default: true.'),
-  schemaRegistry: boolean,
+  schemaRegistry: described(boolean, 'Also runs a schema registry.'),
   schemas: described(string, 'A folder of schemas, which a registry then has in every test.'),
-  topics: described(listOf(string), 'Every test has these. Each is NAME[:PARTITIONS[:REPLICAS]].'),
-  settings: described(mapOf(any), "Of the brokers, under Kafka's names."),
+  topics: described(listOf(string), 'The topics that every test has. Each is NAME[:PARTITIONS[:REPLICAS]].'),
+  settings: described(mapOf(any), "Settings of the brokers, under Kafka's names."),
   arguments: described(listOf(string), 'Further flags of conclave run.'),
-  betweenTests: described(enumOf('reset', 'clear'), 'With clear, a service can stay connected. Default: reset.'),
+  betweenTests: described(
+    enumOf('reset', 'clear'),
+    'How the cluster is emptied. With clear, a service can stay connected. Default: reset.',
+  ),
   traces: described(string, 'A folder that gets the trace of each failed test. Default: CONCLAVE_TRACES, or none.'),
   quietMs: described(orZero(int32), 'For how long nothing must be written until the cluster is idle. Default: 100.'),
   keptTopics: described(listOf(string), 'Topics that a clear and the waits leave alone; * stands for any text.'),

@@ -357,20 +357,21 @@ type ClientRequest struct {
 
 // ClusterOptions holds the options of a call.
 type ClusterOptions struct {
-	// Default: 3.
+	// How many brokers. Default: 3.
 	Brokers int `json:"brokers,omitempty"`
 	// The brokers refuse what Apache Kafka refuses. Default: true.
-	Strict         *bool `json:"strict,omitempty"`
-	SchemaRegistry bool  `json:"schemaRegistry,omitempty"`
+	Strict *bool `json:"strict,omitempty"`
+	// Also runs a schema registry.
+	SchemaRegistry bool `json:"schemaRegistry,omitempty"`
 	// A folder of schemas, which a registry then has in every test.
 	Schemas string `json:"schemas,omitempty"`
-	// Every test has these. Each is NAME[:PARTITIONS[:REPLICAS]].
+	// The topics that every test has. Each is NAME[:PARTITIONS[:REPLICAS]].
 	Topics []string `json:"topics,omitempty"`
-	// Of the brokers, under Kafka's names.
+	// Settings of the brokers, under Kafka's names.
 	Settings map[string]any `json:"settings,omitempty"`
 	// Further flags of conclave run.
 	Arguments []string `json:"arguments,omitempty"`
-	// With clear, a service can stay connected. Default: reset.
+	// How the cluster is emptied. With clear, a service can stay connected. Default: reset.
 	BetweenTests string `json:"betweenTests,omitempty"`
 	// A folder that gets the trace of each failed test. Default: CONCLAVE_TRACES, or none.
 	Traces string `json:"traces,omitempty"`
@@ -418,7 +419,7 @@ type WaitOptions struct {
 
 // RegisterSchemaOptions holds the options of a call.
 type RegisterSchemaOptions struct {
-	// Default: what the text shows.
+	// The format of the schema. Default: what the text shows.
 	SchemaType string `json:"schemaType,omitempty"`
 	// Each has a name, a subject and a version. Default: the subjects with the names that it needs.
 	References []map[string]any `json:"references,omitempty"`
@@ -428,7 +429,7 @@ type RegisterSchemaOptions struct {
 
 // CheckSchemaOptions holds the options of a call.
 type CheckSchemaOptions struct {
-	// Default: what the text shows.
+	// The format of the schema. Default: what the text shows.
 	SchemaType string `json:"schemaType,omitempty"`
 	// Each has a name, a subject and a version. Default: the subjects with the names that it needs.
 	References []map[string]any `json:"references,omitempty"`
@@ -436,22 +437,25 @@ type CheckSchemaOptions struct {
 
 // CreateTopicOptions holds the options of a call.
 type CreateTopicOptions struct {
-	// Default: num.partitions if it was given, or 1.
+	// How many partitions. Default: num.partitions if it was given, or 1.
 	Partitions int `json:"partitions,omitempty"`
-	// Default: default.replication.factor if it was given, or 1.
+	// How many replicas. Default: default.replication.factor if it was given, or 1.
 	ReplicationFactor int `json:"replicationFactor,omitempty"`
 	// Such as retentionMs, with Kafka's other settings by their names in the member extra.
 	Config map[string]any `json:"config,omitempty"`
-	// 'auto', 'none', or the replicas of each partition.
-	Assignment       any    `json:"assignment,omitempty"`
-	Strategy         string `json:"strategy,omitempty"`
-	FirstLeaderEpoch *int   `json:"firstLeaderEpoch,omitempty"`
+	// 'auto', 'none', or the replicas of each partition. Default: 'auto'.
+	Assignment any `json:"assignment,omitempty"`
+	// How 'auto' places replicas: 'striped', 'roundRobin' or 'resource'. Default: 'striped'.
+	Strategy string `json:"strategy,omitempty"`
+	// The leader epoch with which the partitions begin: 0 or 1. Default: 1.
+	FirstLeaderEpoch *int `json:"firstLeaderEpoch,omitempty"`
 	// How long the call may wait.
 	TimeoutMs int `json:"timeoutMs,omitempty"`
 }
 
 // AlterTopicConfigsOptions holds the options of a call.
 type AlterTopicConfigsOptions struct {
+	// Returns the result without changing anything.
 	ValidateOnly bool `json:"validateOnly,omitempty"`
 	// How long the call may wait.
 	TimeoutMs int `json:"timeoutMs,omitempty"`
@@ -459,7 +463,7 @@ type AlterTopicConfigsOptions struct {
 
 // ListPartitionsOptions holds the options of a call.
 type ListPartitionsOptions struct {
-	// Default: all topics.
+	// Only those of this topic. Default: all topics.
 	Topic string `json:"topic,omitempty"`
 	// How long the call may wait.
 	TimeoutMs int `json:"timeoutMs,omitempty"`
@@ -467,6 +471,7 @@ type ListPartitionsOptions struct {
 
 // ElectLeadersOptions holds the options of a call.
 type ElectLeadersOptions struct {
+	// Only these, each with topic and partition. Default: all.
 	Partitions []map[string]any `json:"partitions,omitempty"`
 	// How long the call may wait.
 	TimeoutMs int `json:"timeoutMs,omitempty"`
@@ -474,7 +479,7 @@ type ElectLeadersOptions struct {
 
 // WaitForGroupOptions holds the options of a call.
 type WaitForGroupOptions struct {
-	// Default: those that the group reads.
+	// The topics in question. Default: those that the group reads.
 	Topics []string `json:"topics,omitempty"`
 	// How long the call may wait.
 	TimeoutMs int `json:"timeoutMs,omitempty"`
@@ -482,7 +487,7 @@ type WaitForGroupOptions struct {
 
 // WaitForConsumersOptions holds the options of a call.
 type WaitForConsumersOptions struct {
-	// Default: those that the group reads.
+	// The topics in question. Default: those that the group reads.
 	Topics []string `json:"topics,omitempty"`
 	// The group must have this many. Default: 1.
 	Members int `json:"members,omitempty"`
@@ -492,13 +497,15 @@ type WaitForConsumersOptions struct {
 
 // ResetOffsetsOptions holds the options of a call.
 type ResetOffsetsOptions struct {
+	// To the start of each partition, its end, or this offset.
 	To any `json:"to,omitempty"`
 	// To the first message from this time on, in milliseconds since 1970.
-	Time    int64 `json:"time,omitempty"`
+	Time int64 `json:"time,omitempty"`
+	// By this distance, but not beyond the start or the end.
 	ShiftBy int64 `json:"shiftBy,omitempty"`
-	// Default: those that the group reads.
+	// The topics in question. Default: those that the group reads.
 	Topics []string `json:"topics,omitempty"`
-	// Default: all partitions.
+	// Only the offsets of this partition. Default: all partitions.
 	Partition *int `json:"partition,omitempty"`
 	// Returns the result without changing anything.
 	ValidateOnly bool `json:"validateOnly,omitempty"`
@@ -514,28 +521,36 @@ type EvictMemberOptions struct {
 
 // MoveCoordinatorOptions holds the options of a call.
 type MoveCoordinatorOptions struct {
-	Group           string `json:"group,omitempty"`
+	// The group. Give this or transactionalId.
+	Group string `json:"group,omitempty"`
+	// The transactional id.
 	TransactionalID string `json:"transactionalId,omitempty"`
-	// Default: the next one that can.
+	// The broker that takes over. Default: the next one that can.
 	Broker int `json:"broker,omitempty"`
 }
 
 // MoveLeaderOptions holds the options of a call.
 type MoveLeaderOptions struct {
-	// Default: the next one that can.
+	// The broker that takes over. Default: the next one that can.
 	Broker int `json:"broker,omitempty"`
 }
 
 // DisturbRequestsOptions holds the options of a call.
 type DisturbRequestsOptions struct {
 	// Kafka's name, such as 'Produce', or a list of them. Default: any.
-	API             any    `json:"api,omitempty"`
-	Broker          int    `json:"broker,omitempty"`
-	ClientID        string `json:"clientId,omitempty"`
-	Group           string `json:"group,omitempty"`
+	API any `json:"api,omitempty"`
+	// Only requests to this broker. Default: any.
+	Broker int `json:"broker,omitempty"`
+	// Only requests of this client. Default: any.
+	ClientID string `json:"clientId,omitempty"`
+	// Only requests that name this group, which a Fetch never does. Default: any.
+	Group string `json:"group,omitempty"`
+	// Only requests with this transactional id. Default: any.
 	TransactionalID string `json:"transactionalId,omitempty"`
-	Topic           string `json:"topic,omitempty"`
-	Partition       *int   `json:"partition,omitempty"`
+	// Only requests for this topic. Default: any.
+	Topic string `json:"topic,omitempty"`
+	// Only requests for this partition. Default: any.
+	Partition *int `json:"partition,omitempty"`
 	// Only requests that write, ask for or commit this offset, or a later one.
 	Offset int64 `json:"offset,omitempty"`
 	// The request waits for this time.
@@ -544,11 +559,11 @@ type DisturbRequestsOptions struct {
 	Error any `json:"error,omitempty"`
 	// Closes the connection instead of responding.
 	Disconnect bool `json:"disconnect,omitempty"`
-	// The request takes effect first, and only its response is disturbed.
+	// The request takes effect first, and only its response is disturbed. Default: only for errors after a write.
 	AfterEffect *bool `json:"afterEffect,omitempty"`
 	// Fetches deliver only the messages before this offset.
 	EndFetchAt *int64 `json:"endFetchAt,omitempty"`
-	// How many requests. Default: 1.
+	// How many requests are hit. Default: 1, or all with a duration.
 	Count any `json:"count,omitempty"`
 	// The fault ends this long after its first hit.
 	DurationMs int `json:"durationMs,omitempty"`
@@ -566,7 +581,7 @@ type DisturbRegistryOptions struct {
 	DelayMs int `json:"delayMs,omitempty"`
 	// Closes the connection instead of responding.
 	Disconnect bool `json:"disconnect,omitempty"`
-	// How many requests. Default: 1.
+	// How many requests are hit. Default: 1, or all with a duration.
 	Count any `json:"count,omitempty"`
 	// The fault ends this long after its first hit.
 	DurationMs int `json:"durationMs,omitempty"`
@@ -574,8 +589,11 @@ type DisturbRegistryOptions struct {
 
 // AddBrokerOptions holds the options of a call.
 type AddBrokerOptions struct {
-	ID   int    `json:"id,omitempty"`
-	Port int    `json:"port,omitempty"`
+	// The id of the broker. Default: the next free one.
+	ID int `json:"id,omitempty"`
+	// Its port. Default: a free one, or the next after those in listeners.
+	Port int `json:"port,omitempty"`
+	// Its rack.
 	Rack string `json:"rack,omitempty"`
 }
 
@@ -613,7 +631,7 @@ type TraceOptions struct {
 
 // MessagesOptions holds the options of a call.
 type MessagesOptions struct {
-	// Default: all partitions.
+	// Only messages of this partition. Default: all partitions.
 	Partition *int `json:"partition,omitempty"`
 	// Only messages from this offset on.
 	Offset int64 `json:"offset,omitempty"`
@@ -627,9 +645,9 @@ type MessagesOptions struct {
 	Limit int `json:"limit,omitempty"`
 	// At most this many of the newest.
 	Last int `json:"last,omitempty"`
-	// Waits until there are this many.
+	// Waits until there are this many. Default: 0.
 	AtLeast int `json:"atLeast,omitempty"`
-	// With 'schema', the registry decodes the values to JSON.
+	// The form of the values. With 'schema', the registry decodes the values to JSON. Default: 'text'.
 	As string `json:"as,omitempty"`
 	// How long the call may wait.
 	TimeoutMs int `json:"timeoutMs,omitempty"`
@@ -661,20 +679,25 @@ type RestartOptions struct {
 
 // CutOptions holds the options of a call.
 type CutOptions struct {
-	// Only the messages from this node.
+	// Only the messages from this node. Default: both directions.
 	From int `json:"from,omitempty"`
 }
 
 // SetFaultsOptions holds the options of a call.
 type SetFaultsOptions struct {
-	// A time, or the least and the most.
-	DelayMs            any     `json:"delayMs,omitempty"`
-	DropRate           float64 `json:"dropRate,omitempty"`
-	DuplicateRate      float64 `json:"duplicateRate,omitempty"`
-	ReorderRate        float64 `json:"reorderRate,omitempty"`
-	RefuseHandshakes   int     `json:"refuseHandshakes,omitempty"`
-	CloseAfterMessages int     `json:"closeAfterMessages,omitempty"`
-	// Only the messages from this node.
+	// How long each message waits: a time, or the least and the most.
+	DelayMs any `json:"delayMs,omitempty"`
+	// The share of messages that is lost, from 0 to 1. Default: 0.
+	DropRate float64 `json:"dropRate,omitempty"`
+	// The share of messages that is repeated. Default: 0.
+	DuplicateRate float64 `json:"duplicateRate,omitempty"`
+	// The share of messages that is held back for up to 20 ms. Default: 0.
+	ReorderRate float64 `json:"reorderRate,omitempty"`
+	// This many connection attempts fail. Default: 0.
+	RefuseHandshakes int `json:"refuseHandshakes,omitempty"`
+	// The connection breaks once, after this many messages.
+	CloseAfterMessages int `json:"closeAfterMessages,omitempty"`
+	// Only the messages from this node. Default: both directions.
 	From int `json:"from,omitempty"`
 }
 

@@ -326,20 +326,21 @@ export interface ClientRequest {
 }
 
 export interface ClusterOptions {
-  /** Default: 3. */
+  /** How many brokers. Default: 3. */
   brokers?: number;
   /** The brokers refuse what Apache Kafka refuses. Default: true. */
   strict?: boolean;
+  /** Also runs a schema registry. */
   schemaRegistry?: boolean;
   /** A folder of schemas, which a registry then has in every test. */
   schemas?: string;
-  /** Every test has these. Each is NAME[:PARTITIONS[:REPLICAS]]. */
+  /** The topics that every test has. Each is NAME[:PARTITIONS[:REPLICAS]]. */
   topics?: ReadonlyArray<string>;
-  /** Of the brokers, under Kafka's names. */
+  /** Settings of the brokers, under Kafka's names. */
   settings?: Record<string, unknown>;
   /** Further flags of conclave run. */
   arguments?: ReadonlyArray<string>;
-  /** With clear, a service can stay connected. Default: reset. */
+  /** How the cluster is emptied. With clear, a service can stay connected. Default: reset. */
   betweenTests?: 'reset' | 'clear';
   /** A folder that gets the trace of each failed test. Default: CONCLAVE_TRACES, or none. */
   traces?: string;
@@ -390,7 +391,7 @@ export interface WaitOptions {
 }
 
 export interface RegisterSchemaOptions {
-  /** Default: what the text shows. */
+  /** The format of the schema. Default: what the text shows. */
   schemaType?: 'AVRO' | 'PROTOBUF' | 'JSON';
   /** Each has a name, a subject and a version. Default: the subjects with the names that it needs. */
   references?: ReadonlyArray<Record<string, unknown>>;
@@ -399,22 +400,24 @@ export interface RegisterSchemaOptions {
 }
 
 export interface CheckSchemaOptions {
-  /** Default: what the text shows. */
+  /** The format of the schema. Default: what the text shows. */
   schemaType?: 'AVRO' | 'PROTOBUF' | 'JSON';
   /** Each has a name, a subject and a version. Default: the subjects with the names that it needs. */
   references?: ReadonlyArray<Record<string, unknown>>;
 }
 
 export interface CreateTopicOptions {
-  /** Default: num.partitions if it was given, or 1. */
+  /** How many partitions. Default: num.partitions if it was given, or 1. */
   partitions?: number;
-  /** Default: default.replication.factor if it was given, or 1. */
+  /** How many replicas. Default: default.replication.factor if it was given, or 1. */
   replicationFactor?: number;
   /** Such as retentionMs, with Kafka's other settings by their names in the member extra. */
   config?: Record<string, unknown>;
-  /** 'auto', 'none', or the replicas of each partition. */
+  /** 'auto', 'none', or the replicas of each partition. Default: 'auto'. */
   assignment?: unknown;
+  /** How 'auto' places replicas: 'striped', 'roundRobin' or 'resource'. Default: 'striped'. */
   strategy?: string;
+  /** The leader epoch with which the partitions begin: 0 or 1. Default: 1. */
   firstLeaderEpoch?: number;
   /** How long the call may wait. */
   timeoutMs?: number;
@@ -423,6 +426,7 @@ export interface CreateTopicOptions {
 }
 
 export interface AlterTopicConfigsOptions {
+  /** Returns the result without changing anything. */
   validateOnly?: boolean;
   /** How long the call may wait. */
   timeoutMs?: number;
@@ -431,7 +435,7 @@ export interface AlterTopicConfigsOptions {
 }
 
 export interface ListPartitionsOptions {
-  /** Default: all topics. */
+  /** Only those of this topic. Default: all topics. */
   topic?: string;
   /** How long the call may wait. */
   timeoutMs?: number;
@@ -440,6 +444,7 @@ export interface ListPartitionsOptions {
 }
 
 export interface ElectLeadersOptions {
+  /** Only these, each with topic and partition. Default: all. */
   partitions?: ReadonlyArray<Record<string, unknown>>;
   /** How long the call may wait. */
   timeoutMs?: number;
@@ -448,7 +453,7 @@ export interface ElectLeadersOptions {
 }
 
 export interface WaitForGroupOptions {
-  /** Default: those that the group reads. */
+  /** The topics in question. Default: those that the group reads. */
   topics?: ReadonlyArray<string>;
   /** How long the call may wait. */
   timeoutMs?: number;
@@ -457,7 +462,7 @@ export interface WaitForGroupOptions {
 }
 
 export interface WaitForConsumersOptions {
-  /** Default: those that the group reads. */
+  /** The topics in question. Default: those that the group reads. */
   topics?: ReadonlyArray<string>;
   /** The group must have this many. Default: 1. */
   members?: number;
@@ -468,13 +473,15 @@ export interface WaitForConsumersOptions {
 }
 
 export interface ResetOffsetsOptions {
+  /** To the start of each partition, its end, or this offset. */
   to?: 'earliest' | 'latest' | number;
   /** To the first message from this time on, in milliseconds since 1970. */
   time?: number | Date;
+  /** By this distance, but not beyond the start or the end. */
   shiftBy?: number;
-  /** Default: those that the group reads. */
+  /** The topics in question. Default: those that the group reads. */
   topics?: ReadonlyArray<string>;
-  /** Default: all partitions. */
+  /** Only the offsets of this partition. Default: all partitions. */
   partition?: number;
   /** Returns the result without changing anything. */
   validateOnly?: boolean;
@@ -490,25 +497,33 @@ export interface EvictMemberOptions {
 }
 
 export interface MoveCoordinatorOptions {
+  /** The group. Give this or transactionalId. */
   group?: string;
+  /** The transactional id. */
   transactionalId?: string;
-  /** Default: the next one that can. */
+  /** The broker that takes over. Default: the next one that can. */
   broker?: number;
 }
 
 export interface MoveLeaderOptions {
-  /** Default: the next one that can. */
+  /** The broker that takes over. Default: the next one that can. */
   broker?: number;
 }
 
 export interface DisturbRequestsOptions {
   /** Kafka's name, such as 'Produce', or a list of them. Default: any. */
   api?: string | ReadonlyArray<string>;
+  /** Only requests to this broker. Default: any. */
   broker?: number;
+  /** Only requests of this client. Default: any. */
   clientId?: string;
+  /** Only requests that name this group, which a Fetch never does. Default: any. */
   group?: string;
+  /** Only requests with this transactional id. Default: any. */
   transactionalId?: string;
+  /** Only requests for this topic. Default: any. */
   topic?: string;
+  /** Only requests for this partition. Default: any. */
   partition?: number;
   /** Only requests that write, ask for or commit this offset, or a later one. */
   offset?: number;
@@ -518,11 +533,11 @@ export interface DisturbRequestsOptions {
   error?: string | number;
   /** Closes the connection instead of responding. */
   disconnect?: boolean;
-  /** The request takes effect first, and only its response is disturbed. */
+  /** The request takes effect first, and only its response is disturbed. Default: only for errors after a write. */
   afterEffect?: boolean;
   /** Fetches deliver only the messages before this offset. */
   endFetchAt?: number;
-  /** How many requests. Default: 1. */
+  /** How many requests are hit. Default: 1, or all with a duration. */
   count?: number | 'all';
   /** The fault ends this long after its first hit. */
   durationMs?: number;
@@ -539,15 +554,18 @@ export interface DisturbRegistryOptions {
   delayMs?: number;
   /** Closes the connection instead of responding. */
   disconnect?: boolean;
-  /** How many requests. Default: 1. */
+  /** How many requests are hit. Default: 1, or all with a duration. */
   count?: number | 'all';
   /** The fault ends this long after its first hit. */
   durationMs?: number;
 }
 
 export interface AddBrokerOptions {
+  /** The id of the broker. Default: the next free one. */
   id?: number;
+  /** Its port. Default: a free one, or the next after those in listeners. */
   port?: number;
+  /** Its rack. */
   rack?: string;
 }
 
@@ -586,7 +604,7 @@ export interface TraceOptions {
 }
 
 export interface MessagesOptions {
-  /** Default: all partitions. */
+  /** Only messages of this partition. Default: all partitions. */
   partition?: number;
   /** Only messages from this offset on. */
   offset?: number;
@@ -600,9 +618,9 @@ export interface MessagesOptions {
   limit?: number;
   /** At most this many of the newest. */
   last?: number;
-  /** Waits until there are this many. */
+  /** Waits until there are this many. Default: 0. */
   atLeast?: number;
-  /** With 'schema', the registry decodes the values to JSON. */
+  /** The form of the values. With 'schema', the registry decodes the values to JSON. Default: 'text'. */
   as?: 'text' | 'json' | 'bytes' | 'schema';
   /** How long the call may wait. */
   timeoutMs?: number;
@@ -636,19 +654,24 @@ export interface RestartOptions {
 }
 
 export interface CutOptions {
-  /** Only the messages from this node. */
+  /** Only the messages from this node. Default: both directions. */
   from?: number;
 }
 
 export interface SetFaultsOptions {
-  /** A time, or the least and the most. */
+  /** How long each message waits: a time, or the least and the most. */
   delayMs?: number | ReadonlyArray<number>;
+  /** The share of messages that is lost, from 0 to 1. Default: 0. */
   dropRate?: number;
+  /** The share of messages that is repeated. Default: 0. */
   duplicateRate?: number;
+  /** The share of messages that is held back for up to 20 ms. Default: 0. */
   reorderRate?: number;
+  /** This many connection attempts fail. Default: 0. */
   refuseHandshakes?: number;
+  /** The connection breaks once, after this many messages. */
   closeAfterMessages?: number;
-  /** Only the messages from this node. */
+  /** Only the messages from this node. Default: both directions. */
   from?: number;
 }
 

@@ -63,9 +63,14 @@ export interface Call {
 
 const some = (name: string, members: Fields): Shape => record(name, members);
 const list = listOf(object);
-const page = { find: string, offset: int32, limit: int32 };
-const from = described(int32, 'Only the messages from this node.');
-const broker = described(int32, 'Default: the next one that can.');
+const page = {
+  find: described(string, 'Only rows whose name contains this.'),
+  offset: described(int32, 'How many rows to skip. Default: 0.'),
+  limit: described(int32, 'How many rows, at most 200. Default: 50.'),
+};
+const from = described(int32, 'Only the messages from this node. Default: both directions.');
+const broker = described(int32, 'The broker that takes over. Default: the next one that can.');
+const partial = described(boolean, 'Leaves out the partitions without a leader, instead of waiting.');
 const consistency = described(enumOf('linearizable', 'local'), 'A local read needs no leader. Default: linearizable.');
 const TEST_OPTIONS: FieldsOf<TestOptions> = {
   quietMs: described(orZero(int32), "For how long nothing must be written. Default: the cluster's, or 100."),
@@ -76,28 +81,28 @@ const TEST_OPTIONS: FieldsOf<TestOptions> = {
 };
 const onBroker = some('Moved', { broker: int32 });
 const SCHEMA = {
-  schema: string,
-  schemaType: described(enumOf('AVRO', 'PROTOBUF', 'JSON'), 'Default: what the text shows.'),
+  schema: described(string, 'The text of the schema.'),
+  schemaType: described(enumOf('AVRO', 'PROTOBUF', 'JSON'), 'The format of the schema. Default: what the text shows.'),
   references: described(
     list,
     'Each has a name, a subject and a version. Default: the subjects with the names that it needs.',
   ),
 };
 const NEW_BROKER: FieldsOf<NewBroker> = {
-  id: int32,
-  addr: string,
-  rack: string,
-  resources: object,
-  incarnationId: string,
-  logsId: string,
-  takesOver: boolean,
+  id: described(int32, 'The id of the broker.'),
+  addr: described(string, 'Its host and port.'),
+  rack: described(string, 'Its rack.'),
+  resources: described(object, 'Its capacity and load. Missing values are 0.'),
+  incarnationId: described(string, 'Identifies this run of the broker.'),
+  logsId: described(string, 'Identifies its logs. If that changes, the broker has lost its messages.'),
+  takesOver: described(boolean, 'The previous incarnation has stopped, even if it still counts as alive.'),
 };
 const BROKER_CHANGE: FieldsOf<BrokerChange> = {
-  addr: string,
-  rack: string,
-  status: string,
-  resources: object,
-  lastHeartbeat: int64,
+  addr: described(string, 'Its host and port. Default: unchanged.'),
+  rack: described(string, 'Its rack. Default: unchanged.'),
+  status: described(string, 'One of alive, dead, draining and unreachable. Default: unchanged.'),
+  resources: described(object, 'Merged into the known values. Default: unchanged.'),
+  lastHeartbeat: described(int64, 'In milliseconds since 1970. Default: unchanged.'),
 };
 
 /** What can be done to a broker and to a Raft node alike. */
@@ -124,7 +129,7 @@ const ofCluster: Record<string, Operation> = {
   'GET /v1/openapi.json': { does: 'describes every route in OpenAPI', gives: object },
   'GET /v1/health': {
     does: 'says whether the cluster is healthy, or why not',
-    query: { brokers: boolean },
+    query: { brokers: described(boolean, 'Every broker must also serve, and all replicas must be in sync.') },
     gives: object,
   },
   'POST /v1/health/wait': {
@@ -142,12 +147,19 @@ const ofCluster: Record<string, Operation> = {
   'GET /v1/balance': { does: 'says how evenly replicas and leaders are spread', waits: true, gives: object },
   'GET /v1/browse/:of': {
     does: 'returns one page of the brokers, topics, partitions or groups',
-    query: { ...page, topic: string, onlyProblems: boolean },
+    query: {
+      ...page,
+      topic: described(string, 'Only the partitions or groups of this topic.'),
+      onlyProblems: described(boolean, 'Only rows with a problem.'),
+    },
     gives: object,
   },
   'GET /v1/events': {
     does: 'streams the changes of the cluster',
-    query: { fromIndex: int64, include: string },
+    query: {
+      fromIndex: described(int64, 'Continues the metadata events after this log index. Default: from now on.'),
+      include: described(string, 'The kinds of events, separated by commas. Default: all but picture.'),
+    },
     gives: 'text/event-stream',
   },
   'POST /v1/idle/wait': {
@@ -184,7 +196,10 @@ const ofCluster: Record<string, Operation> = {
   'POST /v1/tests': {
     does: 'prepares the cluster for the next test, and returns the notes that the launcher should show',
     body: {
-      betweenTests: described(enumOf('reset', 'clear', 'keep'), 'Default: reset. With keep, nothing changes.'),
+      betweenTests: described(
+        enumOf('reset', 'clear', 'keep'),
+        'How the cluster is emptied. With keep, nothing changes. Default: reset.',
+      ),
       clearOption: described(
         string,
         'How a user of the launcher chooses clear. Notes quote it, and follow its spelling.',
@@ -195,7 +210,7 @@ const ofCluster: Record<string, Operation> = {
   },
   'POST /v1/tests/marks': {
     does: 'tells conclave run or drill that a test begins, or has ended',
-    body: { name: described(string, 'The name of the test.'), hasEnded: boolean },
+    body: { name: described(string, 'The name of the test.'), hasEnded: described(boolean, 'The test has ended.') },
     needs: ['name'],
   },
   'GET /v1/tests/report': {
@@ -235,15 +250,21 @@ const ofCluster: Record<string, Operation> = {
   'POST /v1/loans': {
     does: 'lends a cluster of conclave run or drill to a launcher, until the connection closes',
     body: {
-      brokers: int32,
-      strict: boolean,
-      schemaRegistry: boolean,
-      schemas: string,
-      topics: listOf(string),
-      settings: mapOf(string),
-      partitions: int32,
-      validateNewSchemas: boolean,
-      testOptions: record('TestOptions', TEST_OPTIONS),
+      brokers: described(int32, 'The number of brokers that the launcher needs.'),
+      strict: described(boolean, 'Whether the brokers must be strict. Default: either.'),
+      schemaRegistry: described(boolean, 'The launcher needs a registry.'),
+      schemas: described(string, 'A folder of schemas for that registry.'),
+      topics: described(listOf(string), 'Topics for the baseline, each as NAME[:PARTITIONS[:REPLICAS]].'),
+      settings: described(mapOf(string), 'Settings that the brokers must have.'),
+      partitions: described(int32, 'The value of num.partitions during the loan.'),
+      validateNewSchemas: described(
+        boolean,
+        "Whether the registry refuses invalid schemas. Default: the registry's own choice.",
+      ),
+      testOptions: described(
+        record('TestOptions', TEST_OPTIONS),
+        'The fields of POST /v1/test-options, for the time of the loan.',
+      ),
     },
     gives: 'application/x-ndjson',
   },
@@ -263,7 +284,11 @@ const ofCluster: Record<string, Operation> = {
     query: { ...page, topic: described(string, 'Only TOPIC-key and TOPIC-value.') },
     gives: object,
   },
-  'GET /v1/schemas/:subject': { does: 'describes a subject', query: { version: int32 }, gives: object },
+  'GET /v1/schemas/:subject': {
+    does: 'describes a subject',
+    query: { version: described(int32, 'The version to show. Default: the latest.') },
+    gives: object,
+  },
   'POST /v1/schemas/:subject': {
     does: 'registers a schema',
     body: { ...SCHEMA, force: described(boolean, 'Also if it is incompatible.') },
@@ -280,7 +305,10 @@ const ofCluster: Record<string, Operation> = {
   },
   'DELETE /v1/schemas/:subject': {
     does: 'deletes a subject, or one of its versions',
-    query: { version: int32, permanent: boolean },
+    query: {
+      version: described(int32, 'Only this version. Default: all.'),
+      permanent: described(boolean, 'Its messages can then no longer be decoded.'),
+    },
     gives: object,
     calls: [{ name: 'deleteSubject', does: 'deletes a subject of the registry', omits: ['version', 'permanent'] }],
   },
@@ -309,7 +337,10 @@ const ofTopics: Record<string, Operation> = {
   'GET /v1/topics/:name/configs': { does: 'lists the settings in force', waits: true, gives: list },
   'PATCH /v1/topics/:name/configs': {
     does: "changes settings under Kafka's names; each change has key, op and value",
-    body: { changes: listOf(mapOf(any)), validateOnly: boolean },
+    body: {
+      changes: listOf(mapOf(any)),
+      validateOnly: described(boolean, 'Returns the result without changing anything.'),
+    },
     needs: ['changes'],
     waits: true,
     gives: is.TOPIC,
@@ -325,14 +356,14 @@ const ofTopics: Record<string, Operation> = {
   },
   'GET /v1/partitions': {
     does: 'lists the partitions with their leaders and replicas',
-    query: { topic: described(string, 'Default: all topics.') },
+    query: { topic: described(string, 'Only those of this topic. Default: all topics.') },
     waits: true,
     gives: listOf(is.PARTITION),
     calls: ['listPartitions'],
   },
   'POST /v1/partitions': {
     does: 'creates partitions of a topic that was made without them',
-    body: { partitions: list },
+    body: { partitions: described(list, 'The records of the partitions.') },
     needs: ['partitions'],
     waits: true,
     gives: listOf(is.PARTITION),
@@ -341,14 +372,17 @@ const ofTopics: Record<string, Operation> = {
   'GET /v1/reassignments': { does: 'lists the reassignments in progress', waits: true, gives: list },
   'POST /v1/reassignments': {
     does: 'begins or cancels reassignments',
-    body: { changes: list },
+    body: { changes: described(list, 'Each has topic, partition and replicas. Null as the replicas cancels.') },
     needs: ['changes'],
     waits: true,
     gives: list,
   },
   'POST /v1/elections': {
     does: 'elects leaders of partitions',
-    body: { kind: enumOf('preferred', 'unclean'), partitions: list },
+    body: {
+      kind: enumOf('preferred', 'unclean'),
+      partitions: described(list, 'Only these, each with topic and partition. Default: all.'),
+    },
     needs: ['kind'],
     waits: true,
     gives: list,
@@ -377,7 +411,14 @@ const ofMessages: Record<string, Operation> = {
   },
   'GET /v1/topics/:name/messages': {
     does: 'returns one page of messages, by default the newest 50',
-    query: { ...is.SELECTION, key: string, keyBase64: string, as: enumOf('schema'), cursor: string, partial: boolean },
+    query: {
+      ...is.SELECTION,
+      key: described(string, 'Only messages with this key.'),
+      keyBase64: described(string, 'Only messages with this key, given in Base64.'),
+      as: described(enumOf('schema'), 'Also decodes the messages with the registry.'),
+      cursor: described(string, 'Where to go on, as the Link header gave it.'),
+      partial,
+    },
     waits: true,
     gives: list,
   },
@@ -391,7 +432,7 @@ const ofMessages: Record<string, Operation> = {
   },
   'GET /v1/topics/:name/offsets': {
     does: 'says where the messages of each partition begin and end',
-    query: { partial: described(boolean, 'Leaves out the partitions without a leader, instead of waiting.') },
+    query: { partial },
     waits: true,
     gives: listOf(is.OFFSETS),
     calls: ['topic.offsets'],
@@ -476,7 +517,11 @@ const ofGroups: Record<string, Operation> = {
   },
   'POST /v1/coordinators': {
     does: 'gives a group or a transactional id another coordinator, and returns its id',
-    body: { group: string, transactionalId: string, broker },
+    body: {
+      group: described(string, 'The group. Give this or transactionalId.'),
+      transactionalId: described(string, 'The transactional id.'),
+      broker,
+    },
     gives: onBroker,
     calls: [{ name: 'moveCoordinator', picks: 'broker' }],
   },
@@ -581,7 +626,11 @@ const ofBrokers: Record<string, Operation> = {
   },
   'POST /v1/brokers/add': {
     does: 'starts another broker',
-    body: { id: int32, port: int32, rack: string },
+    body: {
+      id: described(int32, 'The id of the broker. Default: the next free one.'),
+      port: described(int32, 'Its port. Default: a free one, or the next after those in listeners.'),
+      rack: described(string, 'Its rack.'),
+    },
     gives: some('AddedBroker', { id: int32, address: string }),
     status: 201,
     calls: [{ name: 'addBroker', opens: 'broker' }],
@@ -643,7 +692,7 @@ const ofNodes: Record<string, Operation> = {
   'DELETE /v1/nodes/:id': { does: 'removes a Raft node', calls: ['removeNode'] },
   'GET /v1/nodes/:id/dump': {
     does: 'returns the state of a node with its hash',
-    query: { state: boolean },
+    query: { state: described(boolean, 'Includes the state itself. Default: true.') },
     gives: object,
   },
   'POST /v1/nodes/:id/snapshot': {
@@ -653,7 +702,14 @@ const ofNodes: Record<string, Operation> = {
   },
   'POST /v1/nodes/:id/transfer': { does: 'makes the node the leader', gives: object, calls: ['transferLeadership'] },
   ...actionsOf('node'),
-  'GET /v1/log': { does: "returns the end of each node's log", query: { limit: int32, before: int64 }, gives: list },
+  'GET /v1/log': {
+    does: "returns the end of each node's log",
+    query: {
+      limit: described(int32, 'How many entries. Default: 20.'),
+      before: described(int64, 'Only entries before this index. Default: the end of the log.'),
+    },
+    gives: list,
+  },
   'GET /v1/links': { does: 'lists the links between nodes', gives: list },
   'POST /v1/links/:a/:b/cut': { does: 'cuts the link', body: { from }, gives: object, calls: ['link.cut'] },
   'POST /v1/links/:a/:b/faults': {

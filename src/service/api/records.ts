@@ -58,15 +58,18 @@ export const SENDING: Options<Library.SendOptions> = {
 };
 
 export const SELECTION: Options<Library.MessageOptions> = {
-  partition: described(orZero(int32), 'Default: all partitions.'),
+  partition: described(orZero(int32), 'Only messages of this partition. Default: all partitions.'),
   offset: described(int64, 'Only messages from this offset on.'),
   time: described(int64, 'Only messages from this time on, in milliseconds since 1970.'),
   key: described(bytes, 'Only messages with this key.'),
   contains: described(string, 'Only messages with this text in their key, value or headers, in any case.'),
   limit: described(int32, 'At most this many of the oldest.'),
   last: described(int32, 'At most this many of the newest.'),
-  atLeast: described(int32, 'Waits until there are this many.'),
-  as: described(enumOf('text', 'json', 'bytes', 'schema'), "With 'schema', the registry decodes the values to JSON."),
+  atLeast: described(int32, 'Waits until there are this many. Default: 0.'),
+  as: described(
+    enumOf('text', 'json', 'bytes', 'schema'),
+    "The form of the values. With 'schema', the registry decodes the values to JSON. Default: 'text'.",
+  ),
 };
 
 export const MESSAGE = record<WholeMessage>('Message', {
@@ -108,12 +111,12 @@ export const OFFSETS = record<Library.PartitionOffsets>('PartitionOffsets', {
 // ------------------------------------------------------------ topics and brokers
 
 export const NEW_TOPIC: FieldsOf<Library.NewTopic> = {
-  partitions: described(int32, 'Default: num.partitions if it was given, or 1.'),
-  replicationFactor: described(int32, 'Default: default.replication.factor if it was given, or 1.'),
+  partitions: described(int32, 'How many partitions. Default: num.partitions if it was given, or 1.'),
+  replicationFactor: described(int32, 'How many replicas. Default: default.replication.factor if it was given, or 1.'),
   config: described(object, "Such as retentionMs, with Kafka's other settings by their names in the member extra."),
-  assignment: described(any, "'auto', 'none', or the replicas of each partition."),
-  strategy: string,
-  firstLeaderEpoch: orZero(int32),
+  assignment: described(any, "'auto', 'none', or the replicas of each partition. Default: 'auto'."),
+  strategy: described(string, "How 'auto' places replicas: 'striped', 'roundRobin' or 'resource'. Default: 'striped'."),
+  firstLeaderEpoch: described(orZero(int32), 'The leader epoch with which the partitions begin: 0 or 1. Default: 1.'),
 };
 
 export const TOPIC = record<Library.TopicInfo>('TopicInfo', {
@@ -220,14 +223,17 @@ export const CHECKED_SCHEMA = record<typeof checked>('CheckedSchema', checked);
 
 // ------------------------------------------------------------ groups and clients
 
-export const topics = described(texts, 'Default: those that the group reads.');
+export const topics = described(texts, 'The topics in question. Default: those that the group reads.');
 
 export const OFFSET_RESET: Options<Library.OffsetReset> = {
-  to: either(enumOf('earliest', 'latest'), int64),
+  to: described(
+    either(enumOf('earliest', 'latest'), int64),
+    'To the start of each partition, its end, or this offset.',
+  ),
   time: described(int64, 'To the first message from this time on, in milliseconds since 1970.'),
-  shiftBy: int64,
+  shiftBy: described(int64, 'By this distance, but not beyond the start or the end.'),
   topics,
-  partition: described(orZero(int32), 'Default: all partitions.'),
+  partition: described(orZero(int32), 'Only the offsets of this partition. Default: all partitions.'),
   validateOnly: described(boolean, 'Returns the result without changing anything.'),
 };
 
@@ -317,19 +323,22 @@ export const CLIENT = record<Library.ClientInfo>('ClientInfo', {
 
 export const REQUEST_FAULT: FieldsOf<Omit<Library.RequestFault, 'when' | 'hold'>> = {
   api: described(either(string, texts), "Kafka's name, such as 'Produce', or a list of them. Default: any."),
-  broker: int32,
-  clientId: string,
-  group: string,
-  transactionalId: string,
-  topic: string,
-  partition: orZero(int32),
+  broker: described(int32, 'Only requests to this broker. Default: any.'),
+  clientId: described(string, 'Only requests of this client. Default: any.'),
+  group: described(string, 'Only requests that name this group, which a Fetch never does. Default: any.'),
+  transactionalId: described(string, 'Only requests with this transactional id. Default: any.'),
+  topic: described(string, 'Only requests for this topic. Default: any.'),
+  partition: described(orZero(int32), 'Only requests for this partition. Default: any.'),
   offset: described(int64, 'Only requests that write, ask for or commit this offset, or a later one.'),
   delayMs: described(int32, 'The request waits for this time.'),
   error: described(either(string, int32), "Kafka's name of an error, such as 'NOT_ENOUGH_REPLICAS', or its number."),
   disconnect: described(boolean, 'Closes the connection instead of responding.'),
-  afterEffect: described(orZero(boolean), 'The request takes effect first, and only its response is disturbed.'),
+  afterEffect: described(
+    orZero(boolean),
+    'The request takes effect first, and only its response is disturbed. Default: only for errors after a write.',
+  ),
   endFetchAt: described(orZero(int64), 'Fetches deliver only the messages before this offset.'),
-  count: described(either(int32, enumOf('all')), 'How many requests. Default: 1.'),
+  count: described(either(int32, enumOf('all')), 'How many requests are hit. Default: 1, or all with a duration.'),
   durationMs: described(int32, 'The fault ends this long after its first hit.'),
 };
 
@@ -349,12 +358,12 @@ const disturbance = { id: int32, left: either(int32, enumOf('all')), hits: optio
 export const DISTURBANCE = record<typeof disturbance>('Disturbance', disturbance);
 
 export const LINK_FAULTS: FieldsOf<Library.LinkFaults> = {
-  delayMs: described(either(int32, listOf(int32)), 'A time, or the least and the most.'),
-  dropRate: number,
-  duplicateRate: number,
-  reorderRate: number,
-  refuseHandshakes: int32,
-  closeAfterMessages: int32,
+  delayMs: described(either(int32, listOf(int32)), 'How long each message waits: a time, or the least and the most.'),
+  dropRate: described(number, 'The share of messages that is lost, from 0 to 1. Default: 0.'),
+  duplicateRate: described(number, 'The share of messages that is repeated. Default: 0.'),
+  reorderRate: described(number, 'The share of messages that is held back for up to 20 ms. Default: 0.'),
+  refuseHandshakes: described(int32, 'This many connection attempts fail. Default: 0.'),
+  closeAfterMessages: described(int32, 'The connection breaks once, after this many messages.'),
 };
 
 const arrived = {

@@ -22,8 +22,9 @@ func TestAMessageIsSentAndRead(t *testing.T) {
 	if err != nil || found[0].Value != `{"total":5}` {
 		t.Fatal(found, err)
 	}
-	if found[0].Key != "a" {
-		t.Fatal(found)
+	first, err := orders.Messages(conclavetest.MessagesOptions{Partition: conclavetest.Ptr(0), Limit: 1})
+	if err != nil || first[0].Key != "a" {
+		t.Fatal(first, err)
 	}
 }
 

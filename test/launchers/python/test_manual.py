@@ -1,5 +1,6 @@
 """The examples in Python that the manual's guides quote."""
 
+import asyncio
 from urllib.error import HTTPError
 from urllib.request import urlopen
 
@@ -21,6 +22,23 @@ def test_a_message_is_sent_and_read(kafka_cluster):
     orders.send({"key": "a", "value": {"total": 5}, "headers": {"trace": "1"}})
     [order] = orders.messages(at_least=1, as_="json")
     assert (order.key, order.value) == ("a", {"total": 5})
+
+
+def test_a_coroutine_sends_and_reads(kafka_cluster):
+    async def scenario(orders):
+        await orders.send_async("tea")
+        [order] = await orders.messages_async(at_least=1)
+        return order.value
+
+    assert asyncio.run(scenario(kafka_cluster.topic("orders"))) == "tea"
+
+
+def test_a_cluster_needs_no_fixture():
+    with start_cluster(brokers=1) as cluster:
+        cluster.begin_test()
+        cluster.topic("orders").send("tea")
+        report = cluster.report_test()
+    assert "orders: 1 message" in str(report)
 
 
 def test_a_baseline_outlasts_a_reset(kafka_cluster):

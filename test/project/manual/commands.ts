@@ -1,27 +1,26 @@
 /** Describes the commands and their flags in Markdown, from the program's own help. */
 import { allVerbs, helpOf, type Verb } from '../../support/cli/command-tree.js';
+import { escaped, optionTable, type OptionRow } from './options.js';
 
 const STARTS = ['up', 'run', 'drill', 'launch'];
 /** The page explains them once, for all commands that query a cluster. */
 const REMOTE_FLAGS = ['--url', '--token', '--timeout', '--output', '--no-headers'];
+/** The page explains it once too, and each command only says that it has it. */
+const WATCH = '--watch';
 /** The help of each start gives them another meaning. */
 const OWN_FLAGS = ['--timeout'];
+/** What the help adds to a flag's meaning, in parentheses. */
+const NOTES = / \(((?:default|choices|env):[^)]*)\)/g;
 
 export function describeCommands(): string {
   const shared = clusterFlags();
   return allVerbs()
     .map((verb) => describeCommand(verb, sharedFlagsOf(verb, shared)))
-    .join('\n');
+    .join('\n\n');
 }
 
 export function describeClusterFlags(): string {
-  const help = helpOf(['run']);
-  return clusterFlags()
-    .map((flag) => {
-      const [, usage, meaning = ''] = new RegExp(`^ {2}(${flag}(?: \\S+)?) {2,}(.+)$`, 'm').exec(help) ?? [];
-      return `- \`${usage}\`: ${escaped(meaning.replace(/ \((?:default|env)\b.*/, ''))}`;
-    })
-    .join('\n');
+  return flagTable(helpOf(['run']), clusterFlags());
 }
 
 /** The flags that every way to start a cluster takes. */
@@ -32,22 +31,40 @@ function clusterFlags(): string[] {
 
 function sharedFlagsOf({ name, flags }: Verb, ofClusters: readonly string[]): readonly string[] {
   if (STARTS.includes(name)) return ofClusters;
-  return REMOTE_FLAGS.every((flag) => flags.includes(flag)) ? REMOTE_FLAGS : [];
+  return REMOTE_FLAGS.every((flag) => flags.includes(flag)) ? [...REMOTE_FLAGS, WATCH] : [];
 }
 
 function describeCommand({ name, flags }: Verb, shared: readonly string[]): string {
-  const [usage = '', meaning = ''] = helpOf(name.split(' ')).split('\n\n');
-  if (usage === '') return `- **\`${name}\`**: ${meaningInOverview(name)}.`;
+  const help = helpOf(name.split(' '));
+  const [usage = '', meaning = ''] = help.split('\n\n');
+  if (usage === '') return `**\`${name}\`**: ${meaningInOverview(name)}.`;
   const words = usage.replace('Usage: conclave ', '').replace(' [options]', '');
   const own = flags.filter((flag) => flag !== '--help' && !shared.includes(flag));
-  return `- **\`${words}\`**: ${escaped(meaning)}.${own.length === 0 ? '' : ` \`${own.join(' ')}\``}`;
+  const line = `**\`${words}\`**: ${escaped(meaning)}.${flags.includes(WATCH) ? ` Takes \`${WATCH}\`.` : ''}`;
+  return own.length === 0 ? line : `${line}\n\n${flagTable(help, own)}`;
+}
+
+function flagTable(help: string, flags: readonly string[]): string {
+  return optionTable(
+    'flag',
+    flags.map((flag) => rowOf(help, flag)),
+  );
+}
+
+function rowOf(help: string, flag: string): OptionRow {
+  const line = new RegExp(`^ {2}((?:-\\w, )?${flag})(?: [<[](\\S+)[>\\]])? {2,}(.+)$`, 'm').exec(help);
+  if (line === null) throw new Error(`The help does not explain ${flag}.`);
+  const [, names, value, text = ''] = line;
+  const notes = Array.from(text.matchAll(NOTES), ([, note = '']) => note.replaceAll('"', '')).join(', ');
+  const noteOn = (label: string): string | undefined =>
+    new RegExp(`${label}: (.*?)(?=, (?:default|choices|env):|$)`).exec(notes)?.[1];
+  const type = value === undefined ? 'switch' : (noteOn('choices') ?? value);
+  const defaults = [noteOn('env')?.replace(/.+/, '`$&`'), noteOn('default')].filter(Boolean).join(', or ');
+  const fallback = defaults === '' && value === undefined ? 'off' : defaults || 'none';
+  return [`\`${names}\``, type, escaped(fallback), escaped(text.replace(NOTES, ''))];
 }
 
 /** For a separate program, which prints its own help. */
 function meaningInOverview(name: string): string {
   return new RegExp(`^ {2}${name} \\S+ +([^;\\n]+)`, 'm').exec(helpOf([]))?.[1] ?? '';
-}
-
-function escaped(text: string): string {
-  return text.replace(/[*<]/g, '\\$&');
 }

@@ -17,9 +17,8 @@ function misquotedRecipes(text: string): string[] {
 
 /** The lines at which a code block begins that names no recipe. */
 function blocksWithoutRecipe({ text }: Page): number[] {
-  const lines = text.split('\n');
   return readCodeBlocks(text)
-    .filter(({ language, line }) => language !== 'sh' && !/^<!-- (part of )?recipe: /.test(lines[line - 3] ?? ''))
+    .filter(({ language, quotes }) => language !== 'sh' && quotes === null)
     .map(({ line }) => line);
 }
 

@@ -8,11 +8,12 @@ import { must } from '../../../src/errors/assert.js';
 import type { Page } from '../../support/pages.js';
 import { readProjectFile } from '../../support/repository.js';
 import { describeClusterFlags, describeCommands } from './commands.js';
-import { describeHelpers } from './helpers.js';
+import { describeHelpers, describeLauncherOptions } from './helpers.js';
 import { describeRoutes } from './routes.js';
 
 const REFERENCES: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
   'src/docs/reference/helpers.md': { helpers: describeHelpers },
+  'src/docs/reference/launchers.md': { options: describeLauncherOptions },
   'src/docs/reference/command.md': { commands: describeCommands, 'cluster-flags': describeClusterFlags },
   'src/docs/reference/http.md': { routes: describeRoutes },
 };

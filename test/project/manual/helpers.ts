@@ -1,7 +1,8 @@
 /** Describes the launchers' calls in Markdown, from the table that also generates their code. */
-import { capital, listHandles, type Handle, type Method } from '../../../src/launchers/generator/calls.js';
+import { capital, listHandles, listOptions, type Handle, type Method } from '../../../src/launchers/generator/calls.js';
 import { exported } from '../../../src/launchers/generator/go.js';
 import { snake } from '../../../src/launchers/generator/python.js';
+import { optionTable, rowsOf } from './options.js';
 
 /** The handles that a call returns. The cluster has a method of its own for each of the others. */
 const TITLES: Readonly<Record<string, string>> = {
@@ -15,17 +16,23 @@ export function describeHelpers(): string {
   return listHandles().map(describeHandle).join('\n\n');
 }
 
-function describeHandle({ name, about, fields, methods }: Handle): string {
-  const title = TITLES[name] ?? `\`${name}(${Object.keys(fields).join(', ')})\``;
-  return [`## ${title}`, about, methods.map(describeMethod).join('\n')].join('\n\n');
+export function describeLauncherOptions(): string {
+  return listOptions([])
+    .map(({ fields }) => optionTable('option', rowsOf(fields)))
+    .join();
 }
 
-function describeMethod({ name, args, options, does }: Method): string {
+function describeHandle({ name, about, fields, methods }: Handle): string {
+  const title = TITLES[name] ?? `\`${name}(${Object.keys(fields).join(', ')})\``;
+  return [`## ${title}`, about, ...methods.map(describeMethod)].join('\n\n');
+}
+
+function describeMethod({ name, args, options, does, defaultWaitMs }: Method): string {
   const call = `**\`${name}(${Object.keys(args).join(', ')})\`**`;
   const isOneWord = snake(name) === name && exported(name) === capital(name);
   const names = isOneWord ? call : `${call}, \`${snake(name)}\`, \`${exported(name)}\``;
-  const optionNames = Object.keys(options?.fields ?? {});
-  const own = optionNames.filter((option) => option !== 'timeoutMs').map((option) => `\`${option}\``);
-  const clock = own.length < optionNames.length ? '⏱' : '';
-  return `- ${names}${clock} ${does}.${own.length === 0 ? '' : ` Options: ${own.join(', ')}.`}`;
+  const { timeoutMs, ...own } = options?.fields ?? {};
+  const wait = defaultWaitMs === null ? '' : ` It waits ${defaultWaitMs / 1_000} s by default.`;
+  const line = `${names}${timeoutMs === undefined ? '' : '⏱'} ${does}.${wait}`;
+  return Object.keys(own).length === 0 ? line : `${line}\n\n${optionTable('option', rowsOf(own))}`;
 }

@@ -1,6 +1,7 @@
 /** Describes the routes of the HTTP API in Markdown, from the table that also checks its requests. */
 import { capital } from '../../../src/launchers/generator/calls.js';
 import { SUBJECTS, type Operation } from '../../../src/service/api/operations.js';
+import { optionTable, rowsOf } from './options.js';
 
 export function describeRoutes(): string {
   return Object.entries(SUBJECTS)
@@ -11,12 +12,13 @@ export function describeRoutes(): string {
     .join('\n\n');
 }
 
-function describeRoute(route: string, { does, calls = [], query, body }: Operation): string {
+function describeRoute(route: string, { does, calls = [], query, body, needs }: Operation): string {
   const helper = calls.map((call) => (typeof call === 'string' ? { name: call } : call))[0];
   // The reference of the helpers describes the call, and so the route, unless the call does only a part.
   if (helper !== undefined && helper.does === undefined && helper.omits === undefined) {
     return `- \`${route}\`: \`${helper.name}\``;
   }
-  const fields = Object.keys({ ...query, ...body }).map((name) => `\`${name}\``);
-  return `- \`${route}\` ${does}.${fields.length === 0 ? '' : ` Takes ${fields.join(', ')}.`}`;
+  const rows = rowsOf({ ...query, ...body }, needs);
+  const table = optionTable(query === undefined ? 'field' : 'parameter', rows).replace(/^/gm, '  ');
+  return `- \`${route}\` ${does}.${rows.length === 0 ? '' : `\n\n${table}\n`}`;
 }

@@ -370,20 +370,21 @@ class ClientRequest:
 
 class ClusterOptions(TypedDict, total=False):
     brokers: int
-    """Default: 3."""
+    """How many brokers. Default: 3."""
     strict: bool
     """The brokers refuse what Apache Kafka refuses. Default: true."""
     schema_registry: bool
+    """Also runs a schema registry."""
     schemas: str
     """A folder of schemas, which a registry then has in every test."""
     topics: Sequence[str]
-    """Every test has these. Each is NAME[:PARTITIONS[:REPLICAS]]."""
+    """The topics that every test has. Each is NAME[:PARTITIONS[:REPLICAS]]."""
     settings: Mapping[str, Any]
-    """Of the brokers, under Kafka's names."""
+    """Settings of the brokers, under Kafka's names."""
     arguments: Sequence[str]
     """Further flags of conclave run."""
     between_tests: Literal["reset", "clear"]
-    """With clear, a service can stay connected. Default: reset."""
+    """How the cluster is emptied. With clear, a service can stay connected. Default: reset."""
     traces: str
     """A folder that gets the trace of each failed test. Default: CONCLAVE_TRACES, or none."""
     quiet_ms: int
@@ -426,7 +427,7 @@ class WaitOptions(TypedDict, total=False):
 
 class RegisterSchemaOptions(TypedDict, total=False):
     schema_type: Literal["AVRO", "PROTOBUF", "JSON"]
-    """Default: what the text shows."""
+    """The format of the schema. Default: what the text shows."""
     references: Sequence[Mapping[str, Any]]
     """Each has a name, a subject and a version. Default: the subjects with the names that it needs."""
     force: bool
@@ -435,55 +436,59 @@ class RegisterSchemaOptions(TypedDict, total=False):
 
 class CheckSchemaOptions(TypedDict, total=False):
     schema_type: Literal["AVRO", "PROTOBUF", "JSON"]
-    """Default: what the text shows."""
+    """The format of the schema. Default: what the text shows."""
     references: Sequence[Mapping[str, Any]]
     """Each has a name, a subject and a version. Default: the subjects with the names that it needs."""
 
 
 class CreateTopicOptions(TypedDict, total=False):
     partitions: int
-    """Default: num.partitions if it was given, or 1."""
+    """How many partitions. Default: num.partitions if it was given, or 1."""
     replication_factor: int
-    """Default: default.replication.factor if it was given, or 1."""
+    """How many replicas. Default: default.replication.factor if it was given, or 1."""
     config: Mapping[str, Any]
     """Such as retentionMs, with Kafka's other settings by their names in the member extra."""
     assignment: Any
-    """'auto', 'none', or the replicas of each partition."""
+    """'auto', 'none', or the replicas of each partition. Default: 'auto'."""
     strategy: str
+    """How 'auto' places replicas: 'striped', 'roundRobin' or 'resource'. Default: 'striped'."""
     first_leader_epoch: int
+    """The leader epoch with which the partitions begin: 0 or 1. Default: 1."""
     timeout_ms: int
     """How long the call may wait."""
 
 
 class AlterTopicConfigsOptions(TypedDict, total=False):
     validate_only: bool
+    """Returns the result without changing anything."""
     timeout_ms: int
     """How long the call may wait."""
 
 
 class ListPartitionsOptions(TypedDict, total=False):
     topic: str
-    """Default: all topics."""
+    """Only those of this topic. Default: all topics."""
     timeout_ms: int
     """How long the call may wait."""
 
 
 class ElectLeadersOptions(TypedDict, total=False):
     partitions: Sequence[Mapping[str, Any]]
+    """Only these, each with topic and partition. Default: all."""
     timeout_ms: int
     """How long the call may wait."""
 
 
 class WaitForGroupOptions(TypedDict, total=False):
     topics: Sequence[str]
-    """Default: those that the group reads."""
+    """The topics in question. Default: those that the group reads."""
     timeout_ms: int
     """How long the call may wait."""
 
 
 class WaitForConsumersOptions(TypedDict, total=False):
     topics: Sequence[str]
-    """Default: those that the group reads."""
+    """The topics in question. Default: those that the group reads."""
     members: int
     """The group must have this many. Default: 1."""
     timeout_ms: int
@@ -492,13 +497,15 @@ class WaitForConsumersOptions(TypedDict, total=False):
 
 class ResetOffsetsOptions(TypedDict, total=False):
     to: Literal["earliest", "latest"] | int
+    """To the start of each partition, its end, or this offset."""
     time: int
     """To the first message from this time on, in milliseconds since 1970."""
     shift_by: int
+    """By this distance, but not beyond the start or the end."""
     topics: Sequence[str]
-    """Default: those that the group reads."""
+    """The topics in question. Default: those that the group reads."""
     partition: int
-    """Default: all partitions."""
+    """Only the offsets of this partition. Default: all partitions."""
     validate_only: bool
     """Returns the result without changing anything."""
     timeout_ms: int
@@ -512,25 +519,33 @@ class EvictMemberOptions(TypedDict, total=False):
 
 class MoveCoordinatorOptions(TypedDict, total=False):
     group: str
+    """The group. Give this or transactionalId."""
     transactional_id: str
+    """The transactional id."""
     broker: int
-    """Default: the next one that can."""
+    """The broker that takes over. Default: the next one that can."""
 
 
 class MoveLeaderOptions(TypedDict, total=False):
     broker: int
-    """Default: the next one that can."""
+    """The broker that takes over. Default: the next one that can."""
 
 
 class DisturbRequestsOptions(TypedDict, total=False):
     api: str | Sequence[str]
     """Kafka's name, such as 'Produce', or a list of them. Default: any."""
     broker: int
+    """Only requests to this broker. Default: any."""
     client_id: str
+    """Only requests of this client. Default: any."""
     group: str
+    """Only requests that name this group, which a Fetch never does. Default: any."""
     transactional_id: str
+    """Only requests with this transactional id. Default: any."""
     topic: str
+    """Only requests for this topic. Default: any."""
     partition: int
+    """Only requests for this partition. Default: any."""
     offset: int
     """Only requests that write, ask for or commit this offset, or a later one."""
     delay_ms: int
@@ -540,11 +555,11 @@ class DisturbRequestsOptions(TypedDict, total=False):
     disconnect: bool
     """Closes the connection instead of responding."""
     after_effect: bool
-    """The request takes effect first, and only its response is disturbed."""
+    """The request takes effect first, and only its response is disturbed. Default: only for errors after a write."""
     end_fetch_at: int
     """Fetches deliver only the messages before this offset."""
     count: int | Literal["all"]
-    """How many requests. Default: 1."""
+    """How many requests are hit. Default: 1, or all with a duration."""
     duration_ms: int
     """The fault ends this long after its first hit."""
 
@@ -561,15 +576,18 @@ class DisturbRegistryOptions(TypedDict, total=False):
     disconnect: bool
     """Closes the connection instead of responding."""
     count: int | Literal["all"]
-    """How many requests. Default: 1."""
+    """How many requests are hit. Default: 1, or all with a duration."""
     duration_ms: int
     """The fault ends this long after its first hit."""
 
 
 class AddBrokerOptions(TypedDict, total=False):
     id: int
+    """The id of the broker. Default: the next free one."""
     port: int
+    """Its port. Default: a free one, or the next after those in listeners."""
     rack: str
+    """Its rack."""
 
 
 class SendOptions(TypedDict, total=False):
@@ -604,7 +622,7 @@ class TraceOptions(TypedDict, total=False):
 
 class MessagesOptions(TypedDict, total=False):
     partition: int
-    """Default: all partitions."""
+    """Only messages of this partition. Default: all partitions."""
     offset: int
     """Only messages from this offset on."""
     time: int
@@ -618,9 +636,9 @@ class MessagesOptions(TypedDict, total=False):
     last: int
     """At most this many of the newest."""
     at_least: int
-    """Waits until there are this many."""
+    """Waits until there are this many. Default: 0."""
     as_: Literal["text", "json", "bytes", "schema"]
-    """With 'schema', the registry decodes the values to JSON."""
+    """The form of the values. With 'schema', the registry decodes the values to JSON. Default: 'text'."""
     timeout_ms: int
     """How long the call may wait."""
 
@@ -648,19 +666,24 @@ class RestartOptions(TypedDict, total=False):
 
 class CutOptions(TypedDict, total=False):
     from_: int
-    """Only the messages from this node."""
+    """Only the messages from this node. Default: both directions."""
 
 
 class SetFaultsOptions(TypedDict, total=False):
     delay_ms: int | Sequence[int]
-    """A time, or the least and the most."""
+    """How long each message waits: a time, or the least and the most."""
     drop_rate: float
+    """The share of messages that is lost, from 0 to 1. Default: 0."""
     duplicate_rate: float
+    """The share of messages that is repeated. Default: 0."""
     reorder_rate: float
+    """The share of messages that is held back for up to 20 ms. Default: 0."""
     refuse_handshakes: int
+    """This many connection attempts fail. Default: 0."""
     close_after_messages: int
+    """The connection breaks once, after this many messages."""
     from_: int
-    """Only the messages from this node."""
+    """Only the messages from this node. Default: both directions."""
 
 
 class RequestsOptions(TypedDict, total=False):

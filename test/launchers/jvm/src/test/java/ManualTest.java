@@ -26,6 +26,14 @@ class ManualTest {
   }
 
   @Test
+  void aClusterNeedsNoAnnotation() {
+    try (var cluster = KafkaCluster.start(options -> options.brokers(1))) {
+      cluster.topic("orders").send("tea");
+      assertEquals("tea", cluster.topic("orders").messages().get(0).value());
+    }
+  }
+
+  @Test
   void aBaselineOutlastsAReset(KafkaCluster cluster) {
     cluster.createTopic("bills", with -> with.partitions(2));
     cluster.setBaseline();

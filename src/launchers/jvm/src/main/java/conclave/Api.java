@@ -173,20 +173,21 @@ public final class Api {
   public record ClientRequest(long at, int broker, String api, int version, String clientId, String connection, String listener, Map<String, Object> request, Map<String, Object> answer, long answeredAt, Integer fault, boolean closed, String error, List<Map<String, Object>> batches, List<Map<String, Object>> delivered, List<Map<String, Object>> shared, List<Map<String, Object>> commits) {}
 
   public static final class ClusterOptions extends Options {
-    /** Default: 3. */
+    /** How many brokers. Default: 3. */
     public ClusterOptions brokers(int value) { set("brokers", value); return this; }
     /** The brokers refuse what Apache Kafka refuses. Default: true. */
     public ClusterOptions strict(boolean value) { set("strict", value); return this; }
+    /** Also runs a schema registry. */
     public ClusterOptions schemaRegistry(boolean value) { set("schemaRegistry", value); return this; }
     /** A folder of schemas, which a registry then has in every test. */
     public ClusterOptions schemas(String value) { set("schemas", value); return this; }
-    /** Every test has these. Each is NAME[:PARTITIONS[:REPLICAS]]. */
+    /** The topics that every test has. Each is NAME[:PARTITIONS[:REPLICAS]]. */
     public ClusterOptions topics(String... value) { set("topics", List.of(value)); return this; }
-    /** Of the brokers, under Kafka's names. */
+    /** Settings of the brokers, under Kafka's names. */
     public ClusterOptions settings(Map<String, ?> value) { set("settings", value); return this; }
     /** Further flags of conclave run. */
     public ClusterOptions arguments(String... value) { set("arguments", List.of(value)); return this; }
-    /** With clear, a service can stay connected. Default: reset. */
+    /** How the cluster is emptied. With clear, a service can stay connected. Default: reset. */
     public ClusterOptions betweenTests(String value) { set("betweenTests", value); return this; }
     /** A folder that gets the trace of each failed test. Default: CONCLAVE_TRACES, or none. */
     public ClusterOptions traces(String value) { set("traces", value); return this; }
@@ -229,7 +230,7 @@ public final class Api {
   }
 
   public static final class RegisterSchemaOptions extends Options {
-    /** Default: what the text shows. */
+    /** The format of the schema. Default: what the text shows. */
     public RegisterSchemaOptions schemaType(String value) { set("schemaType", value); return this; }
     /** Each has a name, a subject and a version. Default: the subjects with the names that it needs. */
     public RegisterSchemaOptions references(List<Map<String, Object>> value) { set("references", value); return this; }
@@ -238,55 +239,59 @@ public final class Api {
   }
 
   public static final class CheckSchemaOptions extends Options {
-    /** Default: what the text shows. */
+    /** The format of the schema. Default: what the text shows. */
     public CheckSchemaOptions schemaType(String value) { set("schemaType", value); return this; }
     /** Each has a name, a subject and a version. Default: the subjects with the names that it needs. */
     public CheckSchemaOptions references(List<Map<String, Object>> value) { set("references", value); return this; }
   }
 
   public static final class CreateTopicOptions extends Options {
-    /** Default: num.partitions if it was given, or 1. */
+    /** How many partitions. Default: num.partitions if it was given, or 1. */
     public CreateTopicOptions partitions(int value) { set("partitions", value); return this; }
-    /** Default: default.replication.factor if it was given, or 1. */
+    /** How many replicas. Default: default.replication.factor if it was given, or 1. */
     public CreateTopicOptions replicationFactor(int value) { set("replicationFactor", value); return this; }
     /** Such as retentionMs, with Kafka's other settings by their names in the member extra. */
     public CreateTopicOptions config(Map<String, ?> value) { set("config", value); return this; }
-    /** 'auto', 'none', or the replicas of each partition. */
+    /** 'auto', 'none', or the replicas of each partition. Default: 'auto'. */
     public CreateTopicOptions assignment(Object value) { set("assignment", value); return this; }
+    /** How 'auto' places replicas: 'striped', 'roundRobin' or 'resource'. Default: 'striped'. */
     public CreateTopicOptions strategy(String value) { set("strategy", value); return this; }
+    /** The leader epoch with which the partitions begin: 0 or 1. Default: 1. */
     public CreateTopicOptions firstLeaderEpoch(int value) { set("firstLeaderEpoch", value); return this; }
     /** How long the call may wait. */
     public CreateTopicOptions timeoutMs(int value) { set("timeoutMs", value); return this; }
   }
 
   public static final class AlterTopicConfigsOptions extends Options {
+    /** Returns the result without changing anything. */
     public AlterTopicConfigsOptions validateOnly(boolean value) { set("validateOnly", value); return this; }
     /** How long the call may wait. */
     public AlterTopicConfigsOptions timeoutMs(int value) { set("timeoutMs", value); return this; }
   }
 
   public static final class ListPartitionsOptions extends Options {
-    /** Default: all topics. */
+    /** Only those of this topic. Default: all topics. */
     public ListPartitionsOptions topic(String value) { set("topic", value); return this; }
     /** How long the call may wait. */
     public ListPartitionsOptions timeoutMs(int value) { set("timeoutMs", value); return this; }
   }
 
   public static final class ElectLeadersOptions extends Options {
+    /** Only these, each with topic and partition. Default: all. */
     public ElectLeadersOptions partitions(List<Map<String, Object>> value) { set("partitions", value); return this; }
     /** How long the call may wait. */
     public ElectLeadersOptions timeoutMs(int value) { set("timeoutMs", value); return this; }
   }
 
   public static final class WaitForGroupOptions extends Options {
-    /** Default: those that the group reads. */
+    /** The topics in question. Default: those that the group reads. */
     public WaitForGroupOptions topics(String... value) { set("topics", List.of(value)); return this; }
     /** How long the call may wait. */
     public WaitForGroupOptions timeoutMs(int value) { set("timeoutMs", value); return this; }
   }
 
   public static final class WaitForConsumersOptions extends Options {
-    /** Default: those that the group reads. */
+    /** The topics in question. Default: those that the group reads. */
     public WaitForConsumersOptions topics(String... value) { set("topics", List.of(value)); return this; }
     /** The group must have this many. Default: 1. */
     public WaitForConsumersOptions members(int value) { set("members", value); return this; }
@@ -295,14 +300,16 @@ public final class Api {
   }
 
   public static final class ResetOffsetsOptions extends Options {
+    /** To the start of each partition, its end, or this offset. */
     public ResetOffsetsOptions to(String value) { set("to", value); return this; }
     public ResetOffsetsOptions to(long value) { set("to", value); return this; }
     /** To the first message from this time on, in milliseconds since 1970. */
     public ResetOffsetsOptions time(long value) { set("time", value); return this; }
+    /** By this distance, but not beyond the start or the end. */
     public ResetOffsetsOptions shiftBy(long value) { set("shiftBy", value); return this; }
-    /** Default: those that the group reads. */
+    /** The topics in question. Default: those that the group reads. */
     public ResetOffsetsOptions topics(String... value) { set("topics", List.of(value)); return this; }
-    /** Default: all partitions. */
+    /** Only the offsets of this partition. Default: all partitions. */
     public ResetOffsetsOptions partition(int value) { set("partition", value); return this; }
     /** Returns the result without changing anything. */
     public ResetOffsetsOptions validateOnly(boolean value) { set("validateOnly", value); return this; }
@@ -316,14 +323,16 @@ public final class Api {
   }
 
   public static final class MoveCoordinatorOptions extends Options {
+    /** The group. Give this or transactionalId. */
     public MoveCoordinatorOptions group(String value) { set("group", value); return this; }
+    /** The transactional id. */
     public MoveCoordinatorOptions transactionalId(String value) { set("transactionalId", value); return this; }
-    /** Default: the next one that can. */
+    /** The broker that takes over. Default: the next one that can. */
     public MoveCoordinatorOptions broker(int value) { set("broker", value); return this; }
   }
 
   public static final class MoveLeaderOptions extends Options {
-    /** Default: the next one that can. */
+    /** The broker that takes over. Default: the next one that can. */
     public MoveLeaderOptions broker(int value) { set("broker", value); return this; }
   }
 
@@ -331,11 +340,17 @@ public final class Api {
     /** Kafka's name, such as 'Produce', or a list of them. Default: any. */
     public DisturbRequestsOptions api(String value) { set("api", value); return this; }
     public DisturbRequestsOptions api(String... value) { set("api", List.of(value)); return this; }
+    /** Only requests to this broker. Default: any. */
     public DisturbRequestsOptions broker(int value) { set("broker", value); return this; }
+    /** Only requests of this client. Default: any. */
     public DisturbRequestsOptions clientId(String value) { set("clientId", value); return this; }
+    /** Only requests that name this group, which a Fetch never does. Default: any. */
     public DisturbRequestsOptions group(String value) { set("group", value); return this; }
+    /** Only requests with this transactional id. Default: any. */
     public DisturbRequestsOptions transactionalId(String value) { set("transactionalId", value); return this; }
+    /** Only requests for this topic. Default: any. */
     public DisturbRequestsOptions topic(String value) { set("topic", value); return this; }
+    /** Only requests for this partition. Default: any. */
     public DisturbRequestsOptions partition(int value) { set("partition", value); return this; }
     /** Only requests that write, ask for or commit this offset, or a later one. */
     public DisturbRequestsOptions offset(long value) { set("offset", value); return this; }
@@ -346,11 +361,11 @@ public final class Api {
     public DisturbRequestsOptions error(int value) { set("error", value); return this; }
     /** Closes the connection instead of responding. */
     public DisturbRequestsOptions disconnect(boolean value) { set("disconnect", value); return this; }
-    /** The request takes effect first, and only its response is disturbed. */
+    /** The request takes effect first, and only its response is disturbed. Default: only for errors after a write. */
     public DisturbRequestsOptions afterEffect(boolean value) { set("afterEffect", value); return this; }
     /** Fetches deliver only the messages before this offset. */
     public DisturbRequestsOptions endFetchAt(long value) { set("endFetchAt", value); return this; }
-    /** How many requests. Default: 1. */
+    /** How many requests are hit. Default: 1, or all with a duration. */
     public DisturbRequestsOptions count(int value) { set("count", value); return this; }
     public DisturbRequestsOptions count(String value) { set("count", value); return this; }
     /** The fault ends this long after its first hit. */
@@ -368,7 +383,7 @@ public final class Api {
     public DisturbRegistryOptions delayMs(int value) { set("delayMs", value); return this; }
     /** Closes the connection instead of responding. */
     public DisturbRegistryOptions disconnect(boolean value) { set("disconnect", value); return this; }
-    /** How many requests. Default: 1. */
+    /** How many requests are hit. Default: 1, or all with a duration. */
     public DisturbRegistryOptions count(int value) { set("count", value); return this; }
     public DisturbRegistryOptions count(String value) { set("count", value); return this; }
     /** The fault ends this long after its first hit. */
@@ -376,8 +391,11 @@ public final class Api {
   }
 
   public static final class AddBrokerOptions extends Options {
+    /** The id of the broker. Default: the next free one. */
     public AddBrokerOptions id(int value) { set("id", value); return this; }
+    /** Its port. Default: a free one, or the next after those in listeners. */
     public AddBrokerOptions port(int value) { set("port", value); return this; }
+    /** Its rack. */
     public AddBrokerOptions rack(String value) { set("rack", value); return this; }
   }
 
@@ -412,7 +430,7 @@ public final class Api {
   }
 
   public static final class MessagesOptions extends Options {
-    /** Default: all partitions. */
+    /** Only messages of this partition. Default: all partitions. */
     public MessagesOptions partition(int value) { set("partition", value); return this; }
     /** Only messages from this offset on. */
     public MessagesOptions offset(long value) { set("offset", value); return this; }
@@ -427,9 +445,9 @@ public final class Api {
     public MessagesOptions limit(int value) { set("limit", value); return this; }
     /** At most this many of the newest. */
     public MessagesOptions last(int value) { set("last", value); return this; }
-    /** Waits until there are this many. */
+    /** Waits until there are this many. Default: 0. */
     public MessagesOptions atLeast(int value) { set("atLeast", value); return this; }
-    /** With 'schema', the registry decodes the values to JSON. */
+    /** The form of the values. With 'schema', the registry decodes the values to JSON. Default: 'text'. */
     public MessagesOptions as(String value) { set("as", value); return this; }
     /** How long the call may wait. */
     public MessagesOptions timeoutMs(int value) { set("timeoutMs", value); return this; }
@@ -457,20 +475,25 @@ public final class Api {
   }
 
   public static final class CutOptions extends Options {
-    /** Only the messages from this node. */
+    /** Only the messages from this node. Default: both directions. */
     public CutOptions from(int value) { set("from", value); return this; }
   }
 
   public static final class SetFaultsOptions extends Options {
-    /** A time, or the least and the most. */
+    /** How long each message waits: a time, or the least and the most. */
     public SetFaultsOptions delayMs(int value) { set("delayMs", value); return this; }
     public SetFaultsOptions delayMs(List<Integer> value) { set("delayMs", value); return this; }
+    /** The share of messages that is lost, from 0 to 1. Default: 0. */
     public SetFaultsOptions dropRate(double value) { set("dropRate", value); return this; }
+    /** The share of messages that is repeated. Default: 0. */
     public SetFaultsOptions duplicateRate(double value) { set("duplicateRate", value); return this; }
+    /** The share of messages that is held back for up to 20 ms. Default: 0. */
     public SetFaultsOptions reorderRate(double value) { set("reorderRate", value); return this; }
+    /** This many connection attempts fail. Default: 0. */
     public SetFaultsOptions refuseHandshakes(int value) { set("refuseHandshakes", value); return this; }
+    /** The connection breaks once, after this many messages. */
     public SetFaultsOptions closeAfterMessages(int value) { set("closeAfterMessages", value); return this; }
-    /** Only the messages from this node. */
+    /** Only the messages from this node. Default: both directions. */
     public SetFaultsOptions from(int value) { set("from", value); return this; }
   }
 

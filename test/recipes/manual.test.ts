@@ -1,0 +1,34 @@
+/**
+ * Runs the examples of the guides. `project/manual/current.test.ts` checks that the pages quote them as they are.
+ * @long Each file starts its own clusters.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { inRepository } from '../launchers/programs.js';
+import { mainFile } from '../support/cli/command.js';
+import { withDataDir } from '../support/data-dirs.js';
+import { runProgram } from '../support/installed-package.js';
+
+const FOLDER = inRepository('test/recipes/manual');
+
+const test = suite('the examples of the guides');
+
+for (const file of readdirSync(FOLDER).filter((name) => name.endsWith('.test.js'))) {
+  test(file, async () => {
+    const { stdout } = await runProgram(FOLDER, process.execPath, ['--test-reporter=tap', file]);
+    assert.match(stdout, /^# pass [1-9]\d*\n# fail 0\n# cancelled 0\n# skipped 0$/m);
+  });
+}
+
+test('commands.sh', () =>
+  withDataDir(async (folder) => {
+    const command = `conclave() { "${process.execPath}" "${mainFile}" "$@"; }`;
+    const script = `${command}\n${readFileSync(join(FOLDER, 'commands.sh'), 'utf8')}`;
+    const words = [mainFile, 'run', '--nodes=1', '--eager', '--schema-registry', '--', 'sh', '-c', script];
+    const { stdout } = await runProgram(folder, process.execPath, words);
+    assert.match(stdout, '{"total":5}');
+  }));
+
+test.run();
