@@ -1,6 +1,7 @@
 /** What the clients did in one run of the test, and the drill's queries over it. */
 import type { ClientRequest, DeliveredRange } from '../broker/faults/recorded-requests.js';
 import type { HelperCall } from '../cluster/report/call-log.js';
+import { groupBy } from '../collections/group-by.js';
 import type { TopicInfo } from '../metadata/model.js';
 import { EPOCH_HEARTBEATS } from '../kafka/protocol/member-apis.js';
 
@@ -117,17 +118,25 @@ export function isLeave({ api, request }: ClientRequest): boolean {
   return api === 'LeaveGroup' || (api.endsWith('GroupHeartbeat') && Number(request['memberEpoch']) < 0);
 }
 
-/** The writes that `read_committed` consumers see. A retry by an idempotent producer counts once. */
-export function lastingWrites(recording: Recording & { readonly hit?: Hit }): Write[] {
+/**
+ * The writes that `read_committed` consumers see, each followed by its retries. A leader stores only the first write
+ * with a sequence number, and acknowledges the others with its offset.
+ */
+export function lastingWrites(
+  recording: Recording & { readonly hit?: Hit },
+  writes = writesOf(recording),
+): (readonly [Write, ...Write[]])[] {
   const isCommitted = committedRequests(recording.requests);
-  const seen = new Set<string>();
-  return writesOf(recording).filter((write) => {
-    if (write.offset === null || isDiscarded(write, recording.hit) || !isCommitted(write.request)) return false;
-    const key = `${write.topic} ${write.partition} ${write.offset} ${write.producerId} ${write.digests[0] ?? ''}`;
-    const isNew = write.producerId === -1 || !seen.has(key);
-    seen.add(key);
-    return isNew;
+  const wipes = recording.calls?.filter(({ name }) => name === 'reset' || name === 'clear') ?? [];
+  const taken = writes.filter(
+    (write) => write.offset !== null && !isDiscarded(write, recording.hit) && isCommitted(write.request),
+  );
+  const numbered = groupBy(taken, (write) => {
+    const { topic, partition, offset, producerId, producerEpoch, sequence, request } = write;
+    const wipe = wipes.findLastIndex(({ endedAt }) => endedAt !== null && endedAt <= request.at);
+    return producerId === -1 ? write : [topic, partition, offset, producerId, producerEpoch, sequence, wipe].join();
   });
+  return [...numbered.values()];
 }
 
 export function isDiscarded({ request }: Write, hit: Hit | undefined): boolean {

@@ -9,7 +9,7 @@ import { createLabeller, labelOf } from '../places/names.js';
 import { WRITES } from '../places/request-kinds.js';
 import { createTestFinder } from '../places/test-spans.js';
 import { labellerFor, type Namings } from '../plan/plan.js';
-import { committedRequests, deliveredBy, isDiscarded, isTransactional, writesOf } from '../recording.js';
+import { deliveredBy, isTransactional, lastingWrites, writesOf } from '../recording.js';
 import type { Hit, Recording, Write } from '../recording.js';
 
 /** A message's position. `log` identifies one incarnation of one partition. */
@@ -77,26 +77,17 @@ export class Account {
       const next = recording.tests?.find(({ endedAt }) => endedAt > at);
       return { at, name: wipeNumber(this.testAt(Math.max(at, next?.startedAt ?? 0))) };
     });
-    const isCommitted = committedRequests(recording.requests);
-    const isTaken = (write: Write): boolean =>
-      write.offset !== null && !isDiscarded(write, recording.hit) && isCommitted(write.request);
     const writes = writesOf(recording);
-    // A leader stores only the first write with a sequence number, and acknowledges the others with its offset.
-    const numbered = groupBy(writes.filter(isTaken), (write) => {
-      const { topic, partition, offset, producerId, producerEpoch, sequence, request } = write;
-      const wipe = this.#wipeAt(request.at).name;
-      return producerId === -1 ? write : [topic, partition, offset, producerId, producerEpoch, sequence, wipe].join();
-    });
-    const lasting = Array.from(numbered.values(), ([first]) => first);
+    const numbered = lastingWrites(recording, writes);
+    const taken = new Set(numbered.flat());
+    const lasting = numbered.map(([first]) => first);
     this.mistaken = new Set(
-      [...numbered.values()].flatMap(([first, ...rest]) =>
-        rest.filter(({ digests }) => digests.join() !== first.digests.join()),
-      ),
+      numbered.flatMap(([first, ...rest]) => rest.filter(({ digests }) => digests.join() !== first.digests.join())),
     );
     const firsts = lasting.filter(({ offset }) => offset === 0);
     this.#firstWrites = groupBy(firsts, ({ topic, partition }) => `${topic} ${partition}`);
     this.stored = this.#storedIn(lasting);
-    this.failed = writes.flatMap((write) => (isTaken(write) && !this.mistaken.has(write) ? [] : this.#sentIn(write)));
+    this.failed = writes.flatMap((write) => (taken.has(write) && !this.mistaken.has(write) ? [] : this.#sentIn(write)));
     this.deliveries = this.#deliveriesOf(
       new Set(
         writesOf(recording)

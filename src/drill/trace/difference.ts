@@ -151,7 +151,7 @@ function talliesOf(run: Run, namings: Namings, usualCopies: (message: string) =>
 }
 
 function* writesIn({ recording, label, writes }: Run, usualCopies: (message: string) => number): Generator<Count> {
-  const lasting = lastingWrites(recording);
+  const lasting = lastingWrites(recording).map(([first]) => first);
   for (const action of ['doubled', 'resent'] as const) {
     const copies = new Map<string, number>();
     for (const { topic, digests, request } of action === 'doubled' ? lasting : writes) {

@@ -2,7 +2,7 @@
 import { must } from '../../errors/assert.js';
 import { fetch, listOffsets } from '../protocol/schemas/records.js';
 import { ByteReader, MalformedMessage } from '../protocol/bytes.js';
-import { batchesIn, readHeader, readMarker, type BatchHeader } from '../protocol/record-batch.js';
+import { AbortedTransactions, batchesIn, readHeader, type BatchHeader } from '../protocol/record-batch.js';
 import { openRecords, readField, type StoredRecord } from '../protocol/stored-records.js';
 import { NO_UUID } from '../protocol/fields.js';
 import type { KafkaClient, TopicPartition } from './client.js';
@@ -102,7 +102,7 @@ export async function* readBatches(
     const read: ReadBatch[] = [];
     for (const batch of batchesIn(records ?? new Uint8Array(0))) {
       const header = must(readHeader(batch), 'a batch');
-      if (aborted.shows(header, batch) && header.lastOffset >= next && header.baseOffset < end) {
+      if (aborted.shows(header) && header.lastOffset >= next && header.baseOffset < end) {
         read.push({ header, batch });
       }
       next = Math.max(next, header.lastOffset + 1);
@@ -147,26 +147,6 @@ async function fetchFrom(
     const response = await client.ask(leader, fetch, request);
     return response.responses[0]?.partitions[0];
   });
-}
-
-/** Detects the batches of aborted transactions. It must see all batches of a response in order. */
-export class AbortedTransactions {
-  /** The aborted transactions that have not started yet, with the earliest one last. */
-  readonly #expected: { readonly producerId: number; readonly firstOffset: number }[];
-  readonly #open = new Set<number>();
-
-  constructor(aborted: readonly { readonly producerId: number; readonly firstOffset: number }[]) {
-    this.#expected = [...aborted].sort((one, other) => other.firstOffset - one.firstOffset);
-  }
-
-  shows({ lastOffset, producerId, isControl, isTransactional, count }: BatchHeader, batch: Uint8Array): boolean {
-    while ((this.#expected.at(-1)?.firstOffset ?? Infinity) <= lastOffset) {
-      this.#open.add(must(this.#expected.pop(), 'a transaction').producerId);
-    }
-    if (!isControl) return !isTransactional || !this.#open.has(producerId);
-    if (count > 0 && !readMarker(batch).commits) this.#open.delete(producerId);
-    return false;
-  }
 }
 
 export function readMessage(

@@ -120,12 +120,12 @@ export function messagesIn(
   start: number,
   aborted: readonly AbortedStart[] = [],
 ): { from: number; to: number; count: number } | null {
-  const isShown = showsMessages(aborted);
+  const transactions = new AbortedTransactions(aborted);
   const found = { from: -1, to: -1, count: 0 };
   for (let at = 0, header = readHeader(batches); header !== null; header = readHeader(batches, at)) {
     at += header.bytes;
     if (at > batches.length) break;
-    if (!isShown(header) || header.lastOffset < start) continue;
+    if (!transactions.shows(header) || header.count === 0 || header.lastOffset < start) continue;
     if (found.count === 0) found.from = Math.max(start, header.baseOffset);
     found.to = header.lastOffset + 1;
     found.count += Math.min(header.count, found.to - start);
@@ -133,17 +133,24 @@ export function messagesIn(
   return found.count === 0 ? null : found;
 }
 
-/** Returns a stateful predicate that must see all batches of a response in order. */
-function showsMessages(aborted: readonly AbortedStart[]): (header: BatchHeader) => boolean {
-  const expected = aborted.toSorted((one, other) => other.firstOffset - one.firstOffset);
-  const skipped = new Set<number>();
-  return ({ lastOffset, producerId, isControl, isTransactional, count }) => {
-    while ((expected.at(-1)?.firstOffset ?? Infinity) <= lastOffset)
-      skipped.add(must(expected.pop(), 'a transaction').producerId);
+/** Tells which batches a reader gets. It must see all batches of a Fetch response in order. */
+export class AbortedTransactions {
+  /** The aborted transactions that have not started yet, with the earliest one last. */
+  readonly #expected: AbortedStart[];
+  /** The producers whose aborted transaction has started, and has not reached its marker. */
+  readonly #open = new Set<number>();
+
+  constructor(aborted: readonly AbortedStart[]) {
+    this.#expected = aborted.toSorted((one, other) => other.firstOffset - one.firstOffset);
+  }
+
+  shows({ lastOffset, producerId, isControl, isTransactional, count }: BatchHeader): boolean {
+    while ((this.#expected.at(-1)?.firstOffset ?? Infinity) <= lastOffset)
+      this.#open.add(must(this.#expected.pop(), 'a transaction').producerId);
     // Compaction may have emptied an earlier marker of the producer.
-    if (isControl && count > 0) skipped.delete(producerId);
-    return !isControl && count > 0 && !(isTransactional && skipped.has(producerId));
-  };
+    if (isControl && count > 0) this.#open.delete(producerId);
+    return !isControl && !(isTransactional && this.#open.has(producerId));
+  }
 }
 
 /** The offset after the last complete batch, or `start` if there is none. */

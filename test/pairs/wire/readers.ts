@@ -1,6 +1,5 @@
 /** The readers of a service: a group that copies, a share group, and a consumer without a group. */
-import { AbortedTransactions } from '../../../src/kafka/client/reading.js';
-import { batchesIn, readHeader } from '../../../src/kafka/protocol/record-batch.js';
+import { AbortedTransactions, batchesIn, readHeader } from '../../../src/kafka/protocol/record-batch.js';
 import { readRecords } from '../../../src/kafka/protocol/records.js';
 import * as kafka from '../../support/kafka-client.js';
 import type { ReaderPlan } from '../plan.js';
@@ -215,7 +214,7 @@ class OffsetReader extends Reader {
       const header = readHeader(batch);
       if (header === null) return [];
       end = header.lastOffset + 1;
-      return aborted.shows(header, batch) ? [...readRecords(batch)] : [];
+      return aborted.shows(header) ? [...readRecords(batch)] : [];
     });
     if (end < 0) return;
     const values = records
