@@ -11,7 +11,7 @@ import type { TopicInfo } from '../metadata/model.js';
 import { topicIdOf } from '../metadata/topic-id.js';
 import type { TransactionPartition } from '../metadata/transactions/transaction.js';
 import { ViewImage } from '../metadata/watching/view-image.js';
-import { NOTHING_CLEARED, type ClearedOffsets } from './shortcuts/cleared-offsets.js';
+import { ClearedLogs } from './shortcuts/cleared-logs.js';
 import { ClientQuotas } from './client-quotas.js';
 import { Coordinators } from './coordinators.js';
 import { Deadlines } from './deadlines.js';
@@ -94,7 +94,7 @@ export class Broker {
   readonly activityTracker: ActivityTracker;
   readonly fetchSessions: FetchSessions;
   readonly formerTopics = new FormerTopics();
-  cleared = NOTHING_CLEARED;
+  readonly cleared = new ClearedLogs(this);
   readonly #throttle: ReplicationThrottle;
   readonly firstJoins = new FirstJoins(this);
   /** Distinguishes these logs from earlier ones of the same broker. */
@@ -125,8 +125,6 @@ export class Broker {
   readonly #imageWaits = new Set<Waiting>();
   /** Partitions whose log has grown, whose high watermark has advanced, or whose follower has caught up. */
   readonly #moved = new Set<PartitionKey>();
-  /** Partitions that may have changed since the last `clear()`. */
-  readonly unsurveyed = new Set<PartitionKey>();
   #image = ViewImage.empty;
   /** Topic names by id. Newer clients identify topics only by id. */
   readonly #topicNames = new Map<string, string>();
@@ -283,27 +281,6 @@ export class Broker {
     this.awaitImage(isKnown, registered);
   }
 
-  /** Deletes the messages before the given end offsets. Returns false on a disk failure. */
-  clear(cleared: ClearedOffsets): boolean {
-    if (cleared.producers.size + this.cleared.producers.size > 0)
-      for (const { log } of this.#replicas.values()) log.producers.survivors = cleared.producers;
-    this.cleared = cleared;
-    this.sharePartitions.forgetLost();
-    let isDone = true;
-    for (const [key, end] of cleared.ends) {
-      const replica = this.#replicas.get(key);
-      if (replica === undefined || replica.log.startOffset >= end) continue;
-      const remove = (): true => {
-        const { bytes } = replica.log;
-        replica.clearBefore(end);
-        this.grew(replica, replica.log.bytes - bytes);
-        return true;
-      };
-      isDone = this.logs.attempt(replica, remove) === true && isDone;
-    }
-    return isDone;
-  }
-
   /** Handles a new link to broker `id`, which means that one of the two brokers has just started. */
   onPeerConnected(id: number): void {
     this.runningIds.add(id);
@@ -419,7 +396,7 @@ export class Broker {
   }
 
   #move(key: PartitionKey): void {
-    this.unsurveyed.add(key);
+    this.cleared.noteChange(key);
     this.#moved.add(key);
     this.fetchSessions.moved(key);
   }
@@ -650,7 +627,7 @@ export class Broker {
     this.#unproven.delete(state.key);
     for (const { following } of this.#peers.values()) following.leave(state.key);
     this.grew(replica, -log.bytes);
-    this.unsurveyed.delete(state.key);
+    this.cleared.forget(state.key);
   }
 
   open(state: PartitionState, origin: Origin): void {
@@ -667,7 +644,7 @@ export class Broker {
       return;
     }
     this.#unopened.delete(key);
-    opened.log.producers.survivors = this.cleared.producers;
+    opened.log.producers.survivors = this.cleared.offsets.producers;
     opened.log.ages = messageAgesIn(this.#image.settings.get(agesKey(key)));
     const options = { brokerId: this.options.id, moved, isNew: origin === 'new', ...opened };
     this.#begin(new Replica(options, state, this.shell.now()), origin === 'again');

@@ -14,16 +14,21 @@ interface Host {
   grew(replica: Replica, bytes: number): void;
 }
 
-/** `newLeaders`: the replicas that were elected. They leave the set, unless they must be checked again. */
-export function abortHanging(broker: Host, newLeaders: Set<Replica>): void {
+/**
+ * `newLeaders`: the replicas that were elected. They leave the set, unless they must be checked again. Only
+ * transactions that began before `limitOf` count, by default those of earlier leaders.
+ */
+export function abortHanging(
+  broker: Host,
+  newLeaders: Set<Replica>,
+  limitOf = ({ leadership }: Replica): number => leadership?.startOffset ?? 0,
+): void {
   const open = [...newLeaders].flatMap((replica) => {
     const { log, leadership } = replica;
     if (leadership === null) return [];
     return log.producers.describe().flatMap(({ producerId, epoch: producerEpoch }) => {
       const start = log.transactions.startOf(producerId) ?? Infinity;
-      return start < leadership.startOffset
-        ? { replica, leadership, start, writer: { producerId, producerEpoch } }
-        : [];
+      return start < limitOf(replica) ? { replica, leadership, start, writer: { producerId, producerEpoch } } : [];
     });
   });
   for (const replica of newLeaders) if (replica.isWhole) newLeaders.delete(replica);

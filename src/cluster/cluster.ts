@@ -38,16 +38,24 @@ export interface ResetOptions {
 }
 
 export interface TestOptions {
-  /** How long there must be no writes for the cluster to count as idle. Default: 100. */
+  /** How long there must be no writes for the cluster to count as idle. Default: 100, or 0 with `waitForCommits`. */
   quietMs?: number;
   /** Topics whose messages `clear()` keeps, and that the waits ignore. In a name, `*` matches any characters. */
   keptTopics?: readonly string[];
+  /**
+   * Makes the wait exact: it ends once these groups have committed all messages of their topics. An id with `*` stands
+   * for all connected groups that match, so `['*']` covers every one. Other consumers are not waited for.
+   */
+  waitForCommits?: readonly string[];
 }
 
 export interface IdleWait extends Wait, TestOptions {}
 
 export interface ClearOptions extends IdleWait {
-  /** The longest time to wait for work in flight before clearing, as `waitForIdle()` does. Default: 0. */
+  /**
+   * The longest time to wait for work in flight before clearing, as `waitForIdle()` does. Default: 0, or 20 s with
+   * `waitForCommits`.
+   */
   idleTimeoutMs?: number;
 }
 
@@ -231,7 +239,7 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
   /**
    * Resolves once all connected consumers have fetched every message, no transaction or rebalance is open, and nothing
    * was written for `quietMs`. A group that commits after processing must also have committed. For other groups, the
-   * brokers cannot see whether fetched messages are still being processed.
+   * brokers cannot see whether fetched messages are still being processed. `waitForCommits` replaces these signs.
    */
   waitForIdle(options?: IdleWait): Promise<void>;
   /** Replaces the defaults of `clear()` and `waitForIdle()`. An omitted option returns to its built-in default. */

@@ -47,7 +47,7 @@ import { ownRegistries } from './own-registry.js';
 import { MAX_NODES } from './options/options.js';
 import { connectOwnCluster } from './helpers/own-cluster.js';
 import { registryOptions, type SchemaRegistryOptions } from './options/registry-options.js';
-import type { WatchedCluster } from './waits/cluster-snapshot.js';
+import type { ClusterParts } from './waits/cluster-snapshot.js';
 import { onRevivedNodes, resetCluster, RETRY_TIMEOUT_MS } from './isolation/reset.js';
 import { TestReports } from './report/test-reports.js';
 import type { ClusterStatus } from './status.js';
@@ -59,7 +59,7 @@ import type { AgedCluster } from './helpers/ageing.js';
 import { REAL_CLOCK } from '../time/clock.js';
 import { CLIENT_WAIT_TIMEOUT_MS } from '../time/default-timeouts.js';
 import { fits } from '../text/wildcards.js';
-import { DEFAULT_TEST_OPTIONS, readTestOptions, TEST_OPTION_NAMES } from './isolation/test-options.js';
+import { COMMITS_TIMEOUT_MS, readTestDefaults, readTestOptions, TEST_OPTION_NAMES } from './isolation/test-options.js';
 
 const ERROR_GRACE_MS = 100;
 
@@ -72,11 +72,10 @@ export class RunningCluster implements Cluster {
   /** Resets and changes of the baseline run one after the other. Never rejects. */
   #lastTurn: Promise<unknown> = Promise.resolve();
   #baseline: BaselineContent | null = null;
-  #testOptions = DEFAULT_TEST_OPTIONS;
+  #testOptions: TestOptions = {};
   #helperStore: MetadataStore | undefined;
   readonly #calls = new CallLog();
   readonly #reports = new TestReports(() => ({ ...this.#watched(), cluster: this }), this.#calls);
-  readonly #stuckGroups = new Set<string>();
 
   constructor(host: ClusterHost) {
     this.#host = host;
@@ -161,8 +160,11 @@ export class RunningCluster implements Cluster {
   async reset(...more: unknown[]): Promise<void> {
     const options = readOptions(optionsOfHook(more), ['rejoinTimeoutMs']);
     const rejoinTimeoutMs = integer(options['rejoinTimeoutMs'], 'rejoinTimeoutMs', 0, [0, MAX_DELAY_MS]);
-    const reset = (): Promise<void> =>
-      resetCluster(this, this.#host, this.#baseline).then(() => this.#reports.restart());
+    const reset = async (): Promise<void> => {
+      await resetCluster(this, this.#host, this.#baseline);
+      this.#host.isolation.noteEmptied(this.#host.brokers.clientUses());
+      this.#reports.restart();
+    };
     const done = this.#inTurn(async () => {
       if (rejoinTimeoutMs === 0) return reset();
       const { resetAndRejoin } = await import('./isolation/rejoin.js');
@@ -175,8 +177,9 @@ export class RunningCluster implements Cluster {
     const given = optionsOfHook(more);
     const names = ['idleTimeoutMs', ...TEST_OPTION_NAMES];
     const options = readOptions(given, names);
-    const idleTimeoutMs = integer(options['idleTimeoutMs'], 'idleTimeoutMs', 0, [0, MAX_DELAY_MS]);
-    const { quietMs, keptTopics } = readTestOptions(options, this.#testOptions);
+    const { quietMs, ...lists } = readTestOptions(options, this.#testOptions);
+    const defaultMs = lists.waitForCommits.length > 0 ? Math.min(COMMITS_TIMEOUT_MS + quietMs, MAX_DELAY_MS) : 0;
+    const idleTimeoutMs = integer(options['idleTimeoutMs'], 'idleTimeoutMs', defaultMs, [0, MAX_DELAY_MS]);
     const timeoutMs = Math.min(RETRY_TIMEOUT_MS + 2 * idleTimeoutMs, MAX_DELAY_MS);
     const deadline = callerDeadline(given, timeoutMs, 'the cluster to be cleared', names);
     const { registry, brokers } = this.#host;
@@ -184,9 +187,8 @@ export class RunningCluster implements Cluster {
       const { clearCluster } = await import('./isolation/clear.js');
       checkDeadline(deadline);
       brokers.clientUses().forgetAbsent();
-      const state = { registry, baseline: this.#baseline, stuckGroups: this.#stuckGroups };
       const clear = (): Promise<string[]> =>
-        clearCluster({ ...this.#watched(keptTopics), ...state, idleTimeoutMs, quietMs, deadline });
+        clearCluster({ ...this.#watched(lists), registry, baseline: this.#baseline, idleTimeoutMs, quietMs, deadline });
       const busy = await onRevivedNodes(this, this.#host, deadline, clear);
       this.#reports.restart();
       return { busy };
@@ -197,33 +199,46 @@ export class RunningCluster implements Cluster {
   }
 
   async waitForIdle(options?: IdleWait): Promise<void> {
-    const { quietMs, keptTopics } = readTestOptions(readOptions(options, TEST_OPTION_NAMES), this.#testOptions);
+    const { quietMs, ...lists } = readTestOptions(readOptions(options, TEST_OPTION_NAMES), this.#testOptions);
     const timeoutMs = Math.min(Math.max(CLIENT_WAIT_TIMEOUT_MS, this.#reached.timeoutMs) + quietMs, MAX_DELAY_MS);
     const deadline = callerDeadline(options, timeoutMs, 'the cluster to become idle', TEST_OPTION_NAMES);
     const { waitForIdle } = await import('./waits/idle.js');
-    return this.#calls.note(
-      { name: 'waitForIdle', subject: '' },
-      waitForIdle(this.#watched(keptTopics), quietMs, deadline),
-    );
+    return this.#noteWait({ name: 'waitForIdle', subject: '' }, waitForIdle(this.#watched(lists), quietMs, deadline));
+  }
+
+  /** For a wait that depends on what clients do. */
+  #noteWait(call: Pick<HelperCall, 'name' | 'subject'>, waiting: Promise<void>): Promise<void> {
+    const explain = async (error: unknown): Promise<never> =>
+      (await import('./waits/rejected-versions.js')).nameRejectedVersions(this.#host.brokers, error);
+    return this.#calls.note(call, waiting.catch(explain));
   }
 
   setTestOptions(options: TestOptions): void {
-    this.#testOptions = readTestOptions(readOptions(options, TEST_OPTION_NAMES), DEFAULT_TEST_OPTIONS);
+    this.#testOptions = readTestDefaults(readOptions(options, TEST_OPTION_NAMES));
   }
 
   watchTest(): TestWatch {
     return this.#reports.watch();
   }
 
-  #watched(keptTopics = this.#testOptions.keptTopics): WatchedCluster {
-    const { brokers, changes } = this.#host;
+  #watched({ keptTopics = [], waitForCommits = [] }: TestOptions = this.#testOptions): ClusterParts {
+    const { brokers, changes, isolation: state } = this.#host;
     const sleep = async (ms: number, deadline: Deadline): Promise<void> => {
       this.#checkRuns();
       await changes.next(deadline, ms);
     };
     this.#checkRuns();
     const isKept = (topic: string): boolean => keptTopics.some((pattern) => fits(pattern, topic));
-    return { store: (this.#helperStore ??= this.store()), brokers, clock: REAL_CLOCK, sleep, isKept, snapshot: null };
+    const store = (this.#helperStore ??= this.store());
+    return {
+      store,
+      brokers,
+      state,
+      clock: REAL_CLOCK,
+      sleep,
+      isKept,
+      ...(waitForCommits.length > 0 && { waitForCommits }),
+    };
   }
 
   setBaseline(earlier?: Baseline): Promise<Baseline>;
@@ -314,12 +329,12 @@ export class RunningCluster implements Cluster {
 
   async waitForGroup(groupId: string, options?: GroupWait): Promise<void> {
     const { waitForGroup } = await import('./waits/group-waits.js');
-    return this.#calls.note({ name: 'waitForGroup', subject: groupId }, waitForGroup(this.#reached, groupId, options));
+    return this.#noteWait({ name: 'waitForGroup', subject: groupId }, waitForGroup(this.#reached, groupId, options));
   }
 
   async waitForConsumers(groupId: string, options?: ConsumersWait): Promise<void> {
     const { waitForConsumers } = await import('./waits/group-waits.js');
-    return this.#calls.note(
+    return this.#noteWait(
       { name: 'waitForConsumers', subject: groupId },
       waitForConsumers(this.#reached, groupId, options),
     );

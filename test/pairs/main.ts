@@ -1,8 +1,13 @@
-/** `node dist/test/pairs/main.js [--real] [--from SEED] [--pairs COUNT] [--shrink] [--replay SEED [--only NUMBERS]]` */
+/**
+ * `node dist/test/pairs/main.js [--real | --client NAME] [--from SEED] [--pairs COUNT] [--shrink]
+ * [--replay SEED [--only NUMBERS]]`
+ */
 import { parseArgs } from 'node:util';
 import { parseNumbers } from '../../src/simulation/shrink.js';
+import { COPIERS, type CopierName } from '../clients/copiers/copiers.js';
 import type { Difference } from './pair.js';
 import { drawPlan, keepOnly, type Plan } from './plan.js';
+import { drawSlowPlan } from './real/slow-copier.js';
 import { RealStages, REAL_PAIRS_AT_ONCE } from './real/stage.js';
 import { checkSafely, report, search, shrink } from './search.js';
 import { onSimulatedStage } from './simulated/stage.js';
@@ -10,6 +15,7 @@ import { onSimulatedStage } from './simulated/stage.js';
 const { values } = parseArgs({
   options: {
     real: { type: 'boolean', default: false },
+    client: { type: 'string' },
     shrink: { type: 'boolean', default: false },
     from: { type: 'string', default: '1' },
     pairs: { type: 'string', default: '100' },
@@ -17,25 +23,31 @@ const { values } = parseArgs({
     only: { type: 'string' },
   },
 });
-const real = new RealStages();
-const onStage = values.real ? real.onStage : onSimulatedStage;
+if (values.client !== undefined && !Object.hasOwn(COPIERS, values.client))
+  throw new Error(`--client must be one of: ${Object.keys(COPIERS).join(', ')}.`);
+const client = values.client as CopierName | undefined;
+const flags = client === undefined ? (values.real ? ['--real'] : []) : ['--client', client];
+const isReal = flags.length > 0;
+const draw = client === undefined ? drawPlan : drawSlowPlan;
+const real = new RealStages(client);
+const onStage = isReal ? real.onStage : onSimulatedStage;
 
 async function found(plan: Plan, difference: Difference) {
   const shown = values.shrink ? await shrink(onStage, plan, difference) : { plan, difference };
-  console.log(report(shown.plan, shown.difference, values.real));
+  console.log(report(shown.plan, shown.difference, flags));
   process.exitCode = 1;
 }
 
 if (values.replay === undefined) {
   const from = Number(values.from);
   const count = Number(values.pairs);
-  const different = await search({ onStage, from, count, atOnce: values.real ? REAL_PAIRS_AT_ONCE : 1, found });
+  const different = await search({ onStage, from, count, atOnce: isReal ? REAL_PAIRS_AT_ONCE : 1, draw, found });
   const { user, system } = process.cpuUsage();
   console.log(
     `${different.length} of ${count} pairs differ; ${Math.round((user + system) / 1_000 / count)} ms of CPU each`,
   );
 } else {
-  const whole = drawPlan(Number(values.replay));
+  const whole = draw(Number(values.replay));
   const only = values.only === undefined ? undefined : parseNumbers(values.only);
   const plan = only === undefined ? whole : keepOnly(whole, only);
   const difference = await checkSafely(onStage, plan);

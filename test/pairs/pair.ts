@@ -1,9 +1,9 @@
 /**
  * Runs the second test of a plan after the first, and alone, and compares its results. Every difference that is excused
- * here is listed in `src/docs/guides/between-tests.md`.
+ * here is listed in `src/docs/reference/isolation.md`.
  */
 import type { MetadataBaseline } from '../../src/metadata/baseline.js';
-import type { Action, Plan } from './plan.js';
+import { exactnessOf, type Action, type Plan } from './plan.js';
 import { Service } from './service.js';
 import { startShareGroupAtEarliest } from './settings.js';
 import { BEAT_MS, COPY, type OnStage, type Stage } from './stage.js';
@@ -150,7 +150,9 @@ class Scenario {
     const { cluster, patienceMs: timeoutMs } = this.#stage;
     const copier = this.#service.readers.get('copier');
     const waiting =
-      kind === 'group' && copier ? cluster.waitForGroup('copier', { timeoutMs }) : cluster.waitForIdle({ timeoutMs });
+      kind === 'group' && copier
+        ? cluster.waitForGroup('copier', { timeoutMs })
+        : cluster.waitForIdle({ timeoutMs, ...exactnessOf(this.#plan) });
     this.#note(`wait ${when}`, await outcomeOf(waiting));
     if (copier) this.#note(`copied ${when}`, this.#listed(copier.copies.map((value) => COPY + value)));
   }

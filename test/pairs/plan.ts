@@ -1,6 +1,11 @@
 /** What a seed draws: a baseline, the clients that stay connected, and two tests. It fits every stage. */
 import { createRandom, drawChance, drawInteger } from '../../src/random/random.js';
 
+/** The option of a wait for commits. Without it, the wait is the default one. */
+export interface Exactness {
+  readonly waitForCommits?: readonly string[];
+}
+
 /** The service reads the first three. All but `extra` are in the baseline. */
 export const TOPICS = ['input', 'output', 'jobs', 'spare', 'extra'] as const;
 export type Topic = (typeof TOPICS)[number];
@@ -12,6 +17,8 @@ export type ReaderName = 'copier' | 'worker' | 'tail';
 export interface ProducerPlan {
   readonly name: ProducerName;
   readonly clientId: string;
+  /** Of a transactional producer. Default: its name. */
+  readonly transactionalId?: string;
 }
 
 export interface ReaderPlan {
@@ -37,6 +44,8 @@ export type Action =
       readonly wait: 'group' | 'idle';
     } & Writing)
   | ({ readonly kind: 'transact'; readonly end: 'commit' | 'abort' | 'open' } & Writing)
+  /** A transactional producer writes, and disconnects for good without ending its transaction. */
+  | ({ readonly kind: 'abandon' } & Writing)
   | { readonly kind: 'hold'; readonly reader: ReaderName }
   | { readonly kind: 'visit' | 'commit'; readonly groupId: string }
   | { readonly kind: 'create' | 'recreate'; readonly topic: Topic; readonly partitions: number }
@@ -70,6 +79,8 @@ export interface Plan {
   readonly replicas: number;
   /** The topics of the baseline. */
   readonly partitions: Readonly<Partial<Record<Topic, number>>>;
+  /** Of the clears and the waits for idleness. Empty: the defaults. */
+  readonly options: readonly Numbered<Required<Exactness>>[];
   /** Runs before the baseline is set. */
   readonly setUp: readonly Numbered<Action>[];
   readonly producers: readonly Numbered<ProducerPlan>[];
@@ -180,8 +191,9 @@ export function drawPlan(seed: number): Plan {
   const producers = producerNames.map((name) => numbered({ name, clientId: clientId(name) }));
   const readers = [reader('copier', 'input'), reader('worker', 'jobs'), reader('tail', pick(['input', 'output']))];
   const handover = writing('handover');
-  return {
+  const plan: Plan = {
     seed,
+    options: [],
     between: chance(0.7) ? 'clear' : 'reset',
     brokers,
     replicas,
@@ -202,9 +214,29 @@ export function drawPlan(seed: number): Plan {
     },
     second: several(1, 4, drawSecond),
   };
+
+  // These parts are drawn last, so that the seeds of earlier findings keep their steps.
+  const left = writing('abandoned');
+  const abandoning: Action[] = [
+    { kind: 'abandon', ...left },
+    // A log can lose the messages of a transaction that stays open.
+    ...pick<Action[]>([
+      [],
+      [{ kind: 'empty', topic: left.topic }],
+      [{ kind: 'empty', topic: left.topic }, send('first')],
+    ]),
+  ];
+  const first = plan.first.toSpliced(below(plan.first.length), 0, ...(chance(0.15) ? abandoning.map(numbered) : []));
+  // A wait for commits does not cover a consumer without a group.
+  const isExact = chance(0.6) && !plan.readers.some(({ name }) => name === 'tail');
+  return { ...plan, first, options: isExact ? [numbered({ waitForCommits: ['*'] })] : [] };
 }
 
-const PARTS = ['setUp', 'producers', 'readers', 'first', 'second'] as const;
+const PARTS = ['options', 'setUp', 'producers', 'readers', 'first', 'second'] as const;
+
+export function exactnessOf({ options: [given] }: Plan): Exactness {
+  return given === undefined ? {} : { waitForCommits: given.waitForCommits };
+}
 
 export function numbersOf(plan: Plan): number[] {
   return PARTS.flatMap((part) => plan[part].map(({ number }) => number)).sort((one, other) => one - other);
@@ -222,7 +254,7 @@ export function describePlan(plan: Plan): string[] {
   const transacts = plan.producers.some(({ name }) => name === 'transactional');
   return [
     `${plan.brokers} brokers, ${plan.replicas} replicas, partitions ${text(plan.partitions)}`,
-    ...(['setUp', 'producers', 'readers', 'first'] as const).flatMap(lines),
+    ...(['options', 'setUp', 'producers', 'readers', 'first'] as const).flatMap(lines),
     `${plan.between}()`,
     ...(transacts ? [`handover: ${text(plan.handover)}`] : []),
     ...lines('second'),

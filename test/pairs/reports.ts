@@ -1,18 +1,28 @@
 /** Judges the seeds from `from` on, and returns one text for each pair with a difference. */
+import type { CopierName } from '../clients/copiers/copiers.js';
+import { drawSlowPlan } from './real/slow-copier.js';
 import { RealStages, REAL_PAIRS_AT_ONCE } from './real/stage.js';
 import { report, search } from './search.js';
 import { onSimulatedStage } from './simulated/stage.js';
 
 export async function checkSimulated(from: number, count: number) {
   const reports: string[] = [];
-  await search({ onStage: onSimulatedStage, from, count, found: (...found) => reports.push(report(...found, false)) });
+  await search({ onStage: onSimulatedStage, from, count, found: (...found) => reports.push(report(...found, [])) });
   return reports;
 }
 
-export async function checkReal(from: number, count: number) {
-  const stages = new RealStages();
+/** `client`: of a slow copier. */
+export async function checkReal(from: number, count: number, client?: CopierName) {
+  const stages = new RealStages(client);
+  const flags = client === undefined ? ['--real'] : ['--client', client];
   const reports: string[] = [];
-  const pairs = { onStage: stages.onStage, from, count, atOnce: REAL_PAIRS_AT_ONCE };
-  await search({ ...pairs, found: (...found) => reports.push(report(...found, true)) }).finally(() => stages.stop());
+  const pairs = {
+    onStage: stages.onStage,
+    from,
+    count,
+    atOnce: REAL_PAIRS_AT_ONCE,
+    ...(client && { draw: drawSlowPlan }),
+  };
+  await search({ ...pairs, found: (...found) => reports.push(report(...found, flags)) }).finally(() => stages.stop());
   return reports;
 }

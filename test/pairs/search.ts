@@ -10,16 +10,17 @@ export interface Search {
   readonly count: number;
   /** Pairs with real clients mostly wait. */
   readonly atOnce?: number;
+  readonly draw?: (seed: number) => Plan;
   readonly found?: (plan: Plan, difference: Difference) => unknown;
 }
 
 /** Returns the seeds that have a difference. */
-export async function search({ onStage, from, count, atOnce = 1, found }: Search): Promise<number[]> {
+export async function search({ onStage, from, count, atOnce = 1, draw = drawPlan, found }: Search): Promise<number[]> {
   const seeds = Array.from({ length: count }, (_, at) => from + at).values();
   const different: number[] = [];
   const work = async () => {
     for (const seed of seeds) {
-      const plan = drawPlan(seed);
+      const plan = draw(seed);
       const difference = await checkSafely(onStage, plan);
       if (difference === null) continue;
       different.push(seed);
@@ -57,8 +58,9 @@ function kindOf({ what }: Difference) {
   return what.replace(/ (after )?\d+$| at the end$/, '');
 }
 
-export function report(plan: Plan, { what, afterFirst, alone }: Difference, isReal: boolean) {
-  const replay = `--replay ${plan.seed} --only ${formatNumbers(numbersOf(plan))}${isReal ? ' --real' : ''}`;
+/** `flags`: those of `main.ts` that choose the stage. */
+export function report(plan: Plan, { what, afterFirst, alone }: Difference, flags: readonly string[]) {
+  const replay = ['--replay', plan.seed, '--only', formatNumbers(numbersOf(plan)), ...flags].join(' ');
   const lines = [
     `after the first test: ${afterFirst}`,
     `alone: ${alone}`,

@@ -1,6 +1,6 @@
 /** Where a pair runs: a simulated cluster, or one with threads. */
 import type { BrokerHandle, Cluster, MetadataStore, TopicHandle } from '../../src/index.js';
-import type { Fault, Plan, ProducerPlan, ReaderPlan } from './plan.js';
+import type { Exactness, Fault, Plan, ProducerPlan, ReaderPlan } from './plan.js';
 
 /** The part of the public API that the steps use. */
 export interface TestedCluster extends Pick<
@@ -11,9 +11,9 @@ export interface TestedCluster extends Pick<
   topic(name: string): Pick<TopicHandle, 'send' | 'messages' | 'empty'>;
   broker(id: number): Pick<BrokerHandle, 'kill' | 'restart' | 'pause'>;
   disturbRequests(fault: Fault): Promise<{ end(): void }>;
-  waitForIdle(options: { timeoutMs: number }): Promise<void>;
+  waitForIdle(options: Exactness & { timeoutMs: number }): Promise<void>;
   setBaseline(): Promise<unknown>;
-  clear(options: { idleTimeoutMs: number }): Promise<{ readonly busy: readonly string[] }>;
+  clear(options: Exactness & { idleTimeoutMs: number }): Promise<{ readonly busy: readonly string[] }>;
   reset(options: { rejoinTimeoutMs: number }): Promise<void>;
 }
 
@@ -58,6 +58,8 @@ export interface Stage {
   readonly network: Network;
   /** Longer than anything takes that ends at all. */
   readonly patienceMs: number;
+  /** How long a clear waits for work in flight. */
+  readonly idleTimeoutMs: number;
   /** Null: there is none. */
   readonly registry: { register(subject: string, schema: string): Promise<void>; list(): Promise<unknown> } | null;
   producer(plan: ProducerPlan): Promise<Producer>;
@@ -67,6 +69,8 @@ export interface Stage {
 /** Runs the work on a cluster without topics and clients. */
 export type OnStage = <Result>(plan: Plan, work: (stage: Stage) => Promise<Result>) => Promise<Result>;
 
+/** As the launchers have it, but shorter: a test that leaves work open costs this much. */
+export const IDLE_TIMEOUT_MS = 1_000;
 /** How long the copier works on a message. */
 export const WORK_MS = 20;
 /** How often readers send heartbeats and look for new partitions, and how long their fetches wait. */

@@ -1,6 +1,6 @@
 /** Performs the steps of a test, on any stage. */
 import { ClusterError, type MetadataStore } from '../../src/index.js';
-import type { Action, Plan, Topic } from './plan.js';
+import { exactnessOf, type Action, type Plan, type Topic } from './plan.js';
 import type { Service } from './service.js';
 import { alterTopic, changeSetting } from './settings.js';
 import { BEAT_MS, type Producer, type Stage } from './stage.js';
@@ -8,8 +8,6 @@ import { commitAsStranger, visitGroup } from './wire/readers.js';
 
 const HOUR_MS = 3_600_000;
 const TRANSACTIONAL_ID_HOURS = 7 * 24;
-/** As the launchers have it, but shorter: a test that leaves work open costs this much. */
-const IDLE_TIMEOUT_MS = 1_000;
 
 export class Steps {
   /** The topics that connected producers have tried to write. */
@@ -47,6 +45,8 @@ export class Steps {
         this.#isTransactionOpen = end === 'open';
         return this.#produce(this.#service.producers.get('transactional'), step, end);
       }
+      case 'abandon':
+        return this.#abandon(step);
       case 'hold':
         return this.#service.readers.get(step.reader)?.hold(true);
       case 'visit':
@@ -108,9 +108,9 @@ export class Steps {
   }
 
   async isolate() {
-    const { cluster, patienceMs } = this.#stage;
+    const { cluster, patienceMs, idleTimeoutMs } = this.#stage;
     if (this.#plan.between === 'clear') {
-      this.hasLeftWork = (await cluster.clear({ idleTimeoutMs: IDLE_TIMEOUT_MS })).busy.length > 0;
+      this.hasLeftWork = (await cluster.clear({ idleTimeoutMs, ...exactnessOf(this.#plan) })).busy.length > 0;
     } else {
       // The manual: it waits for the groups that were reading, which a paused one is not.
       const isHeld = [...this.#service.readers.values()].some((seen) => seen.isHeld);
@@ -177,6 +177,16 @@ export class Steps {
       await producer.renew().catch(() => undefined);
       throw error;
     }
+  }
+
+  async #abandon(step: Extract<Action, { kind: 'abandon' }>) {
+    // The manual: a client that closes while its broker is dead counts as connected for one more test.
+    if (this.#dead !== null) return;
+    const { topic, partition } = await this.#placeOf(step);
+    const producer = await this.#stage.producer({ name: 'transactional', clientId: 'gone', transactionalId: 'gone' });
+    await producer.send(topic, partition, step.values).finally(() => producer.close());
+    // The brokers see the end of its connections.
+    await this.#stage.network.sleep(BEAT_MS);
   }
 
   /** The manual: a transaction or an id that has expired stays so. The service must learn of that within the test. */

@@ -1,4 +1,5 @@
 /** Generated pairs of tests: after a clear or a reset, the second must get the results that it gets alone. */
+import { withBusyCpu } from '../clients/copiers/busy-cpu.js';
 import { checkReal, checkSimulated } from '../pairs/reports.js';
 import type { Gate, GateRow } from './gate.js';
 import { inThread } from './in-thread.js';
@@ -6,7 +7,7 @@ import { inThread } from './in-thread.js';
 const REPORTS = import.meta.resolve('../pairs/reports.js');
 
 export const gate: Gate = async ({ long, progress, tell }) => {
-  const [simulated, real] = long ? [50_000, 1_000] : [5_000, 200];
+  const [simulated, real, slow] = long ? [50_000, 1_000, 200] : [5_000, 200, 20];
   const rowOf = (count: number, kind: string, reports: readonly string[]): GateRow => {
     for (const each of reports) tell(each);
     return {
@@ -24,5 +25,7 @@ export const gate: Gate = async ({ long, progress, tell }) => {
   return [
     rowOf(simulated, 'in the simulator', halves.flat()),
     rowOf(real, 'with real clients', await checkReal(1, real)),
+    rowOf(slow, 'with a slow librdkafka and a busy CPU', await withBusyCpu(() => checkReal(1, slow, 'librdkafka'))),
+    rowOf(slow, 'with a slow Java client and a busy CPU', await withBusyCpu(() => checkReal(1, slow, 'java'))),
   ];
 };

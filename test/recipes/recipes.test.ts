@@ -44,6 +44,11 @@ recipes('kafkajs against brokers of which one is killed', async () => {
   assert.match(stdout, /^# pass 1$/m);
 });
 
+recipes('a chain of services that stays connected between tests', async () => {
+  const { stdout } = await node('--test', '--test-reporter=tap', 'test/recipes/between-tests.test.js');
+  assert.match(stdout, /^# pass 6$/m);
+});
+
 if (isInFull)
   recipes('kafkajs in Vitest, on one cluster for all tests', async () => {
     const words = ['run', '--reporter=tap-flat', '--dir', 'test/recipes', 'vitest-kafkajs.test.js'];

@@ -3,7 +3,7 @@ import { testCluster } from 'conclave/vitest';
 import { Kafka, logLevel } from 'kafkajs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
-const cluster = testCluster({ topics: ['orders', 'bills'] });
+const cluster = testCluster({ topics: ['orders', 'bills'], waitForCommits: ['billing'] });
 let stopBilling;
 
 /** Stands for the code under test. It bills every order but water. */
@@ -34,7 +34,7 @@ test.each(['tea', 'milk'])('%s is billed', async (order) => {
 });
 
 test('water is free', async () => {
-  await cluster.topic('orders').send(['tea', 'water']); // the bill for tea shows that the service runs
-  await cluster.waitForIdle(); // for water, no message will come that the test could wait for
-  expect(await cluster.topic('bills').messages({ atLeast: 1 })).toMatchObject([{ value: 'bill for tea' }]);
+  await cluster.topic('orders').send('water');
+  await cluster.waitForIdle(); // no message will come that the test could wait for
+  expect(await cluster.topic('bills').messages()).toEqual([]);
 });

@@ -165,7 +165,7 @@ function afterClear({ cleared, image }: Broker, groupId: string, committed: Comm
   return committed.map((each) => {
     const info = image.findTopic(each.topic)?.info;
     const key = info && partitionKey(topicIdOf(info), each.partition);
-    const offset = key === undefined ? each.offset : raiseCommitted(cleared, groupId, key, each.offset);
+    const offset = key === undefined ? each.offset : raiseCommitted(cleared.offsets, groupId, key, each.offset);
     return offset === each.offset ? each : { ...each, offset, leaderEpoch: -1 };
   });
 }

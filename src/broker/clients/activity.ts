@@ -51,10 +51,11 @@ export interface Membership {
   readonly memberId: string;
   readonly clientId: string;
   /**
-   * `misplaced`: the request was accepted, but the coordinator has moved since. `disconnected`: the client closed the
-   * connection without being redirected. `abandoned`: the client has joined on this connection as another member.
+   * `evicted`: the request was refused since the member was removed, other than by a reset. `misplaced`: the
+   * coordinator has moved since the request. `disconnected`: the client closed the connection without being redirected.
+   * `abandoned`: the client has joined on this connection as another member.
    */
-  readonly state: 'joining' | 'accepted' | 'refused' | 'misplaced' | 'disconnected' | 'abandoned';
+  readonly state: 'joining' | 'accepted' | 'refused' | 'evicted' | 'misplaced' | 'disconnected' | 'abandoned';
   readonly at: number;
 }
 
@@ -71,6 +72,8 @@ export interface LastFetch {
   readonly partitions: readonly string[];
   /** The fetch positions, including those of earlier fetches. */
   readonly positions: readonly FetchPosition[];
+  /** Whether the consumer skips the messages of aborted transactions. */
+  readonly readsCommitted: boolean;
 }
 
 /** The offset that a connection has last asked for. */

@@ -37,6 +37,8 @@ const REPEATED: readonly number[] = [
   ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
   ErrorCode.KAFKA_STORAGE_ERROR,
 ];
+/** The errors by which a member learns that it was removed from its group. */
+const REMOVED: readonly number[] = [ErrorCode.UNKNOWN_MEMBER_ID, ErrorCode.FENCED_MEMBER_EPOCH];
 /** APIs that an idle consumer also sends. They count as activity only if they change something. */
 const ROUTINE_APIS: ReadonlySet<string> = new Set([
   'Fetch',
@@ -121,6 +123,8 @@ export class ConnectionState {
    * may carry stale ids.
    */
   readonly #joinedAs = new Map<string, string>();
+  /** The groups that a reset has deleted, and that have not accepted the connection's member since. */
+  #resetGroups = new Set<string>();
   readonly #recorder: Recorder;
   /** Whether the connection has had a response or an error since the last reset or clear. */
   #isUsed = false;
@@ -205,6 +209,9 @@ export class ConnectionState {
    */
   forgetGroups(): void {
     this.lastSync = null;
+    this.#resetGroups = new Set(this.memberships.keys());
+    for (const [groupId, known] of this.memberships)
+      if (known.state === 'evicted') this.memberships.set(groupId, { ...known, state: 'refused' });
     if (this.uses === null || this.uses.group.size === 0) return;
     this.uses.group.clear();
     this.#recorder.notify({ kind: 'groupsReset', connection: this.origin.id });
@@ -335,11 +342,17 @@ export class ConnectionState {
     if (JOINING_APIS.has(name)) addName(this.names.groups, groupId);
     if (name === 'LeaveGroup' || memberEpoch < 0) this.memberships.delete(groupId);
     else if (name === 'JoinGroup') this.#noteMembership(request, 'joining', givenId);
-    else this.#noteMembership(request, isGood(response) ? 'accepted' : 'refused', givenId);
+    else this.#noteMembership(request, this.#stateAfter(groupId, errorCode), givenId);
+    if (errorCode === ErrorCode.NONE) this.#resetGroups.delete(groupId);
     this.#noteEnd(request, errorCode);
     if (name !== 'SyncGroup' || this.origin.isClosed) return;
     const { memberId, generationId: generation } = request.message as RequestOf<typeof syncGroup>;
     this.lastSync = { memberId, generation, at };
+  }
+
+  #stateAfter(groupId: string, errorCode: number): Membership['state'] {
+    if (errorCode === ErrorCode.NONE) return 'accepted';
+    return REMOVED.includes(errorCode) && !this.#resetGroups.has(groupId) ? 'evicted' : 'refused';
   }
 
   /** A member does not count as abandoned once its client knows that the membership has ended. */

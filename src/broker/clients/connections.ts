@@ -215,7 +215,8 @@ export class Connections implements ConnectionObserver {
     return Array.from(memberships.values(), (known) => {
       const id = coordinators.find('group', known.groupId)?.id ?? options.id;
       const refuses = id !== options.id && (options.strict || id === coordinators.chosenId('group', known.groupId));
-      return known.state === 'accepted' && refuses ? { ...known, state: 'misplaced' } : known;
+      const isExpected = known.state === 'accepted' || known.state === 'evicted';
+      return isExpected && refuses ? { ...known, state: 'misplaced' } : known;
     });
   }
 

@@ -13,6 +13,8 @@ import { skipCleared } from '../shortcuts/cleared-offsets.js';
 import type { LastFetch } from './activity.js';
 import type { PartitionEntry } from './partition-records.js';
 
+const READ_COMMITTED = 1;
+
 export interface ReceivedFetch {
   readonly version: number;
   readonly request: RequestOf<typeof fetch>;
@@ -46,7 +48,8 @@ export function describeFetch(broker: Broker, last: ReceivedFetch, entries: read
   // A sessionless fetch may have been waiting since before its topic was deleted and recreated.
   const askedIds = new Set(entries.filter(({ asked }) => asked !== null).map(({ topicId }) => topicId));
   const isMeant = (topicId: string): boolean => isIncremental(request) || askedIds.has(topicId);
-  return { at: last.at, positions, partitions: wanted.flatMap((each) => idIfValid(broker, each, isMeant)) };
+  const partitions = wanted.flatMap((each) => idIfValid(broker, each, isMeant));
+  return { at: last.at, positions, partitions, readsCommitted: request.isolationLevel === READ_COMMITTED };
 }
 
 /** A consumer whose offset is out of range will take another position. */
@@ -55,7 +58,7 @@ function idIfValid(broker: Broker, { topic, request }: WantedPartition, isMeant:
   const led = findLeaderReplica(broker, topic, partition, currentLeaderEpoch);
   if (typeof led === 'number') return [];
   const { log, state } = led.replica;
-  const offset = skipCleared(broker.cleared, led.replica, fetchOffset);
+  const offset = skipCleared(broker.cleared.offsets, led.replica, fetchOffset);
   const isValid = offset >= log.startOffset && offset <= log.endOffset;
   return isValid && isMeant(state.topicId) ? [partitionId(state.topic, partition)] : [];
 }

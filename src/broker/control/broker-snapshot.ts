@@ -29,19 +29,13 @@ export interface BrokerSnapshot {
 }
 
 export function takeBrokerSnapshot(broker: Broker, connections: Connections): BrokerSnapshot {
-  const touched = Array.from(broker.unopened, (state) => logOf(state, null));
-  for (const key of broker.unsurveyed) {
-    const replica = broker.replicaAt(key);
-    if (replica === undefined || isAsCleared(broker, replica)) broker.unsurveyed.delete(key);
-    else touched.push(logOf(replica.state, rangeOf(replica)));
-  }
+  const touched = [
+    ...Array.from(broker.unopened, (state) => logOf(state, null)),
+    ...broker.cleared.findChanged().map((replica) => logOf(replica.state, rangeOf(replica))),
+  ];
   const keys = new Set(touched.map(({ key }) => key));
   const isIdleAt = (key: PartitionKey): boolean => !keys.has(key) && Boolean(broker.replicaAt(key)?.leadership);
   return { touched, activity: connections.outline(isIdleAt), lastActivityAt: broker.activityTracker.lastAt };
-}
-
-function isAsCleared({ cleared }: Broker, { log, state }: Replica): boolean {
-  return log.startOffset === log.endOffset && log.endOffset === (cleared.ends.get(state.key) ?? 0);
 }
 
 function rangeOf({ log, leadership, highWatermark }: Replica): LogRange | null {

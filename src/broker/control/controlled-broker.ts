@@ -26,6 +26,7 @@ import type { ClearedOffsets } from '../shortcuts/cleared-offsets.js';
 import { cleanUp } from './clean-up.js';
 import { CopyRecords, type CopiedMessage } from './copy-records.js';
 import type { BrokerNotice, BrokerQueries } from './host-messages.js';
+import { findLogTail, type LogPosition, type LogTail } from './log-tails.js';
 import { logEndsOf, writtenSince, type LogEnds, type Written } from './written-since.js';
 import { takeBrokerSnapshot, type BrokerSnapshot } from './broker-snapshot.js';
 import type { ReadPosition } from '../shortcuts/former-topics.js';
@@ -143,13 +144,13 @@ export class ControlledBroker implements BrokerQueries {
 
   clear(cleared: ClearedOffsets): boolean {
     let isDone = false;
-    this.input(() => (isDone = this.broker.clear(cleared)));
+    this.input(() => (isDone = this.broker.cleared.clear(cleared)));
     this.#resetCounters();
     return isDone;
   }
 
   applyCleared(cleared: ClearedOffsets): void {
-    this.broker.cleared = cleared;
+    this.broker.cleared.offsets = cleared;
   }
 
   #resetCounters(): void {
@@ -218,6 +219,10 @@ export class ControlledBroker implements BrokerQueries {
 
   endOffsets(partitions: readonly LogEnd[]): (number | null)[] {
     return partitions.map((partition) => findLogEnd(this.broker, partition));
+  }
+
+  logTails(positions: readonly LogPosition[]): (LogTail | null)[] {
+    return positions.map((position) => findLogTail(this.broker, position));
   }
 
   logEnds(): LogEnds {

@@ -2,6 +2,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { ThreadUsage } from '../../metrics/thread-meter.js';
 import type { HeldLock } from '../../consensus/storage/lock-file.js';
+import type { LogPosition, LogTail } from './log-tails.js';
 import type { ClearedOffsets } from '../shortcuts/cleared-offsets.js';
 import type { ClientInfo } from '../clients/client-info.js';
 import type { Endpoint } from '../endpoints.js';
@@ -118,6 +119,8 @@ export interface BrokerQueries {
   activity(withClosed: boolean): Activity;
   /** Takes a snapshot of the broker's logs and connections, once it has applied the metadata up to `index`. */
   takeSnapshot(index: number): Promise<BrokerSnapshot>;
+  /** What each log holds from that offset on. Null for a partition that this broker does not lead. */
+  logTails(positions: readonly LogPosition[]): (LogTail | null)[];
   /** Resolves at the first activity at or after `since` (Unix ms), or after 500 ms. */
   waitForActivity(since: number): Promise<void>;
   /** This broker's partial record of each client. */

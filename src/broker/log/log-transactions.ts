@@ -33,6 +33,10 @@ export class LogTransactions {
   /** By producer: the number of the last transaction that has a marker. */
   readonly #lastNumbers = new Map<number, number>();
 
+  get hasOpen(): boolean {
+    return this.#open.size > 0;
+  }
+
   isOpen(producerId: number): boolean {
     return this.#open.has(producerId);
   }

@@ -162,13 +162,13 @@ export class Replica {
   clearBefore(committed: number): void {
     const { log } = this;
     if (!this.isWhole) return;
-    // These producers have not written since the last clear. As after an expiry, they can continue with any sequence
-    // number.
-    for (const producerId of log.producers.idsBefore(log.startOffset))
-      if (!log.producers.survivors.has(producerId)) log.producers.forget(producerId);
+    const silent = log.producers.idsBefore(log.startOffset);
     log.deleteBefore(Math.min(committed, this.#leadership?.highWatermark ?? log.endOffset));
     this.#highWatermark = Math.max(this.#highWatermark, log.startOffset);
     for (const producerId of log.producers.idsBefore(log.startOffset)) log.transactions.forgetOpen(producerId);
+    // These producers have not written since the last clear. As after an expiry, they can continue with any sequence
+    // number.
+    for (const producerId of silent) if (!log.producers.survivors.has(producerId)) log.producers.forget(producerId);
   }
 
   end(): void {

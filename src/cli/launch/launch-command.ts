@@ -8,7 +8,13 @@ import { unknownName } from '../../input/known-names.js';
 import { isObject } from '../../input/objects.js';
 import { usageError } from '../errors.js';
 import { countUpTo } from '../options.js';
-import { keptTopicOption, quietOption, testOptionsIn, type ParsedTestOptions } from '../remote/test-options.js';
+import {
+  commitsOption,
+  keptTopicOption,
+  quietOption,
+  testOptionsIn,
+  type ParsedTestOptions,
+} from '../remote/test-options.js';
 import { repeatable } from '../remote/verbs.js';
 import { parseSetting } from '../up/broker-config-options.js';
 import {
@@ -104,6 +110,7 @@ const FOR_ANY = [
   'no-validate-new-schemas',
   'quiet-for',
   'kept-topic',
+  'wait-for-commits',
   'empty',
   'timeout',
   'log-level',
@@ -129,6 +136,7 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
     .option('--partitions <count>', 'of topics that name no number, also on a given cluster', countUpTo(10_000))
     .addOption(quietOption())
     .addOption(keptTopicOption())
+    .addOption(commitsOption())
     .addHelpText('after', LAUNCH_HELP);
   const typed: string[] = [];
   const topics: string[] = [];
@@ -213,6 +221,7 @@ function flagsOf(json: string): string[] {
     settings = {},
     quietMs,
     keptTopics = [],
+    waitForCommits = [],
     arguments: words = [],
   } = readLaunchOptions(json);
   return [
@@ -225,6 +234,7 @@ function flagsOf(json: string): string[] {
     ...Object.entries(settings).map(([name, value]) => `--set=${name}=${String(value)}`),
     ...(quietMs === undefined ? [] : [`--quiet-for=${quietMs}ms`]),
     ...keptTopics.map((topic) => `--kept-topic=${topic}`),
+    ...waitForCommits.map((group) => `--wait-for-commits=${group}`),
     ...words,
   ];
 }
@@ -244,6 +254,7 @@ const FORMS: Readonly<Record<keyof LaunchOptions, readonly [string, (value: unkn
   traces: ['the path of a folder', (value) => typeof value === 'string'],
   quietMs: ['a non-negative integer number of milliseconds', (value) => Number.isInteger(value) && Number(value) >= 0],
   keptTopics: ['a list of strings', isTexts],
+  waitForCommits: ['a list of group ids, or of "*" for all connected groups', isTexts],
 };
 
 function readLaunchOptions(json: string): LaunchOptions {

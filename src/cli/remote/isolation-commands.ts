@@ -3,7 +3,7 @@ import { Option, type Command } from 'commander';
 import { remark } from '../errors.js';
 import { parseDuration } from '../options.js';
 import { done } from './verb-result.js';
-import { keptTopicOption, quietOption, testOptionsIn, type ParsedTestOptions } from './test-options.js';
+import { commitsOption, keptTopicOption, quietOption, testOptionsIn, type ParsedTestOptions } from './test-options.js';
 import { verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 
 const WAIT_MS = 60_000;
@@ -22,6 +22,7 @@ function clearCommand(ask: AskRemote): Command {
     .addOption(durationOption('--idle-timeout', 'first wait at most this long for work in flight'))
     .addOption(quietOption())
     .addOption(keptTopicOption())
+    .addOption(commitsOption())
     .action((options: IsolationOptions) => {
       ask({ timeout: WAIT_MS, ...options }, async (remote, _, takeOver) => {
         const body = { idleTimeoutMs: options.idleTimeout, ...testOptionsIn(options) };
@@ -58,6 +59,7 @@ function waitForIdleCommand(ask: AskRemote): Command {
   return verb('wait-for-idle', 'wait until consumers have taken all messages, and nobody writes')
     .addOption(quietOption())
     .addOption(keptTopicOption())
+    .addOption(commitsOption())
     .action((options: IsolationOptions) => {
       ask({ timeout: WAIT_MS, ...options }, async (remote) => {
         await remote.send('POST', '/idle/wait', testOptionsIn(options));

@@ -7,12 +7,14 @@ import { repeatable } from './verbs.js';
 export interface ParsedTestOptions {
   quietFor?: number;
   keptTopic?: string[];
+  waitForCommits?: string[];
 }
 
 export function quietOption(): Option {
-  return new Option('--quiet-for <duration>', 'for how long nothing must be written (default: 100ms)').argParser(
-    (text) => (/^0(ms)?$/.test(text) ? 0 : parseDuration(text)),
-  );
+  return new Option(
+    '--quiet-for <duration>',
+    'for how long nothing must be written (default: 100ms, or 0 with --wait-for-commits)',
+  ).argParser((text) => (/^0(ms)?$/.test(text) ? 0 : parseDuration(text)));
 }
 
 export function keptTopicOption(): Option {
@@ -21,6 +23,15 @@ export function keptTopicOption(): Option {
   );
 }
 
-export function testOptionsIn({ quietFor, keptTopic }: ParsedTestOptions): TestOptions {
-  return { ...(quietFor !== undefined && { quietMs: quietFor }), ...(keptTopic && { keptTopics: keptTopic }) };
+export function commitsOption(): Option {
+  const description = "wait until this group has committed all messages; '*' for all connected groups; repeatable";
+  return new Option('--wait-for-commits <group>', description).argParser(repeatable(String));
+}
+
+export function testOptionsIn({ quietFor, keptTopic, waitForCommits }: ParsedTestOptions): TestOptions {
+  return {
+    ...(quietFor !== undefined && { quietMs: quietFor }),
+    ...(keptTopic && { keptTopics: keptTopic }),
+    ...(waitForCommits && { waitForCommits }),
+  };
 }

@@ -33,7 +33,7 @@ export function connectOwnCluster(host: ClusterHost, groups: () => GroupApi, clo
     readOffsets: (_, groupId) => groups().fetchOffsets(groupId),
     async watchPositions(groupId) {
       const { createRebalancer, watchFetches } = await import('../waits/consumer-positions.js');
-      const cluster = { brokers, groups: groups(), clock };
+      const cluster = { brokers, state: host.isolation, groups: groups(), clock };
       const rebalance = createRebalancer(cluster.groups);
       return () => {
         const findMissing = watchFetches(cluster, groupId, rebalance);

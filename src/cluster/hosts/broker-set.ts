@@ -2,7 +2,7 @@
  * Operates on all brokers of a cluster: merges their responses, handles their notices, and orders the steps of a reset
  * or clear. It does not depend on threads, so it also runs with simulated brokers.
  */
-import { NOTHING_CLEARED, type ClearedOffsets } from '../../broker/shortcuts/cleared-offsets.js';
+import type { ClearedOffsets } from '../../broker/shortcuts/cleared-offsets.js';
 import { listClients, type ClientInfo } from '../../broker/clients/client-info.js';
 import { Findings, type Finding } from '../../broker/findings/findings.js';
 import { GivenReasons } from '../../broker/findings/given-reasons.js';
@@ -27,11 +27,10 @@ import type { BrokerHost } from './broker-host.js';
 import { ClientUses } from './client-uses.js';
 import { ClientDisturbances } from '../faults/client-disturbances.js';
 import type { FaultReply } from '../../broker/faults/fault-messages.js';
-import { NO_CLEAR } from '../isolation/last-clear.js';
-import { CommitModes } from '../waits/commit-modes.js';
-import { applyChanges, NOTHING_KNOWN, type KnownMetadata, type KnownPartition } from '../waits/known-metadata.js';
+import { SharedClearedOffsets } from './shared-cleared-offsets.js';
+import type { KnownPartition } from '../waits/known-metadata.js';
 import type { LogRange, BrokerSnapshot, TouchedLog } from '../../broker/control/broker-snapshot.js';
-import type { ChangedSince } from '../../metadata/queries/changed-since.js';
+import type { LogPosition, LogTail } from '../../broker/control/log-tails.js';
 
 /** The interface that the set needs from each broker, real or simulated. */
 export type BrokerAccess = Pick<
@@ -48,7 +47,6 @@ export type BrokerAccess = Pick<
   | 'restoreRegistration'
   | 'resume'
   | 'kill'
-  | 'wipe'
 >;
 
 export interface BrokerSnapshots extends Pick<BrokerSnapshot, 'activity' | 'lastActivityAt'> {
@@ -64,15 +62,12 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
   readonly #reasons = new GivenReasons();
   readonly advisor = new Advisor(this.#findings);
   readonly disturbances = new ClientDisturbances(() => [...this.hosts.values()]);
+  readonly cleared = new SharedClearedOffsets(() => [...this.hosts.values()]);
   /** The starts and stops in progress. */
   readonly #transitions = new Set<Promise<unknown>>();
   protected readonly uses = new ClientUses();
-  readonly commitModes = new CommitModes();
-  lastClear = NO_CLEAR;
-  #known = NOTHING_KNOWN;
   /** The pending activity request to each broker, which all waits share. */
   readonly #activityTracker = new Map<number, Promise<void>>();
-  protected cleared = NOTHING_CLEARED;
   #hasHadClients = false;
   protected changed: ChangedTopicDefaults = { kind: 'topicDefaults', index: -1, values: {} };
   readonly #store: MetadataStore;
@@ -129,23 +124,6 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
     };
   }
 
-  /** The metadata as last read. */
-  get known(): KnownMetadata {
-    return this.#known;
-  }
-
-  /** Asks only for what has changed since the last call. Needs a quorum. */
-  async readMetadata(): Promise<KnownMetadata> {
-    const before = this.#known;
-    const { value } = await this.#store.query({
-      type: 'changed_since',
-      afterIndex: before.index < 0 ? undefined : before.index,
-    });
-    const known = applyChanges(before, value as ChangedSince);
-    if (known.index >= this.#known.index) this.#known = known;
-    return known;
-  }
-
   /** The state of the brokers once they have applied the metadata up to this index. */
   async takeSnapshot(index: number): Promise<BrokerSnapshots> {
     const responses = await Promise.all(
@@ -155,7 +133,7 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
     const all = responses.flatMap(([, takeSnapshot]) => takeSnapshot ?? []);
     const logs = all.flatMap((each) => each.touched);
     const touched = await this.#rangesOf(logs);
-    const { ends } = this.cleared;
+    const { ends } = this.cleared.offsets;
     return {
       activity: this.#merged(all.map(({ activity }) => activity)),
       lastActivityAt: Math.max(0, ...all.map(({ lastActivityAt }) => lastActivityAt)),
@@ -252,6 +230,14 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
     });
   }
 
+  /** What each log holds from that offset on. Null if the partition has no leader that responds. */
+  async logTails(positions: readonly LogPosition[]): Promise<(LogTail | null)[]> {
+    const all = await Promise.all(this.each((host) => host.ask('logTails', [positions], [])));
+    // A broker that has not learned of the next leader yet may still report a shorter log.
+    const longestFirst = ['messages', 'aborted', 'nothing'] as const;
+    return positions.map((_, index) => longestFirst.find((tail) => all.some((tails) => tails[index] === tail)) ?? null);
+  }
+
   /** The highest log end offset among each partition's replicas. */
   async logEnds(): Promise<LogEnds> {
     const highest = new Map<string, number>();
@@ -289,7 +275,6 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
     await Promise.all(this.each((host) => prepareReset(host, true)));
     const { index } = await this.#resetMetadata(baseline);
     await Promise.all(this.each((host) => host.demand('completeReset', [index])));
-    this.lastClear = NO_CLEAR;
     this.clientUses().noteReset();
     this.#forgetTest();
   }
@@ -303,7 +288,7 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
     await this.#endFaults();
     const prepared = Promise.allSettled(this.servingIds.map((id) => prepareReset(this.hostOf(id), false)));
     // Further requests may have waited behind those that a fault has held.
-    if (wasDisturbed) await prepared.then(() => this.readMetadata());
+    if (wasDisturbed) await prepared.then(() => this.#store.listBrokers());
     const broken = await this.#restoreRegistrations(await readRecords(prepared));
     if (broken.length === 0) {
       for (const result of await prepared) if (result.status === 'rejected') throw result.reason;
@@ -316,18 +301,8 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
 
   /** Deletes the messages before these ends on every replica. */
   async clear(cleared: ClearedOffsets): Promise<void> {
-    this.cleared = cleared;
-    const clear = async (host: Host): Promise<void> => {
-      if (await host.demand('clear', [cleared])) return;
-      throw new ClusterError('StorageFailed', `Broker ${host.id} cannot delete its messages. See status().`);
-    };
-    await Promise.all(this.each(clear));
+    await this.cleared.deleteBefore(cleared);
     this.#forgetTest();
-  }
-
-  /** The offsets up to which the last clear deleted messages. */
-  get clearedEnds(): ClearedOffsets['ends'] {
-    return this.cleared.ends;
   }
 
   resume(): void {
@@ -372,17 +347,6 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
   protected track<Result>(transition: Promise<Result>): Promise<Result> {
     this.#transitions.add(transition);
     return transition.finally(() => this.#transitions.delete(transition));
-  }
-
-  /**
-   * Wipes a broker's logs. Its partitions' offsets may start again from 0, so commits below a cleared end offset become
-   * valid.
-   */
-  protected wipe(host: Host): void {
-    host.wipe();
-    if (this.cleared.groups.size === 0) return;
-    this.cleared = { ...this.cleared, groups: new Set() };
-    for (const each of this.hosts.values()) each.shareCleared();
   }
 
   protected hostOf(id: number): Host {

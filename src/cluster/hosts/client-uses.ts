@@ -106,9 +106,29 @@ export class ClientUses {
     );
   }
 
+  /** Like `cutOffGroups`, but only for clients that have another connection, which shows that they still run. */
+  cutOffGroupsOfConnected(): string[] {
+    return [...this.#dormant].flatMap(([clientId, { uses }]) =>
+      this.#counts.has(clientId) ? [...uses.membership] : [],
+    );
+  }
+
   /** Whether a member has lost its connection to this group, and has not come back. */
   isGroupCutOff(groupId: string): boolean {
     return [...this.#dormant.values()].some(({ uses }) => uses.membership.has(groupId));
+  }
+
+  /** Whether a client that has been a member of this group is connected, or may be about to connect again. */
+  hasMemberOf(groupId: string): boolean {
+    return [...this.#open.values(), ...this.#dormant.values()].some(({ uses }) => uses.membership.has(groupId));
+  }
+
+  /** The groups that these clients commit for without being members, as consumers with a manual assignment do. */
+  groupsWithoutMembership(isWanted: (clientId: string) => boolean): string[] {
+    const dormant = Array.from(this.#dormant, ([clientId, { uses }]) => ({ clientId, uses }));
+    return [...this.#open.values(), ...dormant].flatMap(({ clientId, uses }) =>
+      isWanted(clientId) ? [...uses.group].filter((id) => !uses.membership.has(id)) : [],
+    );
   }
 
   /** Call this at the start of each clear. A client that was cut off has one test to come back. */

@@ -25,6 +25,7 @@ import type { ResolvedOptions } from '../options/options.js';
 import { RegistryHost } from './registry-host.js';
 import type { ClusterStatus } from '../status.js';
 import { keepRemovingMember, keepAddingVoter } from './membership.js';
+import { IsolationState } from '../isolation/isolation-state.js';
 import { RunningBrokers } from './running-brokers.js';
 import { Changes } from '../../store/waiting.js';
 
@@ -45,6 +46,7 @@ export class ClusterHost {
   readonly #health = new HealthMonitor(this.events, () => this.status());
   readonly sources: StatusSources;
   readonly brokers: RunningBrokers;
+  readonly isolation: IsolationState;
   readonly registry: RegistryHost;
   #lastNodeId = 0;
   /** Ids of nodes that are being removed. */
@@ -74,12 +76,14 @@ export class ClusterHost {
       addFinding: (finding) => this.brokers.addFinding(finding),
       announce: () => this.changes.announce(),
     });
+    const store = createHostStore(this.router);
+    this.isolation = new IsolationState(store);
     this.brokers = new RunningBrokers({
       system: this.system,
       nodes: this.nodes,
       clusterId: this.clusterId,
       options,
-      store: createHostStore(this.router),
+      store,
       lock: storage.lock,
       connectRegistry: (id) => this.registry.connect(id),
       found: (finding) => this.events.emit('finding', { ...finding }),

@@ -217,7 +217,10 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
     const deadline = callerDeadline(options, stepMs(this.#options.options.files), `broker ${id} to restart`, ['wipe']);
     const isWiped = readFlag(options, 'wipe');
     if (host.isRunning) throw invalid(`Broker ${id} is running. Kill or stop it first.`);
-    if (isWiped) this.wipe(host);
+    if (isWiped) {
+      host.wipe();
+      this.cleared.noteWipe();
+    }
     await endsBy(this.track(host.launch()), deadline);
   }
 
@@ -234,7 +237,7 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
       callTimeoutMs: proposalTimeoutMs,
       others: () => this.hosts.values(),
       disturbances: this.disturbances,
-      cleared: () => this.cleared,
+      cleared: () => this.cleared.offsets,
       lost: () => this.uses.loseBroker(id),
       onNotice: (notice, reply) => this.onNotice(notice, reply),
       connectRegistry: this.#options.connectRegistry,

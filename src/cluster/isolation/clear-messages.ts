@@ -5,10 +5,10 @@ import type { LogRange } from '../../broker/control/broker-snapshot.js';
 import type { PartitionKey } from '../../broker/log/partition-state.js';
 import { partitionId } from '../../metadata/model.js';
 import type { AdvanceOffsets } from '../../metadata/operations.js';
-import { firstOf, isOpen } from '../waits/idle.js';
+import { isOpen } from '../waits/idle.js';
 import type { KnownGroup, KnownMetadata, KnownPartition } from '../waits/known-metadata.js';
-import { isClearable, getSnapshot, repeatUntil, type ClusterSnapshot } from '../waits/cluster-snapshot.js';
-import { describeUncommitted, findUncommitted } from '../waits/uncommitted.js';
+import { isClearable, repeatUntil, type ClusterSnapshot } from '../waits/cluster-snapshot.js';
+import { findUncommitted } from '../waits/uncommitted.js';
 import { inParts, late, type Clearing } from './clearing.js';
 import type { Restored } from './clear-metadata.js';
 
@@ -16,10 +16,9 @@ import type { Restored } from './clear-metadata.js';
 type Ends = ReadonlyMap<PartitionKey, number>;
 type IsCleared = (partition: KnownPartition) => boolean;
 
-/** `busy`: descriptions of the work that was still in flight after the wait. */
-export async function deleteMessages(clearing: Clearing, busy: readonly string[], restored: Restored): Promise<void> {
-  const { brokers, baseline, clock } = clearing;
-  const snapshot = await getSnapshot(clearing);
+export async function deleteMessages(clearing: Clearing, restored: Restored): Promise<void> {
+  const { brokers, state, baseline, clock } = clearing;
+  const snapshot = await clearing.snapshots.get();
   const { known } = snapshot;
   const renewed = await clearing.registry.topics();
   const running = brokers.ids;
@@ -34,7 +33,8 @@ export async function deleteMessages(clearing: Clearing, busy: readonly string[]
     groups: new Set(known.groups.keys()),
     producers: new Set(known.transactions.map(({ producerId }) => producerId)),
   });
-  brokers.lastClear = {
+  noteMissedCommits(clearing, snapshot);
+  state.noteEmptied(brokers.clientUses(), {
     known,
     ...restored,
     baseline,
@@ -42,21 +42,20 @@ export async function deleteMessages(clearing: Clearing, busy: readonly string[]
     openTransactions: new Map(
       known.transactions.filter(isOpen).map(({ transactionalId, number }) => [transactionalId, number]),
     ),
-    possibleWork: notePossibleWork(clearing, busy, snapshot),
-  };
+  });
 }
 
 /** Resolves once the leaders' current messages are committed, since uncommitted messages must not be deleted. */
 async function readEnds(clearing: Clearing, first: ClusterSnapshot, isCleared: IsCleared): Promise<Ends> {
-  const { brokers, deadline } = clearing;
+  const { brokers, state, deadline } = clearing;
   const { touchedTopics, known } = first;
   const touched = [...(touchedTopics ?? known.topics.keys())].flatMap(
     (name) => known.topics.get(name)?.partitions ?? [],
   );
-  const ends = new Map(touchedTopics === null ? [] : brokers.clearedEnds);
+  const ends = new Map(touchedTopics === null ? [] : brokers.cleared.offsets.ends);
   for (const each of touched) {
     // The brokers compare each log with this offset, so a partition that this clear skips keeps its previous one.
-    const kept = isCleared(each) ? undefined : brokers.clearedEnds.get(each.key);
+    const kept = isCleared(each) ? undefined : brokers.cleared.offsets.ends.get(each.key);
     if (kept === undefined) ends.delete(each.key);
     else ends.set(each.key, kept);
   }
@@ -70,7 +69,7 @@ async function readEnds(clearing: Clearing, first: ClusterSnapshot, isCleared: I
   if (open.length === 0) return ends;
   await repeatUntil(clearing, deadline, async () => {
     const ranges = await brokers.ranges(open);
-    const { topics } = ranges.includes(null) ? await brokers.readMetadata() : first.known;
+    const { topics } = ranges.includes(null) ? await state.readMetadata() : first.known;
     open = open.filter((each, index) => topics.has(each.topic) && !isCommitted(each, ranges[index] ?? null));
     return open.length === 0;
   });
@@ -83,11 +82,11 @@ async function readEnds(clearing: Clearing, first: ClusterSnapshot, isCleared: I
 }
 
 /** The groups whose offsets must move. The others are still at the end offsets to which the last clear moved them. */
-function findMoving({ brokers }: Clearing, { known, touchedTopics }: ClusterSnapshot): KnownGroup[] {
+function findMoving({ state }: Clearing, { known, touchedTopics }: ClusterSnapshot): KnownGroup[] {
   const groups = [...known.groups.values()];
   if (touchedTopics === null || known.transactions.some(({ offsets }) => offsets.length > 0)) return groups;
   const touched = [...touchedTopics];
-  const last = brokers.lastClear.known.groups;
+  const last = state.lastClear.known.groups;
   return groups.filter(
     (each) => each !== last.get(each.group.groupId) || touched.some((name) => each.topics.has(name)),
   );
@@ -121,22 +120,13 @@ async function moveToEnds(
  * Whether moving offsets is not enough: a share group stores delivery state beyond its offsets, and a transaction may
  * hold pending offsets.
  */
-function hasMoreThanOffsets({ brokers }: Clearing, { transactions }: KnownMetadata, moving: KnownGroup): boolean {
+function hasMoreThanOffsets({ state }: Clearing, { transactions }: KnownMetadata, moving: KnownGroup): boolean {
   const { groupId, type } = moving.group;
-  if (type === 'share') return moving !== brokers.lastClear.known.groups.get(groupId);
+  if (type === 'share') return moving !== state.lastClear.known.groups.get(groupId);
   return transactions.some(({ offsets }) => offsets.some((pending) => pending.groupId === groupId));
 }
 
-function notePossibleWork(
-  clearing: Clearing,
-  busy: readonly string[],
-  { consumers, known }: ClusterSnapshot,
-): readonly string[] {
-  const { commitModes, lastClear } = clearing.brokers;
-  const uncommitted = findUncommitted(consumers, known).filter(({ topic }) => isClearable(clearing, topic));
-  for (const groupId of new Set(uncommitted.map(({ group }) => group.groupId))) commitModes.missed(groupId);
-  const found = busy.length > 0 ? busy : firstOf(uncommitted.map(describeUncommitted));
-  // A launcher may clear twice between two tests. The second clear then keeps what the first one found.
-  const isRepeated = !consumers.facts.activity.written.some(([topic]) => isClearable(clearing, topic));
-  return found.length === 0 && isRepeated ? lastClear.possibleWork : found;
+function noteMissedCommits(clearing: Clearing, { consumers, known }: ClusterSnapshot): void {
+  for (const { topic, group } of findUncommitted(consumers, known))
+    if (isClearable(clearing, topic)) clearing.state.commitModes.missed(group.groupId);
 }

@@ -9,7 +9,7 @@ import type { ClearMetadata } from '../../metadata/operations.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import type { ClientUses } from '../hosts/client-uses.js';
 import type { KnownMetadata, KnownTopic } from '../waits/known-metadata.js';
-import { isClearable, getSnapshot, type ClusterSnapshot } from '../waits/cluster-snapshot.js';
+import { isClearable, type ClusterSnapshot } from '../waits/cluster-snapshot.js';
 import { topicsOf } from '../waits/readers.js';
 import { isAllTouched, isAsLeft, isTouched, type Clearing } from './clearing.js';
 import { createMemberSweep } from './vanished-members.js';
@@ -20,8 +20,8 @@ const STREAMS_TOPIC = /-(changelog|repartition)$/;
 export type Restored = Pick<LastClear, 'restoredAt' | 'extraTopics'>;
 
 export async function clearMetadata(clearing: Clearing): Promise<Restored> {
-  const { store, brokers, registry } = clearing;
-  const snapshot = await getSnapshot(clearing);
+  const { store, brokers, state, registry } = clearing;
+  const snapshot = await clearing.snapshots.get();
   const { known, consumers } = snapshot;
   // No client could reach replicas on a broker that exists only as a metadata record.
   for (const { id } of brokers.ids.length === 0 ? [] : known.brokers)
@@ -34,7 +34,7 @@ export async function clearMetadata(clearing: Clearing): Promise<Restored> {
   const renewsRegistry = ofRegistry.some((name) => needsRenewal(clearing, snapshot, name));
   const isUsed = usedBy(uses, living);
   const stays = (name: string): boolean => ofRegistry.includes(name) || !isClearable(clearing, name) || isUsed(name);
-  const { restoredAt, extraTopics } = brokers.lastClear;
+  const { restoredAt, extraTopics } = state.lastClear;
   const keepsAll = isAsLeft(clearing, known) && extraTopics.every(stays) && keepsGroups(known, living, uses);
   if (keepsAll && !renewsRegistry) return { restoredAt, extraTopics };
   const counted = new Map(clearing.baseline?.metadata.topics.map(({ name, partitions }) => [name, partitions]));
@@ -59,7 +59,7 @@ async function propose(clearing: Clearing, data: Required<ClearMetadata>): Promi
     await brokers.waitForIndex(index);
   };
   await (data.renewedTopics.length > 0 ? registry.resetWith(change, baseline?.schemas ?? []) : change());
-  clearing.snapshot = null;
+  clearing.snapshots.invalidate();
   return index;
 }
 
@@ -94,7 +94,7 @@ function keepsGroups(
 /** `name` is one of the schema registry's topics. Clients can write to it too. */
 function needsRenewal(clearing: Clearing, { known, consumers }: ClusterSnapshot, name: string): boolean {
   const topic = known.topics.get(name);
-  const isSame = topic !== undefined && topic === clearing.brokers.lastClear.known.topics.get(name);
+  const isSame = topic !== undefined && topic === clearing.state.lastClear.known.topics.get(name);
   const isWritten = consumers.facts.activity.written.some(([written]) => written === name);
   return !isSame || isWritten || isAllTouched(clearing, known) || clearing.registry.needsReset();
 }
@@ -104,7 +104,7 @@ function needsRenewal(clearing: Clearing, { known, consumers }: ClusterSnapshot,
  * a test has changed.
  */
 function toRestore(clearing: Clearing, known: KnownMetadata, staying: readonly KnownTopic[]): MetadataBaseline {
-  const { brokers, baseline } = clearing;
+  const { state, baseline } = clearing;
   const { topics = [], settings = [] } = baseline?.metadata ?? {};
   const inBaseline = new Set(topics.map(({ name }) => name));
   const untouched = new Set(staying.filter((topic) => !isTouched(clearing, known, topic)).map(({ info }) => info.name));
@@ -113,7 +113,7 @@ function toRestore(clearing: Clearing, known: KnownMetadata, staying: readonly K
   );
   const altered = others.flatMap(({ info, firstConfig }) => {
     const { name, numPartitions: partitions, replicationFactor } = info;
-    const last = brokers.lastClear.known.topics.get(name)?.info;
+    const last = state.lastClear.known.topics.get(name)?.info;
     const config = last !== undefined && topicIdOf(last) === topicIdOf(info) ? last.config : firstConfig;
     return isDeepStrictEqual(config, info.config) ? [] : { name, partitions, replicationFactor, config };
   });

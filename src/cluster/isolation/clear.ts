@@ -2,12 +2,12 @@
 import { remainingMs, type Deadline } from '../../store/waiting.js';
 import { findBusyAt } from '../waits/idle.js';
 import type { KnownMetadata, KnownTopic } from '../waits/known-metadata.js';
-import { getSnapshot, getConsumers, repeatUntil } from '../waits/cluster-snapshot.js';
+import { getConsumers, repeatUntil, watch } from '../waits/cluster-snapshot.js';
 import { topicsOf } from '../waits/readers.js';
 import { findStrayGroups } from '../waits/unread.js';
 import { deleteMessages } from './clear-messages.js';
 import { clearMetadata } from './clear-metadata.js';
-import { inParts, isAsLeft, isTouched, late, shapeOf, within, type Clearing } from './clearing.js';
+import { inParts, isAsLeft, isTouched, late, shapeOf, within, type Clearing, type ClearRequest } from './clearing.js';
 import { planPlacement } from './placement.js';
 import { findCutOffGroups, findReadingGroups, RECONNECT_MS, waitForRejoin } from './rejoin.js';
 import { createMemberSweep } from './vanished-members.js';
@@ -22,24 +22,26 @@ const SETTLE_MS = 15_000;
  * The nodes must be running. Every step can be repeated, and the steps share one cluster snapshot until one of them
  * changes something. Returns the work that was still in flight.
  */
-export async function clearCluster(clearing: Clearing): Promise<string[]> {
+export async function clearCluster(request: ClearRequest): Promise<string[]> {
+  const clearing = watch(request);
   const { brokers } = clearing;
-  const hasRestarted = await brokers.revive(async (prepared) => (await getSnapshot(clearing, prepared)).known.brokers);
-  if (hasRestarted) clearing.snapshot = null;
-  let busy = await awaitWork(clearing);
-  const { known: former } = await getSnapshot(clearing);
+  const hasRestarted = await brokers.revive(async (prepared) => (await clearing.snapshots.get(prepared)).known.brokers);
+  if (hasRestarted) clearing.snapshots.invalidate();
+  const activeSince = clearing.clock.unixMs() - clearing.idleTimeoutMs;
+  let busy = await awaitWork(clearing, activeSince);
+  const { known: former } = await clearing.snapshots.get();
   const restored = await clearMetadata(clearing);
   const hasMoved = (await restorePlacement(clearing)) || hasRestarted;
   // A consumer that was cut off has only now received what it had missed.
-  if ((await awaitMembers(clearing, former, hasMoved)) || hasMoved) busy = await awaitWork(clearing);
-  await deleteMessages(clearing, busy, restored);
+  if ((await awaitMembers(clearing, former, hasMoved)) || hasMoved) busy = await awaitWork(clearing, activeSince);
+  await deleteMessages(clearing, restored);
   return busy;
 }
 
-function awaitWork(clearing: Clearing): Promise<string[]> {
+function awaitWork(clearing: Clearing, activeSince: number): Promise<string[]> {
   const { brokers, idleTimeoutMs, quietMs, deadline } = clearing;
   if (idleTimeoutMs === 0 || !brokers.clientUses().hasClients) return Promise.resolve([]);
-  const idleness = { quietMs, activeSince: clearing.clock.unixMs() - idleTimeoutMs, notBeforeMs: -Infinity };
+  const idleness = { quietMs, activeSince, notBeforeMs: -Infinity, waitsForAbsent: false };
   return findBusyAt(clearing, idleness, within(deadline, idleTimeoutMs));
 }
 
@@ -50,7 +52,7 @@ async function restorePlacement(clearing: Clearing): Promise<boolean> {
   const { store, brokers, baseline, deadline } = clearing;
   let lacking = '';
   const isRestored = await repeatUntil(clearing, deadline, async () => {
-    const { known } = await getSnapshot(clearing);
+    const { known } = await clearing.snapshots.get();
     if (isAsLeft(clearing, known)) return true;
     const touched = [...known.topics.values()].filter((topic) => isTouched(clearing, known, topic));
     const plan = planPlacement(
@@ -68,7 +70,7 @@ async function restorePlacement(clearing: Clearing): Promise<boolean> {
   });
   if (!isRestored) throw late(deadline, lacking);
   if (lacking === '') return false;
-  await brokers.waitForIndex((await getSnapshot(clearing)).known.changedAt);
+  await brokers.waitForIndex((await clearing.snapshots.get()).known.changedAt);
   return true;
 }
 
@@ -77,7 +79,8 @@ async function restorePlacement(clearing: Clearing): Promise<boolean> {
  * is still looking for a leader or a position would get them late, or never. Returns whether any had to be waited for.
  */
 async function awaitMembers(clearing: Clearing, former: KnownMetadata, haveLeadersMoved: boolean): Promise<boolean> {
-  const { brokers, stuckGroups, deadline } = clearing;
+  const { brokers, deadline } = clearing;
+  const { stuckGroups } = clearing.state;
   if (!brokers.clientUses().hasClients) return false;
   const settled = within(deadline, Math.min(SETTLE_MS, remainingMs(deadline) / 2));
   const { reshaped, shaken } = await findChanged(clearing, former);
@@ -88,7 +91,9 @@ async function awaitMembers(clearing: Clearing, former: KnownMetadata, haveLeade
   const sweep = createMemberSweep(clearing);
   let unsettled: string[] = [];
   await repeatUntil(clearing, settled, async () => {
-    const consumers = hasAnyLeaderEpochChanged ? await getConsumers(clearing) : (await getSnapshot(clearing)).consumers;
+    const consumers = hasAnyLeaderEpochChanged
+      ? await getConsumers(clearing)
+      : (await clearing.snapshots.get()).consumers;
     await sweep(consumers);
     if (consumers.doubtful.some((group) => consumers.goneFrom(group).length > 0)) return false;
     unsettled = [
@@ -112,11 +117,11 @@ async function findChanged(
 ): Promise<Record<'reshaped' | 'shaken', Set<string>>> {
   const epochsOf = ({ partitions }: KnownTopic): string => partitions.map(({ leaderEpoch }) => leaderEpoch).join();
   const changed = { reshaped: new Set<string>(), shaken: new Set<string>() };
-  const { topics } = (await getSnapshot(clearing)).known;
-  if (topics === former.topics && topics === clearing.brokers.lastClear.known.topics) return changed;
+  const { topics } = (await clearing.snapshots.get()).known;
+  if (topics === former.topics && topics === clearing.state.lastClear.known.topics) return changed;
   for (const [name, topic] of topics) {
     const before = former.topics.get(name);
-    const last = clearing.brokers.lastClear.known.topics.get(name) ?? topic;
+    const last = clearing.state.lastClear.known.topics.get(name) ?? topic;
     if (last === topic && before === topic) continue;
     const isRepartitioned = [last, before].some(
       (each) => each === undefined || shapeOf(each.info) !== shapeOf(topic.info),
@@ -141,6 +146,6 @@ async function awaitAssignments(
     [...topicsOf(group)].some((name) => repartitioned.has(name)),
   );
   await waitForRejoin(clearing, reading, deadline);
-  clearing.snapshot = null;
+  clearing.snapshots.invalidate();
   return reading.length > 0;
 }

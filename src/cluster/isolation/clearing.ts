@@ -4,22 +4,22 @@ import type { TopicInfo } from '../../metadata/model.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import { timeoutMessage, deadlineIn, remainingMs, type Deadline } from '../../store/waiting.js';
 import type { RegistryHost } from '../hosts/registry-host.js';
-import type { WatchedCluster } from '../waits/cluster-snapshot.js';
+import type { ClusterParts, WatchedCluster } from '../waits/cluster-snapshot.js';
 import type { BaselineContent } from './baseline.js';
 import type { KnownMetadata, KnownTopic } from '../waits/known-metadata.js';
 
 /** The partitions in one operation. This many fit even with the longest names. */
 const PARTITIONS_PER_OPERATION = 2_000;
 
-export interface Clearing extends WatchedCluster {
+export interface ClearRequest extends ClusterParts {
   readonly registry: Pick<RegistryHost, 'topics' | 'needsReset' | 'resetWith'>;
   readonly baseline: BaselineContent | null;
   readonly idleTimeoutMs: number;
   readonly quietMs: number;
   readonly deadline: Deadline;
-  /** The groups for which an earlier wait timed out, and that have not settled since. */
-  readonly stuckGroups: Set<string>;
 }
+
+export interface Clearing extends ClearRequest, WatchedCluster {}
 
 export function within(deadline: Deadline, ms: number): Deadline {
   return deadlineIn(Math.min(ms, remainingMs(deadline)), deadline.signal, deadline.what, deadline.clock);
@@ -42,16 +42,16 @@ export function shapeOf(info: TopicInfo): string {
 }
 
 /** Whether every topic may have changed since the last clear. */
-export function isAllTouched({ baseline, brokers: { lastClear } }: Clearing, known: KnownMetadata): boolean {
+export function isAllTouched({ baseline, state: { lastClear } }: Clearing, known: KnownMetadata): boolean {
   return baseline !== lastClear.baseline || known.othersChangedAt > lastClear.restoredAt;
 }
 
 /** Whether all topics and settings are as the last clear has restored them. */
-export function isAsLeft({ baseline, brokers: { lastClear } }: Clearing, known: KnownMetadata): boolean {
+export function isAsLeft({ baseline, state: { lastClear } }: Clearing, known: KnownMetadata): boolean {
   return baseline === lastClear.baseline && known.changedAt <= lastClear.restoredAt;
 }
 
 /** Whether the topic's settings or partitions may have changed since the last clear. */
 export function isTouched(clearing: Clearing, known: KnownMetadata, { changedAt }: KnownTopic): boolean {
-  return changedAt > clearing.brokers.lastClear.restoredAt || isAllTouched(clearing, known);
+  return changedAt > clearing.state.lastClear.restoredAt || isAllTouched(clearing, known);
 }

@@ -14,8 +14,6 @@ export interface LastClear {
   readonly endedAt: number;
   /** The numbers of the transactions that stayed open, by their ids. */
   readonly openTransactions: ReadonlyMap<string, number>;
-  /** Descriptions of the work whose results may reach the next test. */
-  readonly possibleWork: readonly string[];
 }
 
 export const NO_CLEAR: LastClear = {
@@ -25,5 +23,4 @@ export const NO_CLEAR: LastClear = {
   extraTopics: [],
   endedAt: 0,
   openTransactions: new Map(),
-  possibleWork: [],
 };

@@ -10,7 +10,7 @@ import { partitionId } from '../../metadata/model.js';
 import { deadlineIn, type Deadline } from '../../store/waiting.js';
 import { watchFetches } from '../waits/consumer-positions.js';
 import type { Consumers } from '../waits/consumers.js';
-import { getConsumers, repeatUntil, type WatchedCluster } from '../waits/cluster-snapshot.js';
+import { getConsumers, repeatUntil, watch, type ClusterParts, type WatchedCluster } from '../waits/cluster-snapshot.js';
 import { createMemberSweep } from './vanished-members.js';
 
 /**
@@ -21,10 +21,11 @@ const POLL_INTERVAL_MS = 500;
 export const RECONNECT_MS = 5_000;
 
 export async function resetAndRejoin(
-  cluster: WatchedCluster,
+  parts: ClusterParts,
   reset: () => Promise<void>,
   timeoutMs: number,
 ): Promise<void> {
+  const cluster = watch(parts);
   // A paused broker could not report its consumers.
   cluster.brokers.resume();
   const reading = await findReadingGroups(cluster);
@@ -97,10 +98,10 @@ export async function waitForRejoin(
   reading: readonly ReadingGroup[],
   deadline: Deadline,
 ): Promise<void> {
-  const { store, brokers, clock } = cluster;
+  const { store, brokers, state, clock } = cluster;
   const watches = reading.map((each) => ({
     ...each,
-    findMissing: watchFetches({ brokers, groups: store.groups, clock }, each.groupId),
+    findMissing: watchFetches({ brokers, state, groups: store.groups, clock }, each.groupId),
   }));
   if (watches.length === 0) return;
   const reconnectedAt = clock.now() + RECONNECT_MS;

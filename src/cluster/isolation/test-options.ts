@@ -3,24 +3,42 @@ import { invalid } from '../../errors/errors.js';
 import { integer, MAX_DELAY_MS } from '../../store/start-options.js';
 import type { TestOptions } from '../cluster.js';
 
-export const DEFAULT_TEST_OPTIONS: Required<TestOptions> = { quietMs: 100, keptTopics: [] };
-export const TEST_OPTION_NAMES = Object.keys(DEFAULT_TEST_OPTIONS);
+export const TEST_OPTION_NAMES = ['quietMs', 'keptTopics', 'waitForCommits'];
+/** The default `idleTimeoutMs` of a clear that waits for commits. Two such waits fit into a launcher's hook. */
+export const COMMITS_TIMEOUT_MS = 20_000;
 
-const MAX_KEPT_TOPICS = 1_000;
+const QUIET_MS = 100;
+const MAX_NAMES = 1_000;
 const TOPIC_PATTERN = /^[\w.*-]{1,249}$/;
 
+/** `defaults` applies to the options that are not given. Throws `InvalidArgument`. */
 export function readTestOptions(
   given: Readonly<Record<string, unknown>>,
-  defaults: Required<TestOptions>,
+  defaults: TestOptions,
 ): Required<TestOptions> {
-  const quietMs = integer(given['quietMs'], 'quietMs', defaults.quietMs, [0, MAX_DELAY_MS]);
-  const { keptTopics = defaults.keptTopics } = given;
-  const isList = Array.isArray(keptTopics) && keptTopics.length <= MAX_KEPT_TOPICS;
-  if (!isList || !Array.from(keptTopics).every((each) => typeof each === 'string' && TOPIC_PATTERN.test(each))) {
-    const example = "such as ['prices', 'metrics-*']";
+  const { keptTopics = defaults.keptTopics ?? [], waitForCommits = defaults.waitForCommits ?? [] } = given;
+  if (!isListOf(keptTopics, (name) => TOPIC_PATTERN.test(name))) {
     throw invalid(
-      `keptTopics must be an array of at most ${MAX_KEPT_TOPICS} topic names, in which * matches any characters, ${example}.`,
+      `keptTopics must be an array of at most ${MAX_NAMES} topic names, in which * matches any characters, such as ['prices', 'metrics-*'].`,
     );
   }
-  return { quietMs, keptTopics: [...(keptTopics as string[])] };
+  if (!isListOf(waitForCommits, (name) => name !== '')) {
+    throw invalid(
+      `waitForCommits must be an array of at most ${MAX_NAMES} group ids, such as ['billing'], or ['*'] for all connected groups.`,
+    );
+  }
+  const defaultMs = defaults.quietMs ?? (waitForCommits.length > 0 ? 0 : QUIET_MS);
+  const quietMs = integer(given['quietMs'], 'quietMs', defaultMs, [0, MAX_DELAY_MS]);
+  return { quietMs, keptTopics: [...keptTopics], waitForCommits: [...waitForCommits] };
+}
+
+/** Like `readTestOptions`, but an omitted `quietMs` stays omitted, since its default depends on each call. */
+export function readTestDefaults(given: Readonly<Record<string, unknown>>): TestOptions {
+  const { quietMs, ...lists } = readTestOptions(given, {});
+  return given['quietMs'] === undefined ? lists : { quietMs, ...lists };
+}
+
+function isListOf(given: unknown, isValid: (name: string) => boolean): given is readonly string[] {
+  if (!Array.isArray(given) || given.length > MAX_NAMES) return false;
+  return Array.from(given).every((each) => typeof each === 'string' && isValid(each));
 }

@@ -14,7 +14,7 @@ import { Date } from '../../time/real-time.js';
 import type { Cluster } from '../cluster.js';
 import { listFaults } from '../faults/faults-in-force.js';
 import { isOpen } from '../waits/idle.js';
-import type { WatchedCluster } from '../waits/cluster-snapshot.js';
+import type { ClusterParts } from '../waits/cluster-snapshot.js';
 import type { KnownMetadata } from '../waits/known-metadata.js';
 import type { HelperCall } from './call-log.js';
 
@@ -60,7 +60,7 @@ export interface TestActivity {
 
 const NO_ACTIVITY: Activity = { connections: [], lateStarts: [], fetchedAt: [], written: [], completeSince: Infinity };
 
-export interface ReportedCluster extends WatchedCluster {
+export interface ReportedCluster extends ClusterParts {
   readonly cluster: Cluster;
 }
 
@@ -70,7 +70,7 @@ export async function gatherTestActivity(
   since: TestStart,
   limitMs: number,
 ): Promise<TestActivity> {
-  const { cluster, brokers } = reported;
+  const { cluster, brokers, state } = reported;
   const deadline = deadlineIn(limitMs, null, 'report');
   const orNull = <Part>(part: Promise<Part>): Promise<Part | null> =>
     endsBy(part, deadline).catch((error: unknown) => {
@@ -83,7 +83,7 @@ export async function gatherTestActivity(
     writing,
     orNull(brokers.clients()),
     orNull(listGroups(reported)),
-    orNull(brokers.readMetadata()),
+    orNull(state.readMetadata()),
     // Read after the logs, so that the activity includes the writer of each message.
     orNull(writing.then(() => brokers.activity(true))),
     orNull(readFaults(cluster)),

@@ -6,22 +6,29 @@ import type { MetadataStore } from '../../store/metadata-store.js';
 import { checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
 import type { Clock } from '../../time/clock.js';
 import type { BrokerSet, BrokerSnapshots } from '../hosts/broker-set.js';
+import type { IsolationState } from '../isolation/isolation-state.js';
 import { Consumers } from './consumers.js';
 import type { KnownMetadata, KnownPartition } from './known-metadata.js';
 import { createPollDelay } from './poll-delay.js';
 import type { NamedPartition } from '../../broker/log/partition-state.js';
 
-/** The cluster as one clear or wait sees it. */
-export interface WatchedCluster {
+/** The parts of a cluster that a clear or a wait works with. */
+export interface ClusterParts {
   readonly store: MetadataStore;
   readonly brokers: BrokerSet;
+  readonly state: IsolationState;
   readonly clock: Clock;
   /** Whether a clear and the waits leave this topic alone. */
   readonly isKept?: (topic: string) => boolean;
+  /** The option `waitForCommits`. Absent if it names no group. */
+  readonly waitForCommits?: readonly string[];
   /** May end early, and always ends at the deadline. Rejects once the cluster has stopped. */
   readonly sleep: (ms: number, deadline: Deadline) => Promise<void>;
-  /** Snapshot cached for one call. Set it to null after every wait or write. */
-  snapshot: Promise<ClusterSnapshot> | null;
+}
+
+/** The cluster as one clear or wait sees it. */
+export interface WatchedCluster extends ClusterParts {
+  readonly snapshots: SnapshotCache;
 }
 
 export interface ClusterSnapshot {
@@ -42,26 +49,47 @@ export interface ClusterSnapshot {
   readonly lastActivityAt: number;
 }
 
-/** Returns the cached snapshot, or takes one. The metadata is read only after `written` settles. */
-export function getSnapshot(cluster: WatchedCluster, written?: Promise<unknown>): Promise<ClusterSnapshot> {
-  return (cluster.snapshot ??= takeSnapshot(cluster, written));
+/** The snapshot that the steps of one call share. */
+export class SnapshotCache {
+  readonly #cluster: ClusterParts;
+  #snapshot: Promise<ClusterSnapshot> | null = null;
+
+  constructor(cluster: ClusterParts) {
+    this.#cluster = cluster;
+  }
+
+  /** Returns the cached snapshot, or takes one. The metadata is read only after `written` settles. */
+  get(written?: Promise<unknown>): Promise<ClusterSnapshot> {
+    return (this.#snapshot ??= takeSnapshot(this.#cluster, written));
+  }
+
+  /** Call this after every wait or write. */
+  invalidate(): void {
+    this.#snapshot = null;
+  }
 }
 
-async function takeSnapshot(cluster: WatchedCluster, written?: Promise<unknown>): Promise<ClusterSnapshot> {
-  const { brokers, clock } = cluster;
+/** Call this once for each clear or wait. */
+export function watch<Parts extends ClusterParts>(cluster: Parts): Parts & WatchedCluster {
+  return { ...cluster, snapshots: new SnapshotCache(cluster) };
+}
+
+async function takeSnapshot(cluster: ClusterParts, written?: Promise<unknown>): Promise<ClusterSnapshot> {
+  const { brokers, state, clock } = cluster;
   const beganMs = clock.now();
-  const before = brokers.known;
+  const before = state.known;
   const [early, known] = await Promise.all([
-    brokers.takeSnapshot(before.changedAt),
-    Promise.resolve(written).then(() => brokers.readMetadata()),
+    // A wait for commits needs log ends that were read after the offsets: see `committed.ts`.
+    cluster.waitForCommits === undefined ? brokers.takeSnapshot(before.changedAt) : null,
+    Promise.resolve(written).then(() => state.readMetadata()),
   ]);
-  const isOutdated = known.changedAt !== before.changedAt || isAhead(known, before, early);
-  const { activity, rangeOf, lastActivityAt, ...surveyed } = isOutdated
-    ? await brokers.takeSnapshot(known.changedAt)
-    : early;
-  const touchedTopics = known.changedAt > brokers.lastClear.restoredAt ? null : surveyed.touchedTopics;
+  const isCurrent = early !== null && known.changedAt === before.changedAt && !isAhead(known, before, early);
+  const { activity, rangeOf, lastActivityAt, ...logs } = isCurrent
+    ? early
+    : await brokers.takeSnapshot(known.changedAt);
+  const touchedTopics = known.changedAt > state.lastClear.restoredAt ? null : logs.touchedTopics;
   const consumers = consumersOf(brokers, known, activity, clock.unixMs());
-  brokers.commitModes.update(consumers, (topic) => isClearable(cluster, topic));
+  state.commitModes.update(consumers, (topic) => isClearable(cluster, topic));
   return { beganMs, known, consumers, rangeOf, touchedTopics, lastActivityAt };
 }
 
@@ -77,8 +105,8 @@ function isAhead({ groups, topics }: KnownMetadata, before: KnownMetadata, { ran
 }
 
 /** A snapshot of the consumers that includes all fetches. */
-export async function getConsumers({ brokers, clock }: WatchedCluster): Promise<Consumers> {
-  const known = await brokers.readMetadata();
+export async function getConsumers({ brokers, state, clock }: ClusterParts): Promise<Consumers> {
+  const known = await state.readMetadata();
   return consumersOf(brokers, known, await brokers.activity(), clock.unixMs());
 }
 
@@ -89,13 +117,13 @@ export function consumersOf(brokers: BrokerSet, known: KnownMetadata, activity: 
   return new Consumers({ unixMs, groups, activity, disconnected, hasClient: (id) => uses.hasClient(id) });
 }
 
-export function isClearable({ isKept }: WatchedCluster, topic: string): boolean {
+export function isClearable({ isKept }: ClusterParts, topic: string): boolean {
   return isKept?.(topic) !== true;
 }
 
 /**
  * Repeats the check until it succeeds, even while the metadata has no quorum. Resolves with false at the deadline.
- * `restMs`: for how long nothing can change without activity on a broker, if that is known.
+ * `unchangedForMs`: for how long nothing can change without activity on a broker, if that is known.
  */
 export async function repeatUntil(
   cluster: WatchedCluster,
@@ -112,11 +140,11 @@ export async function repeatUntil(
     while (!(await endsBy(isDone().catch(orRetry), deadline))) {
       checkDeadline(deadline);
       await pollDelay(unchangedForMs?.());
-      cluster.snapshot = null;
+      cluster.snapshots.invalidate();
     }
     return true;
   } catch (error) {
-    cluster.snapshot = null;
+    cluster.snapshots.invalidate();
     if (error instanceof ClusterError && error.code === 'Timeout') return false;
     throw error;
   }

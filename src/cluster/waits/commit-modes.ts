@@ -1,7 +1,8 @@
 /**
- * Infers which groups commit as they process messages. Their lag shows work in flight, whereas the lag of a group that
- * commits on a timer shows nothing. No request says which kind a group is, so this goes by the timing of its commits.
- * Pure.
+ * Finds the groups that commit as they process messages. Their lag shows work in flight, whereas the lag of a group
+ * that commits on a timer shows nothing. No request says which kind a group is, so there is one rule: a group counts
+ * once its first commit or two commits in a row were prompt, or once it has committed the messages of one fetch one by
+ * one. It then counts for as long as it exists. Pure.
  */
 import type { Activity, Commit, PartitionRecord, Span } from '../../broker/clients/activity.js';
 import { groupBy } from '../../collections/group-by.js';
@@ -10,14 +11,12 @@ import type { Consumers } from './consumers.js';
 
 /** A commit this soon after a delivery or a write counts as prompt: it is taken to mark the end of that work. */
 const PROMPT_MS = 75;
-/** The weight of a late commit. It exceeds that of a prompt one, since a timer is prompt now and then by chance. */
-const LATE_WEIGHT = 2;
-const LOWEST_SCORE = -2;
-const HIGHEST_SCORE = 4;
 
 interface CommitMode {
-  /** Above 0 if the group commits as it processes messages. */
-  score: number;
+  /** Never returns to false. */
+  commitsAsItWorks: boolean;
+  /** Whether the last commit was late. A timer is prompt now and then by chance, but rarely twice in a row. */
+  wasLate: boolean;
   /** The time of the last commit that was evaluated. */
   checkedAt: number;
   /**
@@ -25,8 +24,6 @@ interface CommitMode {
    * next, and never catch up.
    */
   hasCaughtUp: boolean;
-  /** Whether the group has left messages uncommitted permanently, as some programs do when processing fails. */
-  skipsCommits: boolean;
 }
 
 interface SeenCommit extends Commit {
@@ -42,14 +39,13 @@ export class CommitModes {
   /** How many uncommitted messages of a partition show that the group is at work. */
   leastLagOf(groupId: string): number {
     const commitMode = this.#commitModes.get(groupId);
-    if (commitMode === undefined || commitMode.score <= 0 || commitMode.skipsCommits) return Infinity;
+    if (commitMode?.commitsAsItWorks !== true) return Infinity;
     return commitMode.hasCaughtUp ? 1 : 2;
   }
 
   /** Evaluates new commits. `counts`: whether a write to this topic can be a sign of work. */
   update({ facts: { groups, activity } }: Consumers, counts: (topic: string) => boolean): void {
     const present = new Set(groups.map(({ groupId }) => groupId));
-    for (const groupId of this.#commitModes.keys()) if (!present.has(groupId)) this.#commitModes.delete(groupId);
     const isNew = ({ groupId, firstAt }: Commit): boolean =>
       present.has(groupId) && firstAt > this.#commitModeOf(groupId).checkedAt;
     const commits = findCommits(activity, isNew).sort((one, other) => one.firstAt - other.firstAt);
@@ -63,7 +59,9 @@ export class CommitModes {
         const advancing = request.filter((commit) => coveredBy(commit).length > 0);
         if (advancing.length === 0) continue;
         const hasWritten = writtenAt.some((time) => time <= at && at - time <= PROMPT_MS);
-        addScore(commitMode, advancing.some(isStep) || isPrompt(advancing, at, hasWritten) ? 1 : -LATE_WEIGHT);
+        const isLate = !isPrompt(advancing, at, hasWritten);
+        commitMode.commitsAsItWorks ||= advancing.some(isStep) || !(isLate || commitMode.wasLate);
+        commitMode.wasLate = isLate;
         commitMode.hasCaughtUp ||= advancing.some(({ offset, deliveries }) =>
           deliveries.some(({ to }) => to === offset),
         );
@@ -71,30 +69,21 @@ export class CommitModes {
     }
   }
 
-  /** Call this when a test has ended before the group committed its messages. */
+  /** Call this when a test has ended before the group committed its messages. That commit is late. */
   missed(groupId: string): void {
-    addScore(this.#commitModeOf(groupId), -1);
+    this.#commitModeOf(groupId).wasLate = true;
   }
 
-  /** Call this when the group's lag has lasted too long. */
-  distrust(groupId: string): void {
-    this.#commitModeOf(groupId).skipsCommits = true;
+  keepOnly(exists: (groupId: string) => boolean): void {
+    for (const groupId of this.#commitModes.keys()) if (!exists(groupId)) this.#commitModes.delete(groupId);
   }
 
   #commitModeOf(groupId: string): CommitMode {
-    const commitMode = this.#commitModes.get(groupId) ?? {
-      score: 0,
-      checkedAt: 0,
-      hasCaughtUp: false,
-      skipsCommits: false,
-    };
+    const known = this.#commitModes.get(groupId);
+    const commitMode = known ?? { commitsAsItWorks: false, wasLate: false, checkedAt: 0, hasCaughtUp: false };
     this.#commitModes.set(groupId, commitMode);
     return commitMode;
   }
-}
-
-function addScore(commitMode: CommitMode, added: number): void {
-  commitMode.score = Math.min(Math.max(commitMode.score + added, LOWEST_SCORE), HIGHEST_SCORE);
 }
 
 function findCommits({ connections }: Activity, isWanted: (commit: Commit) => boolean): SeenCommit[] {
@@ -117,12 +106,10 @@ function coveredBy({ offset, former, deliveries }: SeenCommit): Span[] {
   return deliveries.filter(({ from, to }) => from < offset && to > (former?.offset ?? -1));
 }
 
-/** Whether the commit covers just one of several messages that the consumer held, however long that took. */
+/** Whether the commit covers just one more message, which the consumer already held at its previous commit. */
 function isStep(commit: SeenCommit): boolean {
   const { offset, former } = commit;
-  const covered = coveredBy(commit);
-  if (former === undefined) return covered.every(({ from, to }) => offset === from + 1 && to > offset);
-  return offset === former.offset + 1 && covered.some(({ lastAt }) => lastAt <= former.firstAt);
+  return former?.offset === offset - 1 && coveredBy(commit).some(({ lastAt }) => lastAt <= former.firstAt);
 }
 
 /**

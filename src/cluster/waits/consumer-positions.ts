@@ -6,11 +6,9 @@
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { readersOf } from '../../metadata/groups/readers.js';
 import { partitionId } from '../../metadata/model.js';
-import type { Clock } from '../../time/clock.js';
 import type { GroupApi } from '../../store/group-calls.js';
-import type { BrokerSet } from '../hosts/broker-set.js';
 import type { Consumers } from './consumers.js';
-import { consumersOf } from './cluster-snapshot.js';
+import { consumersOf, type ClusterParts } from './cluster-snapshot.js';
 import { Readers } from './readers.js';
 
 /** How long the leader of a group has to notice new partitions by itself. */
@@ -18,7 +16,7 @@ const ASSIGNMENT_TIMEOUT_MS = 1_000;
 
 /** The returned function takes the member count and the partition ids, and returns what is still missing, or null. */
 export function watchFetches(
-  { brokers, groups, clock }: { brokers: BrokerSet; groups: GroupApi; clock: Clock },
+  { brokers, state, groups, clock }: Pick<ClusterParts, 'brokers' | 'state' | 'clock'> & { groups: GroupApi },
   groupId: string,
   rebalance = createRebalancer(groups),
 ): (members: number, partitions: readonly string[]) => Promise<string | null> {
@@ -33,7 +31,7 @@ export function watchFetches(
     const activity = await brokers.activity();
     return positions.findMissing(
       partitions,
-      consumersOf(brokers, await brokers.readMetadata(), activity, clock.unixMs()),
+      consumersOf(brokers, await state.readMetadata(), activity, clock.unixMs()),
     );
   };
 }

@@ -8,7 +8,7 @@ import { isSettled } from '../../metadata/groups/readers.js';
  * How long a removed member may take to rejoin: it learns of its removal at its next heartbeat, and may pause first.
  */
 const RETURN_MS = 15_000;
-/** How long a consumer that is being polled may take to rejoin after an error. */
+/** How long a consumer that is being polled may take to rejoin after a reset or another error. */
 const REACTION_MS = 1_500;
 
 export interface ConsumerFacts {
@@ -114,6 +114,22 @@ export class Consumers {
         found.set(groupId, `client ${clientId} is about to join group ${groupId}`);
     }
     return found;
+  }
+
+  /**
+   * The ids of the groups that have a member whose client is connected, even if it has closed its connection to the
+   * coordinator or was removed from the group.
+   */
+  connectedGroups(): string[] {
+    const { groups, activity, hasClient } = this.facts;
+    const isConnected = (member: GroupMemberDescription): boolean =>
+      isKafkaClient(member) && (member.consumer?.memberEpoch ?? 0) >= 0 && hasClient(clientOf(member).id);
+    return [
+      ...groups.flatMap(({ groupId, members }) => (members.some(isConnected) ? groupId : [])),
+      ...activity.connections.flatMap(({ memberships }) =>
+        memberships.flatMap(({ groupId, state }) => (state === 'accepted' || state === 'evicted' ? groupId : [])),
+      ),
+    ];
   }
 
   /** When a client with this id last asked for messages. 0: never. */

@@ -7,18 +7,20 @@ import type { ConsumerFacts } from './consumers.js';
 import { findUnread, topicsRead, type PartitionRange } from './unread.js';
 import {
   isClearable,
-  getSnapshot,
   repeatUntil,
+  watch,
+  type ClusterParts,
   type ClusterSnapshot,
   type WatchedCluster,
 } from './cluster-snapshot.js';
+import { findUncommittedGroups } from './committed.js';
 import { describeUncommitted, findUncommitted } from './uncommitted.js';
 import { printable } from '../../text/printable.js';
 import { BACK_OFF_MS, type LookUp } from '../../broker/clients/activity.js';
 import { timeoutMessage } from '../../store/waiting.js';
 
 const MAX_NAMED = 5;
-/** A group whose lag lasts longer than this is assumed to skip commits. */
+/** By default, messages that stay uncommitted for this long count as skipped, as some programs do after a failure. */
 const LONGEST_WORK_MS = 10_000;
 /** What Kafka Streams puts into the client id of each consumer, and the default `linger.ms` of its producers. */
 const STREAMS = { mark: '-StreamThread-', lingerMs: 100 };
@@ -29,14 +31,17 @@ export interface Idleness {
   readonly activeSince: number;
   /** The earliest start of the quiet period, by `clock.now()`. */
   readonly notBeforeMs: number;
+  /** Whether to wait for a group that `waitForCommits` names even if it is not connected. */
+  readonly waitsForAbsent: boolean;
 }
 
 /**
  * Waits until the cluster is idle. The call itself counts as activity, since the test may just have started work that
  * no broker has seen yet.
  */
-export async function waitForIdle(cluster: WatchedCluster, quietMs: number, deadline: Deadline): Promise<void> {
-  const busy = await findBusyAt(cluster, { quietMs, activeSince: 0, notBeforeMs: cluster.clock.now() }, deadline);
+export async function waitForIdle(cluster: ClusterParts, quietMs: number, deadline: Deadline): Promise<void> {
+  const idleness = { quietMs, activeSince: 0, notBeforeMs: cluster.clock.now(), waitsForAbsent: true };
+  const busy = await findBusyAt(watch(cluster), idleness, deadline);
   if (busy.length > 0) throw new ClusterError('Timeout', timeoutMessage(deadline, busy));
 }
 
@@ -47,19 +52,26 @@ export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, de
   const { clock } = cluster;
   const { quietMs } = idleness;
   let { notBeforeMs } = idleness;
-  let busy = [`the quiet period of ${quietMs} ms (quietMs) has not passed`];
+  const isExact = cluster.waitForCommits !== undefined;
+  const needsQuiet = !isExact || quietMs > 0;
+  let busy = [
+    needsQuiet ? `the quiet period of ${quietMs} ms (quietMs) has not passed` : 'the offsets were not read in time',
+  ];
   let quiet: { readonly endsMs: number; readonly written: number } | null = null;
   // Lag matters only once it outlasts the quiet period, so a commit within that period adds no delay.
   let hasLagOutlasted = false;
   const isQuiet = async (): Promise<boolean> => {
-    const snapshot = await getSnapshot(cluster);
+    const snapshot = await cluster.snapshots.get();
     const written = countWritten(cluster, snapshot);
-    const { waiting, working } = findBusy(cluster, snapshot, idleness.activeSince);
+    const { waiting, working } = isExact
+      ? await findBusyByCommits(cluster, snapshot, idleness.waitsForAbsent)
+      : findBusy(cluster, snapshot, idleness.activeSince);
     const found = hasLagOutlasted ? [...waiting, ...working] : waiting;
     if (found.length > 0) {
       [busy, quiet, notBeforeMs] = [found, null, snapshot.beganMs];
       return false;
     }
+    if (!needsQuiet) return true;
     if (quiet?.written !== written) {
       if (quiet !== null) busy = [await describeWriters(cluster, quietMs)];
       quiet = { endsMs: Math.max(notBeforeMs, lastActivityMs(cluster, snapshot)) + quietMs, written };
@@ -88,8 +100,8 @@ function countWritten(cluster: WatchedCluster, { consumers }: ClusterSnapshot): 
  * the future while Kafka Streams may still be buffering results.
  */
 function lastActivityMs(cluster: WatchedCluster, { known, lastActivityAt, consumers }: ClusterSnapshot): number {
-  const { brokers, clock } = cluster;
-  const modifiedAt = known.lastModified > brokers.lastClear.endedAt ? known.lastModified : 0;
+  const { state, clock } = cluster;
+  const modifiedAt = known.lastModified > state.lastClear.endedAt ? known.lastModified : 0;
   // A time truncated to milliseconds may be up to 1 ms too early.
   const timeOf = (at: number): number => clock.now() - Math.max(0, clock.unixMs() - at - 1);
   const lingersUntil = timeOf(lastDeliveryToStreams(cluster, consumers.facts)) + STREAMS.lingerMs;
@@ -108,7 +120,7 @@ function lastDeliveryToStreams(cluster: WatchedCluster, { activity }: ConsumerFa
  * Shortens a list of descriptions for display. Clients choose their own names, so control characters must not reach a
  * terminal.
  */
-export function firstOf(sentences: readonly string[]): string[] {
+function firstOf(sentences: readonly string[]): string[] {
   const first = sentences.slice(0, MAX_NAMED).map(printable);
   return sentences.length > MAX_NAMED ? [...first, `and ${sentences.length - MAX_NAMED} more`] : first;
 }
@@ -120,20 +132,33 @@ interface Busy {
   readonly working: string[];
 }
 
+async function findBusyByCommits(
+  cluster: WatchedCluster,
+  snapshot: ClusterSnapshot,
+  waitsForAbsent: boolean,
+): Promise<Busy> {
+  const groups = await findUncommittedGroups(cluster, snapshot, waitsForAbsent);
+  return { waiting: [...groups, ...findOpenTransactions(cluster, snapshot)], working: [] };
+}
+
 function findBusy(cluster: WatchedCluster, snapshot: ClusterSnapshot, activeSince: number): Busy {
   const { known, consumers } = snapshot;
   const unsettled = consumers.findUnsettled();
   if (unsettled.size > 0) return { waiting: [...unsettled.values()], working: [] };
   const read = [...(snapshot.touchedTopics ?? topicsRead(consumers))].filter((topic) => isClearable(cluster, topic));
   const ranges = new Map(read.map((topic) => [topic, rangesOf(snapshot, topic)]));
-  const open = known.transactions.filter((each) => isOpen(each) && isAtWork(cluster, consumers.facts, each));
   const waiting = [
-    ...open.map(({ transactionalId }) => `producer ${transactionalId} has an open transaction`),
+    ...findOpenTransactions(cluster, snapshot),
     ...findUnwritten(cluster, consumers.facts),
     ...findLookingUp(cluster, snapshot),
     ...findUnread({ consumers, ranges, known, activeSince }),
   ];
   return { waiting, working: findWorking(cluster, snapshot) };
+}
+
+function findOpenTransactions(cluster: WatchedCluster, { known, consumers }: ClusterSnapshot): string[] {
+  const open = known.transactions.filter((each) => isOpen(each) && isAtWork(cluster, consumers.facts, each));
+  return open.map(({ transactionalId }) => `producer ${transactionalId} has an open transaction`);
 }
 
 export function isOpen(transaction: DescribedTransaction): boolean {
@@ -144,21 +169,20 @@ export function isOpen(transaction: DescribedTransaction): boolean {
 function isAtWork(cluster: WatchedCluster, { activity }: ConsumerFacts, transaction: DescribedTransaction): boolean {
   const { transactionalId, number, partitions } = transaction;
   if (partitions.length > 0 && !partitions.some(({ topic }) => isClearable(cluster, topic))) return false;
-  if (isEnding(transaction) || cluster.brokers.lastClear.openTransactions.get(transactionalId) !== number) return true;
+  if (isEnding(transaction) || cluster.state.lastClear.openTransactions.get(transactionalId) !== number) return true;
   return activity.connections.some(
     (each) => each.transactionalId === transactionalId && each.partitions.some(({ written }) => written.length > 0),
   );
 }
 
 function findWorking(cluster: WatchedCluster, { consumers, known }: ClusterSnapshot): string[] {
-  const { commitModes } = cluster.brokers;
+  const { commitModes } = cluster.state;
   const { groups, unixMs } = consumers.facts;
   if (groups.every(({ groupId }) => commitModes.leastLagOf(groupId) === Infinity)) return [];
   const lagging = findUncommitted(consumers, known).filter(
     ({ topic, group, from, to }) => isClearable(cluster, topic) && to - from >= commitModes.leastLagOf(group.groupId),
   );
   const moving = new Set(lagging.filter(({ movedAt }) => unixMs - movedAt < LONGEST_WORK_MS).map(({ group }) => group));
-  for (const { group } of lagging) if (!moving.has(group)) commitModes.distrust(group.groupId);
   const working = lagging.filter(({ group }) => moving.has(group));
   return working.map(describeUncommitted);
 }

@@ -26,6 +26,9 @@ export interface MemberReader extends Reader {
 export interface Fetcher extends Reader, FetchPosition {
   /** When its last fetch arrived, if that asks for the partition at a valid offset. Otherwise -1. */
   readonly validAt: number;
+  /** The time up to which the connection is proven to have asked for this position. */
+  readonly askedAt: number;
+  readonly readsCommitted: boolean;
   /** The last delivery since a clear. */
   readonly delivery: Delivery | undefined;
 }
@@ -69,6 +72,8 @@ export class Readers {
           clientId,
           ...position,
           validAt: valid.has(id) ? lastFetch.at : -1,
+          askedAt: Math.min(position.at, lastFetch.at),
+          readsCommitted: lastFetch.readsCommitted,
           delivery: deliveries.get(id)?.at(-1),
         };
       });

@@ -58,9 +58,13 @@ export function findUnread(facts: ReadFacts): string[] {
   );
   const groups = groupsReading(consumers, mayBeUnread).filter((group) => consumers.presentIn(group).length > 0);
   const readers = new Readers(consumers, groups);
+  const syncs = consumers.facts.activity.connections.flatMap(({ lastSync }) => lastSync ?? []);
+  const assignedAt = new Map(syncs.map(({ memberId, at }) => [memberId, at]));
   const ofMembers = readers.members.flatMap((reader) => {
-    if (!isActive(facts, reader)) return [];
-    const fetched = readers.provenFor(reader, ({ offset }) => offset);
+    const since = assignedAt.get(reader.memberId) ?? 0;
+    if (since < facts.activeSince && !isActive(facts, reader)) return [];
+    // With a new assignment, a member may return to its committed offset.
+    const fetched = readers.provenFor(reader, ({ offset, askedAt }) => (askedAt >= since ? offset : -1));
     const committed = facts.known.groups
       .get(reader.group.groupId)
       ?.offsets.get(partitionId(reader.topic, reader.partition));

@@ -88,8 +88,15 @@ const CLUSTER_OPTIONS = record<Omit<LaunchOptions, 'nodes'>>('ClusterOptions', {
     'How the cluster is emptied. With clear, a service can stay connected. Default: reset.',
   ),
   traces: described(string, 'A folder that gets the trace of each failed test. Default: CONCLAVE_TRACES, or none.'),
-  quietMs: described(orZero(int32), 'For how long nothing must be written until the cluster is idle. Default: 100.'),
+  quietMs: described(
+    orZero(int32),
+    'For how long nothing must be written until the cluster is idle. Default: 100, or 0 with a wait for commits.',
+  ),
   keptTopics: described(listOf(string), 'Topics that a clear and the waits leave alone; * stands for any text.'),
+  waitForCommits: described(
+    listOf(string),
+    'Clears and waits for idleness wait until these groups have committed; * stands for all connected ones.',
+  ),
 });
 
 export const NOTICE = 'Code generated from the table of the HTTP API by npm run generate. DO NOT EDIT.';

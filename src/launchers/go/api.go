@@ -375,10 +375,12 @@ type ClusterOptions struct {
 	BetweenTests string `json:"betweenTests,omitempty"`
 	// A folder that gets the trace of each failed test. Default: CONCLAVE_TRACES, or none.
 	Traces string `json:"traces,omitempty"`
-	// For how long nothing must be written until the cluster is idle. Default: 100.
+	// For how long nothing must be written until the cluster is idle. Default: 100, or 0 with a wait for commits.
 	QuietMs *int `json:"quietMs,omitempty"`
 	// Topics that a clear and the waits leave alone; * stands for any text.
 	KeptTopics []string `json:"keptTopics,omitempty"`
+	// Clears and waits for idleness wait until these groups have committed; * stands for all connected ones.
+	WaitForCommits []string `json:"waitForCommits,omitempty"`
 }
 
 // WaitForHealthyOptions holds the options of a call.
@@ -391,22 +393,26 @@ type WaitForHealthyOptions struct {
 
 // WaitForIdleOptions holds the options of a call.
 type WaitForIdleOptions struct {
-	// For how long nothing must be written. Default: the cluster's, or 100.
+	// For how long nothing must be written. Default: the cluster's, or 100, or 0 with a wait for commits.
 	QuietMs *int `json:"quietMs,omitempty"`
 	// Topics that a clear and the waits leave alone; * stands for any text. Default: the cluster's, or none.
 	KeptTopics []string `json:"keptTopics,omitempty"`
+	// Waits until these groups have committed; * stands for all connected ones. Default: the cluster's, or none.
+	WaitForCommits []string `json:"waitForCommits,omitempty"`
 	// How long the call may wait.
 	TimeoutMs int `json:"timeoutMs,omitempty"`
 }
 
 // ClearOptions holds the options of a call.
 type ClearOptions struct {
-	// First waits at most this long for work in flight. Default: 0.
+	// First waits at most this long for work in flight. Default: 0, or 20000 with a wait for commits.
 	IdleTimeoutMs int `json:"idleTimeoutMs,omitempty"`
-	// For how long nothing must be written. Default: the cluster's, or 100.
+	// For how long nothing must be written. Default: the cluster's, or 100, or 0 with a wait for commits.
 	QuietMs *int `json:"quietMs,omitempty"`
 	// Topics that a clear and the waits leave alone; * stands for any text. Default: the cluster's, or none.
 	KeptTopics []string `json:"keptTopics,omitempty"`
+	// Waits until these groups have committed; * stands for all connected ones. Default: the cluster's, or none.
+	WaitForCommits []string `json:"waitForCommits,omitempty"`
 	// How long the call may wait.
 	TimeoutMs int `json:"timeoutMs,omitempty"`
 }

@@ -344,10 +344,12 @@ export interface ClusterOptions {
   betweenTests?: 'reset' | 'clear';
   /** A folder that gets the trace of each failed test. Default: CONCLAVE_TRACES, or none. */
   traces?: string;
-  /** For how long nothing must be written until the cluster is idle. Default: 100. */
+  /** For how long nothing must be written until the cluster is idle. Default: 100, or 0 with a wait for commits. */
   quietMs?: number;
   /** Topics that a clear and the waits leave alone; * stands for any text. */
   keptTopics?: ReadonlyArray<string>;
+  /** Clears and waits for idleness wait until these groups have committed; * stands for all connected ones. */
+  waitForCommits?: ReadonlyArray<string>;
 }
 
 export interface WaitForHealthyOptions {
@@ -360,10 +362,12 @@ export interface WaitForHealthyOptions {
 }
 
 export interface WaitForIdleOptions {
-  /** For how long nothing must be written. Default: the cluster's, or 100. */
+  /** For how long nothing must be written. Default: the cluster's, or 100, or 0 with a wait for commits. */
   quietMs?: number;
   /** Topics that a clear and the waits leave alone; * stands for any text. Default: the cluster's, or none. */
   keptTopics?: ReadonlyArray<string>;
+  /** Waits until these groups have committed; * stands for all connected ones. Default: the cluster's, or none. */
+  waitForCommits?: ReadonlyArray<string>;
   /** How long the call may wait. */
   timeoutMs?: number;
   /** Ends the call with the error Aborted. */
@@ -371,12 +375,14 @@ export interface WaitForIdleOptions {
 }
 
 export interface ClearOptions {
-  /** First waits at most this long for work in flight. Default: 0. */
+  /** First waits at most this long for work in flight. Default: 0, or 20000 with a wait for commits. */
   idleTimeoutMs?: number;
-  /** For how long nothing must be written. Default: the cluster's, or 100. */
+  /** For how long nothing must be written. Default: the cluster's, or 100, or 0 with a wait for commits. */
   quietMs?: number;
   /** Topics that a clear and the waits leave alone; * stands for any text. Default: the cluster's, or none. */
   keptTopics?: ReadonlyArray<string>;
+  /** Waits until these groups have committed; * stands for all connected ones. Default: the cluster's, or none. */
+  waitForCommits?: ReadonlyArray<string>;
   /** How long the call may wait. */
   timeoutMs?: number;
   /** Ends the call with the error Aborted. */

@@ -73,10 +73,17 @@ const broker = described(int32, 'The broker that takes over. Default: the next o
 const partial = described(boolean, 'Leaves out the partitions without a leader, instead of waiting.');
 const consistency = described(enumOf('linearizable', 'local'), 'A local read needs no leader. Default: linearizable.');
 const TEST_OPTIONS: FieldsOf<TestOptions> = {
-  quietMs: described(orZero(int32), "For how long nothing must be written. Default: the cluster's, or 100."),
+  quietMs: described(
+    orZero(int32),
+    "For how long nothing must be written. Default: the cluster's, or 100, or 0 with a wait for commits.",
+  ),
   keptTopics: described(
     listOf(string),
     "Topics that a clear and the waits leave alone; * stands for any text. Default: the cluster's, or none.",
+  ),
+  waitForCommits: described(
+    listOf(string),
+    "Waits until these groups have committed; * stands for all connected ones. Default: the cluster's, or none.",
   ),
 };
 const onBroker = some('Moved', { broker: int32 });
@@ -172,7 +179,10 @@ const ofCluster: Record<string, Operation> = {
   'POST /v1/clear': {
     does: 'ends all faults, and empties the cluster down to its baseline, while connected clients go on',
     body: {
-      idleTimeoutMs: described(int32, 'First waits at most this long for work in flight. Default: 0.'),
+      idleTimeoutMs: described(
+        int32,
+        'First waits at most this long for work in flight. Default: 0, or 20000 with a wait for commits.',
+      ),
       ...TEST_OPTIONS,
     },
     waits: true,
@@ -190,7 +200,7 @@ const ofCluster: Record<string, Operation> = {
     calls: ['setBaseline'],
   },
   'POST /v1/test-options': {
-    does: 'replaces both defaults of a clear and of the wait for idleness',
+    does: 'replaces all defaults of a clear and of the wait for idleness',
     body: TEST_OPTIONS,
   },
   'POST /v1/tests': {

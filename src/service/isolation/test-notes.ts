@@ -1,4 +1,4 @@
-/** What a launcher tells its user about the step between two tests. Each kind of note is given once for a cluster. */
+/** What a launcher tells its user about the step between two tests. Advice is given once for a cluster. */
 import type { ClientInfo, Cluster } from '../../index.js';
 import { printable } from '../../text/printable.js';
 
@@ -39,6 +39,13 @@ export class TestNotes {
     this.#hasNamedCasualty = true;
     const advice = `To keep clients working from test to test, set ${clearOption}.`;
     return [`Conclave resets the cluster before each test. ${printable(sentences.join(' '))} ${advice}`];
+  }
+
+  /** For a clear that has waited for commits. Each miss is noted, since the user has asked for an exact wait. */
+  afterCommits(busy: readonly string[]): string[] {
+    if (busy.length === 0) return [];
+    const problem = `Conclave timed out waiting for commits, and cleared the cluster: ${printable(busy.join('; '))}.`;
+    return [`${problem} Results of that work may reach the next test.`];
   }
 
   afterClear(busy: readonly string[], waitedMs: number, clearOption: string): string[] {

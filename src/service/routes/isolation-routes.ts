@@ -54,6 +54,7 @@ function addEmptyingRoutes(app: RouteTable, parts: Parts): void {
     if (typeof clearOption !== 'string') throw invalid('clearOption must be a string.');
     if (betweenTests === 'keep') return [];
     if (betweenTests === 'clear') {
+      if ((testOptionsOf(own).waitForCommits?.length ?? 0) > 0) return notes.afterCommits((await clear(own, {})).busy);
       const idleTimeoutMs = IDLE_TIMEOUT_MS + (testOptionsOf(own).quietMs ?? 0);
       return notes.afterClear((await clear(own, { idleTimeoutMs })).busy, idleTimeoutMs, clearOption);
     }

@@ -2,9 +2,10 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { Consumers } from '../../../src/cluster/waits/consumers.js';
 import { messageOf } from '../../../src/errors/errors.js';
 import type { Cluster } from '../../../src/index.js';
-import { codeOf, withSharedCluster } from '../../support/clusters.js';
+import { codeOf, withCluster, withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import * as kafka from '../../support/kafka-client.js';
 import { PartitionClient } from '../../support/partition-client.js';
@@ -78,6 +79,40 @@ withClient('a member that does not know of its eviction yet is busy', async (clu
   await cluster.evictMember('billing');
   await expectBusy(cluster, 'is about to join group billing');
 });
+
+test('a member that has learned of its eviction is expected for 15 s, and one after a reset only briefly', () => {
+  const isExpected = (state: 'evicted' | 'refused', unixMs: number): boolean => {
+    const memberships = [{ groupId: 'billing', memberId: 'one', clientId: 'shop', state, at: 0 }];
+    const activity = { connections: [{ memberships }], fetchedAt: [] } as never;
+    return (
+      new Consumers({ unixMs, groups: [], activity, disconnected: [], hasClient: () => true }).findUnsettled().size > 0
+    );
+  };
+  const found = [isExpected('evicted', 14_000), isExpected('evicted', 15_000), isExpected('refused', 2_000)];
+  assert.equal(found, [true, false, false]);
+});
+
+withClient('a member that pauses after it has learned of its eviction stays busy', async (cluster, client) => {
+  const beat = await client.join('billing', 'one');
+  await cluster.evictMember('billing');
+  assert.is(await beat(), 'UNKNOWN_MEMBER_ID');
+  const message = await cluster.waitForIdle({ timeoutMs: 2_000 }).then(() => 'it is idle', messageOf);
+  assert.match(message, 'is about to join group billing');
+});
+
+test('a timeout names a version that the brokers have rejected', () =>
+  withCluster('an old client', { ...OPTIONS, brokers: { count: 1, strict: true } }, async (cluster) => {
+    await cluster.topic('orders').send('a');
+    const old = { maxWaitMs: 0, minBytes: 1, topics: [], forgottenTopicsData: [] };
+    await kafka.ask(cluster.bootstrapServers[0], kafka.fetch, old, 3).catch(() => undefined);
+    const client = await PartitionClient.open(cluster, 'orders');
+    await client.join('billing', 'one');
+    const wait = { timeoutMs: 200 };
+    const waits = [cluster.waitForIdle(wait), ...['billing', 'audit'].map((id) => cluster.waitForConsumers(id, wait))];
+    for (const message of await Promise.all(waits.map((each) => each.then(() => '', messageOf))))
+      assert.is(message.split('Kafka 4 has no Fetch in version 3').length, 2, message);
+    client.connection.close();
+  }));
 
 withClient('Kafka Streams is busy for as long as its producer collects messages', async (cluster) => {
   const clientId = 'billing-StreamThread-1-consumer';

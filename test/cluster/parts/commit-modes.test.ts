@@ -46,26 +46,47 @@ test('a group that commits the last offset instead of the next may lag by one', 
   assert.is(leastLagAfter([deliveryOf(0, 3, 1_000)], [commitOf(1, 1_001), commitOf(2, 1_002)]), 2);
 });
 
-test('a timer is taken for work in fewer than one of 200 tests', () => {
+test('a group that counts stays so, however slow its later commits are', () => {
+  const commitModes = new CommitModes();
+  snapshot(commitModes, [deliveryOf(0, 1, 1_000)], [commitOf(1, 1_010)]);
+  for (let offset = 1; offset < 20; offset += 1) {
+    snapshot(
+      commitModes,
+      [deliveryOf(offset, offset + 1, 5_000 * offset)],
+      [commitOf(offset + 1, 5_000 * offset + 1_500)],
+    );
+    commitModes.missed('g');
+    assert.is(commitModes.leastLagOf('g'), 1);
+  }
+});
+
+test('after any number of late commits, two prompt ones in a row show work', () => {
+  const commitModes = new CommitModes();
+  const lags = [900, 900, 900, 900, 10, 900, 10, 10].map((workMs, offset) => {
+    const at = 5_000 * (offset + 1);
+    snapshot(commitModes, [deliveryOf(offset, offset + 1, at)], [commitOf(offset + 1, at + workMs)]);
+    return commitModes.leastLagOf('g');
+  });
+  assert.equal(lags, [...new Array<number>(7).fill(Infinity), 1]);
+});
+
+test("a timer with Kafka's default interval is taken for work in fewer than one of 40 suites", () => {
   const random = createRandom(1);
+  const intervalMs = 5_000;
   let mistaken = 0;
-  for (let suites = 0; suites < 200; suites += 1) {
+  for (let suites = 0; suites < 400; suites += 1) {
     const commitModes = new CommitModes();
-    const intervalMs = [1_000, 5_000][suites % 2] ?? 0;
     for (let offset = 0, at = drawInteger(random, 1, intervalMs); offset < 50; offset += 1) {
       const commitAt = Math.ceil(at / intervalMs) * intervalMs;
       const endAt = at + drawInteger(random, 100, 1_500);
-      if (commitModes.leastLagOf('g') < Infinity) mistaken += 1;
-      snapshot(
-        commitModes,
-        [deliveryOf(offset, offset + 1, at)],
-        commitAt <= endAt ? [commitOf(offset + 1, commitAt)] : [],
-      );
+      const commits = commitAt <= endAt ? [commitOf(offset + 1, commitAt)] : [];
+      snapshot(commitModes, [deliveryOf(offset, offset + 1, at)], commits);
       if (commitAt > endAt) commitModes.missed('g');
       at = endAt + 1;
     }
+    if (commitModes.leastLagOf('g') < Infinity) mistaken += 1;
   }
-  assert.ok(mistaken < 50, `${mistaken} of 10,000`);
+  assert.ok(mistaken < 10, `${mistaken} of 400`);
 });
 
 test.run();

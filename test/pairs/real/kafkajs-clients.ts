@@ -16,8 +16,11 @@ function clientOf(brokers: string[], clientId: string) {
   });
 }
 
-export async function connectProducer(brokers: string[], { name, clientId }: ProducerPlan): Promise<Producer> {
-  const transactional = name === 'transactional' && { transactionalId: name, transactionTimeout: 600_000 };
+export async function connectProducer(
+  brokers: string[],
+  { name, clientId, transactionalId = name }: ProducerPlan,
+): Promise<Producer> {
+  const transactional = name === 'transactional' && { transactionalId, transactionTimeout: 600_000 };
   const create = () =>
     clientOf(brokers, clientId).producer({ ...PRODUCING, idempotent: name !== 'plain', ...transactional });
   let producer = create();

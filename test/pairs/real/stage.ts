@@ -4,14 +4,18 @@
  */
 import { connect } from 'node:net';
 import { startCluster, type Cluster } from '../../../src/index.js';
+import type { CopierName } from '../../clients/copiers/copiers.js';
 import { pause } from '../../support/pause.js';
 import type { Plan } from '../plan.js';
-import type { Network, OnStage, Stage } from '../stage.js';
+import { IDLE_TIMEOUT_MS, type Network, type OnStage, type Stage } from '../stage.js';
 import { startReader } from '../wire/readers.js';
 import { connectProducer, startCopier } from './kafkajs-clients.js';
+import { startSlowCopier } from './slow-copier.js';
 
 export const REAL_PAIRS_AT_ONCE = 4;
 const PATIENCE_MS = 30_000;
+/** Includes the start of a JVM beside a busy CPU. */
+const SLOW_PATIENCE_MS = 120_000;
 
 /**
  * A start costs more than a pair. So a cluster is used again, after a reset without clients and without a baseline.
@@ -19,13 +23,19 @@ const PATIENCE_MS = 30_000;
  */
 export class RealStages {
   readonly #idle: { readonly shape: string; readonly cluster: Cluster }[] = [];
+  readonly #client: CopierName | undefined;
+
+  /** `client`: of a slow copier, for the plans of `drawSlowPlan`. */
+  constructor(client?: CopierName) {
+    this.#client = client;
+  }
 
   readonly onStage: OnStage = async (plan, work) => {
     const shape = `${plan.brokers} ${plan.replicas}`;
     const at = this.#idle.findIndex((each) => each.shape === shape);
     const cluster = (at < 0 ? undefined : this.#idle.splice(at, 1)[0]?.cluster) ?? (await start(plan));
     try {
-      const result = await work(stageOf(cluster));
+      const result = await work(stageOf(cluster, this.#client));
       await cluster.setBaseline(null);
       await cluster.reset();
       this.#idle.push({ shape, cluster });
@@ -53,7 +63,7 @@ function start({ brokers: count, replicas }: Plan) {
   });
 }
 
-function stageOf(cluster: Cluster): Stage {
+function stageOf(cluster: Cluster, client: CopierName | undefined): Stage {
   const network: Network = {
     brokerIds: cluster.brokerIds,
     sleep: pause,
@@ -72,11 +82,16 @@ function stageOf(cluster: Cluster): Stage {
   return {
     cluster,
     network,
-    patienceMs: PATIENCE_MS,
+    patienceMs: client === undefined ? PATIENCE_MS : SLOW_PATIENCE_MS,
+    idleTimeoutMs: client === undefined ? IDLE_TIMEOUT_MS : PATIENCE_MS,
     registry: registryAt(cluster.schemaRegistryUrl ?? ''),
     producer: (plan) => connectProducer(servers, plan),
-    reader: async (plan, reading) =>
-      plan.name === 'copier' ? startCopier(servers, network, plan, reading) : startReader(network, plan, reading),
+    async reader(plan, reading) {
+      if (plan.name !== 'copier') return startReader(network, plan, reading);
+      return client === undefined
+        ? startCopier(servers, network, plan, reading)
+        : startSlowCopier(client, servers, plan, reading);
+    },
   };
 }
 

@@ -42,16 +42,15 @@ export class SimulatedBrokers extends BrokerSet<SimulatedBroker> {
   }
 
   async restart(host: SimulatedBroker, { wipe = false } = {}) {
-    if (wipe) this.wipe(host);
+    if (wipe) {
+      host.wipe();
+      this.cleared.noteWipe();
+    }
     await this.track(host.launch());
   }
 
   take(notice: BrokerNotice, reply: (reply: FaultReply) => void) {
     this.onNotice(notice, reply);
-  }
-
-  get lastCleared() {
-    return this.cleared;
   }
 }
 
@@ -217,7 +216,7 @@ class SimulatedBroker implements BrokerAccess {
   }
 
   shareCleared() {
-    this.demand('applyCleared', [this.#set.lastCleared]).catch(() => undefined);
+    this.demand('applyCleared', [this.#set.cleared.offsets]).catch(() => undefined);
   }
 
   drainNotices() {

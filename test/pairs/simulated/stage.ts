@@ -12,6 +12,7 @@ import { connectOwnCluster } from '../../../src/cluster/helpers/own-cluster.js';
 import { createTopic, withTrace } from '../../../src/cluster/helpers/topic-handle.js';
 import type { BaselineContent } from '../../../src/cluster/isolation/baseline.js';
 import { clearCluster } from '../../../src/cluster/isolation/clear.js';
+import { IsolationState } from '../../../src/cluster/isolation/isolation-state.js';
 import { resetAndRejoin } from '../../../src/cluster/isolation/rejoin.js';
 import { RETRY_TIMEOUT_MS } from '../../../src/cluster/isolation/reset.js';
 import { waitForConsumers, waitForGroup } from '../../../src/cluster/waits/group-waits.js';
@@ -20,7 +21,7 @@ import type { MetadataBaseline } from '../../../src/metadata/baseline.js';
 import { consumerGroups } from '../../../src/store/consumer-groups.js';
 import { checkDeadline, deadlineIn } from '../../../src/store/waiting.js';
 import type { Plan } from '../plan.js';
-import type { Network, OnStage, TestedCluster } from '../stage.js';
+import { IDLE_TIMEOUT_MS, type Network, type OnStage, type TestedCluster } from '../stage.js';
 import { WireProducer } from '../wire/producer.js';
 import { startReader } from '../wire/readers.js';
 import { SimulatedBrokers } from './brokers.js';
@@ -54,6 +55,7 @@ export const onSimulatedStage: OnStage = (plan, work) => {
       cluster,
       network,
       patienceMs: PATIENCE_MS,
+      idleTimeoutMs: IDLE_TIMEOUT_MS,
       registry: null,
       async producer(each) {
         const producer = new WireProducer(network, each);
@@ -72,9 +74,10 @@ async function startCluster(plan: Plan, time: VirtualTime) {
   const brokers = new SimulatedBrokers({ plan, time, metadata, store });
   await Promise.all(brokers.ids.map((id) => brokers.restart(brokers.get(id))));
   const within = (ms: number | undefined, what: string) => deadlineIn(ms ?? PATIENCE_MS, null, what, time);
-  const watched = { store, brokers, clock: time, sleep: (ms: number) => time.sleep(ms), snapshot: null };
+  const state = new IsolationState(store);
+  const watched = { store, brokers, state, clock: time, sleep: (ms: number) => time.sleep(ms) };
   const own = connectOwnCluster(
-    { brokers, options: { proposalTimeoutMs: NEVER.timeoutMs } } as never,
+    { brokers, isolation: state, options: { proposalTimeoutMs: NEVER.timeoutMs } } as never,
     () => store.groups,
     time,
   );
@@ -105,8 +108,8 @@ async function startCluster(plan: Plan, time: VirtualTime) {
     needsReset: () => false,
     resetWith: (work: () => Promise<void>) => work(),
   };
-  const stuckGroups = new Set<string>();
   let baseline: BaselineContent | null = null;
+  const reset = () => brokers.reset(baseline?.metadata).then(() => state.noteEmptied(brokers.clientUses()));
   const cluster: TestedCluster = {
     store: () => store,
     topic: (name) => ({
@@ -126,27 +129,27 @@ async function startCluster(plan: Plan, time: VirtualTime) {
     consumerGroups: () => consumerGroups(store.groups, (partitions) => brokers.endOffsets(partitions)),
     waitForGroup: (groupId, options) => waitForGroup(reach(options?.timeoutMs), groupId, NEVER),
     waitForConsumers: (groupId, options) => waitForConsumers(reach(options?.timeoutMs), groupId, NEVER),
-    waitForIdle: ({ timeoutMs }) => waitForIdle({ ...watched }, QUIET_MS, within(timeoutMs, 'idle cluster')),
+    waitForIdle: ({ timeoutMs, ...exact }) =>
+      waitForIdle({ ...watched, ...exact }, exact.waitForCommits ? 0 : QUIET_MS, within(timeoutMs, 'idle cluster')),
     async setBaseline() {
       baseline = { metadata: (await store.query({ type: 'baseline' })).value as MetadataBaseline, schemas: [] };
     },
-    async clear({ idleTimeoutMs }) {
+    async clear({ idleTimeoutMs, ...exact }) {
       brokers.clientUses().forgetAbsent();
       const deadline = within(RETRY_TIMEOUT_MS, 'cleared cluster');
       return {
         busy: await clearCluster({
           ...watched,
+          ...exact,
           registry,
           baseline,
-          stuckGroups,
           idleTimeoutMs,
-          quietMs: QUIET_MS,
+          quietMs: exact.waitForCommits ? 0 : QUIET_MS,
           deadline,
         }),
       };
     },
-    reset: ({ rejoinTimeoutMs }) =>
-      resetAndRejoin({ ...watched }, () => brokers.reset(baseline?.metadata), rejoinTimeoutMs),
+    reset: ({ rejoinTimeoutMs }) => resetAndRejoin(watched, reset, rejoinTimeoutMs),
   };
   return { cluster, brokers };
 }

@@ -16,10 +16,10 @@ export class WireProducer implements Producer {
   /** The partitions of the open transaction. */
   readonly #added = new Set<string>();
 
-  constructor(network: Network, { name, clientId }: ProducerPlan) {
+  constructor(network: Network, { name, clientId, transactionalId = name }: ProducerPlan) {
     this.#peer = new Peer(network, clientId);
     this.#isIdempotent = name !== 'plain';
-    this.#transactionalId = name === 'transactional' ? name : null;
+    this.#transactionalId = name === 'transactional' ? transactionalId : null;
   }
 
   async renew() {

@@ -28,7 +28,7 @@ const pages = readPages();
 test('a quoted part may have another indentation, but no other text', () => {
   const page = (code: string): string =>
     `<!-- part of recipe: pytest/conftest.py -->\n\n\`\`\`python\n${code}\n\`\`\`\n`;
-  assert.equal(misquotedRecipes(page('return {"between_tests": "clear"}')), []);
+  assert.equal(misquotedRecipes(page('return {"between_tests": "clear", "wait_for_commits": ["*"]}')), []);
   assert.equal(misquotedRecipes(page('return {"between_tests": "reset"}')), ['pytest/conftest.py']);
 });
 

@@ -13,16 +13,29 @@ import (
 func serve(ctx context.Context, client *kgo.Client) {
 	for ctx.Err() == nil {
 		for _, order := range client.PollFetches(ctx).Records() {
-			if string(order.Value) != "water" {
-				client.Produce(ctx, &kgo.Record{Topic: "bills", Value: append([]byte("bill for "), order.Value...)}, nil)
+			bill := &kgo.Record{Topic: "bills", Value: append([]byte("bill for "), order.Value...)}
+			if string(order.Value) != "water" && client.ProduceSync(ctx, bill).FirstErr() != nil {
+				return
+			}
+			if client.CommitRecords(ctx, order) != nil {
+				return
 			}
 		}
 	}
 }
 
 func TestBilling(t *testing.T) {
-	cluster := conclavetest.Start(t, conclavetest.ClusterOptions{Topics: []string{"orders", "bills"}, BetweenTests: "clear"})
-	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.BootstrapServers...), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"))
+	cluster := conclavetest.Start(t, conclavetest.ClusterOptions{
+		Topics:         []string{"orders", "bills"},
+		BetweenTests:   "clear",
+		WaitForCommits: []string{"billing"},
+	})
+	client, err := kgo.NewClient(
+		kgo.SeedBrokers(cluster.BootstrapServers...),
+		kgo.ConsumerGroup("billing"),
+		kgo.ConsumeTopics("orders"),
+		kgo.DisableAutoCommit(),
+	)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,16 +60,15 @@ func TestBilling(t *testing.T) {
 
 	t.Run("water is free", func(t *testing.T) {
 		cluster.BeginTest(t)
-		// The bill for tea shows that the service runs.
-		if _, err := cluster.Topic("orders").Send([]string{"tea", "water"}); err != nil {
+		if _, err := cluster.Topic("orders").Send("water"); err != nil {
 			t.Fatal(err)
 		}
-		// For water, no message will come that the test could wait for.
+		// No message will come that the test could wait for.
 		if err := cluster.WaitForIdle(); err != nil {
 			t.Fatal(err)
 		}
-		bills, err := cluster.Topic("bills").Messages(conclavetest.MessagesOptions{AtLeast: 1})
-		if err != nil || len(bills) != 1 || bills[0].Value != "bill for tea" {
+		bills, err := cluster.Topic("bills").Messages()
+		if err != nil || len(bills) != 0 {
 			t.Fatal(bills, err)
 		}
 	})

@@ -5,4 +5,4 @@ import pytest
 
 @pytest.fixture(scope="session")
 def kafka_options():
-    return {"between_tests": "clear"}
+    return {"between_tests": "clear", "wait_for_commits": ["*"]}

@@ -1,4 +1,4 @@
-"""A service on confluent-kafka's defaults that starts once, and stays connected through all tests of the module."""
+"""A service in confluent-kafka that starts once, and stays connected through all tests of the module."""
 
 import threading
 
@@ -8,15 +8,19 @@ from confluent_kafka import Consumer, KafkaException, Producer
 
 def serve(brokers, stop):
     """Stands for the code under test. It bills every order but water."""
-    consumer = Consumer({"bootstrap.servers": brokers, "group.id": "billing"})
+    consumer = Consumer({"bootstrap.servers": brokers, "group.id": "billing", "enable.auto.commit": False})
     producer = Producer({"bootstrap.servers": brokers})
     consumer.subscribe(["orders"])
     while not stop.is_set():
         order = consumer.poll(0.1)
-        if order is not None and order.error():
+        if order is None:
+            continue
+        if order.error():
             raise KafkaException(order.error())
-        if order is not None and order.value() != b"water":
+        if order.value() != b"water":
             producer.produce("bills", b"bill for " + order.value())
+        producer.flush()
+        consumer.commit(order, asynchronous=False)
     consumer.close()
 
 
@@ -41,6 +45,6 @@ def test_an_order_is_billed(kafka_cluster, order):
 
 
 def test_water_is_free(kafka_cluster):
-    kafka_cluster.topic("orders").send(["tea", "water"])  # The bill for tea shows that the service runs.
-    kafka_cluster.wait_for_idle()  # For water, no message will come that the test could wait for.
-    assert [bill.value for bill in kafka_cluster.topic("bills").messages(at_least=1)] == ["bill for tea"]
+    kafka_cluster.topic("orders").send("water")
+    kafka_cluster.wait_for_idle()  # No message will come that the test could wait for.
+    assert kafka_cluster.topic("bills").messages() == []

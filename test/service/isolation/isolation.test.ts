@@ -157,6 +157,18 @@ test('with clear, a producer that stays busy is named once', async () => {
   await producer.disconnect();
 });
 
+test('with waitForCommits, the wait for idleness names a group that has not connected', async () => {
+  await call('POST /v1/test-options', { waitForCommits: ['billing'] });
+  try {
+    assert.equal(await notesOf({ betweenTests: 'clear' }), []);
+    const message = await cluster.waitForIdle({ timeoutMs: 1_000 }).catch(String);
+    assert.match(String(message), 'group billing has not connected');
+    await call('POST /v1/idle/wait', { waitForCommits: ['*'] });
+  } finally {
+    await call('POST /v1/test-options', {});
+  }
+});
+
 test('an unknown way between tests is refused', async () => {
   const { status, text } = await ask(service, 'POST /v1/tests', { body: { betweenTests: 'clean' } });
   assert.is(status, 400);

@@ -79,7 +79,9 @@ export function planRead<Wanted extends WantedPartition>(
   if (broker.formerTopics.takeOutdated(connection, replica.state, request.fetchOffset, broker.shell.now()))
     return { wanted, errorCode: ErrorCode.OFFSET_OUT_OF_RANGE, bytes: 0 };
   // The cluster's own helpers do not skip cleared offsets, since they must notice that messages are gone.
-  const offset = context.isOwn ? request.fetchOffset : skipCleared(broker.cleared, replica, request.fetchOffset);
+  const offset = context.isOwn
+    ? request.fetchOffset
+    : skipCleared(broker.cleared.offsets, replica, request.fetchOffset);
   const plain = { wanted, errorCode: ErrorCode.NONE, replica, bytes: 0 };
   const empty = offset === request.fetchOffset ? plain : { ...plain, skipsTo: offset };
   const preferred = preferredReplica(context, replica, offset);

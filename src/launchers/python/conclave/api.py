@@ -388,9 +388,11 @@ class ClusterOptions(TypedDict, total=False):
     traces: str
     """A folder that gets the trace of each failed test. Default: CONCLAVE_TRACES, or none."""
     quiet_ms: int
-    """For how long nothing must be written until the cluster is idle. Default: 100."""
+    """For how long nothing must be written until the cluster is idle. Default: 100, or 0 with a wait for commits."""
     kept_topics: Sequence[str]
     """Topics that a clear and the waits leave alone; * stands for any text."""
+    wait_for_commits: Sequence[str]
+    """Clears and waits for idleness wait until these groups have committed; * stands for all connected ones."""
 
 
 class WaitForHealthyOptions(TypedDict, total=False):
@@ -402,20 +404,24 @@ class WaitForHealthyOptions(TypedDict, total=False):
 
 class WaitForIdleOptions(TypedDict, total=False):
     quiet_ms: int
-    """For how long nothing must be written. Default: the cluster's, or 100."""
+    """For how long nothing must be written. Default: the cluster's, or 100, or 0 with a wait for commits."""
     kept_topics: Sequence[str]
     """Topics that a clear and the waits leave alone; * stands for any text. Default: the cluster's, or none."""
+    wait_for_commits: Sequence[str]
+    """Waits until these groups have committed; * stands for all connected ones. Default: the cluster's, or none."""
     timeout_ms: int
     """How long the call may wait."""
 
 
 class ClearOptions(TypedDict, total=False):
     idle_timeout_ms: int
-    """First waits at most this long for work in flight. Default: 0."""
+    """First waits at most this long for work in flight. Default: 0, or 20000 with a wait for commits."""
     quiet_ms: int
-    """For how long nothing must be written. Default: the cluster's, or 100."""
+    """For how long nothing must be written. Default: the cluster's, or 100, or 0 with a wait for commits."""
     kept_topics: Sequence[str]
     """Topics that a clear and the waits leave alone; * stands for any text. Default: the cluster's, or none."""
+    wait_for_commits: Sequence[str]
+    """Waits until these groups have committed; * stands for all connected ones. Default: the cluster's, or none."""
     timeout_ms: int
     """How long the call may wait."""
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 
 class KeptTopicsTest {
-  @ConclaveTest(brokers = 1, betweenTests = "clear", keptTopics = "pri*", quietMs = 300)
+  @ConclaveTest(brokers = 1, betweenTests = "clear", keptTopics = "pri*", quietMs = 300, waitForCommits = "*")
   abstract static class WithPrices {
     @BeforeAll
     static void sendPrices(KafkaCluster cluster) { cluster.topic("prices").send("tea"); }

@@ -191,10 +191,12 @@ public final class Api {
     public ClusterOptions betweenTests(String value) { set("betweenTests", value); return this; }
     /** A folder that gets the trace of each failed test. Default: CONCLAVE_TRACES, or none. */
     public ClusterOptions traces(String value) { set("traces", value); return this; }
-    /** For how long nothing must be written until the cluster is idle. Default: 100. */
+    /** For how long nothing must be written until the cluster is idle. Default: 100, or 0 with a wait for commits. */
     public ClusterOptions quietMs(int value) { set("quietMs", value); return this; }
     /** Topics that a clear and the waits leave alone; * stands for any text. */
     public ClusterOptions keptTopics(String... value) { set("keptTopics", List.of(value)); return this; }
+    /** Clears and waits for idleness wait until these groups have committed; * stands for all connected ones. */
+    public ClusterOptions waitForCommits(String... value) { set("waitForCommits", List.of(value)); return this; }
   }
 
   public static final class WaitForHealthyOptions extends Options {
@@ -205,21 +207,25 @@ public final class Api {
   }
 
   public static final class WaitForIdleOptions extends Options {
-    /** For how long nothing must be written. Default: the cluster's, or 100. */
+    /** For how long nothing must be written. Default: the cluster's, or 100, or 0 with a wait for commits. */
     public WaitForIdleOptions quietMs(int value) { set("quietMs", value); return this; }
     /** Topics that a clear and the waits leave alone; * stands for any text. Default: the cluster's, or none. */
     public WaitForIdleOptions keptTopics(String... value) { set("keptTopics", List.of(value)); return this; }
+    /** Waits until these groups have committed; * stands for all connected ones. Default: the cluster's, or none. */
+    public WaitForIdleOptions waitForCommits(String... value) { set("waitForCommits", List.of(value)); return this; }
     /** How long the call may wait. */
     public WaitForIdleOptions timeoutMs(int value) { set("timeoutMs", value); return this; }
   }
 
   public static final class ClearOptions extends Options {
-    /** First waits at most this long for work in flight. Default: 0. */
+    /** First waits at most this long for work in flight. Default: 0, or 20000 with a wait for commits. */
     public ClearOptions idleTimeoutMs(int value) { set("idleTimeoutMs", value); return this; }
-    /** For how long nothing must be written. Default: the cluster's, or 100. */
+    /** For how long nothing must be written. Default: the cluster's, or 100, or 0 with a wait for commits. */
     public ClearOptions quietMs(int value) { set("quietMs", value); return this; }
     /** Topics that a clear and the waits leave alone; * stands for any text. Default: the cluster's, or none. */
     public ClearOptions keptTopics(String... value) { set("keptTopics", List.of(value)); return this; }
+    /** Waits until these groups have committed; * stands for all connected ones. Default: the cluster's, or none. */
+    public ClearOptions waitForCommits(String... value) { set("waitForCommits", List.of(value)); return this; }
     /** How long the call may wait. */
     public ClearOptions timeoutMs(int value) { set("timeoutMs", value); return this; }
   }

@@ -119,6 +119,7 @@ final class Clusters {
     for (String topic : test.topics()) words.add("--topic=" + resolve.apply(topic));
     if (test.quietMs() != -1) words.add("--quiet-for=" + test.quietMs() + "ms");
     for (String topic : test.keptTopics()) words.add("--kept-topic=" + resolve.apply(topic));
+    for (String group : test.waitForCommits()) words.add("--wait-for-commits=" + resolve.apply(group));
     Stream.of(test.brokerProperties()).map(resolve).filter(line -> !line.isBlank())
         .forEach(line -> words.add("--set=" + line));
     words.addAll(List.of(test.arguments()));

@@ -49,6 +49,12 @@ public @interface ConclaveTest {
   int quietMs() default -1;
 
   /**
+   * A clear and waitForIdle end once these groups have committed all messages, and then need no quiet time. "*" stands
+   * for all connected groups.
+   */
+  String[] waitForCommits() default {};
+
+  /**
    * Topics that a clear and the waits leave alone, such as reference data or heartbeats. In a name, * stands for any
    * text. Without Spring, their messages end with the class.
    */

@@ -16,6 +16,8 @@ public final class QuarkusCluster implements QuarkusTestResourceLifecycleManager
   private static final Pattern OWN_ADDRESS =
       Pattern.compile("(mp\\.messaging|(quarkus\\.)?kafka([.-]streams)?)\\.(.*\\.)?bootstrap[.-]servers");
 
+  private static final String POLL_TIMEOUT = "mp.messaging.connector.smallrye-kafka.poll-timeout";
+
   private List<String> flags = List.of();
   private DropIn running;
 
@@ -37,6 +39,11 @@ public final class QuarkusCluster implements QuarkusTestResourceLifecycleManager
     var properties = new HashMap<>(Map.of("kafka.bootstrap.servers", servers));
     for (String name : ConfigProvider.getConfig().getPropertyNames()) {
       if (OWN_ADDRESS.matcher(name).matches()) properties.put(name, servers);
+    }
+    // The connector holds the first message of each partition until its running poll ends, by default for a second.
+    // No broker sees that pause, so it must be well below the quiet time of waitForIdle.
+    if (ConfigProvider.getConfig().getOptionalValue(POLL_TIMEOUT, String.class).isEmpty()) {
+      properties.put(POLL_TIMEOUT, "10");
     }
     String registry = running.cluster.schemaRegistryUrl();
     if (registry != null) properties.put("mp.messaging.connector.smallrye-kafka.schema.registry.url", registry);

@@ -1,0 +1,26 @@
+/** A service of `copiers.ts`, with kafkajs. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Kafka, logLevel } from 'kafkajs';
+
+const [servers, longestMs, ...routes] = process.argv.slice(2);
+const print = (line) => process.stdout.write(`${line}\n`);
+
+async function serve([groupId, input, output, clientId, startsAt]) {
+  const kafka = new Kafka({ clientId, brokers: servers.split(','), logLevel: logLevel.NOTHING });
+  const producer = kafka.producer();
+  const consumer = kafka.consumer({ groupId });
+  consumer.on(consumer.events.GROUP_JOIN, () => print('noticed a rebalance'));
+  consumer.on(consumer.events.CRASH, ({ payload }) => print(`noticed ${payload.error}`));
+  await producer.connect();
+  await consumer.subscribe({ topics: [input], fromBeginning: startsAt === 'earliest' });
+  await consumer.run({
+    async eachMessage({ message: { value } }) {
+      print(`received ${value}`);
+      await sleep(Math.random() ** 4 * Number(longestMs));
+      await producer.send({ topic: output, messages: [{ value: `copy of ${value}`, partition: 0 }] });
+      print(`copied ${value}`);
+    },
+  });
+}
+
+await Promise.all(routes.map((route) => serve(route.split(':'))));
