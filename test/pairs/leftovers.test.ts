@@ -1,6 +1,7 @@
 /** What kafkajs leaves behind now and then, request by request in the simulator. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { ClientUses } from '../../src/cluster/hosts/client-uses.js';
 import { Consumers } from '../../src/cluster/waits/consumers.js';
 import { drawPlan } from './plan.js';
 import { onSimulatedStage } from './simulated/stage.js';
@@ -70,6 +71,28 @@ test('a group is unsettled if a look has the news of an abandoned member, and no
     hasClient: () => true,
   });
   assert.equal([...consumers.findUnsettled().keys()], ['copier']);
+});
+
+const CLOSED = { groupId: 'copier', memberId: 'one', clientId: 'service', state: 'disconnected', at: 10 } as const;
+
+test('a member that has closed the connection to its coordinator is gone, unless it goes on fetching', () => {
+  const countGone = (fetchedAt: number, ...memberIds: string[]) => {
+    const members = memberIds.map((memberId) => ({ memberId, client: { id: 'service', host: '/127.0.0.1' } }));
+    const group = { groupId: 'copier', state: 'Stable', members } as never;
+    const activity = { connections: [], fetchedAt: [['service', fetchedAt]] } as never;
+    const facts = { unixMs: 30, groups: [group], activity, disconnected: [CLOSED], hasClient: () => true };
+    return new Consumers(facts).goneFrom(group).length;
+  };
+  assert.equal([countGone(5, 'one'), countGone(20, 'one'), countGone(20, 'one', 'namesake')], [1, 0, 1]);
+});
+
+test('a closed connection is forgotten once its member has come back', () => {
+  const uses = new ClientUses();
+  uses.update({ kind: 'disconnection', membership: CLOSED });
+  const countAfter = (...memberships: object[]) =>
+    uses.disconnectedMembers({ connections: [{ memberships }] } as never).length;
+  const accepted = { ...CLOSED, state: 'accepted' };
+  assert.equal([countAfter({ ...accepted, at: 5 }), countAfter({ ...accepted, at: 20 }), countAfter()], [1, 0, 0]);
 });
 
 withClient('a connection that is silent since a reset keeps no group', async (stage) => {

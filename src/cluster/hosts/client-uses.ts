@@ -4,7 +4,7 @@
  * and ends when the client closes it.
  */
 import type { Disconnection, UseKind, UseNotice } from '../../broker/clients/client-notices.js';
-import type { Membership } from '../../broker/clients/activity.js';
+import type { Activity, Membership } from '../../broker/clients/activity.js';
 import { setNewest } from '../../collections/recent-map.js';
 
 export type Uses = Readonly<Record<UseKind, Set<string>>>;
@@ -46,9 +46,16 @@ export class ClientUses {
   /** By member id. */
   readonly #disconnected = new Map<string, Membership>();
 
-  /** The members whose client has closed its connection without leaving the group. */
-  get disconnectedMembers(): Iterable<Membership> {
-    return this.#disconnected.values();
+  /**
+   * The members whose client has closed its connection without leaving the group. It forgets those that `activity`
+   * shows to have come back, so that they do not count as gone when they lose their next connection.
+   */
+  disconnectedMembers({ connections }: Activity): Membership[] {
+    for (const { memberId, state, at } of connections.flatMap(({ memberships }) => memberships)) {
+      const known = this.#disconnected.get(memberId);
+      if (known?.state === 'disconnected' && state === 'accepted' && at > known.at) this.#disconnected.delete(memberId);
+    }
+    return [...this.#disconnected.values()];
   }
 
   update(notice: UseNotice | Disconnection): void {

@@ -113,7 +113,7 @@ export async function getConsumers({ brokers, state, clock }: ClusterParts): Pro
 export function consumersOf(brokers: BrokerSet, known: KnownMetadata, activity: Activity, unixMs: number): Consumers {
   const uses = brokers.clientUses();
   const groups = Array.from(known.groups.values(), ({ group }) => group).filter(({ state }) => state !== 'Empty');
-  const disconnected = [...uses.disconnectedMembers];
+  const disconnected = uses.disconnectedMembers(activity);
   return new Consumers({ unixMs, groups, activity, disconnected, hasClient: (id) => uses.hasClient(id) });
 }
 

@@ -67,14 +67,29 @@ export class Consumers {
 
   /** The present members that have sent no request on any open connection. */
   unheardIn(group: GroupDescription): GroupMemberDescription[] {
-    return this.presentIn(group).filter(({ memberId }) => !this.#latest.has(keyOf(group.groupId, memberId)));
+    return this.presentIn(group).filter(({ memberId }) => {
+      const state = this.#latest.get(keyOf(group.groupId, memberId))?.state;
+      return state === undefined || state === 'disconnected';
+    });
   }
 
   #isGone({ groupId }: GroupDescription, member: GroupMemberDescription): boolean {
-    const state = this.#latest.get(keyOf(groupId, member.memberId))?.state;
+    const latest = this.#latest.get(keyOf(groupId, member.memberId));
+    const state = latest?.state;
     // A static member of the consumer protocol that has left keeps its place.
-    if (state === 'disconnected' || state === 'abandoned' || (member.consumer?.memberEpoch ?? 0) < 0) return true;
+    if (state === 'abandoned' || (member.consumer?.memberEpoch ?? 0) < 0) return true;
+    if (latest?.state === 'disconnected') return !this.#fetchesSince(latest);
     return state === undefined && !this.facts.hasClient(clientOf(member).id);
+  }
+
+  /**
+   * Whether the member's client has gone on fetching, and so has closed only its connection to the coordinator. A fetch
+   * proves nothing if another member has the same client id.
+   */
+  #fetchesSince({ clientId, at }: Membership): boolean {
+    if (this.lastFetchOf(clientId) <= at) return false;
+    const members = this.facts.groups.flatMap((group) => group.members);
+    return members.filter((member) => clientOf(member).id === clientId).length === 1;
   }
 
   /** Why members may still lose their partitions or fail to commit, by the ids of their groups. */

@@ -37,7 +37,8 @@ public class Copier implements ConsumerRebalanceListener {
         var messages = consumer.poll(Duration.ofMillis(100));
         for (var message : messages) System.out.println("received " + message.value());
         for (var message : messages) copy(message.value());
-        if (!messages.isEmpty()) consumer.commitSync();
+        // Without an argument, the commit would leave out a partition whose position is being validated.
+        if (!messages.isEmpty()) consumer.commitSync(messages.nextOffsets());
       } catch (KafkaException | InterruptedException error) {
         System.out.println("noticed " + error.getClass().getSimpleName());
       }

@@ -48,7 +48,9 @@ func serve(ctx context.Context, route []string, longestMs float64) {
 		log.Fatal(err)
 	}
 	for {
-		messages := client.PollFetches(ctx).Records()
+		polling, cancel := context.WithTimeout(ctx, time.Second)
+		messages := client.PollFetches(polling).Records()
+		cancel()
 		for _, message := range messages {
 			fmt.Println("received", string(message.Value))
 			time.Sleep(time.Duration(math.Pow(rand.Float64(), 4)*longestMs) * time.Millisecond)
@@ -58,7 +60,8 @@ func serve(ctx context.Context, route []string, longestMs float64) {
 			}
 			fmt.Println("copied", string(message.Value))
 		}
-		if err := client.CommitRecords(ctx, messages...); err != nil {
+		// This also repeats a commit that has failed: franz-go keeps its positions when it joins again.
+		if err := client.CommitUncommittedOffsets(ctx); err != nil {
 			fmt.Println("noticed", err)
 		}
 		client.AllowRebalance()

@@ -14,11 +14,14 @@ async function serve([groupId, input, output, clientId, startsAt]) {
   await producer.connect();
   await consumer.subscribe({ topics: [input], fromBeginning: startsAt === 'earliest' });
   await consumer.run({
-    async eachMessage({ message: { value } }) {
+    // An automatic commit that fails is repeated only after the next message.
+    autoCommit: false,
+    async eachMessage({ topic, partition, message: { value, offset } }) {
       print(`received ${value}`);
       await sleep(Math.random() ** 4 * Number(longestMs));
       await producer.send({ topic: output, messages: [{ value: `copy of ${value}`, partition: 0 }] });
       print(`copied ${value}`);
+      await consumer.commitOffsets([{ topic, partition, offset: String(Number(offset) + 1) }]);
     },
   });
 }
