@@ -83,7 +83,8 @@ function compile(path: string, folder: string): Script {
     sourceChecksum: crc32(source),
   };
   const saved = readSaved(file);
-  const script = new Script(source.toString(), {
+  // The build writes only ASCII, which is copied faster as Latin-1 than it is decoded as UTF-8.
+  const script = new Script(source.toString('latin1'), {
     filename: path,
     columnOffset: -OPENING.length,
     cachedData: saved?.subarray(CODE_AT),
