@@ -15,13 +15,28 @@ const ACTORS = ['raft-node', 'metadata-store', 'transport-link', 'etcd-log', 'br
 const INCLUDED = {
   comlink: 'comlink/dist/esm/comlink.mjs',
   'crc-32/crc32c.js': 'crc-32/crc32c.js',
-  fzstd: 'fzstd/esm/index.mjs',
   immer: 'immer/dist/immer.mjs',
   piscina: 'piscina/dist/index.js',
 };
-/** Node modules that are loaded lazily: each takes a millisecond or more to load, and most threads never call it. */
-const LOADED_ON_USE =
-  /^((?:let|const) \w+ = )(require\(['"]node:(?:crypto|fs\/promises|http2|module|net|os|tls|v8)['"]\));/gm;
+/** Modules that are loaded at their first use: each takes a millisecond or more, and most threads never call it. */
+const LOADED_ON_USE = [
+  'fzstd',
+  'jose',
+  'node:crypto',
+  'node:dns',
+  'node:fs/promises',
+  'node:http2',
+  'node:module',
+  'node:net',
+  'node:os',
+  'node:timers/promises',
+  'node:tls',
+  'node:v8',
+];
+const REQUIRED_ON_USE = new RegExp(
+  `^(\\t*(?:let|const) \\w+ = )(require\\("(?:${LOADED_ON_USE.join('|')})"\\));`,
+  'gm',
+);
 /**
  * A start needs neither most exports of the library nor the code that applies operations, which are a third of its
  * bytes. Each is a bundle of its own, and these modules stand in for them: their functions load it at the first call.
@@ -173,7 +188,7 @@ function include(file, folder) {
 }
 
 function loadingOnUse(code) {
-  return code.replace(LOADED_ON_USE, '$1new Proxy({}, { get: (known, name) => (known[name] ??= $2[name]) });');
+  return code.replace(REQUIRED_ON_USE, '$1new Proxy({}, { get: (known, name) => (known[name] ??= $2[name]) });');
 }
 
 /** Escapes non-ASCII characters. A single one would make V8 keep the whole source with two bytes per character. */

@@ -10,6 +10,7 @@ import { isInFull } from '../support/in-full.js';
 
 const SHORT = [
   'test/runtime/actor-system',
+  'test/cluster/brokers/start-cost',
   'test/cluster/helpers/topic',
   'test/cli/command-line',
   'test/cli/remote/remote-verbs',

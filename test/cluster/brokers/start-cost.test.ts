@@ -1,6 +1,6 @@
-/** What a test file loads before its first message. Each byte costs every start time and memory. */
-import { readdirSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+/** What a test file loads before its first message. Each module costs every start time and memory. */
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -11,23 +11,52 @@ import { runProgram } from '../../support/installed-package.js';
 
 const test = suite('cost of a start');
 const built = fileURLToPath(new URL('../../../', import.meta.url));
-const MAX_LOADED_BYTES = 2_700_000;
+const PROGRAM = join(built, '../test/cluster/brokers/list-loaded.cjs');
 
-test('the bundles that a start loads stay within their size, and have nothing that a start does not use', () =>
+const EVERY_THREAD = ['comlink', 'piscina', 'node:perf_hooks', 'node:vm', 'node:zlib'];
+/** What each thread may load, beyond the Node modules that a bare thread has. Newer versions have more of those. */
+const ALLOWED: Record<string, string[]> = {
+  host: [
+    ...['crc-32', 'node:assert', 'node:module', 'node:net', 'node:os', 'node:timers/promises'],
+    ...['node:util/types', 'node:v8'],
+  ],
+  broker: ['crc-32', 'node:net'],
+  'metadata-store': ['immer', 'node:util/types'],
+  'raft-node': [],
+  'transport-link': [],
+};
+
+interface Loaded {
+  readonly modules: string[];
+  readonly files: string[];
+}
+
+/** The package of a file. The source map of a bundle names the packages inside it. */
+function packagesOf(file: string): string[] {
+  const map = `${file}.map`;
+  const isBundle = file.startsWith(built) && existsSync(map);
+  const paths = isBundle ? (JSON.parse(readFileSync(map, 'utf8')) as { sources: string[] }).sources : [file];
+  return paths.flatMap((path) => /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1] ?? []);
+}
+
+test('by the first message, no thread has loaded a package or a Node module that is not listed for it', () =>
   withDataDir(async (folder) => {
-    const program = [join(built, 'bench/kafka/fresh-process.js'), join(built, 'library/index.js'), '1', '500'];
-    await runProgram(built, 'env', [
-      '-u',
-      'NODE_V8_COVERAGE',
-      `CONCLAVE_CODE_CACHE=${folder}`,
-      process.execPath,
-      ...program,
-    ]);
-    // The code cache has a file for each bundle that was loaded.
-    const loaded = readdirSync(join(folder, readdirSync(folder)[0] ?? '')).map((name) => name.replace('-', '/'));
-    const bytes = loaded.reduce((sum, name) => sum + statSync(join(built, `${name}.cjs`)).size, 0);
-    assert.ok(loaded.includes('threads/broker') && bytes < MAX_LOADED_BYTES, `${bytes} bytes in ${loaded.join()}`);
-    assert.not.match(loaded.join(), /schema|drill|service|known-faults|all-exports|apply/);
+    const environment = ['-u', 'NODE_V8_COVERAGE', `CONCLAVE_CODE_CACHE=${folder}`];
+    const command = [process.execPath, '--require', PROGRAM, PROGRAM, join(built, 'library/index.js')];
+    const { stdout } = await runProgram(built, 'env', [...environment, ...command], 60_000);
+    const kinds = new Set<string>();
+    for (const line of stdout.trim().split('\n')) {
+      const { modules, files } = JSON.parse(line) as Loaded;
+      const bundles = files.filter((file) => file.startsWith(built)).map((file) => basename(file, '.cjs'));
+      const kind = bundles.find((name) => name in ALLOWED) ?? 'host';
+      kinds.add(kind);
+      const loaded = new Set([...modules.map((name) => `node:${name}`), ...files.flatMap(packagesOf)]);
+      assert.ok(loaded.has('comlink') && loaded.has('node:zlib'), `the list of ${kind} is complete`);
+      for (const name of [...EVERY_THREAD, ...(ALLOWED[kind] ?? [])]) loaded.delete(name);
+      assert.equal({ kind, unexpected: [...loaded] }, { kind, unexpected: [] });
+      assert.not.match(bundles.join(), /schema|drill|service|known-faults|all-exports|apply/);
+    }
+    assert.equal([...kinds].sort(), Object.keys(ALLOWED).sort());
   }));
 
 test('the exports that are loaded at their first call are functions, and give the same results', async () => {

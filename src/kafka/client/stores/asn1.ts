@@ -34,10 +34,8 @@ interface Forge {
   };
 }
 
-const require = createRequire(import.meta.url);
-
 export function forge(): Forge {
-  return require('node-forge') as Forge;
+  return createRequire(import.meta.url)('node-forge') as Forge;
 }
 
 export function parse(bytes: Buffer): Asn1 {
