@@ -60,6 +60,8 @@ export class TransactionCompleter {
   readonly #endings = new Map<string, Ending>();
   /** By transactional id: when this broker checks it again. */
   readonly #watched = new Map<string, number>();
+  /** The transaction whose completion this broker has proposed last. */
+  #lastCompleted: Ending | null = null;
 
   constructor(host: TransactionCompleterHost) {
     this.#host = host;
@@ -98,6 +100,12 @@ export class TransactionCompleter {
     };
     this.#endings.set(transactionalId, next);
     this.#ask(next, ending);
+  }
+
+  /** Calls back once the metadata shows the completions that this broker has proposed. */
+  afterCompletions(done: () => void): void {
+    if (this.#lastCompleted?.isCompleting === true) this.#lastCompleted.done.push(done);
+    else done();
   }
 
   /** The producer epoch of a transaction whose outcome is decided, if requests have stopped waiting for its markers. */
@@ -210,7 +218,7 @@ export class TransactionCompleter {
 
   #stall(ending: Ending): void {
     ending.isStalled = true;
-    for (const each of ending.done.splice(0)) each();
+    release(ending);
   }
 
   #askLater(ending: Ending): void {
@@ -250,12 +258,19 @@ export class TransactionCompleter {
       if ('error' in response) this.#askLater(ending);
       else this.#finished(ending);
     });
+    this.#lastCompleted = ending;
+    // The outcome is committed and in all logs, so no request waits for this write. Later ones of this broker follow it.
+    release(ending);
   }
 
   #finished(ending: Ending): void {
     if (this.#endings.get(ending.transactionalId) === ending) this.#endings.delete(ending.transactionalId);
-    for (const each of ending.done.splice(0)) each();
+    release(ending);
   }
+}
+
+function release({ done }: Ending): void {
+  for (const each of done.splice(0)) each();
 }
 
 function isSame(known: Ending, { number, producerId }: EndingTransaction): boolean {

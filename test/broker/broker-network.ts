@@ -108,7 +108,7 @@ export class BrokerNetwork {
       },
       callGroups: () => undefined,
       callStore: (method, [given], done) => {
-        if (method === 'query' && (given as { type: string }).type === 'list_transactions') {
+        if (method === 'query' && /^(list_transactions|get_transaction)$/.test((given as { type: string }).type)) {
           this.#deliver(id, () => done({ value: this.metadata.machine.query(given) } as never));
         }
         if (method !== 'alterIsr' && method !== 'propose') return;

@@ -1,15 +1,11 @@
 /** InitProducerId: assigns a producer id to each idempotent producer. */
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { initProducerId } from '../../kafka/protocol/schemas/records.js';
-import type { Broker } from '../broker.js';
 import { brokerSetting } from '../settings/catalog.js';
 import { refusesLikeKafka } from '../findings/findings.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler, type Exchange } from './shared/handler.js';
-import { coordinatorErrorOf, fencedErrorOf, proposeToTransaction } from './shared/transactions.js';
-
-/** An abort that takes longer than this is waiting for a broker that does not respond. */
-const MAX_ABORT_WAIT_MS = 1_000;
+import { afterEnding, coordinatorErrorOf, fencedErrorOf, proposeToTransaction } from './shared/transactions.js';
 
 export const initProducerIdHandler = defineHandler({
   api: initProducerId,
@@ -62,18 +58,10 @@ function initTransactions(exchange: Exchange<typeof initProducerId>, transaction
       refuse(fencedErrorOf(exchange));
     } else if (next === null) refuse(errorCode);
     else if ('producerId' in next) respond({ errorCode, ...next });
-    else if (repeats) afterAbort(broker, transactionalId, () => initTransactions(exchange, transactionalId, false));
+    else if (repeats) afterEnding(broker, transactionalId, () => initTransactions(exchange, transactionalId, false));
     else {
       broker.transactionEnds.take(transactionalId);
       refuse(ErrorCode.CONCURRENT_TRANSACTIONS);
     }
-  });
-}
-
-function afterAbort({ deadlines, shell, transactionEnds }: Broker, transactionalId: string, done: () => void): void {
-  const stopClock = deadlines.add(shell.now() + MAX_ABORT_WAIT_MS, done);
-  const finish = deadlines.guard(done);
-  transactionEnds.take(transactionalId, () => {
-    if (stopClock()) finish();
   });
 }

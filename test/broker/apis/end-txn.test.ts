@@ -1,10 +1,12 @@
-/** EndTxn responds once the outcome is decided, even if a partition cannot take its marker yet. */
+/** When EndTxn responds: once the outcome is decided, and the partitions that can take their marker have it. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { readTransactions } from '../../../src/broker/apis/shared/transactions.js';
 import type { Cluster } from '../../../src/index.js';
 import { withCluster } from '../../support/clusters.js';
 import { within } from '../../support/pause.js';
 import { ask, batchOf, endTxn, ErrorCode, initProducerId, NO_UUID, produce } from '../../support/kafka-client.js';
+import { BrokerNetwork } from '../broker-network.js';
 
 const WAIT = { timeoutMs: 30_000 };
 /** Shorter than the sessions of the brokers, so that a paused one is still in sync. */
@@ -66,5 +68,53 @@ test('an abort succeeds while the leader of its partition is paused', () =>
     await cluster.topic('orders').send('coffee');
     assert.equal(await readValues(cluster), ['coffee']);
   }));
+
+/** Broker 1 coordinates, and broker 2 leads. The transaction is committed, but the store has not completed it yet. */
+function commitWithoutCompletion() {
+  const network = new BrokerNetwork(2);
+  network.metadata.accept('create_topic', { name: 'orders', partitions: 1, replicationFactor: 1, assignment: [[2]] });
+  network.publish();
+  network.settle();
+  const named = { transactionalId: 'shop', transactionTimeoutMs: 600_000 };
+  const write = (producer: { producerId: number; producerEpoch: number }): number | undefined => {
+    const records = batchOf(['tea'], { ...producer, baseSequence: 0, isTransactional: true });
+    const topicData = [{ name: 'orders', topicId: NO_UUID, partitionData: [{ index: 0, records }] }];
+    const { responses } = network.ask(2, produce, { ...named, acks: -1, ...WAIT, topicData }, { version: 12 });
+    return responses[0]?.partitionResponses[0]?.errorCode;
+  };
+  const first = network.ask(1, initProducerId, named);
+  assert.is(write(first), ErrorCode.NONE);
+
+  const { shell } = network.broker(1);
+  const { callStore } = shell;
+  const held: (() => void)[] = [];
+  const holdCompletion: typeof callStore = (method, parameters, done) => {
+    const call = (): void => callStore(method, parameters, done);
+    if ((parameters[0] as { type?: string } | undefined)?.type === 'complete_transaction') held.push(call);
+    else call();
+  };
+  Object.assign(shell, { callStore: holdCompletion });
+  const {
+    errorCode,
+    producerId = -1,
+    producerEpoch = -1,
+  } = network.ask(1, endTxn, { ...named, ...first, committed: true });
+  assert.equal([errorCode, held.length], [ErrorCode.NONE, 1]);
+  return { network, writeNext: () => write({ producerId, producerEpoch }), release: () => held[0]?.() };
+}
+
+test('the next transaction begins at another broker before the last one is complete in the metadata', () => {
+  assert.is(commitWithoutCompletion().writeNext(), ErrorCode.NONE);
+});
+
+test('a transaction is described as complete once EndTxn has responded', () => {
+  const { network, release } = commitWithoutCompletion();
+  const states: string[] = [];
+  readTransactions(network.broker(1), (_, found) => states.push(...found.map(({ state }) => state)));
+  network.settle();
+  release();
+  network.settle();
+  assert.equal(states, ['CompleteCommit']);
+});
 
 test.run();

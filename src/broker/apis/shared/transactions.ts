@@ -41,6 +41,9 @@ const KNOWS_FENCING: ReadonlyMap<number, number> = new Map([
 /** For these, Kafka checks the producer only once the last transaction has all its markers. */
 const WAIT_FOR_MARKERS: ReadonlySet<string> = new Set(['add_to_transaction', 'init_producer']);
 
+/** Markers that take longer than this are waiting for a broker that does not respond. */
+const MAX_ENDING_WAIT_MS = 1_000;
+
 export function fencedErrorOf({ header: { apiKey, version } }: RequestContext): ErrorNumber {
   const isKnown = version >= (KNOWS_FENCING.get(apiKey) ?? Number.POSITIVE_INFINITY);
   return isKnown ? ErrorCode.PRODUCER_FENCED : ErrorCode.INVALID_PRODUCER_EPOCH;
@@ -52,15 +55,22 @@ export function coordinatorErrorOf(exchange: RequestContext, transactionalId: st
   return isWrongCoordinator(exchange, 'transactionalId', transactionalId) ? ErrorCode.NOT_COORDINATOR : ErrorCode.NONE;
 }
 
-/** `rule`: names a check of a group's member that only strict brokers make. */
+/**
+ * `rule`: names a check of a group's member that only strict brokers make. `mayWait`: if the last transaction is still
+ * ending, this broker completes it and tries once more. Its coordinator responds to EndTxn before it is complete.
+ */
 export function proposeToTransaction<Type extends keyof TransactionOperationData>(
   exchange: RequestContext,
   operation: { readonly type: Type; readonly data: TransactionOperationData[Type] },
   done: (error: ErrorNumber, value: TransactionOperationValue[Type] | null, rule?: string) => void,
+  mayWait = true,
 ): void {
   exchange.broker.shell.callStore('propose', [operation], (result) => {
     if (!('error' in result)) done(ErrorCode.NONE, result.value.value as TransactionOperationValue[Type]);
-    else {
+    else if (result.error.code === 'TransactionEnding' && mayWait) {
+      const { transactionalId } = operation.data as Producer;
+      afterEnding(exchange.broker, transactionalId, () => proposeToTransaction(exchange, operation, done, false));
+    } else {
       const error = ERRORS[result.error.code] ?? ErrorCode.COORDINATOR_NOT_AVAILABLE;
       const rule = result.error.details?.['rule'];
       const refuse = (code: ErrorNumber): void => done(code, null, typeof rule === 'string' ? rule : undefined);
@@ -72,6 +82,19 @@ export function proposeToTransaction<Type extends keyof TransactionOperationData
         );
       } else refuse(refusal);
     }
+  });
+}
+
+/** Completes the transaction if its outcome is decided. Calls back when its markers are written, or take too long. */
+export function afterEnding(
+  { deadlines, shell, transactionEnds }: Broker,
+  transactionalId: string,
+  done: () => void,
+): void {
+  const stopClock = deadlines.add(shell.now() + MAX_ENDING_WAIT_MS, done);
+  const finish = deadlines.guard(done);
+  transactionEnds.take(transactionalId, () => {
+    if (stopClock()) finish();
   });
 }
 
@@ -103,8 +126,11 @@ export function readTransactions(
   broker: Broker,
   done: (error: ErrorNumber, found: readonly DescribedTransaction[]) => void,
 ): void {
-  broker.shell.callStore('query', [{ type: 'list_transactions' }], (result) => {
-    if ('error' in result) done(ErrorCode.COORDINATOR_NOT_AVAILABLE, []);
-    else done(ErrorCode.NONE, result.value.value as DescribedTransaction[]);
-  });
+  const read = (): void => {
+    broker.shell.callStore('query', [{ type: 'list_transactions' }], (result) => {
+      if ('error' in result) done(ErrorCode.COORDINATOR_NOT_AVAILABLE, []);
+      else done(ErrorCode.NONE, result.value.value as DescribedTransaction[]);
+    });
+  };
+  broker.transactionEnds.afterCompletions(broker.deadlines.guard(read));
 }
