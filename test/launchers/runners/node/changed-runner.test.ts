@@ -24,7 +24,7 @@ test('Vitest', async () =>
       // The methods exist, but are no longer called. Vitest itself cannot do without `onBeforeRunSuite`.
       ...inFiles(/^@vitest.runner/, ...EVENTS, 'onFinished'),
       ...inFiles(/^conclave.dist.library.vitest/, ...EVENTS, 'onBeforeRunSuite'),
-      ...inFiles(/^conclave.dist.library.vitest/, 'TestRunner', 'getCurrentSuite', 'getSuiteHooks'),
+      ...inFiles(/^conclave.dist.library.vitest/, 'getCurrentSuite', 'getSuiteHooks'),
       ...inFiles(/^conclave.*vitest-fixtures/, 'tasks', 'collector', 'fixtures', 'scope', 'fn'),
     ],
   ));
