@@ -20,7 +20,7 @@ describe('settings', () => {
 });
 
 describe('a service that stays', () => {
-  const cluster = testCluster({ topics: ['orders', 'bills'] });
+  const cluster = testCluster({ topics: ['orders', 'bills'], waitForCommits: ['billing'] });
   let stopBilling;
   before(async () => (stopBilling = await startBilling(cluster)));
   after(() => stopBilling());
