@@ -43,7 +43,10 @@ const parts = {
     ],
   },
   etcd: { may: ['consensus', 'metadata', 'runtime', 'store', 'cluster', 'offline'], types: ['ports', 'metrics'] },
-  drill: { may: ['cluster', 'store', 'kafka/protocol/member-apis', 'registry/faults'], types: ['broker', 'metadata'] },
+  drill: {
+    may: ['cluster', 'store', 'kafka/protocol/member-apis', 'registry/faults', 'registry/codec'],
+    types: ['broker', 'metadata'],
+  },
   index: {
     may: ['cluster', 'drill', 'etcd', 'offline', 'store', 'metadata'],
     types: ['broker', 'consensus', 'ports', 'metrics', 'runtime', 'registry'],

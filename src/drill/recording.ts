@@ -51,6 +51,8 @@ export interface Hit {
   readonly planted: readonly { readonly partition: number; readonly offset: number }[];
   /** When the fault was over. Null: the test ended first. */
   readonly overAt: number | null;
+  /** Only in an outage of the schema registry. */
+  readonly firstRefusedLookupAt?: number;
   /** When the broker was killed. Nothing that it wrote since the hit had reached a follower. */
   readonly killedAt: number | null;
   /**

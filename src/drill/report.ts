@@ -17,14 +17,18 @@ export interface CommonDrillOptions {
   outageMs?: number;
   /** Runs the test only without faults, and lists the places with time estimates. */
   plan?: boolean;
-  /** Time limit for the whole drill. Each kind of fault is tried once before any is tried twice. */
+  /**
+   * Time limit for the runs with a fault, of which the first always ends. Each kind of fault is tried once before any is
+   * tried twice.
+   */
   budgetMs?: number;
   /** How many places are tried in parallel, each on its own cluster. Default: 1. */
   jobs?: number;
   /** Runs only one part of the plan: '2/4' is the second of four. */
   shard?: string;
   /**
-   * With 'harm', permitted duplicates and delays do not fail the drill, and a lost message always does. Default: 'any'.
+   * With 'harm', permitted duplicates and delays do not fail the drill, and a lost message always does. Brokers
+   * see only topics, so 'harm' can pass a service that loses a database row or repeats a call. Default: 'any'.
    */
   failOn?: 'any' | 'harm';
   /** Ids of failures that do not fail the drill. An id may contain `*`, and may be followed by a comment after ` #`. */
@@ -99,7 +103,7 @@ export interface DrillResult {
   readonly hasLoss: boolean;
   /**
    * Set if the test broke, but the topics equal those of the quiet runs apart from duplicates or messages still in
-   * flight. Null if that is not proven.
+   * flight. Null if that is not proven, if the service writes no output topic, or if the run had to be ended.
    */
   readonly permitted: 'duplicates' | 'delay' | null;
   /** Why a failure does not fail the drill. */

@@ -6,11 +6,14 @@ import { WakingClock } from './runs/clock.js';
 import { Account } from './evidence/account.js';
 import { earlyCommits } from './evidence/early-commits.js';
 import { runOf } from './evidence/groups.js';
+import type { ServiceClients } from './evidence/output-topics.js';
 import { FAULTS } from './faults/list.js';
 import { fails, gated, hasStruck, isUnproven } from './verdicts/gate.js';
 import { KnownFailures } from './verdicts/known.js';
 import { QUIET_TIMEOUT_MS, readOptions, type GivenOptions, type Options } from './options.js';
-import { planDrill, testOfStep, type Plan, type Step } from './plan/plan.js';
+import { labelOf } from './places/names.js';
+import { clientFilter, planDrill, testOfStep } from './plan/plan.js';
+import type { Namings, Plan, QuietRuns, Selection, Step } from './plan/plan.js';
 import { problemOf, type Advice } from './verdicts/quiet-runs.js';
 import { TestExecutor, type Limits, type ExecutedRun, type TestEnvironment } from './runs/test-executor.js';
 import type { DrillReport, DrillResult } from './report.js';
@@ -69,17 +72,13 @@ export async function runDrill(runner: TestRunner, given: GivenOptions): Promise
     (_, at) => new TestExecutor(() => runner.start(at + 1), signal, clock),
   );
   const end = (): void => ended.abort();
-  if (options.budgetMs !== null) untilSpent(options.budgetMs, clock, signal).then(end, end);
   try {
     const [first] = jobs as [TestExecutor];
     const quiet = [await quietRun(first, 1, options, runner), await quietRun(first, 2, options, runner)] as const;
-    const course = new FaultRuns({ runner, options, clock, jobs, end }, quiet);
+    const course = new FaultRuns({ runner, options, clock, jobs, signal, end }, quiet);
     runner.onReport?.(course.report(false));
     if (!options.isPlan) await course.run().catch(unlessSpent);
     return course.report(true);
-  } catch (error) {
-    unlessSpent(error);
-    throw new ClusterError('InvalidArgument', 'The budget was spent before the two runs without a fault had ended.');
   } finally {
     end();
     clock.stop();
@@ -89,10 +88,6 @@ export async function runDrill(runner: TestRunner, given: GivenOptions): Promise
   function unlessSpent(error: unknown): void {
     if (!(error instanceof ClusterError && error.code === 'Aborted') || options.signal.aborted) throw error;
   }
-}
-
-async function untilSpent(budgetMs: number, clock: WakingClock, signal: AbortSignal): Promise<void> {
-  while (clock.elapsedMs < budgetMs) await sleep(BUDGET_CHECK_MS, signal);
 }
 
 type QuietTrial = Trial & { findings: Finding[] };
@@ -115,6 +110,8 @@ interface Setting {
   readonly options: Options;
   readonly clock: WakingClock;
   readonly jobs: readonly TestExecutor[];
+  /** Is aborted once the drill has ended. */
+  readonly signal: AbortSignal;
   /** Ends the runs of all jobs. */
   readonly end: () => void;
 }
@@ -129,6 +126,8 @@ class FaultRuns {
   /** The longer of the quiet runs sets the limits. The shorter gives the estimates, since the first may fill caches. */
   readonly #quietMs: number;
   readonly #usualMs: number;
+  /** The time on the clock at which the budget is spent. The quiet runs do not count. */
+  readonly #deadlineMs: number;
   readonly #background: Background;
   readonly #results = new Map<Step, DrillResult>();
   /** In the order of their first run, from 1. */
@@ -137,13 +136,14 @@ class FaultRuns {
   readonly #widened = new Set<Step>();
 
   constructor(setting: Setting, [first, second]: readonly [QuietTrial, QuietTrial]) {
-    const { runner, options, jobs } = (this.#setting = setting);
+    const { runner, options, jobs, clock } = (this.#setting = setting);
     this.#whole = planDrill(FAULTS, [first.recording, second.recording], options.selection, jobs[0]?.brokers ?? 0);
     this.#rules = { failOn: options.failOn, known: new KnownFailures(options.known, this.#whole.places, hostname()) };
     this.#plan = shardOf(this.#whole, options.shard);
     const durations = [first, second].map(({ recording }) => recording.endedAt - recording.startedAt);
     this.#quietMs = Math.max(...durations);
     this.#usualMs = Math.min(...durations);
+    this.#deadlineMs = clock.elapsedMs + (options.budgetMs ?? Infinity);
     const { namings } = this.#plan;
     const accounts = [
       runOf(new Account(first.recording, namings)),
@@ -155,12 +155,14 @@ class FaultRuns {
       earlier: first.recording,
       namings,
       outageMs: options.outageMs,
+      service: serviceClientsOf(options.selection, [first.recording, second.recording], namings),
       replayOf: (id, isUnnoticedLoss) => runner.replayOf(id, isUnnoticedLoss),
     };
   }
 
   async run(): Promise<void> {
-    const { options, clock } = this.#setting;
+    const { options, clock, end } = this.#setting;
+    if (options.budgetMs !== null) this.#untilSpent().then(end, end);
     const [first, rest] = options.budgetMs === null ? [[], this.#plan.steps] : inRounds(this.#plan.steps);
     await this.#inJobs(first, (step, job) => this.#begin(step, job));
     await this.#inJobs(first, (step, job) => this.#settle(step, job));
@@ -210,6 +212,12 @@ class FaultRuns {
     };
   }
 
+  /** Even the shortest budget lets one run end, since the drill would otherwise show nothing. */
+  async #untilSpent(): Promise<void> {
+    const { clock, signal } = this.#setting;
+    while (clock.elapsedMs < this.#deadlineMs || this.#results.size === 0) await sleep(BUDGET_CHECK_MS, signal);
+  }
+
   /** The first error ends all jobs. */
   async #inJobs(steps: readonly Step[], work: (step: Step, job: TestExecutor) => Promise<void>): Promise<void> {
     const waiting = steps.values();
@@ -229,7 +237,7 @@ class FaultRuns {
   async #begin(step: Step, job: TestExecutor): Promise<void> {
     const { options, clock } = this.#setting;
     const neededMs = neededFor(step, this.#usualMs, options.outageMs);
-    if (this.#numbers.size > 0 && clock.elapsedMs + neededMs > (options.budgetMs ?? Infinity)) return;
+    if (this.#numbers.size > 0 && clock.elapsedMs + neededMs > this.#deadlineMs) return;
     this.#numbers.set(step, this.#numbers.size + 1);
     this.#tell(step, null);
     await this.#attempt(step, job);
@@ -268,6 +276,13 @@ class FaultRuns {
     runner.onReport?.(this.report(false));
     return result;
   }
+}
+
+/** The service that the drill has started, or else the clients that it disturbs. */
+function serviceClientsOf({ owns, clients }: Selection, quiet: QuietRuns, namings: Namings): ServiceClients {
+  if (owns !== undefined) return { includes: owns, isExact: true };
+  const isChosen = clientFilter(quiet, namings.client, clients);
+  return { includes: ({ clientId }) => isChosen(labelOf(namings.client, clientId ?? '')), isExact: false };
 }
 
 /** Adds what the service did by itself, which is worth reporting whatever the outcome. */

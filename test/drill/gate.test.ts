@@ -127,6 +127,24 @@ test('failures with one cause are shown together', () => {
   assert.match(text, /again outage:a:x\n {2}Same cause +ack-lost:a:y\n.*3 messages.*\n +again ack-lost:a:y/);
 });
 
+test("each failure is shown with the test's own error, whatever excuses it", () => {
+  const alike = { hasEvidence: true, evidence: ['Topic bills lacks 1 message.'] };
+  const all = [
+    result('outage:a:x', alike),
+    result('ack-lost:a:x', alike),
+    result('evicted:a:g', { permitted: 'duplicates' }),
+    result('rebalance:a:x', {}),
+    result('tombstone:a:x', { outcome: 'not-reached' }),
+  ].map((each) => ({ ...each, output: `error at ${each.id}` }));
+  const results = gated(all, { failOn: 'harm', known: new Set(['rebalance:a:x']) });
+  const rest = { findings: [], plan: [], gone: [], leftOut: [], notTried: [], estimateMs: 0, durationMs: 0 };
+  const text = reportText({ ...rest, ok: false, isComplete: true, results });
+  assert.equal(
+    text.match(/(?<=\| )error at .*/g),
+    all.map(({ output }) => output),
+  );
+});
+
 test('the shards cover the plan exactly and evenly, and agree although one machine has seen a further client', () => {
   const whole = planOf([...QUIET.requests, ...writers('a', 'b', 'c')], { isAll: true });
   const larger = planOf([...writers('extra', 'c', 'b', 'a'), ...QUIET.requests], { isAll: true });

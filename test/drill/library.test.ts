@@ -15,6 +15,7 @@ import {
   type DrillReport,
 } from '../../src/index.js';
 import * as kafka from '../support/kafka-client.js';
+import { register } from '../support/registry.js';
 
 const test = suite('drill()');
 /** No run may time out because the machine is slow. */
@@ -162,7 +163,26 @@ test('a budget leaves out what does not fit, and names it', async () => {
     [true, ['ack-lost:shop-*:orders passed'], ['outage:shop-*:orders']],
   );
   assert.match(report.text, /Not tried\n {2}outage:shop-\*:orders \(beyond the budget\)[^]*--all tries them/);
-  assert.match(await refusalOf(() => new Promise(() => undefined), { budgetMs: 1 }), 'The budget was spent');
+  assert.match(report.text, /1 passed[^]*\n {2}write-denied: these faults do not run by default/);
+});
+
+test('the shortest budget still lets one fault run', async () => {
+  const options = { only: ['ack-lost', 'outage'], budgetMs: 1, cluster: { brokers: 1 } };
+  const report = await drill((cluster) => send(cluster, 'orders'), { ...PATIENT, ...options });
+  assert.equal([outcomesOf(report), report.leftOut], [['ack-lost:shop-*:orders passed'], ['outage:shop-*:orders']]);
+});
+
+test('the evidence shows an Avro key decoded', async () => {
+  const drilled: DrilledTest = async (cluster) => {
+    const schema = { type: 'record', name: 'Key', fields: [{ name: 'id', type: 'int' }] };
+    const key = Buffer.from([0, 0, 0, 0, await register(cluster, 'orders-key', schema), 14]);
+    const producer = connect(cluster, 'shop').producer({ createPartitioner: Partitioners.DefaultPartitioner });
+    await producer.connect();
+    await producer.send({ topic: 'orders', messages: [{ key, value: 'first' }] }).finally(() => producer.disconnect());
+  };
+  const options = { only: 'write-denied:shop:orders', cluster: { brokers: 1, schemaRegistry: true } };
+  const { text } = await drill(drilled, { ...PATIENT, ...options });
+  assert.match(text, 'with the key {"id":7}.', text);
 });
 
 test('a drill that cannot be run says why', async () => {
@@ -225,9 +245,9 @@ test('a share consumer gets its message again, and one that gives up leaves it o
   const ran = repeating.results.filter(({ runs }) => runs > 0);
   assert.equal(
     ran.map(({ fault, outcome, permitted }) => `${fault} ${outcome} ${permitted}`),
-    ['acceptance-lost failed duplicates', 'lock-expired failed duplicates'],
+    ['acceptance-lost failed null', 'lock-expired failed null'],
   );
-  assert.match(repeating.text, /1 message was delivered again from jobs to group workers/);
+  assert.match(repeating.text, /1 message was delivered again from jobs to group workers[^]*writes no output topic/);
   const ending = await drill((cluster) => workOnQueue(cluster, true), { ...options, only: 'lock-expired' });
   assert.match(ending.text, /Group workers left 1 message uncommitted/);
 });

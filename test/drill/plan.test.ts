@@ -87,14 +87,16 @@ test('with a service, only its requests are places, and service-killed names thr
   ]);
 });
 
-test('a service that only writes is crashed with all, or if nothing else is named', () => {
+test('a service that only writes is crashed with all, or if its crashes are named', () => {
   const quiet = twice(recordingOf([write(1, 'a', { offset: 0 })]));
   const crashes = (given: Parameters<typeof plan>[1]): string[] =>
     idsOf(plan(quiet, { ...given, owns: () => true })).filter((id) => id.startsWith('service'));
   const kills = ['service-killed-before-write:billing:bills', 'service-killed-after-write:billing:bills'];
   assert.equal(crashes({ isAll: true }), [...kills, 'service-stopped-at-write:billing:bills']);
   assert.equal(crashes({ only: ['service-killed'] }), kills);
-  assert.equal(crashes({ only: ['service-killed', 'ack-lost'] }), []);
+  assert.equal(crashes({ only: ['service-killed', 'ack-lost'] }), kills);
+  assert.equal(crashes({ only: ['ack-lost', 'service-killed:billing:bills'] }), kills);
+  assert.equal(crashes({ only: ['ack-lost'] }), []);
   assert.equal(crashes({}), []);
 });
 

@@ -5,6 +5,7 @@ import { must } from '../../src/errors/assert.js';
 import { Account } from '../../src/drill/evidence/account.js';
 import { earlyCommits } from '../../src/drill/evidence/early-commits.js';
 import { runOf } from '../../src/drill/evidence/groups.js';
+import type { ServiceClients } from '../../src/drill/evidence/output-topics.js';
 import { fails, gated } from '../../src/drill/verdicts/gate.js';
 import { SERVICE_LISTENER } from '../../src/drill/service/service.js';
 import { reportText } from '../../src/drill/output/report-text.js';
@@ -33,6 +34,9 @@ function checked(
     tests?: Recording['tests'];
     topics?: Recording['topics'];
     calls?: Recording['calls'];
+    lookups?: number[];
+    service?: ServiceClients;
+    hasServiceFailed?: boolean;
   } = {},
 ): DrillResult {
   const { quiet = QUIET, earlier = quiet, topics = quiet.topics } = more;
@@ -57,16 +61,19 @@ function checked(
   const trial = {
     end: more.end ?? 'failed',
     output: 'wrong',
+    hasServiceFailed: more.hasServiceFailed,
     recording: {
       ...recordingOf([ASKING, ...requests], more.at),
       topics,
       calls: more.calls ?? [],
       tests: more.tests ?? [],
+      lookups: more.lookups,
     },
     hit,
     problem: null,
   };
-  return check(step, trial, { quiet, earlier, namings, outageMs: 4_000, replayOf: (id) => `again ${id}` });
+  const service = more.service && { service: more.service };
+  return check(step, trial, { quiet, earlier, namings, ...service, outageMs: 4_000, replayOf: (id) => `again ${id}` });
 }
 
 function compacted(name: string): Recording['topics'] {
@@ -234,7 +241,7 @@ test('the evidence distinguishes a consumer that returns, one that leaves, and o
     commit(12, offset, 'NOT_COORDINATOR'),
     request(8_000, 'Heartbeat'),
   ];
-  assertSeen(checked('coordinator-moved', alive(2), { at: 9_000 }), 'got NOT_COORDINATOR for OffsetCommit', 'delay');
+  assertSeen(checked('coordinator-moved', alive(2), { at: 9_000 }), 'got NOT_COORDINATOR for OffsetCommit', null);
   const inVain = [
     ...alive(2),
     ...[8_001, 8_002].map((at) => ({ ...commit(at, 2, 'NOT_COORDINATOR'), fault: null })),
@@ -290,7 +297,7 @@ test('two readers get a message once each, also if they share an id', () => {
 test('a further delivery counts although the test itself reads one message twice', () => {
   const quiet = recordingOf([...READ, commit(12, 1), fetch(20, 1, 2)]);
   const run = [...READ, commit(12, 1, 'UNKNOWN_MEMBER_ID'), fetch(20, 0, 2), commit(30, 1)];
-  assertSeen(checked('evicted', run, { quiet }), '1 message was delivered again', 'duplicates');
+  assertSeen(checked('evicted', run, { quiet }), '1 message was delivered again', null);
 });
 
 test('commits that come before the writes are a finding, unless another client or an earlier test made them', () => {
@@ -593,6 +600,80 @@ test('a copy in one test does not make up for an equal message that another test
   const quiet = { ...recordingOf([write(10, 'a', { offset: 0 }), write(110, 'a', { offset: 1 })]), tests };
   const run = [write(10, 'a', { offset: 0 }, { ...HIT, closed: true }), write(20, 'a', { offset: 1 })];
   assertSeen(checked('ack-lost', run, { quiet, tests }), 'Topic bills in the test two has 0 messages, and 1', null);
+});
+
+test('nothing is permitted unless the service itself writes a topic that is not its input', () => {
+  const verdictWith = (writes: ClientRequest[], service?: ServiceClients): DrillResult => {
+    const before = [...READ, ...writes].sort((one, other) => one.at - other.at);
+    const run = [
+      ...before,
+      commit(12, 2, 'UNKNOWN_MEMBER_ID'),
+      request(20, 'JoinGroup'),
+      fetch(30, 0, 2),
+      commit(40, 2),
+    ];
+    return checked('evicted', run, { quiet: recordingOf([...before, commit(12, 2)]), ...(service && { service }) });
+  };
+  const ofOther = (at: number, topic: string): ClientRequest[] => [
+    write(at, 'ab', { topic, offset: 0 }, { clientId: 'other' }),
+  ];
+  assertSeen(verdictWith([]), 'The service writes no output topic', null);
+  assertSeen(verdictWith(ofOther(1, 'orders')), 'no output topic', null);
+  assertSeen(verdictWith(ofOther(1, 'prices')), 'no output topic', null);
+  assertSeen(verdictWith(ofOther(5, 'bills')), 'delivered again', 'duplicates');
+  for (const isExact of [true, false]) {
+    const service: ServiceClients = { includes: ({ clientId }) => clientId === 'billing', isExact };
+    assertSeen(verdictWith(ofOther(5, 'bills'), service), 'no output topic', null);
+    assertSeen(verdictWith([write(5, 'ab', { offset: 0 })], service), 'delivered again', 'duplicates');
+  }
+});
+
+test('the output of another test permits nothing', () => {
+  const tests = ['one', 'two'].map((name, at) => ({ name, startedAt: 100 * at, endedAt: 100 * at + 99 }));
+  const bill = write(110, 'a', { offset: 0 });
+  const quiet = { ...recordingOf([...READ, commit(12, 2), bill]), tests };
+  const run = [...READ, commit(12, 2, 'UNKNOWN_MEMBER_ID'), fetch(30, 0, 2), commit(40, 2), bill];
+  assertSeen(checked('evicted', run, { quiet, tests }), 'no output topic', null);
+});
+
+test('a run that had to be ended is not permitted', () => {
+  const late = [...READ, write(10, 'a', REFUSED, HIT), write(2_000, 'ab', { offset: 0 }), commit(2_001, 2)];
+  assert.equal(
+    [{}, { end: 'timed-out' as const }, { hasServiceFailed: true }].map(
+      (more) => checked('outage', late, { at: 2_100, ...more }).permitted,
+    ),
+    ['delay', null, null],
+  );
+});
+
+test('heartbeats alone do not show that a consumer is at work', () => {
+  const denied = [...READ, write(10, 'a', REFUSED, HIT), request(2_000, 'Heartbeat')];
+  assertSeen(checked('write-refused', denied, { at: 2_100 }), 'left 2 messages uncommitted', null);
+  const resumed = [...denied, write(2_050, 'a', { offset: 0 })];
+  assertSeen(checked('write-refused', resumed, { at: 2_100 }), 'left 2 messages uncommitted', 'delay');
+});
+
+test('the write that a kill drops is lost although the rest of its fetch is delivered again', () => {
+  const killed = [...READ, commit(5, 1), write(10, 'a', {}, { ...HIT, closed: true })];
+  const rest = [request(40, 'JoinGroup'), fetch(50, 1, 2), commit(55, 2), write(60, 'b', { offset: 0 })];
+  const hit = { at: 15, ended: [{ at: 15, how: 'killed' as const }] };
+  const result = checked('ack-lost', [...killed, ...rest], { end: 'passed', hit });
+  assert.ok(result.hasLoss);
+  assertSeen(result, 'although the input was committed', null);
+  assertSeen(result, 'The last attempt came 0 s after the fault began', null);
+});
+
+test('an outage of the registry shows its lookups and the commits during it, also if the test passes', () => {
+  const quiet = { ...recordingOf([...READ, commit(12, 2)]), lookups: [3] };
+  const more = { quiet, lookups: [1, 3, 4, 600], hit: { at: 5, firstRefusedLookupAt: 3, overAt: 500 } };
+  const refusals = 'The registry refused 2 schema lookups with status 503.';
+  assert.equal(checked('registry-outage', [...READ, commit(700, 2)], more).evidence, [refusals]);
+  for (const end of ['passed', 'failed'] as const) {
+    assert.equal(checked('registry-outage', [...READ, commit(4, 1), commit(700, 2)], { ...more, end }).evidence, [
+      'Group g committed 1 message of topic orders while the registry refused lookups. It was at offset 0 of partition 0.',
+      refusals,
+    ]);
+  }
 });
 
 test('a test passes only if the fault struck and the client went on', () => {

@@ -1,4 +1,5 @@
 /** Types for comparing a run with a fault against the quiet runs, and for the resulting evidence. */
+import type { ClientRequest } from '../../broker/faults/recorded-requests.js';
 import type { Hit } from '../recording.js';
 import { seconds } from '../words.js';
 import type { Message, Sent } from './account.js';
@@ -20,6 +21,8 @@ export interface Evidence {
   readonly remedy?: string | undefined;
   /** Whether to report this evidence even if the test has passed. */
   readonly isNotable?: boolean;
+  /** Whether to report it also if the test has passed before the client recovered. */
+  readonly isAlwaysShown?: boolean;
 }
 
 export interface Comparison {
@@ -36,9 +39,11 @@ export interface Comparison {
 export const SILENCE_MS = 6_000;
 export const NOTICEABLE_MS = 1_000;
 
-/** Describes a point in time, such as "2 s after the fault began, and 12 s before the run ended". */
-export function timeOf({ run, hit }: Comparison, at: number): string {
-  const since = at < hit.at ? 'before the fault' : `${seconds(at - hit.at)} after the fault began`;
+/** Describes the time of a request, such as "2 s after the fault began, and 12 s before the run ended". */
+export function timeOf({ run, hit }: Comparison, { at, fault }: ClientRequest): string {
+  // A fault of the service begins with its signal, which is sent while a request is already being held.
+  const isBefore = at < hit.at && fault !== hit.faultId;
+  const since = isBefore ? 'before the fault' : `${seconds(Math.max(0, at - hit.at))} after the fault began`;
   return `${since}, and ${seconds(Math.max(0, run.account.recording.endedAt - at))} before the run ended`;
 }
 
@@ -50,5 +55,6 @@ export function naming([first, second]: readonly (Sent | Message)[]): string {
     'offset' in first
       ? `at offset ${first.offset} of partition ${first.partition}`
       : `for partition ${first.write.partition}`;
-  return `${second === undefined ? 'It' : 'The first'} was ${place}${typeof key === 'string' ? `, with the key ${JSON.stringify(key)}` : ''}.`;
+  const withKey = typeof key === 'string' ? `, with the key ${key.startsWith('{') ? key : JSON.stringify(key)}` : '';
+  return `${second === undefined ? 'It' : 'The first'} was ${place}${withKey}.`;
 }

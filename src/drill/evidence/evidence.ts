@@ -10,6 +10,7 @@ import { seconds } from '../words.js';
 import { contentOf } from './account.js';
 import { KINDS, NOTICEABLE_MS, SILENCE_MS, type Comparison, type Evidence } from './comparison.js';
 import type { Run } from './groups.js';
+import { ofRegistryOutage } from './lookups.js';
 import { ofGroups, ofRedeliveries } from './reading.js';
 import { balancesOf, ofRepeats, ofTopic } from './topics.js';
 import { ofUnwritten } from './unwritten.js';
@@ -28,6 +29,7 @@ export function evidenceIn(comparison: Comparison): Evidence[] {
   const all = [
     ...ofUnwritten(comparison, balances, backlogs),
     ...balances.flatMap((balance) => [...ofTopic(comparison, balance), ...ofRepeats(comparison, balance, balances)]),
+    ...ofRegistryOutage(comparison),
     ...ofInput,
     ...ofRedeliveries(comparison),
     ...ofHelpers(comparison),

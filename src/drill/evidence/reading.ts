@@ -6,7 +6,7 @@ import { isCommit, isCompacted, isJoin, isLeave, isJoinOrHeartbeat, succeeded, s
 import { SERVICE_LISTENER } from '../service/service.js';
 import { add, type Message, type Stored } from './account.js';
 import { naming, NOTICEABLE_MS, SILENCE_MS, timeOf, type Comparison, type Evidence } from './comparison.js';
-import type { Group, Mark, Receipt, Run } from './groups.js';
+import { isOfSameProgram, type Group, type Mark, type Receipt, type Run } from './groups.js';
 
 /** A member learns of a rebalance within this time. One that does no work for longer may be stuck. */
 const HEARTBEAT_MS = 3_000;
@@ -75,7 +75,7 @@ function ofGroup(comparison: Comparison, usual: Group, due: Due[]): { evidence: 
   const open = due.filter((each) => !left.has(each));
   const first = open[0]?.usual;
   if (first === undefined) return { evidence };
-  const state = stateOf(comparison, usual.name, requests, open);
+  const state = stateOf(comparison, usual.name, open);
   const beganAt = Math.max(first.times[0], usual.commits.findLast(({ at }) => at < first.committedAt)?.at ?? 0);
   const mayLeadTo: Backlog = ({ write }, refusedAt) =>
     state.kind === 'delay' &&
@@ -91,18 +91,15 @@ function createPastCheck(marks: readonly Omit<Mark, 'at'>[]): (message: Message)
   return ({ log, offset }) => offset < (reached.get(log) ?? 0);
 }
 
-const isActive = (request: ClientRequest): boolean =>
-  isJoinOrHeartbeat(request) || ((isCommit(request) || request.api === 'ShareFetch') && succeeded(request));
+const isConsuming = (request: ClientRequest): boolean =>
+  (isCommit(request) || request.api === 'ShareFetch') && succeeded(request);
+const isActive = (request: ClientRequest): boolean => isJoinOrHeartbeat(request) || isConsuming(request);
 
-/** Describes the group's state. Uncommitted input counts as merely late only if the group still has a member. */
-function stateOf(
-  comparison: Comparison,
-  name: string,
-  requests: readonly ClientRequest[],
-  open: readonly Due[],
-): Evidence {
+/** Describes the group's state. Uncommitted input counts as merely late only if a member is still at work. */
+function stateOf(comparison: Comparison, name: string, open: readonly Due[]): Evidence {
   const { run, hit, idleMs } = comparison;
-  const { sentence, activeAt, isThere, isClosed } = membersOf(comparison, name, requests);
+  const requests = run.groups.get(name)?.requests ?? [];
+  const { sentence, isThere, isClosed } = membersOf(comparison, name, requests);
   const ungot = open.filter(({ receipt }) => !receipt).length;
   const facts = [
     `did not get ${counted(ungot, 'message')} that a quiet run delivers`,
@@ -110,18 +107,25 @@ function stateOf(
   ].filter((_, at) => [ungot, open.length - ungot][at] !== 0);
   const text = `Group ${name} ${facts.join(', and ')}. ${sentence}`;
   const refused = requests.findLast((each) => isCommit(each) && !succeeded(each) && each.at >= hit.at);
-  // Many clients repeat a refused commit only after another message, so a wait for the group hangs.
-  const isAttempted = createPastCheck(
-    requests
-      .filter(({ fault, at }) => fault !== null || at <= (hit.overAt ?? Infinity) + NOTICEABLE_MS)
-      .flatMap(({ commits, at }) => commits.map((each) => ({ ...each, log: run.account.logOf(each, at) }))),
-  );
-  const mayGoOn = idleMs <= (ungot > 0 ? HEARTBEAT_MS : SILENCE_MS) || open.every(isAttempted);
-  // Some clients send a heartbeat or two from a thread of their own while the service is crashing.
-  const { at: since } = refused ?? hit;
-  const hasLived = activeAt > since + NOTICEABLE_MS || requests.some((each) => isJoin(each) && each.at > since);
-  if (isThere && hasLived && mayGoOn) return { kind: 'delay', text };
+  const mayGoOn = idleMs <= (ungot > 0 ? HEARTBEAT_MS : SILENCE_MS);
+  if (isThere && mayGoOn && hasWorkedSince(comparison, name, (refused ?? hit).at)) return { kind: 'delay', text };
   return { kind: isClosed && ungot === 0 ? 'note' : refused ? 'changed' : 'unproven', text };
+}
+
+/**
+ * Whether a member has joined since then, or has committed or written noticeably later. Heartbeats alone prove nothing:
+ * many clients send them from a thread of their own, which outlives the thread that handles the messages.
+ */
+function hasWorkedSince({ run, hit }: Comparison, name: string, since: number): boolean {
+  const group = run.groups.get(name);
+  if (group === undefined) return false;
+  const writes = run.account.recording.requests.filter(
+    (each) => each.api === 'Produce' && (each.fault === hit.faultId || isOfSameProgram(group, each)),
+  );
+  if (group.requests.some((each) => isJoin(each) && each.at > since)) return true;
+  const isLater = ({ at }: ClientRequest): boolean => at > since + NOTICEABLE_MS;
+  const later = group.requests.filter(isLater);
+  return later.some(isConsuming) || (later.some(isActive) && writes.some(isLater));
 }
 
 /**
@@ -132,18 +136,18 @@ function membersOf(
   comparison: Comparison,
   name: string,
   requests: readonly ClientRequest[],
-): { sentence: string; activeAt: number; isThere: boolean; isClosed: boolean } {
+): { sentence: string; isThere: boolean; isClosed: boolean } {
   const { run, quiet } = comparison;
-  const activeIn = ({ groups }: Run): number => groups.get(name)?.requests.findLast(isActive)?.at ?? -Infinity;
-  const silenceIn = (each: Run): number => each.account.recording.endedAt - activeIn(each);
-  const activeAt = activeIn(run);
-  if (activeAt === -Infinity) return { sentence: 'It had no member.', activeAt, isThere: false, isClosed: false };
-  const leave = requests.findLast((each) => isLeave(each) && each.at >= activeAt);
+  const silenceIn = ({ account, groups }: Run): number =>
+    account.recording.endedAt - (groups.get(name)?.requests.findLast(isActive)?.at ?? -Infinity);
+  const active = requests.findLast(isActive);
+  if (active === undefined) return { sentence: 'It had no member.', isThere: false, isClosed: false };
+  const leave = requests.findLast((each) => isLeave(each) && each.at >= active.at);
   const isGone =
     leave?.listener === SERVICE_LISTENER || silenceIn(run) > SILENCE_MS + Math.max(...quiet.map(silenceIn));
   const hasLeft = leave !== undefined && run.account.recording.endedAt - leave.at > NOTICEABLE_MS;
-  const sentence = `${leave ? 'Its last member left' : 'The last sign of life of a member came'} ${timeOf(comparison, leave?.at ?? activeAt)}.`;
-  return { sentence, activeAt, isThere: !isGone && !hasLeft, isClosed: !isGone && leave !== undefined };
+  const sentence = `${leave ? 'Its last member left' : 'The last sign of life of a member came'} ${timeOf(comparison, leave ?? active)}.`;
+  return { sentence, isThere: !isGone && !hasLeft, isClosed: !isGone && leave !== undefined };
 }
 
 /** Reports redeliveries. Tests also read messages twice on purpose, so only those beyond both quiet runs count. */

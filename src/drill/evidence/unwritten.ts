@@ -122,7 +122,7 @@ function ofFailed(
     ? ', and the client was still trying'
     : ' and had not been stored when the run ended';
   const end = kind === 'lost' ? ' and never stored, although the input was committed' : tried;
-  const when = `The last attempt ${write.error === null ? 'came' : `got ${write.error},`} ${timeOf(comparison, write.request.at)}.`;
+  const when = `The last attempt ${write.error === null ? 'came' : `got ${write.error},`} ${timeOf(comparison, write.request)}.`;
   const text = `Writes of ${[...writers].join(' and ')} to topic ${subject}: ${counted(all.length, 'message', 'was')} ${how}${end}. ${naming(lasts)} ${when}`;
   return { kind, text, remedy: acksOf(write) === 0 && kind !== 'delay' ? USE_ACKS : undefined, isNotable: true };
 }
@@ -152,7 +152,8 @@ function hasBegunReading({ run: { account } }: Comparison): boolean {
 
 /**
  * Whether the input of a missing message is finished: each group that was active when the first quiet run wrote the
- * message has committed all that it received before the first attempt, and received none of it again after the last.
+ * message has committed all that it received before the first attempt, and not all of that was delivered again after
+ * the last.
  */
 function isInputDone({ run, quiet }: Comparison, { usual, attempts }: MissingMessage): boolean {
   const first = (attempts[0] as Sent).write.request;
@@ -175,7 +176,7 @@ function isInputDone({ run, quiet }: Comparison, { usual, attempts }: MissingMes
   const own = atWork(slackMs).filter((group) => isOfSameProgram(group, request));
   const sources = own.length === 0 && hasGoneOn ? atWork(0) : own;
   const inputs = sources.map(({ name }) => inputOf(run.groups.get(name), first.at));
-  const isDone = ({ committedAt, times }: Receipt): boolean =>
-    committedAt < Infinity && times.every((at) => at <= last.at);
-  return inputs.length > 0 && inputs.every((input) => input.length > 0 && input.every(isDone));
+  const isCommitted = (input: readonly Receipt[]): boolean =>
+    input.length > 0 && input.every(({ committedAt }) => committedAt < Infinity);
+  return inputs.every(isCommitted) && inputs.flat().some(({ times }) => times.every((at) => at <= last.at));
 }

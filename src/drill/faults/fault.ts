@@ -88,6 +88,7 @@ export interface FaultContext extends RecordedCluster {
   /** Records the hit, for a fault that does not begin with its disturbance. */
   mark(fired: { request: Caught; handle: { id: number } }, group: Hit['group']): void;
   markKilled(): void;
+  markFirstRefusedLookup(at: number): void;
   /** Records when the fault ended, for a fault that notices this only afterwards. */
   markOver(at: number): void;
   /** Calls back whenever the topic of the place is created, or at once if it exists. */

@@ -25,6 +25,7 @@ export const registryOutage: Fault = {
     try {
       const { at } = await outage.fired(context.wait);
       context.mark(delivery, null);
+      context.markFirstRefusedLookup(at);
       await context.sleep(context.outageMs);
       while (outage.hits < RETRIES.attempts && Date.now() < at + RETRIES.withinMs)
         await context.sleep(POLL_INTERVAL_MS);

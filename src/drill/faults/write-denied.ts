@@ -15,7 +15,8 @@ export const writeDenied: Fault = {
   describe: ({ client, subject }) =>
     `One write of ${client} to ${subject} got TOPIC_AUTHORIZATION_FAILED, which clients do not retry.`,
   async inject(context) {
-    await context.strike({ error: 'TOPIC_AUTHORIZATION_FAILED' });
+    // The error can end a test at once, so the write is held until the hit is recorded.
+    await context.strike({ error: 'TOPIC_AUTHORIZATION_FAILED', hold: () => Promise.resolve() });
   },
   hasRecovered: hasWrittenAgain,
 };

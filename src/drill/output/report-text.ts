@@ -23,7 +23,9 @@ const PERMITTED = {
   delay:
     'At-least-once delivery permits this delay. The rest came late, or was still uncommitted or being retried. If the service still runs, let the test wait longer.',
 } as const;
+const ONLY_KAFKA = "This covers only the topics. Read the test's error, since brokers cannot see a database or an API.";
 const UNNOTICED = 'It passed, but a lost message fails --fail-on harm. Let the test check that all messages arrive.';
+const INTERRUPTED = 'The drill was interrupted before the other faults had run.';
 const LABEL_WIDTH = 13;
 const PREPOSITIONS = { written: 'by', 'not stored': 'for', delivered: 'to', committed: 'by' } as const;
 
@@ -31,7 +33,7 @@ const EXCUSES = { known: 'a known failure', permitted: 'does not fail the drill'
 
 export function reportText(report: DrillReport, paint = PLAIN): string {
   const { results, findings, gone, isComplete } = report;
-  const shown = results.filter((each) => fails(each) || each.outcome === 'flaky');
+  const shown = results.filter(isExplained);
   const placed = results.filter(({ runs }) => runs > 0);
   return paragraphs([
     ...shown
@@ -47,9 +49,13 @@ export function reportText(report: DrillReport, paint = PLAIN): string {
       paint,
     ),
     section('Known failures that are gone', gone, paint),
-    isComplete ? summaryLines(report) : ['The drill was interrupted before the other faults had run.'],
-    untriedLines(report, paint),
+    [...(isComplete ? summaryLines(report) : [INTERRUPTED]), ...untriedLines(report, paint)],
   ]);
+}
+
+/** Whether a result gets a paragraph. A known failure gets only its line and the test's output. */
+function isExplained({ outcome, excused }: DrillResult): boolean {
+  return (isBroken({ outcome }) && excused !== 'known') || outcome === 'flaky';
 }
 
 /** The report of a drill that has only made its plan. */
@@ -100,9 +106,12 @@ function gapLines(results: readonly DrillResult[], paint: Paint): string[] {
   return [...byReason].map(([reason, gap]) => `${resultLine(gap, paint)}  (${reason})`);
 }
 
-function remarks({ outcome, description, evidence }: DrillResult): string[] {
-  if (isBroken({ outcome }) || outcome === 'flaky') return [];
-  const texts = outcome === 'not-reached' ? [description] : evidence.map((text) => `The test accepted this: ${text}`);
+function remarks(result: DrillResult): string[] {
+  if (isExplained(result)) return [];
+  const { outcome, description, evidence, output, outputFile } = result;
+  const accepted = isBroken(result) ? [] : evidence.map((text) => `The test accepted this: ${text}`);
+  const file = output === '' || outputFile === null ? [] : [outputFile];
+  const texts = [...(outcome === 'not-reached' ? [description] : accepted), ...quoted(output), ...file];
   return texts.map((text) => `${' '.repeat(25)}${printable(text)}`);
 }
 
@@ -114,18 +123,22 @@ function entry(label: string, lines: readonly string[]): string[] {
  * The short form of a failure with the same cause as an earlier one. The JSON and the files of `--report` have the
  * rest.
  */
-function relatedLines({ id, test, evidence, traceFile, replay }: DrillResult): string[] {
-  return [
-    id,
-    ...[test && `In the test ${test}.`, evidence[0], traceFile, replay].flatMap((line) => (line ? `  ${line}` : [])),
-  ];
+function relatedLines({ id, test, evidence, output, outputFile, traceFile, replay }: DrillResult): string[] {
+  const lines = [test && `In the test ${test}.`, evidence[0], ...quoted(output), outputFile, traceFile, replay];
+  return [id, ...lines.flatMap((line) => (line ? `  ${line}` : []))];
+}
+
+function quoted(output: string): string[] {
+  return output === '' ? [] : output.split('\n').map((line) => `| ${line}`);
 }
 
 export function failureLines(result: DrillResult, paint = PLAIN): string[] {
-  const { id, outcome, evidence, permitted, output, runs, failures } = result;
+  const { id, outcome, evidence, permitted, excused, output, runs, failures } = result;
   const how = outcome === 'timed-out' ? `, and was ended after ${seconds(result.durationMs)}` : '';
+  const heading = paint.bold(inWords(outcome).toUpperCase());
+  const excuse = excused === null ? '' : `  (${EXCUSES[excused]})`;
   return [
-    `${paint.red(paint.bold(inWords(outcome).toUpperCase()))} ${paint.bold(printable(id))}`,
+    `${excused === null ? paint.red(heading) : paint.yellow(heading)} ${paint.bold(printable(id))}${excuse}`,
     ...entry('Fault', [result.description]),
     ...entry('In test', result.test === null ? [] : [result.test]),
     ...entry(
@@ -133,10 +146,10 @@ export function failureLines(result: DrillResult, paint = PLAIN): string[] {
       evidence.length > 0 ? evidence : ['The topics have the messages of the quiet runs. See the output of the test.'],
     ),
     ...entry('Accounts', tableLines(result.accounts)),
-    ...entry('Permitted', permitted === null ? [] : [PERMITTED[permitted]]),
+    ...entry('Permitted', permitted === null ? [] : [PERMITTED[permitted], ONLY_KAFKA]),
     ...entry('Remedy', result.remedy === null ? [] : [result.remedy]),
     ...entry('Test', [failures === 0 ? UNNOTICED : `It broke in ${failures} of ${counted(runs, 'run')}${how}.`]),
-    ...entry('Output', output === '' ? ['(none)'] : output.split('\n').map((line) => `| ${line}`)),
+    ...entry('Output', output === '' ? ['(none)'] : quoted(output)),
     ...entry('All output', result.outputFile === null ? [] : [result.outputFile]),
     ...entry('Trace', result.traceFile === null ? [] : [result.traceFile]),
     ...entry('Replay', [result.replay ?? '']),

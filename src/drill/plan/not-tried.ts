@@ -8,24 +8,18 @@ const OF_SERVICE = 'service-killed, service-stopped, service-doubled and service
 
 /** Returns one sentence per gap. `own` is the number of the plan's places in this shard. */
 export function notTried({ steps, unchosen }: Plan, own: number, { selection, shard }: Options): string[] {
-  const namesOf = (isOptional: boolean): string =>
-    [
-      ...new Set(
-        unchosen.filter(({ fault }) => (fault.isOptional === true) === isOptional).map(({ fault }) => fault.name),
-      ),
-    ].join(', ');
-  const usual = namesOf(false);
-  const optional = selection.isAll ? '' : namesOf(true);
+  const namesOf = (all: readonly Step[]): string => [...new Set(all.map(({ fault }) => fault.name))].join(', ');
+  const needsAll = ({ fault }: Step): boolean => fault.isOptional === true && !selection.isAll;
+  const usual = namesOf(unchosen.filter((step) => !needsAll(step)));
+  const optional = namesOf(unchosen.filter(needsAll));
   const hasRegistry = steps.some(({ fault }) => fault.name === 'registry-outage');
   const registry = hasRegistry ? `${selection.owns ? ',' : ' and'} the schema registry` : '';
   const sentences = [
+    [optional !== '', `${optional}: these faults do not run by default, and --all tries them.`],
+    [selection.owns === undefined, `${OF_SERVICE}: conclave drill --service tries them.`],
+    [!selection.isAll, 'Faults at a middle and at the last message: --all tries them.'],
     [own < steps.length, `${counted(steps.length - own, 'place')} of the other ${counted(shard.count - 1, 'shard')}.`],
     [usual !== '', `Places of ${usual} that the options leave out.`],
-    [
-      !selection.isAll,
-      `${optional === '' ? 'F' : `${optional}, and f`}aults at a middle and at the last message: --all tries them.`,
-    ],
-    [selection.owns === undefined, `${OF_SERVICE}: conclave drill --service tries them.`],
     [
       true,
       `Several faults at once, and the failure of anything but Kafka${registry}${selection.owns ? ' and the service' : ''}.`,

@@ -62,7 +62,8 @@ export function planDrill(all: readonly Fault[], quiet: QuietRuns, selection: Se
   const { owns } = selection;
   const faults = all.filter(({ needsService }) => needsService !== true || owns !== undefined);
   const namings = namingsOf(quiet);
-  const isDrilled = clientFilter(quiet, namings.client, selection.clients);
+  const isChosenClient = clientFilter(quiet, namings.client, selection.clients);
+  const isDrilled = ({ place }: Found): boolean => isChosenClient(place.client);
   if (selection.isEachTest === true && quiet.every(({ tests = [] }) => tests.length === 0))
     throw invalid(
       "--each-test needs tests that get their cluster from one of Conclave's launchers, which mark where each test begins.",
@@ -81,12 +82,10 @@ export function planDrill(all: readonly Fault[], quiet: QuietRuns, selection: Se
   const parts = faults.map((fault) =>
     placeFault(fault, found.get(fault.requestKind)?.filter(isDrilled) ?? [], brokers, selection),
   );
-  const offered = parts.flatMap((part) => part.steps);
-  const usual = chosen(offered, selection);
-  // `service-killed` also reaches a service that has places only for the optional kills.
-  const ofService = offered.filter(({ fault, place }) => fault.needsService === true && place.moment === 'first');
-  const isVain = usual.length === 0 && selection.only.length > 0 && selection.only.every(isGeneral);
-  const steps = isVain ? chosen(ofService, { ...selection, isAll: true }) : usual;
+  const steps = chosen(
+    parts.flatMap((part) => part.steps),
+    selection,
+  );
   const gaps = parts.flatMap(({ fault, reason }) =>
     reason !== null && isWanted(fault, selection) ? [{ fault: fault.name, reason }] : [],
   );
@@ -121,7 +120,8 @@ function namingsOf([first, second]: QuietRuns): Namings {
   };
 }
 
-function clientFilter(quiet: QuietRuns, naming: Naming, wanted: readonly string[]): (found: Found) => boolean {
+/** Returns a function that says whether the client with a label is one of those that the user has chosen. */
+export function clientFilter(quiet: QuietRuns, naming: Naming, wanted: readonly string[]): (label: string) => boolean {
   if (wanted.length === 0) return () => true;
   const ids = [...new Set(quiet.flatMap(({ requests }) => requests.map(({ clientId }) => clientId ?? '')))];
   const labels = wanted.flatMap((pattern) => {
@@ -130,7 +130,7 @@ function clientFilter(quiet: QuietRuns, naming: Naming, wanted: readonly string[
     const known = listed(ids.map((id) => JSON.stringify(labelOf(naming, id))));
     throw invalid(`No client has the id ${JSON.stringify(pattern)}. The test has ${known}.`);
   });
-  return ({ place }) => labels.includes(place.client);
+  return (label) => labels.includes(label);
 }
 
 /**
@@ -259,18 +259,21 @@ function busiestPartition([one, other]: Found['inQuietRuns']): number | null {
 
 function chosen(all: readonly Step[], selection: Selection): Step[] {
   const { only, skip, isAll } = selection;
+  const isKept = ({ fault, place }: Step): boolean => !skip.some((choice) => covers(choice, fault.name, place));
   const named = only.flatMap((choice) => {
     const namesTest = choice.test !== undefined;
     const open = all.filter((step) => (namesTest ? step.place.test !== undefined : isInScope(step, selection)));
     const isForEachTest = selection.isEachTest === true && !namesTest;
     const exact = isForEachTest ? [] : open.filter(({ fault, place }) => isExactly(choice, fault.name, place));
-    const meant = exact.length > 0 ? exact : open.filter((step) => isChosen(choice, step, isAll));
+    const usual = exact.length > 0 ? exact : open.filter((step) => isChosen(choice, step, isAll));
+    // `service-killed` also reaches a service that has places only for the optional kills.
+    const meant = usual.some(isKept) ? usual : [...usual, ...open.filter((step) => isChosenCrash(choice, step))];
     if (meant.length === 0 && !isGeneral(choice)) throw noSuchPlace(choice, open);
     return meant.map((step) => movedTo(choice, { ...step, isReplay: exact.length > 0 }));
   });
   const isUsual = ({ fault, place }: Step): boolean => fault.isOptional !== true && place.moment === 'first';
   const wanted = only.length > 0 ? named : all.filter((step) => isInScope(step, selection) && (isAll || isUsual(step)));
-  const kept = wanted.filter(({ fault, place }) => !skip.some((choice) => covers(choice, fault.name, place)));
+  const kept = wanted.filter(isKept);
   // Steps at the first message run before steps at a middle or last message.
   const ordered = kept.toSorted((a, b) => Number(a.place.moment !== 'first') - Number(b.place.moment !== 'first'));
   return [...new Map(ordered.map((step) => [idOf(step.fault.name, step.place), step])).values()];
@@ -285,6 +288,10 @@ function isInScope(step: Step, { isEachTest = false }: Selection): boolean {
 function isChosen(choice: Choice, { fault, place }: Step, isAll: boolean): boolean {
   const isNamed = (fault.isOptional !== true || choice.fault === fault.name) && place.moment === choice.moment;
   return covers(choice, fault.name, place) && (isAll || isNamed);
+}
+
+function isChosenCrash(choice: Choice, { fault, place }: Step): boolean {
+  return fault.needsService === true && place.moment === choice.moment && covers(choice, fault.name, place);
 }
 
 function movedTo({ partition, offset, text }: Choice, step: Step): Step {

@@ -204,6 +204,10 @@ export class Injection implements FaultContext {
     if (this.hit !== null) this.hit = { ...this.hit, killedAt: Date.now() };
   }
 
+  markFirstRefusedLookup(at: number): void {
+    if (this.hit !== null) this.hit = { ...this.hit, firstRefusedLookupAt: at };
+  }
+
   markOver(at: number): void {
     if (this.hit?.overAt === null) this.hit = { ...this.hit, overAt: Math.max(at, this.hit.at) };
   }

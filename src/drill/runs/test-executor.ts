@@ -6,6 +6,7 @@ import { ClusterError, invalid } from '../../errors/errors.js';
 import type { TopicInfo } from '../../metadata/model.js';
 import { Date } from '../../time/real-time.js';
 import type { WakingClock } from './clock.js';
+import { withDecodedKeys } from './decoded-keys.js';
 import type { RecordedCluster } from '../faults/fault.js';
 import { Injection, type Assignment } from './injection.js';
 import { idOfStep } from '../plan/schedule.js';
@@ -105,7 +106,7 @@ export class TestExecutor {
       this.#checkGoesOn();
       const overdue = (ended: AbortSignal): Promise<void> =>
         untilOverdue(recorded, injection, { ...limits, clock: this.#clock }, ended);
-      const { end, output, outputFile, hasOwnCluster, ...times } = await this.#test(run, overdue);
+      const { end, output, outputFile, hasOwnCluster, hasServiceFailed, ...times } = await this.#test(run, overdue);
       // The fault's last steps may still be under way, but they have come too late.
       const outcome = injection?.outcome() ?? { hit: null, problem: null, remarks: [] };
       const findings = cluster.findings();
@@ -116,9 +117,8 @@ export class TestExecutor {
       const requests = await this.#requestsUntil(times.endedAt, recorded);
       const keys = await keysIn(cluster, assignment === null ? watch.topics.filter(isCompacted) : []);
       const recording = {
-        requests,
+        ...(await withDecodedKeys(cluster, { requests, calls })),
         isCut: recorded.record.isCut,
-        calls,
         lookups: lookupsOf(cluster, times.startedAt),
         serviceStarts: run.service?.starts,
         topics: watch.topics,
@@ -128,7 +128,7 @@ export class TestExecutor {
       };
       // A test that breaks may leave clients behind. They do not find the next cluster.
       this.#isReusable = end === 'passed';
-      return { end, output, outputFile, hasOwnCluster, recording, findings, ...outcome };
+      return { end, output, outputFile, hasOwnCluster, hasServiceFailed, recording, findings, ...outcome };
     } finally {
       await finish();
       await Promise.allSettled([recorded.record.stop(), recorded.store.close()]);
@@ -138,9 +138,7 @@ export class TestExecutor {
   async #test(
     run: Run,
     overdue: (ended: AbortSignal) => Promise<void>,
-  ): Promise<
-    Pick<Trial, 'end' | 'output' | 'outputFile' | 'hasOwnCluster'> & Pick<Recording, 'startedAt' | 'endedAt'>
-  > {
+  ): Promise<Omit<Trial, 'recording' | 'hit' | 'problem'> & Pick<Recording, 'startedAt' | 'endedAt'>> {
     const ended = new AbortController();
     const abort = (): void => ended.abort();
     this.#signal.addEventListener('abort', abort);
@@ -149,7 +147,8 @@ export class TestExecutor {
       const startedAt = Date.now();
       const { hasPassed, output, outputFile, hasOwnCluster, at } = await run.test(ended.signal);
       const end = ended.signal.aborted ? 'timed-out' : hasPassed ? 'passed' : 'failed';
-      return { end, output, outputFile, hasOwnCluster, startedAt, endedAt: at };
+      const hasServiceFailed = run.service?.failure.aborted;
+      return { end, output, outputFile, hasOwnCluster, hasServiceFailed, startedAt, endedAt: at };
     } finally {
       abort();
       this.#signal.removeEventListener('abort', abort);

@@ -4,6 +4,7 @@ import { Account } from '../evidence/account.js';
 import type { Comparison, Evidence } from '../evidence/comparison.js';
 import { evidenceIn } from '../evidence/evidence.js';
 import { runOf, type Run } from '../evidence/groups.js';
+import { hasOutputTopic, type ServiceClients } from '../evidence/output-topics.js';
 import { tableOf } from '../evidence/table.js';
 import { idOf } from '../places/places.js';
 import type { Namings, Gap, Step } from '../plan/plan.js';
@@ -18,6 +19,8 @@ export interface Trial {
   readonly outputFile?: string | undefined;
   /** Whether the test called `startCluster`. Known only for a quiet run. */
   readonly hasOwnCluster?: boolean | undefined;
+  /** Whether the drill ended the test because the service did not become ready again. */
+  readonly hasServiceFailed?: boolean | undefined;
   readonly recording: Recording;
   /** Null: the fault did not strike. */
   readonly hit: Hit | null;
@@ -31,12 +34,16 @@ export interface Background {
   readonly earlier: Recording;
   readonly namings: Namings;
   readonly outageMs: number;
+  /** Default: all clients. */
+  readonly service?: ServiceClients;
   readonly replayOf: (id: string, isUnnoticedLoss: boolean) => string;
 }
 
 /** Caches the analysis of the quiet runs for the whole drill. */
 const quietRuns = new WeakMap<Background, [Run, Run]>();
 const NOUNS = { topic: 'topic', group: 'group', transactionalId: 'transactional id' } as const;
+const ALL_CLIENTS: ServiceClients = { includes: () => true, isExact: false };
+const NO_OUTPUT = 'The service writes no output topic, so nothing shows that this failure is harmless.';
 
 export function isBroken({ outcome }: Pick<DrillResult, 'outcome'>): boolean {
   return outcome === 'failed' || outcome === 'timed-out';
@@ -51,7 +58,8 @@ export function check(step: Step, trial: Trial, background: Background): DrillRe
   const comparison = outcome === 'not-reached' ? null : compare(trial, background);
   const seen = evidenceOf(comparison, background);
   const losses = seen.filter(({ kind }) => kind === 'lost');
-  const shown = hasBroken ? seen : acceptedIn(seen, outcome);
+  const { permitted, notes } = permissionOf(step, comparison, effectOf(step, trial, seen), background);
+  const shown = hasBroken ? [...seen, ...notes] : acceptedIn(seen, outcome);
   return {
     fault: fault.name,
     id,
@@ -64,7 +72,7 @@ export function check(step: Step, trial: Trial, background: Background): DrillRe
     hasLoss: losses.length > 0,
     excused: null,
     sameCauseAs: null,
-    permitted: fault.permitsNothing === true ? null : permittedBy(seen, outcome),
+    permitted,
     remedy: remedyIn(hasBroken ? seen : losses),
     output: trial.end === 'passed' ? '' : trial.output,
     outputFile: trial.outputFile ?? null,
@@ -97,7 +105,10 @@ function outcomeOf({ fault }: Step, { end, hit, problem, recording }: Trial): Dr
 
 /** The differences that the test accepted. They are worth reporting unless the test merely ended early. */
 function acceptedIn(seen: readonly Evidence[], outcome: DrillOutcome): Evidence[] {
-  return seen.filter(({ kind, isNotable = false }) => kind === 'lost' || (isNotable && outcome === 'passed'));
+  return seen.filter(
+    ({ kind, isNotable = false, isAlwaysShown = false }) =>
+      kind === 'lost' || isAlwaysShown || (isNotable && outcome === 'passed'),
+  );
 }
 
 /** The remedy of the most severe evidence. A remedy for duplicates would mislead where messages may be lost. */
@@ -149,17 +160,29 @@ function countTests({ tests = [] }: Recording): number {
   return tests.length;
 }
 
-/**
- * Returns the permitted effect that explains a failure, or null unless the comparison proves it harmless. Duplicates do
- * not explain a test that hangs.
- */
-function permittedBy(evidence: readonly Evidence[], outcome: DrillOutcome): DrillResult['permitted'] {
+/** The effect of at-least-once delivery that explains a failure. Nothing explains a test that had to be ended. */
+function effectOf({ fault }: Step, trial: Trial, evidence: readonly Evidence[]): DrillResult['permitted'] {
+  if (trial.end !== 'failed' || trial.hasServiceFailed === true || fault.permitsNothing === true) return null;
   const kinds = new Set(evidence.map(({ kind }) => kind));
-  if (!isBroken({ outcome }) || (['lost', 'changed', 'unproven'] as const).some((kind) => kinds.has(kind))) return null;
+  if ((['lost', 'changed', 'unproven'] as const).some((kind) => kinds.has(kind))) return null;
   // A delay is notable if a topic still lacks messages.
   if (evidence.some(({ kind, isNotable }) => kind === 'delay' && isNotable === true)) return 'delay';
-  if (kinds.has('duplicates')) return outcome === 'failed' ? 'duplicates' : null;
+  if (kinds.has('duplicates')) return 'duplicates';
   return kinds.has('delay') ? 'delay' : null;
+}
+
+/** Permits an effect only if the service has output that the comparison covers. */
+function permissionOf(
+  { fault }: Step,
+  comparison: Comparison | null,
+  effect: DrillResult['permitted'],
+  { service = ALL_CLIENTS }: Background,
+): { permitted: DrillResult['permitted']; notes: Evidence[] } {
+  if (comparison === null || effect === null) return { permitted: null, notes: [] };
+  const inputTopic = fault.requestKind.api.includes('Fetch') ? comparison.hit.subject : null;
+  return hasOutputTopic(comparison, service, inputTopic)
+    ? { permitted: effect, notes: [] }
+    : { permitted: null, notes: [{ kind: 'note', text: NO_OUTPUT }] };
 }
 
 export function resultOfGap({ fault, reason }: Gap): DrillResult {
