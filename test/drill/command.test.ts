@@ -168,9 +168,11 @@ test('Ctrl-C ends the test and the drill', async () => {
   assert.equal([signal, stdout, await isRunning()], ['SIGINT', '', false]);
 });
 
-test('the help lists every fault', async () => {
+test('the help lists every fault, has its options in groups, and names the limit of --fail-on harm', async () => {
   const help = await printed('drill', '--help');
   for (const { name } of FAULTS) assert.match(help, `\n  ${name} `);
+  for (const part of help.split('\n\n')) assert.ok((part.match(/^ {2}-/gm) ?? []).length <= 16, part);
+  assert.match(help, /--fail-on harm passes[^]*cannot see a database/);
 });
 
 test.run();

@@ -55,6 +55,16 @@ const NOT_KEPT = [
 /** Options that are refused, because a drill empties its cluster for each run. */
 const OF_FOLDERS = ['data', 'durability', 'wipe'];
 const START_TIMEOUT_MS = 60_000;
+/** The headings of the help. All other options describe the cluster. */
+const HELP_GROUPS = {
+  'Choose the faults:': ['client', 'only', 'skip', 'all', 'each-test', 'outage', 'plan'],
+  'Start the service and the test:': ['service', 'ready', 'env'],
+  'Limit the time:': ['timeout', 'budget', 'jobs', 'shard'],
+  'Decide and report:': ['fail-on', 'known', 'update-known', 'report', 'output'],
+  'Create topics:': ['topic', 'topics', 'broker-offset', 'empty'],
+  'Run a schema registry:': ['schema-registry', 'schemas', 'no-validate-new-schemas'],
+  'Secure the cluster:': ['tls-cert', 'tls-key', 'sasl-users', 'sasl-mechanisms', 'super-users', 'token', 'read-only'],
+};
 
 const DRILL_HELP = `
 Examples:
@@ -62,7 +72,9 @@ Examples:
   $ conclave drill --client billing --skip outage -- npm test
   $ conclave drill --service 'python billing.py' -- pytest
   $ conclave drill --only ack-lost:billing:bills -- npm test
-  $ conclave drill --budget 10m --fail-on harm --known drill.txt --report reports -- pytest
+
+The gate for CI, with a test that checks that all results arrive and tolerates duplicates:
+  $ conclave drill --all --service 'python billing.py' --known drill.txt -- pytest
 
 Faults:
   ack-lost             a write takes effect, and its acknowledgement is lost
@@ -100,6 +112,10 @@ The command must pass without faults. It finds the brokers as with conclave run,
 once for each place, which --plan lists. Only Kafka is reset between runs.
 A passed drill proves nothing beyond its faults.
 
+--fail-on harm passes a failed test if the topics differ only by duplicates or a delay. Brokers
+cannot see a database, a call of another system or a dead thread, so it can pass a lost row or
+a double payment. It passes nothing if the service writes no topic, or the run had to be ended.
+
 Exit codes:
   0  no failure counts         2  wrong command line
   1  a fault broke the test    3  no fault struck, or the drill could not be run, as with 124, 126 and 127`;
@@ -118,16 +134,16 @@ function ownOptions(): Option[] {
     new Option('--plan', 'only list the places, with an estimate of their time'),
     new Option(
       '--budget <duration>',
-      'end after this time; crashes come first, then each kind of fault once',
+      'time for the runs with faults; crashes come first, then each kind of fault once',
     ).argParser(parseDuration),
     new Option('--jobs <count>', 'places to try side by side, each on its own cluster (default: 1)').argParser(
       countUpTo(32),
     ),
     new Option('--shard <index/count>', 'try only this part of the plan, such as 2/4'),
-    new Option('--fail-on <what>', 'harm: permitted duplicates and delays pass (default: any)').choices([
-      'any',
-      'harm',
-    ]),
+    new Option(
+      '--fail-on <what>',
+      'harm: duplicates and delays in topics pass; it cannot see a database (default: any)',
+    ).choices(['any', 'harm']),
     new Option('--known <file>', 'the failures in this file do not fail the drill'),
     new Option('--update-known', 'write the failures of this drill to the file of --known'),
     new Option('--report <folder>', 'keep the output of each run, JSON, JUnit XML and a trace of each failure'),
@@ -142,6 +158,9 @@ export function drillCommand(ask: (request: DrillRequest) => void): Command {
   const kept: string[] = [];
   for (const option of command.options) {
     const name = option.name();
+    option.helpGroup(
+      Object.entries(HELP_GROUPS).find(([, names]) => names.includes(name))?.[0] ?? 'Configure the cluster:',
+    );
     if (OF_FOLDERS.includes(name) || name === 'eager') option.hideHelp();
     if (name === 'nodes') option.description = 'Raft nodes (default: 1)';
     if (name === 'timeout') {

@@ -31,6 +31,6 @@ const OTHER_PARTS = /^(Options|Arguments|Examples|Faults|Exit codes):/;
 
 function commandsIn(help: string): string[] {
   const parts = help.split(/\n\n/).filter((part) => /^[A-Z][^\n]*:\n/.test(part) && !OTHER_PARTS.test(part));
-  const words = parts.flatMap((part) => [...part.matchAll(/^ {2}([a-z-]+)/gm)].map(([, word = '']) => word));
+  const words = parts.flatMap((part) => [...part.matchAll(/^ {2}([a-z][a-z-]*)/gm)].map(([, word = '']) => word));
   return words.filter((word) => word !== 'help');
 }
