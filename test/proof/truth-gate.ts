@@ -1,19 +1,21 @@
 /** Generated services that know what they did: each verdict of a drill and each statement of a report must be true. */
-import { checkFaults, checkMistakes, summaryOf, textOf, type Checked } from '../drill/generated/oracle.js';
+import type { Checked } from '../drill/generated/checked.js';
+import { checkCommands, checkFaults, checkMistakes, summaryOf, textOf } from '../drill/generated/oracle.js';
 import type { Gate } from './gate.js';
 
 export const gate: Gate = async ({ long, progress, tell }) => {
-  const [faults, mistakes] = long ? [2_000, 1_000] : [188, 112];
+  const [faults, programs, mistakes] = long ? [2_000, 1_000, 1_000] : [188, 100, 112];
   const onRun = (checked: Checked): void =>
     checked.errors.length > 0 ? tell(textOf(checked)) : progress(checked.name);
   const all = [
     ...(await checkFaults({ from: 1, runs: faults, atOnce: 4, onRun })),
+    ...(await checkCommands({ from: 1, runs: programs, atOnce: 4, onRun })),
     ...(await checkMistakes({ from: 1, runs: mistakes, atOnce: 4, onRun })),
   ];
   return [
     {
       gate: 'truth',
-      goal: `${faults + mistakes} generated runs: no harm permitted, no harmless pass failed, no false statement`,
+      goal: `${faults + programs + mistakes} generated runs: no harm permitted, no harmless pass failed, no false statement`,
       reached: summaryOf(all),
       anchor: 'none states one',
       passed: all.every(({ errors }) => errors.length === 0),

@@ -189,6 +189,10 @@ function groupRules(drilled: Drilled, context: Context): Rule[] {
         return plan.bug === 'latest' && names(count, (order) => positions.some((each) => isPast(each, order)));
       },
     ],
+    [
+      `committed ${MESSAGES} of topic orders while the registry refused lookups`,
+      (count) => ledger.refusedLookups > 0 && names(count, (order) => !isOpen(order)),
+    ],
     [`did not get ${MESSAGES} that a quiet run delivers`, (count) => names(count, (order) => !isGot(order))],
     [`left ${MESSAGES} uncommitted`, (count) => names(count, isOpen)],
     [
@@ -218,6 +222,11 @@ function otherRules({ ledger, end }: Drilled): Rule[] {
     [
       `(?:After the fault, )?client ${CLIENT} got (\\w+) for (\\w+)`,
       (error, api) => ledger.acts.some((act) => act.name.toLowerCase() === methodOf(api) && act.error === error),
+    ],
+    // The brokers may count a lookup that came just as the outage ended.
+    [
+      'The registry refused (\\d+) schema lookups? with status 503',
+      (count) => isWithin(count, ledger.refusedLookups, ledger.refusedLookups + 1),
     ],
     [
       'No client sent a request in the last ([\\d.]+) s of the run',

@@ -4,8 +4,11 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checkMistakes, checkService, textOf, type Checked } from './oracle.js';
+import type { Checked } from './checked.js';
+import { checkMistakes, checkService, textOf } from './oracle.js';
 import { MISTAKES } from './mistakes.js';
+import { checkPrograms } from './programs/oracle.js';
+import { programPlanOf, type ProgramPlan } from './programs/plan.js';
 import { checkStatements } from './statements.js';
 
 const test = suite('generated services');
@@ -46,6 +49,21 @@ test('a consumer that skips or retries all that it cannot decode fails under one
   assert.equal(
     drills.map((runs) => runs.map(({ kind }) => kind.split(' ')[0]).join()),
     ['passed,failed', 'failed,passed', 'passed,passed'],
+  );
+});
+
+test('a lost row and a dead worker are not permitted, and the write that a kill drops is named', async () => {
+  const usual = { ...programPlanOf(1), output: 'topic', isStarted: true, partitions: 1, test: 'complete' } as const;
+  const cases: [Partial<ProgramPlan>, string][] = [
+    [{ output: 'database', commits: 'buffered', hasProducer: true, patienceMs: null }, 'service-killed-after-commit'],
+    [{ commits: 'after', errors: 'dies', patienceMs: 5_000 }, 'coordinator-moved'],
+    [{ commits: 'before', test: 'lax', patienceMs: null }, 'service-killed-after-delivery'],
+  ];
+  const drills = await Promise.all(cases.map(([own, fault]) => checkPrograms({ ...usual, ...own }, [fault])));
+  assertTrue(drills.flat());
+  assert.equal(
+    drills.flat().map(({ kind }) => kind),
+    ['failed with harm', 'failed with a dead worker', 'passed with a loss, named'],
   );
 });
 

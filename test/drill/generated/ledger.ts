@@ -52,6 +52,7 @@ export class Ledger {
   readonly diverted = new Set<string>();
   /** The service has ended itself after an error. */
   hasStopped = false;
+  refusedLookups = 0;
   /** What the topics have once all clients have ended. */
   stored: readonly Entry[] = [];
 

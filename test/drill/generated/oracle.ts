@@ -1,25 +1,18 @@
 /** Runs generated services under faults and under mistakes, and checks what Conclave says about them. */
 import { startCluster } from '../../../src/index.js';
 import { checkAccounts, remedyRules } from './account-rules.js';
+import type { Checked } from './checked.js';
 import { evidenceRules } from './evidence-rules.js';
 import { drillService, type Drilled } from './faults.js';
 import { MISTAKES, playMistake } from './mistakes.js';
 import { planOf } from './plan.js';
+import { checkPrograms } from './programs/oracle.js';
+import { programPlanOf } from './programs/plan.js';
 import { reportRules, type Planted } from './report-rules.js';
 import { checkStatements } from './statements.js';
 import { truthOf } from './truth.js';
 import { checkVerdict, countsAsFailure } from './verdicts.js';
 import type { WatchedTest } from './watched-test.js';
-
-export interface Checked {
-  /** Such as `seed 7, outage:biller:bills`. */
-  readonly name: string;
-  /** What the run counts for in the summary. */
-  readonly kind: string;
-  readonly checked: number;
-  readonly errors: readonly string[];
-  readonly lines: readonly string[];
-}
 
 export interface Campaign {
   readonly from: number;
@@ -77,13 +70,26 @@ function kindOf(drilled: Drilled): string {
   return `${isStalled ? 'failed with a stalled service' : 'failed without harm'}, ${counts ? 'unproven' : 'permitted'}`;
 }
 
+/** Drills services in this process, with `drill()`. */
+export function checkFaults(campaign: Campaign): Promise<Checked[]> {
+  return checkSeeds(campaign, checkService);
+}
+
+/** Drills services that are programs, with `conclave drill`. */
+export function checkCommands(campaign: Campaign): Promise<Checked[]> {
+  return checkSeeds(campaign, (seed) => checkPrograms(programPlanOf(seed)));
+}
+
 /** Each seed gives several runs. It goes on until it has at least `runs`. */
-export async function checkFaults({ from, runs, atOnce, onRun }: Campaign): Promise<Checked[]> {
+async function checkSeeds(
+  { from, runs, atOnce, onRun }: Campaign,
+  check: (seed: number) => Promise<Checked[]>,
+): Promise<Checked[]> {
   const all: Checked[] = [];
   let seed = from;
   const serve = async () => {
     while (all.length < runs) {
-      for (const checked of await checkService(seed++)) {
+      for (const checked of await check(seed++)) {
         all.push(checked);
         onRun?.(checked);
       }

@@ -31,7 +31,7 @@ export const WAVES = [ORDERS.slice(0, 5), ORDERS.slice(5)] as const;
 const FILTERED = 'o2';
 const INVALID = 'o1';
 
-function pick<Item>(random: Random, items: readonly Item[]): Item {
+export function pick<Item>(random: Random, items: readonly Item[]): Item {
   return items[drawInteger(random, 0, items.length)] as Item;
 }
 

@@ -135,6 +135,7 @@ export class Service {
       this.#hasSchema ||= await fetch(schemaUrl).then(
         async (response) => (await response.text()) !== '' && response.ok,
       );
+      if (!this.#hasSchema) ledger.refusedLookups += 1;
       if (this.#hasSchema && !ledger.hasStopped) return orders;
       if (decoding === 'skips') {
         for (const duty of duties) ledger.dropped.add(duty);

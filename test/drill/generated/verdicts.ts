@@ -4,7 +4,7 @@ import { NO_RESPONSE } from './ledger.js';
 import { GROUP } from './service.js';
 import { truthOf, type Truth } from './truth.js';
 
-export function countsAsFailure({ result }: Drilled): boolean {
+export function countsAsFailure({ result }: Pick<Drilled, 'result'>): boolean {
   return (result.outcome === 'failed' || result.outcome === 'timed-out') && result.excused === null;
 }
 
