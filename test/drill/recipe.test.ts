@@ -1,0 +1,74 @@
+/**
+ * The recipe for the gate in CI: its buggy service fails, and its correct one passes. CI injects only the fault that
+ * finds the bug. In full, the whole gate runs, and so does each command of the guides that uses the recipe.
+ * @long It drills a service in Python.
+ */
+import { execFile } from 'node:child_process';
+import { copyFileSync, cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { mainFile } from '../support/cli/command.js';
+import { installWithPip } from '../support/downloads.js';
+import { isInFull } from '../support/in-full.js';
+import { readCodeBlocks, readPages } from '../support/pages.js';
+import { repositoryRoot } from '../support/repository.js';
+
+const test = suite('the recipe for a drill in CI');
+const root = fileURLToPath(repositoryRoot);
+const recipe = join(root, 'test/recipes/drill');
+const gate = readFileSync(join(recipe, 'gate.sh'), 'utf8');
+const KILL = 'service-killed-after-commit';
+const drilled = isInFull ? gate : gate.replace('--all', `--only ${KILL}`);
+
+/** Runs a script in a copy of the recipe, in which `ledger.py` is this service. */
+async function run(script: string, service = 'ledger.py'): Promise<{ exitCode: unknown; output: string }> {
+  const packages = await installWithPip(...readFileSync(join(recipe, 'requirements.txt'), 'utf8').trim().split('\n'));
+  const cwd = mkdtempSync(join(tmpdir(), 'conclave-recipe-'));
+  cpSync(recipe, cwd, { recursive: true });
+  copyFileSync(join(recipe, service), join(cwd, 'ledger.py'));
+  // The launcher as its wheel has it, with this checkout as its runtime.
+  cpSync(join(root, 'src/launchers/python/conclave'), join(cwd, 'conclave'), { recursive: true });
+  symlinkSync(root, join(cwd, 'conclave/runtime_files'));
+  const env = {
+    ...process.env,
+    PATH: [join(packages, 'bin'), process.env['PATH']].join(delimiter),
+    PYTHONPATH: [packages, cwd].join(delimiter),
+    PYTHONDONTWRITEBYTECODE: '1',
+    PYTEST_ADDOPTS: '-p conclave.pytest_plugin --ignore=conclave',
+    CONCLAVE_NODE: process.execPath,
+  };
+  const whole = `node=$1 main=$2; conclave() { "$node" "$main" "$@"; }\n${script}`;
+  return new Promise((resolve) => {
+    execFile('sh', ['-ec', whole, 'sh', process.execPath, mainFile], { cwd, env }, (error, stdout, stderr) => {
+      rmSync(cwd, { recursive: true });
+      resolve({ exitCode: error?.code ?? 0, output: stdout + stderr });
+    });
+  });
+}
+
+test('the gate fails the buggy service with the missing row, and passes the correct one', async () => {
+  const [buggy, correct] = await Promise.all([run(drilled, 'buggy_ledger.py'), run(drilled)]);
+  assert.equal([buggy.exitCode, correct.exitCode], [1, 0], buggy.output + correct.output);
+  assert.match(buggy.output, new RegExp(`failed +${KILL}:ledger:ledger\n`));
+  assert.match(buggy.output, /Extra items in the right set:\n.*'p0'/);
+  assert.match(correct.output, new RegExp(`passed +${KILL}:ledger:ledger\n`));
+});
+
+if (isInFull)
+  test('the commands of the guides work with the recipe', async () => {
+    const commands = readPages()
+      .filter(({ path }) => path.startsWith('src/docs/guides/drill'))
+      .flatMap(({ text }) => readCodeBlocks(text))
+      .flatMap(({ language, code }) => (language === 'sh' && code.includes(' ledger.py') ? code : []));
+    assert.ok(commands.length > 0);
+    for (const command of new Set(commands)) {
+      // One fault shows that the options work together.
+      const { exitCode, output } = await run(command.replaceAll('--all', '--only evicted'));
+      assert.is(exitCode, 0, `${command}${output}`);
+    }
+  });
+
+test.run();
