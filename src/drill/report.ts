@@ -18,8 +18,8 @@ export interface CommonDrillOptions {
   /** Runs the test only without faults, and lists the places with time estimates. */
   plan?: boolean;
   /**
-   * Time limit for the runs with a fault, of which the first always ends. Each kind of fault is tried once before any is
-   * tried twice.
+   * Time limit for the runs with a fault, of which the first always finishes. Each kind of fault is tried once before
+   * any is tried twice.
    */
   budgetMs?: number;
   /** How many places are tried in parallel, each on its own cluster. Default: 1. */

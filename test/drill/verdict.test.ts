@@ -35,7 +35,7 @@ function checked(
     topics?: Recording['topics'];
     calls?: Recording['calls'];
     lookups?: number[];
-    service?: ServiceClients;
+    service?: ServiceClients | undefined;
     hasServiceFailed?: boolean;
   } = {},
 ): DrillResult {
@@ -72,8 +72,14 @@ function checked(
     hit,
     problem: null,
   };
-  const service = more.service && { service: more.service };
-  return check(step, trial, { quiet, earlier, namings, ...service, outageMs: 4_000, replayOf: (id) => `again ${id}` });
+  return check(step, trial, {
+    quiet,
+    earlier,
+    namings,
+    service: more.service,
+    outageMs: 4_000,
+    replayOf: (id) => `again ${id}`,
+  });
 }
 
 function compacted(name: string): Recording['topics'] {
@@ -612,7 +618,7 @@ test('nothing is permitted unless the service itself writes a topic that is not 
       fetch(30, 0, 2),
       commit(40, 2),
     ];
-    return checked('evicted', run, { quiet: recordingOf([...before, commit(12, 2)]), ...(service && { service }) });
+    return checked('evicted', run, { quiet: recordingOf([...before, commit(12, 2)]), service });
   };
   const ofOther = (at: number, topic: string): ClientRequest[] => [
     write(at, 'ab', { topic, offset: 0 }, { clientId: 'other' }),

@@ -133,12 +133,10 @@ function quoted(output: string): string[] {
 }
 
 export function failureLines(result: DrillResult, paint = PLAIN): string[] {
-  const { id, outcome, evidence, permitted, excused, output, runs, failures } = result;
+  const { outcome, evidence, permitted, output, runs, failures } = result;
   const how = outcome === 'timed-out' ? `, and was ended after ${seconds(result.durationMs)}` : '';
-  const heading = paint.bold(inWords(outcome).toUpperCase());
-  const excuse = excused === null ? '' : `  (${EXCUSES[excused]})`;
   return [
-    `${excused === null ? paint.red(heading) : paint.yellow(heading)} ${paint.bold(printable(id))}${excuse}`,
+    headingOf(result, paint),
     ...entry('Fault', [result.description]),
     ...entry('In test', result.test === null ? [] : [result.test]),
     ...entry(
@@ -154,6 +152,12 @@ export function failureLines(result: DrillResult, paint = PLAIN): string[] {
     ...entry('Trace', result.traceFile === null ? [] : [result.traceFile]),
     ...entry('Replay', [result.replay ?? '']),
   ];
+}
+
+function headingOf({ id, outcome, excused }: DrillResult, paint: Paint): string {
+  const word = paint.bold(inWords(outcome).toUpperCase());
+  const place = paint.bold(printable(id));
+  return excused === null ? `${paint.red(word)} ${place}` : `${paint.yellow(word)} ${place}  (${EXCUSES[excused]})`;
 }
 
 function tableLines(accounts: readonly DrillAccount[] = []): string[] {

@@ -35,7 +35,7 @@ export interface Background {
   readonly namings: Namings;
   readonly outageMs: number;
   /** Default: all clients. */
-  readonly service?: ServiceClients;
+  readonly service?: ServiceClients | undefined;
   readonly replayOf: (id: string, isUnnoticedLoss: boolean) => string;
 }
 
