@@ -669,6 +669,18 @@ test('the write that a kill drops is lost although the rest of its fetch is deli
   assertSeen(result, 'The last attempt came 0 s after the fault began', null);
 });
 
+test('a missing message is not late if its service commits before it writes', () => {
+  const quiet = recordingOf([
+    ...READ,
+    commit(5, 1),
+    write(10, 'a', { offset: 0 }),
+    commit(11, 2),
+    write(12, 'b', { offset: 1 }),
+  ]);
+  const killed = [...READ, { ...commit(5, 1), ...HIT, closed: true }, request(40, 'JoinGroup'), fetch(50, 1, 2)];
+  assertSeen(checked('evicted', killed, { quiet, at: 60 }), 'Topic bills has 0 messages, and 2 without', null);
+});
+
 test('an outage of the registry shows its lookups and the commits during it, also if the test passes', () => {
   const quiet = { ...recordingOf([...READ, commit(12, 2)]), lookups: [3] };
   const more = { quiet, lookups: [1, 3, 4, 600], hit: { at: 5, firstRefusedLookupAt: 3, overAt: 500 } };

@@ -50,7 +50,7 @@ function isAtWork({ requests, possible }: Group, at: number): boolean {
 }
 
 /** Whether, at any of the sorted `times`, the group had committed every message delivered to it. */
-function hasIdleTime({ receipts, requests, possible, deliveries }: Group, times: readonly number[]): boolean {
+export function hasIdleTime({ receipts, requests, possible, deliveries }: Group, times: readonly number[]): boolean {
   if (possible.length > deliveries.length || requests.some(({ api }) => api === 'TxnOffsetCommit')) return false;
   const waiting = [...receipts.values()].reverse();
   let busyUntil = 0;

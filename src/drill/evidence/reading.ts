@@ -6,6 +6,7 @@ import { isCommit, isCompacted, isJoin, isLeave, isJoinOrHeartbeat, succeeded, s
 import { SERVICE_LISTENER } from '../service/service.js';
 import { add, type Message, type Stored } from './account.js';
 import { naming, NOTICEABLE_MS, SILENCE_MS, timeOf, type Comparison, type Evidence } from './comparison.js';
+import { hasIdleTime } from './early-commits.js';
 import { isOfSameProgram, type Group, type Mark, type Receipt, type Run } from './groups.js';
 
 /** A member learns of a rebalance within this time. One that does no work for longer may be stuck. */
@@ -14,7 +15,8 @@ const NO_GROUP = { commits: [], jumps: [], deliveries: [], requests: [] };
 
 /**
  * Whether a group's uncommitted input may still produce a message: the group is active, the first quiet run wrote the
- * message while processing that input, and nothing was committed since the message was first refused.
+ * message while processing that input, and nothing was committed since the message was first refused. If the group
+ * commits before it writes, the message may belong to input that is already committed.
  */
 export type Backlog = (message: Stored, refusedAt: number) => boolean;
 
@@ -77,12 +79,26 @@ function ofGroup(comparison: Comparison, usual: Group, due: Due[]): { evidence: 
   if (first === undefined) return { evidence };
   const state = stateOf(comparison, usual.name, open);
   const beganAt = Math.max(first.times[0], usual.commits.findLast(({ at }) => at < first.committedAt)?.at ?? 0);
-  const mayLeadTo: Backlog = ({ write }, refusedAt) =>
+  const doubtful = topicsWrittenAfterCommits(comparison.quiet[0], usual);
+  const mayLeadTo: Backlog = ({ topic, write }, refusedAt) =>
     state.kind === 'delay' &&
+    !doubtful.has(topic) &&
     idleMs <= HEARTBEAT_MS &&
     write.request.at >= beganAt &&
     (commits.at(-1)?.at ?? 0) < refusedAt;
   return { evidence: [...evidence, state], backlog: mayLeadTo };
+}
+
+/** The topics that get a message after the group's first delivery, at a time when all its input is committed. */
+function topicsWrittenAfterCommits({ account }: Run, group: Group): Set<string> {
+  const beganAt = group.possible[0]?.request.answeredAt ?? Infinity;
+  const written = groupBy(
+    account.stored.filter(({ write }) => write.request.at >= beganAt),
+    ({ topic }) => topic,
+  );
+  const timesOf = (messages: readonly Stored[]): number[] =>
+    messages.map(({ write }) => write.request.at).sort((one, other) => one - other);
+  return new Set([...written].flatMap(([topic, messages]) => (hasIdleTime(group, timesOf(messages)) ? topic : [])));
 }
 
 function createPastCheck(marks: readonly Omit<Mark, 'at'>[]): (message: Message) => boolean {
