@@ -290,7 +290,7 @@ const packages = [
     name: 'no-development-package-in-product',
     comment:
       'A user installs without them. The types of Node are needed by the compiler only, and Vitest by its users.',
-    from: { path: '^(src|actors)/', pathNot: '^src/(page/|build/|launchers/node/vitest\\.ts$)' },
+    from: { path: '^(src|actors)/', pathNot: '^src/(page/|build/|launchers/node/vitest[.-])' },
     to: { dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'], pathNot: '^node_modules/@types/node/' },
   },
   {
