@@ -21,7 +21,9 @@ async function serve([groupId, input, output, clientId, startsAt]) {
       await sleep(Math.random() ** 4 * Number(longestMs));
       await producer.send({ topic: output, messages: [{ value: `copy of ${value}`, partition: 0 }] });
       print(`copied ${value}`);
-      await consumer.commitOffsets([{ topic, partition, offset: String(Number(offset) + 1) }]);
+      // It retries by itself. An evicted member fails here, and then gets the message again.
+      const offsets = [{ topic, partition, offset: String(Number(offset) + 1) }];
+      await consumer.commitOffsets(offsets).catch((error) => print(`noticed ${error}`));
     },
   });
 }
