@@ -12,6 +12,7 @@ import {
   commitsOption,
   keptTopicOption,
   quietOption,
+  testFlagsOf,
   testOptionsIn,
   type ParsedTestOptions,
 } from '../remote/test-options.js';
@@ -219,10 +220,8 @@ function flagsOf(json: string): string[] {
     schemas,
     topics = [],
     settings = {},
-    quietMs,
-    keptTopics = [],
-    waitForCommits = [],
     arguments: words = [],
+    ...others
   } = readLaunchOptions(json);
   return [
     ...(brokers === undefined ? [] : [`--brokers=${brokers}`]),
@@ -232,9 +231,7 @@ function flagsOf(json: string): string[] {
     ...(schemas === undefined ? [] : [`--schemas=${schemas}`]),
     ...topics.map((topic) => `--topic=${topic}`),
     ...Object.entries(settings).map(([name, value]) => `--set=${name}=${String(value)}`),
-    ...(quietMs === undefined ? [] : [`--quiet-for=${quietMs}ms`]),
-    ...keptTopics.map((topic) => `--kept-topic=${topic}`),
-    ...waitForCommits.map((group) => `--wait-for-commits=${group}`),
+    ...testFlagsOf(others),
     ...words,
   ];
 }

@@ -35,3 +35,11 @@ export function testOptionsIn({ quietFor, keptTopic, waitForCommits }: ParsedTes
     ...(waitForCommits && { waitForCommits }),
   };
 }
+
+export function testFlagsOf({ quietMs, keptTopics = [], waitForCommits = [] }: TestOptions): string[] {
+  return [
+    ...(quietMs === undefined ? [] : [`--quiet-for=${quietMs}ms`]),
+    ...keptTopics.map((topic) => `--kept-topic=${topic}`),
+    ...waitForCommits.map((group) => `--wait-for-commits=${group}`),
+  ];
+}
