@@ -13,6 +13,7 @@ import { counted } from '../../text/words.js';
 import { isClearable, type ClusterParts, type ClusterSnapshot } from './cluster-snapshot.js';
 import type { KnownGroup, KnownPartition } from './known-metadata.js';
 import { Readers, topicsOf } from './readers.js';
+import { describeUncommitted, findUncommitted } from './uncommitted.js';
 
 /** A partition in which a group's offset is before the log end offset. */
 interface Lag extends KnownPartition {
@@ -46,11 +47,16 @@ export async function findUncommittedGroups(
     snapshot,
     groups.flatMap((group) => findLags(cluster, snapshot, group)),
   );
+  // A handler may still be at work on a message that the log has lost since.
+  const received = (lags.length > 0 ? [] : findUncommitted(consumers, known)).filter(
+    ({ group, topic }) => isWanted(group.groupId) && isClearable(cluster, topic),
+  );
   return [
     ...unused.map((groupId) => `group ${groupId} has not connected`),
     ...Array.from(groupBy(lags, ({ group }) => group).values(), (own) =>
       describeLags(own, connected.has(own[0].group.group.groupId)),
     ),
+    ...received.map(describeUncommitted),
     ...unsettled.values(),
   ];
 }

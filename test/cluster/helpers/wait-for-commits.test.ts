@@ -133,6 +133,15 @@ withClient('deleted messages need no commit', async (cluster, client) => {
   await cluster.waitForIdle(ALL);
 });
 
+withClient('messages that a member has received need a commit, even if they were deleted', async (cluster, client) => {
+  await client.join('billing', 'one');
+  await client.fetch(0);
+  await cluster.topic('orders').empty();
+  await expectBusy(cluster, 'of group billing has received offsets 0 to 1');
+  await commit(cluster, client, 2);
+  await cluster.waitForIdle(ALL);
+});
+
 withClient('the gap that compaction leaves at the end needs no commit', async (cluster, client) => {
   await cluster.store().deleteTopic('orders');
   const config = { extra: { 'cleanup.policy': 'compact', 'delete.retention.ms': '1000' } };
