@@ -35,7 +35,8 @@ interface Forge {
 }
 
 export function forge(): Forge {
-  return createRequire(import.meta.url)('node-forge') as Forge;
+  const require = createRequire(import.meta.url);
+  return require('node-forge') as Forge;
 }
 
 export function parse(bytes: Buffer): Asn1 {
