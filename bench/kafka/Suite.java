@@ -10,8 +10,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.*;
 
 /**
- * A service that turns orders into bills, and tests of it, with Kafka's Java client on its default settings. All
- * clients stay connected. Each line of input is `STEP BOOTSTRAP`, and `done` is printed after the step.
+ * A service that turns orders into bills, and tests of it, with Kafka's Java client. The service commits after its
+ * work, and all other settings are the defaults. All clients stay connected.
+ * Each line of input is `STEP BOOTSTRAP`, and `done` is printed after the step.
  */
 public class Suite {
   static final int PARTITIONS = 3;
@@ -56,12 +57,16 @@ public class Suite {
 
   void serve() {
     var producer = producer();
-    var consumer = consumer(Map.of("group.id", "billing"));
+    var consumer = consumer(Map.of("group.id", "billing", "enable.auto.commit", false));
     consumer.subscribe(List.of("orders"));
     while (true) {
-      for (var order : consumer.poll(POLL)) {
+      var polled = consumer.poll(POLL);
+      if (polled.isEmpty()) continue;
+      for (var order : polled) {
         producer.send(new ProducerRecord<>("bills", order.partition(), order.key(), order.value()));
       }
+      producer.flush();
+      consumer.commitSync();
     }
   }
 

@@ -1,6 +1,7 @@
 /**
- * How long does a test take in a suite whose service stays connected? Conclave isolates the tests with `clear()`. On
- * Apache Kafka, the quickest isolation that keeps the service connected is to delete the messages of its topics.
+ * How long does a test take in a suite whose service stays connected? Conclave isolates the tests with a `clear()` that
+ * waits for the service's commits. On Apache Kafka, the quickest isolation that keeps the service connected is to
+ * delete the messages of its topics.
  */
 import type { Cluster } from '../../src/index.js';
 import { median, type Figure } from '../report/figure.js';
@@ -37,7 +38,7 @@ export async function measureSuite(jars: string, { kafka, conclave }: Sides, rou
   const onConclave: Side = {
     name: 'Conclave with clear()',
     servers: conclave.bootstrapServers,
-    isolate: () => conclave.clear(),
+    isolate: () => conclave.clear({ waitForCommits: ['*'] }),
     times: [],
   };
   const sides = [onKafka, onConclave];
