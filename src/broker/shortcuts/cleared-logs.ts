@@ -1,17 +1,27 @@
 /** A broker's part in `cluster.clear()`: it deletes messages, and tracks which logs have changed since. */
-import type { Broker } from '../broker.js';
 import { abortHanging } from '../hanging-transactions.js';
+import type { LogFolder } from '../log-folder.js';
 import type { PartitionKey } from '../log/partition-state.js';
 import type { Replica } from '../replication/replica.js';
+import type { BrokerShell } from '../shell.js';
 import { NOTHING_CLEARED, type ClearedOffsets } from './cleared-offsets.js';
+
+interface Host {
+  readonly shell: BrokerShell;
+  readonly logs: LogFolder;
+  readonly replicas: Iterable<Replica>;
+  readonly sharePartitions: { forgetLost(): void };
+  replicaAt(key: PartitionKey): Replica | undefined;
+  grew(replica: Replica, bytes: number): void;
+}
 
 export class ClearedLogs {
   offsets: ClearedOffsets = NOTHING_CLEARED;
-  readonly #broker: Broker;
+  readonly #broker: Host;
   /** Partitions that may have changed since the last clear. */
   readonly #touched = new Set<PartitionKey>();
 
-  constructor(broker: Broker) {
+  constructor(broker: Host) {
     this.#broker = broker;
   }
 
