@@ -259,7 +259,8 @@ export class TransactionCompleter {
       else this.#finished(ending);
     });
     this.#lastCompleted = ending;
-    // The outcome is committed and in all logs, so no request waits for this write. Later ones of this broker follow it.
+    // The outcome is committed and in all logs, so no request waits for this write.
+    // This broker's later writes are applied after it.
     release(ending);
   }
 

@@ -2,6 +2,7 @@
  * Starts a cluster and sends one message. Each thread then prints a line of JSON with what it has loaded. The file must
  * also be preloaded with `--require`, which the threads inherit.
  */
+/* oxlint-disable typescript/no-require-imports -- `--require` loads it as CommonJS */
 const fs = require('node:fs');
 const { pathToFileURL } = require('node:url');
 const { getEnvironmentData, isMainThread, setEnvironmentData } = require('node:worker_threads');

@@ -17,8 +17,14 @@ const EVERY_THREAD = ['comlink', 'piscina', 'node:perf_hooks', 'node:vm', 'node:
 /** What each thread may load, beyond the Node modules that a bare thread has. Newer versions have more of those. */
 const ALLOWED: Record<string, string[]> = {
   host: [
-    ...['crc-32', 'node:assert', 'node:module', 'node:net', 'node:os', 'node:timers/promises'],
-    ...['node:util/types', 'node:v8'],
+    'crc-32',
+    'node:assert',
+    'node:module',
+    'node:net',
+    'node:os',
+    'node:timers/promises',
+    'node:util/types',
+    'node:v8',
   ],
   broker: ['crc-32', 'node:net'],
   'metadata-store': ['immer', 'node:util/types'],

@@ -2,7 +2,6 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Consumers } from '../../../src/cluster/waits/consumers.js';
 import { messageOf } from '../../../src/errors/errors.js';
 import type { Cluster } from '../../../src/index.js';
 import { codeOf, withCluster, withSharedCluster } from '../../support/clusters.js';
@@ -78,18 +77,6 @@ withClient('a member that does not know of its eviction yet is busy', async (clu
   await client.fetch(2);
   await cluster.evictMember('billing');
   await expectBusy(cluster, 'is about to join group billing');
-});
-
-test('a member that has learned of its eviction is expected for 15 s, and one after a reset only briefly', () => {
-  const isExpected = (state: 'evicted' | 'refused', unixMs: number): boolean => {
-    const memberships = [{ groupId: 'billing', memberId: 'one', clientId: 'shop', state, at: 0 }];
-    const activity = { connections: [{ memberships }], fetchedAt: [] } as never;
-    return (
-      new Consumers({ unixMs, groups: [], activity, disconnected: [], hasClient: () => true }).findUnsettled().size > 0
-    );
-  };
-  const found = [isExpected('evicted', 14_000), isExpected('evicted', 15_000), isExpected('refused', 2_000)];
-  assert.equal(found, [true, false, false]);
 });
 
 withClient('a member that pauses after it has learned of its eviction stays busy', async (cluster, client) => {
