@@ -3,6 +3,7 @@
  * would parse and compile the same functions again. That code fits only one version of V8 with the same flags, so it
  * cannot be part of the package: the first runs write it.
  */
+import { isAscii } from 'node:buffer';
 import {
   accessSync,
   closeSync,
@@ -84,7 +85,7 @@ function compile(path: string, folder: string): Script {
   };
   const saved = readSaved(file);
   // The build writes only ASCII, which is copied faster as Latin-1 than it is decoded as UTF-8.
-  const script = new Script(source.toString('latin1'), {
+  const script = new Script(source.toString(isAscii(source) ? 'latin1' : 'utf8'), {
     filename: path,
     columnOffset: -OPENING.length,
     cachedData: saved?.subarray(CODE_AT),
