@@ -133,7 +133,11 @@ async function bundle(input, output) {
       filter: { id: { exclude: /node_modules/ }, code: /\bimport[.(]/ },
       handler: (code, id) => ({ code: forCommonJs(code, id, output.dir), map: null }),
     },
-    renderChunk: (code) => ({ code: inAscii(loadingOnUse(code)), map: null }),
+    renderChunk: (code) => ({ code: loadingOnUse(code), map: null }),
+    // After `renderChunk`, rolldown prints the code once more, and would undo the escapes.
+    generateBundle(_, files) {
+      for (const file of Object.values(files)) if (file.type === 'chunk') file.code = inAscii(file.code);
+    },
   };
   const { output: files } = await build({
     input,

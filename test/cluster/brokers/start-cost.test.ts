@@ -1,5 +1,6 @@
 /** What a test file loads before its first message. Each module costs every start time and memory. */
-import { existsSync, readFileSync } from 'node:fs';
+import { isAscii } from 'node:buffer';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
@@ -64,6 +65,17 @@ test('by the first message, no thread has loaded a package or a Node module that
     }
     assert.equal([...kinds].sort(), Object.keys(ALLOWED).sort());
   }));
+
+test('the bundles are ASCII, which V8 keeps with one byte for each character', () => {
+  const bundles = ['threads', 'commonjs'].flatMap((folder) =>
+    readdirSync(join(built, folder)).flatMap((name) => (name.endsWith('.cjs') ? join(built, folder, name) : [])),
+  );
+  assert.ok(bundles.length > 0);
+  assert.equal(
+    bundles.filter((file) => !isAscii(readFileSync(file))),
+    [],
+  );
+});
 
 test('the exports that are loaded at their first call are functions, and give the same results', async () => {
   const bundled = (await import(pathToFileURL(join(built, 'library/index.js')).href)) as typeof compiled;
