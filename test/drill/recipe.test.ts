@@ -53,7 +53,7 @@ test('the gate fails the buggy service with the missing row, and passes the corr
   const [buggy, correct] = await Promise.all([run(drilled, 'buggy_ledger.py'), run(drilled)]);
   assert.equal([buggy.exitCode, correct.exitCode], [1, 0], buggy.output + correct.output);
   assert.match(buggy.output, new RegExp(`failed +${KILL}:ledger:ledger\n`));
-  assert.match(buggy.output, /Extra items in the right set:\n.*'p0'/);
+  assert.match(buggy.output, /Extra items in the right set:\n.*'p0'/, buggy.output);
   assert.match(correct.output, new RegExp(`passed +${KILL}:ledger:ledger\n`));
 });
 

@@ -1,0 +1,19 @@
+/** The part of a test's output that a drill's report shows. */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { excerptOf } from '../../src/drill/output/excerpt.js';
+
+const diff = Array.from({ length: 40 }, (_, number) => `line ${number}`);
+const linesOf = (output: readonly string[]): string[] => excerptOf(output.join('\n'), 'end').split('\n');
+
+test('the last error is shown even if a long diff follows it', () => {
+  const error = "FAILED test_ledger.py::test_stored - AssertionError: assert set() == {'p0'}";
+  assert.equal(linesOf(['collected 1 item', error, ...diff]), [error, ...diff.slice(0, 4), '…', ...diff.slice(-19)]);
+});
+
+test('otherwise the last 25 lines are shown', () => {
+  assert.equal(linesOf(diff), diff.slice(-25));
+  assert.equal(linesOf([...diff, 'Error: no row']), [...diff.slice(-24), 'Error: no row']);
+});
+
+test.run();
