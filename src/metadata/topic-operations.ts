@@ -52,7 +52,7 @@ export function createTopic(draft: ImageDraft, input: InputReader, context: Oper
       `Topic "${name}" is reserved by Kafka and cannot be created.`,
       `topic ${name} belongs to Kafka and cannot be created`,
     );
-  const problem = input.problem ?? conflictIn(config);
+  const problem = input.problem ?? (input.has('config') ? conflictIn(config) : undefined);
   if (problem !== undefined) return malformed(problem);
 
   const existing = findCollision(draft, name)?.info.name;

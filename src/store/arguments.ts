@@ -13,16 +13,18 @@ const LEFT_OUT: ReadonlySet<string> = new Set(['undefined', 'function', 'symbol'
 
 /** Returns the known fields of an argument, each read once. Throws `InvalidArgument` for an unknown one. */
 export function pick(given: unknown, shape: Shape): Record<string, unknown> {
-  const fields = checkNames(given, shape);
-  return Object.fromEntries(shape.names.map((name) => [name, readField(fields, name, shape)]));
+  return readFields(checkNames(given, shape), shape);
 }
 
 /** Like `pick`, for the call of a topic, which takes the topic's name as an argument of its own. */
 export function pickForTopic(name: string, given: unknown, shape: Shape): Record<string, unknown> {
-  const { name: other = name, ...fields } = pick(given, shape);
-  if (other !== name && !isReturnedField('name', given as object, shape.records))
+  const fields = checkNames(given, shape);
+  const { name: other = name } = fields;
+  if (other !== name && !isReturnedField('name', fields, shape.records))
     throw invalid(`The field "name" has no effect here, since the first argument names the topic. Remove it.`);
-  return { ...fields, name };
+  const picked = readFields(fields, shape, 'name');
+  picked['name'] = name;
+  return picked;
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -37,6 +39,13 @@ function checkNames(given: unknown, { fields, names, records, aliases }: Shape):
     throw invalid(`The field "${name}" has no effect in this call. Expected one of: ${names.join(', ')}.`);
   }
   return given as Fields;
+}
+
+/** A loop, since `Object.fromEntries` and spreads took a tenth of the caller's time for a new topic. */
+function readFields(fields: Fields, shape: Shape, skipped?: string): Record<string, unknown> {
+  const picked: Record<string, unknown> = {};
+  for (const name of shape.names) if (name !== skipped) picked[name] = readField(fields, name, shape);
+  return picked;
 }
 
 function readField(fields: Fields, name: string, shape: Shape | null): unknown {
