@@ -30,10 +30,9 @@ test('the test for Node passes', async (cwd) => {
   );
 });
 
-test('the test for pytest passes, with its conftest.py', async (cwd) => {
-  const [example, conftest] = examplesIn('python');
+test('the test for pytest passes', async (cwd) => {
+  const [example] = examplesIn('python');
   writeFileSync(join(cwd, 'test_orders.py'), must(example, 'the example'));
-  writeFileSync(join(cwd, 'conftest.py'), must(conftest, 'the options'));
   await runProgram(cwd, 'python3', ['-m', 'pip', 'install', '--no-deps', '--target', 'site', await packed('wheel')]);
   const folders = [join(cwd, 'site'), await installWithPip('pytest==9.2.0', 'colorama==0.4.6')];
   const env = { PYTHONPATH: folders.map(toWindowsPath).join(';') };
