@@ -46,12 +46,7 @@ export function createTopic(draft: ImageDraft, input: InputReader, context: Oper
   const leaderEpoch = readFirstLeaderEpoch(input, draft);
   const config = initialConfig(draft.rules);
   if (input.has('config')) mergeConfig(config, input.nested('config'), draft.rules);
-  const isReserved = has(draft.rules, 'reservedTopicName') && name === CLUSTER_METADATA_TOPIC;
-  if (isReserved)
-    input.reportProblem(
-      `Topic "${name}" is reserved by Kafka and cannot be created.`,
-      `topic ${name} belongs to Kafka and cannot be created`,
-    );
+  checkNotReserved(input, name, draft.rules);
   const problem = input.problem ?? (input.has('config') ? conflictIn(config) : undefined);
   if (problem !== undefined) return malformed(problem);
 
@@ -69,6 +64,14 @@ export function createTopic(draft: ImageDraft, input: InputReader, context: Oper
   const partitions = beginnings.value.map((beginning) => newPartition(beginning, timestamp, leaderEpoch));
   addTopic(draft, info, partitions);
   return { value: info };
+}
+
+function checkNotReserved(input: InputReader, name: string, rules: number): void {
+  if (!has(rules, 'reservedTopicName') || name !== CLUSTER_METADATA_TOPIC) return;
+  input.reportProblem(
+    `Topic "${name}" is reserved by Kafka and cannot be created.`,
+    `topic ${name} belongs to Kafka and cannot be created`,
+  );
 }
 
 function collisionText(name: string, existing: string): string {
