@@ -39,6 +39,7 @@ function surplusIn(files: readonly string[]): string[] {
       !documents.includes(path) &&
       !isManual(path) &&
       !readSources.includes(path) &&
+      !path.startsWith('bench/peers/go/') &&
       !(isBuilt(path) && isKept(path) && isTyped(path)),
   );
 }
@@ -96,7 +97,7 @@ files('tests, maps, sources and what the compiler notes are surplus', () => {
 files('a file that another one loads and the package lacks is missing', () => {
   const texts: Record<string, string> = {
     'dist/a.js': "import x from './b.js';\nconst y = await import('./c.js');\nexport { z } from '../d.js';",
-    'dist/f.js': `new URL('./g.js', new URL("../src/h/i.js", import.meta.url).href)`,
+    'dist/f.js': `new URL('./g.js', urlFromBundle("../src/h/i.js"))`,
     'dist/b.js': "new Worker(new URL('./worker.js', import.meta.url));\nrequire('./e.cjs');",
   };
   const missing = missingFrom(Object.keys(texts), (path) => texts[path] ?? '');
