@@ -128,7 +128,7 @@ function install(world: World, node: SimulatedNode, file: SnapshotFile): boolean
   const { history } = world;
   const { index, term } = file.description;
   world.snapshotsInstalled += 1;
-  checkSnapshotConfiguration(history, file.description);
+  checkSnapshotConfiguration(history, node.disk, file.description);
   demand(
     committedAt(history, index)?.term === term,
     'state machine safety',

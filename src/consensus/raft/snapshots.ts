@@ -150,7 +150,7 @@ export function receiveInstallSnapshot(state: RaftState, install: InstallSnapsho
   const receiving = continueReceiving(state, install);
   if (install.offset === receiving.offset && (install.bytes.length > 0 || install.done)) {
     const { offset, bytes, done } = install;
-    state.outputs.snapshotWrites.push({ snapshot, offset, bytes, done });
+    state.outputs.snapshotWrites.push({ snapshot: receiving.snapshot, offset, bytes, done });
     receiving.offset += bytes.length;
     receiving.restoring = done;
   }
@@ -162,9 +162,18 @@ function continueReceiving(state: RaftState, { snapshot, from, term }: InstallSn
   const before = state.receiving;
   const same = before?.snapshot.index === snapshot.index && before.snapshot.term === snapshot.term;
   if (before !== null && same && before.term === term && sameMember(before.from, from)) return before;
-  const receiving = { snapshot, from, term, offset: 0, restoring: false };
+  const receiving = { snapshot: withKnownMembers(state, snapshot), from, term, offset: 0, restoring: false };
   state.receiving = receiving;
   return receiving;
+}
+
+/**
+ * No entry holds the first configuration. A node that joined later does not know it, so its snapshots name no members
+ * until they cover a membership change. The receiver then keeps the configuration that it has.
+ */
+function withKnownMembers(state: RaftState, snapshot: SnapshotDescription): SnapshotDescription {
+  if (snapshot.configuration.voters.length > 0) return snapshot;
+  return { ...snapshot, configuration: state.snapshot.configuration };
 }
 
 function answerInstall(state: RaftState, leader: Member, snapshotIndex: number, outcome: number | 'installed'): void {

@@ -120,10 +120,15 @@ export function checkConfiguration(node: SimulatedNode): void {
   throw new Violation('configuration of the log', facts);
 }
 
-/** A snapshot must contain the newest committed configuration that it covers. */
-export function checkSnapshotConfiguration(history: History, { index, configuration }: SnapshotDescription): void {
+/**
+ * A received snapshot must contain the newest committed configuration that it covers. Only a node that joined later
+ * need not know the first one.
+ */
+export function checkSnapshotConfiguration(history: History, disk: Disk, received: SnapshotDescription): void {
+  const { index, configuration } = received;
   const change = history.committed.findLast((record) => record.index <= index && record.configuration !== null);
-  const expected = change?.configuration ?? history.bootstrap;
+  const first = configuration.voters.length === 0 ? disk.snapshot.description.configuration : history.bootstrap;
+  const expected = change?.configuration ?? first;
   demand(
     JSON.stringify(configuration) === JSON.stringify(expected),
     'configuration of the log',

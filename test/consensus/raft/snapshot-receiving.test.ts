@@ -139,4 +139,15 @@ test('bytes of another snapshot, leader or term are never combined', () => {
   }
 });
 
+test('a follower keeps the first configuration if the leader joined later, and its snapshot names no members', () => {
+  const network = withLaggard();
+  const { configuration } = raftStatus(stateOf(network, 3));
+  const snapshot = { index: 4, term: 1, configuration: { voters: [], learners: [] } };
+  deliver(network, chunk({ snapshot, done: true }));
+  assert.equal(nodeOf(network, 3).snapshotWrites.at(-1)?.snapshot, { ...snapshot, configuration });
+  turn(network, 3, { kind: 'snapshotRestored', index: 4, ok: true });
+  assert.equal(stateOf(network, 3).snapshot, { ...snapshot, configuration });
+  assert.is(raftStatus(stateOf(network, 3)).configuration.voters.length, 3);
+});
+
 test.run();
