@@ -92,4 +92,8 @@ test('followers that catch up are progress, although the commit index of their n
 
 test('a late acknowledgement stays true while the follower truncates its log for a newer term', () => run(5_004_301));
 
+test('a commit counts although its leader is killed later in the same turn', () => run(7_103_100));
+
+test('a node that joined later may send a snapshot from before the first membership change', () => run(7_105_435));
+
 test.run();

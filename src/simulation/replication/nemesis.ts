@@ -12,7 +12,7 @@ import { cutLink, linkAgain } from './links.js';
 import { LOG_FOLDER, startInstance } from './broker-lifecycle.js';
 import { BROKER_FAULTS, drawDelayMs, type BrokerFault } from './plan.js';
 import { endInstance, resumeInstance } from './turns.js';
-import { topicOf } from './watch.js';
+import { recordCommit, topicOf } from './watch.js';
 
 const MAX_CALLS = 30;
 const SLOW_FACTORS = [10, 100, 1000] as const;
@@ -86,7 +86,7 @@ function strike(world: BrokerWorld, fault: BrokerFault, slot: Slot, random: Rand
       restartAll(world, slot, random);
       return;
     case 'killAtDiskCall':
-      killAtDiskCall(slot, random);
+      killAtDiskCall(world, instance, random);
       startLater(world, slot, random, false);
       return;
     case 'pause':
@@ -151,11 +151,16 @@ function isLastInSync({ metadata }: BrokerWorld, { id }: Slot): boolean {
   return metadata.partitions().some(({ isr }) => isr.length === 1 && isr.includes(id));
 }
 
-function killAtDiskCall({ disk }: Slot, random: Random): void {
+function killAtDiskCall(world: BrokerWorld, instance: Instance, random: Random): void {
+  const { disk } = instance.slot;
   let left = drawInteger(random, 1, MAX_CALLS);
   disk.interfere = (call) => {
     if (changesDisk(call)) left -= 1;
-    return left === 0 ? 'crash' : null;
+    if (left > 0) return null;
+    disk.interfere = null;
+    // The checks after this turn never run, but followers and producers may already have heard of its commits.
+    for (const replica of instance.broker.replicas) recordCommit(world, instance, replica);
+    return 'crash';
   };
 }
 

@@ -93,8 +93,7 @@ function checkRestored({ id, highWatermarks }: Slot, { state, highWatermark, log
 
 function watch(world: BrokerWorld, instance: Instance, replica: Replica): void {
   const { log, leadership, highWatermark, state } = replica;
-  const ledger = ledgerOf(world, state.key);
-  if (leadership !== null) ledger.noteWriter(leadership.epoch, instance.number);
+  if (leadership !== null) ledgerOf(world, state.key).noteWriter(leadership.epoch, instance.number);
   // Also for a log that was just opened, since its broker may have been wiped.
   const isShorter = log.endOffset < (seenOf.get(log)?.endOffset ?? Number.POSITIVE_INFINITY);
   const seen = inspect(log);
@@ -103,21 +102,25 @@ function watch(world: BrokerWorld, instance: Instance, replica: Replica): void {
   if (isCleaned) seen.agreesTo = 0;
   seen.bytes = log.bytes;
   if (highWatermark > seen.highWatermark || isCleaned) {
-    if (leadership !== null && highWatermark > ledger.endOffset) {
-      const { isr, replicas, minInsyncReplicas } = state;
-      const needed = Math.min(minInsyncReplicas, replicas.length);
-      demand(
-        isr.length >= needed,
-        'committed by enough replicas',
-        () => `${state.key}: broker ${instance.slot.id} commits with the ISR ${isr.join()} where ${needed} are needed`,
-      );
-      for (const placed of batchesOf(log, ledger.endOffset, highWatermark)) {
-        ledger.commit(placed, world.queue.nowMs);
-      }
-    }
+    recordCommit(world, instance, replica);
     checkAgrees(world, replica, instance.slot.id, highWatermark);
   }
   seen.highWatermark = highWatermark;
+}
+
+/** Adds to the ledger what this replica has committed as the leader. */
+export function recordCommit(world: BrokerWorld, { slot }: Instance, replica: Replica): void {
+  const { log, leadership, highWatermark, state } = replica;
+  const ledger = ledgerOf(world, state.key);
+  if (leadership === null || highWatermark <= ledger.endOffset) return;
+  const { isr, replicas, minInsyncReplicas } = state;
+  const needed = Math.min(minInsyncReplicas, replicas.length);
+  demand(
+    isr.length >= needed,
+    'committed by enough replicas',
+    () => `${state.key}: broker ${slot.id} commits with the ISR ${isr.join()} where ${needed} are needed`,
+  );
+  for (const placed of batchesOf(log, ledger.endOffset, highWatermark)) ledger.commit(placed, world.queue.nowMs);
 }
 
 function inspect(log: PartitionLog): Seen {
