@@ -7,7 +7,7 @@ import { must, unreachable } from '../src/errors/assert.js';
 import type { ReadBatch, StoreToEngine } from '../src/consensus/engine.js';
 import { copyEntries } from '../src/consensus/raft/copy-entries.js';
 import { payloadAt, type EntryRun, type PackedPayloads } from '../src/consensus/raft/entries.js';
-import { firstLogIndex } from '../src/consensus/raft/log.js';
+import { firstLogIndex, lastLogIndex } from '../src/consensus/raft/log.js';
 import type {
   Input,
   MembershipChange,
@@ -52,8 +52,8 @@ export default function raftNode(task: ActorTask): Promise<ActorOutcome> {
 }
 
 /**
- * How long a follower may collect committed entries for its store, which nobody waits for. So a single client does not
- * wake the stores of all followers with each write.
+ * How long a node may collect what nobody waits for: a follower the committed entries for its store, and a leader
+ * deferrable proposals. So a single client wakes fewer threads, and causes fewer syncs.
  */
 const COLLECT_MS = 10;
 
@@ -103,6 +103,10 @@ class RaftNode implements RaftNodeControl {
   #collected: EntryRun[] = [];
   #inputs: Input[] = [];
   #turnScheduled = false;
+  /** Starts a turn for deferred proposals, unless another input does so first. */
+  #deferTimer: NodeJS.Timeout | undefined;
+  /** The log up to this index contains all deferred proposals. Infinity until their turn has ended. */
+  #deferredIndex = 0;
   #stopped = false;
 
   constructor(context: ActorContext<RaftNodeConfig>) {
@@ -214,7 +218,8 @@ class RaftNode implements RaftNodeControl {
   #receiveFromClient(message: ClientToNode, broker: AttachedBroker | null): void {
     if (message.kind === 'propose') {
       if (broker !== null) this.#reportSessions(broker, message.payloads);
-      this.#enqueue(message);
+      if (message.isDeferrable === true) this.#defer(message);
+      else this.#enqueue(message);
     } else if (message.kind === 'read') {
       this.#lastId += 1;
       this.#reads.set(this.#lastId, { batch: message.batch, broker });
@@ -242,6 +247,12 @@ class RaftNode implements RaftNodeControl {
     this.#scheduleTurn();
   }
 
+  #defer(input: Input): void {
+    this.#inputs.push(input);
+    this.#deferredIndex = Number.POSITIVE_INFINITY;
+    this.#deferTimer ??= setTimeout(() => this.#scheduleTurn(), COLLECT_MS);
+  }
+
   /**
    * A poll of the ports precedes the check phase, so a turn sees everything that has arrived before any timer that is
    * due.
@@ -257,9 +268,12 @@ class RaftNode implements RaftNodeControl {
     if (this.#stopped) return;
     const inputs = this.#inputs;
     this.#inputs = [];
+    clearTimeout(this.#deferTimer);
+    this.#deferTimer = undefined;
     this.#meters.turn(inputs.length);
     try {
       this.#perform(inputs);
+      this.#deferredIndex = this.#lastDeferredIndex();
       for (let timer = this.#deadlines.takeDue(); timer !== null; timer = this.#deadlines.takeDue()) {
         this.#perform([{ kind: 'timer', timer }]);
       }
@@ -363,8 +377,14 @@ class RaftNode implements RaftNodeControl {
     else this.#deadlines.start(command.timer, delayMs);
   }
 
+  #lastDeferredIndex(): number {
+    return Math.min(this.#deferredIndex, lastLogIndex(this.#raft.log));
+  }
+
+  /** A read also waits for deferred proposals, so that deferring them changes no result. */
   #answerReads(results: readonly ReadResponse[]): void {
-    for (const { id, index } of results) {
+    for (const { id, index: confirmed } of results) {
+      const index = confirmed === null ? null : Math.max(confirmed, this.#lastDeferredIndex());
       const { batch, broker } = must(this.#reads.get(id), `read ${id}`);
       this.#reads.delete(id);
       if (index === null) this.#postClient(broker, { kind: 'readsRefused', batches: [batch.id] });

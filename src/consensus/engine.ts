@@ -27,7 +27,13 @@ import type { Input, Leadership, SnapshotRead, SnapshotWrite } from './raft/mess
 
 export type HostToEngine =
   /** Appends all payloads in this order, or none: they are refused unless `admission` is the open one. */
-  | { readonly kind: 'propose'; readonly admission: number; readonly payloads: PackedPayloads }
+  | {
+      readonly kind: 'propose';
+      readonly admission: number;
+      readonly payloads: PackedPayloads;
+      /** The engine may wait a few milliseconds for further proposals, and append them together. */
+      readonly isDeferrable?: boolean;
+    }
   /**
    * Linearizable reads. The metadata-store answers them (`readAnswers`), or this engine refuses them. `toController`:
    * all of them are for the controller, wherever it runs.

@@ -15,6 +15,8 @@ import type { EncodedCommand } from './write.js';
 
 /** The operations that place replicas, which depends on a seed. */
 const PLACING: ReadonlySet<unknown> = new Set<OperationType>(['create_topic', 'create_topics', 'add_partitions']);
+/** It only records that every log has the transaction's marker. The producer has its response by then. */
+const DEFERRABLE: OperationType = 'complete_transaction';
 
 export interface Encoding {
   /** Draws the seed of a placement if the caller gave none. */
@@ -39,7 +41,7 @@ export function encodeOperation(operation: PlainOperation, { random, refuseMalfo
   const unseeded = seeded === operation ? bytes : Buffer.from(operationToText(operation, timestamp));
   const isTimeGiven = operation.timestamp !== undefined;
   const given = isTimeGiven ? unseeded : unseeded.subarray(0, unseeded.length - String(timestamp).length - 1);
-  return { bytes, fingerprint: crc32(given) };
+  return { bytes, fingerprint: crc32(given), isDeferrable: operation.type === DEFERRABLE };
 }
 
 function withPlacementSeed(operation: PlainOperation, random: Random): PlainOperation {

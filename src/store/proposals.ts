@@ -53,6 +53,8 @@ export class Proposals {
    * answered.
    */
   readonly #expired = new Set<Write>();
+  /** The latest write, if it is deferrable. */
+  #deferrable: Write | null = null;
   /** The highest index of any answer. */
   #knownIndex = 0;
   #target: Target | null = null;
@@ -85,6 +87,7 @@ export class Proposals {
         reject(this.failures.counted(notLeader(writer.nodeId, this.#host.leaderId())));
       } else {
         const write = this.#append(writer, command, options, { form, resolve, reject });
+        this.#deferrable = command.isDeferrable === true ? write : null;
         if (options.signal !== undefined) this.#host.aborts.add(options.signal, write);
         this.#host.scheduleFlush();
       }
@@ -96,9 +99,11 @@ export class Proposals {
     const target = this.#target;
     if (target === null) return;
     while (this.#list.cursor !== null && this.#window.open) {
+      // Only into an empty window: a deferred batch must leave room for the one that ends its wait.
+      const isDeferrable = this.#window.empty && this.#list.cursor === this.#deferrable;
       const batch = this.#takeBatch(target);
       if (batch.length === 0) return;
-      target.post({ kind: 'propose', admission: target.admission, payloads: packPayloads(batch) });
+      target.post({ kind: 'propose', admission: target.admission, payloads: packPayloads(batch), isDeferrable });
     }
   }
 

@@ -14,6 +14,8 @@ export interface EncodedCommand {
   readonly bytes: Uint8Array;
   /** Computed from what the caller passed in, so that it is the same for a repetition. See the envelope. */
   readonly fingerprint: number;
+  /** Nobody waits for the result, so the leader may keep the command until it syncs another one. */
+  readonly isDeferrable?: boolean;
 }
 
 export interface PendingWriteOptions extends CallLimits {

@@ -27,6 +27,8 @@ export class FakeNode {
   readonly openings: OpenedEnvelope[] = [];
   /** One item for each `propose` message: its admission and the number of payloads. */
   readonly proposals: { admission: number; count: number }[] = [];
+  /** For each of those messages, whether the leader may defer it. */
+  readonly deferrable: boolean[] = [];
   /** Requests of linearizable and of local reads, in the order of arrival. */
   readonly reads: unknown[] = [];
   readonly localReads: unknown[] = [];
@@ -203,6 +205,7 @@ export class FakeNode {
     }
     const { payloads, admission } = message;
     this.proposals.push({ admission, count: payloads.count });
+    this.deferrable.push(message.isDeferrable === true);
     for (let position = 0; position < payloads.count; position += 1) {
       const envelope = must(openEnvelope(payloadAt(payloads, position)), 'a client sends envelopes');
       (envelope.opensSession ? this.openings : this.writes).push(envelope);

@@ -1,7 +1,9 @@
 /** How writes travel to the leader: their order, batches, resending, and outcomes. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { encodeOperation } from '../../src/store/encode-operation.js';
 import { clientLimits } from '../../src/store/limits.js';
+import { readCallArguments } from '../../src/store/options.js';
 import { eventually } from '../support/deadline.js';
 import { rejection, withBench } from './client-suite.js';
 
@@ -26,6 +28,36 @@ test(
       { index: 2, result: 'b' },
       { index: 3, result: 'c' },
     ]);
+  }),
+);
+
+test(
+  'the completion of a transaction is deferrable only while no other write is sent or unanswered',
+  withBench(async (bench) => {
+    const node = bench.node(1);
+    await node.lead(1);
+    const { router } = bench;
+    const writer = { nodeId: null, session: null };
+    const operation = { type: 'complete_transaction', data: { transactionalId: 't', number: 1 } };
+    const complete = (): void => {
+      const call = readCallArguments(undefined, 10_000);
+      void router.propose(writer, encodeOperation(operation, router.options), call, (index) => index);
+    };
+    const answerAll = async (count: number): Promise<void> => {
+      await node.receives(count);
+      node.answer(...node.openings, ...node.writes);
+      await eventually(() => router.metrics().writesPending === 0, 'the answers');
+    };
+    complete();
+    await answerAll(1);
+    complete();
+    await node.receives(2);
+    complete();
+    await answerAll(3);
+    complete();
+    void bench.write('a');
+    await answerAll(5);
+    assert.equal(node.deferrable, [false, true, false, false], 'with the opening, alone, unanswered, with another');
   }),
 );
 
