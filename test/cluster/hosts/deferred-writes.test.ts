@@ -1,5 +1,4 @@
 /** A leader defers the completion of a transaction, which no producer waits for. */
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { MetadataStore } from '../../../src/index.js';
@@ -21,7 +20,6 @@ for (const nodes of [1, 3]) {
       await begin(store);
       for (let round = 0; round < ROUNDS; round += 1) {
         const written = complete(store);
-        await nextTurn();
         const read = await store.query({ type: 'list_transactions' });
         assert.is(read.index, (await written).index);
       }
