@@ -381,7 +381,7 @@ class RaftNode implements RaftNodeControl {
     return Math.min(this.#deferredIndex, lastLogIndex(this.#raft.log));
   }
 
-  /** A read also waits for deferred proposals, so that deferring them changes no result. */
+  /** A read at this node also waits for the proposals that it has deferred. */
   #answerReads(results: readonly ReadResponse[]): void {
     for (const { id, index: confirmed } of results) {
       const index = confirmed === null ? null : Math.max(confirmed, this.#lastDeferredIndex());

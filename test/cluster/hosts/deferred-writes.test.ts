@@ -14,7 +14,7 @@ const complete = (store: MetadataStore) =>
   store.propose({ type: 'complete_transaction', data: { transactionalId: 't', number: 0 } });
 
 for (const nodes of [1, 3]) {
-  test(`with ${nodes} nodes, a read that follows a deferred write sees it`, () =>
+  test(`in a cluster of ${nodes}, a read that follows a deferred write sees it`, () =>
     withCluster('read', { nodes }, async (cluster) => {
       const store = cluster.store();
       await begin(store);
