@@ -88,12 +88,8 @@ function checkGroups(image: Image, before: Image | null, check: Check): void {
 }
 
 function checkTopic(image: Image, record: TopicRecord, check: Check): void {
-  const { name, numPartitions, createdAt, modifiedAt } = record.info;
-  check(
-    findTopic(image, name) === record && modifiedAt >= createdAt,
-    'topic and partitions agree',
-    () => `topic ${name} is found by its name and is modified after it was created`,
-  );
+  const { name, numPartitions } = record.info;
+  check(findTopic(image, name) === record, 'topic and partitions agree', () => `topic ${name} is found by its name`);
   const places = record.chunks.reduce((sum, chunk) => sum + chunk.length, 0);
   check(
     places === numPartitions,

@@ -300,9 +300,12 @@ function readReassignment(input: InputReader): Pick<PartitionInfo, 'addingReplic
   };
 }
 
+/** The times may be in either order: up to rules version 15, a clear dates its changes by the caller's clock alone. */
 function readTimes(input: InputReader): { createdAt: number; modifiedAt: number } {
-  const createdAt = input.integer('createdAt', 0, Number.MAX_SAFE_INTEGER);
-  return { createdAt, modifiedAt: input.integer('modifiedAt', createdAt, Number.MAX_SAFE_INTEGER) };
+  return {
+    createdAt: input.integer('createdAt', 0, Number.MAX_SAFE_INTEGER),
+    modifiedAt: input.integer('modifiedAt', 0, Number.MAX_SAFE_INTEGER),
+  };
 }
 
 function sound<T>(input: InputReader, record: T): T {
