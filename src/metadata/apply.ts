@@ -97,12 +97,12 @@ type LogEntry = Pick<OperationContext, 'index' | 'indexes'>;
 
 /** The draft's `changes` must be empty. Afterwards they are those of this operation. */
 export function applyCommand(draft: ImageDraft, command: Uint8Array, entry: LogEntry): OperationResult {
-  return applyOperation(draft, decodeOperation(command), entry, true);
+  return applyOperation(draft, decodeOperation(command), entry);
 }
 
-/** `given` is untrusted JSON data. `isStored`: word validation errors as they are stored for log entries. */
-function applyOperation(draft: ImageDraft, given: unknown, entry: LogEntry, isStored: boolean): OperationResult {
-  const operation = new InputReader(given, 'operation.', { problem: undefined, isStored });
+/** `given` is untrusted JSON data. */
+function applyOperation(draft: ImageDraft, given: unknown, entry: LogEntry): OperationResult {
+  const operation = new InputReader(given, 'operation.');
   const type = operation.text('type', 'a string', () => true);
   const timestamp = operation.has('timestamp')
     ? operation.integer('timestamp', 0, Number.MAX_SAFE_INTEGER)
@@ -112,15 +112,12 @@ function applyOperation(draft: ImageDraft, given: unknown, entry: LogEntry, isSt
   const handler = HANDLER_OF.get(type);
   if (handler === undefined) {
     const shown = type.slice(0, MAX_SHOWN_TYPE);
-    return rejected(
-      'UnknownOperation',
-      operation.worded(`Unknown operation "${shown}".`, `unknown operation ${shown}`),
-    );
+    return rejected('UnknownOperation', `Unknown operation "${shown}".`);
   }
   // Built field by field, since this runs for every operation and an object from a spread is much slower to copy.
   const { index, indexes } = entry;
   const context = { index: uniqueIndex(draft, index), timestamp, placementSeed, indexes };
-  const input = new InputReader(operation.value('data'), '', { problem: undefined, rules: draft.rules, isStored });
+  const input = new InputReader(operation.value('data'), '', { problem: undefined, rules: draft.rules });
   const result = handler(draft, input, context);
   if (draft.changes.length > 0) {
     assert('value' in result, `a refused ${type} changes nothing`);
@@ -146,7 +143,7 @@ const NO_INDEX = 0;
 
 /** Returns the result that an operation would have, without changing the state. `operation` is untrusted JSON data. */
 export function dryRun(image: Image, indexes: Indexes, operation: unknown): OperationResult {
-  return applyOperation(draftOf(image), operation, { index: NO_INDEX, indexes }, false);
+  return applyOperation(draftOf(image), operation, { index: NO_INDEX, indexes });
 }
 
 /** An empty image with the newest rules and the widest limits, since the real log may already allow both. */
@@ -162,7 +159,7 @@ let unusedDraft: ImageDraft | null = null;
 export function refuseMalformed(operation: unknown): ErrorValue | null {
   const draft = unusedDraft ?? draftOf(nothing);
   unusedDraft = null;
-  const result = applyOperation(draft, operation, { index: NO_INDEX, indexes: noIndexes }, false);
+  const result = applyOperation(draft, operation, { index: NO_INDEX, indexes: noIndexes });
   if (!('error' in result)) return null;
   unusedDraft = draft;
   const { code } = result.error;

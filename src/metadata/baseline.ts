@@ -74,7 +74,7 @@ export function readBaseline(input: InputReader, draft: ImageDraft, context: Ope
     const config = defaultTopicConfig();
     mergeConfig(config, topic.nested('config'), draft.rules);
     const conflict = conflictIn(config);
-    if (conflict !== undefined) topic.reportProblem(`${conflict}.`, conflict);
+    if (conflict !== undefined) topic.reportProblem(`${conflict}.`);
     const { partitions, replicationFactor } = readTopicShape(topic);
     const ids = { from: 1, to: MAX_BROKER_ID };
     const replicas = topic.has('replicas') ? topic.integerLists('replicas', ids, partitions) : [];
@@ -82,12 +82,9 @@ export function readBaseline(input: InputReader, draft: ImageDraft, context: Ope
     return { name: readTopicName(topic, 'name'), partitions, replicationFactor, config, replicas, firstLeaderEpoch };
   });
   if (new Set(topics.map(({ name }) => collisionKey(name))).size < topics.length)
-    input.reportProblem('The names of two topics collide.', 'topics collide');
+    input.reportProblem('The names of two topics collide.');
   if (topics.reduce((sum, topic) => sum + topic.partitions * topic.replicationFactor, 0) > MAX_REPLICAS_PER_OPERATION) {
-    input.reportProblem(
-      `An operation can create at most ${MAX_REPLICAS_PER_OPERATION} replicas.`,
-      `more than ${MAX_REPLICAS_PER_OPERATION} replicas in one operation`,
-    );
+    input.reportProblem(`An operation can create at most ${MAX_REPLICAS_PER_OPERATION} replicas.`);
   }
   const restore = (): void => {
     const brokers = listBrokers(draft).map(({ id }) => id);

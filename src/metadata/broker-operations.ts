@@ -223,8 +223,7 @@ export function recordHeartbeats(
     resources: readResources(beat),
   }));
   if (input.problem !== undefined) return malformed(input.problem);
-  if (new Set(beats.map(({ brokerId }) => brokerId)).size < beats.length)
-    return malformed(input.worded('A broker is listed twice.', 'a broker is named twice'));
+  if (new Set(beats.map(({ brokerId }) => brokerId)).size < beats.length) return malformed('A broker is listed twice.');
   const updated: BrokerInfo[] = [];
   for (const beat of beats) {
     const found = findRegistration(draft, beat);

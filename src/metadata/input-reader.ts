@@ -5,7 +5,9 @@
  */
 import { isObject } from '../input/objects.js';
 import { NEWEST_RULES } from '../versions/rules.js';
-import { SHOWN_LENGTH, storedProblem } from './stored-wording.js';
+
+/** Strings longer than this are described by their length in error messages. */
+const SHOWN_LENGTH = 40;
 
 export interface IntegerRange {
   readonly from: number;
@@ -16,8 +18,6 @@ export interface IntegerRange {
 interface ReaderState {
   problem: string | undefined;
   readonly rules?: number;
-  /** The problem becomes the stored result of a log entry, so it must keep the wording of `stored-wording.ts`. */
-  readonly isStored?: boolean;
 }
 
 export class InputReader {
@@ -132,20 +132,12 @@ export class InputReader {
 
   /** Records a violation of one of the caller's own rules. `subject`: the full path of the value. */
   report(subject: string, wanted: string, found: unknown): void {
-    this.reportProblem(
-      `${subject} must be ${wanted}, but got ${describe(found)}.`,
-      storedProblem(subject, wanted, found),
-    );
+    this.reportProblem(`${subject} must be ${wanted}, but got ${describe(found)}.`);
   }
 
-  /** Records a problem in the caller's own wording. `stored` is its wording in the result of a log entry. */
-  reportProblem(problem: string, stored: string): void {
-    this.#findings.problem ??= this.worded(problem, stored);
-  }
-
-  /** Chooses `stored` if the message becomes the result of a log entry, and `problem` otherwise. */
-  worded(problem: string, stored: string): string {
-    return this.#findings.isStored === true ? stored : problem;
+  /** Records a problem in the caller's own wording. */
+  reportProblem(problem: string): void {
+    this.#findings.problem ??= problem;
   }
 
   #element(name: string, range: IntegerRange, value: unknown): number {

@@ -68,10 +68,7 @@ export function createTopic(draft: ImageDraft, input: InputReader, context: Oper
 
 function checkNotReserved(input: InputReader, name: string, rules: number): void {
   if (!has(rules, 'reservedTopicName') || name !== CLUSTER_METADATA_TOPIC) return;
-  input.reportProblem(
-    `Topic "${name}" is reserved by Kafka and cannot be created.`,
-    `topic ${name} belongs to Kafka and cannot be created`,
-  );
+  input.reportProblem(`Topic "${name}" is reserved by Kafka and cannot be created.`);
 }
 
 function collisionText(name: string, existing: string): string {
@@ -169,14 +166,14 @@ export function createTopics(draft: ImageDraft, input: InputReader, context: Ope
   const replicas = given.reduce((sum: number, topic) => sum + replicasOf(topic), 0);
   if (replicas > MAX_REPLICAS_PER_OPERATION) {
     const problem = `${replicas} replicas exceed the limit of ${MAX_REPLICAS_PER_OPERATION} for one operation`;
-    return malformed(input.worded(`${problem}.`, problem));
+    return malformed(`${problem}.`);
   }
   const repeated = repeatedIn(names);
   const results = given.map((topic, position): Result => {
     const name = names[position] ?? '';
     if (repeated.has(name)) return { name, ...malformed(`topic ${name} is listed more than once`) };
     // Each topic has its own reader, so that malformed input affects only that topic.
-    const result = createTopic(draft, new InputReader(topic, '', { problem: undefined, isStored: true }), context);
+    const result = createTopic(draft, new InputReader(topic), context);
     return 'error' in result ? { name, error: result.error } : { name, topic: result.value };
   });
   return { value: results };

@@ -71,8 +71,11 @@ test('a refused topic does not keep the others from being created', () => {
     'created',
   ]);
   assert.equal(names(tester), ['first', 'last', 'old']);
-  assert.match(results[6]?.error?.message ?? '', /^partitions must be a whole number from 1 to 100000, not absent$/);
-  assert.is(results[7]?.error?.message, 'unknown topic setting "cleanup.polcy"; the nearest is cleanup.policy');
+  assert.match(
+    results[6]?.error?.message ?? '',
+    /^partitions must be an integer from 1 to 100000, but got undefined\.$/,
+  );
+  assert.is(results[7]?.error?.message, 'Unknown topic setting "cleanup.polcy". Did you mean "cleanup.policy"?');
 });
 
 test('a name that occurs more than once is refused each time', () => {

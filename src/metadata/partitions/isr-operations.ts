@@ -59,10 +59,7 @@ function readIsrEpochs({ rules }: ImageDraft, input: InputReader, isr: readonly 
   if (!has(rules, 'isrEpochs') || !input.has('isrEpochs')) return {};
   const isrEpochs = input.integers('isrEpochs', { from: 0, to: Number.MAX_SAFE_INTEGER }, MAX_REPLICATION_FACTOR);
   if (has(rules, 'exactIsrEpochs') && isrEpochs.length > isr.length) {
-    input.reportProblem(
-      `isrEpochs has ${isrEpochs.length} epochs, but isr has only ${isr.length} replicas.`,
-      `isrEpochs has ${isrEpochs.length} epochs, and isr only ${isr.length} members`,
-    );
+    input.reportProblem(`isrEpochs has ${isrEpochs.length} epochs, but isr has only ${isr.length} replicas.`);
   }
   return { isrEpochs };
 }

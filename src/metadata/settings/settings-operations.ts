@@ -19,15 +19,9 @@ export function alterSettings(draft: ImageDraft, input: InputReader): OperationR
     value: change.value('value') === null ? null : readValue(change, 'value'),
   }));
   if (!has(draft.rules, 'coordinatorMoves') && resource.kind === 'coordinator')
-    input.reportProblem(
-      'Coordinators cannot be moved under the current metadata rules.',
-      'coordinators cannot be moved yet',
-    );
+    input.reportProblem('Coordinators cannot be moved under the current metadata rules.');
   if (!has(draft.rules, 'userQuotas') && resource.kind === 'quota')
-    input.reportProblem(
-      'Only client ids can have quotas under the current metadata rules.',
-      'only client ids can have quotas yet',
-    );
+    input.reportProblem('Only client ids can have quotas under the current metadata rules.');
   if (input.problem !== undefined) return malformed(input.problem);
   const before = findSettings(draft, settingsKey(resource));
   const after = update<ResourceSettings>(before ?? { ...resource, values: {} }, ({ values }) => {
@@ -38,7 +32,7 @@ export function alterSettings(draft: ImageDraft, input: InputReader): OperationR
   });
   if (Object.keys(after.values).length > MAX_SETTINGS_PER_RESOURCE) {
     const most = MAX_SETTINGS_PER_RESOURCE;
-    return malformed(input.worded(`A resource can have at most ${most} settings.`, `more than ${most} settings`));
+    return malformed(`A resource can have at most ${most} settings.`);
   }
   putSettings(draft, after);
   return { value: after };

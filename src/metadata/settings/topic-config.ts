@@ -121,11 +121,7 @@ function keepExact(config: TopicConfig, name: string, text?: string): void {
 
 function putExtra(config: TopicConfig, extra: InputReader, rules: number): void {
   for (const name of extra.names()) {
-    if (TYPED_NAMES.has(name))
-      extra.reportProblem(
-        `${name} must be set in the config itself, not in extra.`,
-        `${name} belongs in the config itself, not in extra`,
-      );
+    if (TYPED_NAMES.has(name)) extra.reportProblem(`${name} must be set in the config itself, not in extra.`);
     putGiven(config, name, extra, rules);
     if (extra.problem !== undefined) break;
   }
@@ -135,10 +131,7 @@ function readSetToDefault(input: InputReader): TypedField[] {
   if (!input.has('setToDefault')) return [];
   const names = input.list('setToDefault', FIELDS.length);
   if (!names.every((name) => FIELDS.some((field) => field === name))) {
-    input.reportProblem(
-      `setToDefault must be an array of ${FIELDS.join(', ')}.`,
-      `setToDefault must be a list of ${FIELDS.join(', ')}`,
-    );
+    input.reportProblem(`setToDefault must be an array of ${FIELDS.join(', ')}.`);
   }
   return FIELDS.filter((field) => names.includes(field));
 }
@@ -178,7 +171,7 @@ export function applyConfigChanges(config: TopicConfig, input: InputReader, rule
   const maxChanges = TOPIC_SETTINGS.size - (has(rules, 'internalSegmentBytes') ? 0 : 1);
   for (const change of input.readers('changes', maxChanges)) {
     const key = change.text('key', 'a string', () => true);
-    if (changed.has(key)) change.reportProblem(`${key} is changed more than once.`, `${key} is changed more than once`);
+    if (changed.has(key)) change.reportProblem(`${key} is changed more than once.`);
     changed.set(key, change.value('op') !== 'delete');
     alterSetting(config, key, change, rules);
     if (input.problem !== undefined) break;
@@ -214,7 +207,7 @@ function copyOf(config: Readonly<TopicConfig>): TopicConfig {
 function putGiven(config: TopicConfig, name: string, input: InputReader, rules: number): void {
   const setting = findSetting(name, rules);
   if (setting === undefined) {
-    input.reportProblem(...unknownSetting(name));
+    input.reportProblem(unknownSetting(name));
     return;
   }
   const { rule } = setting;
@@ -226,7 +219,7 @@ function putGiven(config: TopicConfig, name: string, input: InputReader, rules: 
 function alterSetting(config: TopicConfig, key: string, change: InputReader, rules: number): void {
   const setting = findSetting(key, rules);
   if (setting === undefined) {
-    change.reportProblem(...unknownSetting(key));
+    change.reportProblem(unknownSetting(key));
     return;
   }
   const op = change.choice('op', CHANGE_KINDS);
@@ -235,10 +228,7 @@ function alterSetting(config: TopicConfig, key: string, change: InputReader, rul
     return;
   }
   if (op !== 'set' && !isList(setting.rule))
-    change.reportProblem(
-      `${key} is not a list, so it can only be set or deleted.`,
-      `${key} is not a list: it can only be set or deleted`,
-    );
+    change.reportProblem(`${key} is not a list, so it can only be set or deleted.`);
   const value = change.text('value', `a string, since ${key} is to change`, () => true);
   const mayRepeat = keepsRepeats(setting.rule, rules);
   const asWritten = rules >= RULES_WITH_EXACT_VALUES && isList(setting.rule) && change.value('asWritten') === true;

@@ -138,12 +138,9 @@ export function isAlwaysShown({ isFormer, isInternal }: TopicSetting): boolean {
 const MAX_SHOWN_NAME = 40;
 const NAMES = [...TOPIC_SETTINGS.keys()];
 
-/** The error message for an unknown setting name, in the wording for callers and in the stored wording. */
-export function unknownSetting(name: string): [problem: string, stored: string] {
+/** The error message for an unknown setting name. */
+export function unknownSetting(name: string): string {
   const shown = JSON.stringify(name.slice(0, MAX_SHOWN_NAME));
   const nearest = nearestName(name, NAMES);
-  return [
-    `Unknown topic setting ${shown}. Did you mean "${nearest}"?`,
-    `unknown topic setting ${shown}; the nearest is ${nearest}`,
-  ];
+  return `Unknown topic setting ${shown}. Did you mean "${nearest}"?`;
 }

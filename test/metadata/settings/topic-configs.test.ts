@@ -59,7 +59,7 @@ test('only lists can be appended to or subtracted from', () => {
   const tester = testerWith();
   for (const key of ['retention.ms', 'compression.type', 'preallocate', 'max.message.bytes']) {
     for (const change of [append(key, '1'), subtract(key, '1')]) {
-      assert.is(complaint(tester, change), `${key} is not a list: it can only be set or deleted`);
+      assert.is(complaint(tester, change), `${key} is not a list, so it can only be set or deleted.`);
     }
   }
 });
@@ -67,45 +67,54 @@ test('only lists can be appended to or subtracted from', () => {
 test('wrong names, values and shapes are refused, with the allowed ones in the message', () => {
   const tester = testerWith();
   for (const [change, message] of [
-    [set('cleanup.polcy', 'delete'), 'unknown topic setting "cleanup.polcy"; the nearest is cleanup.policy'],
-    [unset('retentionMs'), 'unknown topic setting "retentionMs"; the nearest is retention.ms'],
-    [set('retention.ms', '-2'), 'retention.ms must be a whole number of at least -1, not "-2"'],
-    [set('retention.ms', ''), 'retention.ms must be a whole number of at least -1, not ""'],
-    [set('compression.lz4.level', '18'), 'compression.lz4.level must be a whole number from 1 to 17, not "18"'],
-    [set('preallocate', 'yes'), 'preallocate must be true or false, not "yes"'],
-    [append('cleanup.policy', 'compacted'), 'cleanup.policy must be a list of compact, delete, not "delete,compacted"'],
-    [{ key: 'flush.ms', op: 'set' }, 'changes[0].value must be a text, since flush.ms is to change, not absent'],
+    [set('cleanup.polcy', 'delete'), 'Unknown topic setting "cleanup.polcy". Did you mean "cleanup.policy"?'],
+    [unset('retentionMs'), 'Unknown topic setting "retentionMs". Did you mean "retention.ms"?'],
+    [set('retention.ms', '-2'), 'retention.ms must be an integer of at least -1, but got "-2".'],
+    [set('retention.ms', ''), 'retention.ms must be an integer of at least -1, but got "".'],
+    [set('compression.lz4.level', '18'), 'compression.lz4.level must be an integer from 1 to 17, but got "18".'],
+    [set('preallocate', 'yes'), 'preallocate must be true or false, but got "yes".'],
+    [
+      append('cleanup.policy', 'compacted'),
+      'cleanup.policy must be a list of compact, delete, but got "delete,compacted".',
+    ],
+    [
+      { key: 'flush.ms', op: 'set' },
+      'changes[0].value must be a string, since flush.ms is to change, but got undefined.',
+    ],
     [
       { key: 'flush.ms', op: 'set', value: null },
-      'changes[0].value must be a text, since flush.ms is to change, not null',
+      'changes[0].value must be a string, since flush.ms is to change, but got null.',
     ],
-    [{ key: 'flush.ms', op: 'set', value: 5 }, 'changes[0].value must be a text, since flush.ms is to change, not 5'],
+    [
+      { key: 'flush.ms', op: 'set', value: 5 },
+      'changes[0].value must be a string, since flush.ms is to change, but got 5.',
+    ],
     [
       { key: 'cleanup.policy', op: 'append' },
-      'changes[0].value must be a text, since cleanup.policy is to change, not absent',
+      'changes[0].value must be a string, since cleanup.policy is to change, but got undefined.',
     ],
     [
       { key: 'flush.ms', op: 'SET', value: '1' },
-      'changes[0].op must be one of set, delete, append, subtract, not "SET"',
+      'changes[0].op must be one of set, delete, append, subtract, but got "SET".',
     ],
-    [{ op: 'set', value: '1' }, 'changes[0].key must be a text, not absent'],
-    ['flush.ms=1', 'changes[0] must be an object, not "flush.ms=1"'],
+    [{ op: 'set', value: '1' }, 'changes[0].key must be a string, but got undefined.'],
+    ['flush.ms=1', 'changes[0] must be an object, but got "flush.ms=1".'],
   ] as const) {
     assert.is(complaint(tester, change), message);
   }
   assert.is(
-    complaint(tester, ...new Array<ConfigChange>(500).fill(unset('flush.ms'))).slice(0, 25),
-    'changes must be a list of',
+    complaint(tester, ...new Array<ConfigChange>(500).fill(unset('flush.ms'))).slice(0, 27),
+    'changes must be an array of',
   );
 });
 
 test('one call changes each setting only once', () => {
   const tester = testerWith();
   const twice = [set('flush.ms', '1'), set('flush.ms', '1')];
-  assert.is(complaint(tester, ...twice), 'flush.ms is changed more than once');
+  assert.is(complaint(tester, ...twice), 'flush.ms is changed more than once.');
   assert.is(
     complaint(tester, unset('retention.ms'), set('retention.ms', '1')),
-    'retention.ms is changed more than once',
+    'retention.ms is changed more than once.',
   );
 });
 
@@ -226,17 +235,17 @@ test('extra accepts only the other settings, in canonical form, and update merge
   for (const name of ['retention.ms', 'retentionMs', 'compression.type', 'compressionType', 'min.insync.replicas']) {
     const answer = tester.apply('update_topic', { name: 't', config: { extra: { [name]: '1' } } });
     assert.ok('error' in answer);
-    assert.is(answer.error.message, `${name} belongs in the config itself, not in extra`);
+    assert.is(answer.error.message, `${name} must be set in the config itself, not in extra.`);
   }
   const unknown = tester.apply('update_topic', { name: 't', config: { extra: { 'flush.mss': '1' } } });
-  assert.is('error' in unknown && unknown.error.message, 'unknown topic setting "flush.mss"; the nearest is flush.ms');
+  assert.is('error' in unknown && unknown.error.message, 'Unknown topic setting "flush.mss". Did you mean "flush.ms"?');
   const wrong = tester.apply('update_topic', { name: 't', config: { extra: { 'flush.ms': '-1' } } });
   assert.is(
     'error' in wrong && wrong.error.message,
-    'config.extra.flush.ms must be a whole number of at least 0, not "-1"',
+    'config.extra.flush.ms must be an integer of at least 0, but got "-1".',
   );
   const number = tester.apply('update_topic', { name: 't', config: { extra: { 'flush.ms': 7 as unknown as string } } });
-  assert.is('error' in number && number.error.message, 'config.extra.flush.ms must be a text, not 7');
+  assert.is('error' in number && number.error.message, 'config.extra.flush.ms must be a string, but got 7.');
   tester.accept('update_topic', { name: 't', config: { extra: { 'flush.ms': '+01' } } });
   const before = tester.machine.image();
   tester.accept('update_topic', { name: 't', config: { extra: { 'flush.ms': '1' } } });

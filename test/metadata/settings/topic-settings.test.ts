@@ -142,12 +142,9 @@ test('an unknown name is answered with the nearest one', () => {
     ['unclean.leader.election', 'unclean.leader.election.enable'],
     ['segment_bytes', 'segment.bytes'],
   ] as const) {
-    assert.equal(unknownSetting(name), [
-      `Unknown topic setting "${name}". Did you mean "${nearest}"?`,
-      `unknown topic setting "${name}"; the nearest is ${nearest}`,
-    ]);
+    assert.equal(unknownSetting(name), `Unknown topic setting "${name}". Did you mean "${nearest}"?`);
   }
-  assert.ok(unknownSetting('x'.repeat(1_000_000)).every((text) => text.length < 120));
+  assert.ok(unknownSetting('x'.repeat(1_000_000)).length < 120);
 });
 
 test('the six typed fields have the defaults of a new topic', () => {

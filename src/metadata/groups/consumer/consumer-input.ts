@@ -49,7 +49,7 @@ export function readConsumerHeartbeat(input: InputReader, maxSessionMs = LONGEST
   };
   const memberEpoch = input.has('memberEpoch') ? input.integer('memberEpoch', LEAVES_TEMPORARILY, MAX_GENERATION) : 0;
   if (memberEpoch === LEAVES_TEMPORARILY && !input.has('instanceId')) {
-    input.reportProblem('Only a static member can leave temporarily.', 'only a static member can leave for a moment');
+    input.reportProblem('Only a static member can leave temporarily.');
   }
   const times = {
     ...readWhere(input, 'sessionTimeoutMs', () => readSessionTimeout(input, maxSessionMs)),
@@ -66,8 +66,7 @@ function readGroupType(input: InputReader): Pick<ParsedHeartbeat, 'groupType' | 
   if (!isGiven || input.choice('groupType', ['consumer', 'share']) !== 'share')
     return { groupType: 'consumer', isDelayed: false };
   for (const name of ['instanceId', 'pattern', 'permitted', 'assignor'])
-    if (input.has(name))
-      input.reportProblem(`A share group member cannot have ${name}.`, `a member of a share group has no ${name}`);
+    if (input.has(name)) input.reportProblem(`A share group member cannot have ${name}.`);
   return { groupType: 'share', isDelayed: input.flag('isDelayed') };
 }
 

@@ -81,7 +81,7 @@ function readMemberChanges(input: InputReader): Partial<StreamsMember> {
 function readTopology(input: InputReader): Topology {
   const subtopologies = input.readers('subtopologies', MAX_SUBTOPOLOGIES).map(readSubtopology);
   if (new Set(subtopologies.map(({ subtopologyId }) => subtopologyId)).size < subtopologies.length)
-    input.reportProblem('Two subtopologies have the same id.', 'two subtopologies have the same id');
+    input.reportProblem('Two subtopologies have the same id.');
   subtopologies.sort((a, b) => compareCodeUnits(a.subtopologyId, b.subtopologyId));
   return { epoch: readInt32(input, 'epoch'), subtopologies: subtopologies };
 }
