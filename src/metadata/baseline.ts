@@ -74,7 +74,7 @@ export function readBaseline(input: InputReader, draft: ImageDraft, context: Ope
     const config = defaultTopicConfig();
     mergeConfig(config, topic.nested('config'), draft.rules);
     const conflict = conflictIn(config);
-    if (conflict !== undefined) topic.reportProblem(`${conflict}.`);
+    if (conflict !== undefined) topic.reportProblem(conflict);
     const { partitions, replicationFactor } = readTopicShape(topic);
     const ids = { from: 1, to: MAX_BROKER_ID };
     const replicas = topic.has('replicas') ? topic.integerLists('replicas', ids, partitions) : [];

@@ -3,6 +3,7 @@
  * `broker-status.ts` applies a status to the partitions.
  */
 import { has } from '../versions/rules.js';
+import { counted } from '../text/words.js';
 import { malformed, rejected, type OperationResult } from './operation-result.js';
 import { isActive, isFenced } from './broker-states.js';
 import { placeBroker, withdrawBroker } from './broker-status.js';
@@ -67,7 +68,7 @@ function registeredAgain(
   resources: Partial<BrokerResources>,
 ): OperationResult<BrokerInfo> {
   const { id, addr, rack, incarnationId } = wanted;
-  if (incarnationId === undefined) return rejected('BrokerExists', `broker ${id} is already registered`);
+  if (incarnationId === undefined) return rejected('BrokerExists', `Broker ${id} is already registered.`);
   if (incarnationId === known.incarnationId) {
     const value = update(known, (broker) => {
       broker.addr = addr;
@@ -78,8 +79,10 @@ function registeredAgain(
   }
   const mayTakeOver = takesOver || (has(rules, 'takeOverInShutdown') ? !isActive(known) : isFenced(known));
   if (!mayTakeOver) {
-    const advice = 'stop that process, or wait until it is fenced';
-    return rejected('BrokerExists', `another incarnation of broker ${id} is still running; ${advice}`);
+    return rejected(
+      'BrokerExists',
+      `Another incarnation of broker ${id} is still running. Stop that process, or wait until it is fenced.`,
+    );
   }
   const hasKept = wanted.logs === undefined || wanted.logs.id === known.logs?.id;
   const next = update(wanted, (broker) => {
@@ -120,9 +123,13 @@ export function unregisterBroker(draft: ImageDraft, input: InputReader, context:
   const id = input.integer('id', 1, MAX_BROKER_ID);
   if (input.problem !== undefined) return malformed(input.problem);
   const broker = findBroker(draft, id);
-  if (broker === undefined) return rejected('BrokerNotFound', `broker ${id} is not registered`);
+  if (broker === undefined) return rejected('BrokerNotFound', `Broker ${id} is not registered.`);
   const count = has(draft.rules, 'unregisterWithReplicas') ? 0 : context.indexes.replicas.replicaCount(id);
-  if (count > 0) return rejected('InvalidAssignment', `broker ${id} still holds ${count} replicas`);
+  if (count > 0)
+    return rejected(
+      'InvalidAssignment',
+      `Broker ${id} still holds ${counted(count, 'replica')}. Reassign its partitions before unregistering it.`,
+    );
   withdrawBroker(draft, broker, context);
   return { value: null };
 }
@@ -138,7 +145,7 @@ export function updateBroker(draft: ImageDraft, input: InputReader, context: Ope
   if (change.has('lastHeartbeat')) wanted.lastHeartbeat = change.integer('lastHeartbeat', 0, Number.MAX_SAFE_INTEGER);
   if (input.problem !== undefined) return malformed(input.problem);
   const known = findBroker(draft, id);
-  if (known === undefined) return rejected('BrokerNotFound', `broker ${id} is not registered`);
+  if (known === undefined) return rejected('BrokerNotFound', `Broker ${id} is not registered.`);
   const next = update(known, (broker) => {
     Object.assign(broker, wanted);
     Object.assign(broker.resources, resources);
@@ -256,7 +263,7 @@ export function findRegistration(
   { brokerId, brokerEpoch }: Registration,
 ): OperationResult<Readonly<BrokerInfo>> {
   const known = findBroker(draft, brokerId);
-  if (known === undefined) return rejected('BrokerNotFound', `broker ${brokerId} is not registered`);
+  if (known === undefined) return rejected('BrokerNotFound', `Broker ${brokerId} is not registered.`);
   if (brokerEpoch === known.brokerEpoch) return { value: known };
-  return rejected('StaleEpoch', `broker ${brokerId} has epoch ${known.brokerEpoch}, not ${brokerEpoch}`);
+  return rejected('StaleEpoch', `Broker ${brokerId} has epoch ${known.brokerEpoch}, not ${brokerEpoch}.`);
 }

@@ -3,6 +3,7 @@
  * topics with all their partitions.
  */
 import type { ErrorValue } from '../errors/errors.js';
+import { counted } from '../text/words.js';
 import { isObject } from '../input/objects.js';
 import { has } from '../versions/rules.js';
 import { malformed, rejected, type OperationResult } from './operation-result.js';
@@ -51,7 +52,7 @@ export function createTopic(draft: ImageDraft, input: InputReader, context: Oper
   if (problem !== undefined) return malformed(problem);
 
   const existing = findCollision(draft, name)?.info.name;
-  if (existing === name) return rejected('TopicExists', `topic ${name} already exists`);
+  if (existing === name) return rejected('TopicExists', `Topic "${name}" already exists.`);
   if (existing !== undefined) return malformed(collisionText(name, existing));
   const beginnings = beginPartitions(draft, { topic: name, seed, config, existing: [], ...shape }, assignment);
   if ('error' in beginnings) return beginnings;
@@ -72,7 +73,7 @@ function checkNotReserved(input: InputReader, name: string, rules: number): void
 }
 
 function collisionText(name: string, existing: string): string {
-  return `topic ${name} collides with ${existing}: '.' and '_' are the same in metric names`;
+  return `Topic "${name}" collides with topic "${existing}", since "." and "_" are the same in metric names.`;
 }
 
 export function deleteTopic(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
@@ -137,7 +138,10 @@ function beginAt(
   { places, isDescribed }: GivenAssignment,
 ): OperationResult<BeginningPartition[]> {
   if (places.length !== partitions) {
-    return rejected('InvalidAssignment', `the replicas of ${places.length} partitions are given, not of ${partitions}`);
+    return rejected(
+      'InvalidAssignment',
+      `The assignment has ${counted(places.length, 'replica list')} for ${counted(partitions, 'partition')}. Give one list for each partition.`,
+    );
   }
   const beginnings: BeginningPartition[] = [];
   for (const [partition, place] of places.entries()) {
@@ -165,13 +169,12 @@ export function createTopics(draft: ImageDraft, input: InputReader, context: Ope
   if (input.problem !== undefined) return malformed(input.problem);
   const replicas = given.reduce((sum: number, topic) => sum + replicasOf(topic), 0);
   if (replicas > MAX_REPLICAS_PER_OPERATION) {
-    const problem = `${replicas} replicas exceed the limit of ${MAX_REPLICAS_PER_OPERATION} for one operation`;
-    return malformed(`${problem}.`);
+    return malformed(`${replicas} replicas exceed the limit of ${MAX_REPLICAS_PER_OPERATION} for one operation.`);
   }
   const repeated = repeatedIn(names);
   const results = given.map((topic, position): Result => {
     const name = names[position] ?? '';
-    if (repeated.has(name)) return { name, ...malformed(`topic ${name} is listed more than once`) };
+    if (repeated.has(name)) return { name, ...malformed(`Topic "${name}" is listed more than once.`) };
     // Each topic has its own reader, so that malformed input affects only that topic.
     const result = createTopic(draft, new InputReader(topic), context);
     return 'error' in result ? { name, error: result.error } : { name, topic: result.value };
@@ -228,5 +231,5 @@ function isTopicName(text: string): boolean {
 }
 
 export function topicNotFound(name: string): { readonly error: ErrorValue } {
-  return rejected('TopicNotFound', `topic ${name} does not exist`);
+  return rejected('TopicNotFound', `Topic "${name}" does not exist.`);
 }

@@ -83,7 +83,7 @@ test('a name that occurs more than once is refused each time', () => {
   const results = create(tester, [...small('twice', 'once', 'twice', '..'), { name: '..', ...SMALL }]);
   assert.equal(codes(results), ['InvalidArgument', 'created', 'InvalidArgument', 'InvalidArgument', 'InvalidArgument']);
   assert.equal(names(tester), ['once']);
-  assert.is(results[0]?.error?.message, 'topic twice is listed more than once');
+  assert.is(results[0]?.error?.message, 'Topic "twice" is listed more than once.');
   assert.equal(results[2], results[0]);
 });
 

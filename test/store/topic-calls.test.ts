@@ -22,7 +22,7 @@ test(
     const error = results[1] !== undefined && 'error' in results[1] ? results[1].error : undefined;
     assert.instance(error, ClusterError);
     assert.is(error?.retryable, true);
-    assert.match(error?.message ?? '', /9 replicas/);
+    assert.match(error?.message ?? '', /replication factor 9 /);
     assert.equal(await store.createTopics([]), []);
     // An error that all topics of a request share is an error of the call.
     await rejection(store.createTopics([{ ...spec } as never]), 'InvalidArgument');

@@ -34,7 +34,7 @@ export function refuseInstance({ instanceId }: Claims, member: Pick<GroupMember,
   if (instanceId === undefined || instanceId === member.instanceId) return undefined;
   return breaks(
     'wrong-instance-id',
-    rejected('UnknownMember', `the member does not have the instance id ${instanceId}`),
+    rejected('UnknownMember', `The member does not have the instance id "${instanceId}".`),
   );
 }
 
@@ -42,13 +42,16 @@ export function refuseProtocol(claims: Claims, group: Group, { protocols }: Grou
   const chosen = hasEpochs(group) ? (protocols[0]?.name ?? '') : group.protocol;
   const { protocolType = group.protocolType, protocol = chosen } = claims;
   if (protocolType === group.protocolType && protocol === chosen) return undefined;
-  const message = `the group uses ${chosen} of type ${group.protocolType}, not ${protocol} of type ${protocolType}`;
+  const message = `The group uses protocol "${chosen}" of type "${group.protocolType}", not "${protocol}" of type "${protocolType}".`;
   return breaks('wrong-group-protocol', rejected('InvalidArgument', message));
 }
 
 export function refuseGeneration({ isBelowNone }: Claims, group: Group): Refusal {
   if (isBelowNone !== true || group.type === 'classic') return undefined;
-  return breaks('negative-generation', rejected('UnknownMember', 'only the generation -1 means that there is none'));
+  return breaks(
+    'negative-generation',
+    rejected('UnknownMember', 'The generation is below -1. Use -1 to commit without a generation.'),
+  );
 }
 
 export const UPGRADE_RULE = 'upgrade-between-assignors';
@@ -58,17 +61,26 @@ export function refuseUpgrade({ findsAgreement }: Claims, group: Group | undefin
   if (findsAgreement !== true || group?.state !== 'PreparingRebalance' || hasEpochs(group)) return undefined;
   const agrees = ({ protocols }: GroupMember): boolean => protocols.some(({ name }) => name === group.protocol);
   if (group.protocol === '' || [...group.members].every(agrees)) return undefined;
-  return breaks(UPGRADE_RULE, rejected('RebalanceInProgress', `a classic member does not support ${group.protocol}`));
+  return breaks(
+    UPGRADE_RULE,
+    rejected(
+      'RebalanceInProgress',
+      `Group "${group.groupId}" cannot be upgraded during this rebalance, since a classic member does not support the assignor "${group.protocol}".`,
+    ),
+  );
 }
 
 export function refuseVersion({ isClassic }: Claims, member: GroupMember): Refusal {
   if (isClassic !== true || usesClassicProtocol(member)) return undefined;
-  const message = 'a member of the consumer protocol needs version 9 or later';
+  const message = 'A member that uses the consumer protocol needs OffsetCommit version 9 or later.';
   return breaks('old-offset-commit', rejected('UnsupportedVersion', message));
 }
 
 /** Refuses a second static member with the same instance id. `member`: the current holder, which has not left. */
 export function refuseSecond({ isFirst }: Claims, { instanceId = '' }: GroupMember): Refusal {
   if (isFirst !== true) return undefined;
-  return breaks('unreleased-instance-id', rejected('MemberExists', `the static member ${instanceId} has not left`));
+  return breaks(
+    'unreleased-instance-id',
+    rejected('MemberExists', `The static member with instance id "${instanceId}" has not left the group.`),
+  );
 }

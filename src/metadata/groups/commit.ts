@@ -197,7 +197,11 @@ export function deleteOffsets(draft: ImageDraft, input: InputReader): OperationR
   const earlier = byGeneration && record.group.type === 'classic' ? record.group.generationTopics : undefined;
   const subscribed = earlier === undefined ? subscribedTopics(record.group, draft.rules) : new Set(earlier);
   const read = removed.find(({ topic }) => subscribed === null || subscribed.has(topic));
-  if (read !== undefined) return rejected('GroupNotEmpty', `members of group ${groupId} read ${read.topic}`);
+  if (read !== undefined)
+    return rejected(
+      'GroupNotEmpty',
+      `Members of group "${groupId}" are subscribed to topic "${read.topic}". Stop them before deleting its offsets.`,
+    );
   putOffsets(draft, record.group, [], removed);
   dropPending(draft, groupId, removed);
   return { value: null };
@@ -274,5 +278,5 @@ export function refusePartition(image: ReadableImage, { topic, partition }: Topi
   const record = findReadTopic(image, topic);
   if (record === undefined) return topicNotFound(topic);
   if (findPartition(record, partition) !== undefined) return undefined;
-  return rejected('PartitionNotFound', `partition ${partitionId(topic, partition)} does not exist`);
+  return rejected('PartitionNotFound', `Partition ${partitionId(topic, partition)} does not exist.`);
 }

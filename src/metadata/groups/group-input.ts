@@ -1,5 +1,6 @@
 /** Reads the ids in operations and queries on groups, and refuses unknown ones. */
 import { has } from '../../versions/rules.js';
+import { counted } from '../../text/words.js';
 import { rejected } from '../operation-result.js';
 import type { Refusal } from '../partitions/assignment.js';
 import type { InputReader } from '../input-reader.js';
@@ -21,7 +22,7 @@ export function limitOf(rules: number, what: keyof typeof EARLIER_GROUP_LIMITS):
 export function refuseFull(image: ReadableImage, group: Group): ReturnType<typeof rejected> | undefined {
   const most = maxMembers(image, group.type);
   if (group.members.length < most) return undefined;
-  return rejected('Overloaded', `group ${group.groupId} has ${most} members, which is the maximum`);
+  return rejected('Overloaded', `Group "${group.groupId}" has reached its maximum size of ${counted(most, 'member')}.`);
 }
 
 export function readSessionTimeout(input: InputReader, most: number): number {
@@ -97,22 +98,25 @@ export function memberOf(
 }
 
 export function unknownMember(groupId: string, memberId: string): NonNullable<Refusal> {
-  return rejected('UnknownMember', `group ${groupId} has no member '${memberId}': join with an empty member id`);
+  return rejected('UnknownMember', `Group "${groupId}" has no member "${memberId}". Join as a new member.`);
 }
 
 export function illegalGeneration({ groupId, generation }: Group, given: number): NonNullable<Refusal> {
-  return rejected('IllegalGeneration', `group ${groupId} is at generation ${generation}, not ${given}`);
+  return rejected(
+    'IllegalGeneration',
+    `Group "${groupId}" is at generation ${generation}, not ${given}. Rejoin the group.`,
+  );
 }
 
 export function staleMemberEpoch(memberId: string, epoch: number, given: number): NonNullable<Refusal> {
-  const { error } = rejected('StaleMemberEpoch', `member ${memberId} is at epoch ${epoch}, not ${given}`);
+  const { error } = rejected('StaleMemberEpoch', `Member "${memberId}" is at epoch ${epoch}, not ${given}.`);
   return { error: { ...error, details: { memberEpoch: epoch } } };
 }
 
 export function rebalanceInProgress({ groupId }: Group): NonNullable<Refusal> {
-  return rejected('RebalanceInProgress', `group ${groupId} is rebalancing: join again`);
+  return rejected('RebalanceInProgress', `Group "${groupId}" is rebalancing. Rejoin the group.`);
 }
 
 export function groupNotFound(groupId: string): NonNullable<Refusal> {
-  return rejected('GroupNotFound', `group ${groupId} does not exist`);
+  return rejected('GroupNotFound', `Group "${groupId}" does not exist.`);
 }

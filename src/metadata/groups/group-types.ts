@@ -42,6 +42,9 @@ export function refuseType(known: Group | undefined, wanted: GroupType): Refusal
   const { joins, replaces } = GROUP_TYPES[wanted];
   if (known === undefined || known.type === wanted || joins.includes(known.type)) return undefined;
   if (known.state === 'Empty' && replaces.includes(known.type)) return undefined;
-  const { error } = rejected('GroupNotFound', `group ${known.groupId} is a ${known.type} group, not a ${wanted} group`);
+  const { error } = rejected(
+    'GroupNotFound',
+    `Group "${known.groupId}" is a ${known.type} group, not a ${wanted} group.`,
+  );
   return { error: { ...error, details: { type: known.type } } };
 }

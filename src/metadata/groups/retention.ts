@@ -3,6 +3,7 @@
  * without members and offsets is removed at the next check.
  */
 import type { OperationResult } from '../operation-result.js';
+import { counted } from '../../text/words.js';
 import { malformed, rejected } from '../operation-result.js';
 import type { ImageDraft, ReadableImage } from '../image.js';
 import type { InputReader } from '../input-reader.js';
@@ -24,7 +25,11 @@ export function deleteGroup(draft: ImageDraft, input: InputReader): OperationRes
   const record = findGroup(draft, groupId);
   if (record === undefined) return groupNotFound(groupId);
   const { state, members } = record.group;
-  if (state !== 'Empty') return rejected('GroupNotEmpty', `group ${groupId} has ${members.length} members`);
+  if (state !== 'Empty')
+    return rejected(
+      'GroupNotEmpty',
+      `Group "${groupId}" still has ${counted(members.length, 'member')}. Stop its consumers first.`,
+    );
   removeGroup(draft, record);
   dropPending(draft, groupId, null);
   return { value: null };

@@ -1,5 +1,6 @@
 /** Adds partitions to an existing topic. Kafka's admin API calls this createPartitions. */
 import { has } from '../../versions/rules.js';
+import { counted } from '../../text/words.js';
 import type { OperationResult } from '../operation-result.js';
 import { malformed, rejected } from '../operation-result.js';
 import { checkAssignment, checkCount } from './assignment.js';
@@ -29,7 +30,8 @@ export function addPartitions(draft: ImageDraft, input: InputReader, context: Op
   if (record === undefined) return topicNotFound(topic);
   const { info } = record;
   const first = info.numPartitions;
-  if (total <= first) return malformed(`total must be above ${first}, the number of partitions of topic ${topic}`);
+  if (total <= first)
+    return malformed(`total must be above ${first}, the partition count of topic "${topic}", but got ${total}.`);
   const replicationFactor = has(draft.rules, 'kafkaReplicationFactors')
     ? replicationFactorOf(record)
     : info.replicationFactor;
@@ -68,7 +70,10 @@ function checked(
   replicationFactor: number,
 ): OperationResult<number[][]> {
   if (lists.length !== added) {
-    return rejected('InvalidAssignment', `${lists.length} replica lists for ${added} more partitions`);
+    return rejected(
+      'InvalidAssignment',
+      `The assignment has ${counted(lists.length, 'replica list')} for ${counted(added, 'new partition')}. Give one list for each new partition.`,
+    );
   }
   for (const replicas of lists) {
     const refusal = checkCount(replicas, replicationFactor) ?? checkAssignment(image, replicas);

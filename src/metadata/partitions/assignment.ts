@@ -3,6 +3,7 @@
  * some or all must be active.
  */
 import type { ErrorValue } from '../../errors/errors.js';
+import { counted } from '../../text/words.js';
 import { rejected } from '../operation-result.js';
 import type { ReadableImage } from '../image.js';
 import { findBroker } from '../image.js';
@@ -15,7 +16,10 @@ export type Refusal = { readonly error: ErrorValue } | undefined;
 export function checkAssignment(image: ReadableImage, replicas: readonly number[]): Refusal {
   const refusal = checkRegistered(replicas, (id) => findBroker(image, id) !== undefined);
   if (refusal !== undefined || replicas.some((id) => isActiveBroker(image, id))) return refusal;
-  return rejected('InvalidAssignment', `all of the replicas ${shown(replicas)} are fenced or draining`);
+  return rejected(
+    'InvalidAssignment',
+    `All of the replicas ${shown(replicas)} are fenced or draining. Include an active broker.`,
+  );
 }
 
 /** For an existing partition. `current`: brokers that already hold a replica, and may be in any state. */
@@ -24,20 +28,23 @@ export function checkReplicas(image: ReadableImage, replicas: readonly number[],
   if (refusal !== undefined) return refusal;
   const inactive = replicas.find((id) => !isActiveBroker(image, id) && !current.includes(id));
   if (inactive === undefined) return undefined;
-  return rejected('InvalidAssignment', `broker ${inactive} is fenced or draining and takes no new replicas`);
+  return rejected('InvalidAssignment', `Broker ${inactive} is fenced or draining and takes no new replicas.`);
 }
 
 export function checkCount({ length }: readonly number[], replicationFactor: number): Refusal {
   if (length === replicationFactor) return undefined;
-  return rejected('InvalidAssignment', `${length} replicas, but the replication factor is ${replicationFactor}`);
+  return rejected(
+    'InvalidAssignment',
+    `A partition is assigned ${counted(length, 'replica')}, but the replication factor is ${replicationFactor}.`,
+  );
 }
 
 export function checkRegistered(replicas: readonly number[], isRegistered: (id: number) => boolean): Refusal {
-  if (replicas.length === 0) return rejected('InvalidAssignment', 'a partition needs at least one replica');
-  if (!areDistinct(replicas)) return rejected('InvalidAssignment', `replicas ${shown(replicas)} are not distinct`);
+  if (replicas.length === 0) return rejected('InvalidAssignment', 'A partition needs at least one replica.');
+  if (!areDistinct(replicas)) return rejected('InvalidAssignment', `The replicas ${shown(replicas)} are not distinct.`);
   const unknown = replicas.find((id) => !isRegistered(id));
   if (unknown === undefined) return undefined;
-  return rejected('InvalidAssignment', `replica ${unknown} is not a registered broker`);
+  return rejected('InvalidAssignment', `Replica ${unknown} is not a registered broker.`);
 }
 
 function isActiveBroker(image: ReadableImage, id: number): boolean {
@@ -46,10 +53,11 @@ function isActiveBroker(image: ReadableImage, id: number): boolean {
 }
 
 export function checkSubset(subset: readonly number[], replicas: readonly number[], name: string): Refusal {
-  if (!areDistinct(subset)) return rejected('InvalidAssignment', `${name} ${shown(subset)} are not distinct`);
+  if (!areDistinct(subset))
+    return rejected('InvalidAssignment', `The brokers in ${name} ${shown(subset)} are not distinct.`);
   const stray = subset.find((id) => !replicas.includes(id));
   if (stray === undefined) return undefined;
-  return rejected('InvalidAssignment', `${stray} in ${name} is not one of the replicas ${shown(replicas)}`);
+  return rejected('InvalidAssignment', `Broker ${stray} in ${name} is not one of the replicas ${shown(replicas)}.`);
 }
 
 /**
@@ -59,15 +67,16 @@ export function checkSubset(subset: readonly number[], replicas: readonly number
 export function checkReassignment({ replicas, addingReplicas, removingReplicas }: PartitionInfo): Refusal {
   if (addingReplicas === undefined && removingReplicas === undefined) return undefined;
   if (addingReplicas === undefined || removingReplicas === undefined) {
-    return rejected('InvalidAssignment', 'a reassignment has both of its lists');
+    return rejected('InvalidAssignment', 'A reassignment needs both addingReplicas and removingReplicas.');
   }
   if (addingReplicas.length === 0 && removingReplicas.length === 0) {
-    return rejected('InvalidAssignment', 'a reassignment moves at least one replica');
+    return rejected('InvalidAssignment', 'A reassignment must add or remove at least one replica.');
   }
   for (const [name, ids] of Object.entries({ addingReplicas, removingReplicas })) {
     const refusal = checkSubset(ids, replicas, name);
     if (refusal !== undefined) return refusal;
-    if (ids.length === replicas.length) return rejected('InvalidAssignment', `all replicas are ${name}`);
+    if (ids.length === replicas.length)
+      return rejected('InvalidAssignment', `${name} must not contain all of the replicas ${shown(replicas)}.`);
   }
   return undefined;
 }
@@ -75,7 +84,7 @@ export function checkReassignment({ replicas, addingReplicas, removingReplicas }
 /** The leader must be in sync. 0: there is no leader. */
 export function checkLeader(leader: number, isr: readonly number[]): Refusal {
   if (leader === 0 || isr.includes(leader)) return undefined;
-  return rejected('InvalidAssignment', `leader ${leader} is not in the ISR ${shown(isr)}`);
+  return rejected('InvalidAssignment', `Leader ${leader} is not in the ISR ${shown(isr)}.`);
 }
 
 /** Up to this length, a linear search is faster than building a set. */

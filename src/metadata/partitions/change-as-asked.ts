@@ -83,7 +83,10 @@ function duringReassignment(current: PartitionInfo, isr: number[], offline: numb
 /** Checks that an in-sync replica stays, since the data survives only on those. */
 function checkSomeStay(isr: readonly number[], staying: readonly number[]): Refusal {
   if (isr.length === 0 || staying.length > 0) return undefined;
-  return rejected('InvalidAssignment', 'none of the new replicas is in sync');
+  return rejected(
+    'InvalidAssignment',
+    `None of the new replicas is in sync. Keep a replica of the ISR [${isr.join(', ')}].`,
+  );
 }
 
 /** Replicas on fenced brokers are offline, whatever was given. */
@@ -101,13 +104,16 @@ function changedLeadership(
 ): OperationResult<Leadership> {
   const leader = wanted.leader ?? successor(image, current.leader, replicas, isr);
   if (leader === undefined)
-    return rejected('InvalidAssignment', 'the leader would be removed, and no other active replica is in sync');
+    return rejected(
+      'InvalidAssignment',
+      `Leader ${current.leader} cannot be removed, since no other active replica is in sync.`,
+    );
   const reassigned = wanted.replicas === undefined && replicas.length < current.replicas.length;
   const epochGrows = leader !== current.leader || wanted.epochMustGrow === true || reassigned;
   const lowestEpoch = current.leaderEpoch + (epochGrows ? 1 : 0);
   const givenEpoch = wanted.leaderEpoch ?? lowestEpoch;
   if (givenEpoch < lowestEpoch) {
-    return rejected('StaleEpoch', `leader epoch ${givenEpoch} is too low; it must be at least ${lowestEpoch}`);
+    return rejected('StaleEpoch', `The leader epoch must be at least ${lowestEpoch}, but got ${givenEpoch}.`);
   }
   // Later elections continue from this epoch, and Kafka's clients allow only 32 bits.
   const leaderEpoch = has(image.rules, 'shortLeaderEpochs')

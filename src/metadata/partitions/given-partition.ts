@@ -36,7 +36,7 @@ export function beginAsGiven(image: ReadableImage, wanted: NewPartition): Operat
   const { isr = active } = wanted;
   const ineligible = isr.find((id) => wanted.replicas.includes(id) && !active.includes(id));
   if (ineligible !== undefined) {
-    return rejected('IneligibleReplica', `broker ${ineligible} is fenced or draining, and so not in sync`);
+    return rejected('IneligibleReplica', `Broker ${ineligible} is fenced or draining and cannot be in sync.`);
   }
   return (
     checkSubset(isr, wanted.replicas, 'isr') ??

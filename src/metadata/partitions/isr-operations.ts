@@ -72,18 +72,23 @@ function checkReport(
     return staleEpoch(partition);
   }
   if (brokerId !== partition.leader) {
-    return rejected('InvalidArgument', `broker ${brokerId} does not lead the partition, ${partition.leader} does`);
+    return rejected(
+      'InvalidArgument',
+      `Broker ${brokerId} cannot change the ISR, since the partition's leader is ${partition.leader}.`,
+    );
   }
   if (partitionEpoch !== partition.partitionEpoch) return staleEpoch(partition);
   const stray = checkSubset(isr, partition.replicas, 'isr');
   if (stray !== undefined) return rejected('InvalidArgument', stray.error.message);
-  return isr.includes(successor) ? undefined : rejected('InvalidArgument', `the leader ${successor} is not in its ISR`);
+  return isr.includes(successor)
+    ? undefined
+    : rejected('InvalidArgument', `The new ISR must include the leader, broker ${successor}.`);
 }
 
 function staleEpoch({ leaderEpoch, partitionEpoch }: PartitionInfo): Refusal {
   return rejected(
     'StaleEpoch',
-    `the partition is at leader epoch ${leaderEpoch} and partition epoch ${partitionEpoch}`,
+    `The partition is at leader epoch ${leaderEpoch} and partition epoch ${partitionEpoch}. Read it again before changing its ISR.`,
   );
 }
 
@@ -93,10 +98,13 @@ function checkEligible(image: ReadableImage, { isr, isrEpochs }: AlterIsr): Refu
     (id, index) => isrEpochs !== undefined && findBroker(image, id)?.brokerEpoch !== isrEpochs[index],
   );
   if (renewed !== undefined) {
-    return rejected('IneligibleReplica', `broker ${renewed} has registered again and must catch up first`);
+    return rejected(
+      'IneligibleReplica',
+      `Broker ${renewed} has registered again and must catch up before it joins the ISR.`,
+    );
   }
   const ineligible = isr.find((id) => !isActive(id));
   if (ineligible === undefined) return undefined;
   const status = findBroker(image, ineligible)?.status ?? 'not registered';
-  return rejected('IneligibleReplica', `broker ${ineligible} is ${status} and cannot be in sync`);
+  return rejected('IneligibleReplica', `Broker ${ineligible} is ${status} and cannot be in sync.`);
 }

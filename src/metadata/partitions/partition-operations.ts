@@ -93,7 +93,7 @@ function createAll(
   return { value: created };
 }
 
-const WITH_TOPIC = "; createTopic creates all partitions of a topic, unless you give it assignment: 'none'";
+const WITH_TOPIC = " createTopic creates all partitions of a topic, unless you give it assignment: 'none'.";
 
 /** Returns the initial partition, or why it cannot be created. */
 function beginningOf(image: ReadableImage, wanted: NewPartition): OperationResult<BeginningPartition> {
@@ -110,7 +110,7 @@ function beginningOf(image: ReadableImage, wanted: NewPartition): OperationResul
 }
 
 function partitionExists(id: string, advice = ''): { readonly error: ErrorValue } {
-  return rejected('PartitionExists', `partition ${id} already exists${advice}`);
+  return rejected('PartitionExists', `Partition ${id} already exists.${advice}`);
 }
 
 function readNewPartition(input: InputReader): NewPartition {
@@ -162,7 +162,7 @@ export function findNamedPartition(
   if (partition === undefined) {
     return rejected(
       'PartitionNotFound',
-      `partition ${partitionId(topicPartition.topic, topicPartition.partition)} does not exist`,
+      `Partition ${partitionId(topicPartition.topic, topicPartition.partition)} does not exist.`,
     );
   }
   return { value: { record, partition } };
@@ -180,7 +180,7 @@ export function findNamedPartitions(
     if ('error' in found) return found;
     const { partition } = found.value;
     if (seen.has(partition))
-      return malformed(`partition ${partitionId(topicPartition.topic, topicPartition.partition)} is named twice`);
+      return malformed(`Partition ${partitionId(topicPartition.topic, topicPartition.partition)} is listed twice.`);
     seen.add(partition);
     all.push(found.value);
   }
@@ -188,5 +188,5 @@ export function findNamedPartitions(
 }
 
 function beyondCount({ name, numPartitions }: TopicInfo, number: number): { readonly error: ErrorValue } {
-  return malformed(`partition ${number} of topic ${name}, which has ${numPartitions}`);
+  return malformed(`Partition ${number} is out of range for topic "${name}". The partition count is ${numPartitions}.`);
 }

@@ -67,7 +67,10 @@ function begun(
   if (refusal !== undefined) return refusal;
   const assignment = reassigned(partition, target);
   if (assignment.replicas.length > MAX_REPLICATION_FACTOR) {
-    return rejected('InvalidAssignment', `more than ${MAX_REPLICATION_FACTOR} replicas in one reassignment`);
+    return rejected(
+      'InvalidAssignment',
+      `A reassignment can involve at most ${MAX_REPLICATION_FACTOR} old and new replicas, but this one has ${assignment.replicas.length}.`,
+    );
   }
   return { value: changeAndElect(partition, assignment, { ...context, election: 'online' }) };
 }
@@ -78,11 +81,14 @@ function begun(
  */
 function cancelled(partition: PartitionInfo, context: ChangeContext): OperationResult<PartitionInfo> {
   const id = partitionId(partition.topic, partition.partition);
-  if (!isReassigning(partition)) return rejected('InvalidAssignment', `partition ${id} is not being reassigned`);
+  if (!isReassigning(partition)) return rejected('InvalidAssignment', `Partition ${id} is not being reassigned.`);
   const { replicas, isr } = reverted(partition);
   if (isr.length > 0) return { value: changeAndElect(partition, { replicas, isr }, context) };
   if (context.election === 'unclean') {
     return { value: changeAndElect(partition, { replicas, isr: replicas.slice(0, 1) }, context) };
   }
-  return rejected('InvalidAssignment', `cancelling the reassignment of ${id} would need an unclean election`);
+  return rejected(
+    'InvalidAssignment',
+    `Cancelling the reassignment of partition ${id} would need an unclean election. Wait until an original replica is in sync.`,
+  );
 }

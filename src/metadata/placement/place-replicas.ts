@@ -3,6 +3,7 @@
  * lists. The first replica of each list is the preferred leader. The result depends only on the image and the request.
  */
 import type { OperationResult } from '../operation-result.js';
+import { counted } from '../../text/words.js';
 import { rejected } from '../operation-result.js';
 import type { ReadableImage } from '../image.js';
 import { MAX_REPLICAS_PER_OPERATION } from '../limits.js';
@@ -36,7 +37,10 @@ export interface PlacementRequest {
 export function placeReplicas(image: ReadableImage, request: PlacementRequest): OperationResult<number[][]> {
   const { partitions, replicationFactor, strategy, topic, seed } = request;
   if (partitions * replicationFactor > MAX_REPLICAS_PER_OPERATION) {
-    return rejected('InvalidArgument', `more than ${MAX_REPLICAS_PER_OPERATION} replicas in one operation`);
+    return rejected(
+      'InvalidArgument',
+      `An operation can create at most ${MAX_REPLICAS_PER_OPERATION} replicas, but this one needs ${partitions * replicationFactor}.`,
+    );
   }
   const usable = listUsableBrokers(image);
   const active = usable.filter(isActive);
@@ -45,10 +49,11 @@ export function placeReplicas(image: ReadableImage, request: PlacementRequest): 
     const wanted = strategy === 'roundRobin' ? 'alive' : 'registered and not draining';
     return rejected(
       'NotEnoughBrokers',
-      `${replicationFactor} replicas need as many brokers that are ${wanted}, but only ${brokers.length} are`,
+      `The replication factor ${replicationFactor} exceeds the number of brokers that are ${wanted}, which is ${brokers.length}.`,
     );
   }
-  if (active.length === 0) return rejected('NotEnoughBrokers', 'every broker that may take replicas is fenced');
+  if (active.length === 0)
+    return rejected('NotEnoughBrokers', 'Every broker that may take replicas is fenced. Start or unfence a broker.');
   switch (strategy) {
     case 'roundRobin':
       return { value: placeRoundRobin(brokers, partitions, replicationFactor) };
@@ -57,7 +62,10 @@ export function placeReplicas(image: ReadableImage, request: PlacementRequest): 
     case 'resource': {
       const lists = placeByResources(brokers, atOnce(countLoads(image, brokers)), request, createDraw(seed, topic));
       if (lists.length === partitions) return { value: lists };
-      return rejected('NotEnoughBrokers', `too few disks have space for partition ${lists.length} of ${partitions}`);
+      return rejected(
+        'NotEnoughBrokers',
+        `The brokers have disk space for only ${lists.length} of ${counted(partitions, 'partition')}.`,
+      );
     }
   }
 }

@@ -20,7 +20,7 @@ export function conflictIn(config: Readonly<TopicConfig>, before?: Readonly<Topi
   if (least > most) {
     // Programs match the first part of this message, which is Kafka's wording.
     const conflict = `conflict topic config setting min.compaction.lag.ms (${least}) > max.compaction.lag.ms (${most})`;
-    return `${conflict}: the first must not be above the second`;
+    return `${conflict}: the first must not be above the second.`;
   }
   if (isSet(config, 'remote.storage.enable')) {
     return (
@@ -36,15 +36,15 @@ export function conflictIn(config: Readonly<TopicConfig>, before?: Readonly<Topi
   const wasRemote = before !== undefined && isSet(before, 'remote.storage.enable');
   if (!wasRemote || isSet(config, 'remote.log.delete.on.disable')) return undefined;
   return (
-    'remote.storage.enable must stay true unless remote.log.delete.on.disable is true; ' +
-    'with remote.log.copy.disable the topic keeps its remote data, and gets no more'
+    'remote.storage.enable must stay true unless remote.log.delete.on.disable is true. ' +
+    'To keep the remote data but stop copying, set remote.log.copy.disable instead.'
   );
 }
 
 function compactedConflict(config: Readonly<TopicConfig>): string | undefined {
   const policy = settingText(config, 'cleanup.policy');
   if (!policy.includes('compact')) return undefined;
-  return `remote.storage.enable needs cleanup.policy delete, not ${policy}`;
+  return `remote.storage.enable needs cleanup.policy "delete", but got "${policy}".`;
 }
 
 /** Checks that the local retention does not exceed the total retention, of which it is a part. */
@@ -53,7 +53,7 @@ function retentionConflict(config: Readonly<TopicConfig>, name: Retention): stri
   const local = amountOf(config, `local.${name}`);
   if (whole <= UNLIMITED || local === AS_THE_TOPIC) return undefined;
   if (local !== UNLIMITED && local <= whole) return undefined;
-  return `local.${name} (${local}) must not be above ${name} (${whole})`;
+  return `local.${name} (${local}) must not be above ${name} (${whole}).`;
 }
 
 /** Checks the remote copy lag against the local retention: data that was not copied yet must still be on the broker. */
@@ -62,7 +62,7 @@ function lagConflict(config: Readonly<TopicConfig>, name: Retention, lagName: st
   const lag = amountOf(config, lagName);
   const kept = local === AS_THE_TOPIC ? amountOf(config, name) : local;
   if (lag <= 0 || kept < 0 || lag <= kept) return undefined;
-  return `${lagName} (${lag}) must not be above what local.${name} keeps (${kept})`;
+  return `${lagName} (${lag}) must not be above the effective local.${name} (${kept}).`;
 }
 
 /** Checks the retention when remote copying is disabled, since new data then exists only on the broker. */
@@ -71,7 +71,7 @@ function copyConflict(config: Readonly<TopicConfig>, name: Retention): string | 
   const whole = amountOf(config, name);
   const local = amountOf(config, `local.${name}`);
   if (local === AS_THE_TOPIC || local === whole) return undefined;
-  return `local.${name} (${local}) must be ${name} (${whole}) while remote.log.copy.disable is true`;
+  return `local.${name} (${local}) must equal ${name} (${whole}) while remote.log.copy.disable is true.`;
 }
 
 type Retention = 'retention.bytes' | 'retention.ms';

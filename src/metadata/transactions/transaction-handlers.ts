@@ -55,7 +55,11 @@ function initProducer(draft: ImageDraft, input: InputReader, { timestamp }: Oper
   if (input.problem !== undefined) return malformed(input.problem);
   const known = findTransaction(draft, transactionalId);
   if (known !== undefined) return renew(draft, known, { current, abortsAny, timeoutMs, unusedProducerId, timestamp });
-  if (!makeRoom(draft, timestamp)) return rejected('Overloaded', `there are ${MAX_TRANSACTIONS} transactional ids`);
+  if (!makeRoom(draft, timestamp))
+    return rejected(
+      'Overloaded',
+      `The cluster has reached its limit of ${MAX_TRANSACTIONS} transactional ids. Reuse an existing id.`,
+    );
   const first = { producerId: unusedProducerId, producerEpoch: 0 };
   putTransaction(draft, { ...newTransaction(transactionalId, timestamp), ...first, timeoutMs });
   return { value: first };
@@ -101,7 +105,10 @@ function abortToRenew(
 ): OperationResult {
   if (current !== null && current.producerId !== known.producerId) return producerFenced(known);
   if (current !== null && current.producerEpoch !== known.producerEpoch && !abortsAny) {
-    return rejected('InvalidTransaction', `a newer producer has an open transaction of ${known.transactionalId}`);
+    return rejected(
+      'InvalidTransaction',
+      `A newer producer has an open transaction with transactional id "${known.transactionalId}".`,
+    );
   }
   changeTransaction(draft, known, (next) => fence(next, draft.rules, timestamp));
   return { value: { ending: true } };
@@ -144,7 +151,7 @@ function addToTransaction(draft: ImageDraft, input: InputReader, { timestamp }: 
   const known = new Set(transaction.partitions.map(idOf));
   const partitions = [...transaction.partitions, ...added.filter((each) => !known.has(idOf(each)))];
   if (partitions.length > MAX_PARTITIONS_PER_TRANSACTION) {
-    return rejected('Overloaded', `a transaction has at most ${MAX_PARTITIONS_PER_TRANSACTION} partitions`);
+    return rejected('Overloaded', `A transaction can have at most ${MAX_PARTITIONS_PER_TRANSACTION} partitions.`);
   }
   const addsGroup = groupId !== null && !hasGroup(transaction, groupId);
   const { number, timeoutMs } = changeTransaction(draft, transaction, (next) => {
@@ -174,7 +181,7 @@ function addOffsetsToTransaction(
   if (needsGroup && !hasGroup(transaction, readGroupId(input))) {
     return rejected(
       'InvalidTransaction',
-      `the group has not been added to the transaction of ${producer.transactionalId}`,
+      `Group "${readGroupId(input)}" has not been added to the transaction of "${producer.transactionalId}". Send AddOffsetsToTxn first.`,
     );
   }
   if ('error' in commit) return commit;
@@ -238,7 +245,10 @@ function isEpochBefore({ rules }: ImageDraft, known: Transaction, given: Produce
 function refuseEnder({ rules }: ImageDraft, known: Transaction, given: ProducerEpoch, hasEnded: boolean): Refusal {
   if (!has(rules, 'kafkaTransactionEnds') || !hasEnded || known.state === 'Empty' || known.state === 'Ongoing')
     return refuseProducer(known, given);
-  return rejected('InvalidTransaction', `the last transaction of ${known.transactionalId} has the other outcome`);
+  return rejected(
+    'InvalidTransaction',
+    `The last transaction of "${known.transactionalId}" already has the opposite outcome. Its state is ${known.state}.`,
+  );
 }
 
 function commitOffsets(draft: ImageDraft, transaction: Transaction, timestamp: number): void {
@@ -255,7 +265,7 @@ function commitOffsets(draft: ImageDraft, transaction: Transaction, timestamp: n
  */
 function refuseEnd(known: Transaction, mayBeEmpty: boolean): Refusal {
   if (known.state === 'Ongoing' || (mayBeEmpty && !isEnding(known))) return undefined;
-  return rejected('InvalidTransaction', `${known.transactionalId} has no open transaction`);
+  return rejected('InvalidTransaction', `Transactional id "${known.transactionalId}" has no open transaction.`);
 }
 
 function completed(state: TransactionState): TransactionState {
@@ -326,7 +336,10 @@ function findWritable(
   const refusal = refuseProducer(known, producer);
   if (refusal !== undefined) return refusal;
   if (isEnding(known)) {
-    return rejected('TransactionEnding', `the last transaction of ${producer.transactionalId} is still ending`);
+    return rejected(
+      'TransactionEnding',
+      `The last transaction of "${producer.transactionalId}" is still ending. Try again.`,
+    );
   }
   return { transaction: known };
 }
@@ -351,11 +364,14 @@ function refuseProducer(known: Transaction, given: ProducerEpoch): Refusal {
 }
 
 function producerFenced({ transactionalId }: Transaction): NonNullable<Refusal> {
-  return rejected('ProducerFenced', `a newer producer uses the transactional id ${transactionalId}`);
+  return rejected(
+    'ProducerFenced',
+    `A newer producer uses the transactional id "${transactionalId}". Close this producer.`,
+  );
 }
 
 function unknownProducer(transactionalId: string): NonNullable<Refusal> {
-  return rejected('UnknownProducer', `the transactional id ${transactionalId} does not belong to this producer`);
+  return rejected('UnknownProducer', `The transactional id "${transactionalId}" does not belong to this producer.`);
 }
 
 /**

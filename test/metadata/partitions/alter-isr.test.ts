@@ -88,13 +88,13 @@ test('of several errors, the one checked first is reported', () => {
   tester.accept('update_broker', { id: 3, change: { status: 'unreachable' } });
   const flawed = { brokerId: 1, brokerEpoch: 9, partition: 1, leaderEpoch: 2, partitionEpoch: 1, isr: [2, 3, 9] };
   const repairs: readonly [Partial<AlterIsr>, string][] = [
-    [{}, 'StaleEpoch: broker'],
-    [{ brokerEpoch: 1 }, 'PartitionNotFound: partition t:1'],
-    [{ partition: 0 }, 'StaleEpoch: the partition'],
-    [{ leaderEpoch: 3 }, 'InvalidArgument: broker 1 does not lead'],
-    [{ brokerId: 2, brokerEpoch: 2 }, 'StaleEpoch: the partition'],
-    [{ partitionEpoch: 3 }, 'InvalidArgument: 9 in isr'],
-    [{ isr: [2, 3] }, 'IneligibleReplica: broker 3'],
+    [{}, 'StaleEpoch: Broker'],
+    [{ brokerEpoch: 1 }, 'PartitionNotFound: Partition t:1'],
+    [{ partition: 0 }, 'StaleEpoch: The partition'],
+    [{ leaderEpoch: 3 }, 'InvalidArgument: Broker 1 cannot change the ISR'],
+    [{ brokerId: 2, brokerEpoch: 2 }, 'StaleEpoch: The partition'],
+    [{ partitionEpoch: 3 }, 'InvalidArgument: Broker 9 in isr'],
+    [{ isr: [2, 3] }, 'IneligibleReplica: Broker 3'],
   ];
   let given = report(tester, [], flawed);
   for (const [repair, told] of repairs) {

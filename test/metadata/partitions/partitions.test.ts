@@ -65,7 +65,7 @@ test("PartitionExists names assignment: 'none' only for a partition that came wi
   assert.match(create(withTopic()), "unless you give it assignment: 'none'");
   const byHand = withTopic('none');
   create(byHand);
-  assert.match(create(byHand), 'already exists"');
+  assert.match(create(byHand), 'already exists."');
 });
 
 test('a new partition has as many replicas as the factor, all distinct and registered, at least one active', () => {

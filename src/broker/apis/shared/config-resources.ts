@@ -107,7 +107,7 @@ function refuseElements(context: RequestContext, { key, op }: ConfigChange, isOf
   const message = isOfBroker
     ? `Config value ${op} is not allowed for config key: ${key}`
     : `Can't ${op.toUpperCase()} to key ${key} because its type is not LIST.`;
-  const errorMessage = withHint(context, message, `${key} is not a list: it can only be set or deleted`);
+  const errorMessage = withHint(context, message, `${key} is not a list, so it can only be set or deleted.`);
   return { errorCode: ErrorCode.INVALID_CONFIG, errorMessage };
 }
 

@@ -203,7 +203,10 @@ function refuseJoin(image: ImageDraft, group: Group, request: JoinRequest, known
   // As in Kafka, a member that was removed from a group of the consumer protocol may join again with its id.
   const mayBeNew = memberId === '' || isNew || (instanceId === undefined && (isMixed || isReserved(group, memberId)));
   if (!supports(image, group, { protocolType, protocols })) {
-    return rejected('InvalidArgument', `group ${groupId} has members that support none of these protocols`);
+    return rejected(
+      'InvalidArgument',
+      `Group "${groupId}" has members that support none of the given protocols. Use a protocol type and an assignor that all members support.`,
+    );
   }
   return known === undefined && !mayBeNew ? unknownMember(groupId, memberId) : undefined;
 }
@@ -211,8 +214,10 @@ function refuseJoin(image: ImageDraft, group: Group, request: JoinRequest, known
 function refuseOtherKind(image: ImageDraft, group: Group): Refusal {
   if (group.type !== 'consumer' || mayMigrate(image, 'upgrade') || mayMigrate(image, 'downgrade'))
     return refuseType(group, 'classic');
-  const reason = 'group.consumer.migration.policy is disabled';
-  return rejected('InvalidArgument', `group ${group.groupId} uses the consumer protocol, and ${reason}`);
+  return rejected(
+    'InvalidArgument',
+    `A classic member cannot join group "${group.groupId}": it uses the consumer protocol, and group.consumer.migration.policy is disabled.`,
+  );
 }
 
 function supports(

@@ -29,15 +29,20 @@ export function assignByServer(
   for (const member of group.members) {
     const topics = topicsInJson(metadataOf(member, group.protocol));
     if (topics === null) {
-      const wanted = `the metadata of ${member.memberId} for ${group.protocol} must be {"topics":[…]}`;
-      return rejected('InvalidArgument', `${wanted} if the leader sends no assignments`);
+      return rejected(
+        'InvalidArgument',
+        `The metadata of member "${member.memberId}" for protocol "${group.protocol}" must be {"topics":[…]} if the leader sends no assignments.`,
+      );
     }
     subscribers.push({ memberId: member.memberId, topics, owned: partitionsInJson(member.assignment) ?? {} });
   }
   const topics = new Set(subscribers.flatMap((subscriber) => subscriber.topics));
   const total = [...topics].reduce((sum, topic) => sum + (partitionsOf(topic) ?? 0), 0);
   if (total > MAX_ASSIGNED_PARTITIONS) {
-    return rejected('InvalidArgument', `more than ${MAX_ASSIGNED_PARTITIONS} partitions to assign at once`);
+    return rejected(
+      'InvalidArgument',
+      `The store can assign at most ${MAX_ASSIGNED_PARTITIONS} partitions at once, but group "${group.groupId}" subscribes to ${total}.`,
+    );
   }
   const assigned = [...assign(subscribers, partitionsOf)];
   return { value: new Map(assigned.map(([memberId, partitions]) => [memberId, canonicalJson({ partitions })])) };

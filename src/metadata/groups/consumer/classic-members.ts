@@ -44,7 +44,10 @@ export function withClassicMember(
   const others = [...group.members].filter((each) => each !== before);
   const subscription = subscriptionOf(member.protocols, image.rules);
   if (subscription === null || !supportsClassicProtocols({ members: others }, protocolType, member.protocols)) {
-    return rejected('InvalidArgument', `group ${group.groupId} has members that support none of these protocols`);
+    return rejected(
+      'InvalidArgument',
+      `Group "${group.groupId}" has members that support none of the given protocols. Use a protocol type and an assignor that all members support.`,
+    );
   }
   const known = before !== undefined && isConsumer(before) ? before : undefined;
   const joined = joinedMember(known, member, subscription, image.rules);

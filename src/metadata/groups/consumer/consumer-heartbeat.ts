@@ -63,9 +63,9 @@ function refuseOtherGroup(
 ): NonNullable<Refusal> {
   const problem =
     memberEpoch === 0
-      ? `cannot be upgraded to the consumer protocol, since ${whyNotMovable(image, group)}`
-      : 'uses the classic protocol, so it has no such member of the consumer protocol';
-  return refuseType(group, 'consumer') ?? rejected('GroupNotFound', `group ${groupId} ${problem}`);
+      ? `Group "${groupId}" cannot be upgraded to the consumer protocol, since ${whyNotMovable(image, group)}.`
+      : `Group "${groupId}" uses the classic protocol, so it has no such member of the consumer protocol.`;
+  return refuseType(group, 'consumer') ?? rejected('GroupNotFound', problem);
 }
 
 /** The group to join. The first consumer converts a classic group to this protocol, and its offsets stay. */
@@ -128,7 +128,7 @@ export function refuseBeat(
     if (member.memberId === memberId) return refuseSecond(beat.claims, member);
     return rejected(
       'MemberExists',
-      `${member.memberId} is still the member of group ${groupId} for ${instanceId ?? ''}`,
+      `Member "${member.memberId}" of group "${groupId}" still has the instance id "${instanceId ?? ''}". Stop that member, or use another instance id.`,
     );
   }
   if (member?.memberId !== memberId) return unknownMember(groupId, memberId);
@@ -153,7 +153,10 @@ export function refuseTakenId(
     (own ?? replaced) === replaced
   )
     return undefined;
-  return rejected('MemberExists', `${beat.memberId} is in group ${groupId} already, with another instance id or none`);
+  return rejected(
+    'MemberExists',
+    `Member "${beat.memberId}" is already in group "${groupId}", with another instance id or none.`,
+  );
 }
 
 /**
@@ -166,7 +169,12 @@ function askForPermitted(
 ): Refusal {
   const { pattern = member?.consumer.pattern ?? '' } = changes;
   if (!lacksPermitted || pattern === '' || memberEpoch < 0) return undefined;
-  return { error: { ...malformed('permitted must list the matching topics').error, details: { pattern } } };
+  return {
+    error: {
+      ...malformed('permitted must list the topics that match the subscribed pattern.').error,
+      details: { pattern },
+    },
+  };
 }
 
 /**

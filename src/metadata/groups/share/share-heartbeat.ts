@@ -46,7 +46,7 @@ export function applyShareHeartbeat(
 function refuseGroup({ rules }: ReadableImage, known: Group | undefined, beat: ParsedHeartbeat): Refusal {
   const { groupId, memberId, memberEpoch } = beat;
   if (!has(rules, 'shareGroups'))
-    return rejected('UnsupportedVersion', 'share groups need newer rules of the metadata');
+    return rejected('UnsupportedVersion', 'Share groups are not available under the current metadata rules.');
   if (known !== undefined || memberEpoch === 0) return refuseType(known, 'share');
   // A reset deletes groups that have members. Clients join again after this error, but give up after GroupNotFound.
   return memberEpoch === LEAVES ? groupNotFound(groupId) : unknownMember(groupId, memberId);

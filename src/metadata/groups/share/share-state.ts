@@ -3,6 +3,7 @@
  * replace it. So neither a former leader nor one that has missed an administrator's change overwrites newer state.
  */
 import { malformed, rejected, type OperationResult } from '../../operation-result.js';
+import { counted } from '../../../text/words.js';
 import { findPartition, findTopic, type ImageDraft } from '../../image.js';
 import type { InputReader } from '../../input-reader.js';
 import { LONGEST_OFFSET_METADATA, MAX_LEADER_EPOCH, MAX_OFFSETS_PER_COMMIT } from '../../limits.js';
@@ -102,7 +103,11 @@ export function alterShareOffsets(draft: ImageDraft, input: InputReader, context
   const group = record?.group ?? emptyShareGroup(groupId, context.timestamp);
   const refusal = refuseType(group, 'share');
   if (refusal !== undefined) return refusal;
-  if (group.state !== 'Empty') return rejected('GroupNotEmpty', `group ${groupId} has ${group.members.length} members`);
+  if (group.state !== 'Empty')
+    return rejected(
+      'GroupNotEmpty',
+      `Group "${groupId}" still has ${counted(group.members.length, 'member')}. Stop its consumers first.`,
+    );
   const kept = given.filter(({ topic, partition, offset }) => {
     const found = findTopic(draft, topic);
     return offset >= 0 && found !== undefined && findPartition(found, partition) !== undefined;
