@@ -21,15 +21,6 @@ export interface Listening {
   close(): Promise<unknown>;
 }
 
-interface ServerWithLastStep extends Server {
-  _listen2?(address: string, port: number, family: number, backlog?: number, fd?: number, flags?: number): void;
-}
-
-const LOOPBACK_FAMILIES: ReadonlyMap<string, number> = new Map([
-  ['127.0.0.1', 4],
-  ['::1', 6],
-]);
-const UV_TCP_IPV6ONLY = 1;
 /** The addresses that a host stands for: the server's own, and its IPv6 counterpart. */
 const FAMILIES: ReadonlyMap<string, readonly [string, string]> = new Map([
   ['127.0.0.1', ['127.0.0.1', '::1']],
@@ -58,7 +49,8 @@ export async function listen(server: Server, { host, port, isExact = false }: Pl
   const twinHost = isExact ? undefined : other;
   if (port !== 0) await checkUnused(twinHost === undefined ? [own] : [own, twinHost], port);
   for (let tries = 1; ; tries += 1) {
-    await bind(server, own, port);
+    // Without `exclusive`, the workers of `node:cluster` would share one port.
+    await once(server.listen({ host: own, port, exclusive: true }), 'listening');
     const bound = (server.address() as AddressInfo).port;
     try {
       const twin = twinHost === undefined ? null : await listenBeside(server, twinHost, bound);
@@ -73,18 +65,6 @@ export async function listen(server: Server, { host, port, isExact = false }: Pl
       if (port !== 0 || tries === MAX_TRIES) throw error;
     }
   }
-}
-
-/**
- * Node's `listen` loads its modules for DNS, clusters and child processes, and compiles a large pattern for IPv6
- * addresses. That is a tenth of a broker's start. Loopback needs none of it, so this calls the last step directly, if
- * Node still has it under its old name.
- */
-async function bind(server: ServerWithLastStep, host: string, port: number, ipv6Only = false): Promise<void> {
-  const family = LOOPBACK_FAMILIES.get(host);
-  if (family === undefined || server._listen2 === undefined) server.listen({ host, port, ipv6Only });
-  else server._listen2(host, port, family, undefined, undefined, ipv6Only ? UV_TCP_IPV6ONLY : 0);
-  await once(server, 'listening');
 }
 
 /**
@@ -103,7 +83,7 @@ async function listenBeside(server: Server, host: string, port: number): Promise
   const twin = createServer({ noDelay: true }, (socket) => server.emit('connection', socket));
   twin.maxConnections = server.maxConnections;
   try {
-    await bind(twin, host, port, true);
+    await once(twin.listen({ host, port, ipv6Only: true, exclusive: true }), 'listening');
   } catch (error) {
     if (codeOf(error) === 'EADDRINUSE') throw error;
     return null;

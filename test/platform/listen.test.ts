@@ -130,25 +130,21 @@ test('a broker moves on from a port that Windows has reserved', async () => {
   assert.equal(tried, [9_092, 9_093]);
 });
 
-interface Place {
-  readonly host: string;
-  readonly port: number;
-}
-
 /** Stands in for another system: `change` sees each address that is bound while `body` runs. */
-async function withListen<T>(change: (server: Server, wanted: Place) => Place, body: () => Promise<T>): Promise<T> {
-  // Every way to listen ends in this method.
-  const original = Object.getOwnPropertyDescriptor(Server.prototype, '_listen2') as PropertyDescriptor;
-  const bind = original.value as (this: Server, ...parameters: unknown[]) => void;
-  function changed(this: Server, ...[host, port, ...rest]: [string, number, ...unknown[]]): void {
-    const place = change(this, { host, port });
-    bind.call(this, place.host, place.port, ...rest);
+async function withListen<T>(
+  change: (server: Server, wanted: { host: string; port: number }) => object,
+  body: () => Promise<T>,
+): Promise<T> {
+  const original = Object.getOwnPropertyDescriptor(Server.prototype, 'listen') as PropertyDescriptor;
+  const bind = original.value as (this: Server, place: object) => Server;
+  function changed(this: Server, first: number | { host: string; port: number }, host: string): Server {
+    return bind.call(this, change(this, typeof first === 'number' ? { port: first, host } : first));
   }
-  Object.defineProperty(Server.prototype, '_listen2', { ...original, value: changed });
+  Object.defineProperty(Server.prototype, 'listen', { ...original, value: changed });
   try {
     return await body();
   } finally {
-    Object.defineProperty(Server.prototype, '_listen2', original);
+    Object.defineProperty(Server.prototype, 'listen', original);
   }
 }
 

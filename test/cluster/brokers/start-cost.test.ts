@@ -27,7 +27,8 @@ const ALLOWED: Record<string, string[]> = {
     'node:util/types',
     'node:v8',
   ],
-  broker: ['crc-32', 'node:net'],
+  // Node's `listen` loads the last four.
+  broker: ['crc-32', 'node:net', 'node:child_process', 'node:cluster', 'node:dgram', 'node:dns'],
   'metadata-store': ['immer', 'node:util/types'],
   'raft-node': [],
   'transport-link': [],
