@@ -89,7 +89,7 @@ export async function bundleLibrary(entries, command) {
     ...[...entries, command].map((path) => [basename(path, '.js'), path in STAND_INS ? path + STAND_IN : path]),
     ...Object.entries(STAND_INS).map(([path, { bundle }]) => [bundle, path]),
   ];
-  const library = await bundle(Object.fromEntries(inputs), { dir: 'dist/commonjs' });
+  const library = await bundle(Object.fromEntries(inputs), { dir: 'dist/commonjs', outro: defaultExportOf });
   // piscina starts each thread with the file of this name beside its own code.
   await bundle('node_modules/piscina/dist/worker.js', { dir: 'dist/commonjs', entryFileNames: 'worker.js' });
   fs.writeFileSync('dist/commonjs/package.json', '{ "type": "commonjs" }\n');
@@ -104,6 +104,14 @@ export async function bundleLibrary(entries, command) {
     fs.writeFileSync(`dist/library/${name}.js`, `${lines.join('\n')}\n`);
   }
   return [...library.modules, ...loader.modules];
+}
+
+/**
+ * Compilers turn `import conclave from 'conclave'` into a read of `default` if a module has `__esModule`. Without that
+ * mark they copy the exports for a namespace import, which breaks `jest.spyOn`. So an entry is its own default export.
+ */
+function defaultExportOf({ isEntry }) {
+  return isEntry ? "Object.defineProperty(exports, 'default', { value: exports });" : '';
 }
 
 async function bundle(input, output) {
