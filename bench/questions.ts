@@ -25,7 +25,7 @@ import { measureNats } from './peers/nats.js';
 import { measurePage } from './page.js';
 import { measureRaftLibraries } from './peers/raft-libraries.js';
 import { measureRecovery } from './recovery.js';
-import { UsageError, type Settings } from './settings.js';
+import type { Settings } from './settings.js';
 import { measureSnapshot } from './snapshot.js';
 import { measureStart } from './start.js';
 import { measureStateMachine } from './state-machine.js';
@@ -117,14 +117,18 @@ export function questionsFor({ only, quick }: Pick<Settings, 'only' | 'quick'>):
   return questions.filter(({ name, partOf = name }) => only.includes(name) || (!quick && only.includes(partOf)));
 }
 
-/** Throws a `UsageError` for a flag that none of the asked questions uses. */
-export function refuseUnusedFlags(asked: readonly Question[], settings: Settings): void {
+/** Warns of each flag that none of the asked questions uses. */
+export function warnOfUnusedFlags(
+  asked: readonly Question[],
+  settings: Settings,
+  warn: (message: string) => void,
+): void {
   for (const setting of Object.keys(OPTIONAL_FLAGS) as (keyof typeof OPTIONAL_FLAGS)[]) {
     const isUser = ({ uses = [] }: Question): boolean => uses.includes(setting);
     if ((settings[setting] ?? null) === null || asked.some(isUser)) continue;
     const users = questions.filter(isUser).map(({ name }) => name);
     const isOfLoads = setting === 'charts' || setting === 'checkout';
     const others = `${users.join(', ')}${isOfLoads ? ', and to conclave bench ops' : ''}`;
-    throw new UsageError(`${OPTIONAL_FLAGS[setting]} has no effect on these questions. It applies to ${others}.`);
+    warn(`${OPTIONAL_FLAGS[setting]} has no effect on these questions. It applies to ${others}.`);
   }
 }

@@ -17,7 +17,7 @@ import { openFiles, writeJson, type SavedRun } from './report/files.js';
 import { isMet } from './report/figure.js';
 import { circumstancesText, describeCircumstances } from './report/machine.js';
 import { createProgress } from './report/progress.js';
-import { questions, questionsFor, refuseUnusedFlags, type Question } from './questions.js';
+import { questions, questionsFor, warnOfUnusedFlags, type Question } from './questions.js';
 import { ExitCode, parseSettings, UsageError, type Settings } from './settings.js';
 import { changeTable, figureTable, goalTable } from './report/tables.js';
 
@@ -56,10 +56,11 @@ async function runSuite(words: readonly string[]): Promise<number> {
   const [first = '--'] = words;
   if (!first.startsWith('-'))
     throw new UsageError(`Unknown load "${first}". Use ops, or the path of a module, such as ./load.mjs.`);
-  const settings = parseSettings(words, names, (text) => process.stdout.write(text));
+  const warn = (message: string): void => console.error(`bench: warning: ${message}`);
+  const settings = parseSettings(words, names, (text) => process.stdout.write(text), warn);
   if (settings === undefined) return ExitCode.ok;
   const asked = questionsFor(settings);
-  refuseUnusedFlags(asked, settings);
+  warnOfUnusedFlags(asked, settings, warn);
   const before = openFiles(settings);
   const run: Run = { ...describeCircumstances(settings.quick), ...(await answerAll(asked, settings)) };
   writeFiles(run, settings);

@@ -56,6 +56,7 @@ export function parseSettings(
   words: readonly string[],
   questions: readonly string[],
   print: (text: string) => void,
+  warn: (message: string) => void,
 ): Settings | undefined {
   const command = new Command('conclave bench')
     .usage('ops [options]\n       conclave bench ./load.mjs [options]\n       conclave bench [options]')
@@ -83,7 +84,7 @@ export function parseSettings(
   if (options === undefined) return undefined;
   const { threshold, ...given } = options;
   if (given.compare === undefined && command.getOptionValueSource('threshold') === 'cli')
-    throw new UsageError('--threshold has no effect without --compare.');
+    warn('--threshold has no effect without --compare.');
   const absent = { only: null, json: null, compare: null, charts: null, kafkaJars: null, checkout: null };
   return { ...absent, ...given, thresholdPercent: threshold };
 }

@@ -10,8 +10,8 @@ import { answer } from './samples.js';
 
 const flags = suite('flags');
 
-const parse = (words: string): Settings | undefined => {
-  return parseSettings(words === '' ? [] : words.split(' '), ['clients', 'nodes'], () => undefined);
+const parse = (words: string, warn: (message: string) => void = assert.unreachable): Settings | undefined => {
+  return parseSettings(words === '' ? [] : words.split(' '), ['clients', 'nodes'], () => undefined, warn);
 };
 
 flags('no flags: all questions, no files, no comparison', () => {
@@ -41,6 +41,12 @@ flags('a mistake causes one line with the correct form', () => {
   assert.throws(() => parse('--warm-rounds 0'), /It must be a number of rounds, such as 8\.$/);
   assert.throws(() => parse('--quik'), /^unknown option '--quik' \(Did you mean --quick\?\)$/);
   assert.throws(() => parse('clients'), /too many arguments/);
+});
+
+flags('--threshold without --compare gets a warning', () => {
+  const warnings: string[] = [];
+  assert.is(parse('--threshold 5', (message) => warnings.push(message))?.thresholdPercent, 5);
+  assert.equal(warnings, ['--threshold has no effect without --compare.']);
 });
 
 flags.run();
