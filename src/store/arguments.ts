@@ -21,7 +21,7 @@ export function pickForTopic(name: string, given: unknown, shape: Shape): Record
   const fields = checkNames(given, shape);
   const { name: other = name } = fields;
   if (other !== name && !isReturnedField('name', fields, shape.records))
-    throw invalid(`The field "name" has no effect here, since the first argument names the topic. Remove it.`);
+    warnOnce('The field "name" has no effect, since the first argument names the topic. Remove it.');
   const picked = readFields(fields, shape, 'name');
   picked['name'] = name;
   return picked;
@@ -36,7 +36,7 @@ function checkNames(given: unknown, { fields, names, records, aliases }: Shape):
     if (Object.hasOwn(fields, name) || isReturnedField(name, given, records)) continue;
     if (LEFT_OUT.has(typeof (given as Fields)[name]) || Object.values(aliases ?? {}).includes(name)) continue;
     if (!records.some((record) => record.fields.has(name))) throw invalid(unknownName(name, names, 'field'));
-    throw invalid(`The field "${name}" has no effect in this call. Expected one of: ${names.join(', ')}.`);
+    warnOnce(`The field "${name}" has no effect in an argument that takes ${names.join(', ')}. Remove it.`);
   }
   return given as Fields;
 }
@@ -54,8 +54,18 @@ function readField(fields: Fields, name: string, shape: Shape | null): unknown {
   if (alias === undefined) return value;
   const other = fields[alias];
   if (value === undefined) return other;
-  if (other === undefined || other === value || isReturnedField(alias, fields, shape?.records ?? [])) return value;
-  throw invalid(`The fields "${name}" and "${alias}" mean the same, but differ. Give only "${name}".`);
+  if (other !== undefined && other !== value && !isReturnedField(alias, fields, shape?.records ?? []))
+    warnOnce(`The field "${alias}" has no effect, since "${name}" is also given. Remove one of them.`);
+  return value;
+}
+
+/** The warnings so far. They name only known fields and no values, so their number is bounded. */
+const warned = new Set<string>();
+
+function warnOnce(message: string): void {
+  if (warned.has(message)) return;
+  warned.add(message);
+  process.emitWarning(message, 'ConclaveWarning');
 }
 
 /**

@@ -24,7 +24,6 @@ import {
   BROKER_RECORDS,
   GROUP_RECORDS,
   HEARTBEAT_RECORDS,
-  MEMBER_RECORDS,
   OFFSET_ARGUMENTS,
   OFFSET_RECORDS,
   PARTITION_RECORDS,
@@ -254,10 +253,7 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
     {
       ...MEMBERSHIP,
       claims,
-      assignments: shape<{ memberId: string; assignment: string }>(
-        { memberId: null, assignment: null },
-        MEMBER_RECORDS,
-      ),
+      assignments: shape<{ memberId: string; assignment: string }>({ memberId: null, assignment: null }, GROUP_RECORDS),
     },
     GROUP_RECORDS,
   ),

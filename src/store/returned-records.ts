@@ -1,9 +1,10 @@
 /**
  * The records that the store returns, and that a caller may pass back as an argument. A call then omits the fields that
- * it has no use for. In any other object the same fields are refused, since the caller wrote them to have an effect.
+ * it has no use for. In any other object the same fields also get a warning, since the caller expects an effect.
  */
 import type { GroupDescription, GroupMemberDescription, JoinedGroup } from '../metadata/groups/queries.js';
 import type { BrokerInfo, PartitionInfo, TopicInfo } from '../metadata/model.js';
+import type { BrowsedBroker } from '../metadata/queries/browse.js';
 
 export interface ReturnedRecord {
   /** An argument counts as this record if it has all of these fields. */
@@ -37,12 +38,13 @@ export const BROKER_RECORDS = [
       'counts',
     ],
   ),
+  record<keyof BrowsedBroker>(['id', 'addr', 'rack', 'status'], []),
 ];
 
 export const TOPIC_RECORDS = [
   record<keyof TopicInfo>(['createdAt', 'modifiedAt'], ['name', 'id', 'numPartitions', 'replicationFactor', 'config']),
   // A topic that was read from a file.
-  record(['line'], ['replicationFactor']),
+  record(['line', 'config'], ['name', 'replicationFactor']),
 ];
 
 const PARTITION_FIELDS: readonly (keyof PartitionInfo)[] = [
@@ -60,26 +62,24 @@ const PARTITION_FIELDS: readonly (keyof PartitionInfo)[] = [
 export const PARTITION_RECORDS = [
   record<keyof PartitionInfo>(['createdAt', 'modifiedAt'], PARTITION_FIELDS),
   // A row of `browse`.
-  record<keyof PartitionInfo | 'problems'>(['problems'], PARTITION_FIELDS),
+  record<keyof PartitionInfo | 'problems'>(['problems', 'leaderEpoch'], PARTITION_FIELDS),
+  // A reassignment that was read from a file.
+  record(['topic', 'partition', 'replicas'], []),
 ];
 
-const DESCRIBED_MEMBER = record<keyof GroupMemberDescription>(
-  ['sessionTimeoutMs', 'metadata', 'assignment'],
-  ['memberId', 'instanceId', 'rebalanceTimeoutMs', 'lastAssignment', 'consumer', 'type', 'client'],
-);
 export const GROUP_RECORDS = [
   record<keyof GroupDescription>(
     ['state', 'protocolType'],
     ['groupId', 'generation', 'leader', 'protocol', 'members', 'type', 'subscribed', 'assignmentEpoch'],
   ),
   record<keyof JoinedGroup>(['leader', 'members'], ['memberId', 'generation', 'protocol', 'formerLeader']),
-  DESCRIBED_MEMBER,
+  record<keyof GroupMemberDescription>(
+    ['sessionTimeoutMs', 'metadata', 'assignment'],
+    ['memberId', 'instanceId', 'rebalanceTimeoutMs', 'lastAssignment', 'consumer', 'type', 'client'],
+  ),
+  record<keyof JoinedGroup['members'][number]>(['memberId', 'metadata'], ['instanceId']),
   // A member names itself with these three in all its calls.
   record(['groupId', 'memberId', 'generation'], []),
-];
-export const MEMBER_RECORDS = [
-  DESCRIBED_MEMBER,
-  record<keyof JoinedGroup['members'][number]>(['memberId', 'metadata'], ['instanceId']),
 ];
 export const HEARTBEAT_RECORDS = [record(['memberId', 'memberEpoch', 'assignment'], [])];
 

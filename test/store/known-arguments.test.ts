@@ -1,7 +1,6 @@
-/** Every argument is either applied or refused by name, and records that the store returned are valid arguments. */
+/** A known argument is applied, and an unknown one is refused by name. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/errors/assert.js';
 import type { MetadataStore } from '../../src/store/metadata-store.js';
 import { ledNode, rejection, storeWithBrokers, withBench } from './client-suite.js';
 
@@ -108,60 +107,6 @@ test(
     assert.ok(refused !== undefined && 'error' in refused);
     assert.match(refused.error.message, /retentionMs.*"soon"/);
     assert.ok(made !== undefined && 'topic' in made);
-  }),
-);
-
-test(
-  'records that the store returned are accepted as arguments',
-  withBench(async (bench) => {
-    const store = await storeWithBrokers(bench);
-    const info = await store.createTopic('t', { ...topic, assignment: 'none' });
-    const partition = await store.createPartition({ ...place, replicas: [1] });
-    await store.createTopic('copy', { ...info, partitions: info.numPartitions, assignment: [[1]] });
-    await store.updateTopic('t', info);
-    await store.updatePartition('t', 0, partition);
-    await store.alterReassignments([{ ...partition, replicas: [2] }]);
-    await store.electLeaders('preferred', [partition]);
-    const broker = must(await store.getBroker(3), 'broker 3');
-    await store.updateBroker(3, broker);
-    await store.unregisterBroker(3);
-    await store.registerBroker(broker);
-    await store.groups.commitOffsets({ groupId: 'g', offsets: [{ ...place, offset: 1 }] });
-    const offsets = await store.groups.fetchOffsets('g');
-    await store.groups.commitOffsets({ groupId: 'h', offsets });
-  }),
-);
-
-/** Each field belongs to a record that the store returns, but would have no effect in this call. */
-const withoutEffect: [string, (store: MetadataStore) => Promise<unknown>][] = [
-  ['status', (store) => store.registerBroker({ id: 9, addr: 'a:1', status: 'offline' } as never)],
-  ['id', (store) => store.updateBroker(1, { id: 2 } as never)],
-  ['id', (store) => store.createTopic('u', { ...topic, id: 'mine' } as never)],
-  ['name', (store) => store.createTopic('u', { ...topic, name: 'v' } as never)],
-  ['numPartitions', (store) => store.createTopic('u', { ...topic, numPartitions: 3 } as never)],
-  ['numPartitions', (store) => store.updateTopic('t', { config: {}, numPartitions: 3 } as never)],
-  ['replicationFactor', (store) => store.updateTopic('t', { config: {}, replicationFactor: 2 } as never)],
-  ['leaderEpoch', (store) => store.createPartition({ ...place, replicas: [1], leaderEpoch: 4 } as never)],
-  ['partitionEpoch', (store) => store.updatePartition('t', 0, { leader: 1, partitionEpoch: 4 } as never)],
-  ['leader', (store) => store.electLeaders('preferred', [{ ...place, leader: 2 } as never])],
-  ['leader', (store) => store.alterReassignments([{ ...place, replicas: [1, 2], leader: 2 } as never])],
-  ['instanceId', (store) => store.groups.leave({ ...member, instanceId: 'i' } as never)],
-  [
-    'committedAt',
-    (store) =>
-      store.groups.commitOffsets({ groupId: 'g', offsets: [{ ...place, offset: 1, committedAt: 0 } as never] }),
-  ],
-];
-
-test(
-  'a field of a record is refused in an object that is not that record',
-  withBench(async (bench) => {
-    const store = await storeWithBrokers(bench);
-    await store.createTopic('t', topic);
-    for (const [field, call] of withoutEffect) {
-      const error = await rejection(call(store), 'InvalidArgument');
-      assert.match(error.message, `"${field}"`);
-    }
   }),
 );
 

@@ -107,11 +107,9 @@ function addTopicRoutes(app: RouteTable, { served: { cluster }, store }: Parts):
   app.post('/v1/topics', async (context) => {
     const { name, ...given } = context.var.body;
     const { partitions = 1, replicationFactor = 1 } = cluster?.topicDefaults ?? {};
-    const spec = {
-      ...(given['numPartitions'] === undefined && { partitions }),
-      replicationFactor,
-      ...given,
-    } as NewTopic;
+    // Any other value, such as Kafka's -1, leaves the default in force.
+    const hasCount = Number.isInteger(given['numPartitions']) && Number(given['numPartitions']) > 0;
+    const spec = { ...(!hasCount && { partitions }), replicationFactor, ...given } as NewTopic;
     return context.json(serve(await store.createTopic(name as string, spec, waitOf(context))), 201);
   });
   app.get('/v1/topics/:name', (context) => {

@@ -89,6 +89,16 @@ test('brokers: register, look, change, drain, unregister', async () => {
   await expectError(404, 'BrokerNotFound', 'DELETE /v1/brokers/4');
 });
 
+test('topics: numPartitions counts only if it is a positive integer', async () => {
+  const counts: number[] = [];
+  for (const numPartitions of [3, -1, null]) {
+    const { body } = await expectStatus(201, 'POST /v1/topics', { name: 'counted', numPartitions });
+    counts.push((body as { numPartitions: number }).numPartitions);
+    await cluster.store().deleteTopic('counted');
+  }
+  assert.equal(counts, [3, 1, 1]);
+});
+
 test('topics: create, look, settings, partitions, delete', async () => {
   const orders = { name: 'orders', partitions: 2, replicationFactor: 2, config: { retentionMs: 1_000 } };
   const { body } = await expectStatus(201, 'POST /v1/topics', orders);
