@@ -94,7 +94,7 @@ function readTopic(topic: InputReader): KcatTopic {
   partitions.sort((a, b) => a.partition - b.partition);
   const astray = partitions.find(({ partition }, position) => partition !== position);
   if (astray !== undefined) {
-    topic.report(`the partitions of topic ${name}`, `0 to ${partitions.length - 1}`, astray.partition);
+    topic.report(`The partitions of topic ${name}`, `0 to ${partitions.length - 1}`, astray.partition);
   }
   return { name, partitions };
 }

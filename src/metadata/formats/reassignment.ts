@@ -35,11 +35,11 @@ export function readReassignment(text: string): Reassignment[] {
       const number = partition.integer('partition', 0, MAX_PARTITIONS_PER_TOPIC);
       const replicas = partition.integers('replicas', { from: 0, to: MAX_BROKER_ID }, MAX_REPLICATION_FACTOR);
       const id = partitionId(topic, number);
-      if (replicas.length === 0) partition.report(`the replicas of ${id}`, 'at least one', replicas);
+      if (replicas.length === 0) partition.report(`The replicas of ${id}`, 'at least one', replicas);
       if (partition.has('log_dirs')) {
         const logDirs = partition.list('log_dirs', MAX_REPLICATION_FACTOR);
         const fit = logDirs.length === replicas.length && logDirs.every((logDir) => typeof logDir === 'string');
-        if (!fit) partition.report(`the log_dirs of ${id}`, 'one string for each replica', logDirs);
+        if (!fit) partition.report(`The log_dirs of ${id}`, 'one string for each replica', logDirs);
       }
       return { topic, partition: number, replicas };
     });

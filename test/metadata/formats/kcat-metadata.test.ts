@@ -90,12 +90,12 @@ const wrong: readonly (readonly [what: string, text: string, message: RegExp])[]
   [
     'a partition twice',
     changed('"partition":1,', '"partition":0,'),
-    /^the partitions of topic orders must be 0 to 1, but got 0\.$/,
+    /^The partitions of topic orders must be 0 to 1, but got 0\.$/,
   ],
   [
     'a partition left out',
     changed('"partition":1,', '"partition":2,'),
-    /^the partitions of topic orders must be 0 to 1, but got 2\.$/,
+    /^The partitions of topic orders must be 0 to 1, but got 2\.$/,
   ],
   ['a broker twice', changed('{"id":1,"name"', '{"id":0,"name"'), /^The broker 0 is listed more than once\.$/],
   [

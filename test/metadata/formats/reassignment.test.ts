@@ -39,17 +39,17 @@ const wrong: readonly (readonly [from: string, to: string, message: string])[] =
   ['"partitions"', '"partitons"', 'partitions must be an array of at most 10000000 items, but got undefined.'],
   ['"topic":"foo"', '"topic":""', 'partitions[0].topic must be a name, but got "".'],
   ['"partition":2', '"partition":-2', 'partitions[1].partition must be an integer from 0 to 100000, but got -2.'],
-  ['[5,0]', '[]', 'the replicas of foo:0 must be at least one, but got an array of length 0.'],
+  ['[5,0]', '[]', 'The replicas of foo:0 must be at least one, but got an array of length 0.'],
   ['[5,0]', '[5,"0"]', 'partitions[0].replicas must be integers from 0 to 2147483647, but got "0".'],
   [
     '["any","/data/2"]',
     '["any"]',
-    'the log_dirs of foo:0 must be one string for each replica, but got an array of length 1.',
+    'The log_dirs of foo:0 must be one string for each replica, but got an array of length 1.',
   ],
   [
     '["any","/data/2"]',
     '["any",2]',
-    'the log_dirs of foo:0 must be one string for each replica, but got an array of length 2.',
+    'The log_dirs of foo:0 must be one string for each replica, but got an array of length 2.',
   ],
   ['"partition":2', '"partition":0', 'The partition "foo:0" is listed more than once.'],
 ];
