@@ -25,7 +25,7 @@ import {
   type TopicRecord,
 } from './image.js';
 import { InputReader } from './input-reader.js';
-import { MAX_BROKER_ID, MAX_PARTITIONS_PER_TOPIC, MAX_REPLICATION_FACTOR, MAX_STORED_EPOCH } from './limits.js';
+import { MAX_BROKER_ID, MAX_PARTITIONS_PER_TOPIC, MAX_STORED_EPOCH } from './limits.js';
 import { sorted, type LongWork } from './long-work.js';
 import { partitionId, type BrokerInfo, type PartitionInfo, type ResourceSettings, type TopicInfo } from './model.js';
 import { checkLeader, checkReassignment, checkSubset } from './partitions/assignment.js';
@@ -139,6 +139,11 @@ function settingsEntries(settings: ReadonlyMap<string, ResourceSettings>): Entry
   return [...settings].sort(([a], [b]) => compareCodeUnits(a, b));
 }
 
+/** Whether the bytes begin like a snapshot of the metadata, rather than one of another state machine. */
+export function isMetadataSnapshot(bytes: Uint8Array): boolean {
+  return new TextDecoder().decode(bytes.subarray(0, BROKERS_LINE.length + 1)) === `${BROKERS_LINE}\n`;
+}
+
 /** Throws on bytes that `writeSnapshot` did not write, and `UnsupportedVersion` if a newer program wrote them. */
 export function readSnapshot(bytes: Uint8Array): Image {
   const lines = readLines(bytes);
@@ -246,6 +251,8 @@ function readRecords(nextLine: () => string): { records: unknown[]; end: string 
 }
 
 const BROKERS = { from: 1, to: MAX_BROKER_ID };
+/** Only the number of brokers limits the replicas that a baseline gives a partition. */
+const MAX_REPLICAS = MAX_BROKER_ID;
 
 function readBroker(record: unknown): BrokerInfo {
   const input = new InputReader(record);
@@ -258,7 +265,7 @@ function readTopic(record: unknown): TopicInfo {
     name: readTopicName(input, 'name'),
     ...(input.has('id') ? { id: input.text('id', 'the id of a topic', isTopicId) } : {}),
     numPartitions: input.integer('numPartitions', 1, MAX_PARTITIONS_PER_TOPIC),
-    replicationFactor: input.integer('replicationFactor', 1, MAX_REPLICATION_FACTOR),
+    replicationFactor: input.integer('replicationFactor', 1, MAX_REPLICAS),
     config: readStoredConfig(input.nested('config')),
     ...readTimes(input),
   });
@@ -273,9 +280,9 @@ function readPartition(record: unknown): PartitionInfo {
     topic: readTopicName(input, 'topic'),
     partition: input.integer('partition', 0, MAX_PARTITIONS_PER_TOPIC - 1),
     leader: input.integer('leader', 0, MAX_BROKER_ID),
-    replicas: input.integers('replicas', BROKERS, MAX_REPLICATION_FACTOR),
-    isr: input.integers('isr', BROKERS, MAX_REPLICATION_FACTOR),
-    offlineReplicas: input.integers('offlineReplicas', BROKERS, MAX_REPLICATION_FACTOR),
+    replicas: input.integers('replicas', BROKERS, MAX_REPLICAS),
+    isr: input.integers('isr', BROKERS, MAX_REPLICAS),
+    offlineReplicas: input.integers('offlineReplicas', BROKERS, MAX_REPLICAS),
     leaderEpoch: input.integer('leaderEpoch', 0, MAX_STORED_EPOCH),
     partitionEpoch: input.integer('partitionEpoch', 0, MAX_STORED_EPOCH),
     ...readReassignment(input),
@@ -295,8 +302,8 @@ function readPartition(record: unknown): PartitionInfo {
 function readReassignment(input: InputReader): Pick<PartitionInfo, 'addingReplicas' | 'removingReplicas'> {
   if (!input.has('addingReplicas') && !input.has('removingReplicas')) return {};
   return {
-    addingReplicas: input.integers('addingReplicas', BROKERS, MAX_REPLICATION_FACTOR),
-    removingReplicas: input.integers('removingReplicas', BROKERS, MAX_REPLICATION_FACTOR),
+    addingReplicas: input.integers('addingReplicas', BROKERS, MAX_REPLICAS),
+    removingReplicas: input.integers('removingReplicas', BROKERS, MAX_REPLICAS),
   };
 }
 

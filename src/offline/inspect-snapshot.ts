@@ -2,9 +2,10 @@
  * Shows what a snapshot file contains. It is read as a node would read it: every block is verified, and every record
  * parsed.
  */
-import { ClusterError } from '../errors/errors.js';
+import { ClusterError, messageOf } from '../errors/errors.js';
 import { createMetadataMachine } from '../metadata/metadata-state-machine.js';
 import type { ClusterMetadata } from '../metadata/model.js';
+import { isMetadataSnapshot } from '../metadata/snapshot.js';
 import { corruptLog } from '../consensus/storage/corrupt-log.js';
 import { createNodeDisk } from '../consensus/storage/node-disk.js';
 import { openSnapshotFile } from '../consensus/storage/snapshot-files.js';
@@ -47,6 +48,8 @@ function inspect(path: string): SnapshotInspection {
     const { identity, description } = file.header;
     const records = recordsOf(path, file.read(0, file.contentBytes));
     const { index, term, configuration } = description;
+    if (records.index !== index || records.term !== term)
+      throw corruptLog(path, 0, `it is not the state at entry ${index}`);
     return {
       file: path,
       clusterId: identity.clusterId,
@@ -59,7 +62,7 @@ function inspect(path: string): SnapshotInspection {
       contentBytes: file.contentBytes,
       sessions: records.sessions.sessions.length,
       requestIds: records.requestIds.length,
-      state: metadataOf(records.machine),
+      state: isMetadataSnapshot(records.machine) ? metadataOf(path, records.machine) : null,
     };
   } finally {
     file.close();
@@ -74,14 +77,14 @@ function recordsOf(path: string, content: Uint8Array): SnapshotRecords {
   }
 }
 
-/** Null if the bytes are not those of the metadata state machine. Throws `UnsupportedVersion`. */
-function metadataOf(bytes: Uint8Array): ClusterMetadata | null {
+/** Throws `CorruptLog` and `UnsupportedVersion`. */
+function metadataOf(path: string, bytes: Uint8Array): ClusterMetadata {
   const machine = createMetadataMachine();
   try {
     machine.restore(bytes);
   } catch (error) {
     if (error instanceof ClusterError) throw error;
-    return null;
+    throw corruptLog(path, 0, `its metadata cannot be read (${messageOf(error)})`);
   }
   return machine.dump();
 }

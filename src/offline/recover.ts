@@ -24,6 +24,7 @@ import {
   type StoredCluster,
   type StoredNode,
 } from './stored-cluster.js';
+import { startingState } from './stored-state.js';
 
 export interface RecoverOptions {
   /** The node whose snapshot and log are kept. */
@@ -41,8 +42,8 @@ export interface RecoverReport {
 
 /**
  * Creates a new cluster from one node's files. The old folders are kept beside the new ones as `node-<id>.old`. Rejects
- * with `InvalidArgument`, `DataDirInUse`, `CorruptLog` if that node's files are damaged, and `StorageFailed`. After an
- * error nothing has changed.
+ * with `InvalidArgument`, `DataDirInUse`, `CorruptLog` if that node's files are damaged, `UnsupportedVersion` and
+ * `StorageFailed`. After an error nothing has changed.
  */
 export async function recover(dataDir: string, options: RecoverOptions): Promise<RecoverReport> {
   const { fromNode, acceptDataLoss } = readOptions(options);
@@ -75,6 +76,8 @@ function recoverFrom(cluster: StoredCluster, fromNode: unknown): RecoverReport {
   };
   const hasMessages = disk.list(dataDir).some((name) => name.startsWith('broker-'));
   const kept = keptLog(node, configuration, hasMessages ? beginning() : []);
+  // Valid checksums do not show that a node can start, so replay its files before anything changes.
+  startingState(cluster, node.snapshot).applyRuns(kept.content.entries);
   for (const member of members) {
     const identity = { clusterId, member };
     makeNewFolder(disk, dataDir, identity, (folder) => {

@@ -43,7 +43,7 @@ export interface LostEntries {
 
 /**
  * Rebuilds damaged logs from the intact records of all nodes. Rejects with `InvalidArgument` (no cluster),
- * `DataDirInUse`, `CorruptLog` (`cluster.json`) and `StorageFailed`.
+ * `DataDirInUse`, `CorruptLog` (`cluster.json`), `UnsupportedVersion` and `StorageFailed`.
  */
 export async function repair(dataDir: string): Promise<RepairReport> {
   return changeStoredCluster(dataDir, repairCluster);
@@ -67,6 +67,8 @@ function repairCluster(cluster: StoredCluster): RepairReport {
   const damaged = inspections.filter(({ refusal }) => refusal !== null);
   const identities = damaged.flatMap((each) => identityOf(each, cluster.file.clusterId, configuration) ?? []);
   if (lost.length === 0) {
+    // Throws before anything changes if the nodes could not replay the merged log.
+    startingState(cluster, snapshot).applyRuns(merged.entries);
     const term = 1 + Math.max(...logs.map((log) => log.term));
     for (const identity of identities) rebuild(cluster, identity, { merged, snapshot, term });
     takeNewFolders(cluster.disk, cluster.dataDir, cluster.file);
