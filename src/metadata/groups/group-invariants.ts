@@ -9,11 +9,16 @@ import type { GroupMember } from './group-member.js';
 import type { Condition, Group, GroupRecord } from './group-record.js';
 import { listOffsets } from './offsets.js';
 import { hasGeneration } from './classic/conditions.js';
+import { EXCLUSIVE_PARTITIONS } from './consumer/conditions.js';
 import { GROUP_TYPES } from './group-types.js';
 import { OFFSETS_TOPIC } from '../offsets-topic/state.js';
 
 /** Returns the first broken rule as a sentence. */
-export function findRecordProblem(image: ReadableImage, { group, offsets }: GroupRecord): string | undefined {
+export function findRecordProblem(
+  image: ReadableImage,
+  { group, offsets }: GroupRecord,
+  skipped: readonly Condition[] = [],
+): string | undefined {
   for (const { topic, partition } of listOffsets(offsets)) {
     if (topic === OFFSETS_TOPIC) continue;
     const record = findTopic(image, topic);
@@ -21,11 +26,8 @@ export function findRecordProblem(image: ReadableImage, { group, offsets }: Grou
       return `its offset is of ${partitionId(topic, partition)}, which exists`;
     }
   }
-  return findGroupProblem(group);
-}
-
-function findGroupProblem(group: Group): string | undefined {
-  return [...CONDITIONS, ...GROUP_TYPES[group.type].conditions].find(([holds]) => !holds(group))?.[1];
+  const conditions = [...CONDITIONS, ...GROUP_TYPES[group.type].conditions].filter((each) => !skipped.includes(each));
+  return conditions.find(([holds]) => !holds(group))?.[1];
 }
 
 /**
@@ -55,11 +57,7 @@ function haveSameMembers({ members }: Group, after: Group): boolean {
   return members.length === after.members.length && [...after.members].every((member) => known.has(identify(member)));
 }
 
-const CONDITIONS: readonly Condition[] = [
-  [
-    ({ state, members }) => (state === 'Empty') === (members.length === 0),
-    'it is Empty without members, and only then',
-  ],
+const DISTINCT_MEMBERS: readonly Condition[] = [
   [
     ({ members }) => new Set(Array.from(members, ({ memberId }) => memberId)).size === members.length,
     'its members differ',
@@ -72,3 +70,17 @@ const CONDITIONS: readonly Condition[] = [
     'no two members are of one instance',
   ],
 ];
+
+const CONDITIONS: readonly Condition[] = [
+  [
+    ({ state, members }) => (state === 'Empty') === (members.length === 0),
+    'it is Empty without members, and only then',
+  ],
+  ...DISTINCT_MEMBERS,
+];
+
+/**
+ * The conditions that a snapshot need not meet. Before rules version 11, a static member could return with the id of
+ * another member, and both then got the same partitions. Such a group outlasts a change of the rules.
+ */
+export const BROKEN_BY_EARLIER_RULES: readonly Condition[] = [...DISTINCT_MEMBERS, EXCLUSIVE_PARTITIONS];

@@ -19,7 +19,7 @@ import { readTopicName } from '../topic-operations.js';
 import type { Assignment } from './assignors.js';
 import { readLeaderEpoch, readOffset } from './commit.js';
 import { LEAVES_TEMPORARILY, readChanges } from './consumer/consumer-input.js';
-import { findRecordProblem } from './group-invariants.js';
+import { BROKEN_BY_EARLIER_RULES, findRecordProblem } from './group-invariants.js';
 import { findGroup, listGroups, putGroup, putOffsets } from './group-image.js';
 import { readClient, readGroupId, readInstanceId, readMemberId, readName } from './group-input.js';
 import type { ConsumerMember, GroupMember } from './group-member.js';
@@ -120,7 +120,7 @@ export function putStoredGroups(draft: ImageDraft, groups: readonly unknown[], s
     putOffsets(draft, group, offsets);
   }
   for (const record of listGroups(draft)) {
-    const problem = findRecordProblem(draft, record);
+    const problem = findRecordProblem(draft, record, BROKEN_BY_EARLIER_RULES);
     assert(problem === undefined, `group ${record.group.groupId} in the snapshot is invalid: ${problem ?? ''}`);
   }
 }

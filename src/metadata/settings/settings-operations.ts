@@ -82,7 +82,10 @@ export function putSettings(draft: ImageDraft, resource: ResourceSettings): void
 export function readSettings(input: InputReader, kinds = SETTABLE_KINDS): ResourceSettings {
   const resource = readResource(input, kinds);
   const stored = input.nested('values');
-  return { ...resource, values: Object.fromEntries(stored.names().map((name) => [name, readValue(stored, name)])) };
+  // Ages are limited by the number of their marks, not by their length.
+  const read = (name: string): string =>
+    resource.kind === 'age' ? stored.text(name, 'a string', () => true) : readValue(stored, name);
+  return { ...resource, values: Object.fromEntries(stored.names().map((name) => [name, read(name)])) };
 }
 
 function readResource(input: InputReader, kinds: readonly ResourceKind[]): Pick<ResourceSettings, 'kind' | 'name'> {

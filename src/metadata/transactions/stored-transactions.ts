@@ -4,7 +4,7 @@ import { readLeaderEpoch, readOffset } from '../groups/commit.js';
 import { readGroupId } from '../groups/group-input.js';
 import type { ImageDraft } from '../image.js';
 import { InputReader } from '../input-reader.js';
-import { MAX_OFFSETS_PER_COMMIT } from '../limits.js';
+import { MAX_PRODUCER_EPOCH } from '../limits.js';
 import { readPartitions, readProducerEpoch, readTimeout, readTransactionalId } from './transaction-input.js';
 import { findTransaction, putTransaction } from './transaction-image.js';
 import { type PendingOffsets, type Transaction, type TransactionState } from './transaction.js';
@@ -33,7 +33,9 @@ function readTransaction(input: InputReader): Transaction {
   const time = (name: string): number => input.integer(name, 0, Number.MAX_SAFE_INTEGER);
   return {
     transactionalId: readTransactionalId(input),
-    ...readProducerEpoch(input),
+    producerId: input.integer('producerId', 0, Number.MAX_SAFE_INTEGER),
+    // Fencing raises even the highest epoch that a producer can use.
+    producerEpoch: input.integer('producerEpoch', 0, MAX_PRODUCER_EPOCH + 1),
     previous: input.value('previous') === null ? null : readProducerEpoch(input.nested('previous')),
     timeoutMs: readTimeout(input),
     state: input.choice('state', STATES) ?? 'Empty',
@@ -46,7 +48,8 @@ function readTransaction(input: InputReader): Transaction {
 }
 
 function readPending(input: InputReader): PendingOffsets {
-  const offsets = input.readers('offsets', MAX_OFFSETS_PER_COMMIT).map((each) => ({
+  // The offsets of several commits add up.
+  const offsets = input.readers('offsets', Number.MAX_SAFE_INTEGER).map((each) => ({
     ...readOffset(each),
     ...readLeaderEpoch(each),
     committedAt: each.integer('committedAt', 0, Number.MAX_SAFE_INTEGER),

@@ -1,8 +1,25 @@
 /** The invariants of a consumer protocol group. */
+import { MAX_GENERATION } from '../../limits.js';
 import { partitionId } from '../../model.js';
 import type { GroupMember } from '../group-member.js';
 import type { Condition } from '../group-record.js';
 import { hasReachedTarget } from './reconciliation.js';
+
+/** Epochs wrap around, so a member that seems ahead by more than half of their range is behind. */
+export const NO_MEMBER_AHEAD: Condition = [
+  ({ members, generation }) =>
+    [...members].every(({ consumer }) => {
+      if (consumer === undefined) return false;
+      const lead = consumer.memberEpoch - generation;
+      return lead <= 0 || lead > MAX_GENERATION / 2;
+    }),
+  'no member is ahead of it',
+];
+
+export const EXCLUSIVE_PARTITIONS: Condition = [
+  ({ members }) => !sharePartitions(members),
+  'no two members have the same partition',
+];
 
 export const CONSUMER_CONDITIONS: readonly Condition[] = [
   [({ leader }) => leader === '', 'it has no leader'],
@@ -17,11 +34,8 @@ export const CONSUMER_CONDITIONS: readonly Condition[] = [
       ),
     'a member is ready once it has its partitions',
   ],
-  [({ members }) => !sharePartitions(members), 'no two members have the same partition'],
-  [
-    ({ members, generation }) => [...members].every(({ consumer }) => (consumer?.memberEpoch ?? 0) <= generation),
-    'no member is ahead of it',
-  ],
+  EXCLUSIVE_PARTITIONS,
+  NO_MEMBER_AHEAD,
 ];
 
 /** `counts`: selects the topics to check. */

@@ -6,6 +6,7 @@
 import type { ReadableImage } from '../../image.js';
 import { findReadTopic } from '../../offsets-topic/state.js';
 import { topicIdOf } from '../../topic-id.js';
+import { NO_MEMBER_AHEAD } from '../consumer/conditions.js';
 import { isConsumer, type Consumer } from '../consumer/consumer-groups.js';
 import { beginEpochWithoutTargets, nextEpoch, type ChangedConsumer } from '../consumer/transitions.js';
 import { areSameTopics, hasSameSubscription, subscribedTopicsOf, topicIdsFor } from '../consumer/subscriptions.js';
@@ -20,11 +21,7 @@ const SHARE_ASSIGNOR = 'simple';
 export const SHARE_CONDITIONS: readonly Condition[] = [
   [({ leader }) => leader === '', 'it has no leader'],
   [({ state }) => state === 'Empty' || state === 'Stable', 'it is Empty or Stable'],
-  [
-    ({ members, generation }) =>
-      [...members].every(({ consumer }) => (consumer?.memberEpoch ?? Infinity) <= generation),
-    'no member is ahead of it',
-  ],
+  NO_MEMBER_AHEAD,
 ];
 
 export function emptyShareGroup(groupId: string, timestamp: number): Group {

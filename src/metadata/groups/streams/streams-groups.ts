@@ -7,7 +7,7 @@ import type { ReadableImage } from '../../image.js';
 import { compareCodeUnits } from '../../code-units.js';
 import { findReadTopic } from '../../offsets-topic/state.js';
 import { topicIdOf } from '../../topic-id.js';
-import { sharePartitions } from '../consumer/conditions.js';
+import { NO_MEMBER_AHEAD, sharePartitions } from '../consumer/conditions.js';
 import { beginEpochWithoutTargets, setTargets } from '../consumer/transitions.js';
 import type { Condition, Group, GroupState, SubscribedTopic } from '../group-record.js';
 import { emptyGroup, setState } from '../group-changes.js';
@@ -23,11 +23,8 @@ export const STREAMS_CONDITIONS: readonly Condition[] = [
   [({ leader }) => leader === '', 'it has no leader'],
   [(group) => isStreamsGroup(group) && group.state === stateOf(group), 'its state follows from its topics and members'],
   [({ members }) => !sharePartitions(members, isActiveKey), 'no task is active at two members'],
-  [
-    ({ members, generation }) =>
-      [...members].every(({ consumer, streams }) => streams && (consumer?.memberEpoch ?? Infinity) <= generation),
-    'no member is ahead of it',
-  ],
+  [({ members }) => [...members].every(({ streams }) => streams !== undefined), 'its members are streams clients'],
+  NO_MEMBER_AHEAD,
 ];
 
 export function isStreamsGroup(group: Group): group is StreamsGroup {

@@ -54,7 +54,7 @@ export function readStreamsState(input: InputReader): StreamsState {
   return {
     topology: readTopology(input.nested('topology')),
     isReady: input.flag('isReady'),
-    changelogPartitions: readInt32(input, 'changelogPartitions'),
+    changelogPartitions: input.integer('changelogPartitions', 0, Number.MAX_SAFE_INTEGER),
     standbyReplicas: input.integer('standbyReplicas', 0, INT32.to),
     endpointEpoch: input.integer('endpointEpoch', 0, MAX_GENERATION),
     ...readWhere(input, 'delayedUntil', (name) => input.integer(name, 0, Number.MAX_SAFE_INTEGER)),
