@@ -5,6 +5,7 @@
 import fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
+import type { TopicInfo } from '../../src/metadata/model.js';
 import { repositoryRoot } from '../support/repository.js';
 
 /** Logs are preallocated, so files end in many zeros. The fixture stores only how many. */
@@ -30,6 +31,12 @@ export interface Replayed {
 export interface FolderFixture {
   readonly files: readonly KeptFile[];
   readonly replayed: Replayed;
+}
+
+export interface ClearedFixture {
+  readonly files: readonly KeptFile[];
+  /** As the cluster reported them before it stopped. */
+  readonly topics: readonly TopicInfo[];
 }
 
 export interface EtcdFixture {

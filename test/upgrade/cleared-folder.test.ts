@@ -1,0 +1,48 @@
+/**
+ * A folder that 64cab531 wrote and could not open. Its snapshots have a topic that was modified before its creation,
+ * and the log after them clears topics whose `extra` keys are not sorted. See `write-cleared-folder.ts`.
+ */
+import fs from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { recover } from '../../src/index.js';
+import { equalState, withCluster } from '../support/clusters.js';
+import { withDataDir } from '../support/data-dirs.js';
+import { repositoryRoot } from '../support/repository.js';
+import { restoreFiles, type ClearedFixture } from './fixture.js';
+
+const test = suite('a data folder that was cleared');
+
+const fixture = new URL('test/upgrade/cleared-64cab531.json.gz', repositoryRoot);
+const { files, topics } = JSON.parse(gunzipSync(fs.readFileSync(fixture)).toString()) as ClearedFixture;
+
+function assertWhole(dataDir: string): Promise<void> {
+  return withCluster('cleared folder', { brokers: 1, dataDir, proposalTimeoutMs: 60_000 }, async (cluster) => {
+    for (const { name } of topics) {
+      const messages = await cluster.topic(name).messages({ atLeast: 1, timeoutMs: 120_000 });
+      assert.equal(
+        messages.map(({ value }) => value),
+        [name],
+      );
+    }
+    await equalState(cluster);
+    assert.equal(await cluster.store().listTopics(), topics);
+  });
+}
+
+test('it opens with its messages, and with the topics that the release last reported', () =>
+  withDataDir(async (dataDir) => {
+    assert.ok(topics.some(({ createdAt, modifiedAt }) => modifiedAt < createdAt));
+    restoreFiles(files, dataDir);
+    await assertWhole(dataDir);
+  }));
+
+test('it can be recovered from one node', () =>
+  withDataDir(async (dataDir) => {
+    restoreFiles(files, dataDir);
+    await recover(dataDir, { fromNode: 1, acceptDataLoss: true });
+    await assertWhole(dataDir);
+  }));
+
+test.run();
