@@ -296,6 +296,7 @@ function readPartition(record: unknown): PartitionInfo {
     checkReassignment(partition) ??
     checkLeader(leader, isr);
   assert(refusal === undefined && replicas.length > 0, refusal?.error.message ?? 'a partition has replicas');
+  assert(partition.modifiedAt >= partition.createdAt, 'a partition is modified after it was created');
   return partition;
 }
 
@@ -307,7 +308,7 @@ function readReassignment(input: InputReader): Pick<PartitionInfo, 'addingReplic
   };
 }
 
-/** The times may be in either order: up to rules version 15, a clear dates its changes by the caller's clock alone. */
+/** A topic's times may be in either order: up to rules version 15, a clear dates changes by the caller's clock. */
 function readTimes(input: InputReader): { createdAt: number; modifiedAt: number } {
   return {
     createdAt: input.integer('createdAt', 0, Number.MAX_SAFE_INTEGER),

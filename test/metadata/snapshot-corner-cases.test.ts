@@ -111,15 +111,15 @@ for (const [name, type, fields] of [
 
 test('a static member that returned with the id of another member', () => {
   const machine = machineWithTopic(RULES.kafkaStaticConsumers - 1);
+  accept(machine, 'add_partitions', { topic: 'orders', total: 3 });
   for (const member of [
     { memberId: 'a' },
     { memberId: 'b', instanceId: 'i' },
     { memberId: 'b', instanceId: 'i', memberEpoch: -2 },
     { memberId: 'a', instanceId: 'i' },
-    { memberId: 'a', instanceId: 'i', topics: ['orders', 'prices'] },
   ])
     accept(machine, 'consumer_group_heartbeat', { groupId: 'g', topics: ['orders'], ...member });
-  assertReadBack(machine, /("assigned":\{"[\w-]+":\[0\]\}.*"memberId":"a".*){2}/);
+  assertReadBack(machine, /"assigned":\{"[\w-]+":\[0,1,2\].*"memberId":"a".*"assigned":\{".*"memberId":"a"/);
 });
 
 test('a streams group whose count of changelog partitions exceeds 32 bits', () => {

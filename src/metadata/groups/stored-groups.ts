@@ -4,6 +4,7 @@
  * anything that operations could not have created throws.
  */
 import { assert, must } from '../../errors/assert.js';
+import { has } from '../../versions/rules.js';
 import type { ImageDraft } from '../image.js';
 import { InputReader } from '../input-reader.js';
 import {
@@ -119,8 +120,9 @@ export function putStoredGroups(draft: ImageDraft, groups: readonly unknown[], s
     const { group } = must(findGroup(draft, groupId), 'every offset is of a group');
     putOffsets(draft, group, offsets);
   }
+  const skipped = has(draft.rules, 'consumerProtocol') ? BROKEN_BY_EARLIER_RULES : [];
   for (const record of listGroups(draft)) {
-    const problem = findRecordProblem(draft, record, BROKEN_BY_EARLIER_RULES);
+    const problem = findRecordProblem(draft, record, skipped);
     assert(problem === undefined, `group ${record.group.groupId} in the snapshot is invalid: ${problem ?? ''}`);
   }
 }
