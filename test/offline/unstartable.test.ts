@@ -43,7 +43,8 @@ for (const [what, valid, invalid] of [
     withDataDir(async (dataDir) => {
       await fill(dataDir);
       rewriteSnapshot(dataDir, 1, (content) => content.replace(valid, invalid));
-      const [file, target] = [join(dataDir, 'saved'), join(dataDir, 'restored')];
+      const file = join(dataDir, 'saved');
+      const target = join(dataDir, 'restored');
       await saveSnapshot(dataDir, file);
       assert.is(await codeOf(restoreSnapshot(file, target)), 'CorruptLog');
       assert.not(fs.existsSync(target));
