@@ -5,7 +5,6 @@
 import { has } from '../versions/rules.js';
 import { agesIn, agesKey, MAX_AGE_MS, withMark, type AgedMetadata, type AgeMark } from './ages.js';
 import { malformed, type OperationResult } from './operation-result.js';
-import { compareCodeUnits } from './code-units.js';
 import { listGroups } from './groups/group-image.js';
 import { expireGroup } from './groups/retention.js';
 import { eachTopicRecord, findPartition, type ImageDraft, type TopicRecord } from './image.js';
@@ -105,8 +104,6 @@ function bindOlderAges(draft: ImageDraft): ResourceSettings[] {
   const older = listSettings(draft).filter((each) => each.kind === 'age' && each.name !== '' && isOfOlderRules(each));
   if (older.length === 0) return [];
   const records = recordsById(draft);
-  // Watchers must see the same order on every node.
-  older.sort((one, other) => compareCodeUnits(one.name, other.name));
   return older.map((stored) => {
     const [topicId = '', partition] = stored.name.split(':');
     const record = records.get(topicId);

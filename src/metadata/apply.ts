@@ -25,7 +25,8 @@ import { InputReader } from './input-reader.js';
 import { alterIsr } from './partitions/isr-operations.js';
 import { MAX_PLACEMENT_SEED } from './limits.js';
 import { decodeOperation } from './operation-codec.js';
-import { sinceRule, type OperationContext, type OperationHandler } from './operation-handler.js';
+import type { OperationContext, OperationHandler } from './operation-handler.js';
+import { OPERATION_RULES } from './operation-rules.js';
 import type { OperationType } from './operations.js';
 import {
   createPartition,
@@ -44,7 +45,7 @@ import { alterSettings, clearSettings } from './settings/settings-operations.js'
 import { alterTopicConfigs, updateTopic } from './settings/topic-config-operations.js';
 import { createTopic, createTopics, deleteTopic } from './topic-operations.js';
 import { TRANSACTION_HANDLERS } from './transactions/transaction-handlers.js';
-import { has, NEWEST_RULES } from '../versions/rules.js';
+import { has, NEWEST_RULES, RULES } from '../versions/rules.js';
 import { noteGroups, reserveRecords } from './offsets-topic/state-operations.js';
 import { ageMessages, ageMetadata, bindingOlderAges } from './age-operations.js';
 import { WIDEST_SETTINGS } from './settings/cluster-settings.js';
@@ -73,22 +74,24 @@ const HANDLERS: Readonly<Record<OperationType, OperationHandler>> = {
   alter_isr: alterIsr,
   elect_leaders: electLeaders,
   alter_reassignments: alterReassignments,
-  begin_after_recovery: sinceRule('recoveryOperation', beginAfterRecovery),
-  alter_settings: sinceRule('resourceSettings', alterSettings),
-  clear_settings: sinceRule('resourceSettings', clearSettings),
-  reset_metadata: sinceRule('resetOperation', resetMetadata),
-  clear_metadata: sinceRule('clearing', clearMetadata),
-  advance_offsets: sinceRule('clearing', advanceOffsets),
-  write_share_state: sinceRule('shareGroups', writeShareState),
-  alter_share_offsets: sinceRule('shareGroups', alterShareOffsets),
-  age_metadata: sinceRule('ageing', ageMetadata),
-  age_messages: sinceRule('ageing', ageMessages),
-  reserve_records: sinceRule('offsetsTopic', reserveRecords),
+  begin_after_recovery: beginAfterRecovery,
+  alter_settings: alterSettings,
+  clear_settings: clearSettings,
+  reset_metadata: resetMetadata,
+  clear_metadata: clearMetadata,
+  advance_offsets: advanceOffsets,
+  write_share_state: writeShareState,
+  alter_share_offsets: alterShareOffsets,
+  age_metadata: ageMetadata,
+  age_messages: ageMessages,
+  reserve_records: reserveRecords,
   ...GROUP_HANDLERS,
   ...TRANSACTION_HANDLERS,
 };
 export const OPERATION_TYPES = Object.keys(HANDLERS) as OperationType[];
-const HANDLER_OF: ReadonlyMap<string, OperationHandler> = new Map(Object.entries(HANDLERS));
+const OPERATIONS: ReadonlyMap<string, { readonly handler: OperationHandler; readonly since: number }> = new Map(
+  OPERATION_TYPES.map((type) => [type, { handler: HANDLERS[type], since: RULES[OPERATION_RULES[type]] }]),
+);
 
 const MAX_SHOWN_TYPE = 40;
 
@@ -109,16 +112,14 @@ function applyOperation(draft: ImageDraft, given: unknown, entry: LogEntry): Ope
     : draft.lastModified;
   const placementSeed = operation.has('placementSeed') ? operation.integer('placementSeed', 0, MAX_PLACEMENT_SEED) : 0;
   if (operation.problem !== undefined) return malformed(operation.problem);
-  const handler = HANDLER_OF.get(type);
-  if (handler === undefined) {
-    const shown = type.slice(0, MAX_SHOWN_TYPE);
-    return rejected('UnknownOperation', `Unknown operation "${shown}".`);
-  }
+  const known = OPERATIONS.get(type);
+  if (known === undefined) return rejected('UnknownOperation', `Unknown operation "${type.slice(0, MAX_SHOWN_TYPE)}".`);
+  if (draft.rules < known.since) return needsNewerRules(type, known.since, draft.rules);
   // Built field by field, since this runs for every operation and an object from a spread is much slower to copy.
   const { index, indexes } = entry;
   const context = { index: uniqueIndex(draft, index), timestamp, placementSeed, indexes };
   const input = new InputReader(operation.value('data'), '', { problem: undefined, rules: draft.rules });
-  const result = handler(draft, input, context);
+  const result = known.handler(draft, input, context);
   if (draft.changes.length > 0) {
     assert('value' in result, `a refused ${type} changes nothing`);
     if (has(draft.rules, 'kafkaReplicationFactors')) followReplicas(draft, timestamp);
@@ -127,6 +128,13 @@ function applyOperation(draft: ImageDraft, given: unknown, entry: LogEntry): Ope
     draft.lastModified = Math.max(draft.lastModified, timestamp);
   }
   return result;
+}
+
+function needsNewerRules(type: string, needed: number, present: number): OperationResult {
+  return rejected(
+    'UnknownOperation',
+    `The operation "${type}" needs version ${needed} of the metadata rules, but version ${present} is in force.`,
+  );
 }
 
 /** For operations that can be tried out: with `validateOnly` they work on a copy, which is discarded. */

@@ -14,9 +14,9 @@ import { defaultTopicConfig, type PartitionInfo, type ResourceSettings, type Top
 import type { OperationContext } from './operation-handler.js';
 import { checkRegistered } from './partitions/assignment.js';
 import { newPartition } from './partitions/partition.js';
-import { isLasting } from './settings/resource-settings.js';
+import { isLasting, listSettings } from './settings/resource-settings.js';
 import { putSettings, readSettings } from './settings/settings-operations.js';
-import { mergeConfig } from './settings/topic-config.js';
+import { equalConfigs, isFromSnapshot, mergeConfig } from './settings/topic-config.js';
 import { conflictIn } from './settings/topic-config-rules.js';
 import { makeTopicId } from './topic-id.js';
 import { readFirstLeaderEpoch, readTopicName, readTopicShape } from './topic-operations.js';
@@ -41,7 +41,7 @@ interface BaselineTopic {
 }
 
 export function baselineOf(image: Image): MetadataBaseline {
-  const settings = [...image.settings.values()].filter(isLasting);
+  const settings = listSettings(image).filter(isLasting);
   return { topics: listTopicRecords(image).map(describeTopic), settings };
 }
 
@@ -103,11 +103,24 @@ export function readBaseline(input: InputReader, draft: ImageDraft, context: Ope
 }
 
 function restoreConfig(draft: ImageDraft, kept: TopicRecord, config: TopicConfig, context: OperationContext): void {
-  if (JSON.stringify(kept.info.config) === JSON.stringify(config)) return;
+  if (isSameConfig(draft, kept.info.config, config)) return;
   changeTopic(draft, kept, (topic) => {
     topic.config = config;
-    topic.modifiedAt = context.timestamp;
+    topic.modifiedAt = modificationTime(draft, kept, context.timestamp);
   });
+}
+
+/**
+ * Under earlier rules, another order of the settings counts as a change. A snapshot has lost their order, so there it
+ * is assumed to be the baseline's, as it is on other nodes unless a setting was deleted and set again.
+ */
+function isSameConfig({ rules }: ImageDraft, kept: TopicConfig, config: TopicConfig): boolean {
+  if (has(rules, 'configsByValue') || isFromSnapshot(kept)) return equalConfigs(kept, config);
+  return JSON.stringify(kept) === JSON.stringify(config);
+}
+
+function modificationTime({ rules }: ImageDraft, { info }: TopicRecord, timestamp: number): number {
+  return has(rules, 'monotonicTopicTimes') ? Math.max(info.modifiedAt, timestamp) : timestamp;
 }
 
 /**
@@ -155,7 +168,7 @@ function restorePartitions(
   changeTopic(draft, kept, (next) => {
     next.numPartitions = places.length;
     next.replicationFactor = topic.replicationFactor;
-    next.modifiedAt = timestamp;
+    next.modifiedAt = modificationTime(draft, kept, timestamp);
   });
   putPartitions(draft, topic.name, added);
 }

@@ -177,10 +177,8 @@ export function nameOfTopic({ info }: TopicRecord): string {
 }
 
 /** Lists the topics, sorted by name in code-unit order. */
-export function listTopicRecords(image: Image): TopicRecord[] {
-  const records: TopicRecord[] = [];
-  for (const bucket of image.topics) records.push(...bucket.values());
-  return records.sort((a, b) => compareCodeUnits(a.info.name, b.info.name));
+export function listTopicRecords(image: ReadableImage): TopicRecord[] {
+  return [...eachTopicRecord(image)].sort((a, b) => compareCodeUnits(a.info.name, b.info.name));
 }
 
 /** In no particular order: it differs between a node that restored a snapshot and one that applied each operation. */

@@ -1,6 +1,5 @@
-/** What the handler of an operation receives, what it must promise, and the rule that introduced it. */
-import { has, type RuleName } from '../versions/rules.js';
-import { rejected, type OperationResult } from './operation-result.js';
+/** What the handler of an operation receives, and what it must promise. */
+import type { OperationResult } from './operation-result.js';
 import type { ImageDraft } from './image.js';
 import type { InputReader } from './input-reader.js';
 import type { Indexes } from './indexes.js';
@@ -25,9 +24,3 @@ export interface OperationContext {
  * rolled back. It must not replace a record with an equal one, since every replacement counts as a change.
  */
 export type OperationHandler = (draft: ImageDraft, input: InputReader, context: OperationContext) => OperationResult;
-
-/** Under older rules the operation does not exist, and keeps its old result of UnknownOperation. */
-export function sinceRule(rule: RuleName, handler: OperationHandler): OperationHandler {
-  return (draft, input, context) =>
-    has(draft.rules, rule) ? handler(draft, input, context) : rejected('UnknownOperation', 'unknown operation');
-}

@@ -5,7 +5,7 @@
  */
 import type { OperationResult } from './operation-result.js';
 import type { ImageDraft } from './image.js';
-import { eachTopicRecord, listPartitionsOf } from './image.js';
+import { listPartitionsOf, listTopicRecords } from './image.js';
 import { putPartitions } from './image-draft.js';
 import type { InputReader } from './input-reader.js';
 import type { OperationContext } from './operation-handler.js';
@@ -22,7 +22,7 @@ export function beginAfterRecovery(
   { timestamp }: OperationContext,
 ): OperationResult {
   draft.recoveries += 1;
-  for (const record of [...eachTopicRecord(draft)]) {
+  for (const record of listTopicRecords(draft)) {
     const raised = listPartitionsOf(record).map((partition) =>
       revisePartition(partition, { ...partition, leaderEpoch: partition.leaderEpoch + LOST_EPOCHS }, timestamp),
     );

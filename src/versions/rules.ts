@@ -6,8 +6,9 @@
  *
  *     if (has(draft.rules, 'topicIds')) …
  *
- * The same holds for new operations and new fields of operations: under earlier versions, such operations fail with
- * `UnknownOperation`, and such fields are ignored. The wording of errors is not a rule, since digests exclude it.
+ * The same holds for new operations (`metadata/operation-rules.ts`) and new fields of operations: under earlier
+ * versions, such operations fail with `UnknownOperation`, and such fields are ignored. The wording of errors is not a
+ * rule, since digests exclude it.
  */
 import { ClusterError } from '../errors/errors.js';
 
@@ -29,10 +30,12 @@ const VERSIONS = [
   'Clients can read `__consumer_offsets`, data can be aged, there are share groups and streams groups, and brokers and topics have more settings that take effect.',
   'A cluster can be cleared around the topics, groups and transactions of connected clients, and the ages of messages name their leader epochs.',
   'A clear gives topics the partitions of the baseline back, lowers offsets beyond the end, and drops those of open transactions.',
+  'A clear ignores the order of settings and never moves the modification time of a topic back, and heartbeats return assignments sorted by topic id.',
 ] as const;
 
 /** The version that introduced each rule. Those that begin with `kafka` replace an earlier rule with Kafka 4.4's. */
 export const RULES = {
+  firstOperations: 0,
   takeOverInShutdown: 1,
   topicIds: 2,
   staticMembers: 3,
@@ -93,6 +96,9 @@ export const RULES = {
   clearing: 14,
   agesOfEpochs: 14,
   clearRestores: 15,
+  configsByValue: 16,
+  monotonicTopicTimes: 16,
+  sortedAssignments: 16,
 } as const;
 
 export type RuleName = keyof typeof RULES;

@@ -1,5 +1,5 @@
 /** The handler of each group operation. */
-import { sinceRule, type OperationHandler } from '../operation-handler.js';
+import type { OperationHandler } from '../operation-handler.js';
 import { commitOffsets, deleteOffsets } from './commit.js';
 import { consumerGroupHeartbeat, streamsGroupHeartbeat } from './heartbeat.js';
 import { fenceConsumers } from './consumer/fence-consumers.js';
@@ -13,15 +13,15 @@ export const GROUP_HANDLERS: Readonly<Record<keyof GroupOperationData, Operation
   join_group: joinGroup,
   sync_group: syncGroup,
   leave_group: leaveGroup,
-  reserve_member: sinceRule('memberOperations', reserveMember),
-  remove_members: sinceRule('memberOperations', removeNamedMembers),
+  reserve_member: reserveMember,
+  remove_members: removeNamedMembers,
   commit_offsets: commitOffsets,
-  delete_offsets: sinceRule('offsetDeletion', deleteOffsets),
+  delete_offsets: deleteOffsets,
   delete_group: deleteGroup,
   expire_group_members: expireGroupMembers,
   complete_rebalance: completeRebalance,
   expire_offsets: expireOffsets,
-  consumer_group_heartbeat: sinceRule('consumerProtocol', consumerGroupHeartbeat),
-  streams_group_heartbeat: sinceRule('streamsGroups', streamsGroupHeartbeat),
-  fence_consumers: sinceRule('consumerProtocol', fenceConsumers),
+  consumer_group_heartbeat: consumerGroupHeartbeat,
+  streams_group_heartbeat: streamsGroupHeartbeat,
+  fence_consumers: fenceConsumers,
 };

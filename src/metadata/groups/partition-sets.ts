@@ -1,5 +1,8 @@
 /** Partitions as sets, grouped by topic, in the form in which assignors return them. */
+import { has } from '../../versions/rules.js';
+import { sortedByKey } from '../code-units.js';
 import type { Assignment } from './assignors.js';
+import type { TopicPartitions } from './operations.js';
 
 export const NO_PARTITIONS: Assignment = Object.freeze({});
 
@@ -52,4 +55,11 @@ export function areSameSets(one: Assignment, other: Assignment): boolean {
       return others?.length === numbers.length && numbers.every((partition, index) => partition === others[index]);
     })
   );
+}
+
+/** The form of Kafka's messages. */
+export function listByTopicId(assignment: Assignment, rules: number): TopicPartitions[] {
+  const entries = Object.entries(assignment);
+  const ordered = has(rules, 'sortedAssignments') ? sortedByKey(entries) : entries;
+  return ordered.map(([topicId, partitions]) => ({ topicId, partitions }));
 }

@@ -1,11 +1,11 @@
 /** The records that Kafka would write into `__consumer_offsets` for a change of a group, before they are encoded. */
 import type { GroupEntry } from '../../kafka/protocol/schemas/offsets-topic.js';
-import type { Assignment } from '../groups/assignors.js';
+import { NEWEST_RULES } from '../../versions/rules.js';
 import { textToBytes } from '../groups/bytes-as-text.js';
 import { isConsumer } from '../groups/consumer/consumer-groups.js';
 import { metadataOf, type GroupMember } from '../groups/group-member.js';
 import type { Group, GroupSide } from '../groups/group-record.js';
-import { isEmptySet } from '../groups/partition-sets.js';
+import { isEmptySet, listByTopicId } from '../groups/partition-sets.js';
 import type { Image, Replaced } from '../image.js';
 import { topicIdOf } from '../topic-id.js';
 import { findReadTopic } from './state.js';
@@ -123,16 +123,12 @@ function memberEntries(groupId: string, member: GroupMember): GroupEntry[] {
   const waiting = member.ready ? STABLE : UNRELEASED_PARTITIONS;
   const current = {
     state: isEmptySet(revoking) ? waiting : UNREVOKED_PARTITIONS,
-    assignedPartitions: listOf(assigned),
-    partitionsPendingRevocation: listOf(revoking),
+    assignedPartitions: listByTopicId(assigned, NEWEST_RULES),
+    partitionsPendingRevocation: listByTopicId(revoking, NEWEST_RULES),
   };
   return [
     { type: 'member', key, value: { instanceId, rackId, clientId, clientHost, rebalanceTimeoutMs, ...subscription } },
-    { type: 'target', key, value: { topicPartitions: listOf(target) } },
+    { type: 'target', key, value: { topicPartitions: listByTopicId(target, NEWEST_RULES) } },
     { type: 'assignment', key, value: { memberEpoch, previousMemberEpoch, ...current } },
   ];
-}
-
-function listOf(assignment: Assignment): { topicId: string; partitions: readonly number[] }[] {
-  return Object.entries(assignment).map(([topicId, partitions]) => ({ topicId, partitions }));
 }

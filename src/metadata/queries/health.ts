@@ -6,7 +6,7 @@
 import { isFenced } from '../broker-states.js';
 import type { Chunk, Image, TopicRecord } from '../image.js';
 import type { LongWork } from '../long-work.js';
-import { compareCodeUnits } from '../code-units.js';
+import { compareCodeUnits, sortedByKey } from '../code-units.js';
 import { PARTITIONS_PER_CHUNK } from '../image.js';
 import type { InputReader } from '../input-reader.js';
 import { changedSettingsOf } from '../settings/kafka-settings.js';
@@ -138,7 +138,7 @@ export function* healthOf(image: Image, defaultMinIsr = 1): LongWork<MetadataHea
 
 function* addBucket<Kept>(
   all: Tally,
-  bucket: ReadonlyMap<unknown, Kept>,
+  bucket: ReadonlyMap<string | number, Kept>,
   known: WeakMap<object, Tally>,
   count: (tally: Tally, record: Kept) => LongWork<void>,
 ): LongWork<void> {
@@ -146,7 +146,7 @@ function* addBucket<Kept>(
   let tally = known.get(bucket);
   if (tally === undefined) {
     tally = new Tally();
-    for (const record of bucket.values()) yield* count(tally, record);
+    for (const [, record] of sortedByKey(bucket)) yield* count(tally, record);
     known.set(bucket, tally);
   }
   all.add(tally);

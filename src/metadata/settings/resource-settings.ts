@@ -2,7 +2,8 @@
  * Dynamic settings of brokers, clients, groups and users. Topics keep their settings in their own record. The metadata
  * stores any setting; its readers know which ones have an effect.
  */
-import { isDraft, type ImageDraft, type ReadableImage } from '../image.js';
+import { sortedByKey } from '../code-units.js';
+import { isDraft, type ReadableImage } from '../image.js';
 import type { ResourceKind, ResourceSettings } from '../model.js';
 
 /** Result: the ResourceSettings. */
@@ -41,9 +42,10 @@ export function findSettings(image: ReadableImage, key: string): ResourceSetting
   return changed === undefined ? image.base.settings.get(key) : (changed ?? undefined);
 }
 
-export function listSettings(draft: ImageDraft): ResourceSettings[] {
-  const keys = new Set([...draft.base.settings.keys(), ...draft.changedSettings.keys()]);
-  return [...keys].flatMap((key) => findSettings(draft, key) ?? []);
+/** Sorted by key, so that all nodes have the same order. */
+export function listSettings(image: ReadableImage): ResourceSettings[] {
+  const settings = isDraft(image) ? new Map([...image.base.settings, ...image.changedSettings]) : image.settings;
+  return sortedByKey(settings).flatMap(([, resource]) => resource ?? []);
 }
 
 /** Whether a baseline keeps these settings. A moved coordinator is a fault, which a reset must end. */

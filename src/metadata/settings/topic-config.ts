@@ -56,6 +56,13 @@ export function isWholeConfig(isGiven: (field: keyof TopicConfig) => boolean): b
   return isGiven('extra') && FIELDS.every(isGiven);
 }
 
+const extrasFromSnapshots = new WeakSet<TopicConfig['extra']>();
+
+/** Whether `extra` is as a snapshot has sorted it, and so no longer in the order in which it was set. */
+export function isFromSnapshot({ extra }: Readonly<TopicConfig>): boolean {
+  return extrasFromSnapshots.has(extra);
+}
+
 /** As stored in a snapshot, whatever rules were in force when it was written. */
 export function readStoredConfig(input: InputReader): TopicConfig {
   const config = defaultTopicConfig();
@@ -63,6 +70,7 @@ export function readStoredConfig(input: InputReader): TopicConfig {
   if (input.has('extra')) putExtra(config, input.nested('extra'), NEWEST_RULES);
   putExactValues(config, input);
   if (input.has('setToDefault')) config.setToDefault = readSetToDefault(input);
+  if (Object.keys(config.extra).length > 1) extrasFromSnapshots.add(config.extra);
   return config;
 }
 
@@ -141,7 +149,7 @@ function markSetFields(config: TopicConfig, isSet: (field: TypedField) => boolea
   const defaults = defaultTopicConfig();
   if (config.compressionType === 'none') config.compressionType = defaults.compressionType;
   const setToDefault = FIELDS.filter((field) => isSet(field) && config[field] === defaults[field]);
-  // The field always comes last, since a baseline compares configs as JSON.
+  // The field always comes last, since rules before version 16 compare a baseline's configs as JSON.
   delete config.setToDefault;
   if (setToDefault.length > 0) config.setToDefault = setToDefault;
 }

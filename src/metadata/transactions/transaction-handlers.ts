@@ -11,7 +11,7 @@ import { readGroupId } from '../groups/group-input.js';
 import type { ImageDraft } from '../image.js';
 import type { InputReader } from '../input-reader.js';
 import { MAX_PARTITIONS_PER_TRANSACTION, MAX_PRODUCER_EPOCH, MAX_TRANSACTIONS } from '../limits.js';
-import { sinceRule, type OperationContext, type OperationHandler } from '../operation-handler.js';
+import type { OperationContext, OperationHandler } from '../operation-handler.js';
 import { endingOf } from './ending.js';
 import { expireTransactionalIds, forgetExpiredIds } from './expiry.js';
 import type { TransactionOperationData } from './operations.js';
@@ -37,13 +37,13 @@ import { ageAt } from '../ages.js';
 import type { Draft } from '../update.js';
 
 export const TRANSACTION_HANDLERS: Readonly<Record<keyof TransactionOperationData, OperationHandler>> = {
-  init_producer: sinceRule('transactions', initProducer),
-  add_to_transaction: sinceRule('transactions', addToTransaction),
-  add_offsets_to_transaction: sinceRule('transactions', addOffsetsToTransaction),
-  end_transaction: sinceRule('transactions', endTransaction),
-  abort_late_transaction: sinceRule('transactions', abortLateTransaction),
-  complete_transaction: sinceRule('transactions', completeTransaction),
-  expire_transactional_ids: sinceRule('brokerSettings', expireTransactionalIds),
+  init_producer: initProducer,
+  add_to_transaction: addToTransaction,
+  add_offsets_to_transaction: addOffsetsToTransaction,
+  end_transaction: endTransaction,
+  abort_late_transaction: abortLateTransaction,
+  complete_transaction: completeTransaction,
+  expire_transactional_ids: expireTransactionalIds,
 };
 
 function initProducer(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationResult {

@@ -1,4 +1,5 @@
 /** Reads and changes the transactions of an image, or of a batch on top of one. */
+import { compareCodeUnits } from '../code-units.js';
 import type { Image, ImageDraft, ReadableImage } from '../image.js';
 import { isDraft, transactionBucket } from '../image.js';
 import type { Transaction } from './transaction.js';
@@ -30,7 +31,7 @@ export function countTransactions({ base, changedTransactions }: ImageDraft): nu
 /** Buckets never change, so each is searched once. */
 const withOffsetsIn = new WeakMap<Image['transactions'][number], readonly Transaction[]>();
 
-/** The few transactions that have pending offsets, in no particular order. */
+/** The few transactions that have pending offsets, sorted by id. */
 export function listWithOffsets(image: ReadableImage): Transaction[] {
   const { base, changedTransactions } = isDraft(image) ? image : { base: image, changedTransactions: NO_CHANGES };
   const hasOffsets = (each: Transaction | null): each is Transaction => each !== null && each.offsets.length > 0;
@@ -41,7 +42,7 @@ export function listWithOffsets(image: ReadableImage): Transaction[] {
     withOffsetsIn.set(bucket, stored);
     for (const each of stored) if (!changedTransactions.has(each.transactionalId)) found.push(each);
   }
-  return found;
+  return found.sort((one, other) => compareCodeUnits(one.transactionalId, other.transactionalId));
 }
 
 const NO_CHANGES: ReadonlyMap<string, Transaction | null> = new Map();

@@ -5,7 +5,6 @@ import { malformed, rejected } from '../../operation-result.js';
 import type { Refusal } from '../../partitions/assignment.js';
 import type { ReadableImage } from '../../image.js';
 import { MAX_REBALANCE_TIMEOUT_MS } from '../../limits.js';
-import type { Assignment } from '../assignors.js';
 import { refuseSecond, refuseUpgrade } from '../claims.js';
 import { isConsumer, NEW_CONSUMER, type Consumer } from './consumer-groups.js';
 import { emptyConsumerGroup, withConsumer, withoutConsumers, withReconciled, withSubscription } from './transitions.js';
@@ -15,7 +14,7 @@ import { usesClassicProtocol } from '../group-member.js';
 import type { Group } from '../group-record.js';
 import { toConsumerGroup, whyNotMovable } from '../convert-group.js';
 import type { ConsumerHeartbeatAnswer } from '../operations.js';
-import { areSameSets, isSubset, NO_PARTITIONS } from '../partition-sets.js';
+import { areSameSets, isSubset, listByTopicId, NO_PARTITIONS } from '../partition-sets.js';
 import { areSameNames } from './subscriptions.js';
 import { mayMigrate } from '../../settings/cluster-settings.js';
 import { refuseType } from '../group-types.js';
@@ -99,7 +98,8 @@ function stayed(context: HeartbeatContext): HeartbeatResult {
   const { memberId, consumer } = member;
   const isFull = beat.rebalanceTimeoutMs !== undefined && beat.owned !== null && subscribes(beat);
   const isChanged = !areSameSets(consumer.assigned, before?.consumer.assigned ?? NO_PARTITIONS);
-  const assignment = beat.memberEpoch === 0 || isFull || isChanged ? listed(consumer.assigned) : null;
+  const assignment =
+    beat.memberEpoch === 0 || isFull || isChanged ? listByTopicId(consumer.assigned, image.rules) : null;
   return { group, answer: { memberId, memberEpoch: consumer.memberEpoch, assignment } };
 }
 
@@ -273,8 +273,4 @@ function knownConsumer(beat: ParsedHeartbeat, before: Consumer | undefined): Con
 
 function isSameValue(known: string | readonly string[] | undefined, given: string | readonly string[]): boolean {
   return typeof given === 'string' || typeof known === 'string' ? (known ?? '') === given : areSameNames(known, given);
-}
-
-export function listed(partitions: Assignment): NonNullable<ConsumerHeartbeatAnswer['assignment']> {
-  return Object.entries(partitions).map(([topicId, numbers]) => ({ topicId, partitions: numbers }));
 }

@@ -4,12 +4,12 @@ import { rejected, type OperationResult } from '../../operation-result.js';
 import type { ReadableImage } from '../../image.js';
 import type { Refusal } from '../../partitions/assignment.js';
 import type { Consumer } from '../consumer/consumer-groups.js';
-import { changed, listed, type HeartbeatResult } from '../consumer/consumer-heartbeat.js';
+import { changed, type HeartbeatResult } from '../consumer/consumer-heartbeat.js';
 import { LEAVES, type ParsedHeartbeat } from '../consumer/consumer-input.js';
 import { groupNotFound, refuseFull, staleMemberEpoch, unknownMember } from '../group-input.js';
 import type { Group } from '../group-record.js';
 import { refuseType } from '../group-types.js';
-import { areSameSets, NO_PARTITIONS } from '../partition-sets.js';
+import { areSameSets, listByTopicId, NO_PARTITIONS } from '../partition-sets.js';
 import { emptyShareGroup, withoutShareMembers, withShareMember } from './share-groups.js';
 
 export function applyShareHeartbeat(
@@ -39,7 +39,7 @@ export function applyShareHeartbeat(
   // After a lost response, a client names its topics again.
   const isFull = memberEpoch === 0 || beat.changes.topics !== undefined;
   const isChanged = !areSameSets(consumer.assigned, before?.consumer.assigned ?? NO_PARTITIONS);
-  const assignment = isFull || isChanged ? listed(consumer.assigned) : null;
+  const assignment = isFull || isChanged ? listByTopicId(consumer.assigned, image.rules) : null;
   return { value: { group: next, answer: { memberId, memberEpoch: consumer.memberEpoch, assignment } } };
 }
 
