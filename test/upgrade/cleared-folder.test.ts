@@ -27,7 +27,7 @@ function assertWhole(dataDir: string): Promise<void> {
       );
     }
     await equalState(cluster);
-    assert.equal(await cluster.store().getTopic('backdated'), topics[0]);
+    assert.equal(await cluster.store().listTopics(), topics);
   });
 }
 
