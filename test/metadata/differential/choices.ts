@@ -122,10 +122,11 @@ export class Choices {
   member(...types: GroupType[]) {
     const groups = listGroups(this.image).filter(({ group }) => types.length === 0 || types.includes(group.type));
     const { group } = this.existing(groups) ?? {};
-    const members = [...(group?.members ?? [])];
+    const members = group === undefined ? [] : [...group.members];
     const member = (this.chance() ? members.find(({ ready }) => !ready) : undefined) ?? this.existing(members);
-    const ids = { groupId: group?.groupId ?? this.name(), memberId: member?.memberId ?? this.name() };
-    return { ...ids, ids, generation: member?.consumer?.memberEpoch ?? group?.generation ?? 0, group, member };
+    const { groupId, generation } = group ?? { groupId: this.name(), generation: 0 };
+    const ids = { groupId, memberId: member?.memberId ?? this.name() };
+    return { ...ids, ids, generation: member?.consumer?.memberEpoch ?? generation, group, member };
   }
 
   transaction() {

@@ -103,13 +103,11 @@ function compareQueries(replicas: Replicas): void {
 
 /** Settings have no events, but brokers receive their changes. */
 function takeChanges(machine: MetadataMachine) {
-  return machine
-    .takeChanges()
-    .map(({ index, events, records }) => ({
-      index,
-      events,
-      settings: records.filter(({ kind }) => kind === 'settings'),
-    }));
+  return machine.takeChanges().map(({ index, events, records }) => ({
+    index,
+    events,
+    settings: records.filter(({ kind }) => kind === 'settings'),
+  }));
 }
 
 function assertSame({ seed, index }: Replicas, subject: string, actual: unknown, expected: unknown): void {
