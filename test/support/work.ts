@@ -13,7 +13,7 @@ function bytesOf({ selfSize, children }: HeapProfiler.SamplingHeapProfileNode): 
 }
 
 /** The blocks of code that ran, and the bytes that they allocated, which show the copies made by built-in functions. */
-async function measure(act: () => unknown): Promise<{ steps: number; bytes: number }> {
+export async function measure(act: () => unknown): Promise<{ steps: number; bytes: number }> {
   const garbageToo = { includeObjectsCollectedByMajorGC: true, includeObjectsCollectedByMinorGC: true };
   await session.post('Profiler.takePreciseCoverage');
   await session.post('HeapProfiler.startSampling', { samplingInterval: 4_096, ...garbageToo });

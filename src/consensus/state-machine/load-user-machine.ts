@@ -1,11 +1,12 @@
 /** Loads a user's own state machine from the module that creates it. */
+import { exportsOf } from '../../input/module-exports.js';
 import type { HostedStateMachine, StateMachine } from './state-machine.js';
 import { checkUserMachine, hostUserMachine } from './user-machine.js';
 
 /** Rejects with an `InvalidArgument` that names the module and has the original error as its cause. */
 export async function loadUserMachine(module: string): Promise<HostedStateMachine> {
   try {
-    const { default: create } = (await import(module)) as { default: () => StateMachine | Promise<StateMachine> };
+    const create = exportsOf(await import(module))['default'] as () => StateMachine | Promise<StateMachine>;
     if (typeof create !== 'function') throw new TypeError('its default export must be a function');
     const machine = await create();
     checkUserMachine(machine);

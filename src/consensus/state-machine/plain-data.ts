@@ -4,10 +4,12 @@
  * values (functions, class instances, maps, dates) are refused, since a result must be the same before and after a
  * snapshot. Values nested deeper than every thread's stack allows are refused too.
  */
+import { isUint8Array } from 'node:util/types';
 import { assert } from '../../errors/assert.js';
 
 const TAG = '$';
 const MAX_DEPTH = 500;
+const PRIMITIVE_TYPES: ReadonlySet<string> = new Set(['string', 'boolean', 'number', 'undefined', 'bigint']);
 
 export function toJson(value: unknown, depth = 0): unknown {
   switch (typeof value) {
@@ -41,27 +43,37 @@ export function fromJson(json: unknown, depth = 0): unknown {
     case 'bigint':
       return BigInt(value as string);
     case 'bytes':
-      return Uint8Array.from((value as string).match(/../g) ?? [], (byte) => Number.parseInt(byte, 16));
+      return new Uint8Array(Buffer.from(value as string, 'hex'));
     default:
       return mapFields(value as Record<string, unknown>, inner);
   }
 }
 
 /** Returns a deep copy, which later changes to `value` do not affect. Throws if `value` is not plain data. */
-export function copyPlain(value: unknown): unknown {
-  return fromJson(toJson(value));
+export function copyPlain(value: unknown, depth = 0): unknown {
+  if (value === null || PRIMITIVE_TYPES.has(typeof value)) return value;
+  assertShallow(depth + 1);
+  if (isUint8Array(value)) return new Uint8Array(value);
+  const inner = (each: unknown): unknown => copyPlain(each, depth + 1);
+  return Array.isArray(value) ? Array.from(value, inner) : mapFields(plainObject(value), inner);
+}
+
+export function toHex({ buffer, byteOffset, length }: Uint8Array): string {
+  return Buffer.from(buffer, byteOffset, length).toString('hex');
 }
 
 function objectToJson(value: unknown, depth: number): unknown {
   assertShallow(depth);
   const inner = (each: unknown): unknown => toJson(each, depth);
   if (Array.isArray(value)) return Array.from(value, inner);
-  if (value instanceof Uint8Array) {
-    return tagged('bytes', Array.from(value, (byte) => byte.toString(16).padStart(2, '0')).join(''));
-  }
+  if (isUint8Array(value)) return tagged('bytes', toHex(value));
+  const members = mapFields(plainObject(value), inner);
+  return Object.hasOwn(members, TAG) ? tagged('object', members) : members;
+}
+
+function plainObject(value: unknown): Record<string, unknown> {
   assert(isPlainObject(value), `a result must be plain data, which ${kindOf(value)} is not`);
-  const members = mapFields(value, inner);
-  return Object.hasOwn(value, TAG) ? tagged('object', members) : members;
+  return value;
 }
 
 /** Names a value's type without calling into it, since its `toString` may do anything. */

@@ -6,7 +6,7 @@
 import { isAsyncFunction, isPromise, isUint8Array } from 'node:util/types';
 import { invalid } from '../../errors/errors.js';
 import { digestOf } from './digest.js';
-import { copyPlain } from './plain-data.js';
+import { copyPlain, toHex } from './plain-data.js';
 import { MethodFailure, type HostedStateMachine, type StateMachine } from './state-machine.js';
 
 /** Throws a `TypeError` for a value that cannot work as a state machine. */
@@ -72,12 +72,12 @@ function restoreAtOnce(
   bytes: Uint8Array,
   snapshot: () => Uint8Array,
 ): void {
-  const result = machine.restore(Uint8Array.from(bytes));
+  const result = machine.restore(new Uint8Array(bytes));
   if (isPromise(result) && Buffer.compare(snapshot(), bytes) !== 0) void synchronous(result);
 }
 
 /** Accepts any list of bytes, such as a plain array. `Uint8Array.from` would turn other values into wrong bytes. */
-function toBytes(snapshot: unknown): Uint8Array {
+export function toBytes(snapshot: unknown): Uint8Array {
   if (isUint8Array(snapshot) || snapshot instanceof Int8Array) return new Uint8Array(snapshot);
   const isList =
     typeof snapshot === 'object' && snapshot !== null && (Symbol.iterator in snapshot || 'length' in snapshot);
@@ -99,6 +99,6 @@ function readable(snapshot: Uint8Array): unknown {
   try {
     return JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(snapshot));
   } catch {
-    return Array.from(snapshot, (byte) => byte.toString(16).padStart(2, '0')).join('');
+    return toHex(snapshot);
   }
 }

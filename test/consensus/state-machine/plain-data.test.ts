@@ -74,6 +74,7 @@ test('a copy is the copier’s own', () => {
 test('functions, class instances, maps and promises are refused', () => {
   for (const value of [() => 1, Symbol('x'), new Map(), new Date(0), Promise.resolve(1), { deep: [new Set()] }]) {
     assert.throws(() => toJson(value), /plain data/);
+    assert.throws(() => copyPlain(value), /plain data/);
   }
 });
 
@@ -87,6 +88,7 @@ test('data nested too deeply for any stack are refused, both when written and wh
   assert.equal(copyPlain(nested(500)), nested(500));
   for (const depth of [502, 5_000]) {
     assert.throws(() => toJson(nested(depth)), /nested at most 500 levels/);
+    assert.throws(() => copyPlain(nested(depth)), /nested at most 500 levels/);
     assert.throws(() => fromJson(nested(depth)), /nested at most 500 levels/);
   }
 });

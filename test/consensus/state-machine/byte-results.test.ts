@@ -1,0 +1,24 @@
+/**
+ * Bytes are copied and encoded by built-in functions, and not one at a time.
+ * @long It counts steps with the profiler, which would slow other files down.
+ */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { fromJson, toJson } from '../../../src/consensus/state-machine/plain-data.js';
+import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
+import { measure } from '../../support/work.js';
+
+const test = suite('byte results');
+
+test('a result, its stored form and a dump take no step for each byte', async () => {
+  const bytes = new Uint8Array(100_000).fill(0xfe).subarray(1);
+  const machine = hostUserMachine({ apply: () => bytes, snapshot: () => bytes, restore: () => undefined });
+  const results: unknown[] = [];
+  const { steps } = await measure(() => {
+    results.push(fromJson(toJson(machine.apply(bytes, { index: 1, term: 1 }))), machine.dump());
+  });
+  assert.equal(results, [bytes, 'fe'.repeat(bytes.length)]);
+  assert.ok(steps < bytes.length / 10, `${steps} steps`);
+});
+
+test.run();

@@ -1,0 +1,29 @@
+/** A user's state machine loads from every kind of module. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { loadUserMachine } from '../../../src/consensus/state-machine/load-user-machine.js';
+import { withDataDir } from '../../support/data-dirs.js';
+
+const test = suite("loading a user's state machine");
+
+const FACTORY = '(...given) => ({ apply: () => given, snapshot: () => [], restore() {} })';
+const MODULES = {
+  'es.mjs': `export default ${FACTORY};`,
+  'function.cjs': `module.exports = ${FACTORY};`,
+  'compiled.cjs': `Object.defineProperty(exports, '__esModule', { value: true }); exports.default = ${FACTORY};`,
+  'object.cjs': `module.exports = { name: 'empty', default: ${FACTORY} };`,
+};
+
+for (const [name, source] of Object.entries(MODULES))
+  test(`the factory of ${name} is called without arguments`, () =>
+    withDataDir(async (folder) => {
+      mkdirSync(folder, { recursive: true });
+      writeFileSync(join(folder, name), source);
+      const machine = await loadUserMachine(pathToFileURL(join(folder, name)).href);
+      assert.equal(machine.apply(new Uint8Array(), { index: 1, term: 1 }), []);
+    }));
+
+test.run();
