@@ -77,6 +77,7 @@ export function restoreSnapshot(machine: Machine, { description, bytes }: Snapsh
   );
   machine.appliedIndex = description.index;
   machine.inner.restored();
+  compareQueries(machine);
 }
 
 /** Runs commands without their numbers, and requires that each operation runs only once. */
@@ -146,7 +147,13 @@ function describeResult({ result, refusal }: Result): string {
   return refusal ?? canonicalJson(toJson(result));
 }
 
-export function compareStates({ replicated, appliedIndex }: Machine, { states }: Outcomes): void {
+function compareQueries({ inner, appliedIndex }: Machine): void {
+  atIndex(appliedIndex, () => inner.compareQueries?.(appliedIndex));
+}
+
+export function compareStates(machine: Machine, { states }: Outcomes): void {
+  const { replicated, appliedIndex } = machine;
+  compareQueries(machine);
   const digest = replicated.digest();
   const expected = states.get(appliedIndex);
   if (expected === undefined) states.set(appliedIndex, digest);
@@ -157,10 +164,12 @@ export function compareStates({ replicated, appliedIndex }: Machine, { states }:
   );
 }
 
-/** Takes a snapshot of the current state. Equal states give equal bytes. */
+/** Takes a snapshot of the current state. Its queries are compared again wherever it is restored. */
 export function captureSnapshot(machine: Machine, { snapshots }: Outcomes): SnapshotFile {
+  compareQueries(machine);
   const { description, ...captured } = machine.replicated.capture();
   const bytes = joinBytes(captured.serialize());
+  if (machine.inner.hasUnstableSnapshots === true) return { description, bytes };
   const digest = digestBytes(bytes);
   const expected = snapshots.get(description.index);
   if (expected === undefined) snapshots.set(description.index, digest);

@@ -1,32 +1,22 @@
 /**
  * `conclave/testing`: runs a user's own state machine in simulated clusters. They consist of the released code and
- * suffer all faults that the simulator knows. The states of the nodes are compared. A run is deterministic: a seed that
+ * suffer all faults that the simulator knows. The nodes' results and states are compared. A run is deterministic: a seed that
  * fails will fail again.
  */
 /// <reference types="node" preserve="true" />
 import { ClusterError } from '../errors/errors.js';
+import { warn } from '../errors/warning.js';
 import { refuseUnknown } from '../input/known-names.js';
 import type { StateMachine } from '../consensus/state-machine/state-machine.js';
 import { formatNumbers, parseNumbers, shrink } from './shrink.js';
 import { simulate as simulateOne, type SimulationOptions } from './simulation.js';
 import { addResult, checksRun, createTotals } from './totals.js';
-import { hostUserWorkload, type Draw, type UserWorkload } from './workloads/user-workload.js';
+import type { Draw, UserOptions } from './workloads/user-options.js';
+import { UserWorkload } from './workloads/user-workload.js';
 
 export type { Draw, StateMachine };
 
-export interface SimulateOptions<Machine extends StateMachine = StateMachine> extends UserWorkload<Machine> {
-  /**
-   * Creates an empty state machine. Called for each start of each node. Data that the machines share is not replicated.
-   */
-  readonly stateMachine: () => Machine;
-  /** Returns the next operation of a client, as the bytes that `apply` receives. */
-  readonly operations: (random: Draw) => Uint8Array;
-  /** Returns the next request for `query`, which must not change the state. Default: no bytes. */
-  readonly queries?: (random: Draw) => Uint8Array;
-  /**
-   * Conditions that must always hold, by name. Checked after operations are applied and after a snapshot is restored.
-   */
-  readonly invariants?: Readonly<Record<string, (machine: Machine) => boolean>>;
+export interface SimulateOptions<Machine extends StateMachine = StateMachine> extends UserOptions<Machine> {
   /** The number of seeds. Default: 100. The run stops at the first failure. */
   readonly seeds?: number;
   /** The first seed. Default: 1. */
@@ -54,7 +44,7 @@ export interface SimulateReport {
 
 export interface SimulateFailure {
   readonly seed: number;
-  /** The failed check: `equal states`, `equal answers`, `exactly once`, `invariant: <name>` and others. */
+  /** The failed check: `equal states`, `equal answers`, `equal query results`, `invariant: <name>` and others. */
   readonly check: string;
   readonly message: string;
   /** The actions that are needed to reproduce the failure. */
@@ -69,6 +59,7 @@ const NAMES = Object.keys({
   operations: true,
   queries: true,
   invariants: true,
+  compareSnapshots: true,
   seeds: true,
   from: true,
   nodes: true,
@@ -76,16 +67,16 @@ const NAMES = Object.keys({
   log: true,
 } satisfies Record<keyof SimulateOptions, true>);
 const MAXIMUM_NODES = 7;
+const UNSTABLE_BYTES =
+  'This check compares the bytes of snapshot(). If equal states can have different bytes, as with v8.serialize() or ' +
+  'SQLite, pass compareSnapshots: false, and queries that read the whole state.';
 
 export function simulate<Machine extends StateMachine>(options: SimulateOptions<Machine>): SimulateReport {
-  refuseUnknown(options, NAMES, 'option');
+  checkOptions(options);
   const { seeds = DEFAULT_SEEDS, from = 1, nodes, log } = options;
-  checkNumber('seeds', seeds, 1);
-  checkNumber('from', from, 0);
-  if (nodes !== undefined) checkNumber('nodes', nodes, 1, MAXIMUM_NODES);
   const only = options.only === undefined ? undefined : parseOnly(options.only);
   const common = {
-    workload: hostUserWorkload(options),
+    workload: new UserWorkload(options),
     ...(nodes === undefined ? {} : { nodes }),
     ...(only === undefined ? {} : { only }),
   };
@@ -96,6 +87,7 @@ export function simulate<Machine extends StateMachine>(options: SimulateOptions<
     addResult(totals, result);
     if (result.failure !== undefined) failure = explain({ ...common, seed }, result.failure);
   }
+  if (failure === undefined) common.workload.warnings().forEach((message) => warn(message));
   return {
     seeds: totals.seeds,
     events: totals.events,
@@ -106,13 +98,27 @@ export function simulate<Machine extends StateMachine>(options: SimulateOptions<
   };
 }
 
+function checkOptions<Machine extends StateMachine>(options: SimulateOptions<Machine>): void {
+  refuseUnknown(options, NAMES, 'option');
+  const { seeds, from, nodes, compareSnapshots = true } = options;
+  if (seeds !== undefined) checkNumber('seeds', seeds, 1);
+  if (from !== undefined) checkNumber('from', from, 0);
+  if (nodes !== undefined) checkNumber('nodes', nodes, 1, MAXIMUM_NODES);
+  if (typeof compareSnapshots !== 'boolean')
+    throw new ClusterError(
+      'InvalidArgument',
+      `compareSnapshots must be a boolean, but its type is ${typeof compareSnapshots}.`,
+    );
+}
+
 function explain(options: SimulationOptions, { check, message }: { check: string; message: string }): SimulateFailure {
   const { seed } = options;
   const shrunk = options.only === undefined ? shrink(simulateOne, options) : null;
   const kept = shrunk?.only ?? (options.only === undefined ? null : [...options.only]);
   const replay = { from: seed, seeds: 1 as const, ...(kept === null ? {} : { only: formatNumbers(kept) }) };
   const steps = shrunk?.steps ?? [];
-  return { seed, check, message: shrunk?.result.failure?.message ?? message, steps, replay };
+  const facts = shrunk?.result.failure?.message ?? message;
+  return { seed, check, message: check === 'equal states' ? `${facts}. ${UNSTABLE_BYTES}` : facts, steps, replay };
 }
 
 function parseOnly(text: string): ReadonlySet<number> {

@@ -49,7 +49,7 @@ const FOUND_BY_SIMULATOR: [Mistake, RegExp][] = [
   ['snapshot returns an ArrayBuffer', /snapshot\(\) failed .* type ArrayBuffer/],
   ['snapshot returns a number above 255', /snapshot\(\) failed .* element 0 is \d+00/],
   ['snapshot is incomplete', /^equal answers/],
-  ['restore merges', /^equal states/],
+  ['restore merges', /^equal (states|query results)/],
   ['restore throws', /restore\(\) failed at log index \d+: unknown format/],
   ['restore awaits', /restore\(\) failed at log index \d+: it returned a promise/],
 ];

@@ -86,8 +86,11 @@ export const INVARIANTS = [
 ] as const;
 
 export type Invariant = (typeof INVARIANTS)[number];
-/** `assertion`: an assertion in the tested code failed. `invariant: …`: a check that a user added. */
-export type Check = Invariant | 'assertion' | `invariant: ${string}`;
+/**
+ * `assertion`: an assertion in the tested code failed. `equal query results` applies only to a user's state machine.
+ * `invariant: …`: a check that a user added.
+ */
+export type Check = Invariant | 'assertion' | 'equal query results' | `invariant: ${string}`;
 export type CheckCounts = Record<Invariant, number>;
 
 export class Violation extends Error {
@@ -108,6 +111,8 @@ export interface SimulationFailure {
 
 export function describeFailure(error: unknown): SimulationFailure {
   if (error instanceof Violation) return { check: error.check, message: error.message };
+  // The exactly-once layer wraps whatever is thrown while an entry is applied.
+  if (error instanceof Error && error.cause instanceof Violation) return describeFailure(error.cause);
   if (error instanceof Error) return { check: 'assertion', message: error.stack ?? error.message };
   return { check: 'assertion', message: String(error) };
 }

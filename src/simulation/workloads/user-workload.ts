@@ -1,70 +1,101 @@
 /** A user's own state machine as a workload, hosted in the same way as in a cluster. */
 import { isPromise } from 'node:util/types';
-import { must } from '../../errors/assert.js';
 import { invalid, messageOf } from '../../errors/errors.js';
-import { createRandom, drawChance, drawFraction, drawInteger, type Random } from '../../random/random.js';
-import type { HostedStateMachine, StateMachine } from '../../consensus/state-machine/state-machine.js';
+import { createRandom, drawChance, type Random } from '../../random/random.js';
+import type { ApplyContext, StateMachine } from '../../consensus/state-machine/state-machine.js';
 import { checkUserMachine, hostUserMachine } from '../../consensus/state-machine/user-machine.js';
-import { Violation } from '../checks/violation.js';
+import { digestValue } from '../digest.js';
 import type { Plan } from '../plan.js';
-import { createSkewedDate } from './skewed-date.js';
-import type { Workload } from './workload.js';
+import { createSkewedDate, watchTimers, withReplaced } from './user-globals.js';
+import { readGenerator, readInvariants, type UserOptions } from './user-options.js';
+import { QueryComparison, runQueries, type QueryOutcome } from './user-queries.js';
+import type { Workload, WorkloadMachine } from './workload.js';
 
-/** Random choices that depend only on the seed, and so are the same in every run. */
-export interface Draw {
-  /** Returns a number in [0, 1). */
-  fraction(): number;
-  /** Returns an integer in [from, to). */
-  integer(from: number, to: number): number;
-  /** True with this probability, 0 to 1. */
-  chance(rate: number): boolean;
-  pick<Value>(values: readonly Value[]): Value;
-}
-
-export interface UserWorkload<Machine extends StateMachine> {
-  readonly stateMachine: () => Machine;
-  readonly operations: (random: Draw) => Uint8Array;
-  readonly queries?: (random: Draw) => Uint8Array;
-  readonly invariants?: Readonly<Record<string, (machine: Machine) => boolean>>;
-}
-
-/** The share of the applied batches that a query follows. Each costs two snapshots. */
+/** The share of the applied batches that a query follows on a single node. Each costs two snapshots. */
 const QUERY_RATE = 0.1;
 
-export function hostUserWorkload<Machine extends StateMachine>({
-  stateMachine,
-  operations,
-  queries = () => new Uint8Array(0),
-  invariants = {},
-}: UserWorkload<Machine>): Workload {
-  const named = Object.entries(invariants);
-  /** For each run, how many machines it has created. */
-  const created = new WeakMap<Plan, number>();
-  return {
-    createMachine(plan) {
-      const number = (created.get(plan) ?? 0) + 1;
-      created.set(plan, number);
-      const random = createRandom(number);
-      const withOwnDate = createSkewedDate(number);
-      const machine = checked(stateMachine());
-      const hosted = hostUserMachine(machine);
-      const checkInvariants = (): void => {
-        for (const [name, holds] of named) {
-          if (!holds(machine)) throw new Violation(`invariant: ${name}`, 'does not hold');
-        }
-      };
-      return {
-        hosted: { ...hosted, apply: (entry, context) => withOwnDate(() => hosted.apply(entry, context)) },
-        check() {
-          if (machine.query !== undefined && drawChance(random, QUERY_RATE))
-            checkQuery(hosted, queries(drawsOf(random)));
-          checkInvariants();
-        },
-        restored: checkInvariants,
-      };
-    },
-    operation: (random) => operations(drawsOf(random)),
-  };
+/** What the machines of one simulated cluster share. */
+interface Run {
+  machines: number;
+  readonly queries: QueryComparison;
+}
+
+export class UserWorkload<Machine extends StateMachine> implements Workload {
+  readonly operation: (random: Random) => Uint8Array;
+  readonly #drawQuery: (random: Random) => Uint8Array;
+  readonly #checkInvariants: (machine: StateMachine) => void;
+  readonly #options: UserOptions<Machine>;
+  readonly #timers: object;
+  readonly #runs = new WeakMap<Plan, Run>();
+  readonly #warnings = new Set<string>();
+  #hasApplied = false;
+  /** A successful outcome if there was one, and otherwise the first. */
+  #bestOutcome: QueryOutcome | undefined;
+
+  constructor(options: UserOptions<Machine>) {
+    const { operations, queries = () => new Uint8Array(0), invariants = {} } = options;
+    const warn = (message: string): void => void this.#warnings.add(message);
+    this.#options = options;
+    this.operation = readGenerator('operations', operations, warn);
+    this.#drawQuery = readGenerator('queries', queries, warn);
+    this.#checkInvariants = readInvariants(invariants, warn);
+    this.#timers = watchTimers((name) =>
+      warn(
+        `The state machine's apply() calls ${name}(), whose effect the simulator cannot check. ` +
+          'A timer that changes the state makes the nodes differ, so put the time into the operations instead.',
+      ),
+    );
+  }
+
+  /** Describes what the simulations so far have left unchecked. */
+  warnings(): string[] {
+    const warnings = [...this.#warnings];
+    if (!this.#hasApplied)
+      warnings.push('No operation was applied, so nothing was checked. Use more seeds or actions.');
+    if (this.#bestOutcome !== undefined && 'error' in this.#bestOutcome) {
+      const advice = 'Let the option "queries" return valid requests.';
+      warnings.push(
+        `Every query has failed, so no query results were compared. ${advice} Error: ${this.#bestOutcome.error}`,
+      );
+    }
+    return warnings;
+  }
+
+  createMachine(plan: Plan): WorkloadMachine {
+    const { stateMachine, queries, compareSnapshots = true } = this.#options;
+    const run = this.#runs.get(plan) ?? {
+      machines: 0,
+      queries: new QueryComparison(this.#drawQuery, digestValue(plan)),
+    };
+    this.#runs.set(plan, run);
+    run.machines += 1;
+    const random = createRandom(run.machines);
+    const globals = { ...this.#timers, Date: createSkewedDate(run.machines) };
+    const machine = checked(stateMachine());
+    const hasQuery = machine.query !== undefined;
+    if (!hasQuery && queries !== undefined)
+      this.#warnings.add('The option "queries" has no effect, since the state machine has no query method.');
+    const hosted = { ...hostUserMachine(machine), ...(!compareSnapshots && { digest: () => '' }) };
+    const apply = (entry: Uint8Array, context: ApplyContext): unknown => {
+      const result = withReplaced(globalThis, globals, () => hosted.apply(entry, context));
+      this.#hasApplied = true;
+      this.#checkInvariants(machine);
+      return result;
+    };
+    return {
+      hosted: { ...hosted, apply },
+      hasUnstableSnapshots: !compareSnapshots,
+      check: () => {
+        this.#checkInvariants(machine);
+        if (hasQuery && drawChance(random, QUERY_RATE)) runQueries(hosted, [this.#drawQuery(random)]);
+      },
+      restored: () => this.#checkInvariants(machine),
+      compareQueries: (index) => {
+        const outcomes = hasQuery ? run.queries.compare(hosted, index) : [];
+        this.#bestOutcome = outcomes.find((outcome) => 'value' in outcome) ?? this.#bestOutcome ?? outcomes[0];
+      },
+    };
+  }
 }
 
 function checked<Machine extends StateMachine>(machine: Machine): Machine {
@@ -75,25 +106,4 @@ function checked<Machine extends StateMachine>(machine: Machine): Machine {
   } catch (error) {
     throw invalid(`The function stateMachine does not provide a state machine: ${messageOf(error)}.`);
   }
-}
-
-/** A query runs on only one node, so whatever it changes makes that node differ. */
-function checkQuery(hosted: HostedStateMachine, request: Uint8Array): void {
-  const before = hosted.digest();
-  try {
-    hosted.query(request);
-  } catch {
-    // As in a cluster, only this query fails.
-  }
-  if (hosted.digest() !== before)
-    throw new Violation('equal states', 'query() has changed the state, or snapshot() differs between two calls');
-}
-
-function drawsOf(random: Random): Draw {
-  return {
-    fraction: () => drawFraction(random),
-    integer: (from, to) => drawInteger(random, from, to),
-    chance: (rate) => drawChance(random, rate),
-    pick: (values) => must(values[drawInteger(random, 0, values.length)], 'a value to pick'),
-  };
 }

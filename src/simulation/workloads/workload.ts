@@ -21,6 +21,10 @@ export interface WorkloadMachine {
   check(): void;
   /** Called after a snapshot was restored, before any check of later operations. */
   restored(): void;
+  /** Compares query results with those of the machines that were at this log index earlier. Throws a `Violation`. */
+  compareQueries?(index: number): void;
+  /** Equal states may have different snapshot bytes. */
+  readonly hasUnstableSnapshots?: boolean;
   /** Absent if the state machine has no controller. */
   readonly controlled?: ControlledMetadata;
 }

@@ -1,0 +1,78 @@
+/** Runs the queries of a user's state machine, and compares their results between the machines of one simulation. */
+import { inspect, isDeepStrictEqual } from 'node:util';
+import type { HostedStateMachine } from '../../consensus/state-machine/state-machine.js';
+import { messageOf } from '../../errors/errors.js';
+import { createRandom, drawFraction, type Random } from '../../random/random.js';
+import { Violation } from '../checks/violation.js';
+import { createSkewedDate, withReplaced } from './user-globals.js';
+
+export type QueryOutcome = { readonly value: unknown } | { readonly error: string };
+
+interface Sample {
+  readonly requests: readonly Uint8Array[];
+  readonly outcomes: readonly QueryOutcome[];
+}
+
+const QUERIES_PER_INDEX = 8;
+const SHOWN_LENGTH = 300;
+
+export class QueryComparison {
+  /** By log index: the queries of the first machine that was compared there. */
+  readonly #samples = new Map<number, Sample>();
+  readonly #drawRequest: (random: Random) => Uint8Array;
+  readonly #random: Random;
+
+  constructor(drawRequest: (random: Random) => Uint8Array, seed: number) {
+    this.#drawRequest = drawRequest;
+    this.#random = createRandom(seed);
+  }
+
+  /** Throws a `Violation` if the machine differs from one that was at this index earlier. */
+  compare(machine: HostedStateMachine, index: number): readonly QueryOutcome[] {
+    const known = this.#samples.get(index);
+    const requests =
+      known?.requests ?? Array.from({ length: QUERIES_PER_INDEX }, () => this.#drawRequest(this.#random));
+    const outcomes = runQueries(machine, requests);
+    if (known === undefined) {
+      this.#samples.set(index, { requests, outcomes });
+      return outcomes;
+    }
+    const position = outcomes.findIndex((outcome, at) => !isDeepStrictEqual(outcome, known.outcomes[at]));
+    if (position === -1) return outcomes;
+    throw new Violation(
+      'equal query results',
+      `at log index ${index}, the query ${show(new TextDecoder().decode(requests[position]))} gives ` +
+        `${show(outcomes[position])}, but gave ${show(known.outcomes[position])} on another node or before a restore. ` +
+        'Check that snapshot() and restore() cover the whole state, and that query() changes nothing.',
+    );
+  }
+}
+
+/**
+ * A query runs on only one node, so whatever it changes makes that node differ. It may read the clock and draw random
+ * numbers, so all machines get the same ones.
+ */
+export function runQueries(machine: HostedStateMachine, requests: readonly Uint8Array[]): QueryOutcome[] {
+  const before = machine.digest();
+  const random = createRandom(0);
+  const runAll = (): QueryOutcome[] => requests.map((request) => runQuery(machine, request));
+  const outcomes = withReplaced(globalThis, { Date: createSkewedDate(0) }, () =>
+    withReplaced(Math, { random: () => drawFraction(random) }, runAll),
+  );
+  if (machine.digest() === before) return outcomes;
+  throw new Violation('equal states', 'query() has changed the state, or snapshot() differs between two calls');
+}
+
+/** As in a cluster, a query gets its own copy of the request, and a throw fails only that query. */
+function runQuery(machine: HostedStateMachine, request: Uint8Array): QueryOutcome {
+  try {
+    return { value: machine.query(request.slice()) };
+  } catch (error) {
+    return { error: messageOf(error) };
+  }
+}
+
+function show(value: unknown): string {
+  const text = inspect(value, { depth: 6, breakLength: Infinity, compact: true });
+  return text.length > SHOWN_LENGTH ? `${text.slice(0, SHOWN_LENGTH)}…` : text;
+}
