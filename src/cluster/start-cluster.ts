@@ -6,6 +6,7 @@
 import type { RaftStatus } from '../consensus/raft/status.js';
 import { ClusterError, invalid } from '../errors/errors.js';
 import { openHostLogger } from '../runtime/logger.js';
+import { importNatively } from '../runtime/native-import.js';
 import { MAX_DELAY_MS } from '../store/start-options.js';
 import { checkDeadline, endsBy, StartDeadline, type Deadline } from '../store/waiting.js';
 import { openClusterFolder, stepMs } from './hosts/cluster-folder.js';
@@ -182,10 +183,23 @@ async function reconcile(host: ClusterHost): Promise<void> {
  */
 async function stateMachineName(module: string | null, deadline: Deadline): Promise<string | null> {
   if (module === null) return null;
-  const loading = import(module).catch((error: unknown) => {
+  const loading = importNatively(module).catch((error: unknown) => {
     throw invalid(`Cannot load the stateMachine module ${module}: ${String(error)}`);
   });
-  const { name } = (await endsBy(loading, deadline)) as { readonly name?: unknown };
+  const name = exportedName((await endsBy(loading, deadline)) as Exports);
   if (typeof name === 'string' && name !== '') return name;
   throw invalid(`The stateMachine module ${module} must export its name when a dataDir is set.`);
+}
+
+interface Exports {
+  readonly name?: unknown;
+  readonly default?: Exports | null;
+}
+
+/**
+ * Node detects only some exports of a CommonJS module, and provides all of them as `default`. The built-in name of a
+ * function is no export: it is not enumerable.
+ */
+function exportedName(exports: Exports): unknown {
+  return exports.name ?? { ...exports.default }.name;
 }

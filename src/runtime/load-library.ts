@@ -11,3 +11,8 @@ const load = createBundleLoader(isSandboxed ? null : findCodeCacheFolder());
 export function loadLibrary(name: string): unknown {
   return load(fileURLToPath(new URL(`../../commonjs/${name}.cjs`, import.meta.url)));
 }
+
+/** For `importNatively`, which needs an `import()` in a file that Node itself has loaded. */
+export function importModule(url: string): Promise<unknown> {
+  return import(url);
+}

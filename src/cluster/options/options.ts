@@ -133,6 +133,10 @@ export function resolveOptions(given: unknown): ResolvedOptions {
     );
   }
   const brokers = brokerOptions(options.brokers, options.dataDir);
+  if (options.stateMachine !== undefined && brokers.initial.length > 0)
+    throw invalid(
+      "Brokers need Kafka's metadata, which your stateMachine replaces. Remove brokers, or start a second cluster for them.",
+    );
   const { schemaRegistry = false } = options;
   return {
     nodes: options.nodes === undefined ? null : integer(options.nodes, 'nodes', DEFAULT_NODES, [1, MAX_NODES]),
