@@ -48,6 +48,7 @@ import { MAX_NODES } from './options/options.js';
 import { connectOwnCluster } from './helpers/own-cluster.js';
 import { registryOptions, type SchemaRegistryOptions } from './options/registry-options.js';
 import type { ClusterParts } from './waits/cluster-snapshot.js';
+import { memberRestorers, nextMemberChange } from './isolation/members.js';
 import { onRevivedNodes, resetCluster, RETRY_TIMEOUT_MS } from './isolation/reset.js';
 import { TestReports } from './report/test-reports.js';
 import type { ClusterStatus } from './status.js';
@@ -80,6 +81,7 @@ export class RunningCluster implements Cluster {
   constructor(host: ClusterHost) {
     this.#host = host;
     ownRegistries.set(this, host.registry);
+    memberRestorers.set(this, (ids) => this.#restoreMembers(ids));
     this.#proposer = createProposer(host.router);
     this.#reached = {
       ...connectOwnCluster(host, () => (this.#helperStore ??= this.store()).groups),
@@ -531,6 +533,20 @@ export class RunningCluster implements Cluster {
     }, deadline);
   }
 
+  async #restoreMembers(ids: readonly number[]): Promise<void> {
+    const deadline = deadlineIn(RETRY_TIMEOUT_MS, null, 'the original Raft members to be restored');
+    await onRevivedNodes(this, this.#host, deadline, async () => {
+      // The last test may have left a change running.
+      await this.#until(() => !this.#changingMembers || null, deadline);
+      for (;;) {
+        const change = nextMemberChange(this.nodeIds, ids);
+        if (change === null) return;
+        if (change.kind === 'remove') await this.removeNode(change.id);
+        else await this.#changeMembers(() => this.#addNode(deadline, change.id));
+      }
+    });
+  }
+
   async #changeMembers<T>(change: () => Promise<T>): Promise<T> {
     this.#checkRuns();
     if (this.#changingMembers) {
@@ -544,12 +560,12 @@ export class RunningCluster implements Cluster {
     }
   }
 
-  async #addNode(deadline: Deadline): Promise<NodeHandle> {
+  async #addNode(deadline: Deadline, id?: number): Promise<NodeHandle> {
     const host = this.#host;
     if (host.nodes.size >= MAX_NODES) {
       throw invalid(`A cluster can have at most ${MAX_NODES} nodes.`);
     }
-    const added = host.addNode();
+    const added = host.addNode(id);
     const instance = added.running();
     try {
       await addVoter(host, instance.hello.member, deadline, () => added.instance === instance);

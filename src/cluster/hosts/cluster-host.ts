@@ -124,10 +124,15 @@ export class ClusterHost {
     return isNew;
   }
 
-  /** Creates a node with links to all others, and an id that was never used before. */
-  addNode(): NodeHost {
-    this.#lastNodeId += 1;
-    const node = this.#createNode(this.#lastNodeId);
+  /** Creates a node with links to all others, and by default with an id that was never used before. */
+  addNode(id = this.#lastNodeId + 1): NodeHost {
+    this.#lastNodeId = Math.max(id, this.#lastNodeId);
+    const node = this.#createNode(id);
+    // The status lists the nodes in the order of this map, so a returning id goes before the higher ones.
+    for (const later of [...this.nodes.values()].filter((other) => other.id > id)) {
+      this.nodes.delete(later.id);
+      this.nodes.set(later.id, later);
+    }
     node.become(this.#storage.addNode(node.id));
     this.#start(node);
     return node;

@@ -41,7 +41,7 @@ export class LinkTable {
   /** Creates the links from a new node to all others. */
   connect(id: number): void {
     for (const other of this.#options.nodes.values()) {
-      const link = this.#create([other.id, id]);
+      const link = this.#create(other.id < id ? [other.id, id] : [id, other.id]);
       this.#links.set(linkKey(id, other.id), link);
       if (other.instance !== null) this.#attach(link, other.id, other.instance);
     }

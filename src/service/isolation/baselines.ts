@@ -3,6 +3,7 @@
  * module or a fixture reverts them when it ends.
  */
 import { baselineInForce, contentOf, makeBaseline } from '../../cluster/isolation/baseline.js';
+import { memberRestorers } from '../../cluster/isolation/members.js';
 import type { Baseline, Cluster, MetadataStore } from '../../index.js';
 import { changesOf, differences, joinParts, partsOf, takingOver, topicOf, type Parts } from './baseline-parts.js';
 import { invalid, Refusal } from '../requests/error-response.js';
@@ -16,6 +17,7 @@ interface Scope {
   readonly id: number;
   /** The baseline that was in force when the scope was opened. */
   before: Baseline | null;
+  readonly nodeIds: readonly number[];
 }
 
 interface State {
@@ -23,6 +25,7 @@ interface State {
   /** The names of the topics, by id. A topic that was deleted and created again has another id. */
   readonly topics: ReadonlyMap<string, string>;
   readonly messages: MessageCounts;
+  readonly nodeIds: readonly number[];
 }
 
 const known = new WeakMap<Cluster, Baselines>();
@@ -46,10 +49,13 @@ class Baselines {
   #original: Parts | null = null;
   /** The topics of scopes that have ended before later ones. */
   #endedTopics: string[] = [];
+  /** The Raft members with which each test begins. */
+  #nodeIds: readonly number[];
   #lastId = 0;
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
+    this.#nodeIds = cluster.nodeIds;
     this.#store = cluster.store();
     this.messages = new SetUpMessages(cluster);
   }
@@ -61,6 +67,12 @@ class Baselines {
   /** Makes the present state of the cluster its baseline. */
   async take(): Promise<void> {
     await this.#cluster.setBaseline();
+    this.#nodeIds = this.#cluster.nodeIds;
+  }
+
+  /** Undoes the membership changes of a test, in a cluster that has only Raft nodes. */
+  async restoreMembers(): Promise<void> {
+    if (this.#cluster.brokerIds.length === 0) await memberRestorers.get(this.#cluster)?.(this.#nodeIds);
   }
 
   /** Replaces the baseline for the cluster's next user, who inherits no scope and no set-up. */
@@ -99,6 +111,7 @@ class Baselines {
     if (before === undefined) throw new Refusal('NotFound', `Set-up ${id} is not open.`);
     this.#setUps.delete(id);
     const after = await this.#state();
+    if (String(before.nodeIds) !== String(after.nodeIds)) this.#nodeIds = after.nodeIds;
     if (!isTeardown) this.messages.noteSetUp(before.messages, after.messages);
     const baseline = partsIn(this.baseline);
     const created = [...after.topics].filter(([topicId]) => !before.topics.has(topicId)).map(([, name]) => name);
@@ -113,7 +126,7 @@ class Baselines {
     if (this.#scopes.length >= serviceLimits.scopes)
       throw invalid(`${serviceLimits.scopes} scopes are open, which is the limit. End some with DELETE /v1/scopes/ID`);
     this.#lastId += 1;
-    this.#scopes.push({ id: this.#lastId, before: this.baseline });
+    this.#scopes.push({ id: this.#lastId, before: this.baseline, nodeIds: this.#nodeIds });
     return this.#lastId;
   }
 
@@ -128,6 +141,7 @@ class Baselines {
     this.#scopes.splice(at, 1);
     const [next] = later;
     if (next === undefined) {
+      this.#nodeIds = scope.nodeIds;
       await this.#cluster.setBaseline(scope.before);
       return;
     }
@@ -160,7 +174,7 @@ class Baselines {
     const parts = partsIn(await this.snapshot());
     const topics = new Map((await this.#store.listTopics()).map(({ id, name }) => [id ?? name, name]));
     const ofUsers = [...topics.values()].filter((name) => name !== SCHEMAS_TOPIC);
-    return { parts, topics, messages: await this.messages.count(ofUsers) };
+    return { parts, topics, messages: await this.messages.count(ofUsers), nodeIds: this.#cluster.nodeIds };
   }
 }
 

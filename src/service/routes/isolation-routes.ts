@@ -53,12 +53,14 @@ function addEmptyingRoutes(app: RouteTable, parts: Parts): void {
   ): Promise<string[]> => {
     if (typeof clearOption !== 'string') throw invalid('clearOption must be a string.');
     if (betweenTests === 'keep') return [];
+    if (betweenTests !== 'clear' && betweenTests !== 'reset')
+      throw invalid("betweenTests must be 'reset', 'clear' or 'keep'.");
+    await baselinesOf(own).restoreMembers();
     if (betweenTests === 'clear') {
       if ((testOptionsOf(own).waitForCommits?.length ?? 0) > 0) return notes.afterCommits((await clear(own, {})).busy);
       const idleTimeoutMs = IDLE_TIMEOUT_MS + (testOptionsOf(own).quietMs ?? 0);
       return notes.afterClear((await clear(own, { idleTimeoutMs })).busy, idleTimeoutMs, clearOption);
     }
-    if (betweenTests !== 'reset') throw invalid("betweenTests must be 'reset', 'clear' or 'keep'.");
     await reset(own, { rejoinTimeoutMs: REJOIN_TIMEOUT_MS });
     return notes.afterReset(own, clearOption);
   };
