@@ -83,7 +83,10 @@ const parts = {
     ],
   },
   'launchers/generator': { may: ['service/api'], types: ['cli/launch'] },
-  'launchers/node': { may: ['cli', 'index', 'cluster/helpers'], types: ['cluster/cluster', 'service'] },
+  'launchers/node': {
+    may: ['cli', 'index', 'cluster/helpers', 'cluster/start-cluster'],
+    types: ['cluster/cluster', 'service'],
+  },
   build: {},
 };
 

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checkScenarios } from '../launchers/node/expected-output.js';
+import { checkRaftScenarios, checkScenarios } from '../launchers/node/expected-output.js';
 import { isInFull } from '../support/in-full.js';
 import { runProgram, type Output } from '../support/installed-package.js';
 import { repositoryRoot } from '../support/repository.js';
@@ -68,8 +68,10 @@ if (isInFull)
       const words = ['--rootDir', 'test/recipes', '--testMatch', '**/jest.test.js', '--transform', '{}'];
       const { stderr } = await node('--experimental-vm-modules', jest, ...words);
       assert.match(stderr, /^Tests: +2 passed, 2 total$/m);
-      const scenarios = ['--rootDir', 'test/launchers/node', '--testMatch', '**/in-jest.cjs', '--transform', '{}'];
+      const scenarios = ['--rootDir', 'test/launchers/node', '--testMatch', '**/node/in-jest.cjs', '--transform', '{}'];
       await checkScenarios([jest, ...scenarios], /^Tests: +2 failed, 3 passed, 5 total$/m);
+      const raft = ['--rootDir', 'test/launchers/node/raft', '--testMatch', '**/in-jest.cjs', '--transform', '{}'];
+      await checkRaftScenarios([jest, ...raft, '--testTimeout=120000'], /^Tests: +1 failed, 3 passed, 4 total$/m);
     } finally {
       rmSync(folder, { recursive: true });
     }

@@ -1,6 +1,6 @@
 /** `conclave/jest`. Jest runs hooks in the order of their declaration, so this puts ours around those of the file. */
 import { relative } from 'node:path';
-import { Fixture, HOOK_TIMEOUT_MS } from './fixture.js';
+import { Fixture, HOOK_TIMEOUT_MS, type FixtureOptions } from './fixture.js';
 import { encloseConcurrentTests } from './jest-concurrent.js';
 import {
   blocksIn,
@@ -13,9 +13,10 @@ import {
   type Hook,
   type Work,
 } from './jest-state.js';
+import type { MachineTestCluster, MachineTestClusterOptions, StartingMachineCluster } from './machine-cluster.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
 
-export type { TestCluster, TestClusterOptions };
+export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions };
 
 type Globals = Record<
   'beforeAll' | 'beforeEach' | 'afterEach' | 'afterAll',
@@ -32,8 +33,11 @@ interface EnclosedTests {
 
 const globals = globalThis as unknown as Globals;
 
+/** Gives each test new Raft nodes that run your own state machine. */
+export function testCluster(options: MachineTestClusterOptions): StartingMachineCluster;
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */
-export function testCluster(options: TestClusterOptions = {}): StartingCluster {
+export function testCluster(options?: TestClusterOptions): StartingCluster;
+export function testCluster(options: FixtureOptions = {}): PromiseLike<object> {
   const state = findState();
   const { currentDescribeBlock: own, rootDescribeBlock: root } = state;
   const fixture = new Fixture(options, testCluster);

@@ -3,7 +3,8 @@ import { AsyncResource } from 'node:async_hooks';
 import { relative } from 'node:path';
 import { after, afterEach, before, beforeEach, type TestContext } from 'node:test';
 import { setImmediate } from '../../time/real-time.js';
-import { Fixture } from './fixture.js';
+import { Fixture, type FixtureOptions } from './fixture.js';
+import type { MachineTestCluster, MachineTestClusterOptions, StartingMachineCluster } from './machine-cluster.js';
 import {
   check,
   delayLaterSetUps,
@@ -15,7 +16,7 @@ import {
 } from './node-test-state.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
 
-export type { TestCluster, TestClusterOptions };
+export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions };
 
 type Test = TestContext & { readonly passed: boolean };
 
@@ -27,8 +28,11 @@ type WasMissed = (context: unknown) => boolean;
 const ENDED_EARLY =
   ' node:test ends a file once its declared tests have ended, so await other work in a hook, not between tests.';
 
+/** Gives each test new Raft nodes that run your own state machine. */
+export function testCluster(options: MachineTestClusterOptions): StartingMachineCluster;
 /** Gives the tests of this file or `describe` a cluster, which is emptied between them. */
-export function testCluster(options: TestClusterOptions = {}): StartingCluster {
+export function testCluster(options?: TestClusterOptions): StartingCluster;
+export function testCluster(options: FixtureOptions = {}): PromiseLike<object> {
   const fixture = new Fixture(options, testCluster);
   let own: Group | null = null;
   // Hooks run in their order, and the file's own `after` still needs the cluster. So the first test adds ours.

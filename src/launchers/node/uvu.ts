@@ -1,10 +1,13 @@
-/** `conclave/uvu`. uvu has no global hooks, so the cluster is given to its suites. Only public hooks are used. */
+/** `conclave/uvu`. uvu has no global hooks, so the cluster is given to its suites. */
 import { relative } from 'node:path';
 import { invalid } from '../../errors/errors.js';
-import { Fixture } from './fixture.js';
+import { Fixture, type FixtureOptions } from './fixture.js';
+import type { MachineTestCluster, MachineTestClusterOptions, StartingMachineCluster } from './machine-cluster.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
+import { printableError } from './uvu-errors.js';
+import { runGuarded } from './uvu-failures.js';
 
-export type { TestCluster, TestClusterOptions };
+export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions };
 
 /** What uvu passes to each hook and test of a suite. */
 export interface UvuContext {
@@ -21,15 +24,21 @@ export interface UvuSuite {
   run(): void;
 }
 
-/** The fixture of each suite that is running, by its context. */
-const fixtures = new WeakMap<UvuContext, Fixture>();
+/** The fixtures of each suite that is running, by its context. */
+const fixtures = new WeakMap<UvuContext, Fixture[]>();
 
+/** Gives each test new Raft nodes that run your own state machine. */
+export function testCluster(
+  suites: UvuSuite | readonly UvuSuite[],
+  options: MachineTestClusterOptions,
+): StartingMachineCluster;
 /**
  * Gives the tests of these suites one cluster, which is emptied between them. Call it before `run()`.
  *
  *     const cluster = testCluster(test, { topics: ['orders'] });
  */
-export function testCluster(suites: UvuSuite | readonly UvuSuite[], options: TestClusterOptions = {}): StartingCluster {
+export function testCluster(suites: UvuSuite | readonly UvuSuite[], options?: TestClusterOptions): StartingCluster;
+export function testCluster(suites: UvuSuite | readonly UvuSuite[], options: FixtureOptions = {}): PromiseLike<object> {
   const all: readonly unknown[] = [suites].flat();
   if (all.length === 0 || !all.every(isSuite))
     throw invalid("Pass uvu's test, or a suite, as the first argument: testCluster(test, options).");
@@ -56,58 +65,50 @@ export function withReport<Context extends UvuContext>(
     try {
       await test(context);
     } catch (error) {
-      const report = (await fixtures.get(context)?.explain(nameOf(context))) ?? [];
-      if (error instanceof Error && report.length > 0) error.message += `\n\n${report.join('\n')}`;
-      throw error;
+      const reports = (fixtures.get(context) ?? []).map((fixture) => fixture.explain(nameOf(context)));
+      const report = (await Promise.all(reports)).flat();
+      if (report.length === 0) throw error;
+      const copy = printableError(error);
+      copy.message += `\n\n${report.join('\n')}`;
+      // The message of a frozen error or a DOMException cannot be set.
+      throw error instanceof Error && Reflect.set(error, 'message', copy.message) ? error : copy;
     }
   };
 }
 
 function addHooks(suite: UvuSuite, fixture: Fixture, end: () => Promise<void>): void {
-  /** The hooks of the user that have begun and have not all returned. */
-  let pending: 'before' | 'after.each' | null = 'before';
   let test = {};
   suite.before(async (context) => {
-    fixtures.set(context, fixture);
+    fixtures.set(context, [...(fixtures.get(context) ?? []), fixture]);
     // uvu would swallow an error of this hook. A failed start fails each test instead.
     await fixture.beginHooks(suite, 'set-up');
   });
   suite.before.each((context) => {
     test = {};
-    pending = 'after.each';
     return fixture.beginTest(test, nameOf(context), suite, Infinity);
   });
   // Hooks run in the order of their declaration, so those that must be last are added just before the run.
   const run = suite.run.bind(suite);
   suite.run = () => {
     suite.before(async () => {
-      pending = null;
       await fixture.endHooks(suite);
       await fixture.expectTests(suite);
     });
     suite.after.each(async () => {
-      pending = null;
       await fixture.endTest(test);
     });
     suite.after(async () => {
       await fixture.endHooks(suite);
       await end();
     });
-    run();
+    runGuarded(run);
   };
   suite.after(async (context) => {
-    if (pending !== null) failRun(context, pending);
+    fixtures.delete(context);
     await fixture.forgetTest(test);
     await fixture.endHooks(suite);
     await fixture.beginHooks(suite, 'teardown');
   });
-}
-
-/** If one of these hooks throws, uvu skips the remaining tests of the suite without a word, and exits with 0. */
-function failRun({ __suite__: name }: UvuContext, hook: string): void {
-  const suite = name === '' ? 'the suite' : `the suite "${name}"`;
-  process.stderr.write(`\nThe hook ${hook} of ${suite} has thrown, so uvu has skipped the remaining tests.\n`);
-  process.once('exit', () => (process.exitCode ||= 1));
 }
 
 function isSuite(given: unknown): given is UvuSuite {

@@ -30,3 +30,10 @@ export async function checkScenarios(words: readonly string[], summary: RegExp):
     rmSync(traces, { recursive: true });
   }
 }
+
+/** For `raft/scenarios.cjs`. `summary`: how the runner counts one failed test and three that passed. */
+export async function checkRaftScenarios(words: readonly string[], summary: RegExp): Promise<void> {
+  const command = ['NO_COLOR=1', process.execPath, ...words];
+  const output = await runProgram(fileURLToPath(repositoryRoot), 'env', command).then(() => 'it passed', String);
+  for (const pattern of [summary, /on purpose/, /Node 2 +stopped/]) assert.match(output, pattern, output);
+}

@@ -27,7 +27,34 @@ test('a ClusterError fails its test, later tests run, and a wrapped test gets th
 
 test('a failed start fails the tests', () => assert.match(outputOfFailure('wrong option'), 'Unknown option "broker"'));
 
-test('a set-up that throws fails the run', () => assert.match(outputOfFailure('set-up throws'), 'The hook before of'));
+test('a set-up that throws fails the run', () =>
+  assert.match(outputOfFailure('set-up throws'), /The hook before of.*\n.*missing/));
+
+test('whatever a test throws is printed, and later tests run', () => {
+  const output = outputOfFailure('unusual errors');
+  for (const text of [
+    'threw undefined',
+    'threw null',
+    'a string',
+    'a symbol',
+    'code: 42',
+    'status: 402',
+    'no stack',
+    '2n',
+  ])
+    assert.is(output.split(text).length - 1, 2, `${text} is not twice in:\n${output}`);
+  assert.match(output, /Total: +17\n +Passed: +1\n/);
+});
+
+test('teardowns that throw hide no error', () => {
+  assert.match(outputOfFailure('teardowns throw'), /from the test[^]*from after\.each[^]*from after all/);
+});
+
+test('a uvu whose private state has changed is refused', () => {
+  const changed = Object.assign(suite(), { run: () => undefined });
+  testCluster(changed);
+  assert.throws(() => changed.run(), /in uvu 0\.5\.\d+: suite\.tests is missing/);
+});
 
 test('the suite must be the first argument', () => {
   assert.throws(() => testCluster({ brokers: 1 } as never), /testCluster\(test, options\)/);

@@ -1,0 +1,166 @@
+/**
+ * The cluster of `testCluster({ stateMachine })`. A user's state machine has no operation that empties it, so each test
+ * gets a new cluster, behind a handle that stays the same.
+ */
+import { invalid, messageOf } from '../../errors/errors.js';
+import type { Cluster, ClusterOptions, ClusterStatus } from '../../index.js';
+import { clearTimeout, setTimeout } from '../../time/real-time.js';
+import { checkBetweenTests, type ClusterOwner, type ManagedCluster } from './managed-cluster.js';
+
+export interface MachineTestClusterOptions extends Omit<
+  ClusterOptions,
+  'dataDir' | 'durability' | 'schemaRegistry' | 'brokerSessionTimeoutMs'
+> {
+  /** The module whose default export creates your state machine. */
+  stateMachine: URL;
+  /** Brokers cannot run on your own state machine. */
+  brokers?: 0;
+  /** With clear or reset, each test gets a new cluster. With keep, all tests share one. Default: clear. */
+  betweenTests?: 'clear' | 'reset' | 'keep';
+}
+
+/** The cluster of whichever test is running. Its nodes, links and event streams last for one test. */
+export interface MachineTestCluster extends Cluster {
+  /** The same cluster, as in a test cluster with brokers. */
+  readonly inProcess: Cluster;
+}
+
+/** A cluster that starts before the first test. If you need its nodes earlier, await it. */
+export type StartingMachineCluster = MachineTestCluster & PromiseLike<MachineTestCluster>;
+
+/** The methods that return a promise, and so can wait for the start. */
+const ASYNC_METHODS = new Set<PropertyKey>([
+  'propose',
+  'query',
+  'status',
+  'metrics',
+  'waitForLeader',
+  'waitForHealthy',
+  'partition',
+  'heal',
+  'addNode',
+  'removeNode',
+  'transferLeadership',
+] satisfies (keyof Cluster)[]);
+/** Limited, so that a test that waits for nothing at all still ends its process. */
+const KEEP_ALIVE_MS = 120_000;
+const NOT_STARTED =
+  'The cluster has not started yet. Use it in a test or a hook, or write: const cluster = await testCluster(options)';
+
+export class MachineCluster implements ManagedCluster {
+  readonly #options: MachineTestClusterOptions;
+  readonly #owner: ClusterOwner;
+  #starting: Promise<void> | null = null;
+  /** Never rejects. */
+  #replacing: Promise<unknown> = Promise.resolve();
+  /** During a replacement this is still the old cluster, so that late calls of a test do not reach the next one. */
+  #cluster: Cluster | null = null;
+  #wasUsed = false;
+  readonly #keepAliveTimers = new Map<object, NodeJS.Timeout>();
+
+  constructor(options: MachineTestClusterOptions, owner: ClusterOwner) {
+    this.#options = options;
+    this.#owner = owner;
+  }
+
+  createHandle(): object {
+    const get = (own: object, name: PropertyKey): unknown => {
+      if (name in own || name === 'then') return Reflect.get(own, name);
+      if (name === 'inProcess') return this.createHandle();
+      if (ASYNC_METHODS.has(name)) return (...given: unknown[]) => this.#callWhenStarted(name, given);
+      const value: unknown = Reflect.get(this.#current(), name);
+      return typeof value === 'function' ? (...given: unknown[]) => this.#call(name, given) : value;
+    };
+    return new Proxy({}, { get });
+  }
+
+  start(): Promise<void> {
+    this.#starting ??= this.#replace();
+    return this.#starting;
+  }
+
+  async empty(): Promise<void> {
+    if (this.#wasUsed && this.#options.betweenTests !== 'keep') await this.#replace();
+  }
+
+  /** There is no baseline: what a set-up proposes is gone before the first test. */
+  watchChanges(): Promise<() => Promise<void>> {
+    return Promise.resolve(() => Promise.resolve());
+  }
+
+  /** The cluster does not keep the process alive, but a test may wait for nothing but its events. */
+  announceTest(test: object): void {
+    this.#keepAliveTimers.set(
+      test,
+      setTimeout(() => undefined, KEEP_ALIVE_MS),
+    );
+  }
+
+  announceEnd(test: object): void {
+    clearTimeout(this.#keepAliveTimers.get(test));
+    this.#keepAliveTimers.delete(test);
+  }
+
+  async explain(): Promise<string[]> {
+    if (this.#cluster === null) return [];
+    return this.#cluster
+      .status()
+      .then(reportOf, (error: unknown) => [`Conclave cannot report on this test: ${messageOf(error)}`]);
+  }
+
+  async stop(reason: Error): Promise<void> {
+    this.#starting = Promise.reject(reason);
+    this.#starting.catch(() => undefined);
+    for (const timer of this.#keepAliveTimers.values()) clearTimeout(timer);
+    await this.#replacing;
+    await this.#cluster?.stop();
+  }
+
+  #current(): Cluster {
+    if (this.#cluster === null) throw invalid(NOT_STARTED);
+    return this.#cluster;
+  }
+
+  #call(name: PropertyKey, given: unknown[]): unknown {
+    const cluster = this.#current();
+    this.#wasUsed = true;
+    return Reflect.apply(Reflect.get(cluster, name) as () => unknown, cluster, given);
+  }
+
+  /** Calls synchronously if it can, since the caller may reuse the bytes of an entry. */
+  async #callWhenStarted(name: PropertyKey, given: unknown[]): Promise<unknown> {
+    const pending = this.#cluster === null ? this.start() : this.#owner.catchUp();
+    if (pending !== null) await pending;
+    return await this.#call(name, given);
+  }
+
+  #replace(): Promise<void> {
+    const replaced = this.#startNext().catch(this.#owner.blame);
+    this.#replacing = replaced.catch(() => undefined);
+    return replaced;
+  }
+
+  async #startNext(): Promise<void> {
+    const { betweenTests = 'clear', ...options } = this.#options;
+    checkBetweenTests(betweenTests);
+    if ((options as ClusterOptions).dataDir !== undefined)
+      throw invalid('testCluster() takes no dataDir, since each test starts empty. Use startCluster() to keep data.');
+    const { startCluster } = await import('../../cluster/start-cluster.js');
+    // The old machines end first, since they may hold files or ports.
+    await this.#cluster?.stop();
+    this.#cluster = await startCluster(options);
+    this.#cluster.unref();
+    this.#wasUsed = false;
+  }
+}
+
+function reportOf({ nodes, problems }: ClusterStatus): string[] {
+  return [
+    'Conclave: the Raft nodes at the end of this test',
+    ...nodes.map(({ id, role, term, commitIndex, appliedIndex }) => {
+      const progress = role === 'stopped' ? '' : ` in term ${term}, committed ${commitIndex}, applied ${appliedIndex}`;
+      return `  Node ${id}   ${role}${progress}`;
+    }),
+    ...problems.map((problem) => `  Problem  ${problem}`),
+  ];
+}

@@ -1,0 +1,30 @@
+/** What a fixture needs from its cluster, whether that runs Kafka or a user's state machine. */
+import { invalid } from '../../errors/errors.js';
+import type { Steps } from './isolation.js';
+
+export interface ManagedCluster extends Steps {
+  /** Creates an object through which tests use the cluster. */
+  createHandle(): object;
+  /** Limits the waits that have no timeout of their own. */
+  limitWaits?(longestMs: number): void;
+  announceTest?(test: object, name: string): Promise<void> | void;
+  announceEnd?(test: object): Promise<void> | void;
+  /** The lines to show with a failed test. It never rejects, since that would hide the test's own error. */
+  explain(name: string): Promise<string[]>;
+  /** Later calls fail with `reason`. */
+  stop(reason: Error): Promise<void>;
+}
+
+/** What a cluster needs from its fixture. */
+export interface ClusterOwner {
+  /** Performs a postponed emptying. Null if there is nothing to wait for. */
+  readonly catchUp: () => Promise<void> | null;
+  /** `keep` adds to the baseline whatever has changed since the start. */
+  readonly noteStart: (keep: () => Promise<void>) => void;
+  /** Throws the error with the stack of the call to `testCluster`. */
+  readonly blame: (error: unknown) => never;
+}
+
+export function checkBetweenTests(betweenTests: string): void {
+  if (!['clear', 'reset', 'keep'].includes(betweenTests)) throw invalid('betweenTests must be clear, reset or keep.');
+}

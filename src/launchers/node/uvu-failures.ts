@@ -1,0 +1,100 @@
+/**
+ * Makes every failure of a uvu suite visible. uvu drops the error, skips the remaining tests and exits with 0 if a hook
+ * throws, or if its formatter throws on a test's error. No public hook sees these errors, so this wraps the functions
+ * in the suite's private state.
+ */
+import { installedVersionOf, RunnerCheck } from './runner-check.js';
+import { describe, printableError } from './uvu-errors.js';
+
+type Handler = (context: unknown) => unknown;
+
+interface Test {
+  readonly name: string;
+  handler: Handler;
+}
+
+interface SuiteState extends Record<'before' | 'bEach' | 'aEach' | 'after', Handler[]> {
+  readonly tests: Test[];
+  readonly only: Test[];
+  readonly state: { readonly __suite__: string };
+}
+
+const check = new RunnerCheck(() => `uvu ${installedVersionOf('uvu')}`, 'uvu 0.5');
+/** A suite may have several clusters. */
+const guarded = new WeakSet<SuiteState>();
+let hasFailed = false;
+
+/** `run`: the suite's own `run`, which queues its tests. */
+export function runGuarded(run: () => void): void {
+  const suite = captureState(run);
+  if (guarded.has(suite)) return;
+  guarded.add(suite);
+  guard(suite);
+}
+
+/** The state leaves uvu's closure only when `run` binds it to the runner, so `bind` is replaced during that call. */
+function captureState(run: () => void): SuiteState {
+  const bind = Reflect.get(Function.prototype, 'bind');
+  let state: unknown;
+  Function.prototype.bind = function (this: Handler, ...given: [unknown, ...unknown[]]): unknown {
+    if ('tests' in Object(given[1])) state = given[1];
+    return bind.apply(this, given);
+  };
+  try {
+    run();
+  } finally {
+    Function.prototype.bind = bind;
+  }
+  check.expectShape('suite', state, {
+    tests: 'array',
+    only: 'array',
+    before: 'array',
+    bEach: 'array',
+    aEach: 'array',
+    after: 'array',
+    state: 'object',
+  });
+  return state as SuiteState;
+}
+
+function guard(suite: SuiteState): void {
+  const name = suite.state.__suite__ === '' ? 'the suite' : `the suite "${suite.state.__suite__}"`;
+  const print = (text: string): void => void process.stderr.write(`\n${text}\n`);
+  /** The errors that uvu has not printed, by their headings. */
+  const unprinted = new Map<string, unknown>();
+  const noting = (handler: Handler, heading: string): Handler =>
+    catching(handler, (error) => {
+      unprinted.set(heading, error);
+      throw printableError(error);
+    });
+  const notingAll = (hooks: Handler[], kind: string): Handler[] =>
+    hooks.map((hook) =>
+      noting(hook, `The hook ${kind} of ${name} has thrown, so uvu has skipped the remaining tests.`),
+    );
+  for (const test of [...suite.tests, ...suite.only]) {
+    check.expectShape('test', test, { handler: 'any' });
+    const original = { ...test };
+    test.handler = noting((context) => original.handler(context), `The test "${test.name}" has failed.`);
+  }
+  suite.before = notingAll(suite.before, 'before');
+  suite.bEach = notingAll(suite.bEach, 'before.each');
+  // uvu prints a test's error only if all of these hooks pass.
+  suite.aEach = [...notingAll(suite.aEach, 'after.each'), () => unprinted.clear()];
+  const printDropped = (): void => unprinted.forEach((error, heading) => print(`${heading}\n${describe(error)}`));
+  // An error of these hooks would end the process before uvu prints the failed tests.
+  const printAfter = (error: unknown): void => print(`The hook after of ${name} has thrown.\n${describe(error)}`);
+  suite.after = [printDropped, ...suite.after.map((hook) => catching(hook, printAfter))];
+}
+
+function catching(handler: Handler, onError: (error: unknown) => void): Handler {
+  return async (context) => {
+    try {
+      await handler(context);
+    } catch (error) {
+      // uvu overwrites the exit code when its run ends.
+      if (!hasFailed) process.once('exit', () => (process.exitCode ||= 1));
+      hasFailed = true;
+      onError(error);
+    }
+  };
+}

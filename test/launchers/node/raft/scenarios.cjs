@@ -1,0 +1,47 @@
+/** Tests of Raft clusters for every runner. Each leaves faults and other members behind, and the last one fails. */
+const assert = require('node:assert/strict');
+const { mkdtempSync, rmSync } = require('node:fs');
+const { tmpdir } = require('node:os');
+const { join } = require('node:path');
+const { pathToFileURL } = require('node:url');
+const { startCluster } = require('conclave');
+
+const stateMachine = pathToFileURL(join(__dirname, 'sum.cjs'));
+
+module.exports = function declare({ testCluster, test, beforeAll, beforeEach }) {
+  const machine = testCluster({ stateMachine, proposalTimeoutMs: 60_000 });
+  const metadata = testCluster({ brokers: 0, nodes: 3 });
+  const { propose } = machine;
+  beforeAll(async () => void (await propose(Uint8Array.of(100))));
+  beforeEach(async () => void (await propose(Uint8Array.of(1))));
+
+  for (const name of ['first', 'second']) {
+    test(`the ${name} test has an empty machine and the original members`, async () => {
+      assert.equal((await propose(Uint8Array.of(2))).result, 3);
+      for (const cluster of [machine, metadata]) {
+        const { nodes } = await cluster.inProcess.waitForHealthy({ timeoutMs: 60_000 });
+        assert.equal(nodes.map(({ id }) => id).join(), '1,2,3');
+        const added = await cluster.addNode();
+        await cluster.removeNode(1);
+        await cluster.partition([[2], [3, added.id]]);
+        await cluster.node(2).pause();
+        await cluster.node(3).kill();
+      }
+    });
+  }
+
+  test('a machine has a data folder', async () => {
+    const dataDir = mkdtempSync(join(tmpdir(), 'conclave-sum-'));
+    try {
+      await (await startCluster({ stateMachine, dataDir, nodes: 1 })).stop();
+      await assert.rejects(startCluster({ dataDir }), /the data folder holds sum/);
+    } finally {
+      rmSync(dataDir, { recursive: true });
+    }
+  });
+
+  test('a failure shows the nodes', async () => {
+    await machine.node(2).kill();
+    throw new Error('on purpose');
+  });
+};
