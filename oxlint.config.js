@@ -204,7 +204,7 @@ export default defineConfig({
         'no-restricted-imports': ['error', { patterns: [nodeBuiltins, realTime] }],
       },
     },
-    // Codecs use Buffer, digests and logins node:crypto: all are functions of their input alone.
+    // Codecs use Buffer, digests and logins node:crypto, comparisons node:util: all depend on their input alone.
     {
       files: [
         'src/{consensus/state-machine,etcd/log,kafka/protocol,broker}/**/*.ts',
@@ -218,6 +218,7 @@ export default defineConfig({
         'src/broker/control/host-messages.ts',
         'src/broker/security/msk-login.ts',
         'src/kafka/protocol/scram-proof.ts',
+        'src/simulation/workloads/user-{options,queries}.ts',
       ],
       rules: { 'no-restricted-imports': 'off' },
     },

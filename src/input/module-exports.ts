@@ -9,5 +9,5 @@ type Exports = Readonly<Record<string, unknown>>;
 export function exportsOf(namespace: unknown): Exports {
   const { default: inner, ...named } = namespace as Exports;
   const hasFields = typeof inner === 'object' || typeof inner === 'function';
-  return { default: inner, ...(hasFields && inner), ...named };
+  return { default: inner, ...(hasFields && (inner as Exports)), ...named };
 }

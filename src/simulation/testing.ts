@@ -1,7 +1,7 @@
 /**
  * `conclave/testing`: runs a user's own state machine in simulated clusters. They consist of the released code and
- * suffer all faults that the simulator knows. The nodes' results and states are compared. A run is deterministic: a seed that
- * fails will fail again.
+ * suffer all faults that the simulator knows. The nodes' results and states are compared. A run is deterministic: a
+ * seed that fails will fail again.
  */
 /// <reference types="node" preserve="true" />
 import { ClusterError } from '../errors/errors.js';

@@ -18,11 +18,11 @@ export function createSkewedDate(machineNumber: number): DateConstructor {
   });
 }
 
-/** The timer functions, which also report each call. No timer fires during a simulation, so its effect is not checked. */
+/** Timer functions that report each call. No timer fires during a simulation, so its effect is not checked. */
 export function watchTimers(onCall: (name: string) => void): object {
   const timers = (['setTimeout', 'setInterval', 'setImmediate'] as const).filter((name) => name in globalThis);
   const watched = timers.map((name): [string, unknown] => {
-    const apply = (timer: typeof setImmediate, self: unknown, given: unknown[]): unknown => {
+    const apply = (timer: (...given: never[]) => unknown, self: unknown, given: unknown[]): unknown => {
       onCall(name);
       return Reflect.apply(timer, self, given);
     };

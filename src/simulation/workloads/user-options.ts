@@ -44,7 +44,7 @@ export interface UserOptions<Machine extends StateMachine> {
 
 export type Warn = (message: string) => void;
 
-/** Calls `operations` or `queries`. A string is sent as UTF-8, and any other wrong value is passed on with a warning. */
+/** Calls `operations` or `queries`. A string is sent as UTF-8, and any other wrong value gets a warning. */
 export function readGenerator(
   option: string,
   generate: (random: Draw) => unknown,
