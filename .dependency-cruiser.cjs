@@ -302,7 +302,7 @@ const packages = [
       'Pure folders import no built-in of Node but the digest, types and type checks; the linter forbids their globals.',
     from: {
       path: '^src/(consensus/(raft|transport|state-machine)|metadata|simulation|etcd/log)/',
-      pathNot: '^src/(simulation/(command/|workloads/user-)|consensus/state-machine/digest\\.ts$)',
+      pathNot: '^src/(simulation/(command/|workloads/user-)|consensus/state-machine/(digest|result-hash)\\.ts$)',
     },
     to: { dependencyTypes: ['core'], dependencyTypesNot: ['type-only'], pathNot: '^util/types$' },
   },

@@ -20,6 +20,7 @@ import { createMetadataMachine } from '../src/metadata/metadata-state-machine.js
 import { createController } from '../src/metadata/controller/controller.js';
 import { Publisher } from '../src/metadata/watching/publisher.js';
 import { loadUserMachine } from '../src/consensus/state-machine/load-user-machine.js';
+import { MachineRecord, withRecord } from '../src/consensus/state-machine/machine-record.js';
 import { NEWEST_RULES } from '../src/versions/rules.js';
 import { MetadataStoreMeters, type MetadataStoreMetrics } from '../src/metrics/metadata-store-meters.js';
 import { payloadBytes } from '../src/consensus/raft/entries.js';
@@ -48,6 +49,8 @@ const PULL_WINDOW_BYTES = 4 * 1024 * 1024;
  * turn.
  */
 const PULL_AGAIN_BYTES = PULL_WINDOW_BYTES / 4;
+/** How often the idle thread of a user's state machine shows the host that it is not blocked. */
+const PROGRESS_INTERVAL_MS = 1_000;
 
 export default function metadataStore(task: ActorTask): Promise<ActorOutcome> {
   return serveActor<StateStoreConfig>(
@@ -379,7 +382,8 @@ interface Hosted {
 }
 
 /** Loads the metadata machine, or the default export of the user's module. */
-async function loadHosted({ stateMachine, brokerSessionTimeoutMs, keepsRules }: StateStoreConfig): Promise<Hosted> {
+async function loadHosted(config: StateStoreConfig): Promise<Hosted> {
+  const { stateMachine, brokerSessionTimeoutMs, keepsRules } = config;
   if (stateMachine === null) {
     const machine = createMetadataMachine();
     return {
@@ -389,8 +393,11 @@ async function loadHosted({ stateMachine, brokerSessionTimeoutMs, keepsRules }: 
       publish: (appliedIndex, post) => new Publisher(machine, appliedIndex, post),
     };
   }
+  const machine = await loadUserMachine(stateMachine);
+  const record = new MachineRecord(config.record);
+  setInterval(() => record.noteProgress(null), PROGRESS_INTERVAL_MS).unref();
   return {
-    machine: await loadUserMachine(stateMachine),
+    machine: withRecord(machine, record),
     controller: null,
     pendingRules: () => null,
     publish: () => null,

@@ -146,6 +146,10 @@ class RaftNode implements RaftNodeControl {
     this.#enqueue({ kind: 'campaign' });
   }
 
+  sendHeartbeats(): void {
+    if (this.#raft.role === 'leader') this.#deadlines.start('heartbeat', 0);
+  }
+
   allowQuiescence(isAllowed: boolean): void {
     this.#spare.isAllowed = isAllowed;
     this.#sendHeld();

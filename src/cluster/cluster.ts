@@ -134,7 +134,10 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
   /** `StateMachine.query`, linearizable by default. */
   query(request: Uint8Array, options?: ReadOptions): Promise<unknown>;
   waitForLeader(options?: Wait): Promise<NodeHandle>;
-  /** With `brokers: true`, it also waits until every broker serves and every partition has all replicas in sync. */
+  /**
+   * Waits until the status is healthy, and every node has applied the writes that were acknowledged before the call.
+   * With `brokers: true`, it also waits until every broker serves and every partition has all replicas in sync.
+   */
   waitForHealthy(options?: Wait & { brokers?: boolean }): Promise<ClusterStatus>;
   status(): Promise<ClusterStatus>;
   /**

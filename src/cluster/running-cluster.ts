@@ -13,7 +13,7 @@ import { readFlag, readOptions, readSignal, type CallOptions, type ReadOptions, 
 import { createProposer, type Proposer } from '../store/proposer.js';
 import { createMetadataStore } from '../store/routed-store.js';
 import { integer, MAX_DELAY_MS } from '../store/start-options.js';
-import { callerDeadline, checkDeadline, deadlineIn, endsBy, remainingMs, type Deadline } from '../store/waiting.js';
+import { callerDeadline, checkDeadline, deadlineIn, endsBy, type Deadline } from '../store/waiting.js';
 import type { ClusterHost } from './hosts/cluster-host.js';
 import type {
   AddedBroker,
@@ -41,6 +41,7 @@ import { createLinkHandle, createNodeHandle } from './handles.js';
 import { contentOf, noteInForce, takeBaseline, type BaselineContent } from './isolation/baseline.js';
 import type { TopicDefaults } from './helpers/effective-settings.js';
 import type { HelperContext } from './helpers/helper-client.js';
+import { transferLeadership } from './hosts/leadership-transfer.js';
 import { removeMember, addVoter } from './hosts/membership.js';
 import type { ClusterMetrics } from './metrics/metrics.js';
 import { ownRegistries } from './own-registry.js';
@@ -487,16 +488,7 @@ export class RunningCluster implements Cluster {
   async transferLeadership(to: number, options?: Wait): Promise<void> {
     this.node(to);
     const deadline = this.#deadline(options, `node ${to} to become the leader`);
-    await this.#until(async () => {
-      if (this.#host.router.leader()?.id === to) return to;
-      const leader = this.#host.leader();
-      if (leader === null || remainingMs(deadline) === 0) return null;
-      const transferred = leader.call('transferLeadership', [to], remainingMs(deadline));
-      // The old leader may end or step down before it responds. The next poll shows who leads.
-      const refused = await transferred.catch(() => null);
-      if (refused === 'unknownMember') throw invalid(`Node ${to} is not a voter.`);
-      return null;
-    }, deadline);
+    await transferLeadership(this.#host, to, deadline, (poll) => this.#until(poll, deadline));
   }
 
   unref(): void {

@@ -1,6 +1,7 @@
 /** Builds a cluster's status, and decides whether it is healthy. Pure: it uses only what the host has gathered. */
 import type { ErrorCode } from '../errors/errors.js';
 import type { HealthProblem, MetadataHealth } from '../metadata/queries/health.js';
+import { describeDivergence, type Divergence } from './replicas/result-comparison.js';
 
 export interface NodeStatus {
   id: number;
@@ -34,12 +35,18 @@ export type ClusterReason =
   | 'pausedNodes'
   | 'nodesNotVoting'
   | 'laggingNodes'
+  | 'unreachableNodes'
+  | 'blockedNodes'
+  | 'divergedNodes'
   | 'unconnectedLinks';
 
 export interface ClusterStatus {
   leader: number | null;
   term: number;
-  /** There is a leader, every member is up, unpaused, a voter and not lagging, and every link is connected. */
+  /**
+   * There is a leader; every member is up, unpaused, a voter, in contact with the leader and not lagging; and every
+   * link is connected. The replicas of your own state machine are not blocked, and have not diverged.
+   */
   healthy: boolean;
   /** One readable line for each problem. Empty if the cluster is healthy. */
   problems: string[];
@@ -65,12 +72,14 @@ export interface ClusterStatus {
   links: LinkStatus[];
 }
 
-/** A healthy node may be this many entries behind the leader's commit index. */
+/** A healthy node may be this many entries behind the node that has applied the most. */
 const MAX_LAG_ENTRIES = 1_000;
+/** A user's state machine is blocked once a single call has lasted this long. */
+export const BLOCKED_AFTER_MS = 5_000;
 
 interface Finding {
   readonly reason: ClusterReason;
-  readonly name: string;
+  readonly names: readonly string[];
   readonly line: string;
 }
 
@@ -81,13 +90,23 @@ interface Gathered {
   /** The reason, in words, why each stopped node ended. */
   readonly failures: ReadonlyMap<number, string>;
   readonly metadata: MetadataHealth | null;
+  /** The index against which lag is measured. Default: the highest applied index. */
+  readonly expectedIndex?: number | undefined;
+  /** The nodes from which the leader hears nothing. */
+  readonly silentFollowers?: readonly number[] | undefined;
+  /** The method in which the state machine of each blocked node is stuck, if it is in one. */
+  readonly blocked?: ReadonlyMap<number, string | null> | undefined;
+  readonly divergence?: Divergence | null | undefined;
 }
 
-export function check({ leader, nodes, links, failures, metadata }: Gathered): ClusterStatus {
+export function check(gathered: Gathered): ClusterStatus {
+  const { leader, nodes, links, failures, metadata, expectedIndex = highestAppliedIndex(nodes) } = gathered;
   const term = Math.max(0, ...nodes.map((node) => node.term));
-  const committed = Math.max(0, ...nodes.map((node) => node.commitIndex));
-  const findings: Finding[] = leader === null ? [{ reason: 'noLeader', name: '', line: 'no leader' }] : [];
-  for (const node of nodes) findings.push(...nodeFindings(node, committed, failures.get(node.id)));
+  const findings: Finding[] = leader === null ? [{ reason: 'noLeader', names: [], line: 'no leader' }] : [];
+  for (const node of nodes) {
+    findings.push(...nodeFindings(node, expectedIndex, failures.get(node.id)), ...contactFindings(node, gathered));
+  }
+  findings.push(...machineFindings(gathered));
   for (const link of links) findings.push(...linkFindings(link));
   return {
     leader: leader?.id ?? null,
@@ -101,10 +120,19 @@ export function check({ leader, nodes, links, failures, metadata }: Gathered): C
   };
 }
 
-function nodeFindings(node: NodeStatus, committed: number, failure = 'it was stopped'): Finding[] {
+export function highestAppliedIndex(nodes: readonly NodeStatus[]): number {
+  return Math.max(0, ...nodes.map((node) => node.appliedIndex));
+}
+
+/** Whether the only problems are those that a burst of writes, a busy CPU or an election causes for a moment. */
+export function mayBeTransient({ healthy, reasons }: ClusterStatus): boolean {
+  return !healthy && reasons.every(({ reason }) => reason === 'laggingNodes' || reason === 'unreachableNodes');
+}
+
+function nodeFindings(node: NodeStatus, expectedIndex: number, failure = 'it was stopped'): Finding[] {
   const findings: Finding[] = [];
   const find = (reason: ClusterReason, what: string): void => {
-    findings.push({ reason, name: String(node.id), line: `node ${node.id} is ${what}` });
+    findings.push({ reason, names: [String(node.id)], line: `node ${node.id} is ${what}` });
   };
   if (node.role === 'stopped') {
     find('stoppedNodes', `stopped: ${failure}`);
@@ -112,8 +140,36 @@ function nodeFindings(node: NodeStatus, committed: number, failure = 'it was sto
   }
   if (node.paused) find('pausedNodes', 'paused');
   if (!node.voter) find('nodesNotVoting', 'not a voter yet');
-  const lag = committed - node.appliedIndex;
+  const lag = expectedIndex - node.appliedIndex;
   if (lag > MAX_LAG_ENTRIES) find('laggingNodes', `${lag} entries behind`);
+  return findings;
+}
+
+/** Reports silence between a node and the leader, unless another finding explains it. */
+function contactFindings(node: NodeStatus, { leader, nodes, links, silentFollowers = [] }: Gathered): Finding[] {
+  if (leader === null || node.id === leader.id || node.role === 'stopped' || !node.voter) return [];
+  const pair = [node.id, leader.id];
+  if (nodes.some(({ id, paused }) => paused && pair.includes(id))) return [];
+  if (links.some(({ ends, state }) => state !== 'connected' && ends.every((id) => pair.includes(id)))) return [];
+  const follows = node.leader === leader.id && node.term === leader.term;
+  if (follows && !silentFollowers.includes(node.id)) return [];
+  const line = follows
+    ? `the leader hears nothing from node ${node.id}`
+    : `node ${node.id} hears nothing from the leader`;
+  return [{ reason: 'unreachableNodes', names: [String(node.id)], line }];
+}
+
+function machineFindings({ blocked, divergence = null }: Gathered): Finding[] {
+  const findings: Finding[] = [];
+  for (const [id, method] of blocked ?? []) {
+    const what = method === null ? 'thread has not responded' : `${method}() has not returned`;
+    const line = `node ${id} is blocked: its state machine's ${what} within ${BLOCKED_AFTER_MS} ms`;
+    findings.push({ reason: 'blockedNodes', names: [String(id)], line });
+  }
+  if (divergence !== null) {
+    const names = [...new Set(divergence.groups.flat())].sort((a, b) => a - b).map(String);
+    findings.push({ reason: 'divergedNodes', names, line: describeDivergence(divergence) });
+  }
   return findings;
 }
 
@@ -122,17 +178,15 @@ function linkFindings({ ends, state, lastError }: LinkStatus): Finding[] {
   const name = ends.join('-');
   // A cut is its own cause. The last error is then from an earlier connection.
   const cause = lastError === undefined || state === 'cut' ? '' : `: ${lastError}`;
-  return [{ reason: 'unconnectedLinks', name, line: `link ${name} is ${state}${cause}` }];
+  return [{ reason: 'unconnectedLinks', names: [name], line: `link ${name} is ${state}${cause}` }];
 }
 
 /** In the order in which the reasons were found. */
 function byReason(findings: readonly Finding[]): HealthProblem<ClusterReason>[] {
   const groups = new Map<ClusterReason, Finding[]>();
   for (const finding of findings) groups.set(finding.reason, [...(groups.get(finding.reason) ?? []), finding]);
-  return [...groups].map(([reason, found]) => ({
-    reason,
-    count: found.length,
-    names: found.map(({ name }) => name).filter((name) => name !== ''),
-    detail: found.map(({ line }) => line).join('; '),
-  }));
+  return [...groups].map(([reason, found]) => {
+    const names = found.flatMap((finding) => finding.names);
+    return { reason, count: Math.max(1, names.length), names, detail: found.map(({ line }) => line).join('; ') };
+  });
 }

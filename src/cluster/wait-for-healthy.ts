@@ -2,8 +2,9 @@
 import { findBrokerProblems } from './broker-health.js';
 import { ClusterError, invalid } from '../errors/errors.js';
 import { readFlag, type Wait } from '../store/options.js';
-import { timeoutMessage, callerDeadline, type Deadline } from '../store/waiting.js';
+import { timeoutMessage, callerDeadline, remainingMs, type Deadline } from '../store/waiting.js';
 import type { ClusterHost } from './hosts/cluster-host.js';
+import { STATUS_TIMEOUT_MS } from './metrics/gather.js';
 import type { ClusterStatus } from './status.js';
 
 type Until = (poll: () => Promise<ClusterStatus | null>, deadline: Deadline) => Promise<ClusterStatus>;
@@ -21,9 +22,22 @@ export async function waitForHealthy(
     throw invalid('The brokers option does not apply: this cluster runs a custom state machine and has no brokers.');
   }
   let lacking: string[] = [];
+  // Read only once, so that the wait ends under continuous writes.
+  let targetIndex: number | null = null;
+  const findUnapplied = async ({ leader, nodes }: ClusterStatus): Promise<string[]> => {
+    const index = (targetIndex ??= await readCommitIndex(host));
+    if (index === null || leader === null) return ['the leader has not confirmed its commit index'];
+    const needsHeartbeat = nodes.some((node) => node.commitIndex < index && node.lastLogIndex >= index);
+    if (needsHeartbeat) host.nodes.get(leader)?.sendHeartbeats();
+    return nodes
+      .filter(({ appliedIndex }) => appliedIndex < index)
+      .map(({ id, appliedIndex }) => `node ${id} has applied ${appliedIndex} of ${index} committed entries`);
+  };
   const poll = async (): Promise<ClusterStatus | null> => {
-    let status = await host.status(false);
-    if (status.healthy) status = await host.status();
+    const ofNodes = await host.status(false, remainingMs(deadline));
+    lacking = ofNodes.healthy ? await findUnapplied(ofNodes) : ofNodes.problems;
+    if (lacking.length > 0) return null;
+    const status = await host.status();
     lacking = status.healthy && withBrokers ? findBrokerProblems(status).map(({ detail }) => detail) : status.problems;
     return lacking.length === 0 ? status : null;
   };
@@ -31,4 +45,13 @@ export async function waitForHealthy(
     if (!(error instanceof ClusterError) || error.code !== 'Timeout') throw error;
     throw new ClusterError('Timeout', timeoutMessage(deadline, lacking));
   });
+}
+
+/** A leader's commit index covers all acknowledged writes only once it has committed an entry of its own term. */
+async function readCommitIndex(host: ClusterHost): Promise<number | null> {
+  const status = await host
+    .leader()
+    ?.call('status', [], STATUS_TIMEOUT_MS)
+    .catch(() => null);
+  return status?.role === 'leader' && status.committedInTerm ? status.commitIndex : null;
 }

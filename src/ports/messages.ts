@@ -118,6 +118,8 @@ export interface RaftNodeConfig {
 export interface StateStoreConfig {
   /** The module of the user's own state machine. Null: the metadata state machine. */
   readonly stateMachine: string | null;
+  /** The memory of the `MachineRecord` of the user's state machine. */
+  readonly record?: SharedArrayBuffer;
   /** Null: the thread keeps nothing, since everything is stored elsewhere. */
   readonly files: NodeFiles | null;
   /** The configuration in force before the first entry. */
@@ -137,6 +139,8 @@ export interface StateStoreConfig {
 export interface RaftNodeControl extends EngineControl<RaftStatus> {
   metrics(): RaftNodeMetrics;
   campaign(): void;
+  /** Makes a leader send its heartbeats now, which carry its commit index. */
+  sendHeartbeats(): void;
   /**
    * Whether an idle leader may quiesce (send fewer heartbeats), and a busy one may let followers that the quorum does
    * not need wait. Initially true.

@@ -18,6 +18,8 @@ import type { ClusterStorage } from './cluster-storage.js';
 import { EventFeed, eventLog } from '../events.js';
 import { gatherStatus, STATUS_TIMEOUT_MS, type StatusSources } from '../metrics/gather.js';
 import { HealthMonitor } from '../health-monitor.js';
+import { compareLastResults } from '../replicas/compare-last-results.js';
+import { ReplicaMonitor } from '../replicas/replica-monitor.js';
 import { LinkTable } from './link-table.js';
 import { MembershipView, NO_MEMBERS } from './membership-view.js';
 import { NodeHost, type NodeInstance } from './node-host.js';
@@ -44,6 +46,8 @@ export class ClusterHost {
   #leaderAnnounced: string | null = null;
   #mayQuiesce = true;
   readonly #health = new HealthMonitor(this.events, () => this.status());
+  /** Null for the metadata state machine. */
+  readonly replicas: ReplicaMonitor | null;
   readonly sources: StatusSources;
   readonly brokers: RunningBrokers;
   readonly isolation: IsolationState;
@@ -89,9 +93,10 @@ export class ClusterHost {
       found: (finding) => this.events.emit('finding', { ...finding }),
     });
     this.events.onEvent = eventLog(logger, () => this.router.leader()?.term);
-    const { router, nodes, links, brokers, registry } = this;
+    this.replicas = options.stateMachine === null ? null : new ReplicaMonitor();
+    const { router, nodes, links, brokers, registry, replicas } = this;
     const defaultMinIsr = (): number => Number(brokers.topicDefaults.settings['min.insync.replicas'] ?? 1);
-    this.sources = { router, nodes, links, brokers, registry, metadata, defaultMinIsr };
+    this.sources = { router, nodes, links, brokers, registry, replicas, metadata, defaultMinIsr };
     this.router.event.on('leadership', () => {
       this.#announceLeader();
       this.#applyConfiguration();
@@ -175,6 +180,7 @@ export class ClusterHost {
         for (const port of [nodePort, storePort]) this.system.hold(port);
         this.links.attach(id, instance);
         this.brokers.attachNode(node);
+        if (instance.record !== undefined) this.replicas?.attach(node, instance.record);
         if (!this.#mayQuiesce) this.#sendQuiescence(instance);
         this.router.setMachineError(null);
         this.events.emit('node', { node: id, change: 'started' });
@@ -182,6 +188,7 @@ export class ClusterHost {
       onEnd: (instance, stopReason) => {
         this.router.detachNode(id, instance.hello.instanceId);
         this.membership.forget(id);
+        this.replicas?.detach(node);
         this.#noticeEnd(id, stopReason);
       },
     });
@@ -225,7 +232,10 @@ export class ClusterHost {
 
   async #stopAll(reason?: () => ClusterError): Promise<void> {
     this.#health.close();
+    const leader = this.router.leader();
     this.router.stop(reason);
+    // A cluster that has lost its data folder must stop at once.
+    if (this.replicas !== null && leader !== null && reason === undefined) await compareLastResults(this, leader.id);
     const nodes = [...this.nodes.values()].map((node) => node.kill('stopped'));
     const links = this.links.all().map((link) => link.stop());
     await Promise.all([...nodes, ...links]);
@@ -252,12 +262,17 @@ export class ClusterHost {
   }
 
   /** The cluster's status. Frequent callers leave out the metadata, whose check gets more expensive as it grows. */
-  async status(withMetadata = true): Promise<ClusterStatus> {
-    if (!withMetadata) return gatherStatus({ ...this.sources, metadata: null });
+  async status(withMetadata = true, timeoutMs?: number): Promise<ClusterStatus> {
+    if (!withMetadata) return gatherStatus({ ...this.sources, metadata: null }, timeoutMs);
     const publish = this.#health.begin();
-    const status = await gatherStatus(this.sources);
+    const status = await gatherStatus(this.sources, timeoutMs);
     publish(status);
     return status;
+  }
+
+  /** What is wrong with the nodes and links now, to explain why a call has failed. */
+  async problems(): Promise<string[]> {
+    return (await this.status(false, 0)).problems;
   }
 
   #announceLeader(): void {

@@ -10,15 +10,24 @@ import type { Member, MembershipChange, RefusalReason } from '../../consensus/ra
 import type { RaftStatus } from '../../consensus/raft/status.js';
 import { ClusterError, invalid } from '../../errors/errors.js';
 import type { RaftNodeControl } from '../../ports/messages.js';
-import { performance } from '../../time/real-time.js';
+import { asSentence } from '../../text/words.js';
 import type { Actor } from '../../runtime/actor-system.js';
-import { checkDeadline, deadlineIn, remainingMs, type Changes, type Deadline } from '../../store/waiting.js';
+import {
+  checkDeadline,
+  deadlineIn,
+  remainingMs,
+  timeoutMessage,
+  type Changes,
+  type Deadline,
+} from '../../store/waiting.js';
 
 /** What the steps need from the cluster. */
 export interface MembershipHost {
   readonly changes: Changes;
   /** The leader's raft-node. Null while there is no leader. */
   leader(): Actor<RaftNodeControl> | null;
+  /** What is wrong with the nodes and links now. */
+  problems(): Promise<string[]>;
 }
 
 /**
@@ -37,7 +46,7 @@ export async function addVoter(
     const stale = [...learners, ...voters].find((other) => other.id === member.id && !sameMember(other, member));
     if (stale === undefined) return includesMember(voters, member) ? 'done' : { kind: 'promote', member };
     if (includesMember(learners, stale)) return { kind: 'remove', member: stale };
-    return caughtUp(status, member) ? { kind: 'remove', member: stale } : 'wait';
+    return caughtUp(status, member) ? { kind: 'remove', member: stale } : 'notCaughtUp';
   });
 }
 
@@ -54,7 +63,16 @@ export async function removeMember(
   });
 }
 
-type Step = MembershipChange | 'wait' | 'done';
+type Step = MembershipChange | 'notCaughtUp' | 'done';
+
+type Obstacle = RefusalReason | 'noResponse';
+
+const CAUSES: Partial<Record<Obstacle, string>> = {
+  noQuorum: 'the leader could not reach a majority of the remaining voters',
+  notCaughtUp: 'the new node has not caught up with the leader',
+  notLeader: 'the change needs a leader that reaches a majority of the voters',
+  noResponse: 'a majority of the voters has not confirmed the change',
+};
 
 async function repeat(
   host: MembershipHost,
@@ -62,37 +80,47 @@ async function repeat(
   stillWanted: () => boolean,
   nextStep: (status: RaftStatus) => Step,
 ): Promise<void> {
+  let obstacle: Obstacle | null = null;
   while (stillWanted()) {
     const refused = await takeStep(host, deadline, nextStep);
     if (refused === 'done') return;
     if (refused === 'lastVoter') {
       throw invalid('The last voter of a cluster cannot be removed.');
     }
-    if (performance.now() >= deadline.at && refused === 'changeInProgress') {
-      throw new ClusterError('ConfigurationInProgress', 'Another membership change has not been committed yet.');
-    }
-    checkDeadline(deadline);
+    // The last attempt has almost no time, so a missing response must not hide the refusal before it.
+    if (refused !== 'noResponse' || obstacle === null) obstacle = refused;
+    if (deadline.signal?.aborted === true) checkDeadline(deadline);
+    if (remainingMs(deadline) === 0) throw overdueError(deadline, obstacle, await host.problems());
     if (refused !== null) await host.changes.next(deadline);
   }
 }
 
-/** Resolves with null if a change was committed, and with 'wait' if nothing can be done yet. */
+function overdueError(deadline: Deadline, obstacle: Obstacle | null, problems: readonly string[]): ClusterError {
+  if (obstacle === 'changeInProgress') {
+    const clauses = ['Another membership change has not been committed yet', ...problems];
+    return new ClusterError('ConfigurationInProgress', asSentence(clauses.join('; ')));
+  }
+  const cause = obstacle === null ? undefined : CAUSES[obstacle];
+  return new ClusterError('Timeout', timeoutMessage(deadline, cause === undefined ? problems : [cause, ...problems]));
+}
+
+/** Resolves with null if a change was committed. */
 async function takeStep(
   host: MembershipHost,
   deadline: Deadline,
   nextStep: (status: RaftStatus) => Step,
-): Promise<RefusalReason | 'wait' | 'done' | null> {
+): Promise<Obstacle | 'done' | null> {
   const leader = host.leader();
-  if (leader === null) return 'wait';
+  if (leader === null) return 'notLeader';
   try {
     const status = await leader.call('status', [], remainingMs(deadline));
-    if (status.role !== 'leader' || !status.committedInTerm) return 'wait';
+    if (status.role !== 'leader' || !status.committedInTerm) return 'notLeader';
     const step = nextStep(status);
-    if (step === 'wait' || step === 'done') return step;
+    if (step === 'notCaughtUp' || step === 'done') return step;
     return await leader.call('changeMembership', [step], remainingMs(deadline));
   } catch (error) {
     // The leader ended or is blocked. The next leader's configuration shows whether the step was taken.
-    if (error instanceof ClusterError) return 'wait';
+    if (error instanceof ClusterError) return 'noResponse';
     throw error;
   }
 }

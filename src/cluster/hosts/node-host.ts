@@ -9,6 +9,7 @@ import type { NodePorts } from '../../broker/control/host-messages.js';
 import type { RaftLimits } from '../../consensus/raft/limits.js';
 import type { Configuration, Member } from '../../consensus/raft/messages.js';
 import type { RaftStatus } from '../../consensus/raft/status.js';
+import { MachineRecord } from '../../consensus/state-machine/machine-record.js';
 import { isStateMachineError, type StateMachineError } from '../../consensus/state-machine/state-machine.js';
 import type { NodeFiles } from '../../consensus/storage/storage.js';
 import { PROTOCOL_VERSION, type Hello } from '../../consensus/transport/messages.js';
@@ -27,6 +28,8 @@ export interface NodeInstance {
   readonly hello: Hello;
   readonly raft: Actor<RaftNodeControl>;
   readonly store: Actor<StateStoreControl>;
+  /** Only a user's state machine has a record. */
+  readonly record: MachineRecord | undefined;
   /** The host's data port to the raft-node. */
   readonly port: MessagePort;
   /** Settles once both threads have ended. */
@@ -65,6 +68,7 @@ export class NodeHost {
   #instance: NodeInstance | null = null;
   #paused = false;
   #lastKnown: Omit<NodeStatus, 'id'> = NEVER_SEEN;
+  #silentFollowers: readonly number[] = [];
   #stopReason: NonNullable<NodeStatus['stopReason']> = 'stopped';
   #endingAs: 'killed' | 'stopped' | null = null;
   #crash: string | null = null;
@@ -88,6 +92,11 @@ export class NodeHost {
 
   get paused(): boolean {
     return this.#paused;
+  }
+
+  /** The ids of the members from which this node, as the leader, heard nothing at its last status. */
+  get silentFollowers(): readonly number[] {
+    return this.#silentFollowers;
   }
 
   /** Whether the node's threads are being ended, or were ended, on purpose. */
@@ -141,12 +150,14 @@ export class NodeHost {
     const hostNode = new MessageChannel();
     const hostStore = new MessageChannel();
     const nodeStore = new MessageChannel();
+    const record = options.stateMachine === null ? undefined : new MachineRecord();
     const store = system.spawn<StateStoreControl>({
       kind: 'metadata-store',
       instanceId: nextInstance(),
       labels: { node: this.id },
       config: {
         stateMachine: options.stateMachine,
+        ...(record !== undefined && { record: record.memory }),
         files,
         bootstrap,
         snapshotEntries: options.snapshotEntries,
@@ -169,8 +180,16 @@ export class NodeHost {
       },
       ports: { host: hostNode.port2, store: nodeStore.port1 },
     });
-    const instance: NodeInstance = { hello, raft, store, port: hostNode.port1, ended: linkLifetimes([raft, store]) };
+    const instance: NodeInstance = {
+      hello,
+      raft,
+      store,
+      record,
+      port: hostNode.port1,
+      ended: linkLifetimes([raft, store]),
+    };
     this.#instance = instance;
+    this.#lastKnown = { ...this.#lastKnown, appliedIndex: 0 };
     this.#paused = false;
     this.#endingAs = null;
     this.#crash = null;
@@ -259,18 +278,28 @@ export class NodeHost {
   /** The node's status, or its last known status if it is dead, paused or unresponsive. */
   async status(timeoutMs: number): Promise<NodeStatus> {
     const instance = this.#instance;
-    if (instance !== null && !this.#paused) {
-      const responses = Promise.all([
-        instance.raft.call('status', [], timeoutMs),
-        instance.store.call('appliedIndex', [], timeoutMs),
-      ]);
-      const known = await responses.catch(() => null);
-      if (known !== null && this.#instance === instance) this.#lastKnown = fromResponses(...known);
-    }
+    if (instance !== null && !this.#paused) await this.#refresh(instance, timeoutMs);
     if (this.#instance === null) {
       return { id: this.id, ...this.#lastKnown, role: 'stopped', leader: null, stopReason: this.#stopReason };
     }
     return { id: this.id, ...this.#lastKnown, paused: this.#paused };
+  }
+
+  async #refresh(instance: NodeInstance, timeoutMs: number): Promise<void> {
+    const [raft, appliedIndex] = await Promise.all([
+      instance.raft.call('status', [], timeoutMs).catch(() => null),
+      instance.store.call('appliedIndex', [], timeoutMs).catch(() => null),
+    ]);
+    if (raft === null || this.#instance !== instance) return;
+    // A user's machine may be too busy to respond. Its record still shows how far it is.
+    const knownIndex = Math.max(this.#lastKnown.appliedIndex, instance.record?.lastIndex ?? 0);
+    this.#lastKnown = fromResponses(raft, appliedIndex ?? knownIndex);
+    this.#silentFollowers = raft.followers.filter(({ connected }) => !connected).map(({ member }) => member.id);
+  }
+
+  /** If this node leads, its followers learn the commit index now instead of at the next regular heartbeat. */
+  sendHeartbeats(): void {
+    this.#instance?.raft.call('sendHeartbeats', [], this.#options.options.proposalTimeoutMs).catch(() => undefined);
   }
 
   /** The counters of the current incarnation. Threads that do not respond are left out. */

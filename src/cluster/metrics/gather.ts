@@ -9,11 +9,16 @@ import type { RunningBrokers } from '../hosts/running-brokers.js';
 import type { ClusterMetrics } from './metrics.js';
 import type { NodeHost } from '../hosts/node-host.js';
 import { processMetrics } from './process-metrics.js';
-import { check, type ClusterStatus } from '../status.js';
+import type { ReplicaMonitor } from '../replicas/replica-monitor.js';
+import { check, highestAppliedIndex, mayBeTransient, type ClusterStatus } from '../status.js';
+import { performance, setTimeout } from '../../time/real-time.js';
 import type { MetadataHealth } from '../../metadata/queries/health.js';
 
 /** How long the host waits for an actor's response. */
 export const STATUS_TIMEOUT_MS = 1_000;
+/** How long lag or silence must last before it alone makes the cluster unhealthy. */
+const GRACE_MS = 500;
+const RECHECK_INTERVAL_MS = 20;
 
 export interface StatusSources {
   readonly router: Router;
@@ -21,14 +26,30 @@ export interface StatusSources {
   readonly links: LinkTable;
   readonly brokers: RunningBrokers;
   readonly registry: { readonly problems: readonly string[] };
+  /** Null for the metadata state machine. */
+  readonly replicas: ReplicaMonitor | null;
   /** Null for a custom state machine. */
   readonly metadata: MetadataCalls | null;
   /** The `min.insync.replicas` of the brokers. */
   readonly defaultMinIsr: () => number;
 }
 
-export async function gatherStatus(sources: StatusSources): Promise<ClusterStatus> {
-  const { router, nodes: hosts, links } = sources;
+/** `timeoutMs` shortens the grace period of problems that load alone can cause. */
+export async function gatherStatus(sources: StatusSources, timeoutMs = GRACE_MS): Promise<ClusterStatus> {
+  let status = await gatherOnce(sources);
+  const endsAt = performance.now() + Math.min(timeoutMs, GRACE_MS);
+  const expectedIndex = highestAppliedIndex(status.nodes);
+  while (mayBeTransient(status) && performance.now() < endsAt) {
+    await new Promise<void>((resolve) => {
+      setTimeout(resolve, RECHECK_INTERVAL_MS);
+    });
+    status = await gatherOnce(sources, expectedIndex);
+  }
+  return status;
+}
+
+async function gatherOnce(sources: StatusSources, expectedIndex?: number): Promise<ClusterStatus> {
+  const { router, nodes: hosts, links, replicas } = sources;
   const [nodes, linkStatuses, metadata, brokers, ofBrokers] = await Promise.all([
     Promise.all([...hosts.values()].map((node) => node.status(STATUS_TIMEOUT_MS))),
     Promise.all(links.all().map((link) => link.status())),
@@ -39,7 +60,18 @@ export async function gatherStatus(sources: StatusSources): Promise<ClusterStatu
   ]);
   const brokerProblems = [...ofBrokers, ...sources.registry.problems];
   const failures = new Map([...hosts.values()].map((node) => [node.id, node.crash ?? `it was ${node.stopReason}`]));
-  const status = check({ leader: router.leader(), nodes, links: linkStatuses, failures, metadata });
+  const leader = router.leader();
+  const status = check({
+    leader,
+    nodes,
+    links: linkStatuses,
+    failures,
+    metadata,
+    expectedIndex,
+    silentFollowers: leader === null ? [] : hosts.get(leader.id)?.silentFollowers,
+    blocked: replicas?.blocked(),
+    divergence: replicas?.compare(),
+  });
   return {
     ...status,
     ...(brokerProblems.length === 0 ? {} : { brokerProblems }),

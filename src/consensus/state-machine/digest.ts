@@ -1,4 +1,4 @@
-/** SHA-256, the only hash of states. Only this file here uses a node: builtin, and it is still a pure function. */
+/** SHA-256, the only hash of states. It uses a node: builtin, but is still a pure function. */
 import { createHash } from 'node:crypto';
 
 /** Hexadecimal digest of the parts, one after the other. */

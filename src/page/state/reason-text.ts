@@ -8,6 +8,7 @@ const NOUNS: Readonly<Record<string, readonly [one: string, more: string]>> = {
   pausedNodes: ['node is paused', 'nodes are paused'],
   nodesNotVoting: ['node has no vote yet', 'nodes have no vote yet'],
   laggingNodes: ['node lags behind', 'nodes lag behind'],
+  unreachableNodes: ['node has no contact with the leader', 'nodes have no contact with the leader'],
   unconnectedLinks: ['link is not connected', 'links are not connected'],
   fencedBrokers: ['broker is fenced', 'brokers are fenced'],
   offlinePartitions: ['partition has no leader', 'partitions have no leader'],

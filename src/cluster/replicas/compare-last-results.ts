@@ -1,0 +1,33 @@
+/**
+ * The comparison of replicas when a cluster stops. Followers apply an entry after it was acknowledged, so without a
+ * short wait the last writes of a test would never be compared.
+ */
+import type { ClusterHost } from '../hosts/cluster-host.js';
+import type { NodeHost } from '../hosts/node-host.js';
+import { deadlineIn, remainingMs } from '../../store/waiting.js';
+
+const TIMEOUT_MS = 1_000;
+
+/** Does not wait for nodes that a fault keeps behind. */
+export async function compareLastResults(host: ClusterHost, leaderId: number): Promise<void> {
+  const { replicas } = host;
+  const leader = host.nodes.get(leaderId);
+  if (replicas === null || leader === undefined) return;
+  const deadline = deadlineIn(TIMEOUT_MS, null, 'the followers to apply the last entries');
+  replicas.compare();
+  const { lastIndex } = replicas;
+  const isCatchingUp = async (node: NodeHost): Promise<boolean> => {
+    const record = node.instance?.record;
+    if (record === undefined || record.lastIndex >= lastIndex || node.paused || leader.paused) return false;
+    if (node !== leader && host.links.between(leaderId, node.id).isDisturbed) return false;
+    return (await node.status(remainingMs(deadline))).appliedIndex < lastIndex;
+  };
+  while (remainingMs(deadline) > 0 && replicas.compare() === null) {
+    const catchingUp = await Promise.all(Array.from(host.nodes.values(), isCatchingUp));
+    if (!catchingUp.includes(true)) break;
+    leader.sendHeartbeats();
+    await host.changes.next(deadline);
+    if (!host.nodes.has(leaderId)) break;
+  }
+  replicas.compare();
+}

@@ -1,0 +1,95 @@
+/** Reads the records of a user's state machine on all nodes, to notice replicas that diverge or are blocked. */
+import type { MachineRecord } from '../../consensus/state-machine/machine-record.js';
+import type { StateMachine } from '../../consensus/state-machine/state-machine.js';
+import { clearTimeout, setTimeout } from '../../time/real-time.js';
+import { BLOCKED_AFTER_MS } from '../status.js';
+import { describeDivergence, ResultComparison, type Divergence } from './result-comparison.js';
+
+const INTERVAL_MS = 250;
+
+interface MonitoredNode {
+  readonly id: number;
+  readonly paused: boolean;
+}
+
+interface Replica {
+  readonly record: MachineRecord;
+  progress: number;
+  /** Counted in intervals, so that a stall of the whole process adds only one. */
+  stalledMs: number;
+}
+
+export class ReplicaMonitor {
+  readonly #replicas = new Map<MonitoredNode, Replica>();
+  readonly #comparison = new ResultComparison();
+  #timer: NodeJS.Timeout | undefined;
+
+  /** The highest log index that `compare` has seen. */
+  get lastIndex(): number {
+    return this.#comparison.lastIndex;
+  }
+
+  attach(node: MonitoredNode, record: MachineRecord): void {
+    if (this.#replicas.size === 0) this.#arm();
+    this.#replicas.set(node, { record, progress: 0, stalledMs: 0 });
+  }
+
+  /** Call this once the node's threads have ended. */
+  detach(node: MonitoredNode): void {
+    this.compare();
+    this.#replicas.delete(node);
+    if (this.#replicas.size === 0) clearTimeout(this.#timer);
+  }
+
+  /** Compares the new results, and returns the first difference so far. Warns of it once. */
+  compare(): Divergence | null {
+    const before = this.#comparison.divergence;
+    this.#readResults();
+    if (this.#comparison.divergence?.index !== before?.index) {
+      // The comparison keeps only one node for each index. A second pass finds the nodes that agreed with it.
+      for (const { record } of this.#replicas.values()) record.rewind();
+      this.#readResults();
+    }
+    const { divergence } = this.#comparison;
+    if (before === null && divergence !== null) warn(divergence);
+    return divergence;
+  }
+
+  /** The method in which each blocked node is stuck, by node id. Null: other code blocks the thread. */
+  blocked(): Map<number, keyof StateMachine | null> {
+    const blocked = new Map<number, keyof StateMachine | null>();
+    for (const [{ id }, { record, progress, stalledMs }] of this.#replicas) {
+      if (stalledMs >= BLOCKED_AFTER_MS && record.progress === progress) blocked.set(id, record.runningMethod);
+    }
+    return blocked;
+  }
+
+  #readResults(): void {
+    for (const [{ id }, { record }] of this.#replicas) {
+      record.readNewResults((index, hash) => this.#comparison.add(id, index, hash));
+    }
+  }
+
+  #arm(): void {
+    this.#timer = setTimeout(() => this.#check(), INTERVAL_MS).unref();
+  }
+
+  #check(): void {
+    this.#arm();
+    this.compare();
+    for (const [{ paused }, replica] of this.#replicas) {
+      const { progress } = replica.record;
+      if (progress !== replica.progress) replica.stalledMs = 0;
+      else if (progress !== 0 && !paused) replica.stalledMs += INTERVAL_MS;
+      replica.progress = progress;
+    }
+  }
+}
+
+function warn(divergence: Divergence): void {
+  process.emitWarning(
+    `The state machine's ${describeDivergence(divergence)}. Make apply() deterministic (no clocks, timers or random ` +
+      'numbers), and check that snapshot() and restore() cover the whole state.',
+    'ConclaveWarning',
+  );
+}

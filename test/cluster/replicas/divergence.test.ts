@@ -1,0 +1,50 @@
+/** Replicas of a user's state machine that diverge on real threads. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { withCluster } from '../../support/clusters.js';
+import { eventually } from '../../support/deadline.js';
+import { entryOf, scriptedMachine as stateMachine } from './scripted-machine.js';
+import { divergenceWarnings } from './warnings.js';
+
+const test = suite('replicas: divergence');
+
+test('one warning comes unasked, the status names the nodes and the first index, and writes go on', async () => {
+  const warnings = await divergenceWarnings((soFar) =>
+    withCluster('diverged', { stateMachine }, async (cluster) => {
+      const { index } = await cluster.propose(entryOf('threadId'));
+      await cluster.propose(entryOf('threadId'));
+      await eventually(() => soFar.length > 0, 'a warning');
+      const line = `log index ${index}, on node 1 versus node 2 versus node 3`;
+      await eventually(async () => (await cluster.status()).problems.join().includes(line), line);
+      const { healthy, reasons } = await cluster.status();
+      assert.is(healthy, false);
+      assert.equal(reasons.find(({ reason }) => reason === 'divergedNodes')?.names, ['1', '2', '3']);
+      assert.is((await cluster.propose(entryOf('count'))).result, 3);
+    }),
+  );
+  assert.is(warnings.length, 1);
+});
+
+test('stop() compares the last write, which the followers have not applied yet', async () => {
+  const warnings = await divergenceWarnings(() =>
+    withCluster('last write', { stateMachine }, async (cluster) => {
+      await cluster.waitForHealthy({ timeoutMs: 60_000 });
+      await cluster.propose(entryOf('threadId'));
+    }),
+  );
+  assert.is(warnings.length, 1);
+});
+
+test('a single node is compared with its own results before a restart', async () => {
+  const warnings = await divergenceWarnings(() =>
+    withCluster('replay', { stateMachine, nodes: 1 }, async (cluster) => {
+      await cluster.propose(entryOf('threadId'));
+      await cluster.node(1).kill();
+      await cluster.node(1).restart();
+      await cluster.propose(entryOf('count'));
+    }),
+  );
+  assert.match(warnings.join(), 'a restarted node has applied the entry again');
+});
+
+test.run();

@@ -1,0 +1,88 @@
+/**
+ * A correct state machine under seeded faults is never reported as diverged or blocked, and becomes healthy again.
+ * @long Each run has two faults on real threads. The full form has 200 runs, ten on each cluster.
+ */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { must } from '../../../src/errors/assert.js';
+import type { Cluster } from '../../../src/index.js';
+import { createRandom, drawInteger } from '../../../src/random/random.js';
+import { withCluster } from '../../support/clusters.js';
+import { isInFull } from '../../support/in-full.js';
+import { entryOf, scriptedMachine as stateMachine } from './scripted-machine.js';
+import { divergenceWarnings } from './warnings.js';
+
+const RUNS = isInFull ? 200 : 10;
+const RUNS_PER_CLUSTER = 10;
+const OPTIONS = { stateMachine, snapshotEntries: 70, trailingEntries: 10, proposalTimeoutMs: 60_000 };
+
+/** Begins a fault at one node, and returns the call that ends it. */
+type Fault = (cluster: Cluster, id: number, others: number[]) => Promise<() => Promise<unknown>>;
+
+const FAULTS: readonly Fault[] = [
+  async (cluster, id) => {
+    await cluster.node(id).kill();
+    return () => cluster.node(id).restart();
+  },
+  async (cluster, id) => {
+    await cluster.node(id).stop();
+    return () => cluster.node(id).restart({ wipe: true });
+  },
+  async (cluster, id) => {
+    await cluster.node(id).pause();
+    return () => cluster.node(id).resume();
+  },
+  async (cluster, id, others) => {
+    await cluster.partition([[id], others]);
+    return () => cluster.heal();
+  },
+  async (cluster, id, others) => {
+    const faults = { dropRate: 0.2, duplicateRate: 0.2, reorderRate: 0.2 };
+    await Promise.all(others.map((other) => cluster.link(id, other).setFaults(faults)));
+    return () => cluster.heal();
+  },
+  async (cluster, id) => {
+    await cluster.transferLeadership(id);
+    return () => cluster.node(id).takeSnapshot();
+  },
+  async (cluster, id) => {
+    await cluster.removeNode(id);
+    return () => cluster.addNode();
+  },
+];
+
+async function run(cluster: Cluster, seed: number): Promise<void> {
+  const random = createRandom(seed);
+  const pick = <Item>(items: readonly Item[]): Item => must(items[drawInteger(random, 0, items.length)], 'item');
+  const commands = ['count', 'text', 'bytes', 'object', 'slow'] as const;
+  const write = async (): Promise<number> => {
+    const results = await Promise.all(Array.from({ length: 20 }, () => cluster.propose(entryOf(pick(commands)))));
+    return Math.max(...results.map(({ index }) => index));
+  };
+  for (const fault of [pick(FAULTS), pick(FAULTS)]) {
+    const id = pick(cluster.nodeIds);
+    const others = cluster.nodeIds.filter((other) => other !== id);
+    const [, endFault] = await Promise.all([write(), fault(cluster, id, others)]);
+    const acknowledged = await write();
+    assert.not.match((await cluster.status()).problems.join(), /diverged|blocked/, `seed ${seed}`);
+    await endFault();
+    const { nodes } = await cluster.waitForHealthy();
+    for (const { appliedIndex } of nodes) assert.ok(appliedIndex >= acknowledged, `seed ${seed}: a node is behind`);
+  }
+}
+
+const test = suite('replicas: no false alarm');
+
+for (let first = 1; first <= RUNS; first += RUNS_PER_CLUSTER) {
+  const name = `seeds ${first} to ${first + RUNS_PER_CLUSTER - 1}`;
+  test(name, async () => {
+    const warnings = await divergenceWarnings(() =>
+      withCluster(name, { ...OPTIONS, seed: first }, async (cluster) => {
+        for (let seed = first; seed < first + RUNS_PER_CLUSTER; seed += 1) await run(cluster, seed);
+      }),
+    );
+    assert.equal(warnings, []);
+  });
+}
+
+test.run();
