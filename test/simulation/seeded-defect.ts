@@ -17,7 +17,8 @@ export type DetectorName =
   | 'quorum'
   | 'etcd log'
   | 'brokers'
-  | 'share groups';
+  | 'share groups'
+  | 'helpers';
 
 export interface SeededDefect {
   /** The row in the list of known bugs: see `seeded-rows.ts`. */

@@ -30,7 +30,12 @@ test('the committed table lists all defects, each found', () => {
 
 const recorded = resultsInTable();
 for (const [place, defect] of SEEDED_DEFECTS.entries()) {
-  test(`found: ${defect.name}`, async () => assert.ok(await searchDefect(defect, recorded[place]?.seeds)));
+  test(`found: ${defect.name}`, async () => {
+    const found = await searchDefect(defect, recorded[place]?.seeds);
+    assert.ok(found);
+    // `test/checks` takes the recorded name as evidence that this check can fail.
+    assert.is(found.check, recorded[place]?.check, WRITE_COMMAND);
+  });
 }
 
 test.run();

@@ -72,6 +72,10 @@ export async function search({
         throwFailure(simulateReplication({ seed, shares: detector === 'share groups' }).failure);
       }, seeds);
     }
+    case 'helpers': {
+      const { simulateHelpers } = await import('../../../src/simulation/replication/helper-calls.js');
+      return searchSeeds((seed) => throwFailure(simulateHelpers({ seed }).failure), seeds);
+    }
     case 'etcd log': {
       const { shareLog } = await import('./etcd-log.js');
       return searchSeeds((seed) => void shareLog(seed), seeds);
