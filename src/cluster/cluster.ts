@@ -223,7 +223,7 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
   rebalances(groupId: string, options?: ReadOptions): Promise<Rebalance[]>;
   /** Changes of leaders, nodes, links, members and health, in the order in which the host learns of them. */
   events(options?: { signal?: AbortSignal }): AsyncIterable<ClusterEvent>;
-  /** Cuts every link between nodes of different groups. */
+  /** Cuts every link between nodes of different groups. A node that is in no group keeps all its links. */
   partition(groups: readonly (readonly number[])[]): Promise<void>;
   /** Restores every link of nodes and of brokers, and clears their faults. */
   heal(): Promise<void>;

@@ -7,6 +7,7 @@ import type { Finding } from '../broker/findings/findings.js';
 import type { Rebalance } from '../broker/findings/given-reasons.js';
 import type { AccessControl } from '../broker/security/access-rules.js';
 import { ClusterError, invalid } from '../errors/errors.js';
+import { warn } from '../errors/warn.js';
 import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../store/consumer-groups.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import { readFlag, readOptions, readSignal, type CallOptions, type ReadOptions, type Wait } from '../store/options.js';
@@ -399,7 +400,8 @@ export class RunningCluster implements Cluster {
   async disturbRequests(fault: RequestFault): Promise<DisturbedRequests> {
     this.#checkRuns();
     const { disturbances, advisor } = this.#host.brokers;
-    const disturbed = await disturbances.disturb(fault, (poll, deadline) => this.#until(poll, deadline));
+    const store = (): MetadataStore => (this.#helperStore ??= this.store());
+    const disturbed = await disturbances.disturb(fault, (poll, deadline) => this.#until(poll, deadline), store);
     advisor.noteFault(disturbed);
     return disturbed;
   }
@@ -456,6 +458,10 @@ export class RunningCluster implements Cluster {
 
   async partition(groups: readonly (readonly number[])[]): Promise<void> {
     const pairs = pairsBetween(groups, (id) => this.node(id));
+    if (pairs.length === 0)
+      warn(
+        'partition() cut no link, because it got fewer than two groups with nodes. List both sides, such as [[1], [2, 3]].',
+      );
     await Promise.all(pairs.map(([a, b]) => this.link(a, b).cut()));
   }
 

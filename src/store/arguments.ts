@@ -3,6 +3,7 @@
  * checked values are the ones sent.
  */
 import { ClusterError, invalid } from '../errors/errors.js';
+import { warn } from '../errors/warn.js';
 import { unknownName } from '../input/known-names.js';
 import type { Shape } from './known-arguments.js';
 import { clientLimits } from './limits.js';
@@ -65,7 +66,7 @@ const warned = new Set<string>();
 function warnOnce(message: string): void {
   if (warned.has(message)) return;
   warned.add(message);
-  process.emitWarning(message, 'ConclaveWarning');
+  warn(message);
 }
 
 /**

@@ -24,6 +24,10 @@ export function findApi(name: unknown): string {
   throw invalid(unknownName(text, [...BY_NAME.keys()], 'API'));
 }
 
+export function isOffered(api: string): boolean {
+  return BY_NAME.has(api);
+}
+
 /** Refuses a fault that selects by something which the requests of this API do not contain. */
 export function checkSelectable(api: string, fault: Omit<Disturbance, 'id'>): void {
   const handler = BY_NAME.get(api);

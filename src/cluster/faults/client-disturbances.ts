@@ -2,6 +2,7 @@
 import { MAX_UNTAKEN_REQUESTS, type ClientRequest } from '../../broker/faults/recorded-requests.js';
 import type { Disturbance, FaultNotice, FaultReply } from '../../broker/faults/fault-messages.js';
 import { ClusterError } from '../../errors/errors.js';
+import type { MetadataStore } from '../../store/metadata-store.js';
 import { ActiveFault, type Until } from './active-fault.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from './disturbed-requests.js';
 import { readFault } from './request-faults.js';
@@ -30,12 +31,13 @@ export class ClientDisturbances {
     this.#brokers = brokers;
   }
 
-  async disturb(given: RequestFault, until: Until): Promise<DisturbedRequests> {
+  async disturb(given: RequestFault, until: Until, store: () => MetadataStore): Promise<DisturbedRequests> {
     const ends = this.#ends;
     const checked = await readFault(given);
     if (checked.broker !== null && !this.#brokers().some(({ id }) => id === checked.broker)) {
       throw new ClusterError('BrokerNotFound', `Broker ${checked.broker} does not run in this cluster. See brokerIds.`);
     }
+    (await import('./empty-selections.js')).warnOfEmptySelection(checked.given, this.#brokers().length, store);
     const fault = new ActiveFault(checked, (this.#lastId += 1));
     if (ends !== this.#ends) fault.end();
     this.#faults = [...this.#faults.filter(({ isOver }) => !isOver), fault];
@@ -76,7 +78,10 @@ export class ClientDisturbances {
         return cut.has(own);
       },
       requests: async (api) => {
-        if (api !== undefined) (await import('../../broker/faults/known-faults.js')).findApi(api);
+        if (api !== undefined) {
+          const { findApi } = await import('../../broker/faults/known-faults.js');
+          (await import('./empty-selections.js')).warnUnlessOffered('requests()', findApi(api));
+        }
         await Promise.all(this.#brokers().map((broker) => this.collect(broker, false)));
         const wanted = api === undefined ? own : own.filter((request) => request.api === api);
         return [...wanted].sort((one, other) => one.at - other.at);

@@ -1,6 +1,7 @@
 /** `disturbRegistry`: its types and checks, and the faults of the schema registry as the host knows them. */
 import { createCounts, endCounts, hitsOf, leftOf } from '../../collections/fault-counts.js';
 import { ClusterError, invalid } from '../../errors/errors.js';
+import { warn } from '../../errors/warn.js';
 import { refuseUnknown } from '../../input/known-names.js';
 import { isObject } from '../../input/objects.js';
 import type { RegistryCall, RegistryDisturbance } from '../../registry/faults.js';
@@ -65,6 +66,8 @@ export class RegistryDisturbances {
   /** Throws `InvalidArgument`. */
   begin(given: RegistryFault, until: Until): DisturbedRegistry {
     const disturbance = { ...readFault(given), id: (this.#lastId += 1) };
+    if (given.count === 0)
+      warn('disturbRegistry() selects no request, because count is 0. Pass at least 1, or Infinity.');
     const begun = { given: Object.freeze({ ...given }), disturbance, first: null };
     const isUntold = (each: Begun): boolean => each.first === null && hitsOf(each.disturbance.counts) > 0;
     this.#begun = [...this.#begun.filter((each) => isInForce(each) || isUntold(each)), begun];

@@ -1,6 +1,8 @@
 /** `topic.empty()`: deletes the messages of every partition with DeleteRecords. Loaded by the first call. */
 import { ClusterError } from '../../errors/errors.js';
+import { warn } from '../../errors/warn.js';
 import { emptyPartition } from '../../kafka/client/deleting.js';
+import { findStart } from '../../kafka/client/reading.js';
 import { withClient } from './helper-client.js';
 import { topicNotFound, type TopicCall } from './topic-calls.js';
 
@@ -16,7 +18,12 @@ export function emptyTopic(
     if (count === null) throw topicNotFound(topic);
     if (only !== undefined) {
       if (only >= count) throw new ClusterError('PartitionNotFound', `Topic "${topic}" has no partition ${only}.`);
-      return emptyPartition(client, { topic, partition: only }, before);
+      const topicPartition = { topic, partition: only };
+      if (before !== undefined && before <= (await findStart(client, topicPartition)))
+        warn(
+          `empty() deletes nothing, because partition ${only} of topic "${topic}" has no message before offset ${before}.`,
+        );
+      return emptyPartition(client, topicPartition, before);
     }
     for (let from = 0; from < count; from += PARTITIONS_AT_ONCE) {
       const length = Math.min(PARTITIONS_AT_ONCE, count - from);

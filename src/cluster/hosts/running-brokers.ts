@@ -7,6 +7,7 @@ import type { NamedPartition } from '../../broker/log/partition-state.js';
 import type { HeldLock } from '../../consensus/storage/lock-file.js';
 import { createSharedMemory } from '../../consensus/storage/shared-disk.js';
 import { ClusterError, invalid } from '../../errors/errors.js';
+import { warn } from '../../errors/warn.js';
 import { MAX_BROKER_ID } from '../../metadata/limits.js';
 import type { ActorSystem } from '../../runtime/actor-system.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
@@ -199,6 +200,7 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
       settings: () => this.#settingsOf(host),
       pause: () => fault(host.pause()),
       resume() {
+        if (!host.isRunning) warn(`resume() has no effect, because broker ${id} is not running. Use restart().`);
         host.resume();
         return Promise.resolve();
       },

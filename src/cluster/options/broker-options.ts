@@ -13,6 +13,7 @@ import {
 } from '../../broker/settings/catalog.js';
 import type { BrokerOptions as RunningOptions } from '../../broker/shell.js';
 import { invalid } from '../../errors/errors.js';
+import { warn } from '../../errors/warn.js';
 import { refuseUnknown } from '../../input/known-names.js';
 import { integer } from '../../store/start-options.js';
 import { BrokerPlans, type BrokerPlan } from './broker-plans.js';
@@ -161,7 +162,7 @@ export function brokerOptions(given: unknown = 0, dataDir?: unknown): ResolvedBr
   const isObject = typeof given === 'object' && given !== null;
   const options = (isObject ? { ...given } : { count: given }) as GivenOptions;
   refuseUnknown(options, NAMES, 'brokers option');
-  const { host, tls, sasl, onWarning = emitWarning } = options;
+  const { host, tls, sasl, onWarning = warn } = options;
   if (host !== undefined && (typeof host !== 'string' || host === '')) {
     throw invalid('brokers.host must be a host name or an address.');
   }
@@ -212,10 +213,6 @@ function securityTexts(hasAuthorizer: boolean, { listeners }: BrokerPlan): Recor
     ...(hasAuthorizer && { 'authorizer.class.name': STANDARD_AUTHORIZER }),
     ...(mechanisms.size > 0 && { 'sasl.enabled.mechanisms': [...mechanisms].join() }),
   };
-}
-
-function emitWarning(message: string): void {
-  process.emitWarning(message, 'ConclaveWarning');
 }
 
 function configsOf(given: unknown = {}): SettingReader[] {

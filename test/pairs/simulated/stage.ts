@@ -1,6 +1,7 @@
 /** A cluster in virtual time. Its clear, reset, waits and helpers are the code that a cluster with threads runs. */
 // The helpers load these when they are first called, which must not take real time.
 import '../../../src/broker/faults/known-faults.js';
+import '../../../src/cluster/faults/empty-selections.js';
 import '../../../src/cluster/helpers/empty-topic.js';
 import '../../../src/cluster/helpers/topic-calls.js';
 import '../../../src/cluster/waits/consumer-positions.js';
@@ -125,7 +126,7 @@ async function startCluster(plan: Plan, time: VirtualTime) {
     age: (ms) => age({ ...watched, until, deadline: within(PATIENCE_MS, 'ageing') }, ms),
     moveLeader: (place) => moveLeader(brokers, store, place, undefined),
     evictMember: (groupId) => evictMember(store, groupId, undefined),
-    disturbRequests: (fault) => brokers.disturbances.disturb(fault, until),
+    disturbRequests: (fault) => brokers.disturbances.disturb(fault, until, () => store),
     consumerGroups: () => consumerGroups(store.groups, (partitions) => brokers.endOffsets(partitions)),
     waitForGroup: (groupId, options) => waitForGroup(reach(options?.timeoutMs), groupId, NEVER),
     waitForConsumers: (groupId, options) => waitForConsumers(reach(options?.timeoutMs), groupId, NEVER),
