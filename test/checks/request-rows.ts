@@ -1,0 +1,128 @@
+/** The rows for faults of Kafka requests and of schema registry requests, with evidence for each of their fields. */
+import * as assert from 'uvu/assert';
+import type {
+  Cluster,
+  DisturbedRegistry,
+  DisturbedRequests,
+  RegistryFault,
+  RequestFault,
+  RequestRecord,
+} from '../../src/index.js';
+import { onBrokers, withClient } from './kafka-rows.js';
+import { onNodes } from './raft-rows.js';
+import { PATIENT, PLAIN, shownBy, waitsUntil, warns, type Evidence, type MethodRows } from './rows.js';
+
+const error = 'NOT_LEADER_OR_FOLLOWER';
+const REQUESTS = 'cluster/faults/request-faults';
+const REGISTRY = 'registry/faults';
+
+/** Shows that a Fetch is hit by a fault with the `matching` selector, but not by one with the `other`. */
+function selects(matching: RequestFault, other: RequestFault): Evidence {
+  return withClient(async (cluster, client) => {
+    await cluster.disturbRequests({ ...other, error });
+    assert.is(await client.fetch(0), '0+1');
+    await cluster.disturbRequests({ ...matching, error });
+    assert.is(await client.fetch(0), error);
+  });
+}
+
+function warnsOf(selector: RequestFault, expected: string, on = onBrokers): Evidence {
+  return on((cluster) => warns(() => cluster.disturbRequests({ ...selector, error }), expected));
+}
+
+async function listSubjects({ schemaRegistryUrl }: Cluster): Promise<number> {
+  const response = await fetch(`${schemaRegistryUrl}/subjects`);
+  await response.text();
+  return response.status;
+}
+
+const REQUEST_FIELDS: Record<keyof RequestFault, Evidence> = {
+  api: selects({ api: 'Fetch' }, { api: 'Produce' }),
+  broker: selects({ broker: 1 }, { broker: 2 }),
+  topic: selects({ topic: 'orders' }, { topic: 'created-later', partition: 5 }),
+  partition: selects({ partition: 0 }, { partition: 1 }),
+  offset: selects({ offset: 0 }, { offset: 1 }),
+  when: selects({ when: () => true }, { when: () => false }),
+  clientId: shownBy(REQUESTS, 'faults select by client', 'clientId'),
+  group: shownBy(REQUESTS, 'faults select by client', 'group:'),
+  transactionalId: shownBy(REQUESTS, 'faults select by client', 'transactionalId'),
+  hold: shownBy(REQUESTS, 'a held request waits', 'hold:'),
+  delayMs: shownBy('cluster/faults/disturbed-clients', 'requests are answered late', 'delayMs'),
+  error: shownBy(REQUESTS, 'errors that mean a written batch', 'error:'),
+  disconnect: shownBy(REQUESTS, 'a lost response', 'disconnect:'),
+  afterEffect: shownBy(REQUESTS, 'a lost response', 'afterEffect'),
+  endFetchAt: shownBy(REQUESTS, 'delivery pauses within a batch', 'endFetchAt'),
+  durationMs: shownBy(REQUESTS, 'a duration begins with the first hit', 'durationMs'),
+  count: withClient(async (cluster, client) => {
+    await cluster.disturbRequests({ error, count: 2 });
+    for (const expected of [error, error, '0+1']) assert.is(await client.fetch(0), expected);
+  }),
+};
+
+const REGISTRY_FIELDS: Record<keyof RegistryFault, Evidence> = {
+  method: onBrokers(async (cluster) => {
+    await cluster.disturbRegistry({ method: 'POST', status: 500 });
+    await cluster.disturbRegistry({ method: 'GET', status: 503 });
+    assert.is(await listSubjects(cluster), 503);
+  }),
+  path: shownBy(REGISTRY, 'a fault refuses the requests that it selects', 'path:'),
+  status: shownBy(REGISTRY, 'a fault refuses the requests that it selects', 'status:'),
+  count: shownBy(REGISTRY, 'a fault refuses the requests that it selects', 'count:'),
+  delayMs: shownBy(REGISTRY, 'a refused registration has no effect', 'delayMs'),
+  disconnect: shownBy(REGISTRY, 'connections are closed until', 'disconnect:'),
+  durationMs: shownBy(REGISTRY, 'connections are closed until', 'durationMs'),
+};
+
+export const CLUSTER = {
+  disturbRequests: {
+    ...REQUEST_FIELDS,
+    'warns of a count of 0': warnsOf({ count: 0 }, 'count is 0'),
+    'warns of an API that is not offered': warnsOf({ api: ['Fetch', 'Vote'] }, 'no Vote request'),
+    'warns of an invalid topic name': warnsOf({ topic: 'orders-*' }, '"orders-*" is not a valid name'),
+    'warns of a missing partition': warnsOf({ topic: 'orders', partition: 1 }, 'has no partition 1'),
+    'warns without brokers': warnsOf({}, 'has no brokers', onNodes),
+  },
+  disturbRegistry: {
+    ...REGISTRY_FIELDS,
+    'warns of a count of 0': onBrokers((cluster) =>
+      warns(() => cluster.disturbRegistry({ status: 503, count: 0 }), 'count is 0'),
+    ),
+  },
+  disturbances: PLAIN,
+  registryDisturbances: PLAIN,
+  recordRequests: PLAIN,
+} satisfies Partial<MethodRows<Cluster>>;
+
+export const REQUEST_FAULT: MethodRows<DisturbedRequests> = {
+  fired: {
+    'waits for a hit': withClient(async (cluster, client) => {
+      const fault = await cluster.disturbRequests({ error });
+      await waitsUntil(fault.fired(PATIENT), () => client.fetch(0));
+    }),
+  },
+  answered: { 'waits for the response': shownBy(REQUESTS, 'a held request waits', '.answered(') },
+  end: { 'ends the fault': shownBy(REQUESTS, 'delivery pauses within a batch', '.end(') },
+};
+
+export const REGISTRY_FAULT: MethodRows<DisturbedRegistry> = {
+  fired: {
+    'waits for a hit': onBrokers(async (cluster) => {
+      const fault = await cluster.disturbRegistry({ status: 503 });
+      await waitsUntil(fault.fired(PATIENT), () => listSubjects(cluster));
+    }),
+  },
+  end: { 'ends the fault': shownBy(REGISTRY, 'connections are closed until', '.end(') },
+};
+
+export const RECORDING: MethodRows<RequestRecord> = {
+  requests: {
+    'warns of an API that is not offered': onBrokers(async (cluster) => {
+      const recording = await cluster.recordRequests();
+      assert.equal(await recording.requests('Produce'), []);
+      await warns(() => recording.requests('Vote'), 'no Vote request');
+      await recording.stop();
+    }),
+  },
+  calls: PLAIN,
+  stop: PLAIN,
+};
