@@ -16,7 +16,7 @@ type Failure = (check: string) => void | Promise<void>;
 const SIMULATORS: readonly DetectorName[] = ['simulation', 'control plane', 'brokers', 'share groups', 'helpers'];
 const RESULTS = resultsInTable();
 
-/** Refers to `seeded-defects.txt`, whose test verifies which check finds each defect. */
+/** Refers to `seeded-defects.txt`, whose test verifies that each check in it finds a defect. */
 const knownBug: Failure = (check) => {
   const found = SEEDED_DEFECTS.filter((_, at) => RESULTS[at]?.check === check);
   assert.ok(

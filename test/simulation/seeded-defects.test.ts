@@ -28,14 +28,20 @@ test('the committed table lists all defects, each found', () => {
   assert.is(readTable(), tableOf(results), WRITE_COMMAND);
 });
 
+const fired = new Set<string>();
 const recorded = resultsInTable();
 for (const [place, defect] of SEEDED_DEFECTS.entries()) {
   test(`found: ${defect.name}`, async () => {
     const found = await searchDefect(defect, recorded[place]?.seeds);
     assert.ok(found);
-    // `test/checks` takes the recorded name as evidence that this check can fail.
-    assert.is(found.check, recorded[place]?.check, WRITE_COMMAND);
+    fired.add(found.check);
   });
 }
+
+// `test/checks` takes a name in the table as evidence that this check can fail.
+test('each check that the table names has found a defect', () => {
+  const silent = recorded.filter((result) => result !== null && !fired.has(result.check));
+  assert.equal(silent, [], WRITE_COMMAND);
+});
 
 test.run();
