@@ -21,6 +21,11 @@ export function go(route: Route): void {
   location.hash = hashOf(route);
 }
 
+/** Opens a view, unless the address names one. It adds no history entry, so going back leaves the page. */
+export function openByDefault(route: Route): void {
+  if (location.hash === '') location.replace(hashOf(route));
+}
+
 /** The current route with other query parameters. An empty string removes a parameter. */
 export function withQuery(query: Query): Route {
   const route = readRoute(location.hash);

@@ -227,7 +227,7 @@ test('counts outside their range name the option and the range', () => {
   for (const text of ['0', '10', '1.5', 'three', '0x3', '-1', 'NaN']) {
     assert.match(complaint(`up --nodes=${text}`), /--nodes <count>.*'.*It must be an integer from 1 to 9\.$/);
   }
-  assert.match(complaint('up --brokers 1001'), /from 1 to 1000/);
+  assert.match(complaint('up --brokers 1001'), /from 0 to 1000/);
 });
 
 test('an unknown option or command proposes the nearest', () => {

@@ -75,8 +75,10 @@ inBrowser('shows the nodes, the leader and the health', async () => {
   });
 });
 
-inBrowser('without brokers, it says how to get some, and still has topics and groups', async () => {
+inBrowser('without brokers, it opens on the nodes, says how to get some, and still has topics and groups', async () => {
   await onPage({}, async (page) => {
+    await page.locator('#leader').waitFor();
+    await follow(page, 'Overview');
     await page.getByText('conclave up --brokers 3').waitFor();
     await press(page, 'Create a topic');
     await page.getByLabel('Name').fill('orders');
@@ -266,14 +268,18 @@ inBrowser('shows when the service is gone, and reconnects', async () => {
   const { url } = first;
   let second: Service | null = null;
   try {
-    await withPage(browser(), { url, expected: /ERR_|Failed to fetch|network error|status of 503/ }, async (page) => {
-      await page.getByText('✓ healthy').waitFor();
-      await first.close();
-      await page.getByText('Not connected', { exact: true }).waitFor();
-      second = await startService(cluster, { ...options, port: Number(new URL(url).port) });
-      await page.getByText('live', { exact: true }).waitFor();
-      assert.is(await page.getByText('Not connected', { exact: true }).count(), 0);
-    });
+    await withPage(
+      browser(),
+      { url, hash: '#/', expected: /ERR_|Failed to fetch|network error|status of 503/ },
+      async (page) => {
+        await page.getByText('✓ healthy').waitFor();
+        await first.close();
+        await page.getByText('Not connected', { exact: true }).waitFor();
+        second = await startService(cluster, { ...options, port: Number(new URL(url).port) });
+        await page.getByText('live', { exact: true }).waitFor();
+        assert.is(await page.getByText('Not connected', { exact: true }).count(), 0);
+      },
+    );
   } finally {
     await first.close();
     await (second as Service | null)?.close();

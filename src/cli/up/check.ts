@@ -5,11 +5,11 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { must } from '../../errors/assert.js';
 import type { Progress } from '../output/progress.js';
 import { formatDuration } from '../output/tables.js';
 import type { RecordCounts } from '../output/tables.js';
 import type { ClusterMetadata, MetadataStore, NodeHandle, Wait } from '../../index.js';
+import { addressOf } from './provision.js';
 
 /** The counts are taken after the check. */
 export interface CheckReport extends RecordCounts {
@@ -36,7 +36,7 @@ export interface Subject {
     waitForLeader(wait: Wait): Promise<Pick<NodeHandle, 'id' | 'kill' | 'restart'>>;
     waitForHealthy(wait: Wait): Promise<unknown>;
   };
-  store: Pick<MetadataStore, 'updateBroker' | 'metadata'>;
+  store: Pick<MetadataStore, 'registerBroker' | 'unregisterBroker' | 'updateBroker' | 'metadata'>;
 }
 
 interface NodeDump {
@@ -46,6 +46,8 @@ interface NodeDump {
 }
 
 const POLL_INTERVAL_MS = 10;
+/** What the check writes, and removes again, in a cluster without brokers. */
+const TEMPORARY_BROKER = { id: 1, addr: addressOf(1) };
 
 export async function checkFailover(
   { cluster, store }: Subject,
@@ -58,13 +60,15 @@ export async function checkFailover(
   await cluster.waitForHealthy(wait);
   const leader = await cluster.waitForLeader(wait);
   const { brokers } = await store.metadata(wait);
-  const brokerId = Number(must(Object.keys(brokers)[0], 'a broker to write to'));
+  const [brokerId] = Object.keys(brokers);
   progress.begin(`Killing node ${leader.id}, the leader`);
   const killedAtMs = performance.now();
   await leader.kill();
-  // Changes an existing broker, so that the check leaves no topic behind.
-  await store.updateBroker(brokerId, { lastHeartbeat: Date.now() }, wait);
+  // Writes a broker's record, so that the check leaves no topic behind.
+  if (brokerId === undefined) await store.registerBroker(TEMPORARY_BROKER, wait);
+  else await store.updateBroker(Number(brokerId), { lastHeartbeat: Date.now() }, wait);
   const failoverMs = elapsedMs(killedAtMs);
+  if (brokerId === undefined) await store.unregisterBroker(TEMPORARY_BROKER.id, wait);
   const successor = await cluster.waitForLeader(wait);
   const takenOver = `node ${successor.id} acknowledged a write ${failoverMs} ms later`;
   progress.end(`Node ${leader.id} killed; ${takenOver}`);

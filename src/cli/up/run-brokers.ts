@@ -10,7 +10,7 @@ export const MAX_RUNNING = 9;
 const MAX_PARTITIONS = 50_000;
 const MAX_PORT = 65_535;
 
-type OwnBroker = Pick<BrokerInfo, 'id' | 'addr'> & Partial<Pick<BrokerInfo, 'rack' | 'logs'>>;
+export type OwnBroker = Pick<BrokerInfo, 'id' | 'addr'> & Partial<Pick<BrokerInfo, 'rack' | 'logs'>>;
 
 /**
  * Returns the brokers at the command's own addresses. If there are too many brokers or `partitions`, returns none, and

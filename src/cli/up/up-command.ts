@@ -67,6 +67,8 @@ export interface ClusterRequest extends UpWork {
   security: SecurityFiles | null;
   /** Set if the user has a service. The brokers get a second listener for it, unless their address is fixed. */
   hasService?: true;
+  /** Set if no broker runs, not even those of the data folder or the topic file. */
+  runsOnlyNodes?: true;
 }
 
 export interface UpRequest extends ClusterRequest {
@@ -89,11 +91,11 @@ export interface ClusterDefaults {
   /** Whether the brokers and the HTTP service listen on any free ports. */
   readonly hasFreePorts: boolean;
   readonly hasAdvice?: boolean;
-  /** Whether `--brokers 0` is allowed, for tests that use only the metadata store. */
+  /** Whether `--brokers 0` is allowed. */
   readonly mayLackBrokers?: boolean;
 }
 
-export const UP_DEFAULTS: ClusterDefaults = { brokers: 6, hasSample: true, hasFreePorts: false };
+export const UP_DEFAULTS: ClusterDefaults = { brokers: 6, hasSample: true, hasFreePorts: false, mayLackBrokers: true };
 
 export const SUBJECT_RULE =
   'a file NAME-value.* or NAME-key.* gets that subject, and any other its Avro name or its path';
@@ -105,6 +107,7 @@ const UP_HELP = `
 Examples:
   $ conclave up                           six brokers on three racks, sample topics
   $ conclave up --brokers 1 --empty       one broker, no topics
+  $ conclave up --brokers 0 --nodes 5     only Raft nodes, with the metadata store
   $ conclave up --topic orders:6          one topic with six partitions
   $ conclave up --schema-registry         with a schema registry at 127.0.0.1:8081
   $ conclave up --schemas src/main/avro   with a registry that has your schemas
@@ -181,7 +184,7 @@ function addWorkOptions(command: Command, defaults: ClusterDefaults): Command {
     .addOption(
       new Option(
         '--brokers <count>',
-        `brokers to start; with more than 9, all are only registered (default: ${brokers}, or those of the topic file or of --data)`,
+        `brokers to start${mayLackBrokers ? ', or 0 for only Raft nodes' : ''}; with more than 9, all are only registered (default: ${brokers}, or those of the topic file or of --data)`,
       ).argParser(countUpTo(1_000, mayLackBrokers ? 0 : 1)),
     )
     .option('--topics <file>', `file with the topics to create (default: ${hasSample ? 'sample topics' : 'none'})`)
@@ -231,7 +234,9 @@ function embeddedRequest(options: ParsedUpOptions): UpRequest {
   if (check && options.schemaRegistry !== undefined)
     throw usageError(`--check cannot be combined with ${registryFlag(options)}.`);
   if (check && nodes !== null) checkSurvivors(nodes);
-  return { command: 'up', ...clusterRequest(options), output, check };
+  const runsOnlyNodes = options.brokers === 0;
+  if (runsOnlyNodes) refuseBrokerFlags(options, '--brokers 0');
+  return { command: 'up', ...clusterRequest(options), output, check, ...(runsOnlyNodes && { runsOnlyNodes }) };
 }
 
 function refuseWithoutData({ durability, wipe }: ParsedClusterOptions): void {
@@ -277,15 +282,20 @@ function etcdRequest(options: ParsedUpOptions): UpEtcdRequest {
   if (foreign !== undefined) {
     throw usageError(`--${foreign} applies to Raft nodes in this process. Remove either it or --engine etcd.`);
   }
+  refuseBrokerFlags(options, '--engine etcd');
+  return { command: 'up etcd', ...workOf(options), output: options.output, etcd: etcdTarget(options) };
+}
+
+/** `cause`: the option because of which no broker runs. */
+function refuseBrokerFlags(options: ParsedUpOptions, cause: string): void {
   if (securityFiles(options) !== null) {
-    throw usageError('--tls-cert, --tls-key and --sasl-users apply to brokers, and none runs with --engine etcd.');
+    throw usageError(`--tls-cert, --tls-key and --sasl-users apply to brokers, and none runs with ${cause}.`);
   }
   if (options.schemaRegistry !== undefined)
-    throw usageError(`${registryFlag(options)} needs brokers, and none runs with --engine etcd.`);
+    throw usageError(`${registryFlag(options)} needs brokers, and none runs with ${cause}.`);
   const check = (['strict', 'eager', 'advice'] as const).find((flag) => options[flag] === true);
   const ofBrokers = check === undefined ? givenFlag(options, BROKER_FLAGS) : `--${check}`;
-  if (ofBrokers !== undefined) throw usageError(`${ofBrokers} applies to brokers, and none runs with --engine etcd.`);
-  return { command: 'up etcd', ...workOf(options), output: options.output, etcd: etcdTarget(options) };
+  if (ofBrokers !== undefined) throw usageError(`${ofBrokers} applies to brokers, and none runs with ${cause}.`);
 }
 
 const BROKER_FLAGS = ['config', 'configFromEnv', 'set', 'port', 'firstBrokerId', 'kafkaVersion', 'racks'] as const;

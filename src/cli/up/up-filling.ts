@@ -28,8 +28,8 @@ export async function fillingOf(
   config: UpConfig,
   runsBrokers: boolean,
 ): Promise<UpFilling> {
-  const isSample =
-    defaults.hasSample && path === null && kafka.empty !== true && config.ids.length + config.topics.length === 0;
+  const isEmpty = kafka.empty === true || count === 0;
+  const isSample = defaults.hasSample && path === null && !isEmpty && config.ids.length + config.topics.length === 0;
   const file = await readFilling(isSample ? SAMPLE_TOPICS : path, brokerOffset);
   const present = file.brokers.filter(({ id }) => !file.fenced.includes(id));
   // The addresses in the topic file belong to another cluster.

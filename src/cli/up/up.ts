@@ -29,7 +29,7 @@ import { checkMessages, type MessageReport } from './message-check.js';
 import type { OutputFormat } from '../options.js';
 import { createProgress, type Progress } from '../output/progress.js';
 import { checkFilling, differencesFrom, fill, isOwn, missingFrom } from './provision.js';
-import { brokersToRun, isPortInUse, runBrokers, type Ports } from './run-brokers.js';
+import { brokersToRun, isPortInUse, runBrokers, type OwnBroker, type Ports } from './run-brokers.js';
 import { coloursFor, withPlainText, type Screen } from '../output/screen.js';
 import { hasFixedAddress, withServiceListener } from './service-listener.js';
 import { checkAddress, serve } from './serving.js';
@@ -318,20 +318,19 @@ async function prepare(run: Run, cluster: Cluster, requested: UpFilling, startMs
   const found = await store.metadata(wait);
   const recovered = countsOf(found);
   const filling = requested.forStore(found);
-  if (options.brokers !== null && recovered.brokers > options.brokers)
+  if (options.runsOnlyNodes !== true && options.brokers !== null && recovered.brokers > options.brokers)
     remark(terminal.stderr, `the cluster keeps its ${recovered.brokers} brokers; --brokers says ${options.brokers}`);
   for (const line of differencesFrom(found, filling)) remark(terminal.stderr, line);
   if (recovered.brokers > cluster.brokerIds.length) progress.end(`${countsText(recovered)} found`);
 
   const missing = missingFrom(found, filling);
   const brokers = recovered.brokers + missing.brokers.length;
+  if (options.runsOnlyNodes === true) checkTopicsHaveBrokers(missing.topics.length, brokers);
   // An in-memory test cluster leaves nothing behind after a refusal, so it need not load the code for a dry run.
   const isForTests = run.defaults.hasFreePorts && !run.isCheck;
   if (options.data !== null || !isForTests) await checkFilling(found, missing, wait);
   const partitions = missing.topics.reduce((sum, topic) => sum + topic.partitions, recovered.partitions);
-  const running = brokersToRun([...Object.values(found.brokers), ...missing.brokers], partitions, (line) => {
-    remark(terminal.stderr, line);
-  });
+  const running = chooseRunning(run, [...Object.values(found.brokers), ...missing.brokers], partitions);
   progress.begin(`Starting ${counted(running.length, 'broker')}`);
   if (cluster.brokerIds.length === 0) await runBrokers(cluster, running, portsOf(run, requested));
   const records = missing.brokers.filter((broker) => !running.includes(broker));
@@ -353,6 +352,22 @@ async function prepare(run: Run, cluster: Cluster, requested: UpFilling, startMs
   progress.end(`${countsText(expected)} in ${createMs} ms`);
   await runRegistry(run, cluster);
   return { cluster, store, startMs, createMs, recovered: options.data === null ? null : recovered, expected };
+}
+
+function checkTopicsHaveBrokers(topics: number, brokers: number): void {
+  if (topics > 0 && brokers === 0)
+    throw usageError('Topics need brokers for their replicas. Remove either the topics or --brokers 0.');
+}
+
+function chooseRunning(
+  { options, terminal }: Run,
+  brokers: readonly OwnBroker[],
+  partitions: number,
+): readonly OwnBroker[] {
+  if (options.runsOnlyNodes !== true) return brokersToRun(brokers, partitions, (line) => remark(terminal.stderr, line));
+  if (brokers.length > 0)
+    remark(terminal.stderr, `the metadata has ${counted(brokers.length, 'broker')}, but none runs with --brokers 0`);
+  return [];
 }
 
 /** Reads the folder before anything starts, so that a wrong path or a circle of references is refused at once. */
@@ -409,7 +424,10 @@ async function printState(
   if (bootstrapServers.length > 0) stdout.write(`${clientSettings(cluster)}\n`);
   if (listeners.length > 0)
     stdout.write(`${listing(LISTENER_COLUMNS, listeners, { colours, wide: false, headers: true })}\n\n`);
-  stdout.write(`${nodeTable(status.nodes, colours)}\n\n${topicTable(topics, colours)}\n`);
+  const { runsOnlyNodes = false } = run.options;
+  if (runsOnlyNodes) stdout.write('Only Raft nodes run, so Kafka clients cannot connect.\n\n');
+  stdout.write(`${nodeTable(status.nodes, colours)}\n`);
+  if (!runsOnlyNodes || topics.length > 0) stdout.write(`\n${topicTable(topics, colours)}\n`);
 }
 
 /**

@@ -4,7 +4,7 @@ import type { Cluster } from '../cluster.js';
 /** For each cluster, the function that restores its members, which the public `Cluster` interface does not expose. */
 export const memberRestorers = new WeakMap<Cluster, (ids: readonly number[]) => Promise<void>>();
 
-/** Removes before it adds, to stay within the limit of nodes, but never removes the last node. Null: nothing differs. */
+/** Removes before it adds, to stay within the node limit, but never removes the last node. Null: nothing differs. */
 export function nextMemberChange(
   present: readonly number[],
   wanted: readonly number[],

@@ -1,4 +1,4 @@
-/** Converts whatever a test throws to an error that uvu can format. It expects a string in every field that it reads. */
+/** Converts whatever a test throws to an error that uvu can format. uvu expects a string in every field. */
 import { inspect } from 'node:util';
 
 type Fields = Readonly<Record<string, unknown>>;

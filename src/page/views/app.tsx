@@ -1,10 +1,10 @@
 /** The whole page: the header, and the view that the URL names. */
 import type { JSX } from 'preact';
 import { memo } from 'preact/compat';
-import { useMemo } from 'preact/hooks';
+import { useLayoutEffect, useMemo } from 'preact/hooks';
 import type { DashboardState } from '../../service/live/dashboard-state.js';
 import { AbilitiesContext } from '../abilities.js';
-import { useRoute } from '../location.js';
+import { openByDefault, useRoute } from '../location.js';
 import { usePageState } from '../store.js';
 import { ClientsView } from './clients/clients.js';
 import { ClusterView } from './cluster/cluster.js';
@@ -43,10 +43,14 @@ export function App({ onToken }: { readonly onToken: (token: string | null) => v
 }
 
 function Connected({
-  dashboard: { readOnly, brokers, schemaRegistryUrl },
+  dashboard: { readOnly, brokers, schemaRegistryUrl, engine },
 }: {
   readonly dashboard: DashboardState;
 }): JSX.Element {
+  const hasOnlyNodes = brokers.length === 0 && engine === null;
+  useLayoutEffect(() => {
+    if (hasOnlyNodes) openByDefault({ view: 'cluster' });
+  }, [hasOnlyNodes]);
   const abilities = useMemo(
     () => ({ mayChange: !readOnly, brokers: brokers.length, hasRegistry: schemaRegistryUrl !== null }),
     [readOnly, brokers.length, schemaRegistryUrl],

@@ -46,6 +46,8 @@ function madeUp(faults: Faults): { subject: Subject; calls: string[] } {
   };
   const topics = Object.fromEntries(['a', 'b'].slice(faults.topicsLost ?? 0).map((name) => [name, {} as TopicInfo]));
   const store: Subject['store'] = {
+    registerBroker: () => Promise.reject(new Error('the cluster has a broker')),
+    unregisterBroker: () => Promise.reject(new Error('the broker must stay')),
     async updateBroker() {
       calls.push('write');
       return {} as BrokerInfo;
