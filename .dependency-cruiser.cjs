@@ -55,6 +55,7 @@ const parts = {
     may: [
       'cluster/faults/faults-in-force',
       'cluster/broker-health',
+      'cluster/isolation/members',
       'cluster/isolation/baseline',
       'cluster/own-registry',
       'index',

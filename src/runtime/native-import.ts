@@ -2,10 +2,12 @@
 import { runInThisContext } from 'node:vm';
 import type * as loader from './load-library.js';
 
+const LOADER_BUNDLE = '../../library/load-library.cjs';
+
 export async function importNatively(url: string): Promise<unknown> {
   // A sandbox also replaces `process` and `node:module`. The main context has the real ones.
   const modules = (runInThisContext('process') as NodeJS.Process).getBuiltinModule('node:module');
   const require = modules.createRequire(import.meta.url);
-  const { importModule } = require('../../library/load-library.cjs') as typeof loader;
+  const { importModule } = require(LOADER_BUNDLE) as typeof loader;
   return importModule(url);
 }

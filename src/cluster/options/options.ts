@@ -133,10 +133,6 @@ export function resolveOptions(given: unknown): ResolvedOptions {
     );
   }
   const brokers = brokerOptions(options.brokers, options.dataDir);
-  if (options.stateMachine !== undefined && brokers.initial.length > 0)
-    throw invalid(
-      "Brokers need Kafka's metadata, which your stateMachine replaces. Remove brokers, or start a second cluster for them.",
-    );
   const { schemaRegistry = false } = options;
   return {
     nodes: options.nodes === undefined ? null : integer(options.nodes, 'nodes', DEFAULT_NODES, [1, MAX_NODES]),
@@ -153,7 +149,7 @@ export function resolveOptions(given: unknown): ResolvedOptions {
     ),
     snapshotEntries: integer(options.snapshotEntries, 'snapshotEntries', 10_000, [1, MAX_ENTRIES]),
     trailingEntries: integer(options.trailingEntries, 'trailingEntries', 5_000, [0, MAX_ENTRIES]),
-    stateMachine: moduleUrl(options.stateMachine),
+    stateMachine: machineUrl(options.stateMachine, brokers),
     brokers,
     schemaRegistry: schemaRegistry === false ? null : registryOptions(schemaRegistry, brokers.initial.length),
     seed: integer(options.seed, 'seed', Math.floor(Math.random() * MAX_SEED), [0, MAX_SEED]),
@@ -185,8 +181,12 @@ function fileOptions(dataDir: unknown, durability: unknown): FileOptions | null 
   return { dataDir: resolve(dataDir), durability: durability ?? 'fsync' };
 }
 
-function moduleUrl(value: unknown): string | null {
+function machineUrl(value: unknown, brokers: ResolvedBrokerOptions): string | null {
   if (value === undefined) return null;
   if (!(value instanceof URL)) throw invalid('stateMachine must be the URL of a module.');
+  if (brokers.initial.length > 0)
+    throw invalid(
+      "Brokers need Kafka's metadata, which your stateMachine replaces. Remove brokers, or start a second cluster for them.",
+    );
   return value.href;
 }

@@ -1,4 +1,5 @@
 /** The Raft scenarios in Jest. */
+/* oxlint-disable typescript/no-require-imports -- Jest loads it as CommonJS */
 const { testCluster } = require('conclave/jest');
 const declare = require('./scenarios.cjs');
 

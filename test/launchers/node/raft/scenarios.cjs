@@ -1,4 +1,5 @@
 /** Tests of Raft clusters for every runner. Each leaves faults and other members behind, and the last one fails. */
+/* oxlint-disable typescript/no-require-imports -- Jest loads it as CommonJS */
 const assert = require('node:assert/strict');
 const { mkdtempSync, rmSync } = require('node:fs');
 const { tmpdir } = require('node:os');
