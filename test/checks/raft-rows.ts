@@ -46,6 +46,11 @@ export const CLUSTER = {
   },
   waitForHealthy: {
     'waits for cut links': needsQuorum((cluster) => cluster.waitForHealthy()),
+    'waits for a follower that lags': shownBy(
+      'cluster/replicas/node-health',
+      'waitForHealthy() waits for a follower',
+      '.waitForHealthy(',
+    ),
     'waits for a paused node': onNodes(async (cluster) => {
       await cluster.node(3).pause();
       await waitsUntil(cluster.waitForHealthy(), () => cluster.node(3).resume());

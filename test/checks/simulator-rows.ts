@@ -1,7 +1,7 @@
 /** The rows for the simulator's named checks. Each shows a failure under exactly that name. */
 import * as assert from 'uvu/assert';
 import { claimTerm, createHistory } from '../../src/simulation/checks/history.js';
-import { describeFailure, INVARIANTS, type Invariant } from '../../src/simulation/checks/violation.js';
+import { describeFailure, type Check } from '../../src/simulation/checks/violation.js';
 import { Ledger } from '../../src/simulation/replication/ledger.js';
 import { searchDefect } from '../simulation/defective-core.js';
 import type { DetectorName, SeededDefect } from '../simulation/seeded-defect.js';
@@ -42,8 +42,8 @@ function damaged(damage: Damage): Failure {
   };
 }
 
-function userMachine(title: string): Failure {
-  return (check) => shownBy('simulation/testing', title, `'${check}`)();
+function userMachine(title: string, file = 'simulation/testing'): Failure {
+  return (check) => shownBy(file, title, `'${check}'`)();
 }
 
 const MESSAGE_AGE = {
@@ -54,7 +54,7 @@ const MESSAGE_AGE = {
 const APPEND = 'appendToLog(state, { firstIndex: lastLogIndex(state.log) + 1, term: state.term, count, data });';
 const LEADERSHIP = { detector: 'brokers', file: 'broker/replication/leadership' } as const;
 
-const FAILURES: Record<Invariant | 'assertion' | 'invariant', Failure> = {
+const FAILURES: Record<Check, Failure> = {
   'election safety': violatedBy(() => {
     const history = createHistory();
     for (const id of [1, 2]) claimTerm(history, 1, { id, incarnation: String(id) });
@@ -177,10 +177,11 @@ const FAILURES: Record<Invariant | 'assertion' | 'invariant', Failure> = {
   }),
   'liveness of a majority': knownBug,
   liveness: knownBug,
+  'equal query results': userMachine('state that only a query reads', 'simulation/user-checks'),
   assertion: knownBug,
-  invariant: userMachine('an invariant that breaks is named'),
+  'invariant: a counter ends at 30': userMachine('an invariant that breaks is named'),
 };
 
 export const CHECKS: Row = Object.fromEntries(
-  ([...INVARIANTS, 'assertion', 'invariant'] as const).map((check) => [check, () => FAILURES[check](check)]),
+  Object.entries(FAILURES).map(([check, fails]) => [check, () => fails(check)]),
 );
