@@ -23,6 +23,11 @@ recipes('uvu', async () => {
   assert.match(stdout, /Passed: +3\b/);
 });
 
+recipes('a lock service in uvu', async () => {
+  const { stdout } = await node('test/recipes/locks.test.js');
+  assert.match(stdout, /Passed: +3\b/);
+});
+
 recipes("node's own test runner", async () => {
   const { stdout } = await node('--test', '--test-reporter=tap', 'test/recipes/node-test.test.js');
   assert.match(stdout, /^# pass 2$/m);
