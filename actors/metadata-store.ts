@@ -14,6 +14,8 @@ import type {
 } from '../src/ports/messages.js';
 import { unreachable } from '../src/errors/assert.js';
 import { ClusterError } from '../src/errors/errors.js';
+import type { StateMachineError } from '../src/consensus/state-machine/state-machine.js';
+import { asSentence } from '../src/text/words.js';
 import { buffersToMove } from '../src/ports/messages.js';
 import { packedIfMany } from '../src/store/packed-results.js';
 import { createMetadataMachine } from '../src/metadata/metadata-state-machine.js';
@@ -346,17 +348,25 @@ function endNode(error: Error): never {
   throw error;
 }
 
+/** The snapshot has passed its checksum, so the user must not be sent to repair or wipe the folder. */
+function refuseStart(file: string, { message, method, index }: StateMachineError): never {
+  const advice = `The snapshot ${file} is intact. Correct restore(), so that it reads what snapshot() wrote.`;
+  throw new ClusterError('InvalidArgument', `${asSentence(message)} ${advice}`, { method, index, file });
+}
+
 /** Starts with the newest snapshot, if the node has one. */
 function openStore({ files }: StateStoreConfig, state: ReplicatedState): SnapshotStore {
   if (files === null) return createVolatileSnapshots(state.capture());
   const { store, newest } = openFileSnapshots(diskOf(files, 'snapshots'), files.folder, files.identity);
-  let problem = 'this state machine cannot restore its content';
-  if (
-    newest !== null &&
-    !state.restore(newest.content, newest.description, ({ message }) => (problem += `. ${message.replace(/\.$/, '')}`))
-  ) {
+  try {
+    if (
+      newest !== null &&
+      !state.restore(newest.content, newest.description, (error) => refuseStart(newest.path, error))
+    )
+      throw corruptLog(newest.path, 0, 'this state machine cannot restore its content');
+  } catch (error) {
     store.close();
-    throw corruptLog(newest.path, 0, problem);
+    throw error;
   }
   if (files.memory === null) return store;
   const log = diskOf(files, 'log');

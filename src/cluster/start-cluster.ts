@@ -132,7 +132,8 @@ async function inspect(node: NodeHost, deadline: StartDeadline): Promise<Inspect
 }
 
 function storageFailure(error: unknown): ClusterError {
-  if (error instanceof ClusterError && ['CorruptLog', 'StorageFailed'].includes(error.code)) return error;
+  if (!(error instanceof ClusterError)) throw error;
+  if (['CorruptLog', 'StorageFailed'].includes(error.code) || error.details['method'] === 'restore') return error;
   throw error;
 }
 

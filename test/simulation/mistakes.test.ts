@@ -112,6 +112,8 @@ test('a wrong snapshot never replaces the log, so the corrected machine has ever
     });
     const error = await failureOf(startCluster({ ...options, stateMachine: moduleWith('restore awaits') }));
     assert.match(error.message, /restore\(\) failed at log index \d+: it returned a promise/);
+    assert.equal([error.code, error.details['method']], ['InvalidArgument', 'restore']);
+    assert.match(error.message, 'is intact');
   }));
 
 /** Makes a follower that has applied some entries receive a snapshot. Returns its id. */
