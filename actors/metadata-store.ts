@@ -14,7 +14,6 @@ import type {
 } from '../src/ports/messages.js';
 import { unreachable } from '../src/errors/assert.js';
 import { ClusterError } from '../src/errors/errors.js';
-import type { StateMachineError } from '../src/consensus/state-machine/state-machine.js';
 import { asSentence } from '../src/text/words.js';
 import { buffersToMove } from '../src/ports/messages.js';
 import { packedIfMany } from '../src/store/packed-results.js';
@@ -35,7 +34,7 @@ import { ControllerHolder } from '../src/consensus/state-machine/controller-hold
 import { createReplicatedState, type ReplicatedState } from '../src/consensus/state-machine/exactly-once.js';
 import type { HostedController, Moment } from '../src/consensus/state-machine/hosted-controller.js';
 import { ReadQueue, type ReadQueueOptions } from '../src/consensus/state-machine/read-queue.js';
-import type { HostedStateMachine } from '../src/consensus/state-machine/state-machine.js';
+import type { HostedStateMachine, StateMachineError } from '../src/consensus/state-machine/state-machine.js';
 import { corruptLog } from '../src/consensus/storage/corrupt-log.js';
 import { openFileSnapshots } from '../src/consensus/storage/file-snapshots.js';
 import { segmentNumbers } from '../src/consensus/storage/log-segment.js';

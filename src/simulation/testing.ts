@@ -5,7 +5,7 @@
  */
 /// <reference types="node" preserve="true" />
 import { ClusterError } from '../errors/errors.js';
-import { warn } from '../errors/warning.js';
+import { warn } from '../errors/warn.js';
 import { refuseUnknown } from '../input/known-names.js';
 import type { StateMachine } from '../consensus/state-machine/state-machine.js';
 import { formatNumbers, parseNumbers, shrink } from './shrink.js';
