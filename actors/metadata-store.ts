@@ -404,7 +404,7 @@ async function loadHosted(config: StateStoreConfig): Promise<Hosted> {
   }
   const machine = await loadUserMachine(stateMachine);
   const record = new MachineRecord(config.record);
-  setInterval(() => record.noteProgress(null), PROGRESS_INTERVAL_MS).unref();
+  setInterval(() => record.noteProgress(), PROGRESS_INTERVAL_MS).unref();
   return {
     machine: withRecord(machine, record),
     controller: null,

@@ -1,5 +1,5 @@
 /** Compares the result hashes of a user's state machine by log index, and keeps the first difference. Pure. */
-import { RECORDED_RESULTS } from '../../consensus/state-machine/machine-record.js';
+import { RECORDED_RESULTS, slotOf } from '../../consensus/state-machine/machine-record.js';
 
 export interface Divergence {
   readonly index: number;
@@ -28,7 +28,7 @@ export class ResultComparison {
 
   /** Adding a result again is harmless. */
   add(node: number, index: number, hash: number): void {
-    const slot = index % RECORDED_RESULTS;
+    const slot = slotOf(index);
     const knownIndex = this.#indexes[slot] ?? 0;
     const knownHash = this.#hashes[slot] ?? 0;
     if (index > knownIndex) {

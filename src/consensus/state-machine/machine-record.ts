@@ -10,6 +10,8 @@ import type { HostedStateMachine, StateMachine } from './state-machine.js';
 export const RECORDED_RESULTS = 2 ** 17;
 
 const METHODS = [null, 'apply', 'query', 'snapshot', 'restore'] as const;
+/** Positions in `METHODS`. */
+const Method = { none: 0, apply: 1, query: 2, snapshot: 3, restore: 4 } as const;
 const Header = { results: 0, progress: 1, method: 2, length: 3 } as const;
 const HASHES_OFFSET = RECORDED_RESULTS * Float64Array.BYTES_PER_ELEMENT;
 const HEADER_OFFSET = HASHES_OFFSET + RECORDED_RESULTS * Int32Array.BYTES_PER_ELEMENT;
@@ -43,8 +45,8 @@ export class MachineRecord {
     return this.#indexes[slotOf(this.#count() - 1)] ?? 0;
   }
 
-  noteProgress(runningMethod: keyof StateMachine | null): void {
-    this.#header[Header.method] = METHODS.indexOf(runningMethod);
+  noteProgress(method: number = Method.none): void {
+    this.#header[Header.method] = method;
     this.#header[Header.progress] = (this.#header[Header.progress] ?? 0) + 1;
   }
 
@@ -57,13 +59,19 @@ export class MachineRecord {
 
   /** Visits the results that were added since the last call, except those that are already overwritten. */
   readNewResults(visit: (index: number, hash: number) => void): void {
-    for (const end = this.#count(); this.#readCount !== end; this.#readCount = (this.#readCount + 1) | 0) {
-      const slot = slotOf(this.#readCount);
-      const index = this.#indexes[slot] ?? 0;
-      const hash = this.#hashes[slot] ?? 0;
-      // Checked after the read, since the writer never waits.
-      const isIntact = (this.#count() - this.#readCount) >>> 0 < RECORDED_RESULTS;
-      if (isIntact && index !== 0) visit(index, hash);
+    const end = this.#count();
+    while (this.#readCount !== end) {
+      const from = slotOf(this.#readCount);
+      const to = from + ((end - this.#readCount) >>> 0);
+      const indexes = this.#indexes.slice(from, to);
+      const hashes = this.#hashes.slice(from, to);
+      // Counted after the copy, since the writer never waits. It may be writing one more slot.
+      const overwritten = ((this.#count() - this.#readCount) >>> 0) + 1 - RECORDED_RESULTS;
+      for (let position = Math.max(0, overwritten); position < indexes.length; position += 1) {
+        const index = indexes[position] ?? 0;
+        if (index !== 0) visit(index, hashes[position] ?? 0);
+      }
+      this.#readCount = (this.#readCount + indexes.length) | 0;
     }
   }
 
@@ -77,31 +85,35 @@ export class MachineRecord {
   }
 }
 
-function slotOf(count: number): number {
-  return count & (RECORDED_RESULTS - 1);
+/** The place of a count or a log index in a ring buffer of results. */
+export function slotOf(position: number): number {
+  return position & (RECORDED_RESULTS - 1);
 }
 
 /** Wraps a user's machine, so that its calls and results are written to `record`. */
 export function withRecord(machine: HostedStateMachine, record: MachineRecord): HostedStateMachine {
-  function run<Result>(method: keyof StateMachine, call: () => Result): Result {
+  function run<Result>(method: number, call: () => Result): Result {
     record.noteProgress(method);
     try {
       return call();
     } finally {
-      record.noteProgress(null);
+      record.noteProgress();
     }
   }
   return {
     ...machine,
     apply(command, context) {
-      const result = run('apply', () => machine.apply(command, context));
+      // The hot path needs no `finally`, since a throw ends the node.
+      record.noteProgress(Method.apply);
+      const result = machine.apply(command, context);
+      record.noteProgress();
       record.addResult(context.index, hashResult(result));
       return result;
     },
-    query: (request) => run('query', () => machine.query(request)),
-    capture: () => run('snapshot', () => machine.capture()),
-    restore: (bytes) => run('restore', () => machine.restore(bytes)),
-    dump: () => run('snapshot', () => machine.dump()),
-    digest: () => run('snapshot', () => machine.digest()),
+    query: (request) => run(Method.query, () => machine.query(request)),
+    capture: () => run(Method.snapshot, () => machine.capture()),
+    restore: (bytes) => run(Method.restore, () => machine.restore(bytes)),
+    dump: () => run(Method.snapshot, () => machine.dump()),
+    digest: () => run(Method.snapshot, () => machine.digest()),
   };
 }

@@ -6,14 +6,16 @@ import { crc32 } from 'node:zlib';
 
 /** From this length on, a native call is faster than a loop. */
 const NATIVE_LENGTH = 128;
+const FNV_PRIME = 0x01000193;
 /** Keeps values of different types apart, such as `[]` and `{}`. */
-const Seed = { string: 1, number: 2, bytes: 3, array: 4, object: 5, other: 6 } as const;
+const Seed = { string: 1, number: 2, bytes: 3, array: 4, object: 5, boolean: 6, other: 7 } as const;
 
 const numberBits = new DataView(new ArrayBuffer(Float64Array.BYTES_PER_ELEMENT));
 
 /** `value` must be plain data. */
 export function hashResult(value: unknown): number {
   if (typeof value === 'string') return hashString(value, Seed.string);
+  if (typeof value === 'boolean') return mix(Seed.boolean, value ? 1 : 0);
   // NaN has many bit patterns, so it is hashed by its name.
   if (typeof value === 'number' && !Number.isNaN(value)) return hashNumber(value);
   if (typeof value !== 'object' || value === null) return hashString(String(value), Seed.other);
@@ -24,8 +26,10 @@ export function hashResult(value: unknown): number {
 function hashString(text: string, seed: number): number {
   if (text.length >= NATIVE_LENGTH) return mix(seed, crc32(text));
   let hash = mix(seed, text.length);
-  for (let position = 0; position < text.length; position += 1) hash = mix(hash, text.charCodeAt(position));
-  return hash;
+  for (let position = 0; position < text.length; position += 1) {
+    hash = Math.imul(hash ^ text.charCodeAt(position), FNV_PRIME);
+  }
+  return mix(seed, hash);
 }
 
 function hashBytes(bytes: Uint8Array): number {
@@ -50,7 +54,7 @@ function hashArray(items: readonly unknown[]): number {
 /** An undefined field counts as absent, since a snapshot in JSON drops it. */
 function hashObject(fields: Record<string, unknown>): number {
   let sum = 0;
-  for (const name of Object.keys(fields)) {
+  for (const name in fields) {
     const value = fields[name];
     if (value !== undefined) sum = (sum + hashString(name, hashResult(value))) | 0;
   }
@@ -59,6 +63,6 @@ function hashObject(fields: Record<string, unknown>): number {
 
 /** Both factors are odd, so a change of either argument alone always changes the result. */
 function mix(hash: number, word: number): number {
-  const product = Math.imul(Math.imul(hash, 0x01000193) ^ word, 0x9e3779b1);
+  const product = Math.imul(Math.imul(hash, FNV_PRIME) ^ word, 0x9e3779b1);
   return product ^ (product >>> 15);
 }
