@@ -114,7 +114,8 @@ public class Loads {
       producer.initTransactions();
       repeatForAWhile(number -> {
         producer.beginTransaction();
-        producer.send(small(1));
+        // With linger.ms=0, client 4.4 can otherwise send EndTxn before the transaction's only record.
+        producer.send(small(1)).get();
         producer.commitTransaction();
       });
     }

@@ -11,7 +11,6 @@ import type { ServerProcesses } from '../peers/server-processes.js';
 import type { Settings } from '../settings.js';
 import { Connection } from './connection.js';
 import { installedKafkaJars, LONG_RUN } from './jars.js';
-import { startLimit } from './limit/start.js';
 import { startKafka } from './server.js';
 
 export const BROKERS = 3;
@@ -24,7 +23,8 @@ export const HOW_TO_GET_KAFKA = 'name the folder of its jars with --kafka-jars, 
 
 export type ContenderName =
   | 'Apache Kafka'
-  | `${'Conclave' | 'limit'} ${'on disk' | "with durability 'os'"}`
+  | 'Conclave on disk'
+  | "Conclave with durability 'os'"
   | 'Conclave in memory';
 
 export const KAFKA_AND_CONCLAVE = ['Apache Kafka', 'Conclave on disk', 'Conclave in memory'] as const;
@@ -41,8 +41,6 @@ const STARTS: Record<ContenderName, (folder: string, jars: string | null) => Pro
   'Conclave on disk': (dataDir) => startConclave({ dataDir }),
   'Conclave in memory': () => startConclave({}),
   "Conclave with durability 'os'": (dataDir) => startConclave({ dataDir, durability: 'os' }),
-  'limit on disk': async (folder) => ({ ...(await startLimit(folder, 'fsync')), ...IN_THIS_PROCESS }),
-  "limit with durability 'os'": async (folder) => ({ ...(await startLimit(folder, 'os')), ...IN_THIS_PROCESS }),
 };
 
 export interface Brokers extends AsyncDisposable {
@@ -56,17 +54,14 @@ export interface Brokers extends AsyncDisposable {
   readonly processes: ServerProcesses | null;
 }
 
-const IN_THIS_PROCESS = {
-  cpuMs(): number {
-    const { user, system } = process.cpuUsage();
-    return (user + system) / 1000;
-  },
-  processes: null,
-};
+function cpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
 
 async function startConclave(options: ClusterOptions): Promise<Started> {
   const cluster = await startCluster({ brokers: BROKERS, ...options });
-  return { addresses: cluster.bootstrapServers, ...IN_THIS_PROCESS, [Symbol.asyncDispose]: () => cluster.stop() };
+  return { addresses: cluster.bootstrapServers, cpuMs, processes: null, [Symbol.asyncDispose]: () => cluster.stop() };
 }
 
 async function startApacheKafka(jars: string): Promise<Started> {

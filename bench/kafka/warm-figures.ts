@@ -1,6 +1,6 @@
 /** What the rounds of the warm loads show: whether a side is warm, its rates and ratios, and the goals. Pure. */
 import { must } from '../../src/errors/assert.js';
-import { goalWithin, median, quantity, type Figure } from '../report/figure.js';
+import { median, quantity, type Figure } from '../report/figure.js';
 import { isReference, type ContenderName } from './contenders.js';
 import type { Method, Round } from './java-client.js';
 
@@ -12,11 +12,6 @@ const MAX_RISE = 1.05;
  */
 const MIN_RISE = 0.9;
 const MB_A_MESSAGE = 1_024 / 1e6;
-
-const LIMITS: Partial<Record<ContenderName, ContenderName>> = {
-  'Conclave on disk': 'limit on disk',
-  "Conclave with durability 'os'": "limit with durability 'os'",
-};
 
 export interface Load {
   readonly work: string;
@@ -60,12 +55,9 @@ export function isWarm(series: readonly (readonly Pick<Round, 'rate'>[])[]): boo
 
 export function figuresOfLoad(measured: Measured): Figure[] {
   const { load, sides } = measured;
-  return sides.flatMap((side) => {
-    if (side === kafkaOf(measured)) return rateOf(load, side);
-    const limit = sides.find(({ name }) => name === LIMITS[side.name]);
-    const shares = limit === undefined ? [] : [shareOf(load, side, limit)];
-    return [rateOf(load, side), ratioOf(measured, side, limit), ...shares];
-  });
+  return sides.flatMap((side) =>
+    side === kafkaOf(measured) ? rateOf(load, side) : [rateOf(load, side), ratioOf(measured, side)],
+  );
 }
 
 function rateOf({ work, topic }: Load, side: Side): Figure {
@@ -82,7 +74,7 @@ function rateOf({ work, topic }: Load, side: Side): Figure {
   };
 }
 
-function ratioOf(measured: Measured, side: Side, limit: Side | undefined): Figure {
+function ratioOf(measured: Measured, side: Side): Figure {
   const { work, goal } = measured.load;
   const kafka = kafkaOf(measured);
   const bar = { chart: 'kafka-warm', group: work, series: side.name } as const;
@@ -93,16 +85,7 @@ function ratioOf(measured: Measured, side: Side, limit: Side | undefined): Figur
     bar,
     note: `${quantity(coldOf(side) / coldOf(kafka), 'x')} in the first round`,
   };
-  if (side.name !== 'Conclave on disk') return ratio;
-  const most = limit === undefined ? Infinity : warmOf(limit) / warmOf(kafka);
-  const { atLeast, remark } = goalWithin(goal, most);
-  if (remark === undefined) return { ...ratio, goal: { atLeast } };
-  return { ...ratio, goal: { atLeast }, bar: { ...bar, remark }, note: `${ratio.note}; the goal is ${remark}` };
-}
-
-function shareOf({ work }: Load, side: Side, limit: Side): Figure {
-  const value = (100 * warmOf(side)) / warmOf(limit);
-  return { name: `Java client, ${work}: ${side.name}, share of its limit`, value, unit: '%', note: '' };
+  return side.name === 'Conclave on disk' ? { ...ratio, goal: { atLeast: goal } } : ratio;
 }
 
 /** One figure for each side that has run all of these loads. Its line shows every round. */

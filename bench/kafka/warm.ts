@@ -22,9 +22,8 @@ const FULL = { clientRounds: 2, maxRounds: 12, runMs: 1_500, messages: 100_000, 
 const QUICK = { clientRounds: 1, maxRounds: 2, runMs: 300, messages: 10_000, settleMs: 0 } as const;
 const WIDE_PARTITIONS = 600;
 
-const ALL_LOADS = [...KAFKA_AND_CONCLAVE, 'limit on disk'] as const;
-/** Kafka does not sync a commit either. */
-const UNSYNCED = ["Conclave with durability 'os'", "limit with durability 'os'"] as const;
+/** It runs only the offset commits, which Kafka does not sync either. */
+const UNSYNCED = "Conclave with durability 'os'";
 
 const NARROW: readonly Load[] = [
   { work: 'produce 1 KiB', method: 'produce', topic: 'bulk', goal: 1.8 },
@@ -42,12 +41,14 @@ export async function measureWarmKafka(settings: Settings): Promise<Figure[]> {
   if (jars === null) return [notInstalled('a warm Apache Kafka', HOW_TO_GET_KAFKA)];
   const size = settings.quick ? QUICK : FULL;
   const maxRounds = settings.warmRounds ?? size.maxRounds;
-  const figures = await withContenders([...ALL_LOADS, ...UNSYNCED], jars, async (contenders) => {
-    using client = startJavaClient(jars, size);
+  using client = startJavaClient(jars, size);
+  // The client has a JVM too. Its own warming would count against the first contender.
+  await withContenders(['Conclave in memory'], null, async (contenders) => {
     for (const brokers of contenders) await createTopic(brokers, 'narrow');
-    // The client has a JVM too. Its own warming would count against the first contender.
-    const limit = contenders.filter(({ name }) => name === 'limit on disk');
-    await untilWarm(client, limit, NARROW, size.clientRounds);
+    await untilWarm(client, contenders, NARROW, size.clientRounds);
+  });
+  const figures = await withContenders([...KAFKA_AND_CONCLAVE, UNSYNCED], jars, async (contenders) => {
+    for (const brokers of contenders) await createTopic(brokers, 'narrow');
     const narrow = await untilWarm(client, contenders, NARROW, maxRounds);
     // This load comes last, since its idle partitions would slow all other loads of Apache Kafka.
     const withAllLoads = contenders.filter(takesAllLoads);
@@ -64,13 +65,7 @@ export async function measureWarmKafka(settings: Settings): Promise<Figure[]> {
 }
 
 function takesAllLoads({ name }: Brokers): boolean {
-  return ALL_LOADS.some((each) => each === name);
-}
-
-/** Whether these brokers can run the load. The minimal cluster does not support share groups. */
-function takes(brokers: Brokers, { method }: Load): boolean {
-  if (method === 'share') return KAFKA_AND_CONCLAVE.some((name) => name === brokers.name);
-  return method === 'commit' || takesAllLoads(brokers);
+  return name !== UNSYNCED;
 }
 
 async function untilWarm(
@@ -80,7 +75,7 @@ async function untilWarm(
   maxRounds: number,
 ): Promise<Measured[]> {
   const sides = contenders.map((brokers) => {
-    const own = loads.filter((load) => takes(brokers, load));
+    const own = loads.filter(({ method }) => method === 'commit' || takesAllLoads(brokers));
     return { brokers, series: new Map(own.map((load) => [load, [] as Round[]])) };
   });
   const isDone = (): boolean =>

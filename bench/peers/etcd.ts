@@ -6,7 +6,7 @@
 import { must } from '../../src/errors/assert.js';
 import { startCluster } from '../../src/index.js';
 import { withDataDir } from '../load/data-dir.js';
-import { goalWithin, median, quantity, type Figure } from '../report/figure.js';
+import { median, quantity, type Figure } from '../report/figure.js';
 import { contender, countText, type Contender } from '../load/in-turns.js';
 import { leaderChanges, registerBrokers } from '../load/leader-changes.js';
 import { opaqueEntry, startOpaqueCluster } from '../load/opaque-entries.js';
@@ -222,9 +222,7 @@ function readyFigures(
   };
   const etcd = of(ofEtcd);
   const conclave = of(ofConclave);
-  const limit = etcd.value / of(bare).value;
-  const { atLeast, remark } = goalWithin(goals.ready, limit);
-  const ofLimit = `nine bare threads, the limit, reach ${quantity(limit, 'x')}`;
+  const ofFloor = `nine bare threads reach ${quantity(etcd.value / of(bare).value, 'x')}`;
   return [
     { name: `${work}: etcd`, ...etcd, isReference: true, note: `etcd ${version}; at times it needs a second election` },
     { name: `${work}: Conclave`, ...conclave, note: '' },
@@ -232,8 +230,8 @@ function readyFigures(
       name: `${work}: times faster than etcd`,
       value: etcd.value / conclave.value,
       unit: 'x',
-      goal: { atLeast },
-      note: `medians of ${ofEtcd.length}, in turns; ${ofLimit}${remark === undefined ? '' : `; the goal is ${remark}`}`,
+      goal: { atLeast: goals.ready },
+      note: `medians of ${ofEtcd.length}, in turns; ${ofFloor}`,
     },
   ];
 }

@@ -89,6 +89,4 @@ export interface ChartBar {
   readonly chart: keyof typeof barChartTexts;
   readonly group: string;
   readonly series: string;
-  /** Shown below the group's name. */
-  readonly remark?: string;
 }

@@ -58,7 +58,7 @@ function groupsOf(answers: readonly Answer[]): BarGroup[] {
   const all = answers.flatMap(({ bar, value, goal }) => (bar === undefined ? [] : { ...bar, value, goal }));
   return [...new Set(all.map(({ group }) => group))].map((name) => {
     const bars = all.filter(({ group }) => group === name);
-    const { goal, remark } = bars.find((bar) => bar.goal !== undefined) ?? {};
-    return { name, bars, goal: goal && 'atLeast' in goal ? goal.atLeast : undefined, remark };
+    const { goal } = bars.find((bar) => bar.goal !== undefined) ?? {};
+    return { name, bars, goal: goal && 'atLeast' in goal ? goal.atLeast : undefined };
   });
 }

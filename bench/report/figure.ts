@@ -31,16 +31,6 @@ export interface Figure {
   readonly note: string;
 }
 
-/** If a goal exceeds what bare threads can reach, it is lowered to this percentage of that limit. */
-const PERCENT_OF_LIMIT = 80;
-
-/** `limit`: the best ratio that bare threads reached in the same run. `remark`: only if it has lowered the goal. */
-export function goalWithin(wanted: number, limit: number): { readonly atLeast: number; readonly remark?: string } {
-  if (wanted <= limit) return { atLeast: wanted };
-  const remark = `${PERCENT_OF_LIMIT} % of the limit, since ${quantity(wanted, 'x')} is beyond it`;
-  return { atLeast: (limit * PERCENT_OF_LIMIT) / 100, remark };
-}
-
 export function isMeasured({ value }: Figure): boolean {
   return !Number.isNaN(value);
 }

@@ -10,8 +10,6 @@ export interface BarGroup {
   /** All values are above 0. */
   readonly bars: readonly { readonly series: string; readonly value: number }[];
   readonly goal: number | undefined;
-  /** Shown below the goal. */
-  readonly remark: string | undefined;
 }
 
 export interface BarChart {
@@ -24,8 +22,8 @@ const area = { margin: 18, left: 290, right: 18, top: 92, bottom: 52 };
 const rowHeight = 16;
 const gap = 18;
 const labelWidth = 40;
-/** Rows for a group's name, its goal and its remark. */
-const minRows = 3;
+/** Rows for a group's name and its goal. */
+const minRows = 2;
 /** The value of the longest bar needs room beside it. */
 const spare = 1.35;
 
@@ -57,13 +55,13 @@ export function drawBars({ title, horizontal, groups }: BarChart): string {
 }
 
 function drawGroup(
-  { name, bars, goal, remark }: BarGroup,
+  { name, bars, goal }: BarGroup,
   top: number,
   series: readonly string[],
   toX: (value: number) => number,
 ): string[] {
   const baseOf = (row: number): number => top + row * rowHeight + 12;
-  const labels = [name, ...(goal === undefined ? [] : [`goal: ${quantity(goal, 'x')}`]), ...(remark ? [remark] : [])];
+  const labels = [name, ...(goal === undefined ? [] : [`goal: ${quantity(goal, 'x')}`])];
   const goalX = goal === undefined ? Number.NaN : toX(goal);
   return [
     ...labels.map((label, row) => text(area.margin, baseOf(row), label, row === 0 ? 'style="font-weight: 600"' : '')),

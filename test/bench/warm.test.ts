@@ -12,12 +12,12 @@ const series = (...loads: number[][]) => loads.map((rates) => rates.map((rate) =
 const steady = (rate: number): number[] => [rate, rate, rate, rate];
 
 /** Kafka is warm at 100 a second, and the goal is twice that. */
-function measured(conclave: number, limit: number, work = 'commits'): Measured {
-  const [kafka = [], own = [], bare = []] = series([25, 100, 100, 900], steady(conclave), steady(limit));
+function measured(conclave: number, inMemory: number, work = 'commits'): Measured {
+  const [kafka = [], own = [], volatile = []] = series([25, 100, 100, 900], steady(conclave), steady(inMemory));
   const sides = [
     { name: 'Apache Kafka', rounds: kafka },
     { name: 'Conclave on disk', rounds: own },
-    { name: 'limit on disk', rounds: bare },
+    { name: 'Conclave in memory', rounds: volatile },
   ] as const;
   return { load: { work, method: 'commit', topic: 'narrow', goal: 2 }, sides };
 }
@@ -41,20 +41,12 @@ test('one fast round, or a rise that another load offsets, is noise', () => {
   assert.ok(isWarm(series([5, 5, 5, 6, 6, 6], [6, 6, 6, 5, 5, 5])));
 });
 
-test('a goal within the limit stands, even where 80 % of the limit is reached', () => {
+test('only Conclave on disk has a goal, as a multiple of the warm Kafka', () => {
   const figures = figuresOfLoad(measured(189, 210));
   assert.equal(find(figures, RATIO).goal, { atLeast: 2 });
   assert.not.ok(isMet(find(figures, RATIO)));
-  assert.is(find(figures, 'limit on disk, times a warm Apache Kafka').value, 2.1);
-  assert.is(find(figures, 'share of its limit').value, 90);
+  assert.is(find(figures, 'Conclave in memory, times a warm Apache Kafka').value, 2.1);
   assert.is(figures.filter(({ goal }) => goal !== undefined).length, 1);
-});
-
-test('a goal beyond the limit becomes 80 % of the limit, and the figure says so', () => {
-  const ratio = find(figuresOfLoad(measured(121, 150)), RATIO);
-  assert.equal(ratio.goal, { atLeast: 1.2 });
-  assert.ok(isMet(ratio));
-  assert.match(ratio.note, '80 % of the limit, since 2 x is beyond it');
 });
 
 test('the warming shows each round against the warm Kafka, as a mean of the loads', () => {
