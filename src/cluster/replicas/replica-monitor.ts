@@ -1,6 +1,7 @@
 /** Reads the records of a user's state machine on all nodes, to notice replicas that diverge or are blocked. */
 import type { MachineRecord } from '../../consensus/state-machine/machine-record.js';
 import type { StateMachine } from '../../consensus/state-machine/state-machine.js';
+import { warn } from '../../errors/warn.js';
 import { clearTimeout, setTimeout } from '../../time/real-time.js';
 import { BLOCKED_AFTER_MS } from '../status.js';
 import { describeDivergence, ResultComparison, type Divergence } from './result-comparison.js';
@@ -51,7 +52,7 @@ export class ReplicaMonitor {
       this.#readResults();
     }
     const { divergence } = this.#comparison;
-    if (before === null && divergence !== null) warn(divergence);
+    if (before === null && divergence !== null) warnOf(divergence);
     return divergence;
   }
 
@@ -86,10 +87,9 @@ export class ReplicaMonitor {
   }
 }
 
-function warn(divergence: Divergence): void {
-  process.emitWarning(
+function warnOf(divergence: Divergence): void {
+  warn(
     `The state machine's ${describeDivergence(divergence)}. Make apply() deterministic (no clocks, timers or random ` +
       'numbers), and check that snapshot() and restore() cover the whole state.',
-    'ConclaveWarning',
   );
 }
