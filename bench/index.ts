@@ -2,7 +2,7 @@
 /// <reference types="node" preserve="true" />
 export { benchmark } from './harness/benchmark.js';
 export { formatProfile, type ActorProfile } from './harness/profile.js';
-export { drawChart, formatTable } from './harness/report.js';
+export { drawChart, drawLatencyChart, formatTable } from './harness/report.js';
 export { storeLoads } from './harness/store-loads.js';
 export type {
   BenchmarkOptions,
@@ -10,6 +10,7 @@ export type {
   Durability,
   Load,
   LoadContext,
+  Loads,
   Measurement,
   Throughput,
 } from './harness/types.js';

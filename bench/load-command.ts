@@ -1,19 +1,23 @@
 /** `conclave bench ops` and `conclave bench ./load.mjs`: their flags, and what they print and write. */
-import { existsSync, writeFileSync } from 'node:fs';
-import { basename, extname, join, resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Command, InvalidArgumentError } from 'commander';
 import { coloursFor } from '../src/cli/output/screen.js';
-import { editDistance } from '../src/input/known-names.js';
-import { benchmark, nameOf } from './harness/benchmark.js';
-import { CHECKOUT_DEFAULTS, DEFAULTS, LOAD_FIELDS } from './harness/options.js';
+import { packageVersion } from '../src/cli/version.js';
+import { messageOf } from '../src/errors/errors.js';
+import { unknownName } from '../src/input/known-names.js';
+import { runSweep } from './harness/benchmark.js';
+import { importLoads, importLoadsAgain } from './harness/load-module.js';
+import { levelsOf, nameOf } from './harness/measurement.js';
+import { CHECKOUT_DEFAULTS, DEFAULTS, RATE_DEFAULTS, resolveOptions } from './harness/options.js';
 import { formatProfile } from './harness/profile.js';
-import { compareWithCheckout, describeFailures, drawChart, formatTable } from './harness/report.js';
+import { compareWithCheckout, drawChart, drawLatencyChart, figureOf, formatTable } from './harness/report.js';
 import { storeLoads } from './harness/store-loads.js';
 import type { BenchmarkOptions, BenchmarkResult, Load, Measurement } from './harness/types.js';
 import { compareAnswers, type Answer } from './report/compare.js';
 import { openFiles, writeJson } from './report/files.js';
-import { describeMachine } from './report/machine.js';
+import { describeMachine, warnOfDifferences } from './report/machine.js';
 import { createStepProgress } from './report/progress.js';
 import { changeTable } from './report/tables.js';
 import { ExitCode, listOf, parseCommand, parsePercent, UsageError } from './settings.js';
@@ -37,10 +41,12 @@ Examples:
   $ conclave bench ops --only createTopic --profile   where the time goes
   $ conclave bench ops --checkout ../before           this build beside another, in turns
   $ conclave bench ./load.mjs --charts charts         your own load, with charts/throughput.svg
+  $ conclave bench ./load.mjs --rate 1000,5000        latency at fixed rates
 
-A load is a module that exports operation(), and optionally setup() and stateMachine:
+A load is a module that exports operation(), and optionally setup(), teardown() and stateMachine:
   export const setup = ({ store }) => store.registerBroker({ id: 1, addr: 'broker-1:9092' });
   export const operation = ({ store }, sequence) => store.updateBroker(1, { rack: \`r\${sequence}\` });
+For several loads, export an array named loads.
 
 Exit codes:
   0    done
@@ -52,40 +58,88 @@ export function isLoad(word = ''): boolean {
   return word === 'ops' || (!word.startsWith('-') && /[./\\]/.test(word));
 }
 
-export async function runLoadCommand(target: string, words: readonly string[]): Promise<number> {
+/** When `end` is aborted, the finished rows are reported at once, since the load's teardown may hang. */
+export async function runLoadCommand(target: string, words: readonly string[], end: AbortController): Promise<number> {
   const flags = parseFlags(target, words);
   if (flags === undefined) return ExitCode.ok;
-  const { only, json, charts, compare, threshold: _, ...options } = flags;
-  const loads = await loadsOf(target, only);
-  const before = openFiles({ json: json ?? null, charts: charts ?? null, compare: compare ?? null });
-  if (before !== null) checkComparable(before.figures, loads, flags);
-  const machine = describeMachine();
+  const { only, json = null, charts = null, compare = null, threshold: _, ...given } = flags;
+  // The store's loads clean up after themselves, so they share a cluster, whose code stays warm.
+  const options = resolveOptions({ ...given, isolate: target !== 'ops' });
+  const loadsFrom = async (read: typeof importLoads): Promise<readonly Load[]> =>
+    select(target === 'ops' ? storeLoads : await read(target), only);
+  const loads = await loadsFrom(importLoads);
+  const before = openFiles({ json, charts, compare });
+  const circumstances = { ...describeMachine(), configuration: { conclave: packageVersion(), ...options } };
+  if (before !== null) {
+    checkComparable(before.figures, loads, flags);
+    // Earlier versions saved only the flags that were given.
+    const { warmUpMs, runMs, repeats } = DEFAULTS;
+    warnOfDifferences(
+      { ...before, configuration: { warmUpMs, runMs, repeats, ...before.configuration } },
+      circumstances,
+    );
+  }
   const progress = createStepProgress(process.stderr);
-  const result = await benchmark(loads, { ...options, onProgress: progress.show }).finally(progress.end);
-  const figures = result.measurements.map(figureOf);
-  if (json !== undefined) writeJson(json, { ...machine, configuration: { ...options }, ...result, figures });
-  if (charts !== undefined) writeFileSync(join(charts, 'throughput.svg'), drawChart(result));
-  const { cpu, cores, node } = machine.machine;
-  console.log(`${cpu}, ${cores} cores, Node ${node}\n\n${formatTable(result)}`);
-  if (result.profile !== undefined) console.log(`\n${formatProfile(result.profile)}`);
-  const isWorse = printChanges(result, before?.figures, flags);
-  return isWorse || result.measurements.flatMap(describeFailures).length > 0 ? ExitCode.worse : ExitCode.ok;
+  const measurements: Measurement[] = [];
+  const onMeasurement = (measurement: Measurement): void => void measurements.push(measurement);
+  const { signal } = end;
+  const reportFinishedRows = (): void => {
+    progress.end();
+    report({ ...circumstances, measurements, error: messageOf(signal.reason) }, flags);
+  };
+  signal.addEventListener('abort', reportFinishedRows);
+  try {
+    const result = await runSweep({ ...options, signal, onMeasurement, onProgress: progress.show }, loads, () =>
+      loadsFrom(importLoadsAgain),
+    );
+    await nextTurn(); // calls that the load did not await are rejected when the cluster stops
+    signal.throwIfAborted();
+    signal.removeEventListener('abort', reportFinishedRows);
+    progress.end();
+    report({ ...circumstances, ...result }, flags);
+    const hasFailures = measurements.some(({ failed, checkout }) => failed + (checkout?.failed ?? 0) > 0);
+    return printChanges(result, before?.figures, flags) || hasFailures ? ExitCode.worse : ExitCode.ok;
+  } catch (error) {
+    end.abort(error);
+    throw signal.reason;
+  }
 }
 
-async function loadsOf(target: string, only: readonly string[] = STORE_LOADS): Promise<Load[]> {
-  return target === 'ops' ? storeLoads.filter(({ name }) => only.includes(name)) : [await importLoad(target)];
+function report(
+  run: BenchmarkResult & ReturnType<typeof describeMachine> & { error?: string },
+  { json, charts }: Flags,
+): void {
+  const hasRows = run.measurements.length > 0;
+  const { cpu, cores, node } = run.machine;
+  if (hasRows) console.log(`${cpu}, ${cores} cores, Node ${node}\n\n${formatTable(run)}`);
+  if (run.profile !== undefined) console.log(`\n${formatProfile(run.profile)}`);
+  // A run without a row must not replace a saved one.
+  if (json !== undefined && (hasRows || statSync(json).size === 0))
+    writeJson(json, { ...run, figures: run.measurements.map(figureOf) });
+  if (charts === undefined || !hasRows) return;
+  writeFileSync(join(charts, 'throughput.svg'), drawChart(run));
+  const latencyChart = drawLatencyChart(run);
+  if (latencyChart !== null) writeFileSync(join(charts, 'latency.svg'), latencyChart);
+}
+
+function select(loads: readonly Load[], only: readonly string[] | undefined): readonly Load[] {
+  const names = loads.map(({ name }) => name);
+  const unknown = only?.find((name) => !names.includes(name));
+  if (unknown !== undefined) throw new UsageError(unknownName(unknown, names, 'load'));
+  return loads.filter(({ name }) => only?.includes(name) ?? true);
 }
 
 function parseFlags(target: string, words: readonly string[]): Flags | undefined {
   const command = new Command(`conclave bench ${target === 'ops' ? 'ops' : './load.mjs'}`)
-    .description('Measures operations a second, for every combination of nodes, clients and durability.')
+    .description('Measures operations a second, for every combination of nodes, clients, rate and durability.')
     .option('--nodes <counts>', `Raft nodes, comma-separated (default: ${DEFAULTS.nodes.join()})`, parseIntegers)
     .option('--clients <counts>', `operations in flight (default: ${DEFAULTS.clients.join()})`, parseIntegers)
+    .option('--rate <rates>', 'offer this many operations a second, comma-separated', parseIntegers)
     .option('--durability <modes>', 'memory, os or fsync (default: memory)', (text) => text.split(','))
     .option('--warm-up-ms <ms>', `unmeasured time before the runs (default: ${DEFAULTS.warmUpMs})`, parseInteger)
     .option(
       '--run-ms <ms>',
-      `length of a run (default: ${DEFAULTS.runMs}, or ${CHECKOUT_DEFAULTS.runMs} with --checkout)`,
+      `length of a run (default: ${DEFAULTS.runMs}, ${RATE_DEFAULTS.runMs} with --rate, or ${CHECKOUT_DEFAULTS.runMs} with --checkout)`,
       parseInteger,
     )
     .option(
@@ -93,9 +147,10 @@ function parseFlags(target: string, words: readonly string[]): Flags | undefined
       `runs (default: ${DEFAULTS.repeats}, or ${CHECKOUT_DEFAULTS.repeats} with --checkout)`,
       parseInteger,
     )
+    .option('--timeout-ms <ms>', 'time limit of each hook, and of the last operations of a run', parseInteger)
     .option('--profile', 'also sum CPU profiles by actor and function')
     .option('--json <file>', 'write all measurements, with the machine, to this file')
-    .option('--charts <folder>', 'draw throughput.svg into this folder')
+    .option('--charts <folder>', 'draw throughput.svg, and with --rate latency.svg, into this folder')
     .option('--checkout <folder>', 'compare with another built Conclave, in alternating runs')
     .option('--compare <file>', 'compare with the run that wrote this file')
     .option(
@@ -111,6 +166,7 @@ function parseFlags(target: string, words: readonly string[]): Flags | undefined
     );
   if (target === 'ops')
     command.option('--only <operations>', 'these operations, comma-separated', listOf(STORE_LOADS, 'an operation'));
+  else command.option('--only <loads>', 'these loads of the module, comma-separated', (text) => text.split(','));
   const flags = parseCommand(command, words, (text) => process.stdout.write(text))?.opts<Flags>();
   const comparisons = [flags?.checkout, flags?.compare].filter((each) => each !== undefined).length;
   if (comparisons === 2) throw new UsageError('Use either --checkout or --compare.');
@@ -129,40 +185,16 @@ function parseIntegers(text: string): number[] {
   throw new InvalidArgumentError('It must be integers with commas between them, such as 1,256.');
 }
 
-/** The module may export more, such as its state machine. But an export that is almost a field of a load is a typo. */
-async function importLoad(path: string): Promise<Load> {
-  if (!existsSync(path)) throw new UsageError(`The load ${path} does not exist.`);
-  const module = (await import(pathToFileURL(resolve(path)).href).catch((error: unknown) => {
-    throw new UsageError(`Cannot import ${path}: ${String(error)}`);
-  })) as Record<string, unknown>;
-  // Node cannot name every export of a CommonJS module, and an ES module may export the load as one object.
-  const exported =
-    'operation' in module ? module : { ...module, ...(typeof module['default'] === 'object' && module['default']) };
-  for (const name of Object.keys(exported)) {
-    const meant = LOAD_FIELDS.find(
-      (field) => field !== name && editDistance(name.toLowerCase(), field.toLowerCase()) <= (field.length > 4 ? 1 : 0),
-    );
-    if (meant !== undefined && !(meant in exported))
-      throw new UsageError(`${path} exports "${name}". Did you mean "${meant}"?`);
-  }
-  if (!('operation' in exported)) throw new UsageError(`${path} must export a function named operation.`);
-  const fields = LOAD_FIELDS.filter((name) => name in exported).map((name) => [name, exported[name]] as const);
-  return { name: basename(path, extname(path)), ...Object.fromEntries(fields) } as Load;
-}
-
-function figureOf(measurement: Measurement): Answer {
-  const { operationsPerSecond: value, repeats } = measurement;
-  return { question: '', name: nameOf(measurement), value, unit: 'ops/s', repeats, note: '' };
-}
-
 function checkComparable(earlier: readonly Answer[], loads: readonly Load[], flags: Flags): void {
-  const { nodes: sizes, clients: counts, durability: modes } = { ...DEFAULTS, ...flags };
+  const options = { ...DEFAULTS, ...flags };
   const names = loads.flatMap(({ name: load }) =>
-    sizes.flatMap((nodes) =>
-      counts.flatMap((clients) => modes.map((durability) => nameOf({ load, nodes, clients, durability }))),
+    options.nodes.flatMap((nodes) =>
+      levelsOf(options).flatMap((level) =>
+        options.durability.map((durability) => nameOf({ load, nodes, durability, ...level })),
+      ),
     ),
   );
-  if (!earlier.some(({ name }) => names.includes(name)))
+  if (!earlier.some(({ name }) => names.includes(name.replace(/: p99$/, ''))))
     throw new UsageError(
       `${flags.compare ?? ''} has none of the measurements of this run, so --compare would have no effect.`,
     );

@@ -1,41 +1,32 @@
 /**
  * What does each further node cost? Opaque entries in memory on clusters of one, three, five and seven nodes, measured
- * one after another, several times.
+ * one after another.
  */
-import { runClosedLoop, type LoopResult } from './load/closed-loop.js';
-import type { Figure } from './report/figure.js';
-import { countText, medianFigure, rateFigure } from './load/in-turns.js';
-import { opaqueEntry, startOpaqueCluster } from './load/opaque-entries.js';
+import { benchmark } from './harness/benchmark.js';
+import type { Load } from './harness/types.js';
+import { countText } from './load/in-turns.js';
+import { noOpMachine, opaqueEntry } from './load/opaque-entries.js';
+import { median, quantity, type Figure } from './report/figure.js';
 
-const sizes = [1, 3, 5, 7];
-const manyClients = 256;
-
-interface SizeRuns {
-  readonly one: LoopResult[];
-  readonly many: LoopResult[];
-}
+const load: Load = {
+  name: 'writes of 128 bytes',
+  stateMachine: noOpMachine,
+  operation: ({ cluster }) => cluster.propose(opaqueEntry),
+};
 
 export async function measureNodes({ quick }: { readonly quick: boolean }): Promise<Figure[]> {
-  const runMs = quick ? 400 : 700;
-  const rounds = quick ? 1 : 3;
-  const runs = new Map(sizes.map((nodes): [number, SizeRuns] => [nodes, { one: [], many: [] }]));
-  for (let round = 0; round < rounds; round += 1) {
-    for (const [nodes, { one, many }] of runs) {
-      await using cluster = await startOpaqueCluster({ nodes });
-      const propose = (): Promise<unknown> => cluster.propose(opaqueEntry);
-      await runClosedLoop(manyClients, runMs, propose);
-      many.push(await runClosedLoop(manyClients, runMs, propose));
-      await runClosedLoop(1, runMs / 4, propose);
-      one.push(await runClosedLoop(1, runMs / 2, propose));
-    }
-  }
-  return [...runs].flatMap(([nodes, { one, many }]) => {
+  const runs = quick ? { warmUpMs: 300, runMs: 300, repeats: 1 } : { warmUpMs: 1500, runMs: 600, repeats: 3 };
+  const { measurements } = await benchmark(load, { nodes: [1, 3, 5, 7], clients: [256, 1], ...runs });
+  return measurements.map(({ nodes, clients, latency, latencyRepeats = [], firstError, ...row }): Figure => {
+    if (firstError !== undefined || latency === null) throw new Error(firstError);
     const threads = `${2 * nodes + (nodes * (nodes - 1)) / 2} threads`;
-    const size = nodes === 1 ? '1 node' : `${nodes} nodes`;
-    const chart = { chart: 'throughput-by-nodes', series: countText(manyClients), at: nodes } as const;
-    return [
-      medianFigure(`${size}, writes of 128 bytes, ${countText(1)}: median`, one, { note: threads }),
-      rateFigure(`${size}, writes of 128 bytes, ${countText(manyClients)}`, many, { chart, note: threads }),
-    ];
+    const name = `${nodes === 1 ? '1 node' : `${nodes} nodes`}, ${load.name}, ${countText(clients)}`;
+    if (clients === 1) {
+      const repeats = latencyRepeats.map(({ p50Us }) => p50Us);
+      return { name: `${name}: median`, value: median(repeats), unit: 'µs', repeats, latency, note: threads };
+    }
+    const chart = { chart: 'throughput-by-nodes', series: countText(clients), at: nodes } as const;
+    const note = `CPU ${quantity(row.cpuUs ?? Number.NaN, 'µs')}; ${threads}`;
+    return { name, value: row.operationsPerSecond, unit: 'ops/s', repeats: row.repeats, latency, chart, note };
   });
 }

@@ -2,38 +2,28 @@
  * How long does a write take when the load does not wait for responses? Leader changes that arrive at a fixed rate, in
  * memory; each latency counts from the intended arrival.
  */
-import { startCluster } from '../src/index.js';
-import { runArrivals } from './load/arrivals.js';
-import { runClosedLoop } from './load/closed-loop.js';
+import { benchmark } from './harness/benchmark.js';
+import { changingLeaders } from './harness/store-loads.js';
+import { latencyText } from './load/latency.js';
 import type { Figure } from './report/figure.js';
-import { latencyText, percentilesOf } from './load/latency.js';
-import { leaderChanges, registerBrokers } from './load/leader-changes.js';
-
-const size = { topics: 100, partitionsEach: 100 };
 
 export async function measureOpenLoop({ quick }: { readonly quick: boolean }): Promise<Figure[]> {
-  const rates = quick ? [1000, 10_000] : [1000, 5000, 10_000, 20_000, 40_000];
-  const runMs = quick ? 500 : 3000;
-  await using cluster = await startCluster({ nodes: 3 });
-  const store = cluster.store();
-  await registerBrokers(store);
-  const { call } = await leaderChanges(store, 'open', size);
-  await runClosedLoop(256, runMs / 2, call);
-  const figures: Figure[] = [];
-  for (const rate of rates) {
-    await runArrivals(rate, runMs / 3, call);
-    const { latencyNs, latenessNs, refused } = await runArrivals(rate, runMs, call);
-    const latency = percentilesOf([latencyNs]);
-    const lateness = percentilesOf([latenessNs]);
-    const late = `issued late by ${latencyText(lateness)}`;
-    figures.push({
+  // The highest rate comes first, since it warms the code up soonest.
+  const rates = quick ? [10_000, 1000] : [40_000, 20_000, 10_000, 5000, 1000];
+  const runs = quick ? { warmUpMs: 500, runMs: 500 } : { warmUpMs: 2000, runMs: 3000 };
+  const { measurements } = await benchmark(changingLeaders, { rate: rates, clients: [4096], repeats: 1, ...runs });
+  return measurements.toReversed().map(({ rate = 0, latency, schedule, failed, firstError }): Figure => {
+    if (latency === null || schedule === undefined) throw new Error(firstError);
+    const notes = [`issued late by ${latencyText(schedule.lateness)}`];
+    if (!schedule.isReached) notes.push('the rate was not reached');
+    if (failed > 0) notes.push(`${failed.toLocaleString('en-US')} refused and not counted`);
+    return {
       name: `update leader arriving ${rate.toLocaleString('en-US')} times a second: p99`,
       value: latency.p99Us / 1000,
       unit: 'ms',
       latency,
       chart: { chart: 'latency-by-rate', series: 'p99', at: rate },
-      note: refused === 0 ? late : `${late}; ${refused.toLocaleString('en-US')} refused and not counted`,
-    });
-  }
-  return figures;
+      note: notes.join('; '),
+    };
+  });
 }

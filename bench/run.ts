@@ -7,7 +7,7 @@ import { writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { coloursFor, type Colours } from '../src/cli/output/screen.js';
-import { ClusterError } from '../src/errors/errors.js';
+import { ClusterError, messageOf } from '../src/errors/errors.js';
 import { endWithReader } from '../src/platform/closed-output.js';
 import { oneLine } from '../src/text/printable.js';
 import { isLoad, runLoadCommand } from './load-command.js';
@@ -15,7 +15,7 @@ import { drawCharts } from './report/charts.js';
 import { compareAnswers, type Answer } from './report/compare.js';
 import { openFiles, writeJson, type SavedRun } from './report/files.js';
 import { isMet } from './report/figure.js';
-import { circumstancesText, describeCircumstances } from './report/machine.js';
+import { circumstancesText, describeCircumstances, warnOfDifferences } from './report/machine.js';
 import { createProgress } from './report/progress.js';
 import { questions, questionsFor, warnOfUnusedFlags, type Question } from './questions.js';
 import { ExitCode, parseSettings, UsageError, type Settings } from './settings.js';
@@ -34,22 +34,46 @@ same messages without Raft or stored state: the best that Node's worker threads 
 
 const names = questions.map(({ name }) => name);
 
+/** After a signal, a load has this long for its teardown. */
+const TEARDOWN_MS = 5_000;
+
+const commandLine = process.argv.slice(2);
+const end = new AbortController();
+let signalExitCode: number | undefined;
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
-  process.once(signal, () => process.exit(128 + constants.signals[signal])); // `exit` ends everything that was started
+  process.once(signal, () => {
+    signalExitCode ??= 128 + constants.signals[signal];
+    end.abort(new Error(`Interrupted by ${signal}.`));
+    // `exit` ends everything that was started.
+    setTimeout(() => process.exit(signalExitCode), isLoad(commandLine[0]) ? TEARDOWN_MS : 0);
+  });
 }
 endWithReader('bench');
-process.exitCode = await main();
+const exitCode = await main(commandLine);
+for (const stream of [process.stdout, process.stderr]) await new Promise((resolve) => stream.write('', resolve));
+process.exit(signalExitCode ?? exitCode); // a timer or a socket of a load must not keep the command alive
 
-async function main(): Promise<number> {
-  const words = process.argv.slice(2);
+async function main(words: readonly string[]): Promise<number> {
   try {
-    return await (isLoad(words[0]) ? runLoadCommand(words[0] ?? '', words.slice(1)) : runSuite(words));
+    if (!isLoad(words[0])) return await runSuite(words);
+    process.on('uncaughtException', endAfterUncaught);
+    return await runLoadCommand(words[0] ?? '', words.slice(1), end);
   } catch (error) {
     const isUsage = error instanceof UsageError || (error instanceof ClusterError && error.code === 'InvalidArgument');
+    const isOwn = isUsage || error instanceof ClusterError || signalExitCode !== undefined;
     // Any other error comes from a user's load, so its stack helps.
-    console.error(isUsage ? `bench: ${oneLine(error.message)}` : error);
+    console.error(isOwn ? `bench: ${oneLine(messageOf(error))}` : error);
     return isUsage ? ExitCode.usage : ExitCode.worse;
   }
+}
+
+function endAfterUncaught(error: Error, origin: NodeJS.UncaughtExceptionOrigin): void {
+  // A load may handle such errors itself.
+  if (end.signal.aborted || process.listenerCount('uncaughtException') > 1) return;
+  end.abort(error);
+  if (origin !== 'unhandledRejection') return;
+  console.error('\nbench: A promise that the load did not await was rejected, so its figures may be wrong.');
+  console.error('Await or return every call in operation(), and stop background work in teardown().');
 }
 
 async function runSuite(words: readonly string[]): Promise<number> {
@@ -131,6 +155,7 @@ function writeFiles(run: Run, { json, charts }: Settings): void {
 }
 
 function printChanges(before: SavedRun, now: Run, thresholdPercent: number, colours: Colours): boolean {
+  warnOfDifferences(before, now);
   const changes = compareAnswers(before.figures, now.figures, thresholdPercent);
   console.log(`\nsince ${circumstancesText(before)}\n\n${changeTable(changes, colours)}`);
   const worse = changes.filter(({ verdict }) => verdict === 'worse').length;

@@ -3,22 +3,23 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { must } from '../../src/errors/assert.js';
-import { invalid, messageOf } from '../../src/errors/errors.js';
-import type { Cluster, ClusterOptions, startCluster } from '../../src/index.js';
-import type { LoopResult } from '../load/closed-loop.js';
+import { ClusterError, invalid } from '../../src/errors/errors.js';
+import type * as Conclave from '../../src/index.js';
 import { withDataDir } from '../load/data-dir.js';
-import { countText, inTurns, rateOf } from '../load/in-turns.js';
-import { percentilesOf } from '../load/latency.js';
-import { median } from '../report/figure.js';
-import { prepareLoad, type LoadRun } from './load-runs.js';
+import { prepareLoad, type PreparedLoad } from './load-runs.js';
+import { levelsOf, measure, nameOf } from './measurement.js';
 import { checkLoads, resolveOptions, type ResolvedOptions } from './options.js';
 import { Profiler } from './profile.js';
-import type { BenchmarkOptions, BenchmarkResult, Durability, Load, Measurement, Throughput } from './types.js';
+import type { BenchmarkOptions, BenchmarkResult, Load, Loads, Measurement } from './types.js';
 
-type StartCluster = typeof startCluster;
+/** Both builds are loaded from their bundles, as a user's program loads them. */
+const OWN_LIBRARY = new URL('../../library/index.js', import.meta.url);
+
+type ClusterShape = Pick<Measurement, 'nodes' | 'durability'>;
 
 interface Sweep {
-  readonly loads: readonly Load[];
+  readonly libraries: readonly (typeof Conclave)[];
+  readonly total: number;
   readonly options: ResolvedOptions;
   readonly profiler: Profiler | null;
   readonly measurements: Measurement[];
@@ -26,26 +27,45 @@ interface Sweep {
 
 /**
  * Measures the throughput of a load. Several loads share each cluster, and run one after the other. Rejects with
- * `InvalidArgument` for a wrong load or option, and with the error of a `setup` that fails.
+ * `InvalidArgument` for a wrong load or option, and with the error of a `setup` that fails. A function that returns the
+ * loads is called once for each build, so that the two sides of `checkout` share no variables.
  *
  *     const load = { name: 'reads', operation: ({ store }) => store.listBrokers() };
  *     const result = await benchmark(load, { clients: [1, 64] });
  *     console.log(formatTable(result));
  */
 export async function benchmark<State>(
-  given: Load<State> | readonly Load<State>[],
-  givenOptions: BenchmarkOptions = {},
+  given: Loads<State> | (() => Loads<State> | Promise<Loads<State>>),
+  options: BenchmarkOptions = {},
 ): Promise<BenchmarkResult> {
-  const loads: readonly Load[] = [given].flat();
-  checkLoads(loads);
-  const options = resolveOptions(givenOptions);
-  // Both builds are loaded from their bundles, as a user's program loads them.
-  const builds = [await loadBuild(new URL('../../library/index.js', import.meta.url))];
-  if (options.checkout !== undefined) builds.push(await loadBuild(libraryOf(options.checkout)));
-  const sweep: Sweep = { loads, options, profiler: options.profile === true ? new Profiler() : null, measurements: [] };
+  const create = async (): Promise<Load[]> => [typeof given === 'function' ? await given() : given].flat();
+  try {
+    return await runSweep(resolveOptions(options), await create(), create);
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error;
+    // The class that users import is the bundle's copy.
+    throw new (await importLibrary(OWN_LIBRARY)).ClusterError(error.code, error.message, error.details);
+  }
+}
+
+export async function runSweep(
+  options: ResolvedOptions,
+  loads: readonly Load[],
+  createCheckoutLoads: () => Promise<readonly Load[]>,
+): Promise<BenchmarkResult> {
+  checkLoads(loads, options);
+  const libraries = [await importLibrary(OWN_LIBRARY)];
+  if (options.checkout !== undefined) libraries.push(await importLibrary(libraryOf(options.checkout)));
+  const others = options.checkout === undefined ? [] : await createCheckoutLoads();
+  const instances = loads.map((load, position) => [load, ...others.slice(position, position + 1)]);
+  const groups = options.isolate === true ? instances.map((each) => [each]) : [instances];
+  const total = loads.length * options.nodes.length * options.durability.length * levelsOf(options).length;
+  const profiler = options.profile === true ? new Profiler() : null;
+  const sweep: Sweep = { libraries, total, options, profiler, measurements: [] };
   for (const nodes of options.nodes)
-    for (const durability of options.durability) await measureOnClusters(sweep, builds, nodes, durability);
-  return { measurements: sweep.measurements, ...(sweep.profiler && { profile: sweep.profiler.summarize() }) };
+    for (const durability of options.durability)
+      for (const group of groups) await measureOnClusters(sweep, group, { nodes, durability });
+  return { measurements: sweep.measurements, ...(profiler && { profile: profiler.summarize() }) };
 }
 
 function libraryOf(checkout: string): URL {
@@ -54,79 +74,54 @@ function libraryOf(checkout: string): URL {
   throw invalid(`The checkout ${checkout} has no dist/library/index.js. Run npm ci and npm run build there.`);
 }
 
-async function loadBuild(library: URL): Promise<StartCluster> {
-  return ((await import(library.href)) as { startCluster: StartCluster }).startCluster;
+async function importLibrary(url: URL): Promise<typeof Conclave> {
+  return (await import(url.href)) as typeof Conclave;
 }
 
-function measureOnClusters(
-  sweep: Sweep,
-  builds: readonly StartCluster[],
-  nodes: number,
-  durability: Durability,
-): Promise<void> {
-  const { stateMachine, clusterOptions } = must(sweep.loads[0], 'there is a load');
+/** `group`: the loads that share a cluster, each with one instance for each build. */
+function measureOnClusters(sweep: Sweep, group: readonly Load[][], { nodes, durability }: ClusterShape): Promise<void> {
+  const { stateMachine, clusterOptions } = must(group[0]?.[0], 'there is a load');
   return withDataDir(async (folder) => {
-    const clusters: Cluster[] = [];
+    const clusters: Conclave.Cluster[] = [];
     try {
-      for (const start of builds) {
-        const files: ClusterOptions =
-          durability === 'memory' ? {} : { dataDir: join(folder, String(clusters.length)), durability };
-        clusters.push(await start({ ...clusterOptions, ...(stateMachine && { stateMachine }), nodes, ...files }));
+      for (const { startCluster } of sweep.libraries) {
+        sweep.options.signal?.throwIfAborted();
+        const files = durability === 'memory' ? {} : { dataDir: join(folder, String(clusters.length)), durability };
+        clusters.push(
+          await startCluster({ ...clusterOptions, ...(stateMachine && { stateMachine }), nodes, ...files }),
+        );
       }
-      for (const load of sweep.loads) {
-        const sides: LoadRun[] = [];
-        for (const cluster of clusters) sides.push(await prepareLoad(load, cluster));
-        for (const clients of sweep.options.clients)
-          await measure(sweep, sides, { load: load.name, nodes, clients, durability });
-      }
+      for (const instances of group) await measureLoad(sweep, instances, clusters, { nodes, durability });
     } finally {
       await Promise.all(clusters.map((cluster) => cluster.stop()));
     }
   });
 }
 
-type Combination = Pick<Measurement, 'load' | 'nodes' | 'clients' | 'durability'>;
-
-/** `sides`: this build's, and then the checkout's. */
-async function measure(
-  { loads, options, profiler, measurements }: Sweep,
-  sides: readonly LoadRun[],
-  combination: Combination,
+async function measureLoad(
+  { total, options, profiler, measurements }: Sweep,
+  instances: readonly Load[],
+  clusters: readonly Conclave.Cluster[],
+  shape: ClusterShape,
 ): Promise<void> {
-  const { nodes, durability, clients, warmUpMs, runMs, repeats, onProgress } = options;
-  const total = loads.length * nodes.length * durability.length * clients.length;
-  onProgress?.({ name: nameOf(combination), done: measurements.length, total });
-  const turns = { rounds: repeats, runMs, warmUpMs, isBalanced: true };
-  const [own, other] = Object.values(await inTurns(Object.fromEntries(sides.entries()), combination.clients, turns));
-  measurements.push({
-    ...combination,
-    ...throughputOf(must(own, 'this build has run')),
-    ...(other && { checkout: throughputOf(other) }),
-  });
-  if (profiler !== null) await must(sides[0], 'this build')(combination.clients, runMs * repeats, profiler.record);
-}
-
-export function nameOf({ load, nodes, clients, durability }: Combination): string {
-  return `${load}, ${nodes} ${nodes === 1 ? 'node' : 'nodes'}, ${countText(clients)}, ${durability}`;
-}
-
-function throughputOf(runs: readonly LoopResult[]): Throughput {
-  const repeats = runs.map(rateOf);
-  const operationsPerSecond = median(repeats);
-  const succeeded = runs.filter(({ latencyNs }) => latencyNs.count > 0);
-  const failures = runs.find(({ failed }) => failed > 0);
-  return {
-    operationsPerSecond,
-    repeats,
-    spreadPercent: operationsPerSecond && (50 * (Math.max(...repeats) - Math.min(...repeats))) / operationsPerSecond,
-    latency: succeeded.length === 0 ? null : percentilesOf(succeeded.map(({ latencyNs }) => latencyNs)),
-    cpuUs: succeeded.length === 0 ? null : median(succeeded.map(({ cpuUs }) => cpuUs)),
-    failed: runs.reduce((sum, { failed }) => sum + failed, 0),
-    ...(failures && { firstError: describeError(failures.firstError) }),
-  };
-}
-
-function describeError(error: unknown): string {
-  const code = error instanceof Error && 'code' in error ? `${String(error.code)}: ` : '';
-  return code + messageOf(error);
+  const sides: PreparedLoad[] = [];
+  const errors: unknown[] = [];
+  try {
+    for (const [build, cluster] of clusters.entries())
+      sides.push(await prepareLoad(must(instances[build], 'both builds have the same loads'), cluster, options));
+    for (const level of levelsOf(options)) {
+      const combination = { load: must(instances[0], 'there is a load').name, ...shape, ...level };
+      options.onProgress?.({ name: nameOf(combination), done: measurements.length, total });
+      const measurement = await measure(sides, combination, options);
+      measurements.push(measurement);
+      options.onMeasurement?.(measurement);
+      if (profiler !== null)
+        await sides[0]?.run({ ...level, durationMs: options.runMs * options.repeats, around: profiler.record });
+    }
+  } catch (error) {
+    errors.push(error);
+  }
+  // A failing teardown must neither hide an earlier error nor prevent the other build's teardown.
+  for (const side of sides) await side.teardown().catch((error: unknown) => errors.push(error));
+  if (errors.length > 0) throw errors[0];
 }

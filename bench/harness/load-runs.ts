@@ -1,48 +1,94 @@
-/** Runs one load on one cluster: its set-up once, and its hooks around each closed loop. */
+/** The life cycle of one load on one cluster: its set-up, its hooks around each run, and its teardown. */
 import { ClusterError, invalid } from '../../src/errors/errors.js';
 import type { Cluster, MetadataStore } from '../../src/index.js';
+import { runArrivals } from '../load/arrivals.js';
+import { realClock } from '../load/clock.js';
 import { runClosedLoop, type LoopResult } from '../load/closed-loop.js';
-import type { Load, LoadContext } from './types.js';
+import type { BenchmarkOptions, Load, LoadContext } from './types.js';
 
-/** How long the last operations of a run may take. A call of the cluster ends sooner, by its own deadline. */
-const GRACE_MS = 120_000;
+/** The defaults of `timeoutMs`. A call of the cluster ends sooner than `operation` says, by its own deadline. */
+const TIMEOUTS_MS = { setup: 600_000, beforeRun: 600_000, operation: 120_000, afterRun: 600_000, teardown: 30_000 };
+/** After a run at a fixed rate, overdue operations may still begin for this long. */
+const DRAIN_MS = 5_000;
 
-/** `around` wraps only the measured part. */
-export type LoadRun = (
-  clients: number,
-  durationMs: number,
-  around?: (loop: () => Promise<LoopResult>) => Promise<LoopResult>,
-) => Promise<LoopResult>;
+interface Run {
+  readonly clients: number;
+  readonly rate?: number;
+  readonly durationMs: number;
+  readonly isWarmUp?: boolean;
+  /** Wraps only the measured part. */
+  readonly around?: (loop: () => Promise<LoopResult>) => Promise<LoopResult>;
+}
+
+export interface PreparedLoad {
+  run(run: Run): Promise<LoopResult>;
+  teardown(): Promise<unknown>;
+}
 
 /** All loads on a cluster share one store, so their calls take effect in order. */
 const stores = new WeakMap<Cluster, MetadataStore>();
 
-export async function prepareLoad<State>(load: Load<State>, cluster: Cluster): Promise<LoadRun> {
-  const context = createContext(cluster, (await load.setup?.(createContext(cluster, undefined))) as State);
-  const options = { countsFailures: true, maxCalls: load.maxOperations ?? Number.POSITIVE_INFINITY };
+export async function prepareLoad(
+  load: Load,
+  cluster: Cluster,
+  options: BenchmarkOptions,
+  clock = realClock,
+): Promise<PreparedLoad> {
+  const step = stepsOf(load, options);
+  const context = createContext(cluster, await step('setup', () => load.setup?.(createContext(cluster, undefined))));
+  const maxCalls = load.maxOperations ?? Number.POSITIVE_INFINITY;
   let sequence = 0;
-  return async (clients, durationMs, around = (loop) => loop()) => {
-    await load.beforeRun?.(context);
-    const refusal = new AbortController();
+  const loop = ({ clients, rate, durationMs, isWarmUp = false }: Run, end: AbortController): Promise<LoopResult> => {
     const call = (): PromiseLike<unknown> => {
       const result = load.operation(context, sequence++);
-      if (typeof (result as Partial<PromiseLike<unknown>> | null)?.then === 'function') return result;
-      // The loop would count operations that have only begun. This client stops, and the run is rejected.
-      refusal.abort(invalid(`The operation of "${load.name}" must return the promise of its call.`));
-      return new Promise(() => undefined);
+      // The loop would count operations that have only begun.
+      if (typeof (result as Partial<PromiseLike<unknown>> | null)?.then !== 'function')
+        end.abort(invalid(`The operation of "${load.name}" must return the promise of its call.`));
+      return result;
     };
-    const late = new ClusterError(
-      'Timeout',
-      `An operation of "${load.name}" has not ended ${GRACE_MS} ms after its run.`,
-    );
-    const timer = setTimeout(() => refusal.abort(late), durationMs + GRACE_MS);
-    const refused = new Promise<never>(
-      (_, reject) => (refusal.signal.onabort = () => reject(refusal.signal.reason as Error)),
-    );
-    const loop = (): Promise<LoopResult> => Promise.race([runClosedLoop(clients, durationMs, call, options), refused]);
-    const result = await around(loop).finally(() => clearTimeout(timer));
-    await load.afterRun?.(context);
-    return result;
+    const limits = { maxCalls, signal: end.signal, clock };
+    return rate === undefined
+      ? runClosedLoop(clients, durationMs, call, { ...limits, countsFailures: true })
+      : runArrivals(clients, durationMs, call, { ...limits, rate, drainMs: isWarmUp ? 0 : DRAIN_MS });
+  };
+  return {
+    async run(run) {
+      await clock.waitUntil(0); // lets a signal in between short runs
+      await step('beforeRun', () => load.beforeRun?.(context));
+      const plannedMs = run.durationMs + (run.rate === undefined ? 0 : DRAIN_MS);
+      const measured = (): Promise<LoopResult> => step('operation', (end) => loop(run, end), plannedMs);
+      const result = await (run.around?.(measured) ?? measured());
+      await step('afterRun', () => load.afterRun?.(context));
+      return result;
+    },
+    teardown: () => step('teardown', () => load.teardown?.(context)),
+  };
+}
+
+type Step = <Result>(
+  name: keyof typeof TIMEOUTS_MS,
+  work: (end: AbortController) => Result | Promise<Result>,
+  plannedMs?: number,
+) => Promise<Result>;
+
+/** A step runs the user's code, and stops waiting for it at a timeout or an abort. A teardown ignores the abort. */
+function stepsOf(load: Load, options: BenchmarkOptions): Step {
+  return async (name, work, plannedMs = 0) => {
+    const signal = name === 'teardown' ? undefined : options.signal;
+    signal?.throwIfAborted();
+    const end = new AbortController();
+    const ended = new Promise<never>((_, reject) => (end.signal.onabort = () => reject(end.signal.reason as Error)));
+    const timeoutMs = options.timeoutMs ?? TIMEOUTS_MS[name];
+    const message = `Timed out after ${timeoutMs} ms waiting for ${name}() of "${load.name}". If it needs longer, set --timeout-ms.`;
+    const timer = setTimeout(() => end.abort(new ClusterError('Timeout', message)), plannedMs + timeoutMs);
+    const abort = (): void => end.abort(signal?.reason);
+    signal?.addEventListener('abort', abort);
+    try {
+      return await Promise.race([ended, work(end)]);
+    } finally {
+      clearTimeout(timer);
+      signal?.removeEventListener('abort', abort);
+    }
   };
 }
 

@@ -15,8 +15,11 @@ export const DEFAULTS = {
 } as const;
 /** Many short runs let a drift of the machine affect both builds alike. */
 export const CHECKOUT_DEFAULTS = { runMs: 200, repeats: 21 } as const;
+/** Each run begins without a backlog, which needs time to build up. */
+export const RATE_DEFAULTS = { runMs: 2_000 } as const;
+const OTHER_OPTIONS = ['rate', 'isolate', 'timeoutMs', 'signal', 'checkout', 'profile', 'onProgress', 'onMeasurement'];
 
-const HOOKS = ['setup', 'beforeRun', 'afterRun'] as const;
+const HOOKS = ['setup', 'beforeRun', 'afterRun', 'teardown'] as const;
 export const LOAD_FIELDS = ['name', 'stateMachine', 'clusterOptions', 'maxOperations', 'operation', ...HOOKS] as const;
 /** The options of a cluster that the benchmark sets itself. */
 const SWEPT = ['nodes', 'dataDir', 'durability', 'stateMachine'];
@@ -24,19 +27,28 @@ const MAX_NODES = 9;
 /** A store refuses more pending operations with `Overloaded`. */
 const MAX_CLIENTS = clientLimits.maxPendingOperations;
 const MAX_MS = 3_600_000;
+const MAX_RATE = 10_000_000;
+const MAX_TIMEOUT_MS = 86_400_000;
 const MAX_REPEATS = 1_000;
 
 export type ResolvedOptions = BenchmarkOptions & Required<Pick<BenchmarkOptions, keyof typeof DEFAULTS>>;
 
 export function resolveOptions(given: BenchmarkOptions): ResolvedOptions {
-  refuseUnknown(given, [...Object.keys(DEFAULTS), 'checkout', 'profile', 'onProgress'], 'option');
+  refuseUnknown(given, [...Object.keys(DEFAULTS), ...OTHER_OPTIONS], 'option');
   const present = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
-  const options: ResolvedOptions = { ...DEFAULTS, ...(given.checkout !== undefined && CHECKOUT_DEFAULTS), ...present };
+  const options: ResolvedOptions = {
+    ...DEFAULTS,
+    ...(given.rate !== undefined && RATE_DEFAULTS),
+    ...(given.checkout !== undefined && CHECKOUT_DEFAULTS),
+    ...present,
+  };
   checkList('nodes', options.nodes, (count) => checkInteger('nodes', count, 1, MAX_NODES));
   checkList('clients', options.clients, (count) => checkInteger('clients', count, 1, MAX_CLIENTS));
   checkList('durability', options.durability, (mode) => {
     if (!DURABILITIES.includes(mode)) throw invalid(`durability must be memory, os or fsync, but got "${mode}".`);
   });
+  if (options.rate !== undefined) checkList('rate', options.rate, (rate) => checkInteger('rate', rate, 1, MAX_RATE));
+  checkInteger('timeoutMs', options.timeoutMs ?? 1, 1, MAX_TIMEOUT_MS);
   checkInteger('warmUpMs', options.warmUpMs, 0, MAX_MS);
   checkInteger('runMs', options.runMs, 1, MAX_MS);
   checkInteger('repeats', options.repeats, 1, MAX_REPEATS);
@@ -45,7 +57,7 @@ export function resolveOptions(given: BenchmarkOptions): ResolvedOptions {
   return options;
 }
 
-export function checkLoads(loads: readonly Load[]): void {
+export function checkLoads(loads: readonly Load[], { isolate }: BenchmarkOptions): void {
   const [first] = loads;
   if (first === undefined) throw invalid('A benchmark needs at least one load.');
   for (const load of loads) {
@@ -57,9 +69,10 @@ export function checkLoads(loads: readonly Load[]): void {
     checkInteger('maxOperations', load.maxOperations ?? 1, 1, Number.MAX_SAFE_INTEGER);
     const swept = SWEPT.find((name) => name in (load.clusterOptions ?? {}));
     if (swept !== undefined) throw invalid(`The benchmark sets ${swept} itself. Remove it from clusterOptions.`);
+    if (isolate === true) continue;
     if (String(load.stateMachine) !== String(first.stateMachine) || load.clusterOptions !== first.clusterOptions)
       throw invalid(
-        'The loads of one benchmark share a cluster, so they need the same stateMachine and clusterOptions.',
+        'The loads of one benchmark share a cluster, so they need the same stateMachine and clusterOptions, or the option isolate.',
       );
   }
 }

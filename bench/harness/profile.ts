@@ -2,10 +2,15 @@
  * Profiles all threads of this process through Node's inspector, and sums their samples by actor and function. A thread
  * is recognised by the bundle that it runs, so the actors need no code for this.
  */
+import { existsSync, readFileSync } from 'node:fs';
 import type { Profiler as Protocol } from 'node:inspector';
 import { Session } from 'node:inspector/promises';
+import { SourceMap, type SourceMapPayload, type SourceMapping } from 'node:module';
+import { basename } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { coloursFor } from '../../src/cli/output/screen.js';
 import { table } from '../../src/cli/output/tables.js';
+import { sum } from '../report/figure.js';
 
 export interface ActorProfile {
   /** `raft-node`, `metadata-store`, `transport-link`, `broker`, or `host` for the thread of the clients. */
@@ -20,6 +25,8 @@ const ACTOR_BUNDLE = /[\\/]threads[\\/](raft-node|metadata-store|transport-link|
 const KEPT_FUNCTIONS = 50;
 const SHOWN_FUNCTIONS = 6;
 const MAX_NAME_LENGTH = 60;
+/** A thread that has not responded by then is left out of the profile. */
+const RESPONSE_TIMEOUT_MS = 10_000;
 
 type Send = (method: string) => Promise<unknown>;
 
@@ -36,9 +43,9 @@ export class Profiler {
       await sendToAll('Profiler.enable');
       await sendToAll('Profiler.start');
       const result = await work();
-      const stopped = (await sendToAll('Profiler.stop')) as Protocol.StopReturnType[];
-      for (const [thread, { profile }] of stopped.entries())
-        this.#add(thread === 0 ? 'host' : actorOf(profile), profile);
+      const stopped = (await sendToAll('Profiler.stop')) as (Protocol.StopReturnType | undefined)[];
+      for (const [thread, response] of stopped.entries())
+        if (response !== undefined) this.#add(thread === 0 ? 'host' : actorOf(response.profile), response.profile);
       return result;
     } finally {
       session.disconnect();
@@ -68,21 +75,32 @@ export class Profiler {
   }
 }
 
-/** Resolves with a function for each worker thread, which sends it a command of the inspector's protocol. */
+/**
+ * Resolves with a function for each worker thread, which sends it a command of the inspector's protocol. The response
+ * of a thread that has ended is undefined.
+ */
 async function attachWorkers(session: Session): Promise<Send[]> {
-  const workers: string[] = [];
-  const pending = new Map<number, (result: unknown) => void>();
-  let lastId = 0;
-  session.on('NodeWorker.attachedToWorker', ({ params }) => workers.push(params.sessionId));
+  const workers = new Set<string>();
+  const pending = new Map<string, (result?: unknown) => void>();
+  session.on('NodeWorker.attachedToWorker', ({ params }) => workers.add(params.sessionId));
+  session.on('NodeWorker.detachedFromWorker', ({ params }) => {
+    workers.delete(params.sessionId);
+    pending.get(params.sessionId)?.();
+  });
   session.on('NodeWorker.receivedMessageFromWorker', ({ params }) => {
-    const { id = 0, result } = JSON.parse(params.message) as { id?: number; result?: unknown };
-    pending.get(id)?.(result);
+    const { id, result } = JSON.parse(params.message) as { id?: number; result?: unknown };
+    if (id !== undefined) pending.get(params.sessionId)?.(result);
   });
   await session.post('NodeWorker.enable', { waitForDebuggerOnStart: false });
-  return workers.map((sessionId) => async (method) => {
-    const id = (lastId += 1);
-    const result = new Promise((resolve) => pending.set(id, resolve));
-    await session.post('NodeWorker.sendMessageToWorker', { sessionId, message: JSON.stringify({ id, method }) });
+  return Array.from(workers, (sessionId) => async (method) => {
+    if (!workers.has(sessionId)) return undefined;
+    const response = new Promise((resolve) => {
+      pending.set(sessionId, resolve);
+      setTimeout(resolve, RESPONSE_TIMEOUT_MS).unref();
+    });
+    await session.post('NodeWorker.sendMessageToWorker', { sessionId, message: JSON.stringify({ id: 1, method }) });
+    const result = await response;
+    if (result === undefined) workers.delete(sessionId);
     return result;
   });
 }
@@ -91,13 +109,20 @@ function actorOf({ nodes }: Protocol.Profile): string {
   return nodes.map(({ callFrame }) => ACTOR_BUNDLE.exec(callFrame.url)?.[1]).find(Boolean) ?? 'other';
 }
 
-function nameOf({ functionName, url, lineNumber }: Protocol.ProfileNode['callFrame']): string {
+function nameOf({ functionName, url, lineNumber, columnNumber }: Protocol.ProfileNode['callFrame']): string {
   const name = functionName || '(anonymous)';
-  return url === '' ? name : `${name} (${url.split(/[\\/]/).at(-1) ?? ''}:${lineNumber + 1})`;
+  if (url === '') return name;
+  const source: Partial<SourceMapping> = sourceMapOf(url)?.findEntry(lineNumber, columnNumber) ?? {};
+  return `${name} (${basename(source.originalSource ?? url)}:${(source.originalLine ?? lineNumber) + 1})`;
 }
 
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
+const sourceMaps = new Map<string, SourceMap>();
+
+function sourceMapOf(url: string): SourceMap | undefined {
+  const path = `${url.startsWith('file:') ? fileURLToPath(url) : url}.map`;
+  if (!sourceMaps.has(path) && existsSync(path))
+    sourceMaps.set(path, new SourceMap(JSON.parse(readFileSync(path, 'utf8')) as SourceMapPayload));
+  return sourceMaps.get(path);
 }
 
 /** A table of the busiest functions of each actor, in percent of the busy time of all threads. */

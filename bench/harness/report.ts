@@ -1,54 +1,95 @@
-/** Shows the measurements of a benchmark as tables and as a chart, and compares them with those of a checkout. Pure. */
-import { coloursFor } from '../../src/cli/output/screen.js';
-import { table } from '../../src/cli/output/tables.js';
+/** Shows the measurements of a benchmark as tables and as charts, and compares them with those of a checkout. Pure. */
+import { textWidth } from '../../src/cli/output/text-width.js';
 import { oneLine } from '../../src/text/printable.js';
 import { durationText } from '../load/latency.js';
-import type { Change } from '../report/compare.js';
+import type { Answer, Change } from '../report/compare.js';
 import { median, quantile } from '../report/figure.js';
 import { colourOf, picture, round, text, width } from '../report/svg.js';
-import { nameOf } from './benchmark.js';
-import type { BenchmarkResult, Measurement } from './types.js';
+import { drawLines, type Line } from '../report/svg-lines.js';
+import { nameOf } from './measurement.js';
+import type { BenchmarkResult, Measurement, Throughput } from './types.js';
 
-/** With this length, a table fits 100 columns. */
+const MAX_COLUMNS = 100;
+/** In a table that would be too wide, a longer name gets its own line. */
 const MAX_NAME_LENGTH = 18;
-const PLAIN = coloursFor({ write: () => true }, {});
+/** The overall rate is shown if it is below this share of the median. */
+const UNEVEN_SHARE = 0.9;
+const LEFT_ALIGNED = new Set(['OPERATION', 'STORAGE']);
 
-const countText = (count: number): string => Math.round(count).toLocaleString('en-US');
-const timeText = (us: number | null | undefined): string => (typeof us === 'number' ? durationText(us) : '-');
+const countText = (count: number): string =>
+  count < 100 ? String(Number(count.toPrecision(3))) : Math.round(count).toLocaleString('en-US');
 
-function shortened(name: string): string {
-  const line = oneLine(name);
-  return line.length > MAX_NAME_LENGTH ? `${line.slice(0, MAX_NAME_LENGTH - 1)}…` : line;
+function timeText(us: number | null | undefined): string {
+  if (typeof us !== 'number') return '-';
+  return us < 999_500 ? durationText(us) : `${countText(us / 1e6)} s`;
 }
 
-/** One row for each measurement, and then a line for each one in which operations have failed. */
+/** One row for each measurement, and then notes on failures, uneven runs and rates that were not reached. */
 export function formatTable({ measurements }: BenchmarkResult): string {
-  const numbers = ['OPS/S', 'P50', 'P99', 'CPU/OP', 'SPREAD'].map((heading) => [heading, 'right'] as const);
-  const rows = measurements.map((each) => [
-    shortened(each.load),
-    String(each.nodes),
-    countText(each.clients),
-    each.durability,
-    countText(each.operationsPerSecond),
-    timeText(each.latency?.p50Us),
-    timeText(each.latency?.p99Us),
-    timeText(each.cpuUs),
-    `±${Math.round(each.spreadPercent)} %`,
+  const hasRates = measurements.some(({ rate }) => rate !== undefined);
+  const results = ['OPS/S', 'P50', 'P99', 'MAX'];
+  const figures = hasRates ? ['RATE', ...results] : [...results, 'CPU/OP'];
+  const headings = ['OPERATION', 'NODES', 'CLIENTS', 'STORAGE', ...figures, 'SPREAD'];
+  const rows = [headings, ...measurements.map((each) => cellsOf(each, hasRates))];
+  const wide = layOut(rows, MAX_COLUMNS);
+  const lines = wide.every((line) => line.length <= MAX_COLUMNS) ? wide : layOut(rows, MAX_NAME_LENGTH);
+  const notes = measurements.flatMap((each) => [
+    ...notesOn(oneLine(nameOf(each)), each),
+    ...(each.checkout ? notesOn(`${oneLine(nameOf(each))}, in the checkout`, each.checkout) : []),
   ]);
-  const headings = [['OPERATION'], ['NODES', 'right'], ['CLIENTS', 'right'], ['STORAGE'], ...numbers] as const;
-  return [table(headings, rows, PLAIN), ...measurements.flatMap(describeFailures)].join('\n');
+  return [lines.join('\n'), ...notes].join('\n\n');
 }
 
-export function describeFailures(measurement: Measurement): string[] {
-  const sides = [
-    ['', measurement],
-    [' in the checkout', measurement.checkout],
-  ] as const;
-  return sides.flatMap(([where, side]) => {
-    if (side === undefined || side.failed === 0) return [];
-    const failed = `${countText(side.failed)} failed${where}, and are not counted`;
-    return [`\n${oneLine(nameOf(measurement))}: ${failed}. The first:\n  ${oneLine(side.firstError ?? '')}`];
-  });
+/** The first row has the headings. The columns are closer than in the CLI's tables, so that ten of them fit. */
+function layOut(rows: readonly string[][], maxNameLength: number): string[] {
+  const widthOf = (column: number): number => Math.max(...rows.map((cells) => textWidth(cells[column] ?? '')));
+  const pad = (cell: string, column: number): string => {
+    const padding = ' '.repeat(Math.min(widthOf(column), maxNameLength) - textWidth(cell));
+    return LEFT_ALIGNED.has(rows[0]?.[column] ?? '') ? cell + padding : padding + cell;
+  };
+  const line = (cells: readonly string[]): string => cells.map(pad).join('  ');
+  return rows.flatMap(([name = '', ...cells]) =>
+    textWidth(name) > maxNameLength ? [name, line(['', ...cells])] : line([name, ...cells]),
+  );
+}
+
+function cellsOf(row: Measurement, hasRates: boolean): string[] {
+  const offered = row.rate === undefined ? '-' : countText(row.rate);
+  return [
+    oneLine(row.load),
+    String(row.nodes),
+    countText(row.clients),
+    row.durability,
+    ...(hasRates ? [row.schedule?.isReached === false ? `*${offered}` : offered] : []),
+    countText(row.operationsPerSecond),
+    ...[row.latency?.p50Us, row.latency?.p99Us, row.latency?.longestUs].map(timeText),
+    ...(hasRates ? [] : [timeText(row.cpuUs)]),
+    row.repeats.length > 1 ? `±${Math.round(row.spreadPercent)} %` : '-',
+  ];
+}
+
+function notesOn(name: string, side: Throughput): string[] {
+  const { operationsPerSecond, overallPerSecond = operationsPerSecond, failed, firstError, warmUp, schedule } = side;
+  const overall = `Over all runs, ${countText(overallPerSecond)} operations a second succeeded`;
+  const first = (error = ''): string => `The first:\n  ${oneLine(error)}`;
+  const notes: string[] = [];
+  if (schedule?.isReached === false)
+    notes.push(`* ${name}: the rate was not reached.\n  ${overall}, and ${countText(schedule.dropped)} were dropped.`);
+  else if (overallPerSecond < UNEVEN_SHARE * operationsPerSecond)
+    notes.push(`${name}: the runs were uneven.\n  ${overall}.`);
+  if (failed > 0) notes.push(`${name}: ${countText(failed)} failed, and are not counted. ${first(firstError)}`);
+  if (warmUp) notes.push(`${name}: ${countText(warmUp.failed)} failed in the warm-up. ${first(warmUp.firstError)}`);
+  return notes;
+}
+
+/** The figure that comparisons judge: the throughput, or the p99 if the rate is fixed. */
+export function figureOf(measurement: Measurement): Answer & { readonly repeats: readonly number[] } {
+  const { operationsPerSecond, repeats, rate, latency, latencyRepeats = [] } = measurement;
+  const name = nameOf(measurement);
+  if (rate === undefined) return { question: '', name, value: operationsPerSecond, unit: 'ops/s', repeats, note: '' };
+  const value = (latency?.p99Us ?? Number.NaN) / 1000;
+  const p99sMs = latencyRepeats.map(({ p99Us }) => p99Us / 1000);
+  return { question: '', name: `${name}: p99`, value, unit: 'ms', repeats: p99sMs, note: '' };
 }
 
 /**
@@ -56,48 +97,75 @@ export function describeFailures(measurement: Measurement): string[] {
  * counts if the median ratio is beyond the threshold, and three in four ratios are on its side of 1.
  */
 export function compareWithCheckout(measurement: Measurement, thresholdPercent: number): Change {
-  const { repeats, operationsPerSecond: now, checkout } = measurement;
-  const ratios = repeats.map((rate, run) => rate / (checkout?.repeats[run] ?? Number.NaN));
+  const { name, unit, repeats, value: now } = figureOf(measurement);
+  const checkout = measurement.checkout && figureOf({ ...measurement, ...measurement.checkout });
+  const ratios = repeats.map((value, run) => value / (checkout?.repeats[run] ?? Number.NaN));
   const changePercent = (median(ratios) - 1) * 100;
-  const isWorse = changePercent < -thresholdPercent && quantile(ratios, 0.75) < 1;
-  const isBetter = changePercent > thresholdPercent && quantile(ratios, 0.25) > 1;
+  const isLower = changePercent < -thresholdPercent && quantile(ratios, 0.75) < 1;
+  const isHigher = changePercent > thresholdPercent && quantile(ratios, 0.25) > 1;
+  const [isWorse, isBetter] = unit === 'ops/s' ? [isLower, isHigher] : [isHigher, isLower];
   return {
     question: '',
-    name: nameOf(measurement),
-    unit: 'ops/s',
-    before: checkout?.operationsPerSecond ?? null,
+    name,
+    unit,
+    before: checkout?.value ?? null,
     now,
     changePercent: Number.isFinite(changePercent) ? changePercent : null,
     verdict: isWorse ? 'worse' : isBetter ? 'better' : '',
   };
 }
 
-const AREA = { margin: 18, left: 330, right: 80, top: 62, row: 20 };
+const AREA = { margin: 18, left: 18, right: 80, top: 78, row: 38, bar: 14 };
 
 /** An SVG with one bar for each measurement. A line across its end spans the slowest and the fastest run. */
 export function drawChart({ measurements }: BenchmarkResult): string {
   const title = 'Operations a second';
   const bars = measurements.flatMap((each) => {
-    const label = nameOf({ ...each, load: shortened(each.load) });
+    const label = oneLine(nameOf(each)) + (each.schedule?.isReached === false ? ' (not reached)' : '');
     const own = { ...each, label, series: `${each.clients} ${each.durability}` };
     return each.checkout === undefined ? [own] : [own, { ...each.checkout, label: '  in the checkout', series: '' }];
   });
   const series = [...new Set(bars.map((bar) => bar.series))];
   const fastest = Math.max(1, ...bars.flatMap(({ repeats }) => repeats));
   const toX = (rate: number): number => round(AREA.left + (rate / fastest) * (width - AREA.left - AREA.right));
-  return picture(title, AREA.top + bars.length * AREA.row + AREA.margin, [
+  return picture(title, AREA.top + bars.length * AREA.row, [
     text(AREA.margin, 26, title, 'class="title"'),
     text(AREA.margin, 46, 'Each bar is the median. Its line spans the slowest and the fastest run.', ''),
     ...bars.flatMap(({ label, operationsPerSecond, repeats, series: own }, row) => {
       const top = AREA.top + row * AREA.row;
-      const size = `width="${round(toX(operationsPerSecond) - AREA.left)}" height="${AREA.row - 6}"`;
+      const size = `width="${round(toX(operationsPerSecond) - AREA.left)}" height="${AREA.bar}"`;
       const end = toX(Math.max(...repeats));
       return [
-        text(AREA.left - 8, top + 11, label, 'text-anchor="end"'),
+        text(AREA.left, top - 5, label, ''),
         `<rect x="${AREA.left}" y="${top}" ${size} fill="${colourOf(series.indexOf(own))}"/>`,
         `<path class="line mark" d="M${toX(Math.min(...repeats))} ${top + 7}H${end}"/>`,
         text(end + 6, top + 11, countText(operationsPerSecond), ''),
       ];
     }),
   ]);
+}
+
+/** An SVG of p50 and p99 against the offered rate. Null if no measurement has a fixed rate and a latency. */
+export function drawLatencyChart({ measurements }: BenchmarkResult): string | null {
+  const series = new Map<string, Line['points']>();
+  const add = (name: string, x: number, { latency, schedule }: Throughput): void => {
+    if (latency === null) return;
+    for (const [percentile, us] of Object.entries({ p50: latency.p50Us, p99: latency.p99Us })) {
+      const key = `${percentile} of ${oneLine(name)}`;
+      series.set(key, [...(series.get(key) ?? []), { x, y: us / 1000, isHollow: schedule?.isReached === false }]);
+    }
+  };
+  for (const { rate, ...each } of measurements) {
+    if (rate === undefined) continue;
+    add(nameOf(each), rate, each);
+    if (each.checkout) add(`${nameOf(each)}, in the checkout`, rate, each.checkout);
+  }
+  if (series.size === 0) return null;
+  return drawLines({
+    title: 'Latency from the scheduled time',
+    horizontal: 'operations offered a second (a hollow point marks a rate that was not reached)',
+    vertical: 'milliseconds',
+    hasLongNames: true,
+    lines: Array.from(series, ([name, points]) => ({ name, points: points.toSorted((a, b) => a.x - b.x) })),
+  });
 }

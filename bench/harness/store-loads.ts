@@ -1,7 +1,7 @@
 /** The loads of `conclave bench ops`: each basic operation of the metadata store, reads, offset commits and a mix. */
 import { must } from '../../src/errors/assert.js';
-import type { MetadataStore, PartitionInfo } from '../../src/index.js';
-import { leaderChanges, registerBrokers } from '../load/leader-changes.js';
+import type { CallOptions, MetadataStore, PartitionInfo } from '../../src/index.js';
+import { leaderChanges, registerBrokers, type LeaderChanges } from '../load/leader-changes.js';
 import { mixedWrites } from '../load/mixed-writes.js';
 import type { Load } from './types.js';
 
@@ -15,32 +15,27 @@ const PARTITIONS_PER_BATCH = 10;
 const FIRST_SPARE_BROKER = 1_000;
 const PATIENT = { timeoutMs: 60_000 };
 
-/** What all loads on a store share: six brokers, and 10,000 partitions. */
-interface Filled {
-  readonly partitions: readonly PartitionInfo[];
-  readonly changeLeader: () => Promise<unknown>;
-}
+const filledStores = new WeakMap<MetadataStore, Promise<LeaderChanges>>();
 
-const filledStores = new WeakMap<MetadataStore, Promise<Filled>>();
-
-function fill(store: MetadataStore): Promise<Filled> {
-  const create = async (): Promise<Filled> => {
-    await registerBrokers(store);
-    const { call } = await leaderChanges(store, 'topic', SIZE);
-    return { partitions: Object.values((await store.metadata(PATIENT)).partitions), changeLeader: call };
-  };
-  if (!filledStores.has(store)) filledStores.set(store, create());
-  return must(filledStores.get(store), 'it was just set');
+/** Creates what all loads on a store share: six brokers, and 10,000 partitions. */
+function fill(store: MetadataStore): Promise<LeaderChanges> {
+  const filled = filledStores.get(store) ?? registerBrokers(store).then(() => leaderChanges(store, 'topic', SIZE));
+  filledStores.set(store, filled);
+  return filled;
 }
 
 /** Visits all partitions in turn. `isOddVisit` alternates for each, so that every write changes something. */
 function onPartitions(
   name: string,
   call: (store: MetadataStore, info: PartitionInfo, isOddVisit: boolean, sequence: number) => Promise<unknown>,
-): Load<Filled> {
+): Load<{ readonly partitions: readonly PartitionInfo[] }> {
   return {
     name,
-    setup: ({ store }) => fill(store),
+    async setup({ store }) {
+      await fill(store);
+      // An earlier load may have changed the partitions.
+      return { partitions: Object.values((await store.metadata(PATIENT)).partitions) };
+    },
     operation({ store, state: { partitions } }, sequence) {
       const info = must(partitions[sequence % partitions.length], 'there are partitions');
       return call(store, info, Math.floor(sequence / partitions.length) % 2 === 0, sequence);
@@ -49,12 +44,12 @@ function onPartitions(
 }
 
 /** All replicas stay in sync, so that each can still lead. */
-const reordered = ({ replicas }: PartitionInfo, isOddVisit: boolean): readonly number[] =>
+const reordered = (replicas: readonly number[], isOddVisit: boolean): readonly number[] =>
   isOddVisit ? replicas.toReversed() : replicas;
 
 interface Records {
-  create(store: MetadataStore, number: number): Promise<unknown>;
-  remove(store: MetadataStore, number: number): Promise<unknown>;
+  create(store: MetadataStore, number: number, options?: CallOptions): Promise<unknown>;
+  remove(store: MetadataStore, number: number, options?: CallOptions): Promise<unknown>;
 }
 
 /** The number of records that the current run has created or deleted. */
@@ -79,7 +74,7 @@ function creating(name: string, records: Records): Load<Count> {
     maxOperations: RECORDS_PER_RUN,
     operation: ({ store, state }) => records.create(store, state.done++),
     async afterRun({ store, state }) {
-      await forRange(0, state.done, (number) => records.remove(store, number));
+      await forRange(0, state.done, (number) => records.remove(store, number, PATIENT));
       state.done = 0;
     },
   };
@@ -93,21 +88,24 @@ function deleting(name: string, records: Records): Load<Count> {
     maxOperations: RECORDS_PER_RUN,
     async beforeRun({ store, state }) {
       state.done = 0;
-      await forRange(0, RECORDS_PER_RUN, (number) => records.create(store, number));
+      await forRange(0, RECORDS_PER_RUN, (number) => records.create(store, number, PATIENT));
     },
     operation: ({ store, state }) => records.remove(store, state.done++),
-    afterRun: ({ store, state }) => forRange(state.done, RECORDS_PER_RUN, (number) => records.remove(store, number)),
+    afterRun: ({ store, state }) =>
+      forRange(state.done, RECORDS_PER_RUN, (number) => records.remove(store, number, PATIENT)),
   };
 }
 
 const BROKERS: Records = {
-  create: (store, number) => store.registerBroker({ id: FIRST_SPARE_BROKER + number, addr: `broker-${number}:9092` }),
-  remove: (store, number) => store.unregisterBroker(FIRST_SPARE_BROKER + number),
+  create: (store, number, options) =>
+    store.registerBroker({ id: FIRST_SPARE_BROKER + number, addr: `broker-${number}:9092` }, options),
+  remove: (store, number, options) => store.unregisterBroker(FIRST_SPARE_BROKER + number, options),
 };
 
 const TOPICS: Records = {
-  create: (store, number) => store.createTopic(`brief-topic-${number}`, { partitions: 3, replicationFactor: 3 }),
-  remove: (store, number) => store.deleteTopic(`brief-topic-${number}`),
+  create: (store, number, options) =>
+    store.createTopic(`brief-topic-${number}`, { partitions: 3, replicationFactor: 3 }, options),
+  remove: (store, number, options) => store.deleteTopic(`brief-topic-${number}`, options),
 };
 
 /** Fills a topic that has no partitions yet. `call` gets the next `size` of them. */
@@ -130,10 +128,22 @@ function addingPartitions(
   };
 }
 
-const changingLeaders: Load<Filled> = {
+export const changingLeaders: Load<LeaderChanges> = {
   name: 'updateLeader',
   setup: ({ store }) => fill(store),
-  operation: ({ state }) => state.changeLeader(),
+  operation: ({ state }) => state.call(),
+};
+
+const committingOffsets: Load = {
+  ...onPartitions('commitOffsets', (store, { topic, partition }, _, offset) =>
+    store.groups.commitOffsets({ groupId: `group-${offset % GROUPS}`, offsets: [{ topic, partition, offset }] }),
+  ),
+  // Deleting a topic searches the groups for its offsets, so these groups would slow the mix down.
+  async teardown({ store }) {
+    const groups = await store.groups.list(PATIENT);
+    const own = groups.filter(({ groupId }) => /^group-\d+$/.test(groupId));
+    await Promise.all(own.map(({ groupId }) => store.groups.delete(groupId, PATIENT)));
+  },
 };
 
 const mix: Load<() => Promise<unknown>> = {
@@ -146,13 +156,13 @@ const mix: Load<() => Promise<unknown>> = {
 export const storeLoads: readonly Load[] = [
   changingLeaders,
   onPartitions('updateIsr', (store, info, isOdd) =>
-    store.updateIsr(info.topic, info.partition, reordered(info, isOdd)),
+    store.updateIsr(info.topic, info.partition, reordered(info.isr, isOdd)),
   ),
   onPartitions('updateReplicas', (store, info, isOdd) =>
-    store.updateReplicas(info.topic, info.partition, reordered(info, isOdd)),
+    store.updateReplicas(info.topic, info.partition, reordered(info.replicas, isOdd)),
   ),
   onPartitions('updatePartition', (store, info, isOdd) =>
-    store.updatePartition(info.topic, info.partition, { isr: [...reordered(info, isOdd)] }),
+    store.updatePartition(info.topic, info.partition, { isr: [...reordered(info.isr, isOdd)] }),
   ),
   addingPartitions('createPartition', 1, (store, next) => store.createPartition(next())),
   addingPartitions('createPartitions', PARTITIONS_PER_BATCH, (store, next) =>
@@ -165,15 +175,13 @@ export const storeLoads: readonly Load[] = [
   deleting('deleteTopic', TOPICS),
   creating('registerBroker', BROKERS),
   onPartitions('updateBroker', (store, { replicas: [id = 1] }, _, sequence) =>
-    store.updateBroker(id, { resources: { diskUsedBytes: sequence } }),
+    store.updateBroker(id, { resources: { diskUsedBytes: 1 + sequence } }),
   ),
   deleting('unregisterBroker', BROKERS),
   onPartitions('getPartition', (store, { topic, partition }) => store.getPartition(topic, partition)),
   onPartitions('getPartition-local', (store, { topic, partition }) =>
     store.getPartition(topic, partition, { consistency: 'local' }),
   ),
-  onPartitions('commitOffsets', (store, { topic, partition }, _, offset) =>
-    store.groups.commitOffsets({ groupId: `group-${offset % GROUPS}`, offsets: [{ topic, partition, offset }] }),
-  ),
+  committingOffsets,
   mix,
 ];

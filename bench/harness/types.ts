@@ -23,7 +23,7 @@ export interface Load<State = unknown> {
   readonly clusterOptions?: Omit<ClusterOptions, 'nodes' | 'dataDir' | 'durability' | 'stateMachine'>;
   /** Called once for each cluster. */
   setup?(context: LoadContext<undefined>): State | Promise<State>;
-  /** A run ends early after this many operations. */
+  /** A run ends early after this many operations. The warm-up repeats such runs until its time is over. */
   readonly maxOperations?: number;
   /** Called before each run, and before the warm-up. */
   beforeRun?(context: LoadContext<State>): unknown;
@@ -31,19 +31,33 @@ export interface Load<State = unknown> {
   operation(context: LoadContext<State>, sequence: number): PromiseLike<unknown>;
   /** Called after each run, for instance to delete what the run has created. */
   afterRun?(context: LoadContext<State>): unknown;
+  /** Called once for each successful `setup`, while the cluster still runs, even after an error or an abort. */
+  teardown?(context: LoadContext<State>): unknown;
 }
 
-/** Every combination of `nodes`, `clients` and `durability` is measured. */
+export type Loads<State = unknown> = Load<State> | readonly Load<State>[];
+
+/** Every combination of `nodes`, `clients`, `rate` and `durability` is measured. */
 export interface BenchmarkOptions {
   /** Default: [3]. */
   readonly nodes?: readonly number[];
   /** How many operations are in flight. Each client begins its next one when the last has ended. Default: [256]. */
   readonly clients?: readonly number[];
+  /** Operations to offer each second. Latency then counts from the scheduled time, and `clients` is an upper limit. */
+  readonly rate?: readonly number[];
+  /** Gives each load its own cluster, as for a module's loads. By default the loads share one. */
+  readonly isolate?: boolean;
+  /** The time limit of each hook, and of the last operations of a run. */
+  readonly timeoutMs?: number;
+  /** Ends the benchmark, which tears down its loads and rejects with the signal's reason. */
+  readonly signal?: AbortSignal;
+  /** Called with each finished measurement, so that a later error does not lose it. */
+  readonly onMeasurement?: (measurement: Measurement) => void;
   /** Default: ['memory']. */
   readonly durability?: readonly Durability[];
   /** The unmeasured time before the runs of each combination. Default: 1000. */
   readonly warmUpMs?: number;
-  /** The length of one run. Default: 400, or 200 with `checkout`. */
+  /** The length of one run. Default: 400, or 2000 with `rate`, or 200 with `checkout`. */
   readonly runMs?: number;
   /** The number of runs. Default: 3, or 21 with `checkout`. */
   readonly repeats?: number;
@@ -58,18 +72,33 @@ export interface BenchmarkOptions {
 export interface Throughput {
   /** The median of `repeats`. */
   readonly operationsPerSecond: number;
+  /** The rate over all runs together, which a stall in a single run lowers. */
+  readonly overallPerSecond?: number;
   /** The rate of each run. */
   readonly repeats: readonly number[];
   /** Half the distance between the fastest and the slowest run, in percent of the median. */
   readonly spreadPercent: number;
   /** Null if no operation has succeeded. */
   readonly latency: Latency | null;
-  /** The CPU time of the whole process for each successful operation. Null if none has succeeded. */
+  /** The CPU time of the whole process for each successful operation. Null if none has succeeded, and with `rate`. */
   readonly cpuUs: number | null;
   /** The operations that failed in the measured runs. They count neither for the rate nor for the latency. */
   readonly failed: number;
   /** The first of their errors. */
   readonly firstError?: string;
+  /** The failures outside the measured runs, if there were any. */
+  readonly warmUp?: Pick<Throughput, 'failed' | 'firstError'>;
+  /** With `rate`: how well the schedule was kept. */
+  readonly schedule?: {
+    /** Whether no operation was dropped, and `overallPerSecond` is at least 95 % of the offered rate. */
+    readonly isReached: boolean;
+    /** The operations that were due, but never began. They have no latency. */
+    readonly dropped: number;
+    /** How late the operations began. This is a part of their latency. */
+    readonly lateness: Latency;
+  };
+  /** The latency in each run that had a successful operation. */
+  readonly latencyRepeats?: readonly Latency[];
 }
 
 export interface Measurement extends Throughput {
@@ -77,6 +106,8 @@ export interface Measurement extends Throughput {
   readonly nodes: number;
   readonly clients: number;
   readonly durability: Durability;
+  /** The offered rate, if it was fixed. */
+  readonly rate?: number;
   /** The same on the build of `checkout`. */
   readonly checkout?: Throughput;
 }

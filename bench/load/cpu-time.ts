@@ -1,6 +1,5 @@
 /**
- * The processor time that this process takes for some work. Other load on the machine hardly changes it. The threads of
- * the garbage collector are included.
+ * The processor time that this process takes for some work. The threads of the garbage collector are included.
  */
 export function cpuTimeNs(work: () => void): number {
   const before = process.cpuUsage();

@@ -16,7 +16,7 @@ export interface Turns {
 }
 
 /** Runs a contender with this many clients for this long. */
-export type Contender = (clients: number, durationMs: number) => Promise<LoopResult>;
+export type Contender = (clients: number, durationMs: number, isWarmUp?: boolean) => Promise<LoopResult>;
 
 /**
  * Before each measured run, the contender runs unmeasured for this share of `runMs`, since the contender before it may
@@ -38,10 +38,10 @@ export async function inTurns<Name extends string>(
 ): Promise<Record<Name, LoopResult[]>> {
   const names = Object.keys(contenders) as Name[];
   const results = Object.fromEntries(names.map((name) => [name, []])) as unknown as Record<Name, LoopResult[]>;
-  for (const name of names) await contenders[name](clients, warmUpMs);
+  for (const name of names) await contenders[name](clients, warmUpMs, true);
   for (let round = 0; round < rounds; round += 1) {
     for (const name of isBalanced && round % 2 === 1 ? names.toReversed() : names) {
-      if (names.length > 1) await contenders[name](clients, runMs * settleShare);
+      if (names.length > 1) await contenders[name](clients, runMs * settleShare, true);
       results[name].push(await contenders[name](clients, runMs));
     }
   }

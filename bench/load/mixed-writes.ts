@@ -16,6 +16,7 @@ interface Partition {
   readonly topic: string;
   readonly partition: number;
   readonly replicas: readonly number[];
+  isr: readonly number[];
   epoch: number;
 }
 
@@ -25,9 +26,16 @@ export async function mixedWrites(store: MetadataStore): Promise<() => Promise<u
   const spec = { partitions: MIX.partitionsEach, replicationFactor: REPLICATION_FACTOR };
   await Promise.all(names.map((name) => store.createTopic(name, spec, { timeoutMs: 60_000 })));
   const created = await Promise.all(names.map((name) => store.listPartitions(name)));
-  const partitions = created.flat().map(({ topic, partition, replicas, leaderEpoch }): Partition => {
-    return { topic, partition, replicas, epoch: leaderEpoch };
+  const partitions = created.flat().map(({ topic, partition, replicas, isr, leaderEpoch }): Partition => {
+    return { topic, partition, replicas, isr, epoch: leaderEpoch };
   });
+  // All offsets exist from the start. Otherwise the state would grow, and later runs would cost more.
+  const commits = Array.from({ length: GROUPS }, (_, group) => {
+    const own = partitions.filter((_partition, place) => place % GROUPS === group);
+    const offsets = own.map(({ topic, partition }) => ({ topic, partition, offset: 0 }));
+    return store.groups.commitOffsets({ groupId: `group-${group}`, offsets }, { timeoutMs: 60_000 });
+  });
+  await Promise.all(commits);
   let count = 0;
   let lives = 0;
   const writes: Record<keyof typeof SHARES, (target: Partition, place: number) => Promise<unknown>> = {
@@ -42,8 +50,10 @@ export async function mixedWrites(store: MetadataStore): Promise<() => Promise<u
       return store.updateLeader(target.topic, target.partition, leader, target.epoch);
     },
     // All replicas stay in sync, so that each can still lead.
-    inSync: ({ topic, partition, replicas }) =>
-      store.updateIsr(topic, partition, count % 2 === 0 ? replicas : replicas.toReversed()),
+    inSync(target) {
+      target.isr = target.isr.toReversed();
+      return store.updateIsr(target.topic, target.partition, target.isr);
+    },
     setting: ({ topic }) => store.updateTopic(topic, { config: { retentionMs: 3_600_000 + count } }),
     topic: () =>
       (lives += 1) % 2 === 1 ? store.createTopic(`brief-${lives}`, spec) : store.deleteTopic(`brief-${lives - 1}`),

@@ -1,6 +1,8 @@
 /** The files of `--json`, `--compare` and `--charts`. */
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { messageOf } from '../../src/errors/errors.js';
+import { isObject } from '../../src/input/objects.js';
+import { decodeText } from '../../src/input/text-input.js';
 import { UsageError, type Settings } from '../settings.js';
 import type { Answer } from './compare.js';
 import type { Circumstances } from './machine.js';
@@ -26,8 +28,15 @@ export function writeJson(path: string, run: object): void {
 }
 
 function readRun(path: string): SavedRun {
-  const text = readFileSync(path, 'utf8');
+  const text = decodeText(readFileSync(path));
   const run: unknown = text.trimStart().startsWith('{') ? JSON.parse(text) : null;
-  if (typeof run === 'object' && run !== null && 'figures' in run && Array.isArray(run.figures)) return run as SavedRun;
+  if (isObject(run) && Array.isArray(run['figures']) && run['figures'].every(isFigure))
+    return run as unknown as SavedRun;
   throw new TypeError(`${path} is not a file written by --json.`);
+}
+
+function isFigure(figure: unknown): boolean {
+  if (!isObject(figure)) return false;
+  const { name, value, repeats } = figure;
+  return typeof name === 'string' && typeof (value ?? 0) === 'number' && Array.isArray(repeats ?? []);
 }

@@ -2,8 +2,8 @@
  * The conditions under which the figures hold: the machine, the versions, and the options of a cluster unless a figure
  * says otherwise.
  */
-import { readFileSync } from 'node:fs';
 import { availableParallelism, cpus, loadavg, totalmem } from 'node:os';
+import { packageVersion } from '../../src/cli/version.js';
 
 export interface Circumstances {
   readonly startedAt: string;
@@ -46,10 +46,16 @@ export function circumstancesText({ startedAt, machine, configuration }: Circums
   return [startedAt, ...words].join(' · ');
 }
 
-/** The path is relative to dist/bench. */
-function packageVersion(): string {
-  const manifest = JSON.parse(readFileSync(new URL('../../../package.json', import.meta.url), 'utf8')) as {
-    version: string;
-  };
-  return manifest.version;
+/** The settings that change a figure without being a part of its name. */
+const COMPARED_SETTINGS = ['cpu', 'cores', 'node', 'platform', 'quick', 'warmUpMs', 'runMs', 'repeats'];
+
+export function warnOfDifferences(before: Circumstances, now: Record<'machine' | 'configuration', object>): void {
+  const saved = { ...before.machine, ...before.configuration };
+  const current: Record<string, unknown> = { ...now.machine, ...now.configuration };
+  for (const name of COMPARED_SETTINGS) {
+    if (name in saved && name in current && saved[name] !== current[name])
+      console.error(
+        `bench: warning: The runs differ: ${name} was ${JSON.stringify(saved[name])}, and is now ${JSON.stringify(current[name])}.`,
+      );
+  }
 }

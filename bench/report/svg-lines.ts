@@ -3,7 +3,7 @@ import { colourOf, colours, legend, legendEntry, picture, round, scale, text, wi
 
 export interface Line {
   readonly name: string;
-  readonly points: readonly { readonly x: number; readonly y: number }[];
+  readonly points: readonly { readonly x: number; readonly y: number; readonly isHollow?: boolean }[];
 }
 
 export interface LineChart {
@@ -12,16 +12,20 @@ export interface LineChart {
   readonly vertical: string;
   /** Whether the axes are linear. Otherwise both are logarithmic. */
   readonly isLinear?: boolean;
+  /** Whether each entry of the legend needs a whole row. */
+  readonly hasLongNames?: boolean;
   /** At least one, each with at least one point; all numbers above 0. */
   readonly lines: readonly Line[];
 }
 
-const height = 440;
+const plotHeight = 296;
 const area = { left: 78, right: 18, top: 92, bottom: 52 };
 
-export function drawLines({ title, horizontal, vertical, isLinear, lines }: LineChart): string {
-  const rows = Math.ceil(lines.length / legend.columns);
+export function drawLines({ title, horizontal, vertical, isLinear, hasLongNames, lines }: LineChart): string {
+  const span = hasLongNames ? legend.columns : 1;
+  const rows = Math.ceil((lines.length * span) / legend.columns);
   const top = area.top + (rows - 1) * legend.rowHeight;
+  const height = top + plotHeight + area.bottom;
   const xs = lines.flatMap(({ points }) => points.map(({ x }) => x));
   const ys = lines.flatMap(({ points }) => points.map(({ y }) => y));
   const ticks = {
@@ -39,7 +43,7 @@ export function drawLines({ title, horizontal, vertical, isLinear, lines }: Line
       text(area.left - 8, toY(y) + 4, shortNumber(y), 'text-anchor="end"'),
     ]),
     ...ticks.x.map((x) => text(toX(x), height - area.bottom + 18, shortNumber(x), 'text-anchor="middle"')),
-    ...lines.map((line, at) => legendEntry(line.name, at, area.left, (x, y) => stroke(at, `M${x} ${y}h20`))),
+    ...lines.map((line, at) => legendEntry(line.name, at * span, area.left, (x, y) => stroke(at, `M${x} ${y}h20`))),
     ...lines.map((line, at) => drawLine(line, at, toX, toY)),
   ]);
 }
@@ -62,8 +66,11 @@ function drawLine({ points }: Line, at: number, toX: (x: number) => number, toY:
   const colour = colourOf(at);
   const places = points.map(({ x, y }): [number, number] => [toX(x), toY(y)]);
   const path = places.map(([x, y], index) => `${index === 0 ? 'M' : 'L'}${x} ${y}`).join('');
-  const dots = places.map(([x, y]) => `<circle cx="${x}" cy="${y}" r="3" fill="${colour}"/>`).join('');
-  return stroke(at, path) + dots;
+  const dots = points.map(({ x, y, isHollow = false }) => {
+    const style = isHollow ? `r="4" class="back" stroke-width="2" stroke="${colour}"` : `r="3" fill="${colour}"`;
+    return `<circle cx="${toX(x)}" cy="${toY(y)}" ${style}/>`;
+  });
+  return stroke(at, path) + dots.join('');
 }
 
 /** After the last colour, lines start again with the first one, dashed. */

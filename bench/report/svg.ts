@@ -55,7 +55,7 @@ export function round(value: number): number {
 }
 
 function escape(content: string): string {
-  return content.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;');
+  return content.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;');
 }
 
 /** The entries stand in rows of three below the title. `sample` draws what an entry looks like, from this point on. */

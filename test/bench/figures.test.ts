@@ -103,6 +103,7 @@ function result(operationsPerSecond: number, latenciesMs: readonly number[] = [1
     longestUs: 1000,
     cpuUs: 7,
     latencyNs,
+    tookMs: 1000,
     failed: 0,
     firstError: undefined,
   };

@@ -4,6 +4,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { compareWithCheckout } from '../../bench/harness/report.js';
 import { benchmark, drawChart, formatTable, storeLoads, type Load, type Measurement } from '../../bench/index.js';
+import type * as Conclave from '../../src/index.js';
 import { repositoryRoot } from '../support/repository.js';
 
 const test = suite('benchmark harness');
@@ -19,6 +20,8 @@ function measurement(repeats: readonly number[], more: Partial<Measurement> = {}
 
 async function refusal(load: object, options: object = BRIEF): Promise<string> {
   const result = await benchmark(load as Load, options).catch((error: unknown) => error);
+  const library = (await import(new URL('dist/library/index.js', repositoryRoot).href)) as typeof Conclave;
+  assert.instance(result, library.ClusterError);
   assert.is((result as { code?: string }).code, 'InvalidArgument');
   return (result as Error).message;
 }
@@ -50,7 +53,7 @@ test('every load of "bench ops" succeeds, and the table fits 100 columns', async
     result.measurements.filter((each) => each.failed > 0 || each.operationsPerSecond === 0),
     [],
   );
-  const latency = { p50Us: 123_456, p90Us: 0, p99Us: 12_345_678, p999Us: 0, longestUs: 0 };
+  const latency = { p50Us: 123_456, p90Us: 0, p99Us: 12_345_678, p999Us: 0, longestUs: 12_345_678 };
   const widest = measurement([12_345_678], { load: 'x'.repeat(50), clients: 65_536, latency, cpuUs: 123_456 });
   const lines = formatTable({ measurements: [...result.measurements, widest] }).split('\n');
   assert.ok(lines.every((line) => line.length <= 100));
@@ -65,6 +68,7 @@ test('a profile names the actors', async () => {
   const { profile = [] } = await benchmark(load, { ...BRIEF, clients: [64], runMs: 500, profile: true });
   const actors = profile.map(({ actor }) => actor);
   for (const actor of ['host', 'raft-node', 'metadata-store']) assert.ok(actors.includes(actor), actors.join());
+  assert.match(JSON.stringify(profile), /\.ts:\d+/);
 });
 
 test('the runs of two builds alternate, and neither always goes first', async () => {
@@ -105,7 +109,20 @@ test('a checkout is judged run by run, so a drift of the machine is no regressio
 });
 
 test("a load's name stays text in the chart", () => {
-  assert.not.match(drawChart({ measurements: [measurement([1], { load: '<b>&' })] }), '<b>');
+  assert.not.match(drawChart({ measurements: [measurement([1], { load: '<b>&]]>' })] }), /<b|]]>/);
+});
+
+test('a long name is shown in full', () => {
+  const load = `${'long '.repeat(12)}128 B`;
+  for (const show of [formatTable, drawChart]) assert.match(show({ measurements: [measurement([1], { load })] }), load);
+});
+
+test('at a fixed rate, a checkout is judged by its p99', () => {
+  const withP99 = (p99Us: number): Measurement => {
+    const latency = { p50Us: 1, p90Us: 1, p99Us, p999Us: p99Us, longestUs: p99Us };
+    return measurement([100], { rate: 100, latency, latencyRepeats: [latency] });
+  };
+  assert.is(compareWithCheckout({ ...withP99(20), checkout: withP99(10) }, 15).verdict, 'worse');
 });
 
 test.run();

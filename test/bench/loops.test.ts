@@ -22,21 +22,11 @@ function stallingOnce(): () => Promise<void> {
 }
 
 test('open loop: requests due during a stall count the time that they waited', async () => {
-  const { latencyNs, refused } = await runArrivals(1000, stallMs, stallingOnce());
+  const { latencyNs, failed } = await runArrivals(8, stallMs, stallingOnce(), { rate: 1000, drainMs: 60_000 });
   assert.is(latencyNs.count, 40);
-  assert.is(refused, 0);
+  assert.is(failed, 0);
   // Counted from the time of issue, 39 of 40 calls would have taken no time.
   assert.ok(percentilesOf([latencyNs]).p50Us > (stallMs * 1000) / 4);
-});
-
-test('open loop: the number of calls follows the rate, and refused ones do not count', async () => {
-  let calls = 0;
-  const { latencyNs, refused, operationsPerSecond } = await runArrivals(2000, 50, () => {
-    calls += 1;
-    return calls % 2 === 0 ? Promise.reject(new ClusterError('Overloaded', 'too much')) : Promise.resolve();
-  });
-  assert.equal([calls, latencyNs.count, refused], [100, 50, 50]);
-  assert.ok(operationsPerSecond <= 1000);
 });
 
 test('closed loop: never more calls on their way than clients', async () => {

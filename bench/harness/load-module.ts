@@ -1,0 +1,60 @@
+/** Reads the loads that a user's module exports. */
+import { existsSync } from 'node:fs';
+import { createRequire, register } from 'node:module';
+import { basename, extname, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { invalid } from '../../src/errors/errors.js';
+import { editDistance } from '../../src/input/known-names.js';
+import { exportsOf } from '../../src/input/module-exports.js';
+import { isObject } from '../../src/input/objects.js';
+import { CHECKOUT_QUERY } from './module-instances.js';
+import { LOAD_FIELDS } from './options.js';
+import type { Load } from './types.js';
+
+export async function importLoads(path: string, query = ''): Promise<Load[]> {
+  if (!existsSync(path)) throw invalid(`The load ${path} does not exist.`);
+  const namespace: unknown = await import(pathToFileURL(resolve(path)).href + query).catch((error: unknown) => {
+    const hint = /Unknown file extension "\.[cm]?ts"/.test(String(error))
+      ? '. TypeScript needs Node 22.18 or later.'
+      : '';
+    throw invalid(`Cannot import ${path}: ${String(error)}${hint}`);
+  });
+  // A compiler nests the default export of the source one level deeper.
+  const exported = exportsOf(exportsOf(namespace));
+  checkSpelling(path, exported);
+  const shared = Object.fromEntries(
+    LOAD_FIELDS.filter((name) => name in exported).map((name) => [name, exported[name]]),
+  );
+  if ('operation' in exported) return [{ name: basename(path, extname(path)), ...shared } as Load];
+  const list = exported['loads'] ?? exported['default'];
+  if (!Array.isArray(list) || !list.every(isObject))
+    throw invalid(`${path} must export a function named operation, or an array of loads named loads.`);
+  const loads = list.map((load) => ({ ...shared, ...load }) as unknown as Load);
+  if (new Set(loads.map(({ name }) => name)).size < loads.length)
+    throw invalid(`Each load of ${path} needs its own name.`);
+  return loads;
+}
+
+/** Imports a second instance of the module and of its own files. Packages stay shared. */
+export function importLoadsAgain(path: string): Promise<Load[]> {
+  register('./module-instances.js', import.meta.url);
+  const { cache } = createRequire(import.meta.url);
+  for (const file of Object.keys(cache))
+    if (file === resolve(path) || !/node_modules|dist[\\/](commonjs|library)|\.node$/.test(file))
+      Reflect.deleteProperty(cache, file);
+  return importLoads(path, CHECKOUT_QUERY);
+}
+
+/** The module may export more, such as its state machine. But an export that is almost a field of a load is a typo. */
+function checkSpelling(path: string, exported: object): void {
+  for (const name of Object.keys(exported)) {
+    const meant = LOAD_FIELDS.find(
+      (field) => field !== name && editDistance(name.toLowerCase(), field.toLowerCase()) <= (field.length > 4 ? 1 : 0),
+    );
+    if (meant === undefined || meant in exported) continue;
+    const message = `${path} exports "${name}". Did you mean "${meant}"?`;
+    // Released versions accept an export such as `tearDown`.
+    if (meant !== 'teardown') throw invalid(message);
+    console.error(`bench: warning: ${message}`);
+  }
+}

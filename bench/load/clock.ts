@@ -1,0 +1,20 @@
+/** The clock of the loops. The calibration tests replace it. */
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+
+export interface Clock {
+  now(): number;
+  /** Yields to the event loop at least once. */
+  waitUntil(timeMs: number): Promise<void>;
+}
+
+/** A timer can be this late, which would count as latency. So the end of a wait polls the clock. */
+const TIMER_ERROR_MS = 2;
+
+export const realClock: Clock = {
+  now: () => performance.now(),
+  async waitUntil(timeMs) {
+    const sleepMs = timeMs - performance.now() - TIMER_ERROR_MS;
+    await (sleepMs > 0 ? sleep(sleepMs) : nextTurn());
+    while (performance.now() < timeMs) await nextTurn();
+  },
+};

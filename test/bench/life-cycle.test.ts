@@ -1,0 +1,93 @@
+/**
+ * `conclave bench ./load.mjs` from the import to the exit: several loads, teardown, errors and Ctrl-C.
+ * @long Each test starts the command.
+ */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { startCommand, type RunningCommand } from '../support/cli/command.js';
+import { repositoryRoot } from '../support/repository.js';
+
+const test = suite('life cycle of a load');
+
+const root = fileURLToPath(repositoryRoot);
+const BRIEF = ['--nodes', '1', '--clients', '1', '--warm-up-ms', '0', '--run-ms', '100', '--repeats', '1'];
+const READ = '({ store }) => store.listBrokers()';
+
+let folder = '';
+test.before(() => void (folder = mkdtempSync(join(tmpdir(), 'conclave-load-'))));
+test.after(() => rmSync(folder, { recursive: true, force: true }));
+
+function save(name: string, content: string): string {
+  writeFileSync(join(folder, name), content);
+  return join(folder, name);
+}
+
+const bench = (path: string, ...flags: string[]): RunningCommand => startCommand(['bench', path, ...BRIEF, ...flags]);
+
+for (const ending of ['a timeout', 'Ctrl-C']) {
+  test(`after ${ending}, finished rows are kept, loads are torn down, and the command ends`, async () => {
+    const source = `setInterval(() => {}, 1000);
+      export const teardown = ({ store }) => store.listBrokers().then(() => console.log('torn down'));
+      export const loads = [
+        { name: 'first', operation: ${READ} },
+        { name: 'second', operation: () => new Promise(() => console.log('hanging')) },
+      ];`;
+    const json = save('run.json', '');
+    const command = bench(
+      save('two.mjs', source),
+      '--json',
+      json,
+      '--timeout-ms',
+      ending === 'Ctrl-C' ? '100000' : '5000',
+    );
+    await command.waitForOutput('the second load', (stdout) => stdout.includes('hanging'));
+    if (ending === 'Ctrl-C') command.child.kill('SIGINT');
+    const { exitCode, stdout } = await command.ended;
+    assert.is.not(exitCode, 0);
+    assert.match(stdout, /\nfirst +1 /);
+    assert.match(stdout, /torn down.*hanging.*torn down/s);
+    assert.match(readFileSync(json, 'utf8'), /"conclave".*"load": "first".*"error": "(Timed out|Interrupted)/s);
+  });
+}
+
+test('each build gets its own instance of the module and of its files', async () => {
+  save('count.mjs', 'export default { setups: 0 };');
+  save('count.cjs', 'exports.setups = 0;');
+  const load = `{ operation, name: 'reads', setup() { console.log('setup', ++count.setups); } }`;
+  const paths = [
+    save('load.mjs', `import count from './count.mjs'; const operation = ${READ}; export default ${load};`),
+    save('load.cjs', `const count = require('./count.cjs'), operation = ${READ}; module.exports = ${load};`),
+  ];
+  for (const path of paths) assert.match((await bench(path, '--checkout', root).ended).stdout, 'setup 1\nsetup 1\n');
+});
+
+test('a forgotten await is named', async () => {
+  const source = `export async function operation() { Promise.reject(new Error('lost')); }`;
+  const { exitCode, stderr } = await bench(save('lost.mjs', source)).ended;
+  assert.is(exitCode, 1);
+  assert.match(stderr, 'did not await');
+});
+
+test('--compare reads a byte order mark, warns of other settings, and refuses a damaged file', async () => {
+  const path = save('reads.mjs', `export const operation = ${READ};`);
+  const saved = JSON.stringify({ figures: [{ name: 'reads, 1 node, 1 client, memory', value: 1 }] });
+  const compare = async (text: string): Promise<string> =>
+    (await bench(path, '--compare', save('saved.json', text)).ended).stderr;
+  assert.match(await compare(`\uFEFF${saved}`), 'runMs was 400, and is now 100');
+  assert.match(await compare('{"figures":[null]}'), 'is not a file written by --json');
+});
+
+test('the examples run, and a profile survives a killed leader', async () => {
+  const produced = await bench(join(root, 'bench/examples/producer.mjs'), '--rate', '50', '--charts', folder).ended;
+  assert.is(produced.exitCode, 0, produced.stderr);
+  assert.match(readFileSync(join(folder, 'latency.svg'), 'utf8'), 'p99 of produce 16384 B');
+  const flags = ['--only', 'leader killed', '--nodes', '3', '--run-ms', '1000', '--profile'];
+  const { stdout } = await bench(join(root, 'bench/examples/leader-faults.mjs'), ...flags).ended;
+  assert.match(stdout, /\nleader killed +3 .*BUSY TIME/s);
+});
+
+test.run();
