@@ -230,7 +230,7 @@ const packages = [
   packagesOnlyIn({
     name: 'immer-only-in-metadata',
     packages: ['immer'],
-    in: '^src/metadata/',
+    in: '^(src/metadata|test/recipes)/',
     comment: 'Drafts must not leave the state machine: they cannot be posted, and have no rollback.',
   }),
   packagesOnlyIn({

@@ -235,7 +235,8 @@ export class ClusterHost {
     const leader = this.router.leader();
     this.router.stop(reason);
     // A cluster that has lost its data folder must stop at once.
-    if (this.replicas !== null && leader !== null && reason === undefined) await compareLastResults(this, leader.id);
+    if (this.replicas !== null && leader !== null && reason === undefined)
+      await compareLastResults(this.sources, this.changes, leader.id);
     const nodes = [...this.nodes.values()].map((node) => node.kill('stopped'));
     const links = this.links.all().map((link) => link.stop());
     await Promise.all([...nodes, ...links]);

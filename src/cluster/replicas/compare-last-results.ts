@@ -2,14 +2,14 @@
  * The comparison of replicas when a cluster stops. Followers apply an entry after it was acknowledged, so without a
  * short wait the last writes of a test would never be compared.
  */
-import type { ClusterHost } from '../hosts/cluster-host.js';
+import type { StatusSources } from '../metrics/gather.js';
 import type { NodeHost } from '../hosts/node-host.js';
-import { deadlineIn, remainingMs } from '../../store/waiting.js';
+import { deadlineIn, remainingMs, type Changes } from '../../store/waiting.js';
 
 const TIMEOUT_MS = 1_000;
 
 /** Does not wait for nodes that a fault keeps behind. */
-export async function compareLastResults(host: ClusterHost, leaderId: number): Promise<void> {
+export async function compareLastResults(host: StatusSources, changes: Changes, leaderId: number): Promise<void> {
   const { replicas } = host;
   const leader = host.nodes.get(leaderId);
   if (replicas === null || leader === undefined) return;
@@ -26,7 +26,7 @@ export async function compareLastResults(host: ClusterHost, leaderId: number): P
     const catchingUp = await Promise.all(Array.from(host.nodes.values(), isCatchingUp));
     if (!catchingUp.includes(true)) break;
     leader.sendHeartbeats();
-    await host.changes.next(deadline);
+    await changes.next(deadline);
     if (!host.nodes.has(leaderId)) break;
   }
   replicas.compare();
