@@ -444,7 +444,7 @@ export interface NodeHandle {
   resume(): Promise<void>;
   /**
    * Takes a snapshot of the current state. Resolves once it is durable, with the `index` that it covers. In memory mode
-   * it is kept in memory.
+   * it is kept in memory, and a restart of the node restores it.
    */
   takeSnapshot(options?: Wait): Promise<{ index: number }>;
   /**

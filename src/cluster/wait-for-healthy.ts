@@ -5,6 +5,7 @@ import { readFlag, type Wait } from '../store/options.js';
 import { timeoutMessage, callerDeadline, remainingMs, type Deadline } from '../store/waiting.js';
 import type { ClusterHost } from './hosts/cluster-host.js';
 import { STATUS_TIMEOUT_MS } from './metrics/gather.js';
+import { describeDivergence } from './replicas/result-comparison.js';
 import type { ClusterStatus } from './status.js';
 
 type Until = (poll: () => Promise<ClusterStatus | null>, deadline: Deadline) => Promise<ClusterStatus>;
@@ -35,6 +36,7 @@ export async function waitForHealthy(
   };
   const poll = async (): Promise<ClusterStatus | null> => {
     const ofNodes = await host.status(false, remainingMs(deadline));
+    checkNotDiverged(host);
     lacking = ofNodes.healthy ? await findUnapplied(ofNodes) : ofNodes.problems;
     if (lacking.length > 0) return null;
     const status = await host.status();
@@ -45,6 +47,16 @@ export async function waitForHealthy(
     if (!(error instanceof ClusterError) || error.code !== 'Timeout') throw error;
     throw new ClusterError('Timeout', timeoutMessage(deadline, lacking));
   });
+}
+
+/** A divergence is permanent, so waiting cannot help. */
+function checkNotDiverged(host: ClusterHost): void {
+  const divergence = host.replicas?.compare() ?? null;
+  if (divergence === null) return;
+  throw invalid(
+    `The cluster cannot become healthy, since its ${describeDivergence(divergence)}. Fix the state machine, and start a new cluster.`,
+    { permanent: true, index: divergence.index },
+  );
 }
 
 /** A leader's commit index covers all acknowledged writes only once it has committed an entry of its own term. */

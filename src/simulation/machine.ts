@@ -139,7 +139,8 @@ function compareResults({ answers }: Outcomes, index: number, result: Result): v
   demand(
     expected === undefined || expected === digest,
     'equal answers',
-    () => `entry ${index} is answered ${describeResult(result)}, and otherwise elsewhere`,
+    () =>
+      `the entry at log index ${index} has the result ${describeResult(result)}, but had a different result on another node or before a restart`,
   );
 }
 

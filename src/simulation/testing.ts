@@ -8,8 +8,8 @@ import { ClusterError } from '../errors/errors.js';
 import { warn } from '../errors/warn.js';
 import { refuseUnknown } from '../input/known-names.js';
 import type { StateMachine } from '../consensus/state-machine/state-machine.js';
-import { formatNumbers, parseNumbers, shrink } from './shrink.js';
-import { simulate as simulateOne, type SimulationOptions } from './simulation.js';
+import { formatNumbers, parseNumbers, shrink, type Shrunk } from './shrink.js';
+import { simulate as simulateOne, type SimulationOptions, type SimulationResult } from './simulation.js';
 import { addResult, checksRun, createTotals } from './totals.js';
 import type { Draw, UserOptions } from './workloads/user-options.js';
 import { UserWorkload } from './workloads/user-workload.js';
@@ -47,7 +47,7 @@ export interface SimulateFailure {
   /** The failed check: `equal states`, `equal answers`, `equal query results`, `invariant: <name>` and others. */
   readonly check: string;
   readonly message: string;
-  /** The actions that are needed to reproduce the failure. */
+  /** The actions that reproduce the failure, as few as a limited search has found. */
   readonly steps: readonly string[];
   /** `simulate({ ...options, ...replay })` reproduces the failure. */
   readonly replay: { readonly from: number; readonly seeds: 1; readonly only?: string };
@@ -67,9 +67,15 @@ const NAMES = Object.keys({
   log: true,
 } satisfies Record<keyof SimulateOptions, true>);
 const MAXIMUM_NODES = 7;
-const UNSTABLE_BYTES =
-  'This check compares the bytes of snapshot(). If equal states can have different bytes, as with v8.serialize() or ' +
-  'SQLite, pass compareSnapshots: false, and queries that read the whole state.';
+/** Shrinking stops after this many simulated events. A limit on its time would make the report differ between runs. */
+const SHRINKING_EVENTS = 150_000;
+const HINTS: Readonly<Record<string, string>> = {
+  'equal answers':
+    'Check that apply() uses no clock and no random numbers, and that snapshot() and restore() cover the whole state.',
+  'equal states':
+    'This check compares the bytes of snapshot(). If equal states can have different bytes, as with v8.serialize() or ' +
+    'SQLite, pass compareSnapshots: false, and queries that read the whole state.',
+};
 
 export function simulate<Machine extends StateMachine>(options: SimulateOptions<Machine>): SimulateReport {
   checkOptions(options);
@@ -101,6 +107,8 @@ export function simulate<Machine extends StateMachine>(options: SimulateOptions<
 function checkOptions<Machine extends StateMachine>(options: SimulateOptions<Machine>): void {
   refuseUnknown(options, NAMES, 'option');
   const { seeds, from, nodes, compareSnapshots = true } = options;
+  checkFunction('stateMachine', options.stateMachine, "creates a state machine, such as its module's default export");
+  checkFunction('operations', options.operations, 'returns the bytes of the next operation');
   if (seeds !== undefined) checkNumber('seeds', seeds, 1);
   if (from !== undefined) checkNumber('from', from, 0);
   if (nodes !== undefined) checkNumber('nodes', nodes, 1, MAXIMUM_NODES);
@@ -113,12 +121,23 @@ function checkOptions<Machine extends StateMachine>(options: SimulateOptions<Mac
 
 function explain(options: SimulationOptions, { check, message }: { check: string; message: string }): SimulateFailure {
   const { seed } = options;
-  const shrunk = options.only === undefined ? shrink(simulateOne, options) : null;
+  const shrunk = options.only === undefined ? shrinkWithinLimit(options) : null;
   const kept = shrunk?.only ?? (options.only === undefined ? null : [...options.only]);
   const replay = { from: seed, seeds: 1 as const, ...(kept === null ? {} : { only: formatNumbers(kept) }) };
   const steps = shrunk?.steps ?? [];
   const facts = shrunk?.result.failure?.message ?? message;
-  return { seed, check, message: check === 'equal states' ? `${facts}. ${UNSTABLE_BYTES}` : facts, steps, replay };
+  const hint = HINTS[check];
+  return { seed, check, message: hint === undefined ? facts : `${facts}. ${hint}`, steps, replay };
+}
+
+function shrinkWithinLimit(options: SimulationOptions): Shrunk | null {
+  let events = 0;
+  const run = (attempt: SimulationOptions): SimulationResult => {
+    const result = simulateOne(attempt);
+    events += result.events;
+    return result;
+  };
+  return shrink(run, options, () => events < SHRINKING_EVENTS);
 }
 
 function parseOnly(text: string): ReadonlySet<number> {
@@ -126,6 +145,14 @@ function parseOnly(text: string): ReadonlySet<number> {
   if (numbers === undefined)
     throw new ClusterError('InvalidArgument', `only must be numbers such as 3,7-9, but got "${text}".`);
   return numbers;
+}
+
+function checkFunction(name: string, value: unknown, purpose: string): void {
+  if (typeof value === 'function') return;
+  throw new ClusterError(
+    'InvalidArgument',
+    `${name} must be a function that ${purpose}, but its type is ${typeof value}.`,
+  );
 }
 
 function checkNumber(name: string, value: number, minimum: number, maximum = 0xffff_ffff): void {

@@ -56,6 +56,12 @@ export function machineFailed(failure: StateMachineError, ended = new ClusterErr
   return new ClusterError(ended.code, text, { ...ended.details, method, index }, { cause });
 }
 
+/** `stall`: what holds up the user's state machine, if anything. The code and details of the error stay. */
+export function withStall(error: ClusterError, cause: Interruption, stall: string | null = null): ClusterError {
+  if (cause !== 'Timeout' || stall === null) return error;
+  return new ClusterError(error.code, `${stall} ${error.message}`, error.details);
+}
+
 export function overloaded(what: string): ClusterError {
   return new ClusterError('Overloaded', `Too many ${what} are pending.`);
 }

@@ -15,7 +15,7 @@ import type { StateMachineError } from '../consensus/state-machine/state-machine
 import type { AbortWatch, ResultForm, Interruption } from './call.js';
 import { ResultMeter, FailureCounts } from './client-metrics.js';
 import { clientLimits } from './limits.js';
-import { machineFailed, notLeader, otherOperation, outcomeUnknown, overloaded } from './outcomes.js';
+import { machineFailed, notLeader, otherOperation, outcomeUnknown, overloaded, withStall } from './outcomes.js';
 import type { Target } from './attached-node.js';
 import {
   SendWindow,
@@ -36,6 +36,7 @@ export interface ProposalsHost {
   leaderId(): number | null;
   /** The error for a call that was not sent in time. */
   neverSent(cause: Interruption): ClusterError;
+  readonly describeStall?: (() => string | null) | undefined;
   scheduleFlush(): void;
 }
 
@@ -287,7 +288,7 @@ export class Proposals {
     write.session.addUnknown(write.sequence);
     if (this.#window.holds(write.batch)) this.#expired.add(write);
     else this.#forget(write);
-    const error = outcomeUnknown(write, cause);
+    const error = withStall(outcomeUnknown(write, cause), cause, this.#host.describeStall?.());
     write.reject(this.failures.counted(machineError === undefined ? error : machineFailed(machineError, error)));
   }
 

@@ -13,7 +13,7 @@ import type { Encoding } from './encode-operation.js';
 import { nextTick, performance, setImmediate } from '../time/real-time.js';
 import { AbortWatch, type ResultForm, type CallLimits, type Interruption, DeadlineWatch } from './call.js';
 import { readClientMetrics, type ClientMetrics } from './client-metrics.js';
-import { leaderLostForGood, machineFailed, neverSent, stopped } from './outcomes.js';
+import { leaderLostForGood, machineFailed, neverSent, stopped, withStall } from './outcomes.js';
 import { AttachedNode, type Target, NodeEvent } from './attached-node.js';
 import type { CallArguments } from './options.js';
 import { Proposals } from './proposals.js';
@@ -27,6 +27,8 @@ import type { EncodedCommand, Write, Writer } from './write.js';
 export interface RouterOptions extends Encoding {
   /** The deadline of calls without their own. */
   readonly proposalTimeoutMs: number;
+  /** Names a method of the user's state machine that has not returned, if there is one. */
+  readonly describeStall?: () => string | null;
 }
 
 export interface Leader {
@@ -66,6 +68,7 @@ export class Router {
       aborts: this.#aborts,
       leaderId: () => this.#leaderLink?.id ?? null,
       neverSent: (cause: Interruption) => this.neverSent(cause),
+      describeStall: options.describeStall,
       route: (lane: ReadLane) => this.#route(lane),
       scheduleFlush: () => this.#scheduleFlush(),
     };
@@ -182,7 +185,8 @@ export class Router {
 
   /** The error for calls that were not sent, or have no effect. */
   neverSent(cause: Interruption): ClusterError {
-    return neverSent(cause, this.#leaderLink?.id ?? null, this.problem);
+    const error = neverSent(cause, this.#leaderLink?.id ?? null, this.problem);
+    return withStall(error, cause, this.options.describeStall?.());
   }
 
   metrics(): ClientMetrics {

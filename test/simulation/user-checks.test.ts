@@ -66,6 +66,29 @@ for (const mistake of [
     assert.match(failure?.check ?? '', /^equal (answers|query results)$/);
   });
 
+test('the error for an option that is no function names the option', () => {
+  for (const stateMachine of [new URL(import.meta.url), createTotal(), undefined])
+    assert.throws(() => failureWith({ stateMachine }), /stateMachine must be a function that/);
+  assert.throws(() => failureWith({ operations: undefined }), /operations must be a function that/);
+});
+
+test('the error for different results names the usual causes', () => {
+  const failure = failureWith({}, () => ({ apply: () => Date.now() }));
+  assert.match(failure?.message ?? '', /^equal answers: .*log index \d+.*clock.*random numbers.*snapshot/);
+});
+
+test('the work of shrinking is bounded, even if every attempt passes', () => {
+  const options = { seeds: 1, only: undefined, compareSnapshots: false };
+  let applied = 0;
+  failureWith(options, () => ({ apply: () => void (applied += 1) }));
+  const perRun = applied;
+  applied = 0;
+  // Fails at the end of the first run and of its repetition, and never again.
+  const apply = () => assert.not([perRun, 2 * perRun].includes((applied += 1)));
+  assert.ok(failureWith(options, () => ({ apply, query: undefined }))?.steps.length);
+  assert.ok(applied < 50 * perRun, `the work of ${applied / perRun} runs`);
+});
+
 const isEmpty = ({ state }: Total) => state.total === 0;
 const BROKEN = {
   'operations that are strings': { operations: () => 'a', invariants: { isEmpty } },

@@ -73,7 +73,8 @@ export class ClusterHost {
       onRestart: (ends) => this.events.emit('link', { ends, change: 'restarted' }),
     });
     const { proposalTimeoutMs, seed } = options;
-    this.router = new Router({ proposalTimeoutMs, random: createRandom(seed), refuseMalformed });
+    const describeStall = (): string | null => this.replicas?.describeStall() ?? null;
+    this.router = new Router({ proposalTimeoutMs, random: createRandom(seed), refuseMalformed, describeStall });
     const metadata = options.stateMachine === null ? new MetadataCalls(this.router, null) : null;
     this.registry = new RegistryHost(this.system, options, {
       attachRegistry: () => this.brokers.attachRegistry(),

@@ -10,7 +10,7 @@ import type { RaftLimits } from '../../consensus/raft/limits.js';
 import type { Configuration, Member } from '../../consensus/raft/messages.js';
 import type { RaftStatus } from '../../consensus/raft/status.js';
 import { MachineRecord } from '../../consensus/state-machine/machine-record.js';
-import { isStateMachineError, type StateMachineError } from '../../consensus/state-machine/state-machine.js';
+import { toStateMachineError, type StateMachineError } from '../../consensus/state-machine/state-machine.js';
 import type { NodeFiles } from '../../consensus/storage/storage.js';
 import { PROTOCOL_VERSION, type Hello } from '../../consensus/transport/messages.js';
 import { ClusterError, toClusterError, type ErrorCode } from '../../errors/errors.js';
@@ -196,6 +196,10 @@ export class NodeHost {
     this.#refusal = null;
     this.#machineError = null;
     this.#options.onStart(instance, hostNode.port1, hostStore.port1);
+    void store.ended.then((end) => {
+      if (end.kind === 'crashed' && record !== undefined)
+        this.#machineError = toStateMachineError(end.cause, record.lastIndex);
+    });
     void instance.ended.then((end) => this.#end(instance, end));
     return instance;
   }
@@ -320,7 +324,6 @@ export class NodeHost {
     this.#paused = false;
     this.#stopReason = this.#endingAs ?? crashReason(end);
     this.#crash = crashMessage(end);
-    this.#machineError = end.kind === 'crashed' && isStateMachineError(end.cause) ? end.cause : null;
     if (end.kind === 'failed') this.refuse(toClusterError(end.error));
     this.#options.onEnd(instance, this.#stopReason);
   }

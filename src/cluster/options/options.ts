@@ -183,7 +183,12 @@ function fileOptions(dataDir: unknown, durability: unknown): FileOptions | null 
 
 function machineUrl(value: unknown, brokers: ResolvedBrokerOptions): string | null {
   if (value === undefined) return null;
-  if (!(value instanceof URL)) throw invalid('stateMachine must be the URL of a module.');
+  if (!(value instanceof URL))
+    throw invalid(
+      "stateMachine must be a URL object that names a module. Pass new URL('./machine.js', import.meta" +
+        // The line breaks here because the bundler rewrites the whole expression, even in a string.
+        ".url), or in CommonJS pathToFileURL(require.resolve('./machine.js')).",
+    );
   if (brokers.initial.length > 0)
     throw invalid(
       "Brokers need Kafka's metadata, which your stateMachine replaces. Remove brokers, or start a second cluster for them.",

@@ -65,6 +65,16 @@ export class ReplicaMonitor {
     return blocked;
   }
 
+  /** Names a method that has been running since the last check or longer, for the error of a call that timed out. */
+  describeStall(): string | null {
+    for (const [{ id, paused }, { record, progress }] of this.#replicas) {
+      const method = record.runningMethod;
+      if (method !== null && record.progress === progress && !paused)
+        return `The state machine's ${method}() has not returned on node ${id}. Check it for an endless loop or slow work.`;
+    }
+    return null;
+  }
+
   #readResults(): void {
     for (const [{ id }, { record }] of this.#replicas) {
       record.readNewResults((index, hash) => this.#comparison.add(id, index, hash));

@@ -41,11 +41,19 @@ export class MethodFailure extends Error {
 }
 
 export interface StateMachineError extends Error {
-  readonly method: keyof StateMachine;
+  /** Null for an error outside the methods, such as in a timer. */
+  readonly method: keyof StateMachine | null;
   readonly index: number;
 }
 
-export function isStateMachineError(error: unknown): error is StateMachineError {
+/** Describes the error that has ended the thread of a user's state machine. `index`: the last entry that it applied. */
+export function toStateMachineError(cause: Error, index: number): StateMachineError {
+  if (isStateMachineError(cause)) return cause;
+  const error = new Error(`The state machine's thread ended with an uncaught error: ${cause.message}`, { cause });
+  return Object.assign(error, { method: null, index });
+}
+
+function isStateMachineError(error: unknown): error is StateMachineError {
   return error instanceof Error && 'method' in error && 'index' in error;
 }
 

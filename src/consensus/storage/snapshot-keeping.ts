@@ -49,7 +49,7 @@ export class SnapshotKeeping {
   async take(): Promise<number> {
     const { store, appliedIndex } = this.#options;
     const wanted = appliedIndex();
-    while (store.index < wanted) {
+    while ((store.storedIndex ?? store.index) < wanted) {
       await new Promise<void>((resolve) => {
         this.#ended.push(resolve);
         if (this.#keeping === null) this.#begin();
@@ -82,7 +82,7 @@ export class SnapshotKeeping {
     this.#bytesSince = 0;
     this.#keepingMs = 0;
     const { store, capture, perform, kept } = this.#options;
-    const keeping = store.keep(capture());
+    const keeping = store.keep({ ...capture(), requested: this.#ended.length > 0 });
     this.#keeping = keeping;
     const step = (): void => {
       if (this.#keeping !== keeping) return;

@@ -9,6 +9,8 @@ export interface NewSnapshot {
   readonly description: SnapshotDescription;
   /** Set if the snapshot came from a leader, and the local log does not lead up to it. */
   readonly received?: true;
+  /** Set if a caller asked for the snapshot, and expects a restart to restore it. */
+  readonly requested?: boolean;
   /** The slices are made on demand. */
   serialize(): Iterable<Uint8Array>;
 }
@@ -24,6 +26,8 @@ export interface SnapshotPart {
 export interface SnapshotStore {
   /** The index of the newest snapshot. 0 if there is none. */
   readonly index: number;
+  /** The index of the snapshot that a restart restores, if that can be an older one. */
+  readonly storedIndex?: number | undefined;
   /**
    * Each step does a slice of the work. After the last one, the snapshot is durable and the newest. If it ends early,
    * nothing has changed.

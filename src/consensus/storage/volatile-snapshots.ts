@@ -1,6 +1,6 @@
 /**
  * The latest snapshot, kept as a captured state. It is converted to bytes only as far as a follower has requested them.
- * A node in memory also stores a snapshot now and then, for the time when its threads end.
+ * A node in memory also stores a snapshot on request and now and then, for the time when its threads end.
  */
 import { assert } from '../../errors/assert.js';
 import type { SnapshotRead } from '../raft/messages.js';
@@ -24,7 +24,8 @@ export interface StoredSnapshots {
 function createOccasionalStore(stored: StoredSnapshots): SnapshotStore['keep'] {
   let nextAt = 0;
   return function* keep(snapshot) {
-    if (snapshot.received !== true && (stored.logSegments() < SEGMENTS || performance.now() < nextAt)) return;
+    const isOptional = snapshot.received !== true && snapshot.requested !== true;
+    if (isOptional && (stored.logSegments() < SEGMENTS || performance.now() < nextAt)) return;
     let tookMs = 0;
     let startedAt = performance.now();
     for (const _slice of stored.store.keep(snapshot)) {
@@ -45,6 +46,9 @@ export function createVolatileSnapshots(first: NewSnapshot, stored: StoredSnapsh
   return {
     get index() {
       return latest.description.index;
+    },
+    get storedIndex() {
+      return stored?.store.index;
     },
     *keep(snapshot) {
       if (store !== null) yield* store(snapshot);

@@ -1,4 +1,5 @@
 /** Replicas of a user's state machine that diverge on real threads. */
+import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withCluster } from '../../support/clusters.js';
@@ -19,6 +20,7 @@ test('one warning comes unasked, the status names the nodes and the first index,
       const { healthy, reasons } = await cluster.status();
       assert.is(healthy, false);
       assert.equal(reasons.find(({ reason }) => reason === 'divergedNodes')?.names, ['1', '2', '3']);
+      await rejects(cluster.waitForHealthy(), { retryable: false, message: /cannot become healthy.*diverged/ });
       assert.is((await cluster.propose(entryOf('count'))).result, 3);
     }),
   );
@@ -46,5 +48,17 @@ test('a single node is compared with its own results before a restart', async ()
   );
   assert.match(warnings.join(), 'a restarted node has applied the entry again');
 });
+
+for (const snapshotEntries of [1, 1_000])
+  test(`a restart in memory restores a requested snapshot, with snapshotEntries ${snapshotEntries}`, () =>
+    withCluster('restored', { stateMachine, nodes: 1, snapshotEntries }, async (cluster) => {
+      // A replay of this entry would have another result.
+      await cluster.propose(entryOf('threadId'));
+      await cluster.node(1).takeSnapshot();
+      await cluster.node(1).kill();
+      await cluster.node(1).restart();
+      assert.is((await cluster.propose(entryOf('count'))).result, 2);
+      assert.equal((await cluster.status()).problems, []);
+    }));
 
 test.run();
