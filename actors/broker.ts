@@ -55,6 +55,8 @@ interface PeerPort {
   readonly delayMs: number;
 }
 
+export { countOpenFiles } from '../src/consensus/storage/node-disk.js';
+
 export default function broker(task: ActorTask): Promise<ActorOutcome> {
   return serveActor<BrokerConfig>(task, async (context) => {
     const actor = new BrokerActor(context);
@@ -81,6 +83,7 @@ class BrokerActor implements BrokerControl {
   readonly #thread = new ThreadMeter();
   /** Callbacks that start serving the clients that are waiting for this broker to load its topics and users. */
   readonly #beginnings: (() => void)[] = [];
+  #registry: MessagePort | undefined;
   #isServing = false;
   #isFlushing = false;
   #nextFlushAt = 0;
@@ -148,7 +151,7 @@ class BrokerActor implements BrokerControl {
       randomBytes: () => randomBytes(SALT_BYTES),
       unixMs: () => Date.now(),
       agedSince: (unixMs: number) => agedSince(this.#broker.image, unixMs),
-      sleep: (ms: number) => sleep(ms, undefined, { ref: false }),
+      sleep: (ms: number) => sleep(ms),
       readKeys: async (url: URL, client: ClientTls) =>
         (await import('../src/platform/read-url.js')).readUrl(url, client),
       findKeys: (...names: readonly [string, ScramMechanism]) => findScramKeys(this.#broker.image, ...names),
@@ -207,6 +210,7 @@ class BrokerActor implements BrokerControl {
   }
 
   attachRegistry(port: MessagePort): void {
+    this.#registry = port;
     serveExchanges(port, (frame) => this.#controlled.exchange(frame));
   }
 
@@ -240,6 +244,7 @@ class BrokerActor implements BrokerControl {
     this.#deadlines.close();
     for (const server of this.#servers) server.close();
     this.#store.close();
+    this.#registry?.close();
     for (const { port } of this.#brokers.values()) port.close();
   }
 

@@ -53,6 +53,8 @@ const PULL_AGAIN_BYTES = PULL_WINDOW_BYTES / 4;
 /** How often the idle thread of a user's state machine shows the host that it is not blocked. */
 const PROGRESS_INTERVAL_MS = 1_000;
 
+export { countOpenFiles } from '../src/consensus/storage/node-disk.js';
+
 export default function metadataStore(task: ActorTask): Promise<ActorOutcome> {
   return serveActor<StateStoreConfig>(
     task,

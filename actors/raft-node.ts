@@ -47,6 +47,8 @@ import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 
+export { countOpenFiles } from '../src/consensus/storage/node-disk.js';
+
 export default function raftNode(task: ActorTask): Promise<ActorOutcome> {
   return serveActor<RaftNodeConfig>(task, (context) => new RaftNode(context));
 }
@@ -101,6 +103,7 @@ class RaftNode implements RaftNodeControl {
   #leaderTerm = 0;
   /** Committed entries, batched for the store, for which no response is needed. */
   #collected: EntryRun[] = [];
+  #collectTimer: NodeJS.Timeout | undefined;
   #inputs: Input[] = [];
   #turnScheduled = false;
   /** Starts a turn for deferred proposals, unless another input does so first. */
@@ -192,6 +195,8 @@ class RaftNode implements RaftNodeControl {
     this.#stopped = true;
     this.#sendHeld();
     this.#deadlines.close();
+    clearTimeout(this.#deferTimer);
+    clearTimeout(this.#collectTimer);
     this.#storage.close();
     for (const link of this.#links.values()) link.port.close();
     for (const { port } of this.#brokers.values()) port.close();
@@ -406,15 +411,18 @@ class RaftNode implements RaftNodeControl {
   }
 
   #collect(runs: readonly EntryRun[]): void {
-    if (this.#collected.length === 0) setTimeout(this.#postCollected, COLLECT_MS);
+    this.#collectTimer ??= setTimeout(() => {
+      this.#collectTimer = undefined;
+      this.#postCollected();
+    }, COLLECT_MS);
     this.#collected.push(...runs);
   }
 
-  readonly #postCollected = (): void => {
+  #postCollected(): void {
     const runs = this.#collected;
     this.#collected = [];
     if (runs.length > 0 && !this.#stopped) this.#store.postMessage({ kind: 'committed', runs, answer: false });
-  };
+  }
 
   #postStore(message: NodeToStore): void {
     this.#postCollected();

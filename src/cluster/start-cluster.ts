@@ -75,6 +75,12 @@ async function begin(host: ClusterHost, deadline: StartDeadline): Promise<void> 
   await host.brokers.register();
   deadline.advance('the schema registry to read its topic');
   await openRegistry?.(() => deadline.advance('the schema registry to load its folder'));
+  // Without their links, the other nodes would need an election timeout to replace a leader that is killed now.
+  deadline.advance('all nodes to connect');
+  await host.changes.until(() => {
+    checkEnoughRun(host);
+    return host.membership.areAllConnected() || null;
+  }, deadline);
 }
 
 /**

@@ -23,7 +23,8 @@ export async function readUrl(url: URL, tls: ClientTls): Promise<string> {
 
 async function get(first: URL, tls: ClientTls, signal: AbortSignal): Promise<Readable> {
   for (let url = first, redirects = 0; redirects < MAX_REDIRECTS; redirects += 1) {
-    const response = await sendRequest(url.href, { ...tls, signal });
+    // An idle connection would outlive the broker in a reused thread, with that broker's client certificate.
+    const response = await sendRequest(url.href, { ...tls, signal, headers: { connection: 'close' } });
     const { statusCode = 0, headers } = response;
     if (statusCode === 200) return response;
     response.destroy();

@@ -10,7 +10,10 @@ import { endpointOf } from './control-endpoint.js';
 import { endError } from './end-error.js';
 import { forwardRecords, type HostLogger } from './logger.js';
 import type { ActorControl, ActorEnd, ActorKind, ActorTask } from './task.js';
-import { startThread } from './thread-host.js';
+import { runInThread, type ActorRun } from './thread-host.js';
+
+/** A thread that takes longer to stop its actor is not worth keeping. */
+const RELEASE_TIMEOUT_MS = 3_000;
 
 export interface ActorOptions {
   readonly kind: ActorKind;
@@ -20,6 +23,8 @@ export interface ActorOptions {
   readonly labels: Readonly<Record<string, unknown>>;
   readonly config: unknown;
   readonly ports: Readonly<Record<string, MessagePort>>;
+  /** Its thread gets the user's preloaded modules, and is never reused. Default: false. */
+  readonly runsUserModule?: boolean;
 }
 
 type Methods<Control> = {
@@ -46,6 +51,8 @@ export interface Actor<Control> {
     timeoutMs: number,
   ): Promise<Result<Control[Name]>>;
   stop(timeoutMs: number): Promise<void>;
+  /** Ends an actor that is no longer needed: stops it if its thread can be reused, and otherwise kills it. */
+  release(): Promise<void>;
   /** Ends the thread at once. It runs no further code. */
   kill(): Promise<void>;
   /** Resolves once the thread is blocked. */
@@ -54,6 +61,8 @@ export interface Actor<Control> {
 }
 
 export interface ActorSystem {
+  /** Whether actors take idle threads, and leave theirs to later actors. */
+  readonly reusesThreads: boolean;
   /** Called for each thread once it runs, which can take seconds for many threads on a busy machine. */
   onThreadOnline: () => void;
   spawn<Control>(options: ActorOptions): Actor<Control>;
@@ -66,16 +75,17 @@ export interface ActorSystem {
   unref(): void;
   /** The error of the first actor that crashed, with the first of its labels. */
   crash(): ClusterError | null;
-  /** Ends every thread. */
+  /** Releases every actor. */
   close(): Promise<void>;
 }
 
-export function createActorSystem(logger: HostLogger | null): ActorSystem {
+export function createActorSystem(logger: HostLogger | null, reusesThreads = false): ActorSystem {
   const live = new Set<Actor<unknown>>();
   const held = new Set<MessagePort>();
   let isUnref = false;
   let crash: ClusterError | null = null;
   const system: ActorSystem = {
+    reusesThreads,
     onThreadOnline: () => undefined,
     spawn: <Control>(options: ActorOptions) => {
       const actor = spawnActor<Control>(options, logger, system);
@@ -97,7 +107,7 @@ export function createActorSystem(logger: HostLogger | null): ActorSystem {
     },
     crash: () => crash,
     close: async () => {
-      await Promise.all([...live].map((actor) => actor.kill()));
+      await Promise.all([...live].map((actor) => actor.release()));
     },
   };
   return system;
@@ -111,19 +121,15 @@ export function nextInstance(): number {
   return lastInstanceId;
 }
 
-/** Ends all of these threads as soon as one has ended, since they are useless without each other. */
-export async function linkLifetimes(actors: readonly Pick<Actor<unknown>, 'ended' | 'kill'>[]): Promise<ActorEnd> {
+/** Ends all of these actors as soon as one has ended, since they are useless without each other. */
+export async function linkLifetimes(actors: readonly Pick<Actor<unknown>, 'ended' | 'release'>[]): Promise<ActorEnd> {
   const first = await Promise.race(actors.map(({ ended }) => ended));
-  await Promise.all(actors.map((actor) => actor.kill()));
+  await Promise.all(actors.map((actor) => actor.release()));
   return first;
 }
 
-function spawnActor<Control>(
-  options: ActorOptions,
-  parent: HostLogger | null,
-  system: Pick<ActorSystem, 'hold' | 'onThreadOnline'>,
-): Actor<Control> {
-  const { kind, instanceId, labels, config, ports } = options;
+function spawnActor<Control>(options: ActorOptions, parent: HostLogger | null, system: ActorSystem): Actor<Control> {
+  const { kind, instanceId, labels, config, ports, runsUserModule = false } = options;
   const logger = parent?.child({ actor: kind, ...labels, instanceId }) ?? null;
   const control = new MessageChannel();
   const log = logger === null ? null : new MessageChannel();
@@ -140,7 +146,12 @@ function spawnActor<Control>(
     ...(log === null ? {} : { logPort: log.port2 }),
   };
   const sent = [control.port2, ...Object.values(ports), ...(log === null ? [] : [log.port2])];
-  const thread = startThread(task, sent, () => system.onThreadOnline());
+  const thread = runInThread(task, {
+    ports: sent,
+    reusesThreads: system.reusesThreads,
+    runsUserModule,
+    onOnline: () => system.onThreadOnline(),
+  });
   const ended = thread.ended.then((end) => {
     if (end.kind === 'failed') logger?.error({ error: end.error }, 'actor failed');
     else if (end.kind === 'crashed') logger?.error({ error: end.message }, 'actor crashed');
@@ -150,14 +161,14 @@ function spawnActor<Control>(
   });
   const remote = wrap<ActorControl>(endpointOf(control.port1));
   system.hold(control.port1);
-  return createActor<Control>(instanceId, remote, ended, thread.kill);
+  return createActor<Control>(instanceId, remote, ended, thread);
 }
 
 function createActor<Control>(
   instanceId: number,
   remote: Remote<ActorControl>,
   ended: Promise<ActorEnd>,
-  abort: () => void,
+  thread: ActorRun,
 ): Actor<Control> {
   let gate: Int32Array | null = null;
   const unlessGone = unlessEnded(ended);
@@ -180,15 +191,19 @@ function createActor<Control>(
       // The actor may end before its response arrives, which counts as success. If it does not end in time, it is
       // killed.
       const asked = remote.stop().then(() => ended);
-      await unlessGone(() => asked, 'stop', timeoutMs).catch(abort);
+      await unlessGone(() => asked, 'stop', timeoutMs).catch(thread.kill);
       await ended;
     },
+    release() {
+      return thread.isReusable() ? this.stop(RELEASE_TIMEOUT_MS) : this.kill();
+    },
     async kill() {
-      abort();
+      thread.kill();
       await ended;
     },
     async pause(timeoutMs) {
       if (gate !== null) return;
+      thread.preventReuse();
       gate = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
       const { port1, port2 } = new MessageChannel();
       const standing = new Promise<void>((resolve) => port1.once('message', () => resolve()));

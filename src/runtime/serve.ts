@@ -1,6 +1,6 @@
 /**
  * The inside of an actor's thread: exposes its control plane through comlink and runs until the actor is stopped. An
- * actor keeps nothing at module level and closes whatever it opened.
+ * actor closes whatever it opened, and keeps only caches of pure functions at module level.
  */
 import type { MessagePort } from 'node:worker_threads';
 import { expose } from 'comlink';
@@ -44,7 +44,7 @@ export async function serveActor<Config>(
         fail,
       };
       const serve = (control: Control): void => {
-        serveControl(task.controlPort, control, () => resolve(null));
+        serveControl(task, control, () => resolve(null));
       };
       Promise.resolve(context).then(start).then(serve, fail);
     });
@@ -56,7 +56,7 @@ export async function serveActor<Config>(
   }
 }
 
-function serveControl(port: MessagePort, control: Control, stopped: () => void): void {
+function serveControl({ controlPort, ports }: ActorTask, control: Control, stopped: () => void): void {
   let isStopped = false;
   const served: ActorControl = {
     call: (method, parameters) => {
@@ -69,12 +69,14 @@ function serveControl(port: MessagePort, control: Control, stopped: () => void):
       if (isStopped) return;
       isStopped = true;
       control.stop();
+      // A stopped actor must receive no further message.
+      for (const port of Object.values(ports)) port.close();
       // Lets the response to this call leave before its port closes.
       setImmediate(stopped);
     },
     pause,
   };
-  expose(served, endpointOf(port));
+  expose(served, endpointOf(controlPort));
 }
 
 function pause(gate: Int32Array, port: MessagePort): void {

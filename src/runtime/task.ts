@@ -1,6 +1,5 @@
 /**
- * What the host passes to a thread when it starts an actor. Types only. One task is one incarnation of an actor, and
- * its thread ends with it.
+ * What the host passes to a thread when it starts an actor. Types only. One task is one incarnation of an actor.
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { ErrorValue } from '../errors/errors.js';
@@ -24,6 +23,8 @@ export interface ThreadTask extends ActorTask {
   readonly bundle: string;
   /** Null: no compiled code is kept. */
   readonly codeCacheFolder: string | null;
+  /** Another actor may follow in this thread. */
+  readonly isReusable: boolean;
 }
 
 /** The result of an actor: the error that it reported, or null if it was stopped. Bugs make the promise reject. */
@@ -35,6 +36,8 @@ export type ThreadOutcome = ActorOutcome | { readonly thrown: ThrownError };
 /** The only message from a thread to its host that does not go through the actor's ports. */
 export interface ThreadEnd {
   readonly outcome: ThreadOutcome;
+  /** The thread is reusable, and its actor has stopped and released everything. */
+  readonly isClean: boolean;
 }
 
 export type ThrownError = { readonly [Name in 'name' | 'message' | 'stack' | 'code']: string | undefined };

@@ -5,17 +5,31 @@
  */
 import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
-import type { MessagePort } from 'node:worker_threads';
+import type { MessagePort, Worker } from 'node:worker_threads';
 import { Piscina } from 'piscina';
 import { findCodeCacheFolder } from './code-cache-folder.js';
-import type { ActorEnd, ActorTask, ThreadEnd, ThreadOutcome, ThreadTask } from './task.js';
-import { withoutDebugger } from './thread-flags.js';
+import { IdleThreads } from './idle-threads.js';
+import type { ActorEnd, ActorKind, ActorTask, ThreadEnd, ThreadOutcome, ThreadTask } from './task.js';
+import { threadOptions } from './thread-flags.js';
 
-interface Thread {
+interface RunOptions {
+  /** All ports of the task, which move to the thread. */
+  readonly ports: readonly MessagePort[];
+  readonly reusesThreads: boolean;
+  readonly runsUserModule: boolean;
+  /** Called once a new thread runs and loads its code. */
+  readonly onOnline: () => void;
+}
+
+/** One actor in its thread. */
+export interface ActorRun {
   /** Settles once the thread has released everything. Never rejects. */
   readonly ended: Promise<ActorEnd>;
   /** Ends the thread. It runs no further code. */
   readonly kill: () => void;
+  /** Whether the thread is kept if the actor stops cleanly. */
+  isReusable(): boolean;
+  preventReuse(): void;
 }
 
 /**
@@ -33,55 +47,105 @@ const HEAP_LIMITS = { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB, maxOldGener
 const folder = fileURLToPath(new URL('../../threads/', import.meta.url));
 const codeCacheFolder = findCodeCacheFolder();
 
-/**
- * `ports`: all ports of the task, which move to the thread. `online`: called once the thread runs and loads its code.
- */
-export function startThread(task: ActorTask, ports: readonly MessagePort[], online: () => void): Thread {
-  const debuggerOptions = withoutDebugger(process.execArgv, process.env, `${folder}without-break.cjs`);
-  const pool = new Piscina({
-    atomics: 'disabled',
-    minThreads: 0,
-    maxThreads: 1,
-    maxQueue: 0,
-    idleTimeout: Number.POSITIVE_INFINITY,
-    recordTiming: false,
-    ...debuggerOptions,
-    // A metadata store keeps V8's default: it reaches that size soon, and would lose a fifth of its throughput with
-    // less.
-    ...(task.kind !== 'metadata-store' && { resourceLimits: HEAP_LIMITS }),
-  });
-  let started: Promise<unknown>;
-  try {
-    const threadTask: ThreadTask = { ...task, bundle: `${folder}${task.kind}.cjs`, codeCacheFolder };
-    started = pool.run(threadTask, { filename: `${folder}thread.cjs`, transferList: [...ports] });
-  } catch (error) {
-    for (const port of ports) port.close();
-    return { ended: Promise.resolve(crashed(error)), kill: () => undefined };
-  }
-  const settled = new Promise<ActorEnd>((resolve) => {
-    pool.on('message', ({ outcome }: ThreadEnd) => resolve(endOf(outcome)));
-    pool.on('error', (error) => resolve(crashed(error)));
-    for (const worker of pool.threads) {
-      passOn(worker.stdout, 'stdout');
-      passOn(worker.stderr, 'stderr');
-      worker.once('online', online);
-      worker.once('exit', (code) => resolve(crashed(new Error(`its thread exited with code ${code}`))));
-    }
-    started.catch((error: unknown) => {
-      if (!lostPartner(error)) resolve(crashed(error));
-    });
-  });
-  let killed = false;
-  const ended = settled.then(async (end): Promise<ActorEnd> => {
-    await pool.destroy();
+const idleThreads = new IdleThreads<Thread>();
+
+/** Runs an actor in a thread of its own, which is an idle one if the options allow that. */
+export function runInThread(task: ActorTask, options: RunOptions): ActorRun {
+  const { ports, runsUserModule } = options;
+  let isReusable = options.reusesThreads && !runsUserModule;
+  // A thread has a copy of the environment from its start, and Node reads some variables only then.
+  const key = isReusable ? `${task.kind} ${JSON.stringify(process.env)}` : '';
+  const thread = idleThreads.take(key) ?? new Thread(task.kind, runsUserModule);
+  let state: 'running' | 'killed' | 'idle' = 'running';
+  const threadTask = { ...task, bundle: `${folder}${task.kind}.cjs`, codeCacheFolder, isReusable };
+  const ended = thread.run(threadTask, options).then(async (end): Promise<ActorEnd> => {
+    if (isReusable && state === 'running' && thread.isClean) {
+      state = 'idle';
+      idleThreads.add(key, thread);
+    } else await thread.end();
     for (const port of ports) port.close(); // those that never reached the thread
-    return killed ? { kind: 'killed' } : end;
+    return state === 'killed' ? { kind: 'killed' } : end;
   });
-  const kill = (): void => {
-    killed = true;
-    void pool.destroy();
+  return {
+    ended,
+    kill() {
+      // The thread may already run another actor.
+      if (state === 'idle') return;
+      state = 'killed';
+      void thread.end();
+    },
+    isReusable: () => isReusable,
+    preventReuse() {
+      isReusable = false;
+    },
   };
-  return { ended, kill };
+}
+
+class Thread {
+  /** The last actor has stopped, and has released everything. */
+  isClean = false;
+  readonly #pool: Piscina;
+  #worker: Worker | undefined;
+  #ending: Promise<void> | undefined;
+  #reportEnd: (end: ActorEnd) => void = () => undefined;
+
+  constructor(kind: ActorKind, runsUserModule: boolean) {
+    this.#pool = new Piscina({
+      atomics: 'disabled',
+      minThreads: 0,
+      maxThreads: 1,
+      maxQueue: 0,
+      idleTimeout: Number.POSITIVE_INFINITY,
+      recordTiming: false,
+      ...threadOptions(process, { runsUserModule, withoutBreak: `${folder}without-break.cjs` }),
+      // A metadata store keeps V8's default: it reaches that size soon, and would lose a fifth of its throughput with
+      // less.
+      ...(kind !== 'metadata-store' && { resourceLimits: HEAP_LIMITS }),
+    });
+    // Jest would report the pool's async resource as an open handle. The pool still emits its events.
+    this.#pool.emitDestroy();
+    this.#pool.on('message', ({ outcome, isClean }: ThreadEnd) => {
+      this.isClean = isClean;
+      this.#reportEnd(endOf(outcome));
+    });
+    this.#pool.on('error', (error) => this.#fail(error));
+  }
+
+  /** Resolves when the actor has ended. Never rejects. */
+  async run(task: ThreadTask, { ports, onOnline }: RunOptions): Promise<ActorEnd> {
+    this.isClean = false;
+    const ended = new Promise<ActorEnd>((resolve) => (this.#reportEnd = resolve));
+    try {
+      const started = this.#pool.run(task, { filename: `${folder}thread.cjs`, transferList: [...ports] });
+      this.#worker ??= this.#watchWorker()?.once('online', onOnline);
+      // piscina takes the next task only once it has the result of this one, which arrives on another port.
+      await started;
+    } catch (error) {
+      if (!lostPartner(error)) this.#fail(error);
+    }
+    return ended;
+  }
+
+  /** Resolves once the thread has exited. A second `destroy()` would resolve before that. */
+  end(): Promise<void> {
+    this.#ending ??= this.#pool.destroy();
+    return this.#ending;
+  }
+
+  /** piscina creates the worker for the first task. */
+  #watchWorker(): Worker | undefined {
+    const [worker] = this.#pool.threads;
+    if (worker === undefined) return undefined;
+    passOn(worker.stdout, 'stdout');
+    passOn(worker.stderr, 'stderr');
+    return worker.once('exit', (code) => this.#fail(new Error(`its thread exited with code ${code}`)));
+  }
+
+  #fail(error: unknown): void {
+    this.isClean = false;
+    idleThreads.remove(this);
+    this.#reportEnd(crashed(error));
+  }
 }
 
 /**

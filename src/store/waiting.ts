@@ -187,13 +187,13 @@ export class Changes {
     });
   }
 
-  /** Resolves with the first value of `poll` that is not null. */
+  /** Resolves with the first value of `poll` that is not null. Most waits are short, so it polls sooner at first. */
   async until<T>(poll: () => T | null | Promise<T | null>, deadline: Deadline): Promise<T> {
-    for (;;) {
+    for (let pauseMs = 1; ; pauseMs = Math.min(pauseMs + 1, POLL_INTERVAL_MS)) {
       const value = await poll();
       if (value !== null) return value;
       checkDeadline(deadline);
-      await this.next(deadline);
+      await this.next(deadline, pauseMs);
     }
   }
 }

@@ -10,6 +10,8 @@ import { isInFull } from '../support/in-full.js';
 
 const SHORT = [
   'test/runtime/actor-system',
+  'test/runtime/thread-flags',
+  'test/runtime/reuse',
   'test/cluster/brokers/start-cost',
   'test/cluster/helpers/topic',
   'test/cli/command-line',
@@ -21,6 +23,7 @@ const FURTHER = [
   'test/metadata/snapshot',
   'test/simulation/parts',
   'test/cluster/user-state-machine',
+  'test/cluster/hosts/many-clusters',
   'test/cluster/metrics/logs',
   'test/kafka/protocol/',
   'test/cluster/brokers/brokers',

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { startCluster } from 'conclave';
 
 async function clusterOf(context, nodes) {
-  const cluster = await startCluster({ nodes });
+  const cluster = await startCluster({ nodes, reuseThreads: true });
   context.after(() => cluster.stop());
   return cluster;
 }

@@ -9,7 +9,7 @@ const racks = { 1: 'east', 2: 'east', 3: 'east', 4: 'east', 5: 'north', 6: 'west
 
 const test = base.extend({
   cluster: async ({}, use) => {
-    const cluster = await startCluster({ nodes: 3 });
+    const cluster = await startCluster({ nodes: 3, reuseThreads: true });
     await use(cluster);
     await cluster.stop();
   },

@@ -23,7 +23,7 @@ const test = suite('the registry in a cluster');
 
 test('it is one more thread, and needs brokers and a free port', async () => {
   assert.is(await codeOf(startCluster({ schemaRegistry: true })), 'InvalidArgument');
-  await withCluster('late', { nodes: 1, brokers: 1 }, async (cluster) => {
+  await withCluster('late', { nodes: 1, brokers: 1, reuseThreads: false }, async (cluster) => {
     const threads = countWorkerThreads();
     assert.equal([cluster.schemaRegistryUrl, await cluster.store().listTopics()], [undefined, []]);
     const port = Number(cluster.broker(1).address.split(':')[1]);

@@ -6,14 +6,21 @@ import { withDeadline } from './deadline.js';
 
 const DEADLINE_MS = 240_000;
 
-/** Runs a test body on its own cluster, under a deadline that names the test, and always stops the cluster. */
+/**
+ * Runs a test body on its own cluster, under a deadline that names the test, and always stops the cluster. It reuses
+ * threads unless the options say otherwise.
+ */
 export async function withCluster<T>(
   name: string,
   options: ClusterOptions,
   body: (cluster: Cluster) => Promise<T>,
   deadlineMs = DEADLINE_MS,
 ): Promise<T> {
-  const cluster = await withDeadline(`${name}: start`, deadlineMs, startCluster(options)).catch(rethrowPrintable);
+  const cluster = await withDeadline(
+    `${name}: start`,
+    deadlineMs,
+    startCluster({ reuseThreads: true, ...options }),
+  ).catch(rethrowPrintable);
   try {
     return await withDeadline(name, deadlineMs, body(cluster)).catch(rethrowPrintable);
   } finally {

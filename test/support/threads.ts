@@ -23,3 +23,12 @@ export function workerHeapBytes(): number {
   };
   return report.workers.reduce((sum, { javascriptHeap }) => sum + javascriptHeap.usedMemory, 0);
 }
+
+/** Counts the worker threads that this thread starts during `work`. */
+export async function countStartedThreads(work: () => Promise<unknown>): Promise<number> {
+  let started = 0;
+  const count = (): void => void (started += 1);
+  process.on('worker', count);
+  await work().finally(() => process.off('worker', count));
+  return started;
+}

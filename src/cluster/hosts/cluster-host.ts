@@ -63,7 +63,7 @@ export class ClusterHost {
     this.#storage = storage;
     void storage.lost.then((error) => this.stop(() => toClusterError(error)));
     this.#limits = { ...defaultRaftLimits, trailingEntries: options.trailingEntries };
-    this.system = createActorSystem(logger);
+    this.system = createActorSystem(logger, options.reuseThreads);
     this.links = new LinkTable({
       system: this.system,
       nodes: this.nodes,

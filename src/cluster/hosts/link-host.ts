@@ -88,7 +88,7 @@ export class LinkHost {
   async stop(): Promise<void> {
     this.#stopped = true;
     if (this.#restartTimer !== null) clearTimeout(this.#restartTimer);
-    await this.#actor.kill();
+    await this.#actor.release();
   }
 
   #directions(from: number | null): readonly number[] {

@@ -66,6 +66,12 @@ export class MembershipView {
     return voters.some((voter) => voter.incarnation === member.incarnation) && reached.length * 2 > voters.length;
   }
 
+  /** Whether every running node is connected to every other. */
+  areAllConnected(): boolean {
+    const ids = [...this.#nodes.values()].filter(({ instance }) => instance !== null).map(({ id }) => id);
+    return ids.every((id) => ids.every((peer) => id === peer || this.#connected.has(`${id}-${peer}`)));
+  }
+
   /** Whether a majority of the voters can never return, because their logs are lost or were refused. */
   lostForGood(): boolean {
     return !this.#isMajority((id, incarnation) => this.#nodes.get(id)?.keeps(incarnation) === true);

@@ -164,6 +164,7 @@ export class NodeHost {
         brokerSessionTimeoutMs: options.brokerSessionTimeoutMs,
       },
       ports: { host: hostStore.port2, node: nodeStore.port2 },
+      runsUserModule: options.stateMachine !== null,
     });
     const raft = system.spawn<RaftNodeControl>({
       kind: 'raft-node',
@@ -260,7 +261,9 @@ export class NodeHost {
     const instance = this.#instance;
     if (instance === null) return;
     this.#endingAs ??= reason;
-    await Promise.all([instance.raft.kill(), instance.store.kill()]);
+    await Promise.all(
+      [instance.raft, instance.store].map((actor) => (reason === 'killed' ? actor.kill() : actor.release())),
+    );
     await instance.ended;
   }
 

@@ -55,6 +55,11 @@ export interface ClusterOptions {
    * export `name` identifies stored data, so a `dataDir` needs it.
    */
   stateMachine?: URL;
+  /**
+   * `stop()` keeps the threads for three seconds, and later starts with this option take them, which is much faster.
+   * Idle threads do not keep the process alive. Default: false.
+   */
+  reuseThreads?: boolean;
   /** Seeds jitter, faults and placement. Identities and request ids never depend on it. */
   seed?: number;
   /** A pino logger, or a level for JSON lines on stdout or in a sink. Default: 'silent'. */
@@ -86,6 +91,7 @@ export interface ResolvedOptions {
   readonly brokers: ResolvedBrokerOptions;
   /** Null if not set. */
   readonly schemaRegistry: Required<SchemaRegistryOptions> | null;
+  readonly reuseThreads: boolean;
   readonly seed: number;
   readonly logger: HostLogger | LogLevel | LogSink;
   readonly signal: AbortSignal | null;
@@ -112,6 +118,7 @@ const NAMES = Object.keys({
   snapshotEntries: true,
   trailingEntries: true,
   stateMachine: true,
+  reuseThreads: true,
   seed: true,
   logger: true,
   signal: true,
@@ -133,7 +140,8 @@ export function resolveOptions(given: unknown): ResolvedOptions {
     );
   }
   const brokers = brokerOptions(options.brokers, options.dataDir);
-  const { schemaRegistry = false } = options;
+  const { schemaRegistry = false, reuseThreads = false } = options;
+  if (typeof reuseThreads !== 'boolean') throw invalid('reuseThreads must be true or false.');
   return {
     nodes: options.nodes === undefined ? null : integer(options.nodes, 'nodes', DEFAULT_NODES, [1, MAX_NODES]),
     files: fileOptions(options.dataDir === undefined ? brokers.dataDir : options.dataDir, options.durability),
@@ -152,6 +160,7 @@ export function resolveOptions(given: unknown): ResolvedOptions {
     stateMachine: machineUrl(options.stateMachine, brokers),
     brokers,
     schemaRegistry: schemaRegistry === false ? null : registryOptions(schemaRegistry, brokers.initial.length),
+    reuseThreads,
     seed: integer(options.seed, 'seed', Math.floor(Math.random() * MAX_SEED), [0, MAX_SEED]),
     logger: loggerOption(options.logger),
     signal: signalOption(options.signal) ?? null,

@@ -23,11 +23,19 @@ export interface NodeDiskOptions {
 
 type Attempt = <T>(operation: string, path: string, call: () => T) => T;
 
+let openFiles = 0;
+
+/** The files that the disks of this thread have opened and not closed. */
+export function countOpenFiles(): number {
+  return openFiles;
+}
+
 export function createNodeDisk({ lock, synced }: NodeDiskOptions = {}): Disk {
   const attempt = lock === undefined ? attemptFreely : attemptWith(lock);
   return {
     open(path, mode) {
       const descriptor = attempt('open', path, () => openFile(path, OPEN_FLAGS[mode]));
+      openFiles += 1;
       return new NodeDiskFile({ path, descriptor, attempt, synced });
     },
     list: (folder) => attempt('list', folder, () => (fs.existsSync(folder) ? fs.readdirSync(folder).sort() : [])),
@@ -114,6 +122,7 @@ class NodeDiskFile implements DiskFile {
   /** Works even after the lock is lost. */
   close(): void {
     attemptFreely('close', this.path, () => fs.closeSync(this.#descriptor));
+    openFiles -= 1;
   }
 }
 

@@ -148,7 +148,7 @@ export class MachineCluster implements ManagedCluster {
     const { startCluster } = await import('../../cluster/start-cluster.js');
     // The old machines end first, since they may hold files or ports.
     await this.#cluster?.stop();
-    this.#cluster = await startCluster(options);
+    this.#cluster = await startCluster({ reuseThreads: true, ...options });
     this.#cluster.unref();
     this.#wasUsed = false;
   }

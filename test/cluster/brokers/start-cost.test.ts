@@ -49,7 +49,7 @@ function packagesOf(file: string): string[] {
 
 test('by the first message, no thread has loaded a package or a Node module that is not listed for it', () =>
   withDataDir(async (folder) => {
-    const environment = ['-u', 'NODE_V8_COVERAGE', `CONCLAVE_CODE_CACHE=${folder}`];
+    const environment = ['-u', 'NODE_V8_COVERAGE', `CONCLAVE_CODE_CACHE=${folder}`, 'CONCLAVE_THREAD_PRELOADS=on'];
     const command = [process.execPath, '--require', PROGRAM, PROGRAM, join(built, 'library/index.js')];
     const { stdout } = await runProgram(built, 'env', [...environment, ...command], 60_000);
     const kinds = new Set<string>();

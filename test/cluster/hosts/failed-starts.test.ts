@@ -59,6 +59,7 @@ const cases: readonly (readonly [string, string, string, RegExp])[] = [
   ['half a state machine', '', machine('export default () => ({ apply() {} })'), /^InvalidArgument: .*snapshot/],
 ];
 
+const PRELOADING = ['CONCLAVE_THREAD_PRELOADS=on', process.execPath, '--require'];
 const entry = new URL('../../../src/index.js', import.meta.url).href;
 for (const [name, hook, call, expected] of cases) {
   test(name, async () => {
@@ -70,7 +71,7 @@ for (const [name, hook, call, expected] of cases) {
       `import { connectStore, startCluster } from '${entry}';
        try { ${call}; } catch (error) { console.log(\`\${error.code}: \${error.message}\`); }`,
     );
-    const { stdout } = await runProgram(folder, process.execPath, ['--require', hookFile, program]);
+    const { stdout } = await runProgram(folder, 'env', [...PRELOADING, hookFile, program]);
     assert.match(stdout, expected);
   });
 }
@@ -79,7 +80,7 @@ test('the command shows the reason', async () => {
   const hook = join(folder, 'hook.cjs');
   writeFileSync(hook, inThreads("throw new Error('no threads here')"));
   const command = new URL('../../../src/cli/main.js', import.meta.url).pathname;
-  const up = runProgram(folder, process.execPath, ['--require', hook, command, 'up', '--check']);
+  const up = runProgram(folder, 'env', [...PRELOADING, hook, command, 'up', '--check']);
   const message = await up.then(() => 'it is up', String);
   assert.match(message, /no threads here/);
 });

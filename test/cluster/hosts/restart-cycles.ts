@@ -58,7 +58,7 @@ export function restartCycles(cycles: number): Promise<CycleReport> {
   return withDataDir((dataDir) =>
     withCluster(
       `${cycles} times killed and restarted`,
-      { ...options, dataDir },
+      { ...options, dataDir, reuseThreads: false },
       async (cluster) => {
         await cluster.store().registerBroker({ id: 1, addr: '127.0.0.1:9092' });
         await killAndRestart(cluster, WARM_UP_CYCLES);

@@ -19,7 +19,7 @@ test(`three nodes elect a leader in ${STARTS} of ${STARTS} starts, and nothing i
 
 for (const nodes of [1, 2, 5, 7]) {
   test(`${nodes} nodes start, write and stop`, () =>
-    withCluster(`${nodes} nodes`, { nodes }, async (cluster) => {
+    withCluster(`${nodes} nodes`, { nodes, reuseThreads: false }, async (cluster) => {
       await registerBrokers(cluster.store(), 2);
       const status = await cluster.waitForHealthy();
       assert.is(status.nodes.length, nodes);

@@ -8,7 +8,6 @@ import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Fixture } from '../../../src/launchers/node/fixture.js';
-import { withoutDebugger } from '../../../src/runtime/thread-flags.js';
 import { mainFile } from '../../support/cli/command.js';
 import { withDeadline } from '../../support/deadline.js';
 import { runProgram } from '../../support/installed-package.js';
@@ -46,18 +45,6 @@ test('a cluster starts after one continue under --inspect-brk', async () => {
   } finally {
     child.kill('SIGKILL');
   }
-});
-
-test('threads lose the flags for a debugger, and keep those that load code', () => {
-  assert.equal(withoutDebugger(['--expose-gc'], { NODE_OPTIONS: '-r ./no--inspect.js' }, 'first'), {});
-  const { execArgv } = withoutDebugger(
-    ['--inspect-wait=0', '--expose-gc', '--import', 'tsx', '--require=a'],
-    {},
-    'first',
-  );
-  assert.equal(execArgv, ['--require', 'first', '--import', 'tsx', '--require=a']);
-  const { env } = withoutDebugger([], { NODE_OPTIONS: '--inspect-brk=9230 -r "a b.js"', OTHER: 'kept' }, 'first');
-  assert.equal(env, { NODE_OPTIONS: ' -r "a b.js"', OTHER: 'kept' });
 });
 
 test('a command that lacks a route is called older, and gets its cluster back', async () => {

@@ -63,6 +63,12 @@ test('kill the leader', async () => {
   await store.createTopic('bills', { partitions: 1, replicationFactor: 1 });
 });
 
+test('a cluster for this test alone', async (t) => {
+  const cluster = await startCluster({ nodes: 3, reuseThreads: true });
+  t.after(() => cluster.stop());
+  assert.deepEqual(await cluster.store().listBrokers(), []);
+});
+
 test('TLS', async (t) => {
   const cluster = await startCluster({ brokers: { count: 1, tls: true } });
   const kafka = new Kafka({ brokers: cluster.bootstrapServers, ssl: { ca: cluster.caCertificate } });

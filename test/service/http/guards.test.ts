@@ -17,7 +17,7 @@ const test = suite('guards of the service');
 
 let cluster: Cluster;
 test.before(async () => {
-  cluster = await startCluster({ nodes: 1 });
+  cluster = await startCluster({ nodes: 1, reuseThreads: true });
 });
 test.after(() => cluster.stop());
 
@@ -227,7 +227,7 @@ test('after a close nothing is left, even with open connections and after a seco
   }
   // Handles of earlier tests may be closed only now.
   await eventually(() => (countOpenHandles() ?? 0) <= handles, 'all handles are closed');
-  assert.is(countWorkerThreads(), threads);
+  assert.ok(countWorkerThreads() <= threads);
 });
 
 test.run();
