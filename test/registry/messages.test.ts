@@ -31,7 +31,13 @@ let cluster: Cluster;
 let id: number;
 
 test.before(async () => {
-  cluster = await startCluster({ nodes: 1, brokers: 1, schemaRegistry: true, proposalTimeoutMs: 60_000 });
+  cluster = await startCluster({
+    nodes: 1,
+    brokers: 1,
+    schemaRegistry: true,
+    proposalTimeoutMs: 60_000,
+    reuseThreads: true,
+  });
 });
 test.before.each(async () => {
   await cluster.reset();

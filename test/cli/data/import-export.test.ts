@@ -26,7 +26,7 @@ test.after(() => rm(folder, { recursive: true, force: true }));
 /** A stopped cluster of one node and three brokers, with one topic. */
 async function stored(name: string): Promise<string> {
   const dataDir = join(folder, name);
-  await using cluster = await startCluster({ nodes: 1, dataDir, durability: 'os' });
+  await using cluster = await startCluster({ nodes: 1, dataDir, durability: 'os', reuseThreads: true });
   const store = cluster.store();
   await registerBrokers(store, 3);
   const assignment = [
@@ -140,7 +140,7 @@ test('kcat metadata: brokers and partitions are imported unchanged, and a broker
 test('a topic with partitions that were not created yet is exported as kcat metadata and imported again', async () => {
   const data = await stored('sparse');
   {
-    await using cluster = await startCluster({ dataDir: data, durability: 'os' });
+    await using cluster = await startCluster({ dataDir: data, durability: 'os', reuseThreads: true });
     const store = cluster.store();
     await store.registerBroker({ id: 2_147_483_647, addr: 'last:1' });
     await store.createTopic('sparse', { partitions: 3, replicationFactor: 1, assignment: 'none' });

@@ -79,14 +79,14 @@ async function completed(cluster: Cluster, url: string, folder: string): Promise
 
 test('an interrupted import is completed by the next one', () =>
   withDataDir(async (folder) => {
-    await using cluster = await startCluster({ nodes: 1 });
+    await using cluster = await startCluster({ nodes: 1, reuseThreads: true });
     const options = { token: 'secret', version: packageVersion() };
     await withService(cluster, options, ({ url }) => completed(cluster, url, folder));
   }));
 
 test('a running cluster, by its address: import, export, and what would be refused', () =>
   withDataDir(async (folder) => {
-    await using cluster = await startCluster({ nodes: 1 });
+    await using cluster = await startCluster({ nodes: 1, reuseThreads: true });
     const options = { token: 'secret', version: packageVersion() };
     await withService(cluster, options, ({ url }) => inAndOut(cluster, url, folder));
   }));

@@ -24,7 +24,7 @@ const TERMS = { nodes: 1, proposalTimeoutMs: 30_000 } as const;
 
 /** A stopped cluster with one message. */
 async function fillFolder(dataDir: string): Promise<void> {
-  await using cluster = await startCluster({ ...TERMS, dataDir, brokers: 1 });
+  await using cluster = await startCluster({ ...TERMS, dataDir, brokers: 1, reuseThreads: true });
   await cluster.store().createTopic('orders', { partitions: 1, replicationFactor: 1 });
   await cluster.topic('orders').send({ key: 'one', value: 'first' });
 }
@@ -58,7 +58,7 @@ test('a target that cannot be used is named with what to do', () =>
 test('a share group moves with its start offsets, or is named if the target has no share groups', () =>
   withDataDir(async (dataDir) => {
     {
-      await using source = await startCluster({ ...TERMS, dataDir, brokers: 1 });
+      await using source = await startCluster({ ...TERMS, dataDir, brokers: 1, reuseThreads: true });
       await source.store().createTopic('jobs', { partitions: 1, replicationFactor: 1 });
       await source.topic('jobs').send([{ value: 'done' }, { value: 'open' }]);
       const data = { groupId: 'workers', offsets: [{ topic: 'jobs', partition: 0, offset: 1 }] };
@@ -201,7 +201,7 @@ test('a target that allows only smaller messages is named with what to do', () =
       assert.is((await runCommand(words)).exitCode, 0);
       await target.store().updateTopic('orders', { config: { extra: { 'max.message.bytes': '100' } } });
       {
-        await using source = await startCluster({ ...TERMS, dataDir: data, brokers: 1 });
+        await using source = await startCluster({ ...TERMS, dataDir: data, brokers: 1, reuseThreads: true });
         await source.topic('orders').send({ value: 'x'.repeat(1_000) });
       }
       const advice = 'Raise max.message.bytes for this topic in the target, and repeat the command.';

@@ -24,7 +24,7 @@ const TOPIC: WantedTopic = {
 const MISSING = { brokers: [], fenced: [], topics: [TOPIC], incomplete: [] };
 
 test('a topic is created with all its partitions in one call, whether they are described or not', async () => {
-  await using cluster = await startCluster({ nodes: 1 });
+  await using cluster = await startCluster({ nodes: 1, reuseThreads: true });
   const store = cluster.store();
   await registerBrokers(store, 3);
   const { version } = await store.metadata();
@@ -42,7 +42,7 @@ test('a topic is created with all its partitions in one call, whether they are d
 });
 
 test("a KafkaTopic without replicas gets one replica, Kafka's default", async () => {
-  await using cluster = await startCluster({ nodes: 1 });
+  await using cluster = await startCluster({ nodes: 1, reuseThreads: true });
   const store = cluster.store();
   await registerBrokers(store, 3);
   const topics = (await readKafkaTopics(topic('usual', '{partitions: 2}'))).map((each) => ({ ...each, placed: null }));
@@ -55,7 +55,7 @@ test("a KafkaTopic without replicas gets one replica, Kafka's default", async ()
 });
 
 test('a cluster with older rules, which refuse such a topic, gets it in steps', async () => {
-  await using cluster = await startCluster({ nodes: 1 });
+  await using cluster = await startCluster({ nodes: 1, reuseThreads: true });
   const store = cluster.store();
   await registerBrokers(store, 3);
   const older: FilledStore = {

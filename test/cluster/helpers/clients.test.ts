@@ -22,7 +22,7 @@ const test = suite('clients');
 
 let cluster: Cluster;
 test.before(async () => {
-  cluster = await startCluster({ nodes: 1, proposalTimeoutMs: 60_000, brokers: 2 });
+  cluster = await startCluster({ nodes: 1, proposalTimeoutMs: 60_000, brokers: 2, reuseThreads: true });
 });
 test.after.each(async () => {
   await eventually(async () => (await cluster.clients()).every(({ leftAt }) => leftAt !== null), 'all have left');
@@ -122,7 +122,11 @@ test('a connection that the broker closes has the reason', async () => {
 });
 
 test('a failed login is listed beside the user who has logged in', async () => {
-  const secured = await startCluster({ nodes: 1, brokers: { count: 1, sasl: { users: { alice: 'secret' } } } });
+  const secured = await startCluster({
+    nodes: 1,
+    brokers: { count: 1, sasl: { users: { alice: 'secret' } } },
+    reuseThreads: true,
+  });
   const producerWith = (password: string) =>
     kafkaOf(secured, {
       clientId: 'shop',

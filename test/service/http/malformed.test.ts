@@ -13,7 +13,7 @@ const test = suite('malformed requests');
 
 let cluster: Cluster;
 test.before(async () => {
-  cluster = await startCluster({ nodes: 3 });
+  cluster = await startCluster({ nodes: 3, reuseThreads: true });
   await registerBrokers(cluster.store(), 3);
   await cluster.store().createTopic('kept', { partitions: 2, replicationFactor: 2 });
 });

@@ -12,7 +12,13 @@ const test = suite('isolation over HTTP');
 let cluster: Cluster;
 let service: Service;
 test.before(async () => {
-  cluster = await startCluster({ nodes: 1, proposalTimeoutMs: 60_000, brokers: 1, schemaRegistry: true });
+  cluster = await startCluster({
+    nodes: 1,
+    proposalTimeoutMs: 60_000,
+    brokers: 1,
+    schemaRegistry: true,
+    reuseThreads: true,
+  });
   service = await startService(cluster, { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: '1.2.3' });
 });
 test.after(async () => {

@@ -25,7 +25,7 @@ const test = suite('events of the service');
 
 let cluster: Cluster;
 test.before(async () => {
-  cluster = await startCluster({ nodes: 3 });
+  cluster = await startCluster({ nodes: 3, reuseThreads: true });
 });
 test.after(() => cluster.stop());
 

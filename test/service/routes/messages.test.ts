@@ -9,7 +9,7 @@ const test = suite('messages over HTTP');
 
 let cluster: Cluster;
 test.before(async () => {
-  cluster = await startCluster({ nodes: 1, brokers: 2 });
+  cluster = await startCluster({ nodes: 1, brokers: 2, reuseThreads: true });
   await cluster.store().createTopic('orders', { partitions: 2, replicationFactor: 2 });
 });
 test.after(() => cluster.stop());
@@ -163,7 +163,7 @@ test('writes one message, and tells its way', async () => {
 });
 
 test('a cluster without brokers says so at once', async () => {
-  const bare = await startCluster({ nodes: 1 });
+  const bare = await startCluster({ nodes: 1, reuseThreads: true });
   await withService(bare, {}, async (service) => {
     assert.is(codeIn(await ask(service, 'GET /v1/topics/orders/messages')), 'BrokerNotFound');
   });

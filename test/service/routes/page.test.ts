@@ -14,7 +14,7 @@ const test = suite('service for the live page');
 
 let cluster: Cluster;
 test.before(async () => {
-  cluster = await startCluster({ nodes: 3, brokerSessionTimeoutMs: 60_000 });
+  cluster = await startCluster({ nodes: 3, brokerSessionTimeoutMs: 60_000, reuseThreads: true });
   await registerBrokers(cluster.store(), 3);
 });
 test.after(() => cluster.stop());

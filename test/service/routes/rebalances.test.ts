@@ -14,7 +14,7 @@ const test = suite('rebalances');
 let cluster: Cluster;
 let service: Service;
 test.before(async () => {
-  cluster = await startCluster({ nodes: 3, proposalTimeoutMs: 60_000, brokers: 2 });
+  cluster = await startCluster({ nodes: 3, proposalTimeoutMs: 60_000, brokers: 2, reuseThreads: true });
   service = await startService(cluster, {
     host: '127.0.0.1',
     port: 0,

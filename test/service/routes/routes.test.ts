@@ -13,7 +13,7 @@ const test = suite('routes of the service');
 let cluster: Cluster;
 let service: Service;
 test.before(async () => {
-  cluster = await startCluster({ nodes: 3 });
+  cluster = await startCluster({ nodes: 3, reuseThreads: true });
   service = await startService(cluster, { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: '1.2.3' });
 });
 test.after(async () => {

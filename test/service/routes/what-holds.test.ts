@@ -31,7 +31,12 @@ test.before(async () => {
     'min.insync.replicas': 2,
     'log.cleaner.min.cleanable.ratio': 1,
   };
-  cluster = await startCluster({ nodes: 1, proposalTimeoutMs: timeoutMs, brokers: { count: 2, config } });
+  cluster = await startCluster({
+    nodes: 1,
+    proposalTimeoutMs: timeoutMs,
+    brokers: { count: 2, config },
+    reuseThreads: true,
+  });
   service = await startService(cluster, { host: '127.0.0.1', port: 0, token: null, readOnly: false, version });
   kafka = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING, connectionTimeout: timeoutMs });
 });
