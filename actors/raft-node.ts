@@ -149,8 +149,10 @@ class RaftNode implements RaftNodeControl {
     this.#enqueue({ kind: 'campaign' });
   }
 
-  sendHeartbeats(): void {
+  flushCommits(): void {
     if (this.#raft.role === 'leader') this.#deadlines.start('heartbeat', 0);
+    this.#sendHeld();
+    this.#postCollected();
   }
 
   allowQuiescence(isAllowed: boolean): void {

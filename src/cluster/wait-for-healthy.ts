@@ -29,7 +29,7 @@ export async function waitForHealthy(
     const index = (targetIndex ??= await readCommitIndex(host));
     if (index === null || leader === null) return ['the leader has not confirmed its commit index'];
     const needsHeartbeat = nodes.some((node) => node.commitIndex < index && node.lastLogIndex >= index);
-    if (needsHeartbeat) host.nodes.get(leader)?.sendHeartbeats();
+    if (needsHeartbeat) host.nodes.get(leader)?.flushCommits();
     return nodes
       .filter(({ appliedIndex }) => appliedIndex < index)
       .map(({ id, appliedIndex }) => `node ${id} has applied ${appliedIndex} of ${index} committed entries`);

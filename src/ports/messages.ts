@@ -139,8 +139,8 @@ export interface StateStoreConfig {
 export interface RaftNodeControl extends EngineControl<RaftStatus> {
   metrics(): RaftNodeMetrics;
   campaign(): void;
-  /** Makes a leader send its heartbeats now, which carry its commit index. */
-  sendHeartbeats(): void;
+  /** A leader sends its commit index now, and a follower passes its committed entries to its store now. */
+  flushCommits(): void;
   /**
    * Whether an idle leader may quiesce (send fewer heartbeats), and a busy one may let followers that the quorum does
    * not need wait. Initially true.

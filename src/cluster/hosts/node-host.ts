@@ -304,9 +304,9 @@ export class NodeHost {
     this.#silentFollowers = raft.followers.filter(({ connected }) => !connected).map(({ member }) => member.id);
   }
 
-  /** If this node leads, its followers learn the commit index now instead of at the next regular heartbeat. */
-  sendHeartbeats(): void {
-    this.#instance?.raft.call('sendHeartbeats', [], this.#options.options.proposalTimeoutMs).catch(() => undefined);
+  /** Passes the commit index on without the usual delays: a leader to its followers, a follower to its store. */
+  flushCommits(): void {
+    this.#instance?.raft.call('flushCommits', [], this.#options.options.proposalTimeoutMs).catch(() => undefined);
   }
 
   /** The counters of the current incarnation. Threads that do not respond are left out. */

@@ -7,6 +7,7 @@ import type { NodeHost } from '../hosts/node-host.js';
 import { deadlineIn, remainingMs, type Changes } from '../../store/waiting.js';
 
 const TIMEOUT_MS = 1_000;
+const POLL_INTERVAL_MS = 1;
 
 /** Does not wait for nodes that a fault keeps behind. */
 export async function compareLastResults(host: StatusSources, changes: Changes, leaderId: number): Promise<void> {
@@ -25,8 +26,8 @@ export async function compareLastResults(host: StatusSources, changes: Changes, 
   while (remainingMs(deadline) > 0 && replicas.compare() === null) {
     const catchingUp = await Promise.all(Array.from(host.nodes.values(), isCatchingUp));
     if (!catchingUp.includes(true)) break;
-    leader.sendHeartbeats();
-    await changes.next(deadline);
+    for (const node of host.nodes.values()) node.flushCommits();
+    await changes.next(deadline, POLL_INTERVAL_MS);
     if (!host.nodes.has(leaderId)) break;
   }
   replicas.compare();
