@@ -88,5 +88,7 @@ export function sum(values: readonly number[]): number {
 }
 
 export function median(sample: readonly number[]): number {
-  return quantile(sample, 0.5);
+  const sorted = sample.toSorted((a, b) => a - b);
+  const middle = sorted.slice(Math.ceil(sorted.length / 2) - 1, Math.floor(sorted.length / 2) + 1);
+  return sum(middle) / middle.length;
 }

@@ -54,6 +54,7 @@ figures('details: spread, percentiles, note', () => {
 
 figures('median and quantiles of a sample', () => {
   assert.is(median([3, 1, 2]), 2);
+  assert.equal([[300, 100], [10, 1, 4, 2], [7], []].map(median), [200, 3, 7, Number.NaN]);
   assert.is(quantile([4, 3, 2, 1], 0.99), 4);
   assert.ok(Number.isNaN(quantile([], 0.5)));
 });
