@@ -65,7 +65,8 @@ function stepsUpTo(most: number): number[] {
 function drawLine({ points }: Line, at: number, toX: (x: number) => number, toY: (y: number) => number): string {
   const colour = colourOf(at);
   const places = points.map(({ x, y }): [number, number] => [toX(x), toY(y)]);
-  const path = places.map(([x, y], index) => `${index === 0 ? 'M' : 'L'}${x} ${y}`).join('');
+  // A single point gets a short stroke, since only the dashes tell two lines of one colour apart.
+  const path = `M${places.map(([x, y]) => (places.length === 1 ? `${round(x - 16)} ${y}h32` : `${x} ${y}`)).join('L')}`;
   const dots = points.map(({ x, y, isHollow = false }) => {
     const style = isHollow ? `r="4" class="back" stroke-width="2" stroke="${colour}"` : `r="3" fill="${colour}"`;
     return `<circle cx="${toX(x)}" cy="${toY(y)}" ${style}/>`;

@@ -55,4 +55,10 @@ test('a single point is drawn inside the picture', () => {
   assert.ok(cx > 0 && cx < 760 && cy > 0 && cy < 440);
 });
 
+test('lines of one point that share a colour differ by their dashes', () => {
+  const lines = Array.from({ length: 7 }, (_, at) => ({ name: `line ${at}`, points: [{ x: 1, y: at + 1 }] }));
+  const svg = drawLines({ title: '', horizontal: '', vertical: '', lines });
+  assert.match(svg, /stroke-dasharray="[^"]+" d="M[\d. ]+h\d+"\/><circle/);
+});
+
 test.run();
