@@ -123,10 +123,18 @@ function report(
 }
 
 function select(loads: readonly Load[], only: readonly string[] | undefined): readonly Load[] {
+  if (only === undefined) return loads;
   const names = loads.map(({ name }) => name);
-  const unknown = only?.find((name) => !names.includes(name));
-  if (unknown !== undefined) throw new UsageError(unknownName(unknown, names, 'load'));
-  return loads.filter(({ name }) => only?.includes(name) ?? true);
+  const selected = new Set<string>();
+  // A name may contain commas, as in "1,024 B", so the longest match wins.
+  for (let rest = only; rest.length > 0;) {
+    const candidates = rest.map((_, last, parts) => parts.slice(0, last + 1).join());
+    const name = candidates.findLast((candidate) => names.includes(candidate));
+    if (name === undefined) throw new UsageError(unknownName(rest[0] ?? '', names, 'load'));
+    selected.add(name);
+    rest = rest.slice(candidates.indexOf(name) + 1);
+  }
+  return loads.filter(({ name }) => selected.has(name));
 }
 
 function parseFlags(target: string, words: readonly string[]): Flags | undefined {
@@ -194,9 +202,11 @@ function checkComparable(earlier: readonly Answer[], loads: readonly Load[], fla
       ),
     ),
   );
-  if (!earlier.some(({ name }) => names.includes(name.replace(/: p99$/, ''))))
+  const saved = earlier.map(({ name }) => name.replace(/: p99$/, ''));
+  const example = saved[0] === undefined ? '' : ` It has "${saved[0]}", but this run measures "${names[0] ?? ''}".`;
+  if (!saved.some((name) => names.includes(name)))
     throw new UsageError(
-      `${flags.compare ?? ''} has none of the measurements of this run, so --compare would have no effect.`,
+      `${flags.compare ?? ''} has none of the measurements of this run, so --compare would have no effect.${example}`,
     );
 }
 

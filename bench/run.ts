@@ -48,6 +48,8 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     setTimeout(() => process.exit(signalExitCode), isLoad(commandLine[0]) ? TEARDOWN_MS : 0);
   });
 }
+// A SIGTERM to the process group arrives twice, since `conclave` relays it. The second must not end the teardown.
+process.on('SIGTERM', () => undefined);
 endWithReader('bench');
 const exitCode = await main(commandLine);
 for (const stream of [process.stdout, process.stderr]) await new Promise((resolve) => stream.write('', resolve));

@@ -78,18 +78,26 @@ async function importLibrary(url: URL): Promise<typeof Conclave> {
   return (await import(url.href)) as typeof Conclave;
 }
 
+/** A wrong option is a wrong load, which the command recognizes only by its own copy of `ClusterError`. */
+function startCluster(library: typeof Conclave, options: Conclave.ClusterOptions): Promise<Conclave.Cluster> {
+  return library.startCluster(options).catch((error: unknown) => {
+    const isWrongOption =
+      error instanceof library.ClusterError && error.code === 'InvalidArgument' && error.cause === undefined;
+    throw isWrongOption ? new ClusterError(error.code, error.message, error.details) : error;
+  });
+}
+
 /** `group`: the loads that share a cluster, each with one instance for each build. */
 function measureOnClusters(sweep: Sweep, group: readonly Load[][], { nodes, durability }: ClusterShape): Promise<void> {
   const { stateMachine, clusterOptions } = must(group[0]?.[0], 'there is a load');
   return withDataDir(async (folder) => {
     const clusters: Conclave.Cluster[] = [];
     try {
-      for (const { startCluster } of sweep.libraries) {
+      for (const library of sweep.libraries) {
         sweep.options.signal?.throwIfAborted();
         const files = durability === 'memory' ? {} : { dataDir: join(folder, String(clusters.length)), durability };
-        clusters.push(
-          await startCluster({ ...clusterOptions, ...(stateMachine && { stateMachine }), nodes, ...files }),
-        );
+        const options = { ...clusterOptions, ...(stateMachine && { stateMachine }), nodes, ...files };
+        clusters.push(await startCluster(library, options));
       }
       for (const instances of group) await measureLoad(sweep, instances, clusters, { nodes, durability });
     } finally {

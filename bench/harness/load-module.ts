@@ -14,10 +14,7 @@ import type { Load } from './types.js';
 export async function importLoads(path: string, query = ''): Promise<Load[]> {
   if (!existsSync(path)) throw invalid(`The load ${path} does not exist.`);
   const namespace: unknown = await import(pathToFileURL(resolve(path)).href + query).catch((error: unknown) => {
-    const hint = /Unknown file extension "\.[cm]?ts"/.test(String(error))
-      ? '. TypeScript needs Node 22.18 or later.'
-      : '';
-    throw invalid(`Cannot import ${path}: ${String(error)}${hint}`);
+    throw invalid(`Cannot import ${path}: ${String(error)}${importHint(error)}`);
   });
   // A compiler nests the default export of the source one level deeper.
   const exported = exportsOf(exportsOf(namespace));
@@ -25,6 +22,9 @@ export async function importLoads(path: string, query = ''): Promise<Load[]> {
   const shared = Object.fromEntries(
     LOAD_FIELDS.filter((name) => name in exported).map((name) => [name, exported[name]]),
   );
+  // Released versions measure `operation`, whatever else the module exports.
+  if ('operation' in exported && 'loads' in exported)
+    console.error(`bench: warning: ${path} exports "operation", so "loads" is ignored. Move operation into each load.`);
   if ('operation' in exported) return [{ name: basename(path, extname(path)), ...shared } as Load];
   const list = exported['loads'] ?? exported['default'];
   if (!Array.isArray(list) || !list.every(isObject))
@@ -33,6 +33,11 @@ export async function importLoads(path: string, query = ''): Promise<Load[]> {
   if (new Set(loads.map(({ name }) => name)).size < loads.length)
     throw invalid(`Each load of ${path} needs its own name.`);
   return loads;
+}
+
+function importHint(error: unknown): string {
+  if (error instanceof SyntaxError) return '. To see the line, run the file with node.';
+  return /Unknown file extension "\.[cm]?ts"/.test(String(error)) ? '. TypeScript needs Node 22.18 or later.' : '';
 }
 
 /** Imports a second instance of the module and of its own files. Packages stay shared. */

@@ -1,4 +1,5 @@
 /** Checks the loads and the options of a benchmark before anything is measured, and adds the defaults. */
+import { inspect } from 'node:util';
 import { invalid } from '../../src/errors/errors.js';
 import { refuseUnknown } from '../../src/input/known-names.js';
 import { clientLimits } from '../../src/store/limits.js';
@@ -18,11 +19,24 @@ export const CHECKOUT_DEFAULTS = { runMs: 200, repeats: 21 } as const;
 /** Each run begins without a backlog, which needs time to build up. */
 export const RATE_DEFAULTS = { runMs: 2_000 } as const;
 const OTHER_OPTIONS = ['rate', 'isolate', 'timeoutMs', 'signal', 'checkout', 'profile', 'onProgress', 'onMeasurement'];
+/** The flags that are not options, each with what a script does instead. */
+const COMMAND_FLAGS = new Map([
+  ['only', 'filter the loads'],
+  ['json', 'save the result'],
+  ['charts', 'call drawChart()'],
+  ['compare', 'compare the results'],
+  ['threshold', 'compare the results'],
+]);
 
 const HOOKS = ['setup', 'beforeRun', 'afterRun', 'teardown'] as const;
 export const LOAD_FIELDS = ['name', 'stateMachine', 'clusterOptions', 'maxOperations', 'operation', ...HOOKS] as const;
-/** The options of a cluster that the benchmark sets itself. */
-const SWEPT = ['nodes', 'dataDir', 'durability', 'stateMachine'];
+/** The options of a cluster that the benchmark sets itself, each with what a user does instead. */
+const SWEPT = new Map([
+  ['nodes', 'use --nodes'],
+  ['dataDir', 'use --durability and TMPDIR'],
+  ['durability', 'use --durability'],
+  ['stateMachine', 'make it a field of the load'],
+]);
 const MAX_NODES = 9;
 /** A store refuses more pending operations with `Overloaded`. */
 const MAX_CLIENTS = clientLimits.maxPendingOperations;
@@ -34,6 +48,9 @@ const MAX_REPEATS = 1_000;
 export type ResolvedOptions = BenchmarkOptions & Required<Pick<BenchmarkOptions, keyof typeof DEFAULTS>>;
 
 export function resolveOptions(given: BenchmarkOptions): ResolvedOptions {
+  for (const [flag, instead] of COMMAND_FLAGS)
+    if (Reflect.get(given, flag) !== undefined)
+      throw invalid(`Only the command has --${flag}. In a script, ${instead}.`);
   refuseUnknown(given, [...Object.keys(DEFAULTS), ...OTHER_OPTIONS], 'option');
   const present = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
   const options: ResolvedOptions = {
@@ -61,20 +78,27 @@ export function checkLoads(loads: readonly Load[], { isolate }: BenchmarkOptions
   const [first] = loads;
   if (first === undefined) throw invalid('A benchmark needs at least one load.');
   for (const load of loads) {
-    refuseUnknown(load, LOAD_FIELDS, 'field of a load');
-    if (typeof load.name !== 'string' || load.name === '') throw invalid('A load needs a name.');
-    const wrong =
-      typeof load.operation === 'function' ? HOOKS.find((name) => !isFunctionOrAbsent(load, name)) : 'operation';
-    if (wrong !== undefined) throw invalid(`The load "${load.name}" needs a function as its ${wrong}.`);
-    checkInteger('maxOperations', load.maxOperations ?? 1, 1, Number.MAX_SAFE_INTEGER);
-    const swept = SWEPT.find((name) => name in (load.clusterOptions ?? {}));
-    if (swept !== undefined) throw invalid(`The benchmark sets ${swept} itself. Remove it from clusterOptions.`);
+    checkLoad(load);
     if (isolate === true) continue;
     if (String(load.stateMachine) !== String(first.stateMachine) || load.clusterOptions !== first.clusterOptions)
       throw invalid(
         'The loads of one benchmark share a cluster, so they need the same stateMachine and clusterOptions, or the option isolate.',
       );
   }
+}
+
+function checkLoad(load: Load): void {
+  if (Object.entries(load).some(([field, value]) => ['loads', 'default'].includes(field) && value !== undefined))
+    throw invalid('Pass a load or an array of loads, not a whole module. Give each load its hooks and stateMachine.');
+  refuseUnknown(load, LOAD_FIELDS, 'field of a load');
+  if (typeof load.name !== 'string' || load.name === '') throw invalid('A load needs a name.');
+  const wrong =
+    typeof load.operation === 'function' ? HOOKS.find((name) => !isFunctionOrAbsent(load, name)) : 'operation';
+  if (wrong !== undefined) throw invalid(`The load "${load.name}" needs a function as its ${wrong}.`);
+  checkInteger('maxOperations', load.maxOperations ?? 1, 1, Number.MAX_SAFE_INTEGER);
+  for (const [name, instead] of SWEPT)
+    if (name in (load.clusterOptions ?? {}))
+      throw invalid(`The benchmark sets ${name} itself. Remove it from clusterOptions, and ${instead}.`);
 }
 
 function isFunctionOrAbsent(load: Load, name: (typeof HOOKS)[number]): boolean {
@@ -90,5 +114,5 @@ function checkList<Value>(name: string, values: readonly Value[], check: (value:
 
 function checkInteger(name: string, value: number, least: number, most: number): void {
   if (Number.isInteger(value) && value >= least && value <= most) return;
-  throw invalid(`${name} must be an integer from ${least} to ${most}, but got ${value}.`);
+  throw invalid(`${name} must be an integer from ${least} to ${most}, but got ${inspect(value)}.`);
 }

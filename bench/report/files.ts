@@ -1,5 +1,6 @@
 /** The files of `--json`, `--compare` and `--charts`. */
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { messageOf } from '../../src/errors/errors.js';
 import { isObject } from '../../src/input/objects.js';
 import { decodeText } from '../../src/input/text-input.js';
@@ -16,7 +17,10 @@ export function openFiles({ compare, charts, json }: Pick<Settings, 'compare' | 
   try {
     const before = compare === null ? null : readRun(compare);
     if (charts !== null) mkdirSync(charts, { recursive: true });
-    if (json !== null) closeSync(openSync(json, 'a'));
+    if (json !== null) {
+      mkdirSync(dirname(json), { recursive: true });
+      closeSync(openSync(json, 'a'));
+    }
     return before;
   } catch (error) {
     throw new UsageError(messageOf(error));
@@ -29,7 +33,12 @@ export function writeJson(path: string, run: object): void {
 
 function readRun(path: string): SavedRun {
   const text = decodeText(readFileSync(path));
-  const run: unknown = text.trimStart().startsWith('{') ? JSON.parse(text) : null;
+  let run: unknown;
+  try {
+    run = JSON.parse(text);
+  } catch {
+    // Refused below, with the name of the file.
+  }
   if (isObject(run) && Array.isArray(run['figures']) && run['figures'].every(isFigure))
     return run as unknown as SavedRun;
   throw new TypeError(`${path} is not a file written by --json.`);

@@ -125,4 +125,10 @@ test('at a fixed rate, a checkout is judged by its p99', () => {
   assert.is(compareWithCheckout({ ...withP99(20), checkout: withP99(10) }, 15).verdict, 'worse');
 });
 
+test('a script is told what only the command accepts', async () => {
+  assert.match(await refusal(reads, { json: 'run.json' }), 'Only the command has --json');
+  assert.match(await refusal({ loads: [reads] }), 'not a whole module');
+  assert.match(await refusal(reads, { runMs: '50' }), "but got '50'");
+});
+
 test.run();

@@ -65,6 +65,43 @@ test('each build gets its own instance of the module and of its files', async ()
   for (const path of paths) assert.match((await bench(path, '--checkout', root).ended).stdout, 'setup 1\nsetup 1\n');
 });
 
+test('a repeated SIGTERM does not cut the teardown short', async () => {
+  const source = `export const operation = () => new Promise(() => process.kill(process.pid, 'SIGTERM'));
+    export function teardown() {
+      process.kill(process.pid, 'SIGTERM');
+      console.log('torn down');
+    }`;
+  assert.match((await bench(save('signals.mjs', source)).ended).stdout, 'torn down');
+});
+
+test('loads beside an operation get a warning', async () => {
+  const source = `export const operation = ${READ}, loads = [{ name: 'small' }];`;
+  const { exitCode, stderr } = await bench(save('both.mjs', source)).ended;
+  assert.is(exitCode, 0);
+  assert.match(stderr, /warning: .*"loads" is ignored/);
+});
+
+test('--only takes names with commas, and --json creates its folder', async () => {
+  const source = `export const loads = ['1', '1,024', '2', '3'].map((name) => ({ name, operation: ${READ} }));`;
+  const json = join(folder, 'results', 'run.json');
+  const { exitCode, stderr } = await bench(save('commas.mjs', source), '--only', '1,024,2', '--json', json).ended;
+  assert.is(exitCode, 0, stderr);
+  assert.equal(readFileSync(json, 'utf8').match(/(?<="load": ")[^"]+/g), ['1,024', '2']);
+});
+
+for (const [mistake, advice] of [
+  [`stateMachine = './machine.mjs'`, /^bench: stateMachine must be a URL.*\n$/],
+  ['clusterOptions = { broker: 3 }', /^bench: .*Did you mean "brokers"\?\n$/],
+  ['clusterOptions = { nodes: 5 }', /use --nodes/],
+  ['setup = (=>', /To see the line/],
+] as const) {
+  test(`${mistake} is refused with advice`, async () => {
+    const { exitCode, stderr } = await bench(save('wrong.mjs', `export const operation = ${READ}, ${mistake};`)).ended;
+    assert.match(stderr, advice);
+    assert.is(exitCode, 2);
+  });
+}
+
 test('a forgotten await is named', async () => {
   const source = `export async function operation() { Promise.reject(new Error('lost')); }`;
   const { exitCode, stderr } = await bench(save('lost.mjs', source)).ended;
@@ -78,6 +115,8 @@ test('--compare reads a byte order mark, warns of other settings, and refuses a 
   const compare = async (text: string): Promise<string> =>
     (await bench(path, '--compare', save('saved.json', text)).ended).stderr;
   assert.match(await compare(`\uFEFF${saved}`), 'runMs was 400, and is now 100');
+  assert.match(await compare(saved.slice(0, -1)), 'saved.json is not a file written by --json');
+  assert.match(await compare(saved.replace('1 node', '3 nodes')), /It has "reads, 3 nodes.*measures "reads, 1 node/);
   assert.match(await compare('{"figures":[null]}'), 'is not a file written by --json');
 });
 
