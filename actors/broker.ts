@@ -44,6 +44,7 @@ import { certificateOf, readChunks, SocketServer, writeChunks } from '../src/run
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 import type { StoreResult } from '../src/store/broker-calls.js';
 import { BrokerStore } from '../src/store/broker-store.js';
+import { OffsetVersions } from '../src/metadata/groups/offset-versions.js';
 
 const SALT_BYTES = 16;
 /** The pause after a turn that threw. */
@@ -93,6 +94,7 @@ class BrokerActor implements BrokerControl {
     const { options, memory, lock, proposalTimeoutMs, seed } = context.config;
     this.#keepLock = lock === null ? null : lockKeeper(lock);
     const disk = memory === null ? createNodeDisk({ lock: must(lock, 'a lock') }) : createSharedDisk(memory);
+    const offsetVersions = new OffsetVersions(context.config.offsetVersions);
     const host = context.port('host');
     this.#controlled = new ControlledBroker(options, disk, {
       guard: this.#guard,
@@ -106,6 +108,7 @@ class BrokerActor implements BrokerControl {
       diskSpace: () => spaceOfDisk(options.folder),
       sendToBroker: (id, message) => this.#sendToBroker(id, message),
       wantImage: (index) => this.#store.wantImage(index),
+      offsetsVersion: (groupId) => offsetVersions.get(groupId),
       lookUp: (name, done) => {
         lookup(name, { all: true }, (error, found) =>
           this.#controlled.input(() => done(error ? [] : found.map(({ address }) => address))),

@@ -42,6 +42,7 @@ import { diskOf } from '../src/consensus/storage/node-memory.js';
 import { SnapshotKeeping } from '../src/consensus/storage/snapshot-keeping.js';
 import type { SnapshotStore } from '../src/consensus/storage/snapshot-store.js';
 import { createVolatileSnapshots } from '../src/consensus/storage/volatile-snapshots.js';
+import { OffsetVersions } from '../src/metadata/groups/offset-versions.js';
 
 /** The maximum size of committed entries in flight to this store. */
 const PULL_WINDOW_BYTES = 4 * 1024 * 1024;
@@ -394,12 +395,12 @@ interface Hosted {
 
 /** Loads the metadata machine, or the default export of the user's module. */
 async function loadHosted(config: StateStoreConfig): Promise<Hosted> {
-  const { stateMachine, brokerSessionTimeoutMs, keepsRules } = config;
+  const { stateMachine, offsetVersions, keepsRules } = config;
   if (stateMachine === null) {
-    const machine = createMetadataMachine();
+    const machine = createMetadataMachine(offsetVersions && new OffsetVersions(offsetVersions));
     return {
       machine,
-      controller: createController(machine, { brokerSessionTimeoutMs }),
+      controller: createController(machine, config),
       pendingRules: () => (keepsRules === true || machine.image().rules === NEWEST_RULES ? null : NEWEST_RULES),
       publish: (appliedIndex, post) => new Publisher(machine, appliedIndex, post),
     };

@@ -42,6 +42,7 @@ import { EffectiveSettings } from './settings/effective-settings.js';
 import { TopicDefaults } from './settings/topic-defaults.js';
 import { Traffic } from './traffic.js';
 import { TransactionCompleter } from './transaction-completer.js';
+import { OffsetCache } from './offset-cache.js';
 import { OffsetsTopic } from './offsets-topic.js';
 import { agedSince, agesKey } from '../metadata/ages.js';
 import { messageAgesIn } from '../metadata/message-ages.js';
@@ -83,6 +84,7 @@ export class Broker {
   readonly traffic = new Traffic();
   readonly transactionEnds = new TransactionCompleter(this);
   readonly coordinators = new Coordinators(this);
+  readonly offsetCache: OffsetCache;
   readonly offsetsTopic = new OffsetsTopic(this);
   readonly sharePartitions = new SharePartitions(this);
   readonly shareSessions = new ShareSessions(this, this.sharePartitions);
@@ -149,6 +151,7 @@ export class Broker {
     this.logs = new LogFolder(options, disk, shell);
     this.cleaner = new LogCleaner(this.logs);
     this.shell = shell;
+    this.offsetCache = new OffsetCache(shell);
     this.activityTracker = new ActivityTracker(this);
     this.#retention = new RetentionChecks(options.config ?? {}, shell.now());
     this.settings = EffectiveSettings.of(options, this.#image, String(options.id));
@@ -272,7 +275,7 @@ export class Broker {
       this.logs.keepOnly([...Array.from(this.#replicas.values(), ({ state }) => state), ...this.#unopened.values()]);
       for (const key of this.#unproven.keys) this.#unproven.compare(key, this.shell.now());
       const serve = (): void => {
-        this.transactionEnds.resumeAll();
+        this.transactionEnds.resumeAfterStart();
         done();
       };
       this.awaitImage(() => this.#unproven.isEmpty, serve, MAX_COMPARING_MS);

@@ -2,7 +2,7 @@
  * Which broker coordinates a group or a transactional id. Their state is in the metadata, so the choice only tells
  * clients where to send their requests. All brokers that know the same metadata make the same choice.
  */
-import { hashOf } from '../metadata/buckets.js';
+import { chooseCoordinator, chosenCoordinatorId, isServing } from '../metadata/coordinator-choice.js';
 import { coordinatorResource, type CoordinatorKind } from '../metadata/settings/resource-settings.js';
 import { settingsKey, type BrokerInfo } from '../metadata/model.js';
 import type { ViewImage } from '../metadata/watching/view-image.js';
@@ -11,11 +11,6 @@ interface CoordinatingBroker {
   readonly options: { readonly initialIds?: readonly number[] };
   readonly image: ViewImage;
   readonly runningIds: ReadonlySet<number>;
-}
-
-/** Whether the broker serves clients, which a draining broker still does. */
-export function isServing(info: Readonly<BrokerInfo> | undefined): boolean {
-  return info?.status === 'alive' || info?.status === 'draining';
 }
 
 export class Coordinators {
@@ -29,25 +24,18 @@ export class Coordinators {
     this.#broker = broker;
   }
 
-  /**
-   * Each key ranks the brokers in its own order (rendezvous hashing), so a broker failure moves only that broker's
-   * keys. As in Kafka, a broker that is added later takes no keys from the others.
-   */
   find(kind: CoordinatorKind, key: string): Readonly<BrokerInfo> | undefined {
     const { image, options, runningIds } = this.#broker;
     const chosen = image.brokers.get(this.chosenId(kind, key) ?? 0);
     if (isServing(chosen)) return chosen;
-    const serving = image.listBrokers().filter(isServing);
-    const initial = serving.filter(({ id }) => options.initialIds?.includes(id) === true);
-    const candidates = initial.length > 0 ? initial : serving.filter(({ id }) => runningIds.has(id));
-    const hash = hashOf(key);
-    return candidates.sort((one, other) => rankOf(hash, one.id) - rankOf(hash, other.id))[0];
+    const { initialIds = [] } = options;
+    const known = image.listBrokers().filter(({ id }) => initialIds.includes(id) || runningIds.has(id));
+    return chooseCoordinator(key, known.filter(isServing), initialIds);
   }
 
   /** The broker that `moveCoordinator` has chosen. */
   chosenId(kind: CoordinatorKind, key: string): number | undefined {
-    const id = this.#broker.image.settings.get(settingsKey(coordinatorResource(kind, key)))?.values['broker'];
-    return id === undefined ? undefined : Number(id);
+    return chosenCoordinatorId(this.#broker.image, kind, key);
   }
 
   /** Whether clients may have been sent to another broker than the current coordinator. */
@@ -68,12 +56,4 @@ export class Coordinators {
     if (image.settings === before.settings) return;
     for (const [key, { kind }] of image.settings) if (kind === 'coordinator') this.#movedKeys.add(key);
   }
-}
-
-/** The finalizer of MurmurHash3. Without it, keys that differ only at their end would rank the brokers alike. */
-function rankOf(hash: number, brokerId: number): number {
-  let rank = hash ^ Math.imul(brokerId, 0x9e3779b9);
-  rank = Math.imul(rank ^ (rank >>> 16), 0x85ebca6b);
-  rank = Math.imul(rank ^ (rank >>> 13), 0xc2b2ae35);
-  return (rank ^ (rank >>> 16)) >>> 0;
 }

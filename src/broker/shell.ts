@@ -60,6 +60,8 @@ export interface BrokerShell {
   diskSpace?(): { readonly totalBytes: number; readonly usableBytes: number } | null;
   /** Requests an image for this index. Needed when images are sent only on change. */
   wantImage?(index: number): void;
+  /** Changes before anyone can see a change to the group's offsets. Without it, offsets are not cached. */
+  offsetsVersion?(groupId: string): number;
   /** Passes on why a member of a group joins or leaves. */
   sendReason?(reason: GivenReason): void;
   /** Clients have changed the settings of this broker or of all, or the first image has come. */

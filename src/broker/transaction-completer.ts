@@ -22,6 +22,8 @@ const REPEAT_EVERY_MS = 100;
 const ASK_STORE_AGAIN_MS = 1_000;
 /** How long a response waits for markers. The metadata may still list a paused or cut-off broker as in sync. */
 const MAX_RESPONSE_DELAY_MS = 2_000;
+/** Kafka first looks for timed-out transactions this long after a broker's start, so a producer can still commit. */
+const FIRST_TIMEOUT_CHECK_MS = 10_000;
 
 export interface TransactionCompleterHost {
   readonly deadlines: Deadlines;
@@ -158,14 +160,22 @@ export class TransactionCompleter {
     });
   }
 
-  /** Takes over the transactions that another broker may have left unfinished. */
-  resumeAll(): void {
+  /** Takes over the transactions that were unfinished when this broker started. */
+  resumeAfterStart(): void {
+    this.resumeAll(FIRST_TIMEOUT_CHECK_MS);
+  }
+
+  /** Takes over the transactions that another broker may have left unfinished. Aborts none within `graceMs`. */
+  resumeAll(graceMs = 0): void {
     this.#host.shell.callStore('query', [{ type: 'list_transactions' }], (response) => {
       if (!('error' in response)) {
-        for (const transaction of response.value.value as DescribedTransaction[]) this.#take(transaction);
+        for (const transaction of response.value.value as DescribedTransaction[]) {
+          if (graceMs > 0 && transaction.state === 'Ongoing') this.watch(transaction.transactionalId, graceMs);
+          else this.#take(transaction);
+        }
         return;
       }
-      this.#host.deadlines.add(this.#host.shell.now() + ASK_STORE_AGAIN_MS, () => this.resumeAll());
+      this.#host.deadlines.add(this.#host.shell.now() + ASK_STORE_AGAIN_MS, () => this.resumeAll(graceMs));
     });
   }
 

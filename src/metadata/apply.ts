@@ -100,6 +100,7 @@ type LogEntry = Pick<OperationContext, 'index' | 'indexes'>;
 
 /** The draft's `changes` must be empty. Afterwards they are those of this operation. */
 export function applyCommand(draft: ImageDraft, command: Uint8Array, entry: LogEntry): OperationResult {
+  if (draft.groupsWithPendingOffsets.length > 0) draft.groupsWithPendingOffsets = [];
   return applyOperation(draft, decodeOperation(command), entry);
 }
 

@@ -31,6 +31,7 @@ export function draftOf(base: Image): ImageDraft {
     changedTransactions: new Map(),
     changedSettings: new Map(),
     committers: [],
+    groupsWithPendingOffsets: [],
     rules,
     recoveries,
     resetEpoch,

@@ -77,6 +77,8 @@ export interface ImageDraft {
   readonly changedSettings: Map<string, ResourceSettings | null>;
   /** Members that have committed offsets, which proves that they are alive. Not part of the image. */
   readonly committers: GroupHeartbeat[];
+  /** The groups for which the current operation has stored a transaction with offsets. */
+  groupsWithPendingOffsets: string[];
   /** The version of the rules for the next operation. */
   rules: number;
   recoveries: number;

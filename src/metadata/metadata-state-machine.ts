@@ -38,6 +38,7 @@ import { readSnapshot, writeSnapshot } from './snapshot.js';
 import type { ChangeRing } from './watching/change-ring.js';
 import type { KeptChange } from './watching/kept-change.js';
 import type { Group } from './groups/group-record.js';
+import type { OffsetVersions } from './groups/offset-versions.js';
 
 /**
  * Produces the root of the next image. Records are frozen when they are stored. Freezing every bucket too would cost a
@@ -66,7 +67,7 @@ export interface MetadataMachine extends HostedStateMachine {
   readonly indexes: () => Indexes;
 }
 
-export function createMetadataMachine(): MetadataMachine {
+export function createMetadataMachine(offsetVersions?: OffsetVersions): MetadataMachine {
   let image: Image = emptyImage();
   let indexes = indexesOf(image);
   const rebalances = new RebalanceHistory();
@@ -93,6 +94,7 @@ export function createMetadataMachine(): MetadataMachine {
     apply(command, { index }) {
       assert(isInBatch && draft !== null, 'operations are applied within a batch');
       const result = applyCommand(draft, command, { index, indexes });
+      offsetVersions?.record(draft, index);
       if (draft.changes.length === 0) return result;
       followChanges(indexes, draft.changes);
       rebalances.follow(draft, command);

@@ -127,6 +127,10 @@ export interface StateStoreConfig {
   /** Takes a snapshot after this many applied entries. */
   readonly snapshotEntries: number;
   readonly brokerSessionTimeoutMs: number;
+  /** The brokers that the cluster has started with. */
+  readonly initialBrokerIds?: readonly number[];
+  /** The memory of the cluster's `OffsetVersions`. */
+  readonly offsetVersions?: SharedArrayBuffer;
   /**
    * Other processes apply the same log, and may run an older program. So this store does not put new rules in force by
    * itself.

@@ -13,7 +13,7 @@ import { partitionKey } from '../log/partition-state.js';
 import { Operation } from '../security/access-rules.js';
 import type { Access } from '../security/access.js';
 import { isWrongCoordinator } from './shared/brokers.js';
-import { callGroups } from './shared/groups.js';
+import { callGroups, groupErrorOf } from './shared/groups.js';
 import { defineHandler, type RequestContext } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
 import { indexByPartition } from './shared/partition-index.js';
@@ -62,16 +62,17 @@ export const offsetFetchHandler = defineHandler({
             fetched({ groupId, errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, topics: [] });
             return;
           }
-          callGroups(broker, 'fetchOffsets', [groupId], (errorCode, all) => {
+          broker.offsetCache.readCommitted(groupId, (result) => {
+            const errorCode = 'error' in result ? groupErrorOf(result.error, 'fetchOffsets') : ErrorCode.NONE;
             // The start offsets of a share group are not commits.
-            const committed = (all ?? []).filter(({ finished }) => finished === undefined);
+            const committed = 'error' in result ? [] : result.value.filter(({ finished }) => finished === undefined);
             const found = markUnstable(topicsOf(broker, topics, afterClear(broker, groupId, committed)), pending);
             fetched({ groupId, errorCode, topics: hideForbidden(access, found, topics !== null) });
           });
         };
         // Read the pending offsets first, since a transaction that ends between the two reads changes the committed
         // offsets.
-        if (request.requireStable) readPending(broker, groupId, read);
+        if (request.requireStable) broker.offsetCache.readPending(groupId, read);
         else read([]);
       });
     };
@@ -101,17 +102,6 @@ function mergeGroups(groups: readonly RequestedGroup[]): RequestedGroup[] {
     ...same[0],
     topics: same.some(({ topics }) => topics === null) ? null : same.flatMap(({ topics }) => topics ?? []),
   }));
-}
-
-/** Reads the partitions whose offsets depend on an open transaction. Null: the metadata store did not respond. */
-function readPending(
-  broker: Broker,
-  groupId: string,
-  done: (pending: readonly TransactionPartition[] | null) => void,
-): void {
-  broker.shell.callStore('query', [{ type: 'pending_offsets', groupId }], (result) =>
-    done('error' in result ? null : (result.value.value as TransactionPartition[])),
-  );
 }
 
 /** Marks offsets that an open transaction may still change as unstable, so that the client asks again. */

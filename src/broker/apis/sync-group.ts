@@ -39,6 +39,7 @@ export const syncGroupHandler = defineHandler({
     const sync = (callback: typeof done): void =>
       callWithClaims(exchange, 'sync', [call, { timeoutMs: MAX_SYNC_WAIT_MS }], callback);
     const refusal = lacksProtocol(exchange) ? ErrorCode.INCONSISTENT_GROUP_PROTOCOL : refuseGroup(exchange, groupId);
+    if (refusal === undefined && assignments.length > 0) broker.offsetCache.prefetch(groupId);
     if (refusal === undefined) callAsMember(broker, request, sync, done);
     else done(refusal, null);
   },

@@ -60,6 +60,8 @@ export interface BrokerConfig {
   readonly listeners: readonly Listener[];
   /** The memory for the broker's logs. Null: the logs are in the folder given in its options. */
   readonly memory: SharedArrayBuffer | null;
+  /** The memory of the cluster's `OffsetVersions`. */
+  readonly offsetVersions: SharedArrayBuffer;
   /** The lock of the data folder. Null: there is no folder. */
   readonly lock: HeldLock | null;
   /** The timeout of calls to the metadata store. */

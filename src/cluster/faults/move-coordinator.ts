@@ -1,5 +1,5 @@
 /** `cluster.moveCoordinator()`: records the choice in the metadata, and waits until the running brokers know it. */
-import { isServing } from '../../broker/coordinators.js';
+import { isServing } from '../../metadata/coordinator-choice.js';
 import { ClusterError, invalid } from '../../errors/errors.js';
 import type { KafkaClient } from '../../kafka/client/client.js';
 import {

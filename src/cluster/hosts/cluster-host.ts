@@ -30,6 +30,7 @@ import { keepRemovingMember, keepAddingVoter } from './membership.js';
 import { IsolationState } from '../isolation/isolation-state.js';
 import { RunningBrokers } from './running-brokers.js';
 import { Changes } from '../../store/waiting.js';
+import { OffsetVersions } from '../../metadata/groups/offset-versions.js';
 
 export class ClusterHost {
   readonly clusterId: string;
@@ -43,6 +44,7 @@ export class ClusterHost {
   readonly membership = new MembershipView(this.nodes);
   readonly #limits: RaftLimits;
   readonly #storage: ClusterStorage;
+  readonly #offsetVersions = new OffsetVersions();
   #leaderAnnounced: string | null = null;
   #mayQuiesce = true;
   readonly #health = new HealthMonitor(this.events, () => this.status());
@@ -89,6 +91,7 @@ export class ClusterHost {
       clusterId: this.clusterId,
       options,
       store,
+      offsetVersions: this.#offsetVersions.memory,
       lock: storage.lock,
       connectRegistry: (id) => this.registry.connect(id),
       found: (finding) => this.events.emit('finding', { ...finding }),
@@ -176,6 +179,7 @@ export class ClusterHost {
       system: this.system,
       options: this.options,
       limits: this.#limits,
+      offsetVersions: this.#offsetVersions.memory,
       onStart: (instance, nodePort, storePort) => {
         this.router.attachNode(id, instance.hello.instanceId, nodePort, storePort);
         for (const port of [nodePort, storePort]) this.system.hold(port);

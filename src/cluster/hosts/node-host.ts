@@ -42,6 +42,8 @@ export interface NodeHostOptions {
   readonly system: ActorSystem;
   readonly options: ResolvedOptions;
   readonly limits: RaftLimits;
+  /** The memory of the cluster's `OffsetVersions`. */
+  readonly offsetVersions: SharedArrayBuffer;
   /** Called when a new incarnation starts, with its data ports. Its links must then be attached. */
   onStart(instance: NodeInstance, nodePort: MessagePort, storePort: MessagePort): void;
   /** Called when the node's threads have ended, for whatever reason. */
@@ -162,6 +164,8 @@ export class NodeHost {
         bootstrap,
         snapshotEntries: options.snapshotEntries,
         brokerSessionTimeoutMs: options.brokerSessionTimeoutMs,
+        initialBrokerIds: options.brokers.initial.map(({ id }) => id),
+        offsetVersions: this.#options.offsetVersions,
       },
       ports: { host: hostStore.port2, node: nodeStore.port2 },
       runsUserModule: options.stateMachine !== null,

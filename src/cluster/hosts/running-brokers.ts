@@ -39,6 +39,8 @@ export interface RunningBrokersOptions extends Pick<BrokerHostOptions, 'connectR
   readonly options: ResolvedOptions;
   readonly store: MetadataStore;
   readonly lock: HeldLock | null;
+  /** The memory of the cluster's `OffsetVersions`. */
+  readonly offsetVersions: SharedArrayBuffer;
   readonly found: (finding: Finding) => void;
 }
 
@@ -247,6 +249,7 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
       config: {
         listeners,
         lock,
+        offsetVersions: this.#options.offsetVersions,
         proposalTimeoutMs,
         seed: (options.seed + id) >>> 0,
         memory: files === null ? createSharedMemory() : null,

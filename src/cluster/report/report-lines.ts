@@ -158,7 +158,7 @@ function clientLines(seen: TestActivity): string[] {
   );
   const lateLines = late.map(
     (start) =>
-      `${nameOf(start)} began to read topic ${start.topic} at its end, at ${timeOf(seen, start.at)}, and so after messages of this test`,
+      `${nameOf(start)} began to read topic ${start.topic} at its end, at ${timeOf(seen, start.at)}, and so after messages of this test; to receive them, wait for the consumers before sending, or read from the beginning`,
   );
   return [
     ...new Set([...lateLines, ...stoppedFetchLines(seen), ...clients.flatMap((client) => clientText(seen, client))]),

@@ -27,6 +27,8 @@ const PROPOSE_AGAIN_MS = 1_000;
  * that has returned in the meantime.
  */
 const FENCE_AGAIN_SESSIONS = 4;
+/** A broker sends four heartbeats in a session, so it has missed one after this part of its session. */
+const SILENT_AFTER_SESSIONS = 1 / 3;
 
 export class BrokerSessions implements ControllerPart {
   readonly #timeoutMs: number;
@@ -83,6 +85,12 @@ export class BrokerSessions implements ControllerPart {
     if (type === null) return { value: { fenced: isFenced(info), mayShutDown: shuttingDown && isFenced(info) } };
     this.#begin(session, type);
     return new NotYet(brokerKey(brokerId));
+  }
+
+  /** Whether the broker's heartbeat is overdue. */
+  isSilent(info: Readonly<BrokerInfo>, now: number): boolean {
+    const session = this.#sessionOf(info);
+    return session !== undefined && now - session.contactAt > SILENT_AFTER_SESSIONS * this.#timeoutMs;
   }
 
   /** Adds the latest heartbeats that this node has received, which are not all in the log. */

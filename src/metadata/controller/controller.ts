@@ -1,9 +1,10 @@
 /**
  * The controller on the leader node, which makes the time-driven changes to the metadata. Pure: it derives operations
- * from an image, the received heartbeats and the current time. Its parts are independent of each other.
+ * from an image, the received heartbeats and the current time.
  */
 import { BrokerSessions } from './broker-sessions.js';
 import type { ControllerPart } from './controller-part.js';
+import { CoordinatorStates } from './coordinator-states.js';
 import { PeriodicElections, balanceLeaders, electLeaderless } from './elections.js';
 import { GroupTimers } from './group-timers.js';
 import { TransactionExpiry } from './transaction-expiry.js';
@@ -28,6 +29,8 @@ import type { NotYet } from '../../consensus/state-machine/state-machine.js';
 
 export interface ControllerOptions {
   readonly brokerSessionTimeoutMs: number;
+  /** The brokers that the cluster has started with. Without any, no timer depends on a coordinator. */
+  readonly initialBrokerIds?: readonly number[];
 }
 
 type ControlledMachine = Pick<MetadataMachine, 'image' | 'takeCommitters' | 'showThrough'>;
@@ -51,21 +54,24 @@ class Controller implements HostedController {
   readonly #time: ObservedTime;
   readonly #brokers: BrokerSessions;
   #groups = new GroupTimers(0);
-  readonly #periodic: readonly ControllerPart[] = [
-    new PeriodicElections(
-      balanceLeaders,
-      (image) => clusterSetting(image, 'leader.imbalance.check.interval.seconds') * 1_000,
-    ),
-    new PeriodicElections(electLeaderless, (image) => clusterSetting(image, 'unclean.leader.election.interval.ms')),
-    new TransactionExpiry(),
-  ];
+  readonly #coordinators: CoordinatorStates | null;
+  readonly #periodic: readonly ControllerPart[];
   #leads = false;
 
-  constructor(machine: ControlledMachine, { brokerSessionTimeoutMs }: ControllerOptions) {
+  constructor(machine: ControlledMachine, { brokerSessionTimeoutMs, initialBrokerIds = [] }: ControllerOptions) {
     this.#machine = machine;
     this.#tickIntervalMs = brokerSessionTimeoutMs / TICKS_PER_SESSION;
     this.#time = new ObservedTime(2 * this.#tickIntervalMs);
     this.#brokers = new BrokerSessions(brokerSessionTimeoutMs);
+    this.#coordinators = initialBrokerIds.length === 0 ? null : new CoordinatorStates(initialBrokerIds, this.#brokers);
+    this.#periodic = [
+      new PeriodicElections(
+        balanceLeaders,
+        (image) => clusterSetting(image, 'leader.imbalance.check.interval.seconds') * 1_000,
+      ),
+      new PeriodicElections(electLeaderless, (image) => clusterSetting(image, 'unclean.leader.election.interval.ms')),
+      new TransactionExpiry(this.#coordinators),
+    ];
     machine.showThrough((image) => (this.#leads ? this.#brokers.withHeartbeats(image) : image));
   }
 
@@ -73,7 +79,7 @@ class Controller implements HostedController {
     this.#leads = true;
     const observed = this.#observed(moment);
     this.#brokers.lead();
-    this.#groups = new GroupTimers(observed.now);
+    this.#groups = new GroupTimers(observed.now, this.#coordinators);
     for (const part of this.#periodic) part.lead(observed);
   }
 

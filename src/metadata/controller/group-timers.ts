@@ -3,6 +3,9 @@
  * Each leadership starts with new timers, so that every member gets a full session and every rebalance its full
  * timeout. Pure: the caller passes in all times. It must deliver the heartbeats that have arrived before it asks what
  * is due, or a stall of its own thread would look like missed heartbeats.
+ *
+ * Kafka keeps these timers in the group's coordinator. So for a group of Kafka clients, nothing expires while that
+ * broker does not run, and the timers restart with each new coordinator.
  */
 import { must } from '../../errors/assert.js';
 import type { ErrorValue } from '../../errors/errors.js';
@@ -20,6 +23,7 @@ import type { GroupHeartbeat } from '../groups/queries.js';
 import { expiry } from '../groups/retention.js';
 import type { Image } from '../image.js';
 import { checkIntervalMs, clusterSetting, offsetsRetentionMs } from '../settings/cluster-settings.js';
+import type { CoordinatorStates } from './coordinator-states.js';
 
 /** The total length of member ids in one operation, which keeps it below etcd's limit of 1 MiB. */
 const ID_LENGTH_PER_OPERATION = 128_000;
@@ -57,6 +61,8 @@ interface WatchedGroup {
   checkAt: number;
   /** Something was due at the last check. More may be due as soon as the group has changed. */
   isDue: boolean;
+  /** The broker epoch of the latest coordinator. Null: there has been none. */
+  coordinatorEpoch: number | null;
 }
 
 /** The groups in one bucket of the image. */
@@ -75,8 +81,13 @@ export class GroupTimers {
   #seen: Image['groups'] | null = null;
   #nextDueAt = Number.NEGATIVE_INFINITY;
   #retentionCheckedAt: number;
+  readonly #coordinators: CoordinatorStates | null;
+  /** What decided the coordinators at the last check. */
+  #seenChoice: Pick<Image, 'brokers' | 'settings'> | null = null;
 
-  constructor(now: number) {
+  /** `coordinators`: null in a cluster without brokers. */
+  constructor(now: number, coordinators: CoordinatorStates | null = null) {
+    this.#coordinators = coordinators;
     this.#retentionCheckedAt = now;
   }
 
@@ -101,7 +112,7 @@ export class GroupTimers {
     if (refusal !== undefined) return refusal.error;
     const current = isConsumer(member) ? member.consumer.memberEpoch : group.generation;
     if (generation !== current) return illegalGeneration({ ...group, generation: current }, generation).error;
-    must(this.#watch(group, now).members.get(memberId), 'every member is watched').heardAt = now;
+    must(this.#watch(image, group, now).members.get(memberId), 'every member is watched').heardAt = now;
     const mustJoin = isConsumer(member) ? shouldJoinAgain(group, member) : group.state === 'PreparingRebalance';
     return mustJoin ? rebalanceInProgress(group).error : null;
   }
@@ -109,7 +120,7 @@ export class GroupTimers {
   /** Renews the session of a consumer protocol member. */
   onConsumerHeartbeat(image: Image, groupId: string, memberId: string, now: number): void {
     const group = findGroup(image, groupId)?.group;
-    const member = group === undefined ? undefined : this.#watch(group, now).members.get(memberId);
+    const member = group === undefined ? undefined : this.#watch(image, group, now).members.get(memberId);
     if (member !== undefined) member.heardAt = now;
   }
 
@@ -127,6 +138,7 @@ export class GroupTimers {
       clusterSetting(image, 'offsets.retention.check.interval.ms'),
       offsetsRetentionMs(image),
     );
+    this.#followCoordinators(image, now);
     const checksRetention = now >= this.#retentionCheckedAt + intervalMs;
     if (image.groups === this.#seen && now < this.#nextDueAt && !checksRetention) return [];
     this.#seen = image.groups;
@@ -137,8 +149,8 @@ export class GroupTimers {
       for (const groupId of known?.records.keys() ?? []) if (!records.has(groupId)) this.#groups.delete(groupId);
       let checkAt = Number.POSITIVE_INFINITY;
       for (const { group } of records.values()) {
-        const watched = this.#watch(group, now);
-        if (now >= watched.checkAt) proposals.push(...this.#check(watched, now));
+        const watched = this.#watch(image, group, now);
+        if (now >= watched.checkAt) proposals.push(...this.#check(image, watched, now));
         checkAt = Math.min(checkAt, watched.checkAt);
       }
       this.#buckets[index] = { records, checkAt };
@@ -154,25 +166,57 @@ export class GroupTimers {
     return proposals;
   }
 
-  #check(watched: WatchedGroup, now: number): GroupProposal[] {
+  #followCoordinators(image: Image, now: number): void {
+    if (this.#coordinators === null) return;
+    if (this.#coordinators.areAllDown(image)) this.#retentionCheckedAt = now;
+    const { brokers, settings } = image;
+    if (brokers === this.#seenChoice?.brokers && settings === this.#seenChoice.settings) return;
+    this.#seenChoice = { brokers, settings };
+    for (const [groupId, watched] of this.#groups) {
+      const epoch = this.#coordinators.epochOf(image, groupId);
+      // A paused broker that no other has replaced goes on with its timers.
+      if (epoch === null || epoch === watched.coordinatorEpoch) continue;
+      if (hasOnlyClients(watched.group)) restartTimers(watched, now);
+      watched.coordinatorEpoch = epoch;
+    }
+  }
+
+  #check(image: Image, watched: WatchedGroup, now: number): GroupProposal[] {
     const proposal = dueOf(watched, now);
     watched.isDue = proposal !== null;
     watched.checkAt = proposal === null ? nextDeadline(watched, watched.group.members) : now + PROPOSE_AGAIN_MS;
-    return proposal === null ? [] : [proposal];
+    if (proposal === null) return [];
+    const lacksCoordinator = this.#coordinators?.isRunning(image, watched.group.groupId, now) === false;
+    return lacksCoordinator && hasOnlyClients(watched.group) ? [] : [proposal];
   }
 
-  #watch(group: Group, now: number): WatchedGroup {
+  #watch(image: Image, group: Group, now: number): WatchedGroup {
     const known = this.#groups.get(group.groupId);
     if (known?.group === group) return known;
-    const watched = known ?? watchFrom(emptyGroup(group.groupId, 0), now);
+    const watched =
+      known ?? watchFrom(emptyGroup(group.groupId, 0), this.#coordinators?.epochOf(image, group.groupId) ?? null, now);
     if (known === undefined) this.#groups.set(group.groupId, watched);
     follow(watched, group, now);
     return watched;
   }
 }
 
-function watchFrom(group: Group, now: number): WatchedGroup {
-  return { group, joinSince: now, syncSince: now, members: new Map(), checkAt: now, isDue: false };
+function watchFrom(group: Group, coordinatorEpoch: number | null, now: number): WatchedGroup {
+  return { group, joinSince: now, syncSince: now, members: new Map(), checkAt: now, isDue: false, coordinatorEpoch };
+}
+
+/** Members that use the store's API need no broker. */
+function hasOnlyClients({ members }: Group): boolean {
+  return [...members].every(({ client }) => client !== undefined);
+}
+
+function restartTimers(watched: WatchedGroup, now: number): void {
+  watched.joinSince = now;
+  watched.syncSince = now;
+  for (const member of watched.members.values()) {
+    member.heardAt = now;
+    member.behindSince = Math.max(member.behindSince, now);
+  }
 }
 
 /**

@@ -6,10 +6,16 @@ import type { Operation } from '../model.js';
 import { checkIntervalMs, clusterSetting } from '../settings/cluster-settings.js';
 import { expiredIds } from '../transactions/expiry.js';
 import type { ControllerPart } from './controller-part.js';
+import type { CoordinatorStates } from './coordinator-states.js';
 
 export class TransactionExpiry implements ControllerPart {
+  readonly #coordinators: CoordinatorStates | null;
   #checkedAt = 0;
   #intervalMs = Number.POSITIVE_INFINITY;
+
+  constructor(coordinators: CoordinatorStates | null = null) {
+    this.#coordinators = coordinators;
+  }
 
   lead({ now }: Moment): void {
     this.#checkedAt = now;
@@ -20,6 +26,7 @@ export class TransactionExpiry implements ControllerPart {
       clusterSetting(image, 'transaction.remove.expired.transaction.cleanup.interval.ms'),
       clusterSetting(image, 'transactional.id.expiration.ms'),
     );
+    if (this.#coordinators?.areAllDown(image) === true) this.#checkedAt = now;
     if (now < this.nextDueAt()) return [];
     this.#checkedAt = now;
     const isDue = has(image.rules, 'brokerSettings') && expiredIds(image, unixMs).length > 0;

@@ -49,6 +49,7 @@ const NO_CHANGES: ReadonlyMap<string, Transaction | null> = new Map();
 
 export function putTransaction(draft: ImageDraft, transaction: Transaction): void {
   draft.changedTransactions.set(transaction.transactionalId, frozen(transaction));
+  for (const { groupId } of transaction.offsets) draft.groupsWithPendingOffsets.push(groupId);
 }
 
 /** Updates and stores a transaction, and returns the new record. */

@@ -117,6 +117,18 @@ mistake(
   },
 );
 
+mistake(
+  'a send overtakes a consumer that has joined its group, and has left again',
+  [UNDELIVERED, /client biller began to read topic orders at its end.*wait for the consumers before sending/],
+  async (scenario) => {
+    const consumer = await scenario.consume('orders', { runs: false });
+    await scenario.cluster.disturbRequests({ api: 'OffsetFetch', hold: scenario.order });
+    await consumer.run({ eachMessage: () => Promise.resolve() });
+    await scenario.cluster.waitForConsumers('billing');
+    await consumer.disconnect();
+  },
+);
+
 mistake('the service has another address', [UNDELIVERED, /Client +none was connected to 127/], (scenario) =>
   scenario.order(),
 );

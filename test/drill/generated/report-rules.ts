@@ -287,7 +287,7 @@ function clientRules(view: View): Rule[] {
       },
     ],
     [
-      `began to read topic (\\w+) at its end, at ${TIME}, and so after messages of this test`,
+      `began to read topic (\\w+) at its end, at ${TIME}, and so after messages of this test; to receive them, wait for the consumers before sending, or read from the beginning`,
       (topic, time) => {
         const positions = own('fetch')[1].flatMap(({ entries }) => entries);
         const isSkipped = (message: Entry) => isPast(positions.find(beside(message)), message);

@@ -26,9 +26,12 @@ export class ControllerTester {
   readonly #controller: HostedController;
 
   /** Registers brokers 1, 2, …, whose epochs are their ids. The controller leads from the start. */
-  constructor(brokers: number) {
+  constructor(brokers: number, initialBrokerIds: readonly number[] = []) {
     this.metadata = createTester(brokers);
-    this.#controller = createController(this.metadata.machine, { brokerSessionTimeoutMs: SESSION_MS });
+    this.#controller = createController(this.metadata.machine, {
+      brokerSessionTimeoutMs: SESSION_MS,
+      initialBrokerIds,
+    });
     this.lead();
   }
 

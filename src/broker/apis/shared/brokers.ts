@@ -2,7 +2,7 @@
 import type { BrokerInfo } from '../../../metadata/model.js';
 import type { CoordinatorKind } from '../../../metadata/settings/resource-settings.js';
 import type { Broker } from '../../broker.js';
-import { isServing } from '../../coordinators.js';
+import { isServing } from '../../../metadata/coordinator-choice.js';
 import { advertisedText, parseAddress, type Address } from '../../endpoints.js';
 import { refusesLikeKafka } from '../../findings/findings.js';
 import type { RequestContext } from './handler.js';

@@ -5,7 +5,7 @@
 import type { RequestOf } from '../../../kafka/protocol/api.js';
 import type { fetch } from '../../../kafka/protocol/schemas/records.js';
 import type { Broker } from '../../broker.js';
-import { isServing } from '../../coordinators.js';
+import { isServing } from '../../../metadata/coordinator-choice.js';
 import type { Replica } from '../../replication/replica.js';
 import type { RequestContext } from './handler.js';
 

@@ -1,0 +1,48 @@
+/** What the controller knows of the brokers that coordinate Kafka's clients. */
+import { chooseCoordinator, chosenCoordinatorId, isServing } from '../coordinator-choice.js';
+import { listBrokers, type Image } from '../image.js';
+import type { BrokerInfo } from '../model.js';
+import type { BrokerSessions } from './broker-sessions.js';
+
+export class CoordinatorStates {
+  readonly #initialIds: readonly number[];
+  readonly #sessions: Pick<BrokerSessions, 'isSilent'>;
+  #seen: Image['brokers'] | null = null;
+  #serving: readonly Readonly<BrokerInfo>[] = [];
+
+  /** `initialIds`: the brokers that the cluster has started with. */
+  constructor(initialIds: readonly number[], sessions: Pick<BrokerSessions, 'isSilent'>) {
+    this.#initialIds = initialIds;
+    this.#sessions = sessions;
+  }
+
+  areAllDown(image: Image): boolean {
+    return this.#servingIn(image).length === 0;
+  }
+
+  /** Identifies the registration of the group's coordinator. Null: it has none. */
+  epochOf(image: Image, groupId: string): number | null {
+    return this.#find(image, groupId)?.brokerEpoch ?? null;
+  }
+
+  /** A paused coordinator takes no heartbeats, well before it is fenced. */
+  isRunning(image: Image, groupId: string, now: number): boolean {
+    const coordinator = this.#find(image, groupId);
+    return coordinator !== undefined && !this.#sessions.isSilent(coordinator, now);
+  }
+
+  #find(image: Image, groupId: string): Readonly<BrokerInfo> | undefined {
+    const serving = this.#servingIn(image);
+    const chosenId = chosenCoordinatorId(image, 'group', groupId);
+    return serving.find(({ id }) => id === chosenId) ?? chooseCoordinator(groupId, serving, this.#initialIds);
+  }
+
+  /** A broker without logs exists only in the metadata. */
+  #servingIn(image: Image): readonly Readonly<BrokerInfo>[] {
+    if (image.brokers !== this.#seen) {
+      this.#seen = image.brokers;
+      this.#serving = listBrokers(image).filter((info) => info.logs !== undefined && isServing(info));
+    }
+    return this.#serving;
+  }
+}
