@@ -16,4 +16,14 @@ test('otherwise the last 25 lines are shown', () => {
   assert.equal(linesOf([...diff, 'Error: no row']), [...diff.slice(-24), 'Error: no row']);
 });
 
+test("node:test's assertion is shown instead of its suite's failure or a client's later error", () => {
+  const later = ["  failureType: 'subtestsFailed'", "  error: '1 subtest failed'", 'KafkaJSError: closed', ...diff];
+  for (const error of [
+    "    error: 'the basket has changed'",
+    '    error: |-',
+    'AssertionError [ERR_ASSERTION]: no tea',
+  ])
+    assert.is(linesOf(["    failureType: 'testCodeFailure'", error, ...diff, ...later])[0], error);
+});
+
 test.run();

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { createHider, hiddenIn, secretsOf } from '../../src/cli/run/secrets.js';
 import { fails, gated } from '../../src/drill/verdicts/gate.js';
 import { checkKnown, KnownFailures } from '../../src/drill/verdicts/known.js';
-import { reportText } from '../../src/drill/output/report-text.js';
+import { failureLines, reportText, resultLine } from '../../src/drill/output/report-text.js';
 import { junitXml } from '../../src/drill/output/junit.js';
 import { inRounds, neededFor, shardOf } from '../../src/drill/plan/schedule.js';
 import { resultOfGap } from '../../src/drill/verdicts/verdict.js';
@@ -345,6 +345,15 @@ test('a token is hidden even if its header is long or its JSON is indented', () 
     const token = `${encode({ alg: 'RS256', x5c: ['a'.repeat(2_000)] }, indent)}.${encode({ sub: 'me' }, indent)}.c2ln`;
     assert.is(createHider([])(`sent ${token} twice`), 'sent [hidden] twice');
   }
+});
+
+test('a failure is called permitted only if it does not fail the drill', () => {
+  const textOf = (failOn: 'any' | 'harm'): string =>
+    gated([result('ack-lost:b:c', { permitted: 'duplicates' })], { failOn, known: new Set() })
+      .flatMap((each) => [resultLine(each), ...failureLines(each)])
+      .join();
+  assert.not.match(textOf('any'), /permit/i);
+  assert.match(textOf('harm'), 'permitted duplicates');
 });
 
 test.run();

@@ -6,7 +6,7 @@ import { Account } from '../../src/drill/evidence/account.js';
 import { earlyCommits } from '../../src/drill/evidence/early-commits.js';
 import { runOf } from '../../src/drill/evidence/groups.js';
 import type { ServiceClients } from '../../src/drill/evidence/output-topics.js';
-import { fails, gated } from '../../src/drill/verdicts/gate.js';
+import { fails, gated, isUnproven } from '../../src/drill/verdicts/gate.js';
 import { SERVICE_LISTENER } from '../../src/drill/service/service.js';
 import { reportText } from '../../src/drill/output/report-text.js';
 import type { Hit, Recording } from '../../src/drill/recording.js';
@@ -738,6 +738,15 @@ test('the text explains a failure, keeps escapes out of the terminal, and claims
   const unreached = text(checked('outage', WORKED, { end: 'passed', hit: null }));
   assert.match(unreached, 'this drill shows nothing');
   assert.not.match(unreached, 'passed');
+});
+
+test('a run whose output was only cut off is repeated, but not one with other output', () => {
+  const isRepeated = (values: string, end: 'failed' | 'timed-out'): boolean => {
+    const run = [...READ, write(10, 'a', REFUSED, HIT), write(2_000, values, { offset: 0 })];
+    return isUnproven(checked('outage', run, { at: 2_100, end }));
+  };
+  for (const end of ['failed', 'timed-out'] as const)
+    assert.equal([isRepeated('a', end), isRepeated('ax', end)], [true, false]);
 });
 
 test.run();

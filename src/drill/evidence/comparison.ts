@@ -21,6 +21,8 @@ export interface Evidence {
   readonly remedy?: string | undefined;
   /** Whether to report this evidence even if the test has passed. */
   readonly isNotable?: boolean;
+  /** Whether it says only that a topic lacks its last messages, which nobody tried to write. */
+  readonly isPrefix?: boolean;
   /** Whether to report it also if the test has passed before the client recovered. */
   readonly isAlwaysShown?: boolean;
 }

@@ -69,7 +69,9 @@ export function ofUnwritten(
     return [
       ...(unknown.length > 0 ? [{ ...ofFailed(comparison, balance, 'changed', unknown), isNotable: false }] : []),
       ...Array.from(outcomes, ([outcome, all]) => ofFailed(comparison, balance, outcome, all)),
-      ...(unsent.length > 0 && isBeginning ? [{ kind, text: numbersOf(balance), isNotable: true } as const] : []),
+      ...(unsent.length > 0 && isBeginning
+        ? [{ kind, text: numbersOf(balance), isNotable: true, isPrefix: true } as const]
+        : []),
     ];
   };
   const byTopic = groupBy(lost, ({ topic }) => topic).values();

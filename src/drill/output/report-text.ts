@@ -17,11 +17,11 @@ const OUTCOMES: readonly DrillOutcome[] = [
   'ended-before-recovery',
   'not-reached',
 ];
-const PERMITTED = {
+const EFFECTS = {
   duplicates:
-    'At-least-once delivery permits these duplicates. Make the service idempotent, or let the test accept them if they do no harm.',
+    'At-least-once delivery can cause these duplicates. Make the service idempotent, or let the test accept them if they do no harm.',
   delay:
-    'At-least-once delivery permits this delay. The rest came late, or was still uncommitted or being retried. If the service still runs, let the test wait longer.',
+    'At-least-once delivery can cause this delay. The rest came late, or was still uncommitted or being retried. If the service still runs, let the test wait longer.',
 } as const;
 const ONLY_KAFKA = "This covers only the topics. Read the test's error, since brokers cannot see a database or an API.";
 const UNNOTICED = 'It passed, but a lost message fails --fail-on harm. Let the test check that all messages arrive.';
@@ -85,7 +85,7 @@ export function resultLine(result: DrillResult, paint: Paint = PLAIN): string {
   const colour = fails(result) ? paint.red : result.outcome === 'passed' ? paint.green : paint.yellow;
   const { permitted, excused } = result;
   const labels = [
-    ...(permitted === null ? [] : [`permitted ${permitted}`]),
+    ...(permitted === null ? [] : [excused === 'permitted' ? `permitted ${permitted}` : permitted]),
     ...(excused === null ? [] : [EXCUSES[excused]]),
   ];
   const label = labels.length === 0 ? '' : `  (${labels.join('; ')})`;
@@ -144,7 +144,10 @@ export function failureLines(result: DrillResult, paint = PLAIN): string[] {
       evidence.length > 0 ? evidence : ['The topics have the messages of the quiet runs. See the output of the test.'],
     ),
     ...entry('Accounts', tableLines(result.accounts)),
-    ...entry('Permitted', permitted === null ? [] : [PERMITTED[permitted], ONLY_KAFKA]),
+    ...entry(
+      result.excused === 'permitted' ? 'Permitted' : 'Effect',
+      permitted === null ? [] : [EFFECTS[permitted], ONLY_KAFKA],
+    ),
     ...entry('Remedy', result.remedy === null ? [] : [result.remedy]),
     ...entry('Test', [failures === 0 ? UNNOTICED : `It broke in ${failures} of ${counted(runs, 'run')}${how}.`]),
     ...entry('Output', output === '' ? ['(none)'] : quoted(output)),
@@ -193,7 +196,7 @@ function summaryLines({ ok, plan, results, durationMs }: DrillReport): string[] 
     ],
     [
       count('flaky') > 0,
-      'A flaky run broke once without a cause that the brokers saw, and passed again. It does not fail the drill.',
+      'A flaky run broke once without harm that the brokers saw, and passed again. It does not fail the drill.',
     ],
     [count('timed-out') > 0, 'If the service only needs more time, set --timeout (timeoutMs).'],
     [

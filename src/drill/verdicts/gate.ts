@@ -13,10 +13,12 @@ interface Rules {
 }
 
 /**
- * Whether the test broke once without a cause that the brokers saw. Only further runs can tell if the fault caused it.
+ * Whether the test broke once without a cause that the brokers saw, or just ran out of time. Only further runs can
+ * tell if the fault caused it.
  */
 export function isUnproven(result: DrillResult): boolean {
-  return isBroken(result) && result.failures === 1 && !result.hasEvidence;
+  const mayBeChance = !result.hasEvidence || (result.isCutOff === true && !result.hasLoss);
+  return isBroken(result) && result.failures === 1 && mayBeChance;
 }
 
 /** Decides which failures count. `results` must include all runs of each place. */

@@ -69,6 +69,7 @@ export function check(step: Step, trial: Trial, background: Background): DrillRe
     evidence: shown.map(({ text }) => text),
     accounts: accountsOf(comparison, hasBroken, losses),
     hasEvidence: shown.some(({ kind }) => kind !== 'unproven' && kind !== 'note'),
+    isCutOff: isCutOff(trial, seen),
     hasLoss: losses.length > 0,
     excused: null,
     sameCauseAs: null,
@@ -82,6 +83,17 @@ export function check(step: Step, trial: Trial, background: Background): DrillRe
     failures: hasBroken ? 1 : 0,
     durationMs: Math.round(recording.endedAt - recording.startedAt),
   };
+}
+
+function isCutOff({ end, hasServiceFailed = false }: Trial, evidence: readonly Evidence[]): boolean {
+  const wasEnded = end === 'timed-out';
+  const isHarm = ({ kind, isPrefix = false }: Evidence): boolean =>
+    kind === 'lost' || (kind === 'changed' && !(wasEnded && isPrefix));
+  if (end === 'passed' || hasServiceFailed || evidence.some(isHarm)) return false;
+  return (
+    wasEnded ||
+    evidence.some(({ kind, isNotable = false, isPrefix = false }) => isPrefix || (kind === 'delay' && isNotable))
+  );
 }
 
 function struckTest({ recording, hit }: Trial, outcome: DrillOutcome): string | null {

@@ -1,4 +1,6 @@
 /** Checks what a drill with `failOn: 'harm'` has decided about a run. */
+import { failureLines, resultLine } from '../../../src/drill/output/report-text.js';
+import { gated } from '../../../src/drill/verdicts/gate.js';
 import type { Drilled } from './faults.js';
 import { NO_RESPONSE } from './ledger.js';
 import { GROUP } from './service.js';
@@ -26,7 +28,21 @@ export function checkVerdict(drilled: Drilled): string[] {
     'duplicates are permitted, but nothing was repeated': result.permitted === 'duplicates' && !truth.hasRepeats,
     'duplicates are permitted, but results are missing': result.permitted === 'duplicates' && truth.missing.length > 0,
   };
-  return Object.keys(errors).filter((error) => errors[error]);
+  return [...Object.keys(errors).filter((error) => errors[error]), ...checkPlainWording(drilled, truth)];
+}
+
+/** Checks what a drill without `failOn: 'harm'` would print about the same run. */
+function checkPlainWording({ result }: Drilled, truth: Truth): string[] {
+  const text = gated([{ ...result, excused: null }], { failOn: 'any', known: new Set() })
+    .flatMap((plain) => [resultLine(plain), ...failureLines(plain)])
+    .join('\n');
+  const errors = {
+    'a plain drill calls a failure permitted': /permit/i.test(text),
+    'duplicates are called the effect, but nothing was repeated':
+      text.includes('can cause these duplicates') && !truth.hasRepeats,
+    'a delay is called the effect, but there was harm': text.includes('can cause this delay') && truth.harms.length > 0,
+  };
+  return Object.entries(errors).flatMap(([error, applies]) => (applies ? error : []));
 }
 
 /** The three kinds of loss that fail the gate even if the test has passed. */
