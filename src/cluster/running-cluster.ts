@@ -219,6 +219,7 @@ export class RunningCluster implements Cluster {
 
   setTestOptions(options: TestOptions): void {
     this.#testOptions = readTestDefaults(readOptions(options, TEST_OPTION_NAMES));
+    this.#host.isolation.unmatchedGroups.forget();
   }
 
   watchTest(): TestWatch {
@@ -241,6 +242,7 @@ export class RunningCluster implements Cluster {
       clock: REAL_CLOCK,
       sleep,
       isKept,
+      warn,
       ...(waitForCommits.length > 0 && { waitForCommits }),
     };
   }

@@ -39,6 +39,7 @@ export interface ConnectionRecord {
   readonly lastFetch: LastFetch | null;
   readonly lastWrite: LastWrite | null;
   readonly lastLookUp: LookUp | null;
+  readonly partialSubscription: PartialSubscription | null;
   /** Topics that did not exist when the connection requested their metadata, with the time of the last response. */
   readonly missedTopics: readonly (readonly [topic: string, at: number])[];
   /** The partitions with messages or commits since the last reset or clear. */
@@ -90,6 +91,12 @@ export interface LookUp {
   /** The topics that were not ready. The client will request them again. */
   readonly missed: readonly string[];
   readonly at: number;
+}
+
+/** The topics that a librdkafka consumer has looked up together. It joins its group with only those that it found. */
+export interface PartialSubscription {
+  readonly found: readonly string[];
+  readonly missed: readonly string[];
 }
 
 export interface LastWrite {

@@ -13,7 +13,7 @@ import type { Broker } from '../broker.js';
 import type { ReceivedRequest } from '../connection/dispatch.js';
 import type { Connection } from '../connection/observer.js';
 import { keptText } from '../findings/kept-text.js';
-import type { LastWrite, LookUp, Membership, Sync } from './activity.js';
+import type { LastWrite, LookUp, Membership, PartialSubscription, Sync } from './activity.js';
 import { MAX_NAMES, RecentErrors, type ClientError, type ClientInfo } from './client-info.js';
 import type { ClientNotice, UseKind } from './client-notices.js';
 import type { ConsumerStarts } from './consumer-starts.js';
@@ -102,6 +102,7 @@ export class ConnectionState {
   lastFetch: ReceivedFetch | null = null;
   lastWrite: LastWrite | null = null;
   lastLookUp: LookUp | null = null;
+  partialSubscription: PartialSubscription | null = null;
   errors: RecentErrors | null = null;
   /**
    * Requested topics that did not exist. Includes topics that the request auto-created, which are not among the errors.
@@ -286,10 +287,21 @@ export class ConnectionState {
     if (request?.allowAutoTopicCreation === true) {
       const missed = topics.filter(({ errorCode }) => REPEATED.includes(errorCode)).slice(0, MAX_NAMES);
       this.lastLookUp = { missed: missed.map(({ name }) => keptText(name ?? '')), at };
-    }
+    } else if (request?.topics && topics.length > 1 && topics.length <= MAX_NAMES) this.#noteSubscription(topics);
     for (const { name, errorCode } of topics)
       if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && name)
         setNewest(this.missedTopics, keptText(name), at, MAX_NAMES);
+  }
+
+  /** librdkafka's producers allow the creation of topics, so this lookup comes from a consumer. */
+  #noteSubscription(topics: ResponseOf<typeof metadata>['topics']): void {
+    if (!/rdkafka|^confluent-kafka/.test(this.software?.name ?? '')) return;
+    const namesWith = (code: number): string[] =>
+      topics.flatMap(({ name, errorCode }) => (errorCode === code && name ? keptText(name) : []));
+    const missed = namesWith(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    if (missed.length > 0) this.partialSubscription = { found: namesWith(ErrorCode.NONE), missed };
+    else if (topics.some(({ name }) => this.partialSubscription?.missed.includes(name ?? '')))
+      this.partialSubscription = null;
   }
 
   #noteWrites(request: object, response: ResponseOf<typeof produce>, at: number): boolean {

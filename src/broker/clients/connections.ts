@@ -133,7 +133,8 @@ export class Connections implements ConnectionObserver {
       const { memberships, lastWrite, lastLookUp, partitions } = state;
       const isRecent = (lastLookUp?.at ?? 0) > since;
       if (!partitions.isIdle(isIdleAt)) records.push(this.#recordOf(state));
-      else if (memberships.size > 0 || lastWrite !== null || isRecent) records.push(this.#bareRecordOf(state));
+      else if (memberships.size > 0 || lastWrite !== null || isRecent || state.partialSubscription !== null)
+        records.push(this.#bareRecordOf(state));
     }
     return this.#activityOf(records);
   }
@@ -201,6 +202,7 @@ export class Connections implements ConnectionObserver {
       lastFetch: null,
       lastWrite,
       lastLookUp,
+      partialSubscription: state.partialSubscription,
       missedTopics: NONE,
       partitions: NONE,
     };

@@ -2,7 +2,8 @@
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
-import { messagesIn, readHeader } from '../../kafka/protocol/record-batch.js';
+import { messagesIn } from '../../kafka/protocol/fetched-messages.js';
+import { readHeader } from '../../kafka/protocol/record-batch.js';
 import type { offsetCommit } from '../../kafka/protocol/schemas/groups.js';
 import type { fetch, produce } from '../../kafka/protocol/schemas/records.js';
 import type { shareFetch } from '../../kafka/protocol/schemas/share-records.js';

@@ -1,7 +1,8 @@
 /** One broker's record of requests: what each wrote, delivered and committed, and what became of its response. */
 import { crc32 } from 'node:zlib';
 import type { Request } from '../../kafka/protocol/frames.js';
-import { messagesIn, problemOf, readHeader } from '../../kafka/protocol/record-batch.js';
+import { messagesIn } from '../../kafka/protocol/fetched-messages.js';
+import { problemOf, readHeader } from '../../kafka/protocol/record-batch.js';
 import { openValidRecords, type StoredRecord } from '../../kafka/protocol/stored-records.js';
 import { xxhash32 } from '../../kafka/protocol/xxhash32.js';
 import { wantsResponse } from '../apis/produce.js';

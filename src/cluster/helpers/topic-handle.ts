@@ -14,6 +14,7 @@ import { readMessages } from './new-messages.js';
 import type { RunningBrokers } from '../hosts/running-brokers.js';
 import type { PlainSending, TopicCall } from './topic-calls.js';
 import {
+  describeFilters,
   filtersOf,
   PAGING,
   readSelection,
@@ -74,7 +75,8 @@ async function readPage<Value>(
     selection.atLeast === 0
       ? 'a read of the messages in'
       : `${selection.atLeast === 1 ? 'a message' : `${selection.atLeast} messages`} in`;
-  const deadline = callerDeadline(options, cluster.timeoutMs, `${wanted} topic "${topic}"`, names);
+  const what = `${wanted} topic "${topic}"${describeFilters(selection, form.contains)}`;
+  const deadline = callerDeadline(options, cluster.timeoutMs, what, names);
   const reading = { ...form, selection: { ...selection, looksAhead: isPaged } };
   const page = import('./topic-calls.js').then(
     ({ read }) => read({ cluster, topic, deadline }, reading) as Promise<MessagePage<Value>>,

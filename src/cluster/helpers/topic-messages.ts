@@ -4,6 +4,7 @@ import { types } from 'node:util';
 import type { CopiedMessage } from '../../broker/control/copy-records.js';
 import { invalid } from '../../errors/errors.js';
 import { parseJson } from '../../text/exact-json.js';
+import { printableJson } from '../../text/printable.js';
 import type { Cursor, Selection } from '../../kafka/client/collecting.js';
 import type { ReadMessage } from '../../kafka/client/reading.js';
 import { isTopicId } from '../../metadata/topic-id.js';
@@ -144,6 +145,7 @@ export const SELECTION: readonly (keyof MessageOptions)[] = [
   'as',
 ];
 export const PAGING: readonly (keyof PageOptions)[] = [...SELECTION, 'cursor', 'partial'];
+const MAX_FILTER_LENGTH = 100;
 const ANY_NUMBER = [0, Number.MAX_SAFE_INTEGER] as const;
 export const PARTITIONS = [0, 2 ** 31 - 1] as const;
 
@@ -185,6 +187,16 @@ export function filtersOf({
 }: Pick<ReturnType<typeof readSelection>, 'selection' | 'contains'>): string[] {
   const given = (['partition', 'offset', 'time', 'key'] as const).filter((name) => selection[name] !== null);
   return contains === '' ? given : [...given, 'contains'];
+}
+
+/** The filters with their values, such as ` matching { key: "tea" }`. Empty if there are none. */
+export function describeFilters({ partition, offset, time, key }: Selection, contains: string): string {
+  const shorten = (text: string): string =>
+    text.length > MAX_FILTER_LENGTH ? `${text.slice(0, MAX_FILTER_LENGTH)}…` : text;
+  const keyText = key && shorten(isUtf8(key) ? textOf(key) : `0x${Buffer.from(key).toString('hex')}`);
+  const filters = Object.entries({ partition, offset, time, key: keyText, contains: shorten(contains) || null });
+  const given = filters.flatMap(([name, value]) => (value === null ? [] : `${name}: ${printableJson(value)}`));
+  return given.length === 0 ? '' : ` matching { ${given.join(', ')} }`;
 }
 
 /** The id of the topic, and then `.PARTITION-OFFSET` for each partition. It needs no escapes in a URL. */

@@ -1,6 +1,7 @@
 /** `cluster.clear()`: empties the cluster around the clients that are connected. Loaded by the first call. */
 import { remainingMs, type Deadline } from '../../store/waiting.js';
-import { findBusyAt } from '../waits/idle.js';
+import { warnOfUnmatchedGroups } from '../waits/committed.js';
+import { countWritten, findBusyAt } from '../waits/idle.js';
 import type { KnownMetadata, KnownTopic } from '../waits/known-metadata.js';
 import { getConsumers, repeatUntil, watch } from '../waits/cluster-snapshot.js';
 import { topicsOf } from '../waits/readers.js';
@@ -29,7 +30,11 @@ export async function clearCluster(request: ClearRequest): Promise<string[]> {
   if (hasRestarted) clearing.snapshots.invalidate();
   const activeSince = clearing.clock.unixMs() - clearing.idleTimeoutMs;
   let busy = await awaitWork(clearing, activeSince);
-  const { known: former } = await clearing.snapshots.get();
+  const snapshot = await clearing.snapshots.get();
+  const { known: former } = snapshot;
+  // Before the first test, the service's consumers may still be starting.
+  const mayHaveWork = brokers.clientUses().hasClients && countWritten(clearing, snapshot) > 0;
+  if (former.groups.size > 0 || mayHaveWork) warnOfUnmatchedGroups(clearing, snapshot);
   const restored = await clearMetadata(clearing);
   const hasMoved = (await restorePlacement(clearing)) || hasRestarted;
   // A consumer that was cut off has only now received what it had missed.

@@ -4,10 +4,12 @@ import type { MetadataStore } from '../../store/metadata-store.js';
 import type { ClientUses } from '../hosts/client-uses.js';
 import { CommitModes } from '../waits/commit-modes.js';
 import { applyChanges, NOTHING_KNOWN, type KnownMetadata } from '../waits/known-metadata.js';
+import { UnmatchedGroups } from '../waits/unmatched-groups.js';
 import { NO_CLEAR, type LastClear } from './last-clear.js';
 
 export class IsolationState {
   readonly commitModes = new CommitModes();
+  readonly unmatchedGroups = new UnmatchedGroups();
   /** The groups for which a clear has waited in vain, and that have not settled since. */
   readonly stuckGroups = new Set<string>();
   #lastClear = NO_CLEAR;

@@ -22,6 +22,7 @@ export interface ClusterParts {
   readonly isKept?: (topic: string) => boolean;
   /** The option `waitForCommits`. Absent if it names no group. */
   readonly waitForCommits?: readonly string[];
+  readonly warn?: (message: string) => void;
   /** May end early, and always ends at the deadline. Rejects once the cluster has stopped. */
   readonly sleep: (ms: number, deadline: Deadline) => Promise<void>;
 }

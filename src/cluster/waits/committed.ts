@@ -11,9 +11,11 @@ import { partitionId } from '../../metadata/model.js';
 import { fits } from '../../text/wildcards.js';
 import { counted } from '../../text/words.js';
 import { isClearable, type ClusterParts, type ClusterSnapshot } from './cluster-snapshot.js';
-import type { KnownGroup, KnownPartition } from './known-metadata.js';
-import { Readers, topicsOf } from './readers.js';
+import type { KnownGroup, KnownMetadata, KnownPartition } from './known-metadata.js';
+import { Readers, topicsOf, type MemberReader } from './readers.js';
 import { describeUncommitted, findUncommitted } from './uncommitted.js';
+import { describeGroups } from './unmatched-groups.js';
+import { findUnnoticedTopics } from './unnoticed-topics.js';
 
 /** A partition in which a group's offset is before the log end offset. */
 interface Lag extends KnownPartition {
@@ -26,7 +28,7 @@ interface Lag extends KnownPartition {
 
 /**
  * Returns a description of each group that is not done. `waitsForAbsent`: a group that is named without `*` counts even
- * if it is not connected.
+ * if it is not connected, and a topic counts even if its consumer has not noticed it.
  */
 export async function findUncommittedGroups(
   cluster: ClusterParts,
@@ -52,13 +54,28 @@ export async function findUncommittedGroups(
     ({ group, topic }) => isWanted(group.groupId) && isClearable(cluster, topic),
   );
   return [
-    ...unused.map((groupId) => `group ${groupId} has not connected`),
+    ...unused.map((groupId) => `group ${groupId} has not connected (${describeGroups([...known.groups.keys()])})`),
     ...Array.from(groupBy(lags, ({ group }) => group).values(), (own) =>
       describeLags(own, connected.has(own[0].group.group.groupId)),
     ),
     ...received.map(describeUncommitted),
     ...unsettled.values(),
+    ...(waitsForAbsent
+      ? findUnnoticedTopics(consumers, isWanted, (topic) => hasMessages(cluster, snapshot, topic))
+      : []),
   ];
+}
+
+function hasMessages(cluster: ClusterParts, { known, rangeOf }: ClusterSnapshot, topic: string): boolean {
+  const ranges = known.topics.get(topic)?.partitions.map(rangeOf) ?? [];
+  return isClearable(cluster, topic) && ranges.some((range) => range !== null && range.start < range.written);
+}
+
+export function warnOfUnmatchedGroups(cluster: ClusterParts, snapshot: ClusterSnapshot): void {
+  const { waitForCommits, state, warn } = cluster;
+  if (waitForCommits === undefined) return;
+  const groupIds = new Set([...snapshot.known.groups.keys(), ...listConnected(cluster, snapshot)]);
+  for (const warning of state.unmatchedGroups.check(waitForCommits, [...groupIds])) warn?.(warning);
 }
 
 function listConnected({ brokers }: ClusterParts, { consumers }: ClusterSnapshot): string[] {
@@ -92,17 +109,38 @@ async function withMessages(
   const tails = await brokers.logTails(lags.map(({ key, offset }) => ({ key, offset })));
   const readers = tails.includes('aborted') ? new Readers(snapshot.consumers) : null;
   const isEmpty = (lag: Lag, tail: LogTail | null | undefined): boolean =>
-    tail === 'nothing' || (tail === 'aborted' && readers !== null && skipsAborted(readers, lag));
+    tail === 'nothing' || (tail === 'aborted' && readers !== null && skipsAborted(readers, snapshot.known, lag));
   return lags.filter((lag, index) => !isEmpty(lag, tails[index]));
 }
 
 /** With `read_uncommitted`, a consumer handles aborted messages too. A share group's broker moves past them. */
-function skipsAborted(readers: Readers, { group: { group }, topic, partition }: Lag): boolean {
+function skipsAborted(
+  readers: Readers,
+  known: KnownMetadata,
+  { group: { group }, topic, partition, offset }: Lag,
+): boolean {
   const isHere = (each: { topic: string; partition: number }): boolean =>
     each.topic === topic && each.partition === partition;
   if (group.members.length === 0) return readers.fetchers.filter(isHere).every(({ readsCommitted }) => readsCommitted);
   const member = readers.members.find((each) => each.group.groupId === group.groupId && isHere(each));
-  return member !== undefined && readers.provenFor(member, ({ readsCommitted }) => Number(readsCommitted)) === 1;
+  if (member === undefined) return false;
+  if (readers.provenFor(member, ({ readsCommitted }) => Number(readsCommitted)) === 1) return true;
+  return areAbortedReadByOthers(readers, known, member, offset);
+}
+
+/**
+ * Tells apart members with one client id and different isolation levels. Only aborted messages follow `offset`. A group
+ * that has committed exactly the end of such a delivery has received it, so it accounts for one `read_uncommitted` fetcher.
+ */
+function areAbortedReadByOthers(readers: Readers, known: KnownMetadata, member: MemberReader, offset: number): boolean {
+  const fetchers = readers.fetchersLike(member);
+  const members = readers.membersLike(member);
+  const ends = fetchers.filter(({ readsCommitted }) => !readsCommitted).map(({ delivery }) => delivery?.to);
+  const receivers = members.filter(({ group, topic, partition }) => {
+    const committed = known.groups.get(group.groupId)?.offsets.get(partitionId(topic, partition))?.offset ?? 0;
+    return committed > offset && ends.includes(committed);
+  });
+  return members.includes(member) && fetchers.length >= members.length && receivers.length >= ends.length;
 }
 
 function describeLags(lags: readonly [Lag, ...Lag[]], isConnected: boolean): string {

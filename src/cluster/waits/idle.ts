@@ -13,7 +13,8 @@ import {
   type ClusterSnapshot,
   type WatchedCluster,
 } from './cluster-snapshot.js';
-import { findUncommittedGroups } from './committed.js';
+import { findUncommittedGroups, warnOfUnmatchedGroups } from './committed.js';
+import { waitForReplication } from './replication.js';
 import { describeUncommitted, findUncommitted } from './uncommitted.js';
 import { printable } from '../../text/printable.js';
 import { BACK_OFF_MS, type LookUp } from '../../broker/clients/activity.js';
@@ -41,8 +42,12 @@ export interface Idleness {
  */
 export async function waitForIdle(cluster: ClusterParts, quietMs: number, deadline: Deadline): Promise<void> {
   const idleness = { quietMs, activeSince: 0, notBeforeMs: cluster.clock.now(), waitsForAbsent: true };
-  const busy = await findBusyAt(watch(cluster), idleness, deadline);
+  const watched = watch(cluster);
+  const busy = await findBusyAt(watched, idleness, deadline);
   if (busy.length > 0) throw new ClusterError('Timeout', timeoutMessage(deadline, busy));
+  warnOfUnmatchedGroups(cluster, await watched.snapshots.get());
+  const behind = await waitForReplication(watched, deadline);
+  if (behind.length > 0) throw new ClusterError('Timeout', timeoutMessage(deadline, firstOf(behind)));
 }
 
 /**
@@ -88,7 +93,7 @@ export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, de
   return firstOf(busy);
 }
 
-function countWritten(cluster: WatchedCluster, { consumers }: ClusterSnapshot): number {
+export function countWritten(cluster: WatchedCluster, { consumers }: ClusterSnapshot): number {
   return consumers.facts.activity.written.reduce(
     (sum, [topic, count]) => sum + (isClearable(cluster, topic) ? count : 0),
     0,

@@ -106,31 +106,9 @@ export function* batchesIn(batches: Uint8Array): Generator<Uint8Array, void, voi
   }
 }
 
-interface AbortedStart {
+export interface AbortedStart {
   readonly producerId: number;
   readonly firstOffset: number;
-}
-
-/**
- * The offsets and the number of the messages from `start` on, in batches of a log. Null: there are none. `aborted`: the
- * transactions that the reader skips, as a Fetch lists them.
- */
-export function messagesIn(
-  batches: Uint8Array,
-  start: number,
-  aborted: readonly AbortedStart[] = [],
-): { from: number; to: number; count: number } | null {
-  const transactions = new AbortedTransactions(aborted);
-  const found = { from: -1, to: -1, count: 0 };
-  for (let at = 0, header = readHeader(batches); header !== null; header = readHeader(batches, at)) {
-    at += header.bytes;
-    if (at > batches.length) break;
-    if (!transactions.shows(header) || header.count === 0 || header.lastOffset < start) continue;
-    if (found.count === 0) found.from = Math.max(start, header.baseOffset);
-    found.to = header.lastOffset + 1;
-    found.count += Math.min(header.count, found.to - start);
-  }
-  return found.count === 0 ? null : found;
 }
 
 /** Tells which batches a reader gets. It must see all batches of a Fetch response in order. */

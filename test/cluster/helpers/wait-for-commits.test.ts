@@ -9,6 +9,7 @@ import { eventually } from '../../support/deadline.js';
 import * as kafka from '../../support/kafka-client.js';
 import { PartitionClient } from '../../support/partition-client.js';
 import { pause } from '../../support/pause.js';
+import { warningsOf } from '../../support/warnings.js';
 
 const test = suite('cluster: waitForCommits');
 
@@ -34,12 +35,17 @@ function expectBusy(cluster: Cluster, reason: string, waitForCommits = ['*']): P
   }, reason);
 }
 
-/** Commits for the group `billing`: as its member `one` if it has members. */
-async function commit(cluster: Cluster, { connection }: PartitionClient, committedOffset: number): Promise<void> {
-  const [member] = (await cluster.store().groups.describe('billing'))?.members ?? [];
+/** Commits for a group: as its member `one` if it has members. */
+async function commit(
+  cluster: Cluster,
+  { connection }: PartitionClient,
+  committedOffset: number,
+  groupId = 'billing',
+): Promise<void> {
+  const [member] = (await cluster.store().groups.describe(groupId))?.members ?? [];
   const sender = { memberId: member?.memberId ?? '', generationIdOrMemberEpoch: member?.consumer?.memberEpoch ?? -1 };
   const topics = [{ name: 'orders', topicId: kafka.NO_UUID, partitions: [{ partitionIndex: 0, committedOffset }] }];
-  const response = await connection.ask(kafka.offsetCommit, { groupId: 'billing', ...sender, topics }, 9);
+  const response = await connection.ask(kafka.offsetCommit, { groupId, ...sender, topics }, 9);
   assert.is(response.topics[0]?.partitions[0]?.errorCode, kafka.ErrorCode.NONE);
 }
 
@@ -159,6 +165,10 @@ withClient('the gap that compaction leaves at the end needs no commit', async (c
   await orders.compact();
   assert.is((await orders.messages()).length, 1);
   await cluster.waitForIdle(ALL);
+  for (const offset of [0, 1]) {
+    await client.fetch(offset);
+    await cluster.waitForIdle(ALL);
+  }
 });
 
 withClient('an evicted member is busy, although the group has committed everything', async (cluster, client) => {
@@ -222,6 +232,79 @@ withClient('the wait follows a cycle of services to its end', async (cluster) =>
     await Promise.all([producer, ...consumers].map((client) => client.disconnect()));
   }
 });
+
+withClient('a name or pattern that never matched gets one warning, which lists the groups', async (cluster, client) => {
+  await client.join('billing', 'one');
+  await commit(cluster, client, 2);
+  const warnings = await warningsOf(async () => {
+    await cluster.waitForIdle({ waitForCommits: ['bill*', 'invoic*'] });
+    await cluster.clear({ waitForCommits: ['billing', 'biling', 'invoic*'] });
+    await cluster.reset();
+    await cluster.waitForIdle({ waitForCommits: ['bill*'] });
+    await cluster.clear({ waitForCommits: ['starting'] });
+  });
+  assert.equal(
+    warnings.map((warning) => warning.split('. ')[0]),
+    ['invoic*', 'biling'].map((name) => `No group matches "${name}" in waitForCommits (existing groups: "billing")`),
+  );
+});
+
+withClient('groups with one client id may differ in their isolation level', async (cluster, client) => {
+  const audit = await PartitionClient.open(cluster, 'orders');
+  try {
+    await client.join('billing', 'one');
+    await audit.join('audit', 'two');
+    await transact(cluster, 'abort');
+    await client.fetch(2, { isolationLevel: 1 });
+    await audit.fetch(2);
+    await commit(cluster, audit, 2, 'audit');
+    await commit(cluster, client, 4);
+    await expectBusy(cluster, 'group audit has a lag');
+    await commit(cluster, client, 2);
+    await commit(cluster, audit, 3, 'audit');
+    await cluster.waitForIdle(ALL);
+  } finally {
+    audit.connection.close();
+  }
+});
+
+withClient("a timeout shows a wait's filters", async (cluster) => {
+  const waiting = cluster
+    .topic('orders')
+    .messages({ partition: 0, key: 'a\n', contains: 'tea', atLeast: 1, timeoutMs: 50 });
+  assert.match(await waiting.then(() => '', messageOf), 'matching { partition: 0, key: "a\\n", contains: "tea" }');
+});
+
+test('a wait ends only when a write with acks=1 is readable', () =>
+  withSharedCluster('acks=1', { ...OPTIONS, brokers: 2 }, async (cluster) => {
+    await cluster.store().createTopic('bills', { partitions: 1, replicationFactor: 2 });
+    await cluster.topic('bills').send('tea');
+    const producer = kafkaOf(cluster).producer();
+    await producer.connect();
+    await cluster.brokerLink(1, 2).cut();
+    await producer.send({ topic: 'bills', acks: 1, messages: [{ value: 'milk' }] });
+    await producer.disconnect();
+    await expectBusy(cluster, 'partition 0 of topic bills is not replicated from offset 1');
+    await cluster.waitForIdle({ ...ALL, keptTopics: ['bills'] });
+    await cluster.brokerLink(1, 2).heal();
+    await cluster.waitForIdle({ quietMs: 0 });
+    assert.is((await cluster.topic('bills').messages()).length, 2);
+  }));
+
+withClient(
+  'a topic that librdkafka has left out of its subscription counts once it has messages',
+  async (cluster, client) => {
+    await client.connection.ask(kafka.apiVersions, { clientSoftwareName: 'librdkafka', clientSoftwareVersion: '2' }, 3);
+    const topics = ['orders', 'refunds'].map((name) => ({ name, topicId: kafka.NO_UUID }));
+    await client.connection.ask(kafka.metadata, { topics, allowAutoTopicCreation: false }, 12);
+    await client.join('billing', 'one');
+    await commit(cluster, client, 2);
+    await cluster.waitForIdle(ALL);
+    await cluster.topic('refunds').send('tea');
+    await expectBusy(cluster, 'has not noticed the new topic refunds');
+    assert.equal(await cluster.clear(ALL), { busy: [] });
+  },
+);
 
 const LEFT_OPEN: Readonly<Record<string, (cluster: Cluster) => Promise<unknown>>> = {
   'an emptied topic': (cluster) =>
