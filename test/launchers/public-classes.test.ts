@@ -42,6 +42,7 @@ const PUBLIC_IN_JAVA = `
   org.testcontainers.images.builder.Transferable org.testcontainers.lifecycle
   org.testcontainers.utility.DockerImageName org.testcontainers.utility.MountableFile
   org.testcontainers.utility.ThrowingFunction
+  org.testng
   jakarta.inject`.split(/\s+/);
 
 function sourcesIn(folder: string, ending: string): string {

@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { passInQuarkus, passInSpring, passUnderRun, planInSpring } from './spring-project.js';
+import { passInQuarkus, passInSpring, passUnderRun, planInSpring, runInTestNg } from './spring-project.js';
 
 const test = suite('the JVM launcher under Spring, in full');
 
@@ -25,5 +25,12 @@ test('cached contexts take the cluster of a drill in turn, and each test has its
 });
 
 test('the channels of a Quarkus application are led to the cluster', () => passInQuarkus(1));
+
+test("under TestNG, the manual's hooks isolate tests, and the annotation gets a warning", async () => {
+  const output = await runInTestNg();
+  if (output === null) return;
+  assert.match(output, 'Tests run: 3, Failures: 0, Errors: 0, Skipped: 0');
+  assert.equal(output.match(/(?<=cannot isolate the tests of )\w+/g), ['AnnotatedTest']);
+});
 
 test.run();

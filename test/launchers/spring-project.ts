@@ -1,4 +1,4 @@
-/** Runs the Maven projects in `jvm/spring` and `jvm/quarkus` against the packed jars. */
+/** Runs the Maven projects in `jvm/spring`, `jvm/quarkus` and `jvm/testng` against the packed jars. */
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -34,6 +34,8 @@ export async function planInSpring(...flags: string[]): Promise<string | null> {
 
 export const passInQuarkus = (count: number): Promise<void> => passIn('quarkus', count, []);
 
+export const runInTestNg = (): Promise<string | null> => runIn('testng', [], []);
+
 /** `wrapper` is a command that runs Maven. */
 async function passIn(
   project: string,
@@ -58,8 +60,8 @@ async function runIn(project: string, flags: readonly string[], wrapper: readonl
     const variables = [`XDG_CACHE_HOME=${folder}/cache`, 'JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'];
     const jars = [`-Djar=${await packed('jar')}`, `-Dembedded=${await packed('embedded-kafka-jar')}`];
     const maven = ['mvn', '--batch-mode', 'test', ...jars, ...flags];
-    const { stdout } = await runProgram(folder, 'env', [...variables, ...wrapper, ...maven], TIMEOUT_MS);
-    return stdout;
+    const { stdout, stderr } = await runProgram(folder, 'env', [...variables, ...wrapper, ...maven], TIMEOUT_MS);
+    return stdout + stderr;
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -53,6 +53,13 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>org.testng</groupId>
+      <artifactId>testng</artifactId>
+      <version>7.11.0</version>
+      <scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <!-- The drop-ins are compiled against these. Each is loaded only by a test that has its library. -->
     <dependency>
       <groupId>org.springframework.kafka</groupId>

@@ -6,7 +6,7 @@ import { isBrokerSetting } from '../../index.js';
 const PROTOCOL_MAP = 'listener.security.protocol.map';
 /** Settings for the container's networking. Testcontainers itself replaces most of them. */
 const WIRING =
-  /^((advertised\.)?listeners$|listener\.security\.|listener\.name\.(broker|controller)\.|.*inter\.broker\.|controller\.|zookeeper\.|process\.roles$|(broker|node)\.id$|log\.dirs?$)/;
+  /^((advertised\.)?(listeners|host\.name|port)$|listener\.security\.|listener\.name\.(broker|controller)\.|.*inter\.broker\.|controller\.|zookeeper\.|process\.roles$|(broker|node)\.id$|log\.dirs?$)/;
 /** Settings that adapt Kafka to a single broker. A cluster of `conclave run` or `drill` need not have them. */
 const FITTING = /^(offsets\.topic\.|transaction\.state\.log\.|group\.initial\.|log\.flush\.)/;
 

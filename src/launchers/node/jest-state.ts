@@ -1,7 +1,7 @@
 /** Jest tells a hook nothing about its test, so the launcher uses the state of its runner, jest-circus. */
 import { invalid } from '../../errors/errors.js';
 import { HOOK_TIMEOUT_MS } from './fixture.js';
-import { installedVersionOf, RunnerCheck, type Shape } from './runner-check.js';
+import { installedVersionOf, OTHER_RUNNER_ADVICE, RunnerCheck, type Shape } from './runner-check.js';
 
 export type Work = () => Promise<void>;
 
@@ -54,7 +54,8 @@ export function findState(): CircusState {
     throw check.error("the state of Jest's default runner, jest-circus, was not found");
   if (key === undefined || !('beforeAll' in globalThis))
     throw invalid(
-      "conclave/jest needs Jest's default runner and its globals. For other runners, use conclave/vitest or conclave/node-test.",
+      "conclave/jest needs Jest's default runner and its globals. Use conclave/vitest in Vitest, conclave/node-test in node:test and conclave/uvu in uvu. " +
+        OTHER_RUNNER_ADVICE,
     );
   const state = Reflect.get(globalThis, key) as CircusState;
   check.expectShape('state', state, {

@@ -14,6 +14,7 @@ import {
   watchHooks,
   type Group,
 } from './node-test-state.js';
+import { warnOfOtherRunner } from './other-runner.js';
 import type { StartingCluster, TestCluster, TestClusterOptions } from './test-cluster.js';
 
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions };
@@ -56,6 +57,7 @@ export function testCluster(options: FixtureOptions = {}): PromiseLike<object> {
     stoppingOnError(fixture, () => {
       own = groupOfRunningHook();
       if (own !== null) {
+        warnOfOtherRunner(own);
         addStop = null;
         wasMissed = encloseHooks(fixture, own, ownHook);
       }

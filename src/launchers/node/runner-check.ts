@@ -7,6 +7,9 @@ import { invalid } from '../../errors/errors.js';
 /** The expected `typeof` of each field. `array` is stricter than `object`, which includes null. */
 export type Shape = Readonly<Record<string, 'array' | 'boolean' | 'function' | 'number' | 'object' | 'string' | 'any'>>;
 
+export const OTHER_RUNNER_ADVICE =
+  'In another runner, such as Mocha, call startCluster() once and cluster.clear() before each test. See "Other runners" in the guide to launchers.';
+
 export class RunnerCheck {
   readonly #nameRunner: () => string;
   readonly #tested: string;

@@ -19,6 +19,7 @@ test.before(async () => {
     .withKraft()
     .withExposedPorts(9093)
     .withEnvironment({ KAFKA_MESSAGE_MAX_BYTES: '4000000', KAFKA_HEAP_OPTS: '-Xmx1g', KAFKA_BROKER_ID: '7' })
+    .withEnvironment({ KAFKA_HOST_NAME: '127.0.0.77', KAFKA_ADVERTISED_PORT: '1' })
     .start();
 });
 test.after(() => container[Symbol.asyncDispose]());

@@ -76,4 +76,16 @@ test('a drill says that a test has started a cluster of its own', async () => {
   assert.match(stderr, /started its own cluster.*testCluster\(\)/);
 });
 
+test('conclave/node-test warns in another runner, but not if its own tests are skipped', async () => {
+  const warns = async (before: string, after: string): Promise<boolean> => {
+    const script = `import { testCluster } from 'conclave/node-test'; ${before}; await testCluster({ brokers: 0 }); ${after}`;
+    const words = ['--input-type=module', '-e', script];
+    const { stderr } = await runProgram(fileURLToPath(repositoryRoot), process.execPath, words);
+    return stderr.includes('cannot isolate these tests');
+  };
+  assert.ok(await warns('globalThis.describe = () => {}', "process.removeAllListeners('exit')"));
+  assert.ok(await warns('', ''));
+  assert.not(await warns("import { test } from 'node:test'", "test.skip('later')"));
+});
+
 test.run();

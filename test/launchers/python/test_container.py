@@ -53,6 +53,7 @@ def test_the_hooks_of_a_subclass_are_called_and_it_can_have_a_registry():
         def configure(self):
             super().configure()
             self.with_env("KAFKA_NUM_PARTITIONS", 4).with_schema_registry()
+            self.with_envs(KAFKA_HOST_NAME="127.0.0.77", KAFKA_ADVERTISED_PORT="1")
 
         def tc_start(self):
             self.cluster.topic("orders").send({"value": "tea", "timestamp": 4_000_000_000_000})

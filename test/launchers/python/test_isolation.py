@@ -286,3 +286,10 @@ def test_a_consumer_without_a_group_is_named(tmp_path):
 def test_with_clear_that_client_goes_on_and_an_own_kafka_cluster_finds_the_set_up(tmp_path):
     modules = [f"SENDS = True\n{TRANSACTIONS}", OWN_CLEAR]
     assert " 4 passed in " in run_suite(tmp_path, {"between_tests": "clear"}, *modules)
+
+
+def test_a_pattern_without_a_group_is_in_the_summary_although_the_test_passes(tmp_path):
+    module = "def test_waits(kafka_cluster):\n    kafka_cluster.wait_for_idle()\n"
+    output = run_suite(tmp_path, {"wait_for_commits": ["biling-*"]}, module)
+    assert " 1 passed, 1 warning in " in output
+    assert 'No group matches "biling-*"' in output

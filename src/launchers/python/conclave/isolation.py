@@ -13,6 +13,7 @@ import pytest
 from .client import ConclaveError
 from .cluster import KafkaCluster
 from .fixture_graph import SESSION_FIXTURE, TEST_FIXTURE, is_emptied_for
+from .launch import recent_warnings
 from .lost_set_ups import LostSetUps
 from .reporting import add_section
 
@@ -76,6 +77,10 @@ class Isolation:
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
         if report.failed and self._test in self._overriding and (note := self._lost.note()):
             add_section(report, "Conclave: the set-up is not in the baseline", note)
+
+    def pytest_runtest_logfinish(self) -> None:
+        while recent_warnings and self._test is not None:
+            _show(recent_warnings.popleft(), self._test)
 
     def begin_test(self, cluster: KafkaCluster, test: pytest.Item) -> None:
         """A baseline that the test sets lasts until its class ends, or else its module."""

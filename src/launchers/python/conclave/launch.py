@@ -9,6 +9,7 @@ import selectors
 import subprocess
 import sys
 import threading
+from collections import deque
 from contextlib import ExitStack, closing, suppress
 from typing import IO, Any, cast
 
@@ -21,6 +22,9 @@ __tracebackhide__ = True
 EXIT_CHECK_SECONDS = 0.05
 # A process that a wrapper has left behind may keep the output open.
 LAST_OUTPUT_SECONDS = 5
+
+# The clusters' latest warnings, for pytest's summary. pytest hides the output of a test that passes.
+recent_warnings: deque[str] = deque(maxlen=100)
 
 
 def launch(options_json: str) -> tuple[subprocess.Popen[str], dict[str, Any]]:
@@ -113,6 +117,8 @@ class _Output:
     def _read(self, stream: IO[str]) -> None:
         with stream:
             for line in stream:
+                if warning := line.partition(" ConclaveWarning: ")[2]:
+                    recent_warnings.append(warning.strip())
                 self._add(line)
 
     def _add(self, text: str) -> None:

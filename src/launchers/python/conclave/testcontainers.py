@@ -24,7 +24,8 @@ kafka_config = SimpleNamespace(limit_broker_to_first_host=False)
 
 # These variables set up the JVM, Confluent's additions, the controllers or the addresses inside a container.
 _OF_CONTAINER = re.compile(
-    r"KAFKA_(.*OPTS|(JMX|LOG4J|TOOLS_LOG4J|CONFLUENT|ZOOKEEPER|CONTROLLER)_.*|PROCESS_ROLES|(ADVERTISED_)?LISTENERS)"
+    r"KAFKA_(.*OPTS|(JMX|LOG4J|TOOLS_LOG4J|CONFLUENT|ZOOKEEPER|CONTROLLER)_.*|PROCESS_ROLES"
+    r"|(ADVERTISED_)?(LISTENERS|HOST_NAME|PORT))"
 )
 _NEEDS_DOCKER = ("network", "network_mode", "volumes", "mounts", "transferables")
 _PROTOCOLS = "listener.security.protocol.map"

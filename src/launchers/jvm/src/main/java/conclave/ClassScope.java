@@ -1,9 +1,7 @@
 package conclave;
 
 import java.lang.annotation.Annotation;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -13,7 +11,6 @@ import org.junit.platform.commons.support.AnnotationSupport;
 /** The use of a cluster by one test class. JUnit closes it after the class, which ends what the class has set up. */
 @SuppressWarnings("deprecation") // JUnit before 5.13 closes only a CloseableResource.
 final class ClassScope implements AutoCloseable, ExtensionContext.Store.CloseableResource {
-  private static final String SERVERS = "spring.kafka.bootstrap-servers";
   private static final String SPRING = "org.springframework.test.context.junit.jupiter.SpringExtension";
   private static final String CONCURRENT_WARNING = "conclave: WARNING: %s runs concurrently, so it has a cluster "
       + "without the set-up of the class around it. Remove @Execution(CONCURRENT), or give it its own @BeforeAll.%n";
@@ -81,7 +78,7 @@ final class ClassScope implements AutoCloseable, ExtensionContext.Store.Closeabl
 
   /** Code may read such a system property at any time, and we cannot tell when. */
   boolean namesSystemProperty() {
-    return !usesSpring() && !annotation().bootstrapServersProperty().equals(SERVERS);
+    return !usesSpring() && !annotation().bootstrapServersProperty().equals(SystemProperties.SERVERS);
   }
 
   /** Also on an annotation of the class, or around it. By name, since its library may be absent. */
@@ -93,14 +90,6 @@ final class ClassScope implements AutoCloseable, ExtensionContext.Store.Closeabl
     } catch (ClassNotFoundException absent) {
       return false;
     }
-  }
-
-  /** The properties that get the addresses. */
-  static Map<String, String> propertiesOf(ConclaveTest test, KafkaCluster cluster) {
-    return Stream.of(SERVERS, "spring.embedded.kafka.brokers", test.bootstrapServersProperty())
-        .filter(name -> !name.isEmpty())
-        .distinct()
-        .collect(Collectors.toMap(name -> name, name -> cluster.bootstrapServers()));
   }
 
   @Override
@@ -121,7 +110,7 @@ final class ClassScope implements AutoCloseable, ExtensionContext.Store.Closeabl
     if (held != null && held.cluster.isRunning()) return held;
     close();
     held = usesSpring() ? Clusters.take(SpringSupport.clusterOf(context), this) : Clusters.take(annotation(), this);
-    if (!held.belongsToSpring()) SystemProperties.set(this, propertiesOf(held.test, held.cluster));
+    if (!held.belongsToSpring()) SystemProperties.set(this, SystemProperties.of(held.test, held.cluster));
     held.enter(this);
     if (!held.belongsToSpring() && outer().filter(scope -> scope.hasSetUpBeside(held)).isPresent()) {
       System.err.printf(CONCURRENT_WARNING, context.getRequiredTestClass().getName());

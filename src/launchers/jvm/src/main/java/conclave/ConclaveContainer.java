@@ -29,7 +29,8 @@ import org.testcontainers.utility.ThrowingFunction;
 public abstract class ConclaveContainer<S extends ConclaveContainer<S>> extends GenericContainer<S> {
   /** These variables set up the JVM, the controllers or the addresses inside a container. */
   private static final Pattern OF_CONTAINER = Pattern.compile(
-      "KAFKA_(.*OPTS|(JMX|LOG4J|TOOLS_LOG4J|ZOOKEEPER|CONTROLLER)_.*|PROCESS_ROLES|(ADVERTISED_)?LISTENERS)");
+      "KAFKA_(.*OPTS|(JMX|LOG4J|TOOLS_LOG4J|ZOOKEEPER|CONTROLLER)_.*|PROCESS_ROLES"
+          + "|(ADVERTISED_)?(LISTENERS|HOST_NAME|PORT))");
   private static final String PROTOCOLS = "listener.security.protocol.map";
   private static final Map<String, String> OF_ORIGINALS = Map.of(
       "KAFKA_INTER_BROKER_LISTENER_NAME", "BROKER",

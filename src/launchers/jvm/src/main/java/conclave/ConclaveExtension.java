@@ -90,6 +90,7 @@ final class ConclaveExtension implements BeforeAllCallback, BeforeEachCallback, 
   /** With one instance for the class, its constructor has run by now, and counts as set-up. */
   @Override
   public void beforeAll(ExtensionContext context) {
+    OtherRunners.noteJupiter(context.getRequiredTestClass());
     var scope = ClassScope.of(context);
     if (scope.hasAnnotation("io.quarkus.test.junit.QuarkusTest")) System.err.println(QUARKUS_WARNING);
     scope.keepSetUp();

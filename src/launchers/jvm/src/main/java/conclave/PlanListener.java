@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.ReflectionSupport;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.launcher.TestExecutionListener;
@@ -26,6 +27,16 @@ public final class PlanListener implements TestExecutionListener {
         .flatMap(engine -> plan.getDescendants(engine).stream())
         .forEach(this::expect);
     if (!unfinished.isEmpty()) Clusters.expect(Set.copyOf(unfinished.values()));
+  }
+
+  /** Kotest, Spock and JUnit 4 run on the JUnit Platform too, but without the extensions of Jupiter. */
+  @Override
+  public void executionStarted(TestIdentifier started) {
+    if (started.getUniqueId().contains("[engine:junit-jupiter]")) return;
+    if (started.getSource().orElse(null) instanceof ClassSource source) {
+      ReflectionSupport.tryToLoadClass(source.getClassName()).ifSuccess(
+          test -> OtherRunners.check(test, AnnotationSupport.findAnnotation(test, ConclaveTest.class).orElse(null)));
+    }
   }
 
   @Override

@@ -81,7 +81,7 @@ final class SpringSupport implements ContextCustomizerFactory {
       if (offersBroker()) context.addBeanFactoryPostProcessor(factory -> AnnotatedBroker.offer(factory, cluster));
       var properties = new HashMap<String, Object>(cluster.variables());
       properties.putAll(SpringAddresses.leadingTo(cluster.bootstrapServers(), environment));
-      properties.putAll(ClassScope.propertiesOf(test, cluster));
+      properties.putAll(SystemProperties.of(test, cluster));
       properties.computeIfAbsent("spring.kafka.properties.schema.registry.url", name -> cluster.schemaRegistryUrl());
       environment.getPropertySources().addFirst(new MapPropertySource("conclave", properties));
       // This serves runners other than JUnit 5. Under that one, a later baseline covers the rest of the start.

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.test.context.TestContext;
+import org.springframework.test.context.TestContextAnnotationUtils;
 import org.springframework.test.context.TestExecutionListener;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.util.ReflectionUtils;
@@ -43,6 +44,8 @@ final class SpringWatch implements TestExecutionListener {
 
   @Override
   public void beforeTestMethod(TestContext test) {
+    Class<?> type = test.getTestClass();
+    OtherRunners.check(type, TestContextAnnotationUtils.findMergedAnnotation(type, ConclaveTest.class));
     if (!test.hasApplicationContext()) return;
     if (!(test.getApplicationContext() instanceof ConfigurableApplicationContext context)) return;
     IdleContexts.remove(context);
