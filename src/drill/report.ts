@@ -99,7 +99,7 @@ export interface DrillResult {
   readonly accounts?: readonly DrillAccount[];
   /** Whether `evidence` shows harm, duplicates or a delay, and not just remarks. */
   readonly hasEvidence: boolean;
-  /** Whether the run ended with work unfinished and shows no harm, as on a busy machine. It counts only if it recurs. */
+  /** Whether the run ended with work unfinished and no harm, as on a busy machine. It counts only if it recurs. */
   readonly isCutOff?: boolean;
   /** Whether an identifiable message was lost. With `failOn: 'harm'`, that fails the drill even if the test passed. */
   readonly hasLoss: boolean;

@@ -130,7 +130,8 @@ function skipsAborted(
 
 /**
  * Tells apart members with one client id and different isolation levels. Only aborted messages follow `offset`. A group
- * that has committed exactly the end of such a delivery has received it, so it accounts for one `read_uncommitted` fetcher.
+ * that has committed exactly the end of such a delivery has received it, so it accounts for one `read_uncommitted`
+ * fetcher.
  */
 function areAbortedReadByOthers(readers: Readers, known: KnownMetadata, member: MemberReader, offset: number): boolean {
   const fetchers = readers.fetchersLike(member);

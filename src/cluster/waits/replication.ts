@@ -10,8 +10,8 @@ interface Unreplicated extends KnownPartition {
 }
 
 /**
- * Waits for the messages in the cached snapshot, so a producer that keeps writing cannot prolong the wait. Resolves with
- * an empty array, or at the deadline with a description of each partition that is behind.
+ * Waits for the messages in the cached snapshot, so a producer that keeps writing cannot prolong the wait. Resolves
+ * with an empty array, or at the deadline with a description of each partition that is behind.
  */
 export async function waitForReplication(cluster: WatchedCluster, deadline: Deadline): Promise<string[]> {
   let behind = findUnreplicated(cluster, await cluster.snapshots.get());

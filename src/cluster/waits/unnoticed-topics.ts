@@ -1,4 +1,4 @@
-/** librdkafka leaves a missing topic out of its subscription until its next metadata refresh. This finds those. Pure. */
+/** Finds the new topics that librdkafka leaves out of its subscription until its next metadata refresh. Pure. */
 import { clientOf } from '../../broker/apis/shared/member-ids.js';
 import type { Consumers } from './consumers.js';
 import { topicsOf } from './readers.js';

@@ -6,7 +6,7 @@ const MAX_LINE_LENGTH = 400;
 /** The first line of an error in JavaScript, Python or Java, such as `AssertionError: …`. */
 const ERROR = /(Error|Exception)( \[\w+\])?: /;
 const ERROR_LINES = 5;
-/** In node:test's TAP output, the error follows the failure type. Suites and cancelled tests only refer to other failures. */
+/** In node:test's TAP output, the error follows the failure type. Suites and cancelled tests have no own error. */
 const TAP_OWN_FAILURE = /^ +failureType: '(?!subtestsFailed|cancelledByParent)/;
 const TAP_ERROR = /^ +error: (?!'test failed')/;
 /** Leaves room for the diff, or for the expected and the actual value. */

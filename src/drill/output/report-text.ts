@@ -133,7 +133,7 @@ function quoted(output: string): string[] {
 }
 
 export function failureLines(result: DrillResult, paint = PLAIN): string[] {
-  const { outcome, evidence, permitted, output, runs, failures } = result;
+  const { outcome, evidence, output, runs, failures } = result;
   const how = outcome === 'timed-out' ? `, and was ended after ${seconds(result.durationMs)}` : '';
   return [
     headingOf(result, paint),
@@ -144,10 +144,7 @@ export function failureLines(result: DrillResult, paint = PLAIN): string[] {
       evidence.length > 0 ? evidence : ['The topics have the messages of the quiet runs. See the output of the test.'],
     ),
     ...entry('Accounts', tableLines(result.accounts)),
-    ...entry(
-      result.excused === 'permitted' ? 'Permitted' : 'Effect',
-      permitted === null ? [] : [EFFECTS[permitted], ONLY_KAFKA],
-    ),
+    ...effectLines(result),
     ...entry('Remedy', result.remedy === null ? [] : [result.remedy]),
     ...entry('Test', [failures === 0 ? UNNOTICED : `It broke in ${failures} of ${counted(runs, 'run')}${how}.`]),
     ...entry('Output', output === '' ? ['(none)'] : quoted(output)),
@@ -155,6 +152,11 @@ export function failureLines(result: DrillResult, paint = PLAIN): string[] {
     ...entry('Trace', result.traceFile === null ? [] : [result.traceFile]),
     ...entry('Replay', [result.replay ?? '']),
   ];
+}
+
+function effectLines({ permitted, excused }: DrillResult): string[] {
+  if (permitted === null) return [];
+  return entry(excused === 'permitted' ? 'Permitted' : 'Effect', [EFFECTS[permitted], ONLY_KAFKA]);
 }
 
 function headingOf({ id, outcome, excused }: DrillResult, paint: Paint): string {

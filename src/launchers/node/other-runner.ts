@@ -9,7 +9,7 @@ const WARNING =
 
 let isChecked = false;
 
-/** Mocha, Jasmine, Jest and Vitest show in the globals. Any other runner shows at the exit, when node:test has no tests. */
+/** Mocha, Jasmine, Jest and Vitest show in the globals. Other runners show at the exit, if node:test had no test. */
 export function warnOfOtherRunner(own: Group): void {
   if (isChecked || own.parent !== null) return;
   isChecked = true;
