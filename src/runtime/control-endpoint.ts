@@ -8,6 +8,8 @@ import type { Endpoint } from 'comlink';
 export function endpointOf(port: MessagePort): Endpoint {
   let receive: (event: { readonly data: unknown }) => void;
   const onMessage = (data: unknown): void => receive({ data });
+  // comlink keeps an endpoint until its proxies are collected, and through this listener an unanswered call keeps them.
+  port.once('close', () => (receive = () => undefined));
   const endpoint = {
     postMessage: (message: unknown, moved?: Transferable[]) => port.postMessage(message, moved),
     // The listener is `unknown`, since the live page is type-checked with the browser's listener types.

@@ -12,6 +12,7 @@ import { IdleThreads, MAX_IDLE_THREADS } from '../../src/runtime/idle-threads.js
 import { codeOf, withCluster } from '../support/clusters.js';
 import { openFilesIn, withDataDir } from '../support/data-dirs.js';
 import { eventually } from '../support/deadline.js';
+import { heldBytes } from '../support/memory.js';
 import { countStartedThreads, countWorkerThreads } from '../support/threads.js';
 
 const test = suite('reuse of threads');
@@ -86,6 +87,16 @@ test('no thread is reused without the option, or in another environment', async 
   process.env['CURRENT_TEST'] = 'changed';
   assert.is(await startedFor(ONE_NODE), 2);
   assert.is(await codeOf(startCluster({ reuseThreads: 'yes' as never })), 'InvalidArgument');
+});
+
+test('the host keeps no memory for stopped clusters', async () => {
+  const heldAfter = async (clusters: number) => {
+    for (let count = 0; count < clusters; count += 1) await startedFor({ nodes: 3 });
+    return heldBytes();
+  };
+  const before = await heldAfter(10);
+  const growth = (await heldAfter(40)) - before;
+  assert.ok(growth < 40 * 20_000, `${growth} bytes`);
 });
 
 test('beyond the limit, the oldest idle thread ends', () => {

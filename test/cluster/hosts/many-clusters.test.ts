@@ -11,10 +11,13 @@ import { withDataDir } from '../../support/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
 import { isInFull } from '../../support/in-full.js';
 import { logIn } from '../../support/logins.js';
+import { heldBytes } from '../../support/memory.js';
 import { countOpenHandles, countWorkerThreads } from '../../support/threads.js';
 
 const CLUSTERS = isInFull ? 2_000 : 40;
 const SAMPLES = 10;
+/** From the first half of the run to the second. The resident size includes free memory that the allocator keeps. */
+const MAX_GROWTH = { threads: 1.25, handles: 1.25, heldBytes: 1.1, residentBytes: 1.5 };
 const test = suite('many clusters on reused threads');
 
 /** The lengths of the two lists and the period of data folders have no common divisor, so all combinations occur. */
@@ -69,18 +72,21 @@ function runCluster(number: number): Promise<void> {
 }
 
 test('each cluster starts empty, and nothing piles up', async () => {
-  const samples: Record<'threads' | 'handles' | 'megabytes', number>[] = [];
+  const samples: Record<keyof typeof MAX_GROWTH, number>[] = [];
   for (let number = 1; number <= CLUSTERS; number += 1) {
     await runCluster(number);
     if (number % (CLUSTERS / SAMPLES) !== 0) continue;
-    const megabytes = Math.round(process.memoryUsage.rss() / 1e6);
-    samples.push({ threads: countWorkerThreads(), handles: countOpenHandles() ?? 0, megabytes });
+    const memory = { heldBytes: await heldBytes(), residentBytes: process.memoryUsage.rss() };
+    samples.push({ threads: countWorkerThreads(), handles: countOpenHandles() ?? 0, ...memory });
   }
   console.log(JSON.stringify(samples));
   // In a short run, the heaps are still growing to their usual size.
-  for (const name of isInFull ? (['threads', 'handles', 'megabytes'] as const) : []) {
+  for (const name of isInFull ? (['threads', 'handles', 'heldBytes', 'residentBytes'] as const) : []) {
     const values = samples.map((sample) => sample[name]);
-    assert.ok(Math.max(...values.slice(SAMPLES / 2)) < 1.25 * Math.max(...values.slice(0, SAMPLES / 2)), name);
+    assert.ok(
+      Math.max(...values.slice(SAMPLES / 2)) < MAX_GROWTH[name] * Math.max(...values.slice(0, SAMPLES / 2)),
+      name,
+    );
   }
   assert.ok(
     samples.every(({ threads }) => threads <= 12),
