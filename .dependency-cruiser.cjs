@@ -204,7 +204,7 @@ const folders = [
     name: 'actors-are-loaded-by-url',
     comment: 'An actor lives in a thread of its own; imported, its state would live in the wrong one.',
     from: {},
-    to: { path: '^actors/' },
+    to: { path: '^actors/', pathNot: '^actors/state-store\\.ts$' },
   },
   {
     name: 'product-knows-no-test',

@@ -21,7 +21,7 @@ export interface ActorProfile {
   readonly functions: readonly { readonly name: string; readonly selfMs: number }[];
 }
 
-const ACTOR_BUNDLE = /[\\/]threads[\\/](raft-node|metadata-store|transport-link|broker|schema-registry)\.cjs$/;
+const ACTOR_BUNDLE = /[\\/]threads[\\/](raft-node|\w+-store|transport-link|broker|schema-registry)\.cjs$/;
 const KEPT_FUNCTIONS = 50;
 const SHOWN_FUNCTIONS = 6;
 const MAX_NAME_LENGTH = 60;
@@ -106,7 +106,8 @@ async function attachWorkers(session: Session): Promise<Send[]> {
 }
 
 function actorOf({ nodes }: Protocol.Profile): string {
-  return nodes.map(({ callFrame }) => ACTOR_BUNDLE.exec(callFrame.url)?.[1]).find(Boolean) ?? 'other';
+  const bundle = nodes.map(({ callFrame }) => ACTOR_BUNDLE.exec(callFrame.url)?.[1]).find(Boolean) ?? 'other';
+  return bundle === 'user-store' ? 'metadata-store' : bundle;
 }
 
 function nameOf({ functionName, url, lineNumber, columnNumber }: Protocol.ProfileNode['callFrame']): string {

@@ -10,7 +10,7 @@ const THREADS = [
   'dist/src/runtime/without-break.js',
   'dist/src/cli/launch/request-thread.js',
 ];
-const ACTORS = ['raft-node', 'metadata-store', 'transport-link', 'etcd-log', 'broker', 'schema-registry'];
+const ACTORS = ['raft-node', 'metadata-store', 'user-store', 'transport-link', 'etcd-log', 'broker', 'schema-registry'];
 /** The packages that become part of the bundles, each with its entry file. */
 const INCLUDED = {
   comlink: 'comlink/dist/esm/comlink.mjs',

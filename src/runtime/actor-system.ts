@@ -23,7 +23,7 @@ export interface ActorOptions {
   readonly labels: Readonly<Record<string, unknown>>;
   readonly config: unknown;
   readonly ports: Readonly<Record<string, MessagePort>>;
-  /** Its thread gets the user's preloaded modules, and is never reused. Default: false. */
+  /** For a store with a user's state machine. Its thread gets the user's preloads, and is never reused. */
   readonly runsUserModule?: boolean;
 }
 

@@ -57,7 +57,8 @@ export function runInThread(task: ActorTask, options: RunOptions): ActorRun {
   const key = isReusable ? `${task.kind} ${JSON.stringify(process.env)}` : '';
   const thread = idleThreads.take(key) ?? new Thread(task.kind, runsUserModule);
   let state: 'running' | 'killed' | 'idle' = 'running';
-  const threadTask = { ...task, bundle: `${folder}${task.kind}.cjs`, codeCacheFolder, isReusable };
+  const bundle = `${folder}${runsUserModule ? 'user-store' : task.kind}.cjs`;
+  const threadTask = { ...task, bundle, codeCacheFolder, isReusable };
   const ended = thread.run(threadTask, options).then(async (end): Promise<ActorEnd> => {
     if (isReusable && state === 'running' && thread.isClean) {
       state = 'idle';

@@ -57,7 +57,15 @@ test.before(() => {
   for (const launcher of ['fixture', 'jest', 'node-test', 'uvu', 'testcontainers', ...forVitest]) {
     write(`src/launchers/node/${launcher}.ts`, 'export {};\n');
   }
-  for (const actor of ['raft-node', 'metadata-store', 'transport-link', 'etcd-log', 'broker', 'schema-registry']) {
+  for (const actor of [
+    'raft-node',
+    'metadata-store',
+    'user-store',
+    'transport-link',
+    'etcd-log',
+    'broker',
+    'schema-registry',
+  ]) {
     write(`actors/${actor}.ts`, 'export {};\n');
   }
 });

@@ -39,6 +39,7 @@ function spawnStore(
       brokerSessionTimeoutMs: 9_000,
     },
     ports: { host, node: node.port2 },
+    runsUserModule: stateMachine !== null,
   });
 }
 
