@@ -75,6 +75,9 @@ async function begin(host: ClusterHost, deadline: StartDeadline): Promise<void> 
   await host.brokers.register();
   deadline.advance('the schema registry to read its topic');
   await openRegistry?.(() => deadline.advance('the schema registry to load its folder'));
+  // A store that is still starting would miss the comparison of replicas in a `stop()` that follows at once.
+  deadline.advance('the state machine to load on every node');
+  if (isNew) await Promise.all([...host.nodes.values()].map((node) => inspect(node, deadline)));
   // Without their links, the other nodes would need an election timeout to replace a leader that is killed now.
   deadline.advance('all nodes to connect');
   await host.changes.until(() => {

@@ -75,7 +75,7 @@ export function runInThread(task: ActorTask, options: RunOptions): ActorRun {
       state = 'killed';
       void thread.end();
     },
-    isReusable: () => isReusable,
+    isReusable: () => isReusable && thread.hasTakenTask,
     preventReuse() {
       isReusable = false;
     },
@@ -85,6 +85,8 @@ export function runInThread(task: ActorTask, options: RunOptions): ActorRun {
 class Thread {
   /** The last actor has stopped, and has released everything. */
   isClean = false;
+  /** Until then the actor cannot be stopped, since it never starts if one of its ports closes. */
+  hasTakenTask = false;
   readonly #pool: Piscina;
   #worker: Worker | undefined;
   #ending: Promise<void> | undefined;
@@ -115,12 +117,14 @@ class Thread {
   /** Resolves when the actor has ended. Never rejects. */
   async run(task: ThreadTask, { ports, onOnline }: RunOptions): Promise<ActorEnd> {
     this.isClean = false;
+    this.hasTakenTask = false;
     const ended = new Promise<ActorEnd>((resolve) => (this.#reportEnd = resolve));
     try {
       const started = this.#pool.run(task, { filename: `${folder}thread.cjs`, transferList: [...ports] });
       this.#worker ??= this.#watchWorker()?.once('online', onOnline);
       // piscina takes the next task only once it has the result of this one, which arrives on another port.
       await started;
+      this.hasTakenTask = true;
     } catch (error) {
       if (!lostPartner(error)) this.#fail(error);
     }

@@ -3,7 +3,7 @@
  * @long It counts the threads of its process.
  */
 import { createHook } from 'node:async_hooks';
-import { setImmediate } from 'node:timers/promises';
+import { BroadcastChannel } from 'node:worker_threads';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startHost } from '../../src/cluster/start-cluster.js';
@@ -17,6 +17,7 @@ import { countStartedThreads, countWorkerThreads } from '../support/threads.js';
 
 const test = suite('reuse of threads');
 const ONE_NODE = { nodes: 1 };
+const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
 const nothing = () => Promise.resolve();
 
 // With another environment, a test gets no thread of an earlier one.
@@ -27,13 +28,13 @@ const startedFor = (options: ClusterOptions, body: (cluster: Cluster) => Promise
 
 test('idle threads keep no process alive, are no open handles for Jest, and end by themselves', async () => {
   const pools = new Set<number>();
-  const init = (id: number, type: string) => void (type.startsWith('Piscina') && pools.add(id));
+  const init = (id: number, type: string) => type.startsWith('Piscina') && pools.add(id);
   const hook = createHook({ init, destroy: (id) => void pools.delete(id) }).enable();
   const isLasting = (name: string) => ['Timeout', 'MessagePort'].includes(name);
   const before = process.getActiveResourcesInfo().filter(isLasting);
   await startedFor(ONE_NODE);
   // Ports close, and destroy hooks run, in later turns of the event loop.
-  for (let turn = 0; turn < 10; turn += 1) await setImmediate();
+  for (let turn = 0; turn < 10; turn += 1) await nextTurn();
   hook.disable();
   assert.equal([pools.size, process.getActiveResourcesInfo().filter(isLasting)], [0, before]);
   assert.is(countWorkerThreads(), 2);
@@ -114,6 +115,26 @@ test('a start waits for all links, which the followers need to replace a killed 
   const areAllConnected = host.membership.areAllConnected();
   const { links } = await host.status().finally(() => host.stop());
   assert.ok(areAllConnected && links.every(({ state }) => state === 'connected'));
+});
+
+test('a start waits for every store, since a stop would leave a late one without its ports', async () => {
+  const channel = new BroadcastChannel('loaded');
+  // The state machines finish loading at different times.
+  const sourceOf = (round: number) => `import { threadId } from 'node:worker_threads';
+    await new Promise((resolve) => setTimeout(resolve, 300 * ((threadId + ${round}) % 3)));
+    new BroadcastChannel('loaded').postMessage(null);
+    export default () => ({ apply() {}, snapshot: () => [], restore() {} });`;
+  let loaded = 0;
+  channel.onmessage = () => void (loaded += 1);
+  channel.unref();
+  for (let round = 1; round <= 3; round += 1) {
+    const stateMachine = new URL(`data:text/javascript,${encodeURIComponent(sourceOf(round))}`);
+    await startedFor({ nodes: 3, stateMachine }, async () => {
+      for (let turn = 0; turn < 2; turn += 1) await nextTurn();
+      assert.is(loaded, 3 * round);
+    });
+  }
+  channel.close();
 });
 
 test.run();

@@ -140,8 +140,7 @@ export function resolveOptions(given: unknown): ResolvedOptions {
     );
   }
   const brokers = brokerOptions(options.brokers, options.dataDir);
-  const { schemaRegistry = false, reuseThreads = false } = options;
-  if (typeof reuseThreads !== 'boolean') throw invalid('reuseThreads must be true or false.');
+  const { schemaRegistry = false } = options;
   return {
     nodes: options.nodes === undefined ? null : integer(options.nodes, 'nodes', DEFAULT_NODES, [1, MAX_NODES]),
     files: fileOptions(options.dataDir === undefined ? brokers.dataDir : options.dataDir, options.durability),
@@ -160,7 +159,7 @@ export function resolveOptions(given: unknown): ResolvedOptions {
     stateMachine: machineUrl(options.stateMachine, brokers),
     brokers,
     schemaRegistry: schemaRegistry === false ? null : registryOptions(schemaRegistry, brokers.initial.length),
-    reuseThreads,
+    reuseThreads: reuseOption(options.reuseThreads),
     seed: integer(options.seed, 'seed', Math.floor(Math.random() * MAX_SEED), [0, MAX_SEED]),
     logger: loggerOption(options.logger),
     signal: signalOption(options.signal) ?? null,
@@ -174,6 +173,11 @@ function readOptions(given: object): Record<keyof ClusterOptions, unknown> {
   } catch (error) {
     throw invalid(`Cannot read the options: ${String(error)}`);
   }
+}
+
+function reuseOption(value: unknown = false): boolean {
+  if (typeof value !== 'boolean') throw invalid('reuseThreads must be true or false.');
+  return value;
 }
 
 function fileOptions(dataDir: unknown, durability: unknown): FileOptions | null {
