@@ -119,16 +119,28 @@ class Thread {
     this.isClean = false;
     this.hasTakenTask = false;
     const ended = new Promise<ActorEnd>((resolve) => (this.#reportEnd = resolve));
+    let started: Promise<unknown>;
     try {
-      const started = this.#pool.run(task, { filename: `${folder}thread.cjs`, transferList: [...ports] });
-      this.#worker ??= this.#watchWorker()?.once('online', onOnline);
-      // piscina takes the next task only once it has the result of this one, which arrives on another port.
-      await started;
-      this.hasTakenTask = true;
+      started = this.#pool.run(task, { filename: `${folder}thread.cjs`, transferList: [...ports] });
     } catch (error) {
-      if (!lostPartner(error)) this.#fail(error);
+      // The system has refused the thread. `destroy()` would reject the queued task where nothing can handle it.
+      this.#ending = Promise.resolve();
+      return crashed(error);
     }
-    return ended;
+    this.#worker ??= this.#watchWorker()?.once('online', onOnline);
+    const taken = started.then(
+      () => {
+        this.hasTakenTask = true;
+      },
+      (error: unknown) => {
+        if (!lostPartner(error)) this.#fail(error);
+      },
+    );
+    const end = await ended;
+    // piscina takes the next task only once it has the result of this one, which arrives on another port. The task of
+    // a thread that failed at its start never settles.
+    if (this.isClean) await taken;
+    return end;
   }
 
   /** Resolves once the thread has exited. A second `destroy()` would resolve before that. */
