@@ -68,7 +68,7 @@ test('it finds a duplicate in a test that resets the cluster and makes up its na
   assert.equal([report.ok, outcomesOf(report)], [false, ['ack-lost:shop-*:orders-*#1 failed']]);
   assert.match(
     report.text,
-    /written twice[^]*permits these duplicates[^]*one order[^]*only: 'ack-lost:shop-\*:orders-\*#1'/,
+    /written twice[^]*can cause these duplicates[^]*one order[^]*only: 'ack-lost:shop-\*:orders-\*#1'/,
   );
 });
 
