@@ -16,7 +16,7 @@ type Failure = (check: string) => void | Promise<void>;
 const SIMULATORS: readonly DetectorName[] = ['simulation', 'control plane', 'brokers', 'share groups', 'helpers'];
 const RESULTS = resultsInTable();
 
-/** Refers to `seeded-defects.txt`, whose test verifies that each check in it finds a defect. */
+/** Refers to `seeded-defects.txt`, for which the gate `defects` verifies that each check finds a defect. */
 const knownBug: Failure = (check) => {
   const found = SEEDED_DEFECTS.filter((_, at) => RESULTS[at]?.check === check);
   assert.ok(
@@ -156,6 +156,7 @@ const FAILURES: Record<Check, Failure> = {
   'high watermark survives a restart': knownBug,
   'consumer keeps its position': knownBug,
   'deleted on all replicas': knownBug,
+  'correlation id of one incarnation': knownBug,
   'liveness of brokers': knownBug,
   'one holder of a message': knownBug,
   'accepted message stays accepted': knownBug,

@@ -70,6 +70,7 @@ export const INVARIANTS = [
   'high watermark survives a restart',
   'consumer keeps its position',
   'deleted on all replicas',
+  'correlation id of one incarnation',
   'liveness of brokers',
   // Share groups.
   'one holder of a message',

@@ -2,6 +2,7 @@
 import type { Broker } from '../../broker/broker.js';
 import type { ControlledBroker } from '../../broker/control/controlled-broker.js';
 import type { PartitionKey } from '../../broker/log/partition-state.js';
+import type { CorrelationId } from '../../broker/replication/peer-messages.js';
 import type { Random } from '../../random/random.js';
 import { EMPTY_DIGEST } from '../digest.js';
 import { FaultyDisk } from '../disk/faulty-disk.js';
@@ -45,6 +46,8 @@ export interface Slot {
   readonly highWatermarks: Map<PartitionKey, number>;
   /** Older copies of its partitions' folders, by path. */
   readonly backups: Map<string, ReturnType<FaultyDisk['copyFolder']>>;
+  /** By correlation id: the number of the incarnation that has sent a request with it. */
+  readonly requestSenders: Map<CorrelationId, number>;
   /** The running incarnation, or null if the broker is down. */
   instance: Instance | null;
   /** Whether the last incarnation has ended and the cluster has not noticed yet. */
@@ -86,6 +89,7 @@ export function createWorld(
     disk: new FaultyDisk(),
     highWatermarks: new Map(),
     backups: new Map(),
+    requestSenders: new Map(),
     instance: null,
     isEnding: false,
     slowFactor: 1,

@@ -3,6 +3,7 @@ import type { PeerMessage } from '../../broker/replication/peer-messages.js';
 import { must } from '../../errors/assert.js';
 import { schedule, wholeTicks } from '../event-queue.js';
 import { drawChance } from '../../random/random.js';
+import { demand } from '../checks/violation.js';
 import { countFault } from '../faults.js';
 import { happened } from '../world.js';
 import type { BrokerWorld, Instance, Link } from './broker-world.js';
@@ -27,6 +28,7 @@ export function linkInstances(world: BrokerWorld, one: Instance, other: Instance
 }
 
 export function sendToBroker(world: BrokerWorld, from: Instance, id: number, message: PeerMessage): void {
+  checkCorrelationId(from, message);
   const link = from.links.get(id);
   const to = world.seats[id - 1]?.instance ?? null;
   if (link === undefined || to === null || !link.lastArrivalMs.has(to)) return;
@@ -39,6 +41,18 @@ export function sendToBroker(world: BrokerWorld, from: Instance, id: number, mes
     happened(world, message.kind, id, from.slot.id);
     to.broker.onPeerMessage(from.slot.id, message);
   });
+}
+
+/** A response may reach a later incarnation of the broker, which must not take it for that of its own request. */
+function checkCorrelationId({ slot, number }: Instance, message: PeerMessage): void {
+  if (message.kind !== 'reach' && message.kind !== 'endTransaction' && message.kind !== 'call') return;
+  const { correlationId } = message;
+  demand(
+    (slot.requestSenders.get(correlationId) ?? number) === number,
+    'correlation id of one incarnation',
+    () => `two incarnations of broker ${slot.id} have sent a request with the correlation id "${correlationId}"`,
+  );
+  slot.requestSenders.set(correlationId, number);
 }
 
 function arriveInOrder(world: BrokerWorld, { lastArrivalMs }: Link, to: Instance, arrive: () => void): void {
