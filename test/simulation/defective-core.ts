@@ -12,7 +12,6 @@ import type { SeededDefect } from './seeded-defect.js';
 
 const ENTRY = 'test/simulation/detectors/search.js';
 const IMPORT = /(?<=(?:from |import\(?\s*)')\.[^']+\.js/g;
-const MAXIMUM_SEEDS = 1000;
 const compiled = fileURLToPath(new URL('../../', import.meta.url));
 
 const read = (path: string): string => readFileSync(join(compiled, path), 'utf8');
@@ -31,8 +30,12 @@ export function occurrences({ file, text }: SeededDefect): number {
   return read(`src/${file}.js`).split(text).length - 1;
 }
 
-/** Null if the defect is not found within 1,000 seeds. The copy exists only during the search. */
-export async function searchDefect(defect: SeededDefect, recordedSeed?: number): Promise<Found | null> {
+/** Null if neither the recorded seed nor the first `maximumSeeds` find it. The copy exists only during the search. */
+export async function searchDefect(
+  defect: SeededDefect,
+  recordedSeed?: number,
+  maximumSeeds = 1000,
+): Promise<Found | null> {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-defect-'));
   try {
     copyInto(folder, `src/${defect.file}.js`);
@@ -40,13 +43,7 @@ export async function searchDefect(defect: SeededDefect, recordedSeed?: number):
     const url = pathToFileURL(join(folder, ENTRY));
     const copy = (await import(url.href)) as { readonly search: typeof search };
     const { detector = 'simulation', nodes, durability } = defect;
-    return await copy.search({
-      detector,
-      maximumSeeds: MAXIMUM_SEEDS,
-      recordedSeed,
-      nodes,
-      durability,
-    } satisfies Search);
+    return await copy.search({ detector, maximumSeeds, recordedSeed, nodes, durability } satisfies Search);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

@@ -7,6 +7,7 @@ import type { FileDurability } from '../../src/consensus/storage/storage.js';
 /** The detector that looks for the defect: see `detectors/search.ts`. */
 export type DetectorName =
   | 'simulation'
+  | 'swarm'
   | 'control plane'
   | 'every disk call'
   | 'stability'

@@ -45,8 +45,6 @@ test('all seeds commit entries and violate no property', () => {
   );
 });
 
-test('a share group loses nothing when a leader hears of its settings late', () => run(4050));
-
 test('every size of cluster and every kind of fault occurs', () => {
   for (let nodes = 1; nodes <= 7; nodes += 1) {
     assert.ok(
@@ -83,17 +81,5 @@ test('the same seed gives the same trace, and another seed another', () => {
   for (const result of sample) assert.equal(simulateSeed({ seed: result.seed }), result);
   assert.is(new Set(results.map((result) => result.traceHash)).size, results.length);
 });
-
-test('followers that catch up are progress, although the commit index of their new leader is still 0', () => {
-  const { failure, majority } = simulateSeed({ seed: 3_203_701_388, nodes: { from: 1, to: 7 } });
-  assert.is(failure?.message, undefined);
-  assert.ok((majority?.timeouts ?? 0) > 10, 'the seed still needs more than the limit');
-});
-
-test('a late acknowledgement stays true while the follower truncates its log for a newer term', () => run(5_004_301));
-
-test('a commit counts although its leader is killed later in the same turn', () => run(7_103_100));
-
-test('a node that joined later may send a snapshot from before the first membership change', () => run(7_105_435));
 
 test.run();

@@ -7,6 +7,7 @@ import * as assert from 'uvu/assert';
 import type { Checked } from './checked.js';
 import { checkMistakes, checkService, textOf } from './oracle.js';
 import { MISTAKES } from './mistakes.js';
+import { planOf } from './plan.js';
 import { checkPrograms } from './programs/oracle.js';
 import { programPlanOf, type ProgramPlan } from './programs/plan.js';
 import { checkStatements } from './statements.js';
@@ -35,9 +36,13 @@ test('the report of each mistake has only true statements, and shows the mistake
 });
 
 test('drills permit no harm, fail no harmless pass, and say only what is true', async () => {
-  // 14 and 15 lose what is refused, with a lax and a strict test. 16 repeats its work, and 58 writes a dead letter.
+  const seeds = [14, 15, 16, 58];
+  assert.equal(
+    seeds.map(planOf).map(({ errors, isStrict }) => `${errors}, ${isStrict ? 'strict' : 'lax'}`),
+    ['drop, lax', 'drop, strict', 'idempotent, strict', 'dead-letter, lax'],
+  );
   const drills = await Promise.all(
-    [14, 15, 16, 58].map((seed) => checkService(seed, seed === 16 ? ['ack-lost', 'evicted'] : ['write-refused'])),
+    seeds.map((seed) => checkService(seed, seed === 16 ? ['ack-lost', 'evicted'] : ['write-refused'])),
   );
   assertTrue(drills.flat());
   assert.ok(drills.every((runs) => runs.some(({ checked }) => checked > 0)));

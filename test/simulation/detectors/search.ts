@@ -47,6 +47,10 @@ export async function search({
   switch (detector) {
     case 'simulation':
       return searchSeeds(await simulation({ nodes }), seeds);
+    case 'swarm': {
+      const { simulateSeed } = await import('../../../src/simulation/seed.js');
+      return searchSeeds((seed) => throwFailure(simulateSeed({ seed }).failure), seeds);
+    }
     case 'control plane':
       return searchSeeds(await controlPlane(nodes), seeds);
     case 'every disk call':

@@ -1,0 +1,73 @@
+/**
+ * Seeds that once failed. A change of timing can turn such a seed into an ordinary run, so each must still fail in a
+ * copy of the code without its fix.
+ * @long It simulates whole clusters.
+ */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { Check } from '../../src/simulation/checks/violation.js';
+import { simulateSeed } from '../../src/simulation/seed.js';
+import { searchDefect } from './defective-core.js';
+import type { SeededDefect } from './seeded-defect.js';
+
+/** `file`, `text` and `replacement` undo the fix. */
+interface Regression extends Pick<SeededDefect, 'name' | 'file' | 'text' | 'replacement'> {
+  readonly seed: number;
+  /** The check that fails without the fix. */
+  readonly check: Check;
+}
+
+const REGRESSIONS: readonly Regression[] = [
+  {
+    name: 'a share group loses nothing when a leader hears of its settings late',
+    seed: 4050,
+    check: 'shared message is not lost',
+    file: 'simulation/replication/share-group',
+    text: 'if (leadsWithoutSettings(instance, member.target))',
+    replacement: 'if (false)',
+  },
+  {
+    name: 'followers that catch up are progress, although the commit index of their new leader is still 0',
+    seed: 3_203_701_388,
+    check: 'liveness of a majority',
+    file: 'simulation/liveness',
+    text: 'sum += matched.get(member.id) ?? 0;',
+    replacement: '',
+  },
+  {
+    name: 'a late acknowledgement stays true while the follower truncates its log for a newer term',
+    seed: 5_004_301,
+    check: 'true acknowledgements',
+    file: 'simulation/checks/state-checks',
+    text: 'follower.term > term || ',
+    replacement: '',
+  },
+  {
+    name: 'a commit counts although its leader is killed later in the same turn',
+    seed: 7_103_100,
+    check: 'committed message stays',
+    file: 'simulation/replication/nemesis',
+    text: 'recordCommit(world, instance, replica);',
+    replacement: ';',
+  },
+  {
+    name: 'a node that joined later may send a snapshot from before the first membership change',
+    seed: 7_105_435,
+    check: 'configuration of the log',
+    file: 'simulation/checks/log-checks',
+    text: 'configuration.voters.length === 0 ?',
+    replacement: 'false ?',
+  },
+];
+
+const test = suite('regression seeds');
+
+for (const { seed, check, ...unfixed } of REGRESSIONS) {
+  test(unfixed.name, async () => {
+    assert.is(simulateSeed({ seed }).failure?.message, undefined);
+    const found = await searchDefect({ ...unfixed, row: 0, detector: 'swarm' }, seed, 0);
+    assert.is(found?.check, check, `Seed ${seed} no longer reaches its scenario. Find one that fails without the fix.`);
+  });
+}
+
+test.run();
