@@ -3,12 +3,17 @@ import { EAGER } from '../clients/clusters.js';
 import type { Gate } from './gate.js';
 import { markedFiles, runTests } from './run-tests.js';
 
-export const gate: Gate = (options) => {
-  const words = ['test/clients/', ...markedFiles('clients')];
-  const run = { runner: '../run.js', words, variables: { [EAGER]: 'false' } };
-  const eager = { runner: '../run.js', words: ['test/clients/'] };
-  return Promise.resolve([
-    runTests({ gate: 'clients', goal: "all clients, with Kafka's waits", ...run }, options),
-    runTests({ gate: 'clients', goal: 'all clients, on eager brokers', ...eager }, options),
-  ]);
+export const gate: Gate = async (options) => {
+  const marked = markedFiles('clients', options.size);
+  const run = { gate: 'clients', runner: '../run.js' };
+  const waiting = { ...run, variables: { [EAGER]: 'false' } };
+  if (options.size === 'quick')
+    return [await runTests({ ...waiting, goal: 'the clients that CI leaves out', words: marked }, options)];
+  return [
+    await runTests(
+      { ...waiting, goal: "all clients, with Kafka's waits", words: ['test/clients/', ...marked] },
+      options,
+    ),
+    await runTests({ ...run, goal: 'all clients, on eager brokers', words: ['test/clients/'] }, options),
+  ];
 };

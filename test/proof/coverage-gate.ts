@@ -7,13 +7,14 @@ import { runMutation } from '../mutation/mutation-run.js';
 import { createRandom } from '../../src/random/random.js';
 import type { Gate, GateOptions, GateRow } from './gate.js';
 
-const SAMPLE = 60;
+const SAMPLES = { quick: 10, full: 60, long: Infinity };
 const SEED = 1;
 const MIN_SCORE = 90;
 
 export const gate: Gate = async (options) => [coverageRow(options), await mutationRow(options)];
 
-function coverageRow({ long, progress, tell }: GateOptions): GateRow {
+function coverageRow({ size, progress, tell }: GateOptions): GateRow {
+  const long = size === 'long';
   progress(long ? 'all tests under coverage' : 'the tests of the core under coverage');
   const { testsPassed, tests, folders } = measureCoverage({ core: !long });
   if (!testsPassed) tell(`under coverage: ${tests}`);
@@ -38,19 +39,21 @@ function reachedText(folders: readonly FolderCoverage[]): string {
   return texts.join('; ');
 }
 
-async function mutationRow({ long, progress, tell }: GateOptions): Promise<GateRow> {
-  const report = await runMutation({ sample: long ? Infinity : SAMPLE, random: createRandom(SEED) }, progress);
+async function mutationRow({ size, progress, tell }: GateOptions): Promise<GateRow> {
+  const long = size === 'long';
+  const sample = SAMPLES[size];
+  const report = await runMutation({ sample, random: createRandom(SEED) }, progress);
   for (const name of report.unexplained) tell(`survived: ${name}`);
   const isSound = report.score >= MIN_SCORE && report.unexplained.length + (long ? report.open.length : 0) === 0;
   return {
     gate: 'G17',
     goal: long
       ? `${MIN_SCORE} % of all mutants of the core noticed, each other one explained`
-      : `${MIN_SCORE} % of a sample of ${SAMPLE} mutants of the core noticed, each other one listed`,
+      : `${MIN_SCORE} % of a sample of ${sample} mutants of the core noticed, each other one listed`,
     reached:
       `${report.killed} of ${report.tried}: ${report.score.toFixed(1)} %, ` +
       `${report.unexplained.length} not listed, ${report.open.length} not explained yet`,
     anchor: 'none states a mutation score',
-    passed: isSound && (long || report.tried >= SAMPLE),
+    passed: isSound && (long || report.tried >= sample),
   };
 }

@@ -8,13 +8,13 @@ import { occurrences } from '../simulation/defective-core.js';
 import type { DetectorName } from '../simulation/seeded-defect.js';
 import { SEEDED_DEFECTS } from '../simulation/seeded-defects.js';
 import { searchAll } from '../simulation/seeded-search.js';
-import { figuresOf } from '../simulation/seeded-table.js';
+import { figuresOf, resultsInTable, WRITE_COMMAND } from '../simulation/seeded-table.js';
 import type { Gate } from './gate.js';
 
 const MINIMUM_ROWS = 45;
 const MAXIMUM_MEDIAN = 50;
 /** The most seeds that a defect may take. The simulation and the run over all disk calls have gates of their own. */
-const SOUND_SEEDS = { short: 1_000, long: 20_000 } as const;
+const SOUND_SEEDS = { quick: 20, full: 1_000, long: 20_000 } as const;
 const detectors: readonly DetectorName[] = [
   'stability',
   'exactly once',
@@ -25,17 +25,23 @@ const detectors: readonly DetectorName[] = [
   'brokers',
 ];
 
-export const gate: Gate = async ({ long, progress, tell }) => {
+export const gate: Gate = async ({ size, progress, tell }) => {
   const stale = SEEDED_DEFECTS.filter((defect) => occurrences(defect) !== 1);
   for (const { name, file, text } of stale) tell(`does not occur exactly once in ${file}.js: ${name}\n${text}`);
   let done = 0;
-  const results = await searchAll(({ name }, found) => {
+  const recorded = resultsInTable();
+  // A quick proof tries the recorded seeds first. The others measure how many seeds a search needs.
+  const results = await searchAll(size === 'quick' ? recorded : [], ({ name }, found) => {
     done += 1;
     progress(`${done} of ${SEEDED_DEFECTS.length} defects searched`);
     if (found === null) tell(`not found: ${name}`);
   });
+  // `test/checks` takes a name in the table as evidence that this check can fail.
+  const fired = new Set(results.map((found) => found?.check));
+  const silent = recorded.flatMap((result) => (result === null || fired.has(result.check) ? [] : [result.check]));
+  for (const check of silent) tell(`"${check}" has found no defect, although the table says so: ${WRITE_COMMAND}`);
 
-  const soundSeeds = SOUND_SEEDS[long ? 'long' : 'short'];
+  const soundSeeds = SOUND_SEEDS[size];
   let falseAlarms = 0;
   for (const detector of detectors) {
     progress(`${soundSeeds} seeds of ${detector} over the sound code`);
@@ -47,7 +53,7 @@ export const gate: Gate = async ({ long, progress, tell }) => {
 
   const { defects, rowsFound, medianSeeds, mostSeeds, found: count } = figuresOf(results);
   const isSound = [
-    stale.length === 0,
+    stale.length + silent.length === 0,
     count === defects,
     rowsFound >= MINIMUM_ROWS,
     medianSeeds <= MAXIMUM_MEDIAN,

@@ -15,8 +15,11 @@ import {
 import { mainFile } from '../support/cli/command.js';
 import type { Gate, GateOptions } from './gate.js';
 
-const REPLAYS = 20;
-const MIN_FAILED_REPLAYS = 19;
+const REPLAYS = {
+  quick: { runs: 1, minimum: 1 },
+  full: { runs: 20, minimum: 19 },
+  long: { runs: 20, minimum: 19 },
+};
 const MAX_DRILL_SECONDS = 60;
 /** Their tests take about a second. */
 const QUICK_SERVICES = ['orders', 'billing', 'shipping'];
@@ -36,8 +39,10 @@ interface Drilled {
 const hasBroken = ({ outcome }: DrillResult): boolean => outcome === 'failed' || outcome === 'timed-out';
 
 /** A fix counts only if it has passed the faults that expose its bugs, and has not merely missed them. */
-async function drill({ name, find, bugs }: Service, bug: string | null, { tell }: GateOptions): Promise<Drilled> {
-  const { ok, results, durationMs } = await drillService(name, [...(await find(name)), ...(bug === null ? [] : [bug])]);
+async function drill({ name, find, bugs }: Service, bug: string | null, { size, tell }: GateOptions): Promise<Drilled> {
+  const command = [...(await find(name)), ...(bug === null ? [] : [bug])];
+  const flags = size === 'quick' ? Object.values(bugs).flatMap((fault) => ['--only', fault]) : [];
+  const { ok, results, durationMs } = await drillService(name, command, flags);
   const title = `${name} ${bug ?? 'fixed'}`;
   const seconds = Math.round(durationMs / 1000);
   const passed = results.filter(({ outcome }) => outcome === 'passed').map(({ fault }) => fault);
@@ -68,40 +73,57 @@ async function inLanes<Result>(jobs: readonly (() => Promise<Result>)[]): Promis
   return results;
 }
 
-async function countFailedReplays({ title, replay }: Drilled, { tell, progress }: GateOptions): Promise<number> {
+async function countFailedReplays({ title, replay }: Drilled, { size, tell, progress }: GateOptions): Promise<number> {
+  const { runs } = REPLAYS[size];
   if (replay === null) return 0;
   progress(`replays of ${title}`);
-  const failed = (await inLanes(Array.from({ length: REPLAYS }, () => () => failsAgain(replay)))).filter(
-    Boolean,
-  ).length;
-  tell(`${title}: ${failed} of ${REPLAYS} replays failed`);
+  const failed = (await inLanes(Array.from({ length: runs }, () => () => failsAgain(replay)))).filter(Boolean).length;
+  tell(`${title}: ${failed} of ${runs} replays failed`);
   return failed;
 }
 
 /** Returns the lower of two counts: the runs that the bug has failed, and those that the fix has passed. */
-async function countRightRuns(service: StartedService, bug: string, { tell, progress }: GateOptions): Promise<number> {
+async function countRightRuns(
+  service: StartedService,
+  bug: string,
+  { size, tell, progress }: GateOptions,
+): Promise<number> {
+  const { runs } = REPLAYS[size];
   const fault = service.bugs[bug] ?? '';
   progress(`${fault} on ${service.name}`);
   const outcomes = (given: string): Promise<(DrillResult | undefined)[]> =>
-    inLanes(Array.from({ length: REPLAYS }, () => async () => (await drillStarted(service, given, fault)).results[0]));
+    inLanes(Array.from({ length: runs }, () => async () => (await drillStarted(service, given, fault)).results[0]));
   const failed = (await outcomes(bug)).filter((result) => result !== undefined && hasBroken(result)).length;
   const passed = (await outcomes('')).filter((result) => result?.outcome === 'passed').length;
-  tell(`${fault}: ${service.name} ${bug} failed ${failed} of ${REPLAYS} drills, and its fix passed ${passed}`);
+  tell(`${fault}: ${service.name} ${bug} failed ${failed} of ${runs} drills, and its fix passed ${passed}`);
   return Math.min(failed, passed);
 }
 
+/** A quick proof takes only the first bug of each service. */
+function selectBugs<Each extends Pick<Service, 'bugs'>>(
+  services: readonly Each[],
+  { size }: GateOptions,
+): readonly Each[] {
+  if (size !== 'quick') return services;
+  return services.map((service) => ({
+    ...service,
+    bugs: Object.fromEntries(Object.entries(service.bugs).slice(0, 1)),
+  }));
+}
+
 export const gate: Gate = async (options) => {
+  const { runs, minimum } = REPLAYS[options.size];
   const drilled = await inLanes(
-    SERVICES.flatMap((service) =>
+    selectBugs(SERVICES, options).flatMap((service) =>
       [null, ...Object.keys(service.bugs)].map((bug) => () => drill(service, bug, options)),
     ),
   );
   const fixes = drilled.filter(({ isFix }) => isFix);
   const faulty = drilled.filter(({ isFix }) => !isFix);
-  let fewest = REPLAYS;
+  let fewest = runs;
   for (const each of faulty) fewest = Math.min(fewest, await countFailedReplays(each, options));
-  let fewestRight = REPLAYS;
-  for (const service of STARTED_SERVICES) {
+  let fewestRight = runs;
+  for (const service of selectBugs(STARTED_SERVICES, options)) {
     for (const bug of Object.keys(service.bugs))
       fewestRight = Math.min(fewestRight, await countRightRuns(service, bug, options));
   }
@@ -116,9 +138,9 @@ export const gate: Gate = async (options) => {
     },
     {
       gate: 'D2',
-      goal: `each replay command fails again in ${MIN_FAILED_REPLAYS} of ${REPLAYS} runs`,
-      reached: `at least ${fewest} of ${REPLAYS}`,
-      passed: fewest >= MIN_FAILED_REPLAYS,
+      goal: `each replay command fails again in ${minimum} of ${runs} runs`,
+      reached: `at least ${fewest} of ${runs}`,
+      passed: fewest >= minimum,
     },
     {
       gate: 'D3',
@@ -128,9 +150,9 @@ export const gate: Gate = async (options) => {
     },
     {
       gate: 'D4',
-      goal: `with --service, each bug fails and its fix passes in ${MIN_FAILED_REPLAYS} of ${REPLAYS} drills`,
-      reached: `at least ${fewestRight} of ${REPLAYS}`,
-      passed: fewestRight >= MIN_FAILED_REPLAYS,
+      goal: `with --service, each bug fails and its fix passes in ${minimum} of ${runs} drills`,
+      reached: `at least ${fewestRight} of ${runs}`,
+      passed: fewestRight >= minimum,
     },
   ].map((row) => ({ ...row, anchor: 'none states one' }));
 };

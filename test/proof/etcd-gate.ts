@@ -10,7 +10,7 @@ const ETCD = { module: 'go.etcd.io/etcd/server/v3', version: 'v3.6.17' };
 export const gate: Gate = async (options) => {
   options.progress('etcd is being built');
   const variables = { PATH: [dirname(await buildWithGo('etcd', ETCD)), process.env['PATH']].join(delimiter) };
-  const words = ['consensus/engine/etcd', 'etcd/access', 'etcd/outages', ...markedFiles('etcd')];
+  const words = ['consensus/engine/etcd', 'etcd/access', 'etcd/outages', ...markedFiles('etcd', options.size)];
   const goal = `the engine on etcd ${ETCD.version}`;
-  return [runTests({ gate: 'etcd', goal, runner: '../run.js', words, variables }, options)];
+  return [await runTests({ gate: 'etcd', goal, runner: '../run.js', words, variables }, options)];
 };

@@ -9,12 +9,11 @@ import { exploreAll } from '../exploration/explore-all.js';
 import type { SearchResult } from '../exploration/search.js';
 import type { Gate } from './gate.js';
 
-const AIMED_STATES = { gate: 2_000_000, long: 50_000_000 };
+const AIMED_STATES = { quick: 200_000, full: 2_000_000, long: 50_000_000 };
 /** The limit for each scenario. Most end before it, within their bounds. */
-const MAXIMUM_STATES = { gate: 1_000_000, long: 10_000_000 };
+const MAXIMUM_STATES = { quick: 50_000, full: 1_000_000, long: 10_000_000 };
 
-export const gate: Gate = async ({ long, progress, tell }) => {
-  const size = long ? 'long' : 'gate';
+export const gate: Gate = async ({ size, progress, tell }) => {
   const startedAt = performance.now();
   const results = await exploreAll({
     maximumStates: MAXIMUM_STATES[size],
@@ -23,7 +22,7 @@ export const gate: Gate = async ({ long, progress, tell }) => {
       tell(describe(result));
       if (result.counterexample === null) return;
       for (const line of result.counterexample.trace) tell(line);
-      tell(`again: npm run proof -- --only exploration${long ? ' --long' : ''}`);
+      tell(`again: npm run proof -- --only exploration${size === 'full' ? '' : ` --${size}`}`);
     },
   });
   const seconds = Math.round((performance.now() - startedAt) / 1000);

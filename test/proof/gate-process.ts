@@ -2,7 +2,8 @@
  * One gate in a process of its own, started by `main.ts`. The address of its module and its options are arguments, and
  * its output is sent as messages. A gate that throws is reported as one that did not run.
  */
-import type { Gate, GateRow } from './gate.js';
+import { killTestProcesses } from '../support/test-process.js';
+import type { Gate, GateRow, Size } from './gate.js';
 
 /** Messages from the process. `rows` is the last one. */
 export type GateMessage =
@@ -14,11 +15,17 @@ function say(message: GateMessage): Promise<void> {
   return new Promise((resolve) => process.send?.(message, undefined, undefined, () => resolve()));
 }
 
-const [, , address = '', length] = process.argv;
+// Test processes have their own process groups, so they would outlive the gate.
+process.once('SIGTERM', () => {
+  killTestProcesses();
+  process.exit(143);
+});
+
+const [, , address = '', size] = process.argv;
 try {
   const { gate } = (await import(address)) as { readonly gate: Gate };
   const rows = await gate({
-    long: length === 'long',
+    size: size as Size,
     progress: (line) => void say({ kind: 'progress', line }),
     tell: (line) => void say({ kind: 'tell', line }),
   });

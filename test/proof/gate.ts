@@ -17,9 +17,11 @@ export interface GateRow {
   readonly passed: boolean;
 }
 
+/** Selects a gate's counts. The quick ones only show that the gate still works. */
+export type Size = 'quick' | 'full' | 'long';
+
 export interface GateOptions {
-  /** The goals of the long run, instead of the usual ones. */
-  readonly long: boolean;
+  readonly size: Size;
   /** Shows the progress in one short line, which replaces the last one. */
   readonly progress: (line: string) => void;
   /** Prints a whole line that helps to find the cause, such as a failing seed with the command that replays it. */

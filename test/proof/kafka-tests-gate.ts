@@ -5,7 +5,16 @@ import { join } from 'node:path';
 import { DEFAULT_LANES, runKafkaTests } from '../kafka-tests/run.js';
 import type { Gate } from './gate.js';
 
-export const gate: Gate = (output) => {
+/** One short class of each suite. */
+const QUICK_CLASSES = [
+  'requests/OffsetFetchRequestTest',
+  'tools/GetOffsetShellTest',
+  'streams/JoinWithIncompleteMetadataIntegrationTest',
+  'connect/TransformationIntegrationTest',
+];
+
+export const gate: Gate = (options) => {
+  const wanted = options.size === 'quick' ? QUICK_CLASSES : ['*'];
   const logs = mkdtempSync(join(tmpdir(), 'kafka-tests-'));
-  return runKafkaTests({ wanted: ['*'], onKafka: false, lanes: DEFAULT_LANES, logs }, output);
+  return runKafkaTests({ wanted, onKafka: false, lanes: DEFAULT_LANES, logs }, options);
 };

@@ -15,8 +15,8 @@ export const gate: Gate = async (options) => {
 };
 
 /** A start or a stop that does not end in time throws, and so fails the whole gate. */
-async function startAndStop({ long }: GateOptions): Promise<GateRow> {
-  const starts = long ? 3000 : 100;
+async function startAndStop({ size }: GateOptions): Promise<GateRow> {
+  const starts = { quick: 10, full: 100, long: 3000 }[size];
   await manyStarts(starts);
   return {
     gate: 'G16',
@@ -27,8 +27,8 @@ async function startAndStop({ long }: GateOptions): Promise<GateRow> {
   };
 }
 
-async function manyRestarts({ long }: GateOptions): Promise<GateRow> {
-  const cycles = long ? 5000 : 200;
+async function manyRestarts({ size }: GateOptions): Promise<GateRow> {
+  const cycles = { quick: 20, full: 200, long: 5000 }[size];
   const { before, after } = await restartCycles(cycles);
   const growth = after.bytes / before.bytes - 1;
   const isSound = before.threads === after.threads && before.handles === after.handles && growth < 0.05;

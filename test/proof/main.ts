@@ -1,5 +1,5 @@
 /**
- * The proof: `node dist/test/proof/main.js [--only NAME[,NAME]] [--long] [--resume] [-o json]`. Runs the gates of
+ * The proof: `node dist/test/proof/main.js [--only NAME[,NAME]] [--quick | --long] [--resume] [-o json]`. Runs the gates of
  * this folder one after another, the shortest first, and prints one table: gate, goal, result, and the best published
  * result of an established system for the same kind of work. A gate that misses its count fails. `--resume` skips the
  * gates that have passed on the same code.
@@ -12,19 +12,21 @@ import { parseArgs } from 'node:util';
 import { coloursFor } from '../../src/cli/output/screen.js';
 import { table } from '../../src/cli/output/tables.js';
 import { repositoryRoot } from '../support/repository.js';
-import type { GateRow } from './gate.js';
+import type { GateRow, Size } from './gate.js';
 import { digestOfCode, PassedGates } from './passed-gates.js';
-import { killGates, runGate } from './run-gate.js';
+import { runGate, stopGates } from './run-gate.js';
 
 interface GatePlan {
   /** The name in its file name, `NAME-gate.ts`. */
   readonly name: string;
-  /** The time that its counts take on two shared cores of 2 GHz. */
+  /** The time that its full counts take on two shared cores of 2 GHz. */
   readonly minutes: number;
 }
 
-/** A gate that takes this many times its usual time hangs, and is ended. */
-const PATIENCE = { often: 10, long: 200 };
+/** A gate that takes this many times its full time hangs, and is ended. */
+const PATIENCE = { quick: 4, full: 10, long: 200 };
+/** Without a terminal, progress is printed as a line at most this often. */
+const PROGRESS_INTERVAL_MS = 60_000;
 
 const GATES: readonly GatePlan[] = [
   { name: 'coverage', minutes: 1.5 },
@@ -53,7 +55,7 @@ const GATES: readonly GatePlan[] = [
 
 interface Settings {
   readonly gates: readonly GatePlan[];
-  readonly long: boolean;
+  readonly size: Size;
   readonly resumes: boolean;
   readonly json: boolean;
 }
@@ -62,6 +64,7 @@ function readSettings(): Settings {
   const { values } = parseArgs({
     options: {
       only: { type: 'string', multiple: true },
+      quick: { type: 'boolean', default: false },
       long: { type: 'boolean', default: false },
       resume: { type: 'boolean', default: false },
       output: { type: 'string', short: 'o', default: 'table' },
@@ -75,23 +78,32 @@ function readSettings(): Settings {
   if (values.output !== 'table' && values.output !== 'json') {
     throw new TypeError(`--output takes table or json, not ${values.output}`);
   }
+  if (values.quick && values.long) throw new TypeError('--quick and --long cannot be combined');
+  const size = (['quick', 'long'] as const).find((flag) => values[flag]) ?? 'full';
   const runs = ({ name }: GatePlan): boolean => only?.includes(name) ?? true;
-  return { gates: GATES.filter(runs), long: values.long, resumes: values.resume, json: values.output === 'json' };
+  return { gates: GATES.filter(runs), size, resumes: values.resume, json: values.output === 'json' };
 }
 
-/** On a terminal, shows one line that is overwritten; elsewhere nothing. */
+let toldAt = performance.now();
+
+/** On a terminal, shows one line that is overwritten. */
 function showProgress(text: string): void {
   if (process.stderr.isTTY) process.stderr.write(`\r\x1b[K${text.slice(0, process.stderr.columns - 1)}`);
+  else if (performance.now() - toldAt > PROGRESS_INTERVAL_MS) tell(text);
 }
 
 function tell(line: string): void {
+  toldAt = performance.now();
   showProgress('');
   console.error(line);
 }
 
-async function runAll({ gates, long, resumes }: Settings): Promise<GateRow[]> {
+/** Set by a signal. It ends the process instead of resolving. */
+let stopped: Promise<never> | undefined;
+
+async function runAll({ gates, size, resumes }: Settings): Promise<GateRow[]> {
   const root = fileURLToPath(repositoryRoot);
-  const kept = new PassedGates(join(root, 'node_modules/.cache/conclave-proof.json'), digestOfCode(root, long));
+  const kept = new PassedGates(join(root, 'node_modules/.cache/conclave-proof.json'), digestOfCode(root, size));
   const rows: GateRow[] = [];
   for (const { name, minutes } of gates) {
     const earlier = resumes ? kept.rowsOf(name) : undefined;
@@ -100,12 +112,13 @@ async function runAll({ gates, long, resumes }: Settings): Promise<GateRow[]> {
       tell(`ok     ${name} in an earlier run`);
       continue;
     }
-    tell(`begins ${name}, which takes about ${minutes} min${long ? ' without --long' : ''}`);
+    tell(`begins ${name}${size === 'full' ? `, which takes about ${minutes} min` : ''}`);
     const startedAt = performance.now();
     const progress = (line: string): void => showProgress(`${name}: ${line}`);
     progress('starts');
-    const limitMs = 60_000 * minutes * (long ? PATIENCE.long : PATIENCE.often);
-    const reached = await runGate({ name, limitMs, long, progress, tell });
+    const limitMs = 60_000 * minutes * PATIENCE[size];
+    const reached = await runGate({ name, limitMs, size, progress, tell });
+    await stopped;
     rows.push(...reached);
     kept.note(name, reached);
     const worst = reached.every(({ passed }) => passed) ? 'ok' : 'failed';
@@ -158,9 +171,8 @@ for (const [signal, exitCode] of [
   ['SIGHUP', 129],
 ] as const) {
   process.once(signal, () => {
-    killGates();
-    tell('stopped; npm run proof -- --resume goes on with this gate');
-    process.exit(exitCode);
+    tell('stopped; add --resume to go on with this gate');
+    stopped = stopGates().then(() => process.exit(exitCode));
   });
 }
 
@@ -175,7 +187,7 @@ const run = {
   cpu: cpus()[0]?.model.trim() ?? 'unknown',
   cores: availableParallelism(),
   node: process.version,
-  long: settings.long,
+  size: settings.size,
 };
 if (settings.json) console.log(JSON.stringify({ ...run, gates: rows }));
 else {

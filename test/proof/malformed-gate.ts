@@ -8,8 +8,8 @@ import type { Gate } from './gate.js';
 const MIB = 1024 * 1024;
 const SEED = 1;
 
-export const gate: Gate = async ({ long, progress, tell }) => {
-  const inputs = long ? 50_000_000 : 2_000_000;
+export const gate: Gate = async ({ size, progress, tell }) => {
+  const inputs = { quick: 100_000, full: 2_000_000, long: 50_000_000 }[size];
   const result = await tryInputs({ inputs: inputs, seed: SEED }, progress);
   for (const { kind, seed, number, problem } of result.failures) {
     tell(`${kind} ${number}: ${problem}`);

@@ -2,9 +2,7 @@
 import type { Gate } from './gate.js';
 import { markedFiles, runTests } from './run-tests.js';
 
-export const gate: Gate = (options) => {
-  const run = { runner: '../run.js', words: markedFiles('marked') };
-  return Promise.resolve([
-    runTests({ gate: 'marked', goal: 'the other files that are marked for the proof', ...run }, options),
-  ]);
+export const gate: Gate = async (options) => {
+  const run = { runner: '../run.js', words: markedFiles('marked', options.size) };
+  return [await runTests({ gate: 'marked', goal: 'the other files that are marked for the proof', ...run }, options)];
 };

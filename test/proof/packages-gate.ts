@@ -2,9 +2,7 @@
 import type { Gate } from './gate.js';
 import { markedFiles, runTests } from './run-tests.js';
 
-export const gate: Gate = (options) => {
-  const run = { runner: '../run.js', words: markedFiles('packages') };
-  return Promise.resolve([
-    runTests({ gate: 'packages', goal: 'the packages, installed and published', ...run }, options),
-  ]);
+export const gate: Gate = async (options) => {
+  const run = { runner: '../run.js', words: markedFiles('packages', options.size) };
+  return [await runTests({ gate: 'packages', goal: 'the packages, installed and published', ...run }, options)];
 };

@@ -5,9 +5,14 @@ import type { Gate, GateRow } from './gate.js';
 import { inThread } from './in-thread.js';
 
 const REPORTS = import.meta.resolve('../pairs/reports.js');
+const PAIRS = {
+  quick: { simulated: 200, real: 8, slow: 2 },
+  full: { simulated: 5_000, real: 200, slow: 20 },
+  long: { simulated: 50_000, real: 1_000, slow: 200 },
+};
 
-export const gate: Gate = async ({ long, progress, tell }) => {
-  const [simulated, real, slow] = long ? [50_000, 1_000, 200] : [5_000, 200, 20];
+export const gate: Gate = async ({ size, progress, tell }) => {
+  const { simulated, real, slow } = PAIRS[size];
   const rowOf = (count: number, kind: string, reports: readonly string[]): GateRow => {
     for (const each of reports) tell(each);
     return {

@@ -5,6 +5,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withDataDir } from '../support/data-dirs.js';
 import { findTestFiles } from '../test-files.js';
+import type { Size } from './gate.js';
 import { digestOfCode, PassedGates } from './passed-gates.js';
 import { markedFiles } from './run-tests.js';
 
@@ -15,7 +16,7 @@ test('only a gate that has passed on the same code is skipped', () =>
   withDataDir(async (root) => {
     for (const folder of ['src', 'actors', 'bench', 'test']) mkdirSync(join(root, folder));
     for (const file of ['package-lock.json', 'src/a.ts']) writeFileSync(join(root, file), '1');
-    const open = (isLong = false) => new PassedGates(join(root, 'kept/proof.json'), digestOfCode(root, isLong));
+    const open = (size: Size = 'full') => new PassedGates(join(root, 'kept/proof.json'), digestOfCode(root, size));
     open().note('soak', [row(true)]);
     open().note('swarm', [row(true), row(false)]);
     writeFileSync(join(root, 'src/README.md'), 'A page.');
@@ -23,13 +24,15 @@ test('only a gate that has passed on the same code is skipped', () =>
       ['soak', 'swarm', 'lives'].map((gate) => open().rowsOf(gate)),
       [[row(true)], undefined, undefined],
     );
-    assert.is(open(true).rowsOf('soak'), undefined);
+    assert.is(open('quick').rowsOf('soak'), undefined);
     writeFileSync(join(root, 'src/a.ts'), '2');
     assert.is(open().rowsOf('soak'), undefined);
   }));
 
 test('each marked file belongs to one gate', () => {
-  const inGates = (['windows', 'clients', 'packages', 'etcd', 'marked'] as const).flatMap(markedFiles);
+  const inGates = (['windows', 'clients', 'packages', 'etcd', 'marked'] as const).flatMap((gate) =>
+    markedFiles(gate, 'full'),
+  );
   assert.equal(
     inGates.sort(),
     findTestFiles().flatMap(({ path, isProof, hasFullForm }) => (isProof || hasFullForm ? [path] : [])),

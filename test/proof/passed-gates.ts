@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import type { GateRow } from './gate.js';
+import type { GateRow, Size } from './gate.js';
 
 const SOURCES = ['src', 'actors', 'bench', 'test'];
 
@@ -15,11 +15,11 @@ interface Kept {
 }
 
 /** A digest of all that can change a result. Pages of the manual cannot. */
-export function digestOfCode(root: string, isLong: boolean): string {
+export function digestOfCode(root: string, size: Size): string {
   const paths = SOURCES.flatMap((folder) => readdirSync(join(root, folder), { recursive: true, withFileTypes: true }))
     .filter((entry) => entry.isFile() && !entry.name.endsWith('.md'))
     .map(({ parentPath, name }) => join(parentPath, name));
-  const hash = createHash('sha256').update(`${process.version} ${String(isLong)}`);
+  const hash = createHash('sha256').update(`${process.version} ${size}`);
   for (const path of [...paths.sort(), join(root, 'package-lock.json')])
     hash.update(`${relative(root, path)}\0`).update(readFileSync(path));
   return hash.digest('hex');

@@ -16,7 +16,7 @@ import { findTestFiles } from '../test-files.js';
 import type { Gate, GateOptions } from './gate.js';
 import { REWORDED } from './reworded-messages.js';
 
-const PREVIOUS_RELEASE = '350d706f';
+const PREVIOUS_RELEASE = '64cab531';
 const FOLDERS = ['test/launchers/', 'test/recipes/'];
 const TIMEOUT_MS = 20 * 60_000;
 const root = fileURLToPath(repositoryRoot);
@@ -27,7 +27,7 @@ type Reports = ReadonlyMap<string, TestReport>;
 const isFromRelease = (path: string): boolean => FOLDERS.some((folder) => path.startsWith(folder));
 
 export const gate: Gate = async (options) => {
-  process.env[IN_FULL] = 'true';
+  process.env[IN_FULL] = String(options.size !== 'quick');
   const copy = mkdtempSync(join(tmpdir(), 'conclave-previous-'));
   try {
     await fillCopy(copy);
@@ -68,13 +68,13 @@ async function fillCopy(copy: string): Promise<void> {
   await runProgram(copy, 'tar', ['-xf', archive]);
 }
 
-async function runFiles(copy: string, files: readonly string[], { progress }: GateOptions): Promise<Reports> {
+async function runFiles(copy: string, files: readonly string[], { tell }: GateOptions): Promise<Reports> {
   await runProgram(copy, process.execPath, ['src/build/build.js', '--tests']);
   const reports = new Map<string, TestReport>();
   const run = async (file: string): Promise<void> => {
     const report = await runTestFiles([join(copy, 'dist/test', file.replace(/\.ts$/, '.js'))], TIMEOUT_MS);
     reports.set(file, report);
-    progress(`${file}: ${report.passed} passed, ${report.failed} failed`);
+    tell(`  ${file}: ${report.passed} passed, ${report.failed} failed, ${report.elapsedMs} ms`);
   };
   await runSideBySide(files.map((file) => () => run(file)));
   return reports;

@@ -2,8 +2,8 @@
 import { fuzzBroker } from '../malformed/kafka-campaign.js';
 import type { Gate } from './gate.js';
 
-export const gate: Gate = async ({ long, progress, tell }) => {
-  const seeds = long ? 200 : 4;
+export const gate: Gate = async ({ size, progress, tell }) => {
+  const seeds = { quick: 1, full: 4, long: 200 }[size];
   let answered = 0;
   let refused = 0;
   let failures = 0;

@@ -1,5 +1,6 @@
 /** Starts one gate as a process, under a watchdog, and forwards its messages. */
 import { fork, type ChildProcess } from 'node:child_process';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { inTypeScript } from '../support/test-process.js';
 import type { GateMessage } from './gate-process.js';
@@ -12,27 +13,35 @@ export interface GateRun extends GateOptions {
   readonly limitMs: number;
 }
 
+/** The time that a gate gets to end its test processes. A gate that is busy in its main thread has none. */
+const GRACE_MS = 2_000;
+
 const live = new Set<ChildProcess>();
 
 /** Ends every running gate, with all processes that it started. */
-export function killGates(): void {
-  for (const child of live) killGroup(child);
+export async function stopGates(): Promise<void> {
+  await Promise.all([...live].map(stop));
+}
+
+async function stop(child: ChildProcess): Promise<void> {
+  signalGroup(child, 'SIGTERM');
+  await sleep(GRACE_MS);
+  signalGroup(child, 'SIGKILL');
 }
 
 /** Returns the gate's rows. If it ended without any, returns a single one with the reason. */
-export async function runGate({ name, limitMs, long, progress, tell }: GateRun): Promise<readonly GateRow[]> {
+export async function runGate({ name, limitMs, size, progress, tell }: GateRun): Promise<readonly GateRow[]> {
   const program = fileURLToPath(new URL('gate-process.js', import.meta.url));
   const gate = new URL(`${name}-gate.js`, import.meta.url).href;
   // The gate has its own process group, so that everything it starts ends with it. Its own output is not part of the
   // table.
-  const child = fork(program, [gate, long ? 'long' : 'short'], {
+  const child = fork(program, [gate, size], {
     detached: true,
     // With source maps, no thread of a cluster would use the code cache.
     execArgv: [],
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
-    timeout: limitMs,
-    killSignal: 'SIGKILL',
   });
+  const watchdog = setTimeout(() => void stop(child), limitMs);
   live.add(child);
   const rows: GateRow[] = [];
   let problem = `ended within ${limitMs / 60_000} minutes without a result`;
@@ -45,16 +54,19 @@ export async function runGate({ name, limitMs, long, progress, tell }: GateRun):
   await new Promise((resolve) => {
     child.on('error', resolve).on('close', resolve);
   });
-  killGroup(child);
+  clearTimeout(watchdog);
+  // Without rows, the gate was ended or has crashed, and a test runner that it started may still run.
+  if (rows.length === 0) await stop(child);
+  else signalGroup(child, 'SIGKILL');
   live.delete(child);
   if (rows.length > 0) return rows;
   return [{ gate: name, goal: 'runs to its end', reached: problem, anchor: '', passed: false }];
 }
 
-function killGroup({ pid }: ChildProcess): void {
+function signalGroup({ pid }: ChildProcess, signal: NodeJS.Signals): void {
   if (pid === undefined) return;
   try {
-    process.kill(-pid, 'SIGKILL');
+    process.kill(-pid, signal);
   } catch {
     // the group has ended already
   }

@@ -1,9 +1,14 @@
-/** Runs tests of the suite for a gate, in full. As in CI, a test that lacks a program is a failure. */
-import { spawnSync } from 'node:child_process';
+/**
+ * Runs tests of the suite for a gate, in full unless the proof is quick. As in CI, a test that lacks a program is a
+ * failure.
+ */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { IN_FULL } from '../support/in-full.js';
 import { findTestFiles } from '../test-files.js';
-import type { GateOptions, GateRow } from './gate.js';
+import type { GateOptions, GateRow, Size } from './gate.js';
 
 export interface TestRun extends Pick<GateRow, 'gate' | 'goal'> {
   /** Relative to this folder. */
@@ -21,22 +26,28 @@ const MARKED = {
   marked: /./,
 };
 
-/** The files with `@proof` or with a full form that this gate runs. */
-export function markedFiles(gate: keyof typeof MARKED): string[] {
+/** The files with `@proof` or with a full form that this gate runs. A quick proof leaves the short forms to CI. */
+export function markedFiles(gate: keyof typeof MARKED, size: Size): string[] {
   const gateOf = (path: string): string | undefined =>
     Object.entries(MARKED).find(([, pattern]) => pattern.test(path))?.[0];
   return findTestFiles().flatMap(({ path, isProof, hasFullForm }) =>
-    (isProof || hasFullForm) && gateOf(path) === gate ? [path] : [],
+    (isProof || (hasFullForm && size !== 'quick')) && gateOf(path) === gate ? [path] : [],
   );
 }
 
-export function runTests({ gate, goal, runner, words, variables }: TestRun, { progress, tell }: GateOptions): GateRow {
+/** Passes on the runner's output as it arrives, which has a line for each finished file. */
+export async function runTests(run: TestRun, { size, progress, tell }: GateOptions): Promise<GateRow> {
+  const { gate, goal, runner, words, variables } = run;
   progress(goal);
-  const script = fileURLToPath(new URL(runner, import.meta.url));
-  const { status, stdout, stderr } = spawnSync(process.execPath, [script, ...words], {
-    env: { ...process.env, CI: 'true', [IN_FULL]: 'true', ...variables },
-    encoding: 'utf8',
+  const child = spawn(process.execPath, [fileURLToPath(new URL(runner, import.meta.url)), ...words], {
+    env: { ...process.env, CI: 'true', [IN_FULL]: String(size !== 'quick'), ...variables },
+    stdio: ['ignore', 'pipe', 'inherit'],
   });
-  if (status !== 0) tell(stdout + stderr);
-  return { gate, goal, reached: stdout.trim().split('\n').at(-1) ?? '', anchor: '', passed: status === 0 };
+  const totals: string[] = [];
+  createInterface(child.stdout).on('line', (line) => {
+    if (/^\d+ passed, \d+ failed$/.test(line)) totals.push(line);
+    else tell(`  ${line}`);
+  });
+  const [exitCode] = (await once(child, 'close')) as [number | null];
+  return { gate, goal, reached: totals.join('; '), anchor: '', passed: exitCode === 0 };
 }

@@ -9,8 +9,8 @@ import type { Gate } from './gate.js';
 const MIB = 1024 * 1024;
 const MAX_EXTRA_MIB = 64;
 
-export const gate: Gate = async ({ long, progress, tell }) => {
-  const requests = long ? 1_000_000 : 100_000;
+export const gate: Gate = async ({ size, progress, tell }) => {
+  const requests = { quick: 5_000, full: 100_000, long: 1_000_000 }[size];
   const cluster = await startCluster({ nodes: 3 });
   try {
     const store = cluster.store();

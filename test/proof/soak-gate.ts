@@ -10,7 +10,7 @@ import { soak } from '../soak/soak.js';
 import { withDataDir } from '../support/data-dirs.js';
 import type { Gate, GateOptions, GateRow } from './gate.js';
 
-const KILLS = { often: 200, long: 5_000 };
+const KILLS = { quick: 20, full: 200, long: 5_000 };
 /** A round waits more than it works, so several clusters share the kills. */
 const CLUSTERS_AT_ONCE = 4;
 /** Enough writers that some writes are in flight at each kill. More would measure the load. */
@@ -22,14 +22,14 @@ const MAX_GROWTH = 0.05;
 
 export const gate: Gate = async (options) => {
   const rows = [await killLeaders(options), stayInVirtualTime(options)];
-  if (options.long) {
+  if (options.size === 'long') {
     rows.push(await stayInRealTime(options), ...(await soakFor(options)));
   }
   return rows;
 };
 
-async function killLeaders({ long, progress }: GateOptions): Promise<GateRow> {
-  const kills = long ? KILLS.long : KILLS.often;
+async function killLeaders({ size, progress }: GateOptions): Promise<GateRow> {
+  const kills = KILLS[size];
   const each = Math.ceil(kills / CLUSTERS_AT_ONCE);
   let done = 0;
   const onLoss = (): void => {

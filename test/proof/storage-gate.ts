@@ -14,30 +14,32 @@ const EVERY_CALL = import.meta.resolve('../simulation/disk/every-disk-call.js');
 
 export const gate: Gate = async (options) => {
   options.progress('a log damaged in every way, a crash at every disk call');
-  const rows = await Promise.all([tailDamage(), everyDiskCall(options)]);
+  const rows = await Promise.all([tailDamage(options), everyDiskCall(options)]);
   options.progress('nodes killed under load');
   rows.push(await killedUnderLoad(options));
   return rows;
 };
 
 /** A silent difference throws, and so fails the whole gate. */
-async function tailDamage(): Promise<GateRow> {
-  const truncated = await inThread(LOG_TAIL, truncateTail);
-  const flipped = await inThread(LOG_TAIL, flipTail);
+async function tailDamage({ size }: GateOptions): Promise<GateRow> {
+  const stride = size === 'quick' ? 17 : 1;
+  const every = stride === 1 ? 'every' : `every ${stride}th`;
+  const truncated = await inThread(LOG_TAIL, truncateTail, stride);
+  const flipped = await inThread(LOG_TAIL, flipTail, stride);
   const zeroed = await inThread(LOG_TAIL, zeroSectors);
   return {
     gate: 'G9',
     goal:
-      'a log truncated at every byte of its last 64 KiB, every bit of its last 4 KiB flipped, every sector zeroed: ' +
-      'all that was acknowledged, or a refusal',
+      `a log truncated at ${every} byte of its last 64 KiB, ${every} bit of its last 4 KiB flipped, ` +
+      'every sector zeroed: all that was acknowledged, or a refusal',
     reached: `${truncated.tried} truncations, ${flipped.tried} flips, ${zeroed.tried} sectors, 0 silent differences`,
     anchor: 'etcd: a torn-write test and 5 repair tests, a handful of positions',
-    passed: truncated.tried > 65_536 && flipped.tried === 32_768 && zeroed.tried >= 128,
+    passed: truncated.tried > 65_536 / stride && flipped.tried >= 32_768 / stride && zeroed.tried >= 128,
   };
 }
 
-async function everyDiskCall({ long, tell }: GateOptions): Promise<GateRow> {
-  const seeds = long ? 30 : 1;
+async function everyDiskCall({ size, tell }: GateOptions): Promise<GateRow> {
+  const seeds = size === 'long' ? 30 : 1;
   let calls = 0;
   let crashes = 0;
   const failures: string[] = [];
@@ -61,9 +63,9 @@ async function everyDiskCall({ long, tell }: GateOptions): Promise<GateRow> {
   };
 }
 
-async function killedUnderLoad({ long }: GateOptions): Promise<GateRow> {
-  const rounds = long ? 100 : 5;
-  const kills = long ? 1000 : 50;
+async function killedUnderLoad({ size }: GateOptions): Promise<GateRow> {
+  const rounds = { quick: 1, full: 5, long: 100 }[size];
+  const kills = { quick: 5, full: 50, long: 1000 }[size];
   let acknowledged = 0;
   for (const nodes of [1, 3, 5]) acknowledged += await killAllUnderLoad(nodes, rounds);
   acknowledged += await killProcessUnderLoad(kills);

@@ -11,7 +11,8 @@ import { checksRun, type Totals } from '../../src/simulation/totals.js';
 import type { Gate, GateOptions, GateRow } from './gate.js';
 
 const GOALS = {
-  change: { seeds: 5_000, events: 100e6, from: 1 },
+  quick: { seeds: 300, events: 5e6, from: 1 },
+  full: { seeds: 5_000, events: 100e6, from: 1 },
   long: { seeds: 100_000, events: 2e9, from: 1_000_000 },
 } as const;
 const THREADS = 2;
@@ -24,8 +25,7 @@ const STEPS_TOLD = 40;
 const SHRINKING_MS = 60_000;
 
 export const gate: Gate = async (options) => {
-  const { long } = options;
-  const goal = long ? GOALS.long : GOALS.change;
+  const goal = GOALS[options.size];
   const startedMs = performance.now();
   const totals = await runSwarm({
     from: goal.from,

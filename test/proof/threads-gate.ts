@@ -14,8 +14,11 @@ interface Goal {
   readonly operations: number;
 }
 
-const USUAL_RUN: Goal = { runs: 60, operations: 2_000 };
-const LONG_RUN: Goal = { runs: 1_002, operations: 5_000 };
+const GOALS = {
+  quick: { runs: 4, operations: 2_000 },
+  full: { runs: 60, operations: 2_000 },
+  long: { runs: 1_002, operations: 5_000 },
+};
 /** Requests more operations than needed, since calls that certainly had no effect are not in the history. */
 const SPARE_OPERATIONS = 1.1;
 /** Most of a run is spent waiting for elections and restarts. */
@@ -59,7 +62,7 @@ class Tally {
 }
 
 export const gate: Gate = async (options) => {
-  const goal = options.long ? LONG_RUN : USUAL_RUN;
+  const goal = GOALS[options.size];
   const seeds = seedsToRun(goal.runs);
   const tally = new Tally();
   const queue = [...seeds];
@@ -81,10 +84,10 @@ function seedsToRun(runs: number): number[] {
   return Array.from({ length: runs }, (_, number) => 1 + number);
 }
 
-async function runSeed(first: number, goal: Goal, tally: Tally, { long, tell }: GateOptions): Promise<void> {
+async function runSeed(first: number, goal: Goal, tally: Tally, { size, tell }: GateOptions): Promise<void> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
     const seed = first + attempt * SEED_STRIDE;
-    const replay = `CONCLAVE_SEEDS=${seed} npm run proof -- --only threads${long ? ' --long' : ''}`;
+    const replay = `CONCLAVE_SEEDS=${seed} npm run proof -- --only threads${size === 'long' ? ' --long' : ''}`;
     const log: string[] = [];
     try {
       const result = await examineSeed({

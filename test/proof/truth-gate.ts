@@ -3,8 +3,14 @@ import type { Checked } from '../drill/generated/checked.js';
 import { checkCommands, checkFaults, checkMistakes, summaryOf, textOf } from '../drill/generated/oracle.js';
 import type { Gate } from './gate.js';
 
-export const gate: Gate = async ({ long, progress, tell }) => {
-  const [faults, programs, mistakes] = long ? [2_000, 1_000, 1_000] : [188, 100, 112];
+const RUNS = {
+  quick: { faults: 12, programs: 6, mistakes: 14 },
+  full: { faults: 188, programs: 100, mistakes: 112 },
+  long: { faults: 2_000, programs: 1_000, mistakes: 1_000 },
+};
+
+export const gate: Gate = async ({ size, progress, tell }) => {
+  const { faults, programs, mistakes } = RUNS[size];
   const onRun = (checked: Checked): void =>
     checked.errors.length > 0 ? tell(textOf(checked)) : progress(checked.name);
   const all = [

@@ -4,11 +4,16 @@ import { Worker } from 'node:worker_threads';
 import type { Found } from './detectors/search.js';
 import type { SeededDefect } from './seeded-defect.js';
 import { SEEDED_DEFECTS } from './seeded-defects.js';
+import type { Results } from './seeded-table.js';
 
 const THREADS = 2;
 
-/** The results in the order of `SEEDED_DEFECTS`. `onResult` is called with each as soon as it is known. */
+/**
+ * The results in the order of `SEEDED_DEFECTS`. The seeds in `recorded` are tried first. `onResult` is called with each
+ * result as soon as it is known.
+ */
 export async function searchAll(
+  recorded: Results,
   onResult: (defect: SeededDefect, found: Found | null) => void,
 ): Promise<(Found | null)[]> {
   const queue = SEEDED_DEFECTS.entries();
@@ -17,7 +22,7 @@ export async function searchAll(
     const worker = new Worker(new URL('./seeded-worker.js', import.meta.url));
     try {
       for (const [place, defect] of queue) {
-        worker.postMessage(place);
+        worker.postMessage([place, recorded[place]?.seeds]);
         const [found] = (await once(worker, 'message')) as [Found | null];
         results[place] = found;
         onResult(defect, found);

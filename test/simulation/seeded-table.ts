@@ -1,6 +1,6 @@
 /**
  * The table of planted defects: the row in the list of known bugs that each stands for, the number of seeds until it
- * was found, and the check that found it. The tests try the recorded seed first, and search only if it misses.
+ * was found, and the check that found it. A quick proof tries the recorded seed first, and searches if it misses.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

@@ -6,6 +6,6 @@ import { SEEDED_DEFECTS } from './seeded-defects.js';
 
 const port = must(parentPort, 'a worker thread');
 
-port.on('message', async (place: number) => {
-  port.postMessage(await searchDefect(must(SEEDED_DEFECTS[place], 'a defect')));
+port.on('message', async ([place, recordedSeed]: [number, number | undefined]) => {
+  port.postMessage(await searchDefect(must(SEEDED_DEFECTS[place], 'a defect'), recordedSeed));
 });

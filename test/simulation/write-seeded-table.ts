@@ -2,6 +2,6 @@
 import { searchAll } from './seeded-search.js';
 import { figuresOf, lineOf, writeTable } from './seeded-table.js';
 
-const results = await searchAll((defect, found) => console.log(lineOf(defect, found)));
+const results = await searchAll([], (defect, found) => console.log(lineOf(defect, found)));
 writeTable(results);
 console.log(figuresOf(results));

@@ -1,22 +1,23 @@
 /**
- * 1,000 shuffled tests with `waitForCommits`, over four clients with slow handlers, beside a busy CPU.
+ * Shuffled tests, in full 1,000, with `waitForCommits`, over four clients with slow handlers, beside a busy CPU.
  * @proof It takes about ten minutes, and downloads the clients once.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { isInFull } from '../../support/in-full.js';
 import { withBusyCpu } from './busy-cpu.js';
 import { COPIERS, LONGEST_WORK_MS } from './copiers.js';
 import { runShuffledSuite } from './shuffled-suite.js';
 
 const test = suite('slow services');
 
-test('each of 1,000 shuffled tests gets exactly its own results', async () => {
+test('each shuffled test gets exactly its own results', async () => {
   // The services mostly wait, so four suites of each run at once.
   const suites = Object.entries(COPIERS).flatMap(([name, find]) =>
     [1, 2, 3, 4].map((seed) => async () => {
       const wrong = await runShuffledSuite(await find(), {
         seed,
-        tests: 63,
+        tests: isInFull ? 63 : 4,
         longestWorkMs: LONGEST_WORK_MS,
         namesGroups: seed % 2 === 0,
       });

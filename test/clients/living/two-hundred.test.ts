@@ -1,15 +1,16 @@
 /**
- * A service of each client lives through 200 tests, with `clear()` between them. It prints the median times.
+ * A service of each client lives through many tests, in full 200, with `clear()` between them. It prints the median times.
  * @proof It takes minutes, and downloads the clients once.
  */
 import { suite } from 'uvu';
 import { median } from '../../../bench/report/figure.js';
 import { must } from '../../../src/errors/assert.js';
+import { isInFull } from '../../support/in-full.js';
 import { liveThrough, type TestTime } from './driver.js';
 import { SERVICES } from './services.js';
 
 const test = suite('a living service');
-const PLAN = { tests: 200, carelessEvery: 5 };
+const PLAN = { tests: isInFull ? 200 : 12, carelessEvery: 5 };
 
 const inMs = (times: readonly number[]): string => `${Math.round(median(times))} ms`;
 
