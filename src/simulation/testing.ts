@@ -93,7 +93,7 @@ export function simulate<Machine extends StateMachine>(options: SimulateOptions<
     addResult(totals, result);
     if (result.failure !== undefined) failure = explain({ ...common, seed }, result.failure);
   }
-  if (failure === undefined) common.workload.warnings().forEach((message) => warn(message));
+  common.workload.warnings(failure !== undefined).forEach((message) => warn(message));
   return {
     seeds: totals.seeds,
     events: totals.events,

@@ -114,6 +114,11 @@ test('a correct machine passes without a warning, also with an async invariant t
   assert.equal(await warningsOf(() => assert.is(failureWith({ invariants }), undefined)), []);
 });
 
+test('a failure does not hide the warning that explains it', async () => {
+  const warnings = await warningsOf(() => assert.ok(failureWith({ operations: () => undefined })));
+  assert.match(warnings.join(), '"operations" has returned a value that is not bytes');
+});
+
 const WITHOUT_EFFECT: [warning: string, options: object, changes?: object][] = [
   ['"queries" has no effect', { queries: () => Buffer.of(1) }, { query: undefined }],
   ['Every query has failed', {}, { query: (): unknown => JSON.parse('') }],

@@ -43,7 +43,8 @@ export class QueryComparison {
       'equal query results',
       `at log index ${index}, the query ${show(new TextDecoder().decode(requests[position]))} gives ` +
         `${show(outcomes[position])}, but gave ${show(known.outcomes[position])} on another node or before a restore. ` +
-        'Check that snapshot() and restore() cover the whole state, and that query() changes nothing.',
+        'Check that snapshot() and restore() cover the whole state, that query() changes nothing, ' +
+        'and that apply() reads no clock or random numbers.',
     );
   }
 }

@@ -47,9 +47,10 @@ export class UserWorkload<Machine extends StateMachine> implements Workload {
     );
   }
 
-  /** Describes what the simulations so far have left unchecked. */
-  warnings(): string[] {
+  /** Describes probable mistakes, which may explain a failure, and what passing simulations have left unchecked. */
+  warnings(hasFailed: boolean): string[] {
     const warnings = [...this.#warnings];
+    if (hasFailed) return warnings;
     if (!this.#hasApplied)
       warnings.push('No operation was applied, so nothing was checked. Use more seeds or actions.');
     if (this.#bestOutcome !== undefined && 'error' in this.#bestOutcome) {
