@@ -16,7 +16,7 @@ import { compareWithCheckout, drawChart, drawLatencyChart, figureOf, formatTable
 import { storeLoads } from './harness/store-loads.js';
 import type { BenchmarkOptions, BenchmarkResult, Load, Measurement } from './harness/types.js';
 import { compareAnswers, type Answer } from './report/compare.js';
-import { openFiles, writeJson } from './report/files.js';
+import { hasSavedFailures, openFiles, writeJson } from './report/files.js';
 import { describeMachine, warnOfDifferences } from './report/machine.js';
 import { createStepProgress } from './report/progress.js';
 import { changeTable } from './report/tables.js';
@@ -72,6 +72,8 @@ export async function runLoadCommand(target: string, words: readonly string[], e
   const circumstances = { ...describeMachine(), configuration: { conclave: packageVersion(), ...options } };
   if (before !== null) {
     checkComparable(before.figures, loads, flags);
+    if (hasSavedFailures(before))
+      console.error(`bench: warning: Operations failed in the run of ${compare ?? ''}, so it may hide a regression.`);
     // Earlier versions saved only the flags that were given.
     const { warmUpMs, runMs, repeats } = DEFAULTS;
     warnOfDifferences(

@@ -43,9 +43,13 @@ let signalExitCode: number | undefined;
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
   process.once(signal, () => {
     signalExitCode ??= 128 + constants.signals[signal];
-    end.abort(new Error(`Interrupted by ${signal}.`));
+    end.abort(new Error('Interrupted.'));
     // `exit` ends everything that was started.
-    setTimeout(() => process.exit(signalExitCode), isLoad(commandLine[0]) ? TEARDOWN_MS : 0);
+    if (!isLoad(commandLine[0])) process.exit(signalExitCode);
+    setTimeout(() => {
+      console.error(`bench: The teardown has not finished within ${TEARDOWN_MS} ms of the interruption.`);
+      process.exit(signalExitCode);
+    }, TEARDOWN_MS);
   });
 }
 // A SIGTERM to the process group arrives twice, since `conclave` relays it. The second must not end the teardown.
@@ -65,6 +69,9 @@ async function main(words: readonly string[]): Promise<number> {
     const isOwn = isUsage || error instanceof ClusterError || signalExitCode !== undefined;
     // Any other error comes from a user's load, so its stack helps.
     console.error(isOwn ? `bench: ${oneLine(messageOf(error))}` : error);
+    const load = words.find((word) => /^(ops|[^-].*\.[cm]?[jt]s)$/.test(word));
+    if (isUsage && !isLoad(words[0]) && load !== undefined)
+      console.error(`The load must come before the flags: conclave bench ${oneLine(load)} [flags]`);
     return isUsage ? ExitCode.usage : ExitCode.worse;
   }
 }

@@ -1,5 +1,8 @@
 /** The life cycle of one load on one cluster: its set-up, its hooks around each run, and its teardown. */
+import { inspect } from 'node:util';
+import { isPromise } from 'node:util/types';
 import { ClusterError, invalid } from '../../src/errors/errors.js';
+import { warn } from '../../src/errors/warn.js';
 import type { Cluster, MetadataStore } from '../../src/index.js';
 import { runArrivals } from '../load/arrivals.js';
 import { realClock } from '../load/clock.js';
@@ -44,6 +47,8 @@ export async function prepareLoad(
       // The loop would count operations that have only begun.
       if (typeof (result as Partial<PromiseLike<unknown>> | null)?.then !== 'function')
         end.abort(invalid(`The operation of "${load.name}" must return the promise of its call.`));
+      else if (sequence === 1 && isFulfilled(result))
+        warn(`The first operation of "${load.name}" has waited for nothing. If it makes a call, await or return it.`);
       return result;
     };
     const limits = { maxCalls, signal: end.signal, clock };
@@ -63,6 +68,11 @@ export async function prepareLoad(
     },
     teardown: () => step('teardown', () => load.teardown?.(context)),
   };
+}
+
+/** An async function that awaits nothing is fulfilled when it returns. Only `inspect` shows that without waiting. */
+function isFulfilled(result: PromiseLike<unknown>): boolean {
+  return isPromise(result) && !/<(pending|rejected)>/.test(inspect(result, { depth: 0, colors: false }));
 }
 
 type Step = <Result>(

@@ -31,6 +31,12 @@ export function writeJson(path: string, run: object): void {
   writeFileSync(path, `${JSON.stringify(run, null, 2)}\n`);
 }
 
+/** Whether operations of a load failed in this saved run. */
+export function hasSavedFailures(run: SavedRun): boolean {
+  const rows: unknown[] = 'measurements' in run && Array.isArray(run.measurements) ? run.measurements : [];
+  return rows.some((row) => isObject(row) && Number(row['failed']) > 0);
+}
+
 function readRun(path: string): SavedRun {
   const text = decodeText(readFileSync(path));
   let run: unknown;

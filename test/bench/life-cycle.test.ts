@@ -109,12 +109,24 @@ test('a forgotten await is named', async () => {
   assert.match(stderr, 'did not await');
 });
 
-test('--compare reads a byte order mark, warns of other settings, and refuses a damaged file', async () => {
+test('an operation that waits for nothing gets a warning, although no call is rejected', async () => {
+  const source = `export async function operation({ store }, sequence) { if (sequence === 0) store.listBrokers(); }`;
+  assert.match((await bench(save('unawaited.mjs', source)).ended).stderr, 'has waited for nothing');
+});
+
+test('a flag before the load is refused with advice', async () => {
+  const { exitCode, stderr } = await startCommand(['bench', '--rate', '100', './load.mjs']).ended;
+  assert.is(exitCode, 2);
+  assert.match(stderr, 'conclave bench ./load.mjs [flags]');
+});
+
+test('--compare reads a byte order mark, warns of other settings and of failures, and refuses a damaged file', async () => {
   const path = save('reads.mjs', `export const operation = ${READ};`);
   const saved = JSON.stringify({ figures: [{ name: 'reads, 1 node, 1 client, memory', value: 1 }] });
   const compare = async (text: string): Promise<string> =>
     (await bench(path, '--compare', save('saved.json', text)).ended).stderr;
   assert.match(await compare(`\uFEFF${saved}`), 'runMs was 400, and is now 100');
+  assert.match(await compare(saved.replace('{', '{"measurements":[{"failed":1}],')), 'Operations failed');
   assert.match(await compare(saved.slice(0, -1)), 'saved.json is not a file written by --json');
   assert.match(await compare(saved.replace('1 node', '3 nodes')), /It has "reads, 3 nodes.*measures "reads, 1 node/);
   assert.match(await compare('{"figures":[null]}'), 'is not a file written by --json');
