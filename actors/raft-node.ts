@@ -436,10 +436,10 @@ class RaftNode implements RaftNodeControl {
 function splitByOrigin(runs: readonly EntryRun[], leaderTerm: number): { runs: EntryRun[]; answer: boolean }[] {
   const groups: { runs: EntryRun[]; answer: boolean }[] = [];
   for (const run of runs) {
-    const result = run.term === leaderTerm;
+    const isOwnTerm = run.term === leaderTerm;
     const last = groups.at(-1);
-    if (last?.answer === result) last.runs.push(run);
-    else groups.push({ runs: [run], answer: result });
+    if (last?.answer === isOwnTerm) last.runs.push(run);
+    else groups.push({ runs: [run], answer: isOwnTerm });
   }
   return groups;
 }

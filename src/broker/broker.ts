@@ -321,7 +321,7 @@ export class Broker {
         this.waits.endFetchesOf(message.clientId);
         return;
       case 'assigned':
-        this.waits.members.applyImage(message);
+        this.waits.members.recordAssignment(message);
         return;
       case 'ended':
         this.transactionEnds.onEnded(message);

@@ -133,13 +133,13 @@ function readReference(given: unknown): Reference | null {
   const [name, subject] = [given['name'], given['subject']].map((each) =>
     typeof each === 'number' ? String(each) : each,
   );
-  const version = numberIn(given['version']);
+  const version = coerceInteger(given['version']);
   if (typeof name !== 'string' || typeof subject !== 'string') return null;
   return isNumber(version) || version === -1 ? { name, subject, version } : null;
 }
 
 /** Templates and shell scripts write a number as a string. Returns anything else as it is. */
-export function numberIn(given: unknown): unknown {
+export function coerceInteger(given: unknown): unknown {
   return typeof given === 'string' && /^\s*[+-]?\d+\s*$/.test(given) ? Number(given) : given;
 }
 

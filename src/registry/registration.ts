@@ -11,7 +11,7 @@ import {
   guidOf,
   hashOf,
   isNumber,
-  numberIn,
+  coerceInteger,
   removing,
   storing,
   type Change,
@@ -82,7 +82,7 @@ function readRequestedIds({ body }: Call): RequestedIds {
   if (tags !== undefined)
     throw new RegistryError('NOT_PERMITTED', `This registry does not edit tags, so it has no ${tags}.`);
   const [id, version] = ['id', 'version'].map((name) => {
-    const given = numberIn(body[name] ?? 0);
+    const given = coerceInteger(body[name] ?? 0);
     if (given === NEXT || isNumber(given)) return given;
     throw new RegistryError('BAD_REQUEST', `${name} must be an integer from 1 to 2^31-1.`);
   }) as [number, number];

@@ -5,7 +5,7 @@ import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { alterClientQuotas } from '../../kafka/protocol/schemas/quotas.js';
 import { ENTITY_TYPES, READ_RATE, resourceOf, WRITE_RATE, type QuotaEntity } from '../client-quotas.js';
 import { refusesLikeKafka } from '../findings/findings.js';
-import { keptText } from '../findings/kept-text.js';
+import { truncateString } from '../findings/truncate-string.js';
 import { Operation } from '../security/access-rules.js';
 import { mayNameHost } from '../security/address-ranges.js';
 import { storeSettings } from './shared/alter-settings.js';
@@ -101,7 +101,7 @@ function problemOfValues({ ops }: Entry, quotas: Quotas): string | null {
 function findStrictProblem({ entity, ops }: Entry): string | null {
   if (entity.some(({ entityName }) => entityName === '')) return 'The entity name is empty.';
   const host = entity.find(({ entityType }) => entityType === 'ip')?.entityName ?? null;
-  if (host !== null && !mayNameHost(host)) return `${keptText(host)} is not a valid IP address or host name.`;
+  if (host !== null && !mayNameHost(host)) return `${truncateString(host)} is not a valid IP address or host name.`;
   if (ops.some(({ value, remove }) => value === 0 && !remove)) return 'A quota is 0.';
   return new Set(ops.map(({ key }) => key)).size < ops.length ? 'An entry names a quota twice.' : null;
 }

@@ -12,7 +12,7 @@ import type { fetch, produce } from '../../kafka/protocol/schemas/records.js';
 import type { Broker } from '../broker.js';
 import type { ReceivedRequest } from '../connection/dispatch.js';
 import type { Connection } from '../connection/observer.js';
-import { keptText } from '../findings/kept-text.js';
+import { truncateString } from '../findings/truncate-string.js';
 import type { LastWrite, LookUp, Membership, PartialSubscription, Sync } from './activity.js';
 import { MAX_NAMES, RecentErrors, type ClientError, type ClientInfo } from './client-info.js';
 import type { ClientNotice, UseKind } from './client-notices.js';
@@ -170,7 +170,7 @@ export class ConnectionState {
         return;
       case 'ApiVersions': {
         const { clientSoftwareName: name, clientSoftwareVersion: version } = message as RequestOf<typeof apiVersions>;
-        if (name !== '') this.software = { name: keptText(name), version: keptText(version) };
+        if (name !== '') this.software = { name: truncateString(name), version: truncateString(version) };
       }
     }
   }
@@ -189,7 +189,7 @@ export class ConnectionState {
       loginError === undefined
         ? ({ kind: 'closed', api: null, error: null } as const)
         : ({ kind: 'login', api: this.lastApi, error: errorName(loginError) } as const);
-    this.#addError({ ...cause, message: keptText(reason), ...NO_SUBJECT });
+    this.#addError({ ...cause, message: truncateString(reason), ...NO_SUBJECT });
     this.isRefused = true;
     this.memberships.clear();
   }
@@ -286,18 +286,18 @@ export class ConnectionState {
   ): void {
     if (request?.allowAutoTopicCreation === true) {
       const missed = topics.filter(({ errorCode }) => REPEATED.includes(errorCode)).slice(0, MAX_NAMES);
-      this.lastLookUp = { missed: missed.map(({ name }) => keptText(name ?? '')), at };
+      this.lastLookUp = { missed: missed.map(({ name }) => truncateString(name ?? '')), at };
     } else if (request?.topics && topics.length > 1 && topics.length <= MAX_NAMES) this.#noteSubscription(topics);
     for (const { name, errorCode } of topics)
       if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && name)
-        setNewest(this.missedTopics, keptText(name), at, MAX_NAMES);
+        setNewest(this.missedTopics, truncateString(name), at, MAX_NAMES);
   }
 
   /** librdkafka's producers allow the creation of topics, so this lookup comes from a consumer. */
   #noteSubscription(topics: ResponseOf<typeof metadata>['topics']): void {
     if (!/rdkafka|^confluent-kafka/.test(this.software?.name ?? '')) return;
     const namesWith = (code: number): string[] =>
-      topics.flatMap(({ name, errorCode }) => (errorCode === code && name ? keptText(name) : []));
+      topics.flatMap(({ name, errorCode }) => (errorCode === code && name ? truncateString(name) : []));
     const missed = namesWith(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     if (missed.length > 0) this.partialSubscription = { found: namesWith(ErrorCode.NONE), missed };
     else if (topics.some(({ name }) => this.partialSubscription?.missed.includes(name ?? '')))
@@ -410,5 +410,5 @@ function isGood({ errorCode = ErrorCode.NONE }: Outcome): boolean {
 }
 
 function addName(names: Set<string>, name: string | undefined): void {
-  if (name !== undefined && names.size < MAX_NAMES && !names.has(name)) names.add(keptText(name));
+  if (name !== undefined && names.size < MAX_NAMES && !names.has(name)) names.add(truncateString(name));
 }

@@ -6,7 +6,7 @@ import { compareCodeUnits } from '../../metadata/code-units.js';
 import type { Broker } from '../broker.js';
 import type { ReceivedRequest } from '../connection/dispatch.js';
 import type { ConnectionObserver } from '../connection/observer.js';
-import { keptText } from '../findings/kept-text.js';
+import { truncateString } from '../findings/truncate-string.js';
 import { BACK_OFF_MS, type Activity, type ConnectionRecord, type LastFetch, type Membership } from './activity.js';
 import { keyOfClient, MAX_LEFT_CLIENTS, mergeClient, mergeClients, type ClientInfo } from './client-info.js';
 import { ConnectionState, type Origin, type Recorder } from './connection-state.js';
@@ -227,10 +227,10 @@ export class Connections implements ConnectionObserver {
     const user = origin.session?.user ?? null;
     const principal = user === null ? state.principal : `User:${user}`;
     return {
-      clientId: clientId && keptText(clientId),
+      clientId: clientId && truncateString(clientId),
       host: origin.host,
       listener: origin.listenerInfo.listener,
-      principal: principal && keptText(principal),
+      principal: principal && truncateString(principal),
       software: state.software,
       connections: [{ broker: this.#broker.options.id, count: 1 }],
       connectedAt: state.connectedAt,

@@ -6,7 +6,7 @@ import { NO_UUID } from '../../kafka/protocol/fields.js';
 import type { Request } from '../../kafka/protocol/frames.js';
 import type { Broker } from '../broker.js';
 import type { ClientError } from './client-info.js';
-import { keptText } from '../findings/kept-text.js';
+import { truncateString } from '../findings/truncate-string.js';
 import type { Values } from '../connection/dispatch.js';
 
 type Subject = Pick<ClientError, 'topic' | 'partition' | 'group'>;
@@ -78,5 +78,5 @@ function subjectOf(broker: Broker, path: readonly Values[], { message }: Request
 
 function textIn(entries: readonly Values[], name: string): string | null {
   const text = entries.map((entry) => entry[name]).find((value) => typeof value === 'string' && value !== '');
-  return text === undefined ? null : keptText(text as string);
+  return text === undefined ? null : truncateString(text as string);
 }

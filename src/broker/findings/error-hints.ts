@@ -4,7 +4,7 @@
  */
 import { setNewest } from '../../collections/recent-map.js';
 import type { BrokerShell } from '../shell.js';
-import { keptText } from './kept-text.js';
+import { truncateString } from './truncate-string.js';
 
 const MAX_HINTS = 100;
 
@@ -14,9 +14,9 @@ export class ErrorHints {
 
   /** Returns whether the message is new. */
   add(message: string, hint: string): boolean {
-    const key = keptText(message);
+    const key = truncateString(message);
     const isNew = !this.#hints.has(key);
-    setNewest(this.#hints, key, keptText(hint), MAX_HINTS);
+    setNewest(this.#hints, key, truncateString(hint), MAX_HINTS);
     return isNew;
   }
 
@@ -37,7 +37,7 @@ interface HintedRequest {
 export function withHint({ broker, header, isOwn }: HintedRequest, message: string, hint: string): string {
   if (isOwn) return `${message} (${hint})`;
   if (broker.hints.add(message, hint)) {
-    const fields = { clientId: header.clientId, error: keptText(message), hint: keptText(hint) };
+    const fields = { clientId: header.clientId, error: truncateString(message), hint: truncateString(hint) };
     broker.shell.log('warn', 'refused a request', fields);
   }
   return message;

@@ -4,7 +4,7 @@
  */
 import type { RebalanceCause, RecordedRebalance } from '../../metadata/groups/recorded-rebalance.js';
 import { setNewest } from '../../collections/recent-map.js';
-import { keptText } from './kept-text.js';
+import { truncateString } from './truncate-string.js';
 
 export type Rebalance = RecordedRebalance<
   RebalanceCause & {
@@ -50,7 +50,7 @@ export class GivenReasons {
   /** The reason in the member's last request before the cause took effect. */
   find(groupId: string, { kind, memberId, instanceId, at }: RebalanceCause): string | null {
     const [byInstance, byId] = [instanceId, memberId].map((member) => {
-      const key = JSON.stringify([REQUESTS[kind], keptText(groupId), member && keptText(member)]);
+      const key = JSON.stringify([REQUESTS[kind], truncateString(groupId), member && truncateString(member)]);
       return this.#known.get(key)?.find(({ unixMs }) => unixMs <= at);
     });
     return (byId ?? byInstance)?.text ?? null;

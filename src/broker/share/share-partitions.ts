@@ -172,7 +172,7 @@ export class SharePartitions {
       const codes = taken.map(({ partition, write }, index) =>
         write.claim === undefined && clears !== this.#clears
           ? null
-          : this.#applyImage(partition, write, results[index]),
+          : this.#applyWriteResult(partition, write, results[index]),
       );
       for (const [index, { partition, waiting }] of taken.entries())
         for (const done of codes[index] === null ? waiting.splice(0) : []) this.#queue(this.#claims, partition, done);
@@ -204,7 +204,7 @@ export class SharePartitions {
   }
 
   /** `result` is undefined if the metadata store did not respond. */
-  #applyImage(partition: SharePartition, write: ShareWrite, result: ShareWritten | undefined): ErrorNumber {
+  #applyWriteResult(partition: SharePartition, write: ShareWrite, result: ShareWritten | undefined): ErrorNumber {
     const isClaim = write.claim === undefined;
     if (result === undefined) {
       if (!isClaim && !this.#writes.has(partition)) this.#writes.set(partition, []);

@@ -115,7 +115,7 @@ export class MemberConnections {
     this.#timeouts.delete(connection);
   }
 
-  applyImage(assigned: PeerAssigned): void {
+  recordAssignment(assigned: PeerAssigned): void {
     const readers = new Map(assigned.partitions.map((id) => [id, null]));
     if (readers.size === 0) this.#members.delete(assigned.key);
     else setNewest(this.#members, assigned.key, { ...assigned, readers }, MAX_MEMBERS);
@@ -137,7 +137,7 @@ export class MemberConnections {
     const timeoutMs = this.#timeouts.get(connection)?.get(groupId);
     if (timeoutMs === undefined) return;
     const assigned = { kind: 'assigned', key: `${connection.id} ${groupId}`, clientId, partitions, timeoutMs } as const;
-    this.applyImage(assigned);
+    this.recordAssignment(assigned);
     for (const id of runningIds) if (id !== options.id) shell.sendToBroker(id, assigned);
   }
 }

@@ -236,10 +236,10 @@ export class EtcdLog {
       else this.#perform(head);
     }
     const { term } = this.#tail.head;
-    const results = this.#joined && term > 0;
-    const takes = results && !this.#failureTracker.pausesWrites;
-    if (takes && this.#leadership.open()) this.#failureTracker.over();
-    this.#leadership.send({ answers: results, leads: this.#leads(), term });
+    const canRespond = this.#joined && term > 0;
+    const acceptsWrites = canRespond && !this.#failureTracker.pausesWrites;
+    if (acceptsWrites && this.#leadership.open()) this.#failureTracker.over();
+    this.#leadership.send({ answers: canRespond, leads: this.#leads(), term });
     this.#delivery.flush();
   }
 

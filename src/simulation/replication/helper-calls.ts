@@ -3,7 +3,7 @@
  * uncleanly. Those faults lose messages and use their offsets again, so this run has no ledger. It checks that the
  * helpers take only what they may, and nothing that was written after them.
  */
-import { agedTopics, endsToAsk } from '../../broker/control/aged-ends.js';
+import { agedTopics, endsToAsk } from '../../broker/control/ageing-offsets.js';
 import { findLogEnd, type LogEnd } from '../../broker/apis/list-offsets.js';
 import { cleanUp } from '../../broker/control/clean-up.js';
 import type { Replica } from '../../broker/replication/replica.js';

@@ -4,7 +4,7 @@
  */
 import { at, beside, DRILL, isPast, NO_RESPONSE, TEST, type Act, type Entry, type Interval } from './ledger.js';
 import { TRANSACTIONAL_ID } from './service.js';
-import { isWithin, numberIn, type Rule } from './statements.js';
+import { isWithin, parseCount, type Rule } from './statements.js';
 import type { Said, WatchedTest } from './watched-test.js';
 
 /** Threads round their clocks. */
@@ -354,7 +354,9 @@ function groupRules(view: View): Rule[] {
         const [fewest, most = []] = view.offsets(view.group);
         const unsure = most.map((entry) => fewest?.find(beside(entry)) ?? { ...entry, offset: 0 });
         const sure = most.filter((entry) => fewest?.some(beside(entry)));
-        return most.length > 0 && numberIn(lag) >= lagOf(sure, 0).length && numberIn(lag) <= lagOf(unsure, 1).length;
+        return (
+          most.length > 0 && parseCount(lag) >= lagOf(sure, 0).length && parseCount(lag) <= lagOf(unsure, 1).length
+        );
       },
     ],
   ];

@@ -21,10 +21,10 @@ export function checkStatements(text: string, rules: readonly Rule[]) {
   return { checked, errors };
 }
 
-export function numberIn(text: string): number {
+export function parseCount(text: string): number {
   return Number(text.replaceAll(',', ''));
 }
 
 export function isWithin(text: string, least: number, most: number): boolean {
-  return numberIn(text) >= least && numberIn(text) <= most;
+  return parseCount(text) >= least && parseCount(text) <= most;
 }

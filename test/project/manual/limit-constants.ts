@@ -37,7 +37,7 @@ export const LIMIT_CONSTANTS: Readonly<Record<string, readonly string[]>> = {
     'client-info MAX_ERRORS',
     'response-errors MAX_ERRORS_OF_RESPONSE',
     'client-info MAX_NAMES',
-    'kept-text MAX_LENGTH',
+    'truncate-string MAX_LENGTH',
   ],
   '| rebalances': [
     'rebalance-history MAX_REBALANCES',

@@ -1,7 +1,7 @@
 /** Reports why a member says that it joins or leaves. */
 import type { Broker } from '../../broker.js';
 import type { GivenReason } from '../../findings/given-reasons.js';
-import { keptText } from '../../findings/kept-text.js';
+import { truncateString } from '../../findings/truncate-string.js';
 import type { NamedMember } from './groups.js';
 
 /** Call this before the metadata write, so that the reason's timestamp is never later than its effect. */
@@ -13,9 +13,9 @@ export function noteReason(
   shell.sendReason?.({
     kind: 'reason',
     request,
-    groupId: keptText(groupId),
-    member: keptText(groupInstanceId ?? memberId),
-    text: reason ? keptText(reason) : null,
+    groupId: truncateString(groupId),
+    member: truncateString(groupInstanceId ?? memberId),
+    text: reason ? truncateString(reason) : null,
     unixMs: shell.unixMs(),
   });
 }
