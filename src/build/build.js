@@ -10,7 +10,7 @@ import { spawn } from 'node:child_process';
 import crypto from 'node:crypto';
 import fs from 'node:fs';
 import { constants } from 'node:os';
-import { dirname, join, relative } from 'node:path';
+import { dirname, isAbsolute, join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { bundleLibrary, bundleThreads, withSlashes } from './bundles.js';
 
@@ -47,14 +47,14 @@ const ENTRIES = [
 ];
 
 /**
- * `make` gets the sources that have changed, and whether the earlier output is complete. It resolves to the sources
- * where only the tool knows them, and otherwise to nothing.
+ * `make` gets the sources that have `changed`, and whether the earlier output `isIntact`. If only a bundler knows the
+ * sources, `make` passes each of them to `addSource` before the bundler reads it.
  */
 const program = {
   name: 'program',
   sources: programSources,
   written: () => programOutput().filter((path) => !isDeclaration(path)),
-  async make(changed) {
+  async make({ changed }) {
     await transpile(program, changed);
     fs.chmodSync('dist/src/cli/main.js', 0o755);
   },
@@ -63,50 +63,63 @@ const tests = {
   name: 'tests',
   sources: testSources,
   written: () => filesBelow('dist/test', 'dist/src/page'),
-  make: (changed) => transpile(tests, changed),
+  make: ({ changed }) => transpile(tests, changed),
 };
 const threads = {
   name: 'threads',
   sources: () => recordedSources(threads),
   written: () => filesBelow('dist/threads'),
-  make: bundleThreads,
+  make: ({ addSource }) => bundleThreads(addSource),
 };
 const library = {
   name: 'library',
   sources: () => recordedSources(library),
   written: () => filesBelow('dist/library', 'dist/commonjs').filter((path) => !isDeclaration(path)),
-  async make() {
+  async make({ addSource }) {
     for (const path of library.written()) fs.rmSync(path);
-    const bundled = await bundleLibrary(
+    await bundleLibrary(
       [...ENTRIES, ...['fixture', 'vitest-events', 'vitest-fixtures'].map(launcher)],
       'dist/src/cli/command.js',
+      addSource,
     );
+    addSource(launcher('vitest'));
     // Only an ES module can import Vitest. In its new place, this one finds the bundles that it imports.
     const vitest = fs.readFileSync(launcher('vitest'), 'utf8').replace(/^\/\/# sourceMappingURL=.*/m, '');
     fs.writeFileSync('dist/library/vitest.js', vitest);
-    return [...bundled, launcher('vitest')];
   },
 };
 const page = {
   name: 'page',
   sources: () => [...filesBelow('src/page'), ...recordedSources(page)],
   written: () => filesBelow('dist/page'),
-  async make() {
+  async make({ addSource }) {
+    for (const path of filesBelow('src/page')) addSource(path);
     const { build } = await import('vite');
-    const modules = [];
+    // The page also imports packages, and a few files from other folders.
+    const plugin = {
+      name: 'conclave',
+      enforce: 'pre',
+      load(id) {
+        if (isAbsolute(id)) addSource(id.replace(/\?.*/, ''));
+      },
+    };
     for (const mode of ['production', 'trace']) {
-      const { output } = await build({ configFile: 'src/page/vite.config.ts', mode, logLevel: 'warn' });
-      modules.push(...output.flatMap(({ moduleIds = [] }) => moduleIds));
+      await build({
+        configFile: 'src/page/vite.config.ts',
+        mode,
+        logLevel: 'warn',
+        plugins: [plugin],
+        // A path must keep the name `node_modules`, even if that is a link.
+        resolve: { preserveSymlinks: true },
+      });
     }
-    // The page also imports a few files from other folders.
-    return [...filesBelow('src/page'), ...modules.filter((path) => path.endsWith('.ts'))];
   },
 };
 const types = {
   name: 'types',
   sources: programSources,
   written: () => [...programOutput(), ...filesBelow('dist/commonjs')].filter(isDeclaration),
-  async make(_changed, isIntact) {
+  async make({ isIntact }) {
     // The compiler writes only what differs from its own record, which is of use only while its output is complete.
     if (!isIntact) fs.rmSync('dist/types.tsbuildinfo', { force: true });
     await runCompiler('src/build/tsconfig.types.json');
@@ -193,12 +206,21 @@ async function build(part) {
   const { common, digests, isIntact, changed, isBuilt } = inspect(part);
   if (isBuilt) return;
   const record = { common, digests };
+  const added = {};
+  const addSource = (file) => {
+    // An absolute path would still name the original in a copy of the checkout.
+    const path = withSlashes(relative('.', file));
+    added[path] ??= digestOf(path);
+  };
   fs.mkdirSync('dist', { recursive: true });
   fs.rmSync(recordOf(part), { force: true });
   try {
-    const sources = await part.make(changed, isIntact);
-    // An absolute path would still name the original in a copy of the checkout.
-    if (sources !== undefined) record.digests = digestsOf(sources.map((path) => withSlashes(relative('.', path))));
+    await part.make({ changed, isIntact, addSource });
+    if (Object.keys(added).length > 0) record.digests = added;
+    // The output may hold either version of a source that was saved meanwhile, so neither may count as built.
+    for (const [path, digest] of Object.entries(record.digests)) {
+      if (digestOf(path) !== digest) record.digests[path] = 'changed';
+    }
   } catch (error) {
     record.hasFailed = true;
     for (const path of changed) digests[path] = 'failed';

@@ -3,7 +3,7 @@
  * and module of Node that it loads, in time and in memory.
  */
 import fs from 'node:fs';
-import { basename, relative, resolve, sep } from 'node:path';
+import { basename, isAbsolute, relative, resolve, sep } from 'node:path';
 
 const THREADS = [
   'dist/src/runtime/thread.js',
@@ -71,31 +71,30 @@ const OUTPUT = {
 /** Converts a path to forward slashes, the form in which the build compares and records paths, even on Windows. */
 export const withSlashes = (path) => path.replaceAll(sep, '/');
 
-/** Writes one file for each kind of thread, with only the code that it uses. Resolves to the bundled files. */
-export async function bundleThreads() {
+/** Writes one file for each kind of thread, with only the code that it uses. */
+export async function bundleThreads(addSource) {
   const folder = 'dist/threads';
   fs.rmSync(folder, { recursive: true, force: true });
   const entries = [...THREADS, ...ACTORS.map((actor) => `dist/actors/${actor}.js`)];
-  const bundles = await Promise.all(entries.map((entry) => bundle(entry, { dir: folder, codeSplitting: false })));
-  return [...new Set(bundles.flatMap(({ modules }) => modules))];
+  await Promise.all(entries.map((entry) => bundle(entry, { dir: folder, codeSplitting: false }, addSource)));
 }
 
 /**
  * Writes the library as CommonJS, which Jest can `require` and whose compiled code can be kept, and for each entry an
- * ES module that passes on its exports. The command shares its files. Resolves to the bundled files.
+ * ES module that passes on its exports. The command shares its files.
  */
-export async function bundleLibrary(entries, command) {
+export async function bundleLibrary(entries, command, addSource) {
   const inputs = [
     ...[...entries, command].map((path) => [basename(path, '.js'), path in STAND_INS ? path + STAND_IN : path]),
     ...Object.entries(STAND_INS).map(([path, { bundle }]) => [bundle, path]),
   ];
-  const library = await bundle(Object.fromEntries(inputs), { dir: 'dist/commonjs', outro: defaultExportOf });
+  const library = await bundle(Object.fromEntries(inputs), { dir: 'dist/commonjs', outro: defaultExportOf }, addSource);
   // piscina starts each thread with the file of this name beside its own code.
-  await bundle('node_modules/piscina/dist/worker.js', { dir: 'dist/commonjs', entryFileNames: 'worker.js' });
+  await bundle('node_modules/piscina/dist/worker.js', { dir: 'dist/commonjs', entryFileNames: 'worker.js' }, addSource);
   fs.writeFileSync('dist/commonjs/package.json', '{ "type": "commonjs" }\n');
-  const loader = await bundle('dist/src/runtime/load-library.js', { dir: 'dist/library' });
+  await bundle('dist/src/runtime/load-library.js', { dir: 'dist/library' }, addSource);
   for (const name of entries.map((path) => basename(path, '.js'))) {
-    const { exports } = library.files.find(({ fileName }) => fileName === `${name}.cjs`);
+    const { exports } = library.find(({ fileName }) => fileName === `${name}.cjs`);
     const lines = [
       "import { createRequire } from 'node:module';",
       "const { loadLibrary } = createRequire(import.meta.url)('./load-library.cjs');",
@@ -103,7 +102,6 @@ export async function bundleLibrary(entries, command) {
     ];
     fs.writeFileSync(`dist/library/${name}.js`, `${lines.join('\n')}\n`);
   }
-  return [...library.modules, ...loader.modules];
 }
 
 /**
@@ -114,9 +112,9 @@ function defaultExportOf({ isEntry }) {
   return isEntry ? "Object.defineProperty(exports, 'default', { value: exports });" : '';
 }
 
-async function bundle(input, output) {
+/** Calls `addSource` with each file before it is read. Resolves to the written files. */
+async function bundle(input, output, addSource) {
   const { build } = await import('rolldown');
-  const modules = [];
   const plugin = {
     name: 'conclave',
     resolveId: {
@@ -132,9 +130,10 @@ async function bundle(input, output) {
         const path = id.slice(0, -STAND_IN.length);
         return writeStandIn(standInOf(path), (await this.load({ id: path })).exports.toSorted());
       }
-      modules.push(id);
+      if (isAbsolute(id)) addSource(id);
       // The compiler's source maps lead on to the TypeScript, which coverage and stack traces name.
       if (!id.startsWith(resolve('dist'))) return null;
+      addSource(`${id}.map`);
       return { code: fs.readFileSync(id, 'utf8'), map: fs.readFileSync(`${id}.map`, 'utf8') };
     },
     transform: {
@@ -163,7 +162,7 @@ async function bundle(input, output) {
     logLevel: 'silent',
     output: { ...OUTPUT, ...output },
   });
-  return { modules, files };
+  return files;
 }
 
 /** Rewrites the two features of an ES module that a bundle lacks. All lines keep their numbers. */

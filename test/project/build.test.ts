@@ -31,6 +31,20 @@ async function build(checkout = folder, ...flags: string[]): Promise<string> {
   return stderr;
 }
 
+/** Builds, and saves a file at the moment when the build writes `trigger`. */
+async function buildAndSave(path: string, text: string, trigger: string): Promise<void> {
+  write(
+    'editor.cjs',
+    `const fs = require('node:fs');
+    const { writeFileSync } = fs;
+    fs.writeFileSync = (written, ...rest) => {
+      writeFileSync(written, ...rest);
+      if (written === '${trigger}') writeFileSync('${path}', ${JSON.stringify(text)});
+    };`,
+  );
+  await runProgram(folder, process.execPath, ['--require', './editor.cjs', 'src/build/build.js']);
+}
+
 const test = suite('build');
 
 test.before(() => {
@@ -136,6 +150,49 @@ test('a change reaches the page from a file outside its folder', async () => {
   await build();
   assert.match(read('dist/page/trace.js'), 'after');
   write('src/page/trace/main.tsx', "document.title = 'small';\n");
+});
+
+test('a source of the page that is saved during a build reaches the next build', async () => {
+  const config = read('src/page/vite.config.ts');
+  const save = `writeFileSync('src/text/heading.ts', "export const heading = 'saved later';")`;
+  const plugins = `plugins: mode === 'trace' ? [{ name: 'editor', closeBundle: () => ${save} }] : [],`;
+  write(
+    'src/page/vite.config.ts',
+    `import { writeFileSync } from 'node:fs';\n${config.replace('base:', `${plugins} base:`)}`,
+  );
+  write('src/text/heading.ts', "export const heading = 'saved first';");
+  write('src/page/trace/main.tsx', "import { heading } from '../../text/heading.js';\ndocument.title = heading;\n");
+  await build();
+  assert.match(read('dist/page/trace.js'), 'saved first');
+  await build();
+  assert.match(read('dist/page/trace.js'), 'saved later');
+  write('src/page/vite.config.ts', config);
+});
+
+test('a module that changes after the library has bundled it reaches the next build', async () => {
+  write('src/index.ts', 'export const seven = 7;\n');
+  await buildAndSave('dist/src/index.js', 'export const eight = 8;\n', 'dist/library/vitest.js');
+  await build();
+  assert.match(read('dist/commonjs/all-exports.cjs'), 'eight = 8');
+});
+
+test('an edit that the compiler has read is undone with its source', async () => {
+  write('src/cli/main.ts', 'export const nine = 9;\n');
+  await buildAndSave('src/cli/main.ts', 'export const ten = 10;\n', 'dist/program.tsconfig.json');
+  assert.match(read('dist/src/cli/main.js'), 'ten = 10');
+  write('src/cli/main.ts', 'export const nine = 9;\n');
+  await build();
+  assert.match(read('dist/src/cli/main.js'), 'nine = 9');
+});
+
+test('an edit of types alone reaches the source maps of the bundles', async () => {
+  const maps = ['dist/threads/thread.cjs.map', 'dist/library/load-library.cjs.map'];
+  write('src/runtime/load-library.ts', "export { two } from './three.js';\n");
+  await build();
+  const before = maps.map(read);
+  write('src/runtime/three.ts', `export type Count = number;\n${read('src/runtime/three.ts')}`);
+  await build();
+  for (const [index, path] of maps.entries()) assert.is.not(read(path), before[index], path);
 });
 
 test('a missing output file is written again', async () => {
