@@ -13,6 +13,7 @@ import { constants } from 'node:os';
 import { dirname, isAbsolute, join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { bundleLibrary, bundleThreads, withSlashes } from './bundles.js';
+import { copyLicences } from './licences.js';
 
 /** The sources that all parts share. A change to one of them rebuilds every part. */
 const commonSources = () => [
@@ -104,7 +105,7 @@ const page = {
       },
     };
     for (const mode of ['production', 'trace']) {
-      await build({
+      const { output } = await build({
         configFile: 'src/page/vite.config.ts',
         mode,
         logLevel: 'warn',
@@ -112,6 +113,7 @@ const page = {
         // A path must keep the name `node_modules`, even if that is a link.
         resolve: { preserveSymlinks: true },
       });
+      copyLicences(output, 'dist/page');
     }
   },
 };

@@ -4,6 +4,7 @@
  */
 import fs from 'node:fs';
 import { basename, isAbsolute, relative, resolve, sep } from 'node:path';
+import { copyLicences } from './licences.js';
 
 const THREADS = [
   'dist/src/runtime/thread.js',
@@ -120,7 +121,7 @@ async function bundle(input, output, addSource) {
     resolveId: {
       filter: { id: [/^[^.]/, /\/(index|apply)\.js$/] },
       handler(name, importer) {
-        if (Object.hasOwn(INCLUDED, name)) return include(INCLUDED[name], output.dir);
+        if (Object.hasOwn(INCLUDED, name)) return resolve('node_modules', INCLUDED[name]);
         if (name.startsWith('.')) return orStandIn(resolve(importer, '..', name), importer);
         return importer === undefined ? resolve(name) : { id: name, external: true };
       },
@@ -162,6 +163,7 @@ async function bundle(input, output, addSource) {
     logLevel: 'silent',
     output: { ...OUTPUT, ...output },
   });
+  copyLicences(files, output.dir);
   return files;
 }
 
@@ -189,13 +191,6 @@ function writeStandIn({ bundle, atOnce = {} }, names) {
       : `export function ${name}(...given) { return (loaded ??= require('./${bundle}.cjs')).${name}(...given); }`,
   );
   return ['let loaded;', ...lines].join('\n');
-}
-
-/** Puts the licence of the package beside the bundles, and returns the path of its file. */
-function include(file, folder) {
-  const [name] = file.split('/');
-  fs.cpSync(`node_modules/${name}/LICENSE`, `${folder}/${name}.LICENSE`);
-  return resolve('node_modules', file);
 }
 
 function loadingOnUse(code) {

@@ -10,7 +10,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runProgram } from '../support/installed-package.js';
+import { listFiles, runProgram } from '../support/installed-package.js';
 import { repositoryRoot } from '../support/repository.js';
 
 const root = fileURLToPath(repositoryRoot);
@@ -193,6 +193,28 @@ test('an edit of types alone reaches the source maps of the bundles', async () =
   write('src/runtime/three.ts', `export type Count = number;\n${read('src/runtime/three.ts')}`);
   await build();
   for (const [index, path] of maps.entries()) assert.is.not(read(path), before[index], path);
+});
+
+test('the licence of a bundled package lies beside its bundle, for as long as the bundle has the package', async () => {
+  const licences = (): string[] => listFiles(inFolder('dist')).filter((path) => /licen[cs]e/i.test(path));
+  const ofLibrary = ['commonjs/piscina.LICENSE'];
+  write('src/page/trace/main.tsx', "import { h } from 'preact';\nconsole.log(h);\n");
+  write('actors/broker.ts', "export { produce } from 'immer';\n");
+  await build();
+  assert.equal(licences(), [...ofLibrary, 'page/preact.LICENSE', 'threads/immer.LICENSE']);
+  assert.is(read('dist/page/preact.LICENSE'), read('node_modules/preact/LICENSE'));
+  write('src/page/trace/main.tsx', "document.title = 'small';\n");
+  write('actors/broker.ts', 'export {};\n');
+  await build();
+  assert.equal(licences(), ofLibrary);
+});
+
+test('a bundled package without a licence fails the build', async () => {
+  write('src/page/node_modules/@some/thing/index.js', "document.title = 'thing';\n");
+  write('src/page/trace/main.tsx', "import '@some/thing';\n");
+  const error = await build().catch((failure: unknown) => failure);
+  assert.match(String(error), 'The bundled package @some/thing has no licence file');
+  write('src/page/trace/main.tsx', "document.title = 'small';\n");
 });
 
 test('a missing output file is written again', async () => {

@@ -1,0 +1,19 @@
+/** Puts the licences of bundled packages beside their bundles, which keep no comments and so no notices. */
+import fs from 'node:fs';
+
+/** The folder and the name of the innermost package in a path. */
+const PACKAGE = /^.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/;
+const LICENCE = /^(licen[cs]e|notice|copying)/i;
+
+/** `files` is the output of rolldown or vite, in which each chunk names its modules. */
+export function copyLicences(files, destination) {
+  const modules = files.flatMap(({ moduleIds = [] }) => moduleIds).filter((id) => !id.startsWith('\0'));
+  const packages = new Map(modules.map((id) => PACKAGE.exec(id)).filter((match) => match !== null));
+  for (const [folder, name] of packages) {
+    const licences = fs.readdirSync(folder).filter((file) => LICENCE.test(file));
+    if (licences.length === 0) throw new Error(`The bundled package ${name} has no licence file in ${folder}.`);
+    for (const file of licences) {
+      fs.cpSync(`${folder}/${file}`, `${destination}/${name.replace(/[\\/]/, '+')}.${file}`);
+    }
+  }
+}
