@@ -21,7 +21,7 @@ const project = (path: string): string => must(readProjectFile(path), path);
 
 /** A few files of the checkout as git writes them on Windows, with or without an address. */
 function writeCheckout(repository?: string): void {
-  for (const path of ['src/build/Containerfile', 'src/build/package/conclave.sh', 'src/launchers/go/go.mod']) {
+  for (const path of ['src/build/Containerfile', 'src/build/package/conclave.sh']) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), project(path).replaceAll(/\r?\n/g, '\r\n'));
   }

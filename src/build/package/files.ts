@@ -34,17 +34,18 @@ export const readText = (path: string): string => readFileSync(path, 'utf8').rep
 export const digest = (algorithm: string, bytes: Buffer, encoding: 'hex' | 'base64url' = 'hex'): string =>
   createHash(algorithm).update(bytes).digest(encoding);
 
+/** The paths of the files below a folder, relative to it and in order. */
+export function listFolder(folder: string): string[] {
+  return readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => relative(folder, join(parentPath, name)).replaceAll(sep, '/'))
+    .sort();
+}
+
 /** The files below a folder, by their paths in it. */
 export function readFolder(folder: string, isWanted: (path: string) => boolean = () => true): Files {
-  const paths = readdirSync(folder, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map(({ parentPath, name }) => relative(folder, join(parentPath, name)).replaceAll(sep, '/'));
-  return Object.fromEntries(
-    paths
-      .filter(isWanted)
-      .sort()
-      .map((path) => [path, read(join(folder, path))]),
-  );
+  const paths = listFolder(folder).filter(isWanted);
+  return Object.fromEntries(paths.map((path) => [path, read(join(folder, path))]));
 }
 
 export function writeFolder(folder: string, files: Files): void {

@@ -1,8 +1,9 @@
 /** The layout of the tarball, the wheels and the archive. */
-import { cpSync, existsSync, readFileSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onWindows } from '../../platform/system.js';
 import { platform } from './carried-node.js';
+import { listContents } from './contents.js';
 import {
   below,
   digest,
@@ -22,10 +23,7 @@ import { runTool, temporaryFolder } from './tools.js';
 /** Builds the npm tarball from a copy of the checkout, because its package.json must differ. */
 export async function tarball(manifest = readManifest(), replaced: Files = {}): Promise<Package> {
   const folder = temporaryFolder();
-  const named = manifest.files.map((pattern) => pattern.replace(/\/\*.*/, '')).filter((path) => existsSync(path));
-  for (const path of new Set(['README.md', 'LICENSE', ...named])) {
-    cpSync(path, join(folder, path), { recursive: true, filter: (source) => !source.endsWith('.map') });
-  }
+  for (const path of listContents(manifest)) cpSync(path, join(folder, path));
   writeFolder(folder, { ...replaced, 'package.json': text(JSON.stringify(manifest, null, 2)) });
   await runTool('npm', ['pack', '--silent', '--dry-run=false', '--pack-destination=.'], { cwd: folder });
   const name = `${manifest.name.replace('@', '').replace('/', '-')}-${manifest.version}.tgz`;
@@ -68,6 +66,5 @@ export async function archive(runtime: Files): Promise<Package> {
         'bin/conclave.cmd': { bytes: Buffer.from(readText('src/build/package/conclave.cmd').replaceAll('\n', '\r\n')) },
       }
     : { 'bin/conclave': { bytes: Buffer.from(readText('src/build/package/conclave.sh')), isExecutable: true } };
-  const go = below('src/launchers/go', readFolder('src/launchers/go'));
-  return { name: `${name}.zip`, bytes: await zip(below(name, { ...runtime, ...command, ...go })) };
+  return { name: `${name}.zip`, bytes: await zip(below(name, { ...runtime, ...command })) };
 }

@@ -1,5 +1,6 @@
 /** The runtime: the built program with the packages that it loads. It is the same in each wheel, jar and archive. */
 import { readFileSync } from 'node:fs';
+import { listContents } from './contents.js';
 import { below, read, readFolder, text, type Files } from './files.js';
 import { readManifest } from './manifest.js';
 
@@ -7,34 +8,18 @@ interface Lock {
   readonly packages: Readonly<Record<string, { dev?: boolean; optional?: boolean }>>;
 }
 
-const SOURCES = [
-  'LICENSE',
-  'src/cli/sample-topics.yaml',
-  'bench/kafka/Loads.java',
-  'bench/kafka/Cycle.java',
-  'bench/kafka/Suite.java',
-];
+/** The manual with its pictures and recipes, and the types. Only npm's tarball has them. */
+const DOCUMENTATION = /\.(md|png|d\.ts)$|^test\//;
 const PROGRAM = /\.([cm]?js|json)$/;
 const LICENCE = /(^|\/)(licen[cs]e|notice|copying)[^/]*$/i;
 const NOT_LOADED = /(^|\/)(node_modules|tests?|docs|examples?|benchmarks?|\.[^/]+)\//;
 
 export function readRuntime(): Files {
-  const manifest = readManifest();
-  const excluded = manifest.files.map((pattern) => pattern.replace('/**/*.js', ''));
-  const isLeftOut = (path: string): boolean =>
-    /\.(d\.ts|map)$/.test(path) || excluded.some((pattern) => `!${path}`.startsWith(`${pattern}/`));
-  const built = manifest.files
-    .filter((pattern) => pattern.startsWith('dist/'))
-    .map((folder) =>
-      below(
-        folder,
-        readFolder(folder, (path) => !isLeftOut(`${folder}/${path}`)),
-      ),
-    );
+  const paths = listContents().filter((path) => !DOCUMENTATION.test(path));
   return {
-    'package.json': text(JSON.stringify(manifest, null, 2)),
-    ...Object.fromEntries(SOURCES.map((path) => [path, read(path)])),
-    ...Object.fromEntries([...built, ...readDependencies()].flatMap((files) => Object.entries(files))),
+    'package.json': text(JSON.stringify(readManifest(), null, 2)),
+    ...Object.fromEntries(paths.map((path) => [path, read(path)])),
+    ...Object.fromEntries(readDependencies().flatMap((files) => Object.entries(files))),
   };
 }
 
