@@ -19,6 +19,13 @@ const chromium = findChromium();
 const inBrowser = (name: string, body: () => Promise<void>): void =>
   chromium === null ? test.skip(name, body) : test(name, body);
 
+test('a trace file has the licence of the code that it inlines', () => {
+  assert.match(
+    traceFile(traceOf(recordingOf(QUIET.requests, 3_000), {})),
+    /preact\.LICENSE\s+The MIT License[^]*Copyright/,
+  );
+});
+
 test('the window of time keeps the point of a zoom, and stays within the whole', () => {
   const whole = { from: 0, to: 1_000 };
   assert.equal(zoomed(whole, 0.5, 200, whole), { from: 100, to: 600 });

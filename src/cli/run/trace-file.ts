@@ -1,6 +1,6 @@
 /** Makes one HTML file of a trace and its viewer. Its policy lets it run only that viewer, and load nothing. */
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import type { Trace } from '../../drill/trace/model.js';
 
@@ -11,6 +11,7 @@ export function traceFile(trace: Trace): string {
   const read = (name: string): string => readFileSync(new URL(name, PAGE_FOLDER), 'utf8');
   const script = read('trace.js');
   const style = read('trace.css');
+  const licences = readdirSync(PAGE_FOLDER).filter((name) => /\.(licen[cs]e|notice|copying)/i.test(name));
   const allowed = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
   const policy = `default-src 'none'; script-src ${allowed(script)}; style-src ${allowed(style)}; img-src data:; base-uri 'none'; form-action 'none'`;
   return `<!doctype html>
@@ -24,6 +25,8 @@ export function traceFile(trace: Trace): string {
 <main id="page">This trace needs JavaScript. If a server forbids that, download the file and open it.</main>
 <script id="trace" type="application/gzip">${gzipSync(JSON.stringify(trace)).toString('base64')}</script>
 <script type="module">${script}</script>
+<!--
+${licences.map((name) => `${name}\n\n${read(name)}`).join('\n')}-->
 </html>
 `;
 }
