@@ -198,9 +198,9 @@ function machineUrl(value: unknown, brokers: ResolvedBrokerOptions): string | nu
   if (value === undefined) return null;
   if (!(value instanceof URL))
     throw invalid(
-      "stateMachine must be a URL object that names a module. Pass new URL('./machine.js', import.meta" +
+      'stateMachine must be a URL object that names a module. Pass new URL(path, import.meta' +
         // The line breaks here because the bundler rewrites the whole expression, even in a string.
-        ".url), or in CommonJS pathToFileURL(require.resolve('./machine.js')).",
+        '.url), or in CommonJS pathToFileURL(require.resolve(path)).',
     );
   if (brokers.initial.length > 0)
     throw invalid(
