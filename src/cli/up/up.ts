@@ -289,13 +289,27 @@ async function problemOf(cluster: Cluster | undefined): Promise<string[]> {
   return problems.filter((problem) => problem.startsWith('node ')).slice(0, 1);
 }
 
+/** An intact node may be wiped only if the remaining voters can fill it again. */
+function checkWipe(wiped: readonly number[], { nodes }: ClusterStatus): void {
+  const intact = nodes.filter(({ role }) => role !== 'stopped');
+  const lost = intact.find(({ id }) => wiped.includes(id));
+  const remaining = intact.filter(({ id, voter }) => voter && !wiped.includes(id));
+  if (lost === undefined || remaining.length > nodes.length / 2) return;
+  throw new CommandError(
+    `Node ${lost.id} is intact, and no majority would remain to restore it, so nothing was wiped. Remove it from --wipe.`,
+    ExitCode.failure,
+  );
+}
+
 /** Wipes the requested nodes, and reports all others that cannot start because of their files. */
 async function wipeAndReportNodes(
   { options, isCheck, terminal, progress, wait }: Run,
   cluster: Cluster,
 ): Promise<void> {
+  if (options.wipe.length > 0) checkWipe(options.wipe, await cluster.status());
   for (const id of options.wipe) {
     progress.begin(`Wiping node ${id}`);
+    await cluster.node(id).stop();
     await cluster.node(id).restart({ ...wait, wipe: true });
     progress.end(`Node ${id} was wiped and is copying the state from the leader`);
   }

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runCommand, startCommand } from '../../support/cli/command.js';
+import { incarnationOf } from '../../support/data-dirs.js';
 import { assertFailure, smallCluster, summaryOf, writeTopics, type Summary } from '../command-runs.js';
 
 const test = suite('command on data folders');
@@ -85,6 +86,17 @@ test('--wipe: a node that refuses its files is reported, and filled again from t
   const summary = summaryOf(await runCommand(['up', '--data', data, '--wipe', '2', '--check', '-o', 'json']));
   assert.is(summary.equal, true);
   assertFailure(await runCommand(['up', '--data', data, '--wipe', '7', '--check', '-o', 'json']), 1, /NodeNotFound/);
+});
+
+test('--wipe: an intact node is wiped too, unless no majority would remain', async () => {
+  const data = dataFolder('intact');
+  const up = ['up', '--data', data, '--check', '-o', 'json'];
+  summaryOf(await runCommand([...up, ...(await smallCluster(folder))]));
+  const before = incarnationOf(data, 2);
+  assertFailure(await runCommand([...up, '--wipe', '2,3']), 1, /Node 2 is intact, .* nothing was wiped/);
+  assert.is(incarnationOf(data, 2), before);
+  assert.is(summaryOf(await runCommand([...up, '--wipe', '2'])).equal, true);
+  assert.is.not(incarnationOf(data, 2), before);
 });
 
 test('--check refuses a stored cluster that is too small', async () => {
