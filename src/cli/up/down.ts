@@ -30,6 +30,8 @@ export async function down(request: DownRequest, terminal: Terminal): Promise<nu
   const place = request.isUrlGiven ? ` at ${request.url}` : ' for this folder';
   const advice = others.length === 0 ? '' : `; --url or --all stops the others: ${listed(others)}`;
   remark(terminal.stderr, `no cluster of up --detach runs${request.all ? '' : place}${advice}`);
+  if (!request.isUrlGiven)
+    remark(terminal.stderr, 'Nothing was stopped. Stop a cluster in the foreground with Ctrl-C.');
   return ExitCode.ok;
 }
 

@@ -64,6 +64,8 @@ test('down does not guess between two clusters, needs no token, and forgets one 
   assert.equal([await isReady(first), await isReady(second)], [false, true]);
   const foreign = await runCommand(['down', '--url', second], { TMPDIR: join(folder, 'other') });
   assert.equal([foreign.exitCode, /You did not start/.test(foreign.stderr)], [1, true]);
+  const unseen = await runCommand(['down'], { TMPDIR: join(folder, 'other') });
+  assert.equal([unseen.exitCode, /Nothing was stopped\. .* Ctrl-C/.test(unseen.stderr)], [0, true]);
   const [description = ''] = readdirSync(records).filter((name) => name.endsWith('.json'));
   process.kill((JSON.parse(readFileSync(join(records, description), 'utf8')) as { pid: number }).pid, 'SIGKILL');
   await eventually(async () => !(await isReady(second)), 'the end of the cluster');
