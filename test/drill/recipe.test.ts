@@ -1,6 +1,6 @@
 /**
  * The recipe for the gate in CI: its buggy service fails, and its correct one passes. CI injects only the fault that
- * finds the bug. In full, the whole gate runs, and so does each command of the guides that uses the recipe.
+ * finds the bug. In full, the whole gate runs.
  * @long It drills a service in Python.
  */
 import { execFile } from 'node:child_process';
@@ -13,7 +13,6 @@ import * as assert from 'uvu/assert';
 import { mainFile } from '../support/cli/command.js';
 import { installWithPip } from '../support/downloads.js';
 import { isInFull } from '../support/in-full.js';
-import { readCodeBlocks, readPages } from '../support/pages.js';
 import { repositoryRoot } from '../support/repository.js';
 
 const test = suite('the recipe for a drill in CI');
@@ -56,19 +55,5 @@ test('the gate fails the buggy service with the missing row, and passes the corr
   assert.match(buggy.output, /Extra items in the right set:\n.*'p0'/, buggy.output);
   assert.match(correct.output, new RegExp(`passed +${KILL}:ledger:ledger\n`));
 });
-
-if (isInFull)
-  test('the commands of the guides work with the recipe', async () => {
-    const commands = readPages()
-      .filter(({ path }) => path.startsWith('src/docs/guides/drill'))
-      .flatMap(({ text }) => readCodeBlocks(text))
-      .flatMap(({ language, code }) => (language === 'sh' && code.includes(' ledger.py') ? code : []));
-    assert.ok(commands.length > 0);
-    for (const command of new Set(commands)) {
-      // One fault shows that the options work together.
-      const { exitCode, output } = await run(command.replaceAll('--all', '--only evicted'));
-      assert.is(exitCode, 0, `${command}${output}`);
-    }
-  });
 
 test.run();

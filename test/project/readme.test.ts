@@ -1,9 +1,9 @@
 /**
  * The code on every page of the documentation works. Each `js` block runs as a separate program, in a folder where
  * `conclave` is installed. A block whose first line is `// name.js` is kept under that name for the later blocks of its
- * page. A comment after `console.log` must be what that call prints. Each `conclave` command of a `sh` block is parsed
- * by the program's own parser, and each npm script exists. A part of a recipe runs with its recipe instead.
- * @long It runs every program and command of the pages.
+ * page. A comment after `console.log` must be what that call prints. Each npm script of a `sh` block exists. A part of
+ * a recipe runs with its recipe instead, and `manual/pasted` runs the `conclave` commands.
+ * @long It runs every program of the pages.
  */
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -14,7 +14,6 @@ import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/errors/assert.js';
-import { parseCommandLine } from '../../src/cli/command-line.js';
 import { readCodeBlocks, readPages } from '../support/pages.js';
 import { readProjectFile, repositoryRoot } from '../support/repository.js';
 import { withMarkedResults, wrongResults } from '../support/stated-results.js';
@@ -29,24 +28,6 @@ const RUN_ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
   'src/docs/guides/drill-example.md': ['javascript'],
   'src/docs/guides/state-machine.md': ['ts', 'ts'],
 };
-
-/** The arguments of each `npx conclave`, `conclave` or `npm start --` in a shell script. */
-function conclaveCommands(script: string): string[][] {
-  return script
-    .replaceAll('\\\n', ' ')
-    .split(/\n|&&|;|\|/)
-    .map((line) => line.replace(/ [#>].*$/, '').trim())
-    .flatMap((line) => {
-      const [, start, words = ''] = /^(?:npx )?(conclave|npm start)\b(?: --(?= |$))?(.*)$/.exec(line) ?? [];
-      if (start === undefined) return [];
-      return [
-        [
-          ...(start === 'conclave' ? [] : ['up']),
-          ...Array.from(words.matchAll(/'([^']*)'|\S+/g), ([word, quoted]) => quoted ?? word),
-        ],
-      ];
-    });
-}
 
 /** Runs a program, and returns the results in its comments that are wrong. */
 async function runExample(cwd: string, name: string, code: string): Promise<string[]> {
@@ -72,14 +53,6 @@ examples('blocks are found with their language, text and line', () => {
   assert.equal(found, [
     { language: 'sh', code: 'npm test\n', line: 3, quotes: null },
     { language: 'js', code: 'let a = 1;\n', line: 7, quotes: null },
-  ]);
-});
-
-examples('commands are found in a script, without what the shell does with them', () => {
-  const script = 'npm ci && npm start -- --check\nnpx conclave export ./data --format kcat > a.json # all\nls\n';
-  assert.equal(conclaveCommands(script), [
-    ['up', '--check'],
-    ['export', './data', '--format', 'kcat'],
   ]);
 });
 
@@ -116,11 +89,10 @@ for (const { path, blocks } of pages) {
   }
 
   const shell = blocks.filter(({ language }) => ['sh', 'console'].includes(language)).map(({ code }) => code);
-  if (shell.length > 0) {
-    examples(`${path}: its commands exist, with these arguments and options`, () => {
-      const text = shell.join('\n').replace(/^\$ /gm, '');
-      for (const words of conclaveCommands(text)) parseCommandLine(words, { stdout: () => undefined, columns: 80 });
-      for (const [, name = ''] of text.matchAll(/\bnpm run ([\w-]+)/g)) assert.ok(name in scripts, `npm run ${name}`);
+  const named = Array.from(shell.join('\n').matchAll(/\bnpm run ([\w-]+)/g), ([, name = '']) => name);
+  if (named.length > 0) {
+    examples(`${path}: its npm scripts exist`, () => {
+      for (const name of named) assert.ok(name in scripts, `npm run ${name}`);
     });
   }
 
