@@ -35,7 +35,7 @@ Questions:
 Examples:
   $ conclave bench ops                              operations a second, in under a minute
   $ conclave bench --quick                          only the figures with a goal, in about two minutes
-  $ conclave bench --json before.json               everything, in seven minutes; 22 more with Apache Kafka
+  $ conclave bench --json before.json               everything, in about ten minutes; over 30 more with Apache Kafka
   $ conclave bench --compare before.json            what has changed since
   $ conclave bench --only clients,failover          only these questions
   $ conclave bench --only kafka-warm                only beside a warm Apache Kafka, in about ten minutes
