@@ -69,11 +69,15 @@ async function main(words: readonly string[]): Promise<number> {
     const isOwn = isUsage || error instanceof ClusterError || signalExitCode !== undefined;
     // Any other error comes from a user's load, so its stack helps.
     console.error(isOwn ? `bench: ${oneLine(messageOf(error))}` : error);
-    const load = words.find((word) => /^(ops|[^-].*\.[cm]?[jt]s)$/.test(word));
-    if (isUsage && !isLoad(words[0]) && load !== undefined)
-      console.error(`The load must come before the flags: conclave bench ${oneLine(load)} [flags]`);
+    if (isUsage) adviseOnOrder(words);
     return isUsage ? ExitCode.usage : ExitCode.worse;
   }
+}
+
+function adviseOnOrder(words: readonly string[]): void {
+  const load = words.find((word) => /^(ops|[^-].*\.[cm]?[jt]s)$/.test(word));
+  if (load !== undefined && !isLoad(words[0]))
+    console.error(`The load must come before the flags: conclave bench ${oneLine(load)} [flags]`);
 }
 
 function endAfterUncaught(error: Error, origin: NodeJS.UncaughtExceptionOrigin): void {

@@ -139,7 +139,7 @@ class Thread {
     const end = await ended;
     // piscina takes the next task only once it has the result of this one, which arrives on another port. The task of
     // a thread that failed at its start never settles.
-    if (this.isClean) await taken;
+    if (end.kind === 'stopped') await taken;
     return end;
   }
 

@@ -21,7 +21,7 @@ const inBrowser = (name: string, body: () => Promise<void>): void =>
 
 test('a trace file has the licence of the code that it inlines', () => {
   assert.match(
-    traceFile(traceOf(recordingOf(QUIET.requests, 3_000), {})),
+    traceFile(traceOf(recordingOf([...QUIET.requests], 3_000), {})),
     /preact\.LICENSE\s+The MIT License[^]*Copyright/,
   );
 });

@@ -1,8 +1,8 @@
 /**
- * The proof: `node dist/test/proof/main.js [--only NAME[,NAME]] [--quick | --long] [--resume] [-o json]`. Runs the gates of
- * this folder one after another, the shortest first, and prints one table: gate, goal, result, and the best published
- * result of an established system for the same kind of work. A gate that misses its count fails. `--resume` skips the
- * gates that have passed on the same code.
+ * The proof: `node dist/test/proof/main.js [--only NAME[,NAME]] [--quick | --long] [--resume] [-o json]`. Runs the
+ * gates of this folder one after another, the shortest first, and prints one table: gate, goal, result, and the best
+ * published result of an established system for the same kind of work. A gate that misses its count fails. `--resume`
+ * skips the gates that have passed on the same code.
  * The last line is `N passed, N failed`. The exit code is 1 when a gate failed or none ran, and 2 for wrong usage.
  */
 import { availableParallelism, cpus } from 'node:os';

@@ -1,7 +1,7 @@
 /** Starts one gate as a process, under a watchdog, and forwards its messages. */
 import { fork, type ChildProcess } from 'node:child_process';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { pause, within } from '../support/pause.js';
 import { inTypeScript } from '../support/test-process.js';
 import type { GateMessage } from './gate-process.js';
 import type { GateOptions, GateRow } from './gate.js';
@@ -25,7 +25,7 @@ export async function stopGates(): Promise<void> {
 
 async function stop(child: ChildProcess): Promise<void> {
   signalGroup(child, 'SIGTERM');
-  await sleep(GRACE_MS);
+  await pause(GRACE_MS);
   signalGroup(child, 'SIGKILL');
 }
 
@@ -41,7 +41,6 @@ export async function runGate({ name, limitMs, size, progress, tell }: GateRun):
     execArgv: [],
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   });
-  const watchdog = setTimeout(() => void stop(child), limitMs);
   live.add(child);
   const rows: GateRow[] = [];
   let problem = `ended within ${limitMs / 60_000} minutes without a result`;
@@ -51,11 +50,11 @@ export async function runGate({ name, limitMs, size, progress, tell }: GateRun):
     else tell(inTypeScript(message.line));
     if (message.kind === 'broken') problem = message.line.split('\n')[0] ?? '';
   });
-  await new Promise((resolve) => {
+  const closed = new Promise((resolve) => {
     child.on('error', resolve).on('close', resolve);
   });
-  clearTimeout(watchdog);
-  // Without rows, the gate was ended or has crashed, and a test runner that it started may still run.
+  await within(closed, limitMs, 'late');
+  // Without rows, the gate hangs or has crashed, and a test runner that it started may still run.
   if (rows.length === 0) await stop(child);
   else signalGroup(child, 'SIGKILL');
   live.delete(child);

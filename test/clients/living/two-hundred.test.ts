@@ -1,5 +1,6 @@
 /**
- * A service of each client lives through many tests, in full 200, with `clear()` between them. It prints the median times.
+ * A service of each client lives through many tests, in full 200, with `clear()` between them. It prints the median
+ * times.
  * @proof It takes minutes, and downloads the clients once.
  */
 import { suite } from 'uvu';
