@@ -66,7 +66,7 @@ export class StoreProcess {
 
   /** Stops the writers. Rejects if a write was refused, which never happens if each has one effect. */
   async rest(): Promise<void> {
-    await this.#call('cooldown', []);
+    await this.#call('rest', []);
   }
 
   async watch(fromIndex: number): Promise<void> {
