@@ -5,12 +5,15 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Checked } from './checked.js';
+import { Ledger } from './ledger.js';
 import { checkMistakes, checkService, textOf } from './oracle.js';
 import { MISTAKES } from './mistakes.js';
 import { planOf } from './plan.js';
 import { checkPrograms } from './programs/oracle.js';
 import { programPlanOf, type ProgramPlan } from './programs/plan.js';
+import { reportRules } from './report-rules.js';
 import { checkStatements } from './statements.js';
+import type { WatchedTest } from './watched-test.js';
 
 const test = suite('generated services');
 
@@ -27,6 +30,24 @@ function assertTrue(all: readonly Checked[]): void {
 test('a false statement is an error, and so is one that no rule knows', () => {
   const { errors } = checkStatements('has 2, has 3. It may have 4.', [['has (\\d+)', (count) => count === '2']]);
   assert.match(errors.join('\n'), /^false statement "has 3" .*\nunknown statement "It may have 4\." .*$/);
+});
+
+test('a commit that rewinds a group while the report is made allows each lag between the two', () => {
+  const ledger = new Ledger();
+  const order = (offset: number) => ({ topic: 'orders', partition: 0, offset });
+  const done = { client: 'biller', group: 'billing', got: [], topics: ['orders'], error: null };
+  ledger.acts.push(
+    { ...done, name: 'produce', began: 1, ended: 2, entries: [0, 1, 2, 3, 4, 5, 6].map(order) },
+    { ...done, name: 'offsetCommit', began: 3, ended: 4, entries: [order(6)] },
+    { ...done, name: 'offsetCommit', began: 100, ended: 101, entries: [order(4)] },
+  );
+  const watched = { ledger, beginning: { began: 0, ended: 0 } } as WatchedTest;
+  const trueLagsAt = (began: number) => {
+    const rules = reportRules(watched, { began, ended: began + 5, lines: [] }, {});
+    const isTrue = (lag: number) => checkStatements(`billing: Empty, 0 members, lag ${lag}`, rules).errors.length === 0;
+    return [0, 1, 2, 3, 4].filter(isTrue);
+  };
+  assert.equal([50, 100, 200].map(trueLagsAt), [[1], [1, 2, 3], [3]]);
 });
 
 test('the report of each mistake has only true statements, and shows the mistake', async () => {

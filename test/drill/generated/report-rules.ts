@@ -78,15 +78,20 @@ class View {
     return possible.some((act) => this.isTime(text, act)) && sure.every(isNotLater);
   }
 
-  /** The last commit for each partition, if the report has seen the fewest, and if it has seen the most. */
+  /** The lowest and the highest offset of each partition that the report can have seen. A commit may also rewind. */
   offsets(group: string): Entry[][] {
     const [sure, possible] = this.bounds('offsetCommit', (act) => act.group === group, 0);
+    const confirmed = sure.filter(({ error }) => error === null).flatMap((act) => act.entries);
     // A coordinator may die between storing a commit and its response.
-    const mayCount = ({ error }: Act) => error === null || error === NO_RESPONSE;
-    return [sure.filter(({ error }) => error === null), possible.filter(mayCount)].map((acts) => {
-      const entries = acts.flatMap((act) => act.entries);
-      return entries.filter((entry) => entries.findLast(beside(entry)) === entry);
-    });
+    const all = possible.filter(({ error }) => error === null || error === NO_RESPONSE).flatMap((act) => act.entries);
+    const lastConfirmed = (entry: Entry) => confirmed.findLast(beside(entry));
+    const ascending = all
+      .filter((entry, index) => index >= all.indexOf(lastConfirmed(entry) ?? entry))
+      .sort((one, other) => one.offset - other.offset);
+    return [
+      ascending.filter((entry) => lastConfirmed(entry) !== undefined && ascending.find(beside(entry)) === entry),
+      ascending.filter((entry) => ascending.findLast(beside(entry)) === entry),
+    ];
   }
 }
 
