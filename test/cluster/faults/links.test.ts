@@ -101,7 +101,9 @@ test('events of nodes, links, leaders and health arrive in order, and end with t
       (event) => event.kind === 'leader' && ![null, leader].includes(event['leader'] as number),
     );
     const started = seen.findIndex(({ kind, change }) => kind === 'node' && change === 'started');
-    assert.ok(stopped >= 0 && elected > stopped && started > elected, JSON.stringify(seen.map(({ kind }) => kind)));
+    // The others may elect a leader before the last thread of the killed node has ended.
+    const isInOrder = [stopped, elected].every((index) => index >= 0 && index < started);
+    assert.ok(isInOrder, JSON.stringify(seen.map(({ kind }) => kind)));
     assert.is(seen.filter(({ kind }) => kind === 'health').at(-1)?.['healthy'], true);
     assert.ok(seen.some(({ kind }) => kind === 'membership'));
   }));
