@@ -1,6 +1,6 @@
 /**
  * Runs the previous release's launcher tests and recipes, unchanged, in a copy of this checkout, so that they get its
- * packages. A file that fails for a reworded message runs again with the new words, which checks its later assertions.
+ * packages. A file that fails for an intended change runs again with that edit, which checks its other assertions.
  */
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,7 +14,7 @@ import { runSideBySide } from '../support/side-by-side.js';
 import { runTestFiles, type TestReport } from '../support/test-process.js';
 import { findTestFiles } from '../test-files.js';
 import type { Gate, GateOptions } from './gate.js';
-import { REWORDED } from './reworded-messages.js';
+import { INTENDED_CHANGES } from './intended-changes.js';
 
 const PREVIOUS_RELEASE = '64cab531';
 const FOLDERS = ['test/launchers/', 'test/recipes/'];
@@ -35,18 +35,18 @@ export const gate: Gate = async (options) => {
       .filter(({ path, isProof }) => !isProof && isFromRelease(`test/${path}`))
       .map(({ path }) => path);
     const unchanged = await runFiles(copy, files, options);
-    const listed = Object.keys(REWORDED);
+    const listed = Object.keys(INTENDED_CHANGES);
     const failing = listed.filter((file) => (unchanged.get(file)?.failed ?? 0) > 0);
-    const stale = [...listed.filter((file) => !failing.includes(file)), ...reword(copy)];
-    const reworded = await runFiles(copy, failing, options);
-    const regressions = [...new Map([...unchanged, ...reworded])].filter(([, report]) => !hasPassed(report));
-    for (const entry of stale) options.tell(`This entry of REWORDED is stale: ${entry}`);
+    const stale = [...listed.filter((file) => !failing.includes(file)), ...applyEdits(copy)];
+    const edited = await runFiles(copy, failing, options);
+    const regressions = [...new Map([...unchanged, ...edited])].filter(([, report]) => !hasPassed(report));
+    for (const entry of stale) options.tell(`This entry of INTENDED_CHANGES is stale: ${entry}`);
     for (const [file, { problem = '', output }] of regressions) options.tell(`FAIL  ${file} ${problem}\n${output}`);
-    const rerun = `${failing.length} files again with the new messages: ${totalsOf(reworded)}`;
+    const rerun = `${failing.length} files again with the listed edits: ${totalsOf(edited)}`;
     return [
       {
         gate: 'previous-release',
-        goal: `the launcher tests and recipes of ${PREVIOUS_RELEASE} pass, apart from listed messages`,
+        goal: `the launcher tests and recipes of ${PREVIOUS_RELEASE} pass, apart from listed edits`,
         reached: `${files.length} files unchanged: ${totalsOf(unchanged)}; ${rerun}; ${stale.length} stale entries`,
         anchor: '',
         passed: files.length > 0 && stale.length + regressions.length === 0,
@@ -80,10 +80,10 @@ async function runFiles(copy: string, files: readonly string[], { tell }: GateOp
   return reports;
 }
 
-/** Puts the new messages into the copy. Returns the entries whose old message is not in their file. */
-function reword(copy: string): string[] {
-  const rewordings = [...new Set(Object.values(REWORDED).flat())];
-  return rewordings.flatMap(([file, before, after]) => {
+/** Returns the edits whose old text is not in their file. */
+function applyEdits(copy: string): string[] {
+  const edits = [...new Set(Object.values(INTENDED_CHANGES).flat())];
+  return edits.flatMap(([file, before, after]) => {
     const path = join(copy, 'test/launchers', file);
     const text = readFileSync(path, 'utf8');
     writeFileSync(path, text.replaceAll(before, after));
