@@ -59,12 +59,12 @@ test('each argument is read, and refused by name', () => {
   assert.equal(parts('--minutes 0.5 --nodes 3..5'), [2 ** 32 - 1, 0.5, { from: 3, to: 5 }, 2, null]);
   assert.equal(parts('--replay 9 --nodes 4 --threads 1'), [1_000, Infinity, { from: 4, to: 4 }, 1, 9]);
   for (const [text, name] of [
-    ['--minutes 0', /--minutes takes/],
-    ['--nodes 5..3', /--nodes takes/],
-    ['--nodes 8', /--nodes takes/],
-    ['--only x', /--only takes/],
-    ['--output yaml', /--output takes/],
-    ['--threads 1.5', /--threads takes/],
+    ['--minutes 0', /^--minutes /],
+    ['--nodes 5..3', /^--nodes /],
+    ['--nodes 8', /^--nodes /],
+    ['--only x', /^--only /],
+    ['--output yaml', /^--output /],
+    ['--threads 1.5', /^--threads /],
     ['--sedes 1', /--sedes/],
   ] as const) {
     const refusal = read(text);
