@@ -6,6 +6,8 @@ export interface TestFile {
   /** The path of the source below `test`. `dist` may still hold the output of a deleted test. */
   readonly path: string;
   readonly isProof: boolean;
+  /** A quick proof runs it too. */
+  readonly isQuick: boolean;
   readonly isLong: boolean;
   /** It takes minutes, so it must not be the last to start. */
   readonly startsFirst: boolean;
@@ -24,6 +26,7 @@ export function findTestFiles(sources = new URL('../../test/', import.meta.url))
       return {
         path,
         isProof: / @proof\b/.test(opening),
+        isQuick: / @quick\b/.test(opening),
         isLong: / @long\b/.test(opening),
         startsFirst: / @first\b/.test(opening),
         hasFullForm: text.includes("/support/in-full.js'"),

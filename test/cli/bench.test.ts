@@ -1,6 +1,7 @@
 /**
  * `conclave bench`: flags and exit codes are the benchmark's own, and an installation without the benchmark says so.
  * @proof It runs a part of the benchmark.
+ * @quick
  */
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,7 @@
 /**
  * Apache Kafka's command-line tools against three brokers, with the words of their manual.
  * @proof It needs the jars of Apache Kafka, which Maven downloads once, and a JDK.
+ * @quick
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -2,6 +2,7 @@
  * Three processes write at once to one log in a real etcd. There is one order, no acknowledged write is lost, and none
  * is applied twice, even while members of etcd or the processes themselves are killed.
  * @proof Processes write to a real etcd while its members are killed.
+ * @quick
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

@@ -3,6 +3,7 @@
  * by the harm that it does to the cluster, since single turns are not checked here. The shortest path to the harm is
  * printed.
  * @proof It explores many thousands of states for each defect.
+ * @quick
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

@@ -2,6 +2,7 @@
  * When npm builds the package: the scripts of `package.json` in a small repository, whose build only writes a line. An
  * install from git must build, and no second build may delay a user.
  * @proof npm installs a package many times.
+ * @quick
  */
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

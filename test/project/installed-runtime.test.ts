@@ -1,6 +1,7 @@
 /**
  * The wheel and the jar that use the Node on PATH, and the runtime in them, unpacked outside the checkout.
  * @proof It packs both, and starts clusters from the runtime.
+ * @quick
  */
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';

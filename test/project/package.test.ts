@@ -1,6 +1,7 @@
 /**
  * The package: its files, and its types as TypeScript and two linters read them after npm has installed it.
  * @proof It installs the package, and checks its types with several tools.
+ * @quick
  */
 import { accessSync, constants, readFileSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';

@@ -1,6 +1,7 @@
 /**
  * The TypeScript project on the page about state machines compiles and passes, with the page's own commands.
  * @proof It runs the compiler on the package's types.
+ * @quick
  */
 import { execSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';

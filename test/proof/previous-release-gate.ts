@@ -33,6 +33,7 @@ export const gate: Gate = async (options) => {
     await fillCopy(copy);
     const files = findTestFiles(pathToFileURL(join(copy, 'test/')))
       .filter(({ path, isProof }) => !isProof && isFromRelease(`test/${path}`))
+      .filter(({ startsFirst }) => !startsFirst || options.size !== 'quick')
       .map(({ path }) => path);
     const unchanged = await runFiles(copy, files, options);
     const listed = Object.keys(INTENDED_CHANGES);

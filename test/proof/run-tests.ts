@@ -26,12 +26,12 @@ const MARKED = {
   marked: /./,
 };
 
-/** The files with `@proof` or with a full form that this gate runs. A quick proof leaves the short forms to CI. */
+/** The files with `@proof` or with a full form that this gate runs. A quick proof takes only those with `@quick`. */
 export function markedFiles(gate: keyof typeof MARKED, size: Size): string[] {
   const gateOf = (path: string): string | undefined =>
     Object.entries(MARKED).find(([, pattern]) => pattern.test(path))?.[0];
-  return findTestFiles().flatMap(({ path, isProof, hasFullForm }) =>
-    (isProof || (hasFullForm && size !== 'quick')) && gateOf(path) === gate ? [path] : [],
+  return findTestFiles().flatMap(({ path, isProof, isQuick, hasFullForm }) =>
+    (size === 'quick' ? isQuick : isProof || hasFullForm) && gateOf(path) === gate ? [path] : [],
   );
 }
 

@@ -1,6 +1,7 @@
 /**
  * The command `npm run simulate`: its output and exit codes. Other files of this folder test the simulator itself.
  * @proof Each command simulates many clusters.
+ * @quick
  */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

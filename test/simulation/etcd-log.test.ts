@@ -3,6 +3,7 @@
  * unavailable. `test/simulation/detectors/etcd-log.ts` checks the properties. `test/simulation/seeded-defects.txt`
  * lists the defects that it finds, and after how many seeds.
  * @proof It simulates many logs.
+ * @quick
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

@@ -1,6 +1,7 @@
 /**
  * The tools for data folders on Windows, with paths as its users write them.
  * @proof Wine starts for each command.
+ * @quick
  */
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';

@@ -1,6 +1,7 @@
 /**
  * `conclave run` and `conclave drill` on Windows: what they leave running, their services, and their replay lines.
  * @proof Each test starts a cluster in Wine.
+ * @quick
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

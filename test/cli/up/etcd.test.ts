@@ -2,6 +2,7 @@
  * The compiled command on a real etcd: two processes on one prefix, members of etcd killed in the meantime, and states
  * moved between engines.
  * @proof Each command starts a process that connects to a real etcd.
+ * @quick
  */
 import { writeFileSync } from 'node:fs';
 import { suite } from 'uvu';

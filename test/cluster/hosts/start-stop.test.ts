@@ -1,6 +1,7 @@
 /**
  * Clusters start reliably, stop from any state, and leave no resources behind.
  * @proof It starts dozens of clusters.
+ * @quick
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

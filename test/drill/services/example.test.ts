@@ -2,6 +2,7 @@
  * The worked example of the manual: its test passes, the drill breaks it as the page shows, and the fix passes. The
  * page marks the test as `javascript`, since blocks in `js` are run without a cluster.
  * @proof It runs two whole drills.
+ * @quick
  */
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,7 @@
 /**
  * The output of a drill with `--service`. The gate `drills` checks the verdicts of all services in this folder.
  * @proof The drill runs a real client several times.
+ * @quick
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
