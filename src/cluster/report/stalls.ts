@@ -1,4 +1,5 @@
 /** Finds where messages cannot move: partitions without a leader, and consumers that have stopped fetching. Pure. */
+import type { ConnectionRecord } from '../../broker/clients/activity.js';
 import { groupBy } from '../../collections/group-by.js';
 import { partitionId, type PartitionInfo } from '../../metadata/model.js';
 import type { ConsumedPartition, TestActivity } from './test-activity.js';
@@ -30,7 +31,7 @@ export function stoppedFetchLines(seen: TestActivity): string[] {
   const fetches = seen.connections.flatMap(
     ({ clientId, lastFetch }) => lastFetch?.positions.map((position) => ({ clientId, ...position })) ?? [],
   );
-  const byConsumer = groupBy(fetches, keyOf);
+  const byConsumer = groupBy([...fetches, ...seen.connections.flatMap(endedFetchesOf)], keyOf);
   const assignments = seen.groups?.flatMap((group) => group.assignments) ?? [];
   const members = new Set(assignments.map(({ clientId }) => clientId));
   const connected = new Set(seen.clients.filter(({ leftAt }) => leftAt === null).map(({ clientId }) => clientId ?? ''));
@@ -46,6 +47,14 @@ export function stoppedFetchLines(seen: TestActivity): string[] {
     const who = nameOf(partitions[0]);
     return `${who} has not fetched ${partitionsText(partitions)} ${since}, so it may be paused or busy`;
   });
+}
+
+/** A closed connection has no record of its last fetch. It may have fetched a delivered partition until it closed. */
+function endedFetchesOf({ clientId, closedAt, partitions }: ConnectionRecord): (ConsumedPartition & { at: number })[] {
+  if (closedAt === null) return [];
+  return partitions
+    .filter(({ delivered }) => delivered.length > 0)
+    .map(({ topic, partition }) => ({ clientId, topic, partition, at: closedAt }));
 }
 
 /** The partitions all belong to one topic. */
