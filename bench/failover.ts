@@ -105,18 +105,22 @@ export async function loseLeaders(loss: Loss, rounds: number, options: LossOptio
   await store.registerBroker({ id: 1, addr: '127.0.0.1:9092' });
   const load = new Load(store, options.writers ?? defaultWriters);
   const gapsMs: number[] = [];
-  for (let round = 0; round < rounds; round += 1) {
-    await load.flow();
-    const leader = await cluster.waitForLeader();
-    const lostAt = performance.now();
-    await loss.lose(cluster, leader.id);
-    await load.write();
-    gapsMs.push(performance.now() - lostAt);
-    await loss.restore(cluster, leader.id);
-    await cluster.waitForHealthy({ timeoutMs: recoveryTimeoutMs });
-    options.onLoss?.();
+  try {
+    for (let round = 0; round < rounds; round += 1) {
+      await load.flow();
+      const leader = await cluster.waitForLeader();
+      const lostAt = performance.now();
+      await loss.lose(cluster, leader.id);
+      await load.write();
+      gapsMs.push(performance.now() - lostAt);
+      await loss.restore(cluster, leader.id);
+      await cluster.waitForHealthy({ timeoutMs: recoveryTimeoutMs });
+      options.onLoss?.();
+    }
+  } finally {
+    // A stopped cluster rejects each write at once, so the writers would block the event loop.
+    await load.stop();
   }
-  await load.stop();
   return { gapsMs, acknowledged: load.acknowledged, rejected: load.rejected, unsettled: load.unsettled };
 }
 

@@ -1,0 +1,13 @@
+/** The measurement of failovers, when a round fails. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { leaderKilled, loseLeaders } from '../../bench/failover.js';
+
+const test = suite('bench: failover');
+
+test('the error of a round ends the writers, and reaches the caller', async () => {
+  const loss = { ...leaderKilled, lose: () => Promise.reject(new Error('no loss')) };
+  assert.is(await loseLeaders(loss, 1, { writers: 1 }).catch(String), 'Error: no loss');
+});
+
+test.run();
