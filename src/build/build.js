@@ -173,7 +173,9 @@ function copyTypes(entries, folder) {
     for (const [, target] of text.matchAll(/(?:from |import\(|import )['"](\.[^'"]+\.js)['"]/g)) {
       reached.add(typesOf(withSlashes(join(dirname(path), target))));
     }
-    fs.cpSync(path, join(folder, relative('dist', path)));
+    const copy = join(folder, relative('dist', path));
+    fs.mkdirSync(dirname(copy), { recursive: true });
+    fs.copyFileSync(path, copy);
   }
 }
 
