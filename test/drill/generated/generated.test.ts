@@ -41,7 +41,7 @@ test('a commit that rewinds a group while the report is made allows each lag bet
     { ...done, name: 'offsetCommit', began: 3, ended: 4, entries: [order(6)] },
     { ...done, name: 'offsetCommit', began: 100, ended: 101, entries: [order(4)] },
   );
-  const watched = { ledger, beginning: { began: 0, ended: 0 } } as WatchedTest;
+  const watched = { ledger, beginning: { began: 0, ended: 0 } } as unknown as WatchedTest;
   const trueLagsAt = (began: number) => {
     const rules = reportRules(watched, { began, ended: began + 5, lines: [] }, {});
     const isTrue = (lag: number) => checkStatements(`billing: Empty, 0 members, lag ${lag}`, rules).errors.length === 0;
