@@ -11,7 +11,7 @@ import { checksRun, type Totals } from '../../src/simulation/totals.js';
 import type { Gate, GateOptions, GateRow } from './gate.js';
 
 const GOALS = {
-  quick: { seeds: 300, events: 5e6, from: 1 },
+  quick: { seeds: 600, events: 10e6, from: 1 },
   full: { seeds: 5_000, events: 100e6, from: 1 },
   long: { seeds: 100_000, events: 2e9, from: 1_000_000 },
 } as const;
