@@ -227,6 +227,8 @@ export class EtcdLog {
   #settle(): void {
     if (!this.#joined) {
       if (this.#failureTracker.takeRetry()) this.#joining.begin();
+      // The next read may wait for the backlog to shrink, and no further input need follow the store's new credit.
+      this.#delivery.flush();
       this.#joining.flush();
     }
     if (this.#joined) {

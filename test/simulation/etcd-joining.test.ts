@@ -1,0 +1,59 @@
+/** A process joins the log in etcd while that is being trimmed, with a model of etcd. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { EtcdLog } from '../../src/etcd/log/etcd-log.js';
+import type { EtcdLogInput } from '../../src/etcd/log/inputs.js';
+import { put, unconditional, type KvOperation, type TxnResult } from '../../src/etcd/log/kv.js';
+import { chunkKey, encodeBatch, encodeHead, encodeSnapshotRecord, keys, logKey } from '../../src/etcd/log/layout.js';
+import { must } from '../../src/errors/assert.js';
+import { EtcdModel } from './detectors/etcd/etcd-model.js';
+import { packTexts } from './detectors/etcd/store-double.js';
+
+const test = suite('joining the log in etcd');
+
+/** More than the first read takes. */
+const BATCHES = 20;
+
+function wholeLog(): KvOperation[] {
+  const batches = Array.from({ length: BATCHES }, (_, before) => {
+    const names = { batch: `b${before + 1}`, previous: before === 0 ? '' : `b${before}`, writer: 'other' };
+    const batch = { ...packTexts(['entry']), ...names, firstIndex: before + 1, term: 1, changesRules: false };
+    return put(logKey(batch.firstIndex), encodeBatch(batch));
+  });
+  const head = must(encodeHead({ index: BATCHES, term: 1, batch: `b${BATCHES}` }), 'the log has entries');
+  return [...batches, put(keys.head, head)];
+}
+
+function trimming(): KvOperation[] {
+  const snapshot = { index: BATCHES, term: 1, name: 'other.1', chunks: 1, bytes: 1 };
+  return [
+    put(chunkKey(snapshot, 0), Uint8Array.of(1)),
+    put(keys.snapshot, encodeSnapshotRecord(snapshot)),
+    { kind: 'delete', key: keys.log, to: logKey(BATCHES + 1) },
+  ];
+}
+
+test('the log is trimmed between two reads, before the store has started: the process joins once it has', () => {
+  const etcd = new EtcdModel(() => undefined);
+  etcd.perform(unconditional(...wholeLog()), false);
+  const log = new EtcdLog({ writer: 'w', controllerTimeoutMs: 1_000, trailingEntries: 0 }, { random: () => 0.5 });
+  const toStore: string[] = [];
+  const step = (input: EtcdLogInput): void => {
+    for (const effect of log.step(input, 0)) {
+      if (effect.kind === 'request') {
+        const result = etcd.perform(effect.txn, false) as TxnResult;
+        if (log.status().head.index === 0) etcd.perform(unconditional(...trimming()), false);
+        step({ kind: 'answered', id: effect.id, result });
+      } else if (effect.kind === 'toStore' && effect.message.kind !== 'leadership') toStore.push(effect.message.kind);
+    }
+  };
+  step({ kind: 'wake' });
+  assert.equal(toStore, []);
+  // The store asks again only after it has applied much more than this log contains.
+  step({ kind: 'store', message: { kind: 'pull', bytes: 1_000_000, appliedIndex: 0 } });
+  assert.equal(toStore, ['committed', 'snapshotWrite']);
+  step({ kind: 'store', message: { kind: 'snapshotRestored', index: BATCHES, ok: true } });
+  assert.ok(log.status().joined);
+});
+
+test.run();
