@@ -1,4 +1,5 @@
 /** `cluster.clear()`: empties the cluster around the clients that are connected. Loaded by the first call. */
+import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { remainingMs, type Deadline } from '../../store/waiting.js';
 import { warnOfUnmatchedGroups } from '../waits/committed.js';
 import { countWritten, findBusyAt } from '../waits/idle.js';
@@ -147,9 +148,9 @@ async function awaitAssignments(
   deadline: Deadline,
 ): Promise<boolean> {
   if (repartitioned.size === 0) return false;
-  const reading = await findReadingGroups(clearing, (group) =>
-    [...topicsOf(group)].some((name) => repartitioned.has(name)),
-  );
+  const isAffected = (group: GroupDescription): boolean => [...topicsOf(group)].some((name) => repartitioned.has(name));
+  // A consumer keeps its position in a replaced topic until its handler returns.
+  const reading = await findReadingGroups(clearing, isAffected, clearing.waitForCommits);
   await waitForRejoin(clearing, reading, deadline);
   clearing.snapshots.invalidate();
   return reading.length > 0;

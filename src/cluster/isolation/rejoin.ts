@@ -8,6 +8,7 @@ import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { readersOf, subscriptionOf } from '../../metadata/groups/readers.js';
 import { partitionId } from '../../metadata/model.js';
 import { deadlineIn, type Deadline } from '../../store/waiting.js';
+import { fits } from '../../text/wildcards.js';
 import { watchFetches } from '../waits/consumer-positions.js';
 import type { Consumers } from '../waits/consumers.js';
 import { getConsumers, repeatUntil, watch, type ClusterParts, type WatchedCluster } from '../waits/cluster-snapshot.js';
@@ -42,10 +43,11 @@ export interface ReadingGroup {
   readonly hasUnheard: boolean;
 }
 
-/** The groups that are consuming, or are about to. */
+/** The groups that are consuming, or are about to. `slow`: patterns of groups whose handlers may take any time. */
 export async function findReadingGroups(
   cluster: WatchedCluster,
   isWanted?: (group: GroupDescription) => boolean,
+  slow: readonly string[] = [],
 ): Promise<ReadingGroup[]> {
   let reading: ReadingGroup[] = [];
   if (!cluster.brokers.clientUses().hasClients) return reading;
@@ -66,9 +68,7 @@ export async function findReadingGroups(
       unixMs - consumers.lastFetchOf(clientId) < POLLED_MS ||
       cluster.brokers.clientUses().lostBy(clientId).topic.size > 0;
     const active = groups.filter((group) =>
-      consumers
-        .presentIn(group)
-        .some((member) => group.type === 'share' || readersOf(group).size === 0 || reads(clientOf(member).id)),
+      consumers.presentIn(group).some((member) => needsNoFetch(group, slow) || reads(clientOf(member).id)),
     );
     const unheard = new Set(groups.flatMap((group) => (consumers.unheardIn(group).length > 0 ? group.groupId : [])));
     const ids = new Set([...unsettled.keys(), ...active.map(({ groupId }) => groupId), ...cutOff]);
@@ -76,6 +76,11 @@ export async function findReadingGroups(
     return true;
   });
   return reading;
+}
+
+/** Whether the group counts as consuming without a recent fetch. */
+function needsNoFetch(group: GroupDescription, slow: readonly string[]): boolean {
+  return group.type === 'share' || readersOf(group).size === 0 || slow.some((pattern) => fits(pattern, group.groupId));
 }
 
 /**

@@ -205,6 +205,22 @@ withClient('a clear waits by default, and returns the groups that stay behind', 
   assert.equal(await clearing, { busy: [] });
 });
 
+withClient(
+  'after its topic was replaced, a clear waits for the next fetch of a slow member',
+  async (cluster, client) => {
+    await client.join('billing', 'one');
+    await cluster.clear();
+    await cluster.store().deleteTopic('orders');
+    await cluster.store().createTopic('orders', { partitions: 1, replicationFactor: 1 });
+    const fetcher = await PartitionClient.open(cluster, 'orders');
+    const clearing = cluster.clear(ALL);
+    assert.is(await Promise.race([clearing, pause(500).then(() => 'it waits')]), 'it waits');
+    await fetcher.fetch(0);
+    assert.equal(await clearing, { busy: [] });
+    fetcher.connection.close();
+  },
+);
+
 withClient('the wait follows a cycle of services to its end', async (cluster) => {
   const producer = kafkaOf(cluster).producer();
   await producer.connect();
