@@ -1,6 +1,6 @@
 /**
  * Runs the second test of a plan after the first, and alone, and compares its results. Every difference that is excused
- * here is listed in `src/docs/reference/isolation.md`.
+ * here is listed in `isolation.md` or `messages.md` of `src/docs/reference`.
  */
 import type { MetadataBaseline } from '../../src/metadata/baseline.js';
 import { exactnessOf, type Action, type Plan } from './plan.js';
@@ -154,7 +154,9 @@ class Scenario {
         ? cluster.waitForGroup('copier', { timeoutMs })
         : cluster.waitForIdle({ timeoutMs, ...exactnessOf(this.#plan) });
     this.#note(`wait ${when}`, await outcomeOf(waiting));
-    if (copier) this.#note(`copied ${when}`, this.#listed(copier.copies.map((value) => COPY + value)));
+    const notAwaited = kind === 'group' ? listUncommitted(this.#plan) : [];
+    const copies = copier?.copies.filter((value) => !notAwaited.includes(value)).map((value) => COPY + value);
+    if (copies) this.#note(`copied ${when}`, this.#listed(copies));
   }
 
   async #noteMetadata(when: string) {
@@ -224,6 +226,14 @@ class Scenario {
   #note(what: string, value: unknown) {
     this.#results.set(what, typeof value === 'string' ? value : JSON.stringify(value));
   }
+}
+
+/** The manual: `waitForGroup()` does not wait for the messages of aborted or open transactions. */
+function listUncommitted({ handover, second }: Plan): string[] {
+  return [handover, ...second].flatMap((step) => {
+    if (step.kind === 'transact') return step.end === 'commit' ? [] : step.values;
+    return step.kind === 'abandon' || (step.kind === 'send' && step.by === 'transactional') ? step.values : [];
+  });
 }
 
 function outcomeOf(work: Promise<unknown>): Promise<string> {
