@@ -167,6 +167,12 @@ test('a message that is still tried during the fault is late, but only if nothin
   assertSeen(checked('outage', [...READ, ...attempts, commit(4_000, 2)], silent), 'never stored', null);
 });
 
+test('after an early commit, a refused message is lost only once its producer has stopped trying', () => {
+  const run = [...READ, commit(5, 2), ...[10, 110, 210].map((at) => write(at, 'a', REFUSED, HIT))];
+  const hasLossAt = (at: number) => checked('outage', run, { at, hit: { overAt: null } }).hasLoss;
+  assert.equal([300, 600].map(hasLossAt), [false, true]);
+});
+
 test('a consumer that has left for good is never permitted, although it worked on for a while', () => {
   const closing = [
     commit(12, 2, 'UNKNOWN_MEMBER_ID'),

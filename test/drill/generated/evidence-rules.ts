@@ -110,7 +110,7 @@ function writeRules(drilled: Drilled, context: Context): Rule[] {
   const duties = (message: Entry) => dutiesOf([outputIn(message)]);
   const outcomes: Record<string, (message: Entry) => boolean> = {
     ' and never stored, although the input was committed': (each) =>
-      duties(each).some((duty) => truth.lost.includes(duty)),
+      duties(each).some((duty) => truth.lost.includes(duty) || truth.abandoned.includes(duty)),
     ', and the client was still trying': (each) =>
       !ledger.hasStopped && duties(each).every((duty) => ledger.owed.has(duty)),
     ' and had not been stored when the run ended': () => true,

@@ -5,14 +5,15 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Checked } from './checked.js';
-import { Ledger } from './ledger.js';
+import { Ledger, TEST } from './ledger.js';
 import { checkMistakes, checkService, textOf } from './oracle.js';
 import { MISTAKES } from './mistakes.js';
-import { planOf } from './plan.js';
+import { dutiesOf, ORDERS, outputsOf, planOf } from './plan.js';
 import { checkPrograms } from './programs/oracle.js';
 import { programPlanOf, type ProgramPlan } from './programs/plan.js';
 import { reportRules } from './report-rules.js';
 import { checkStatements } from './statements.js';
+import { truthOf } from './truth.js';
 import type { WatchedTest } from './watched-test.js';
 
 const test = suite('generated services');
@@ -48,6 +49,18 @@ test('a commit that rewinds a group while the report is made allows each lag bet
     return [0, 1, 2, 3, 4].filter(isTrue);
   };
   assert.equal([50, 100, 200].map(trueLagsAt), [[1], [1, 2, 3], [3]]);
+});
+
+test('a result that the stopped service still owed may be called lost only if its order was committed', () => {
+  const plan = planOf(13);
+  const ledger = new Ledger();
+  const done = { group: 'billing', got: [], topics: ['orders'], error: null, began: 1, ended: 2 };
+  const entries = ORDERS.map(({ id }, offset) => ({ topic: 'orders', partition: 0, offset, value: id }));
+  ledger.acts.push({ ...done, client: TEST, name: 'produce', entries });
+  for (const duty of dutiesOf(outputsOf(plan, ORDERS))) ledger.owed.add(duty);
+  assert.equal(truthOf(plan, ledger).abandoned, []);
+  ledger.acts.push({ ...done, client: 'biller', name: 'offsetCommit', entries: entries.slice(1, 2) });
+  assert.equal(truthOf(plan, ledger).abandoned, dutiesOf(outputsOf(plan, ORDERS.slice(0, 1))));
 });
 
 test('the report of each mistake has only true statements, and shows the mistake', async () => {

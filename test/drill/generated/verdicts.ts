@@ -17,7 +17,11 @@ export function checkVerdict(drilled: Drilled): string[] {
   const harms = runs.flatMap((run) => (run.hasPassed ? [] : truthOf(plan, run.ledger).harms));
   // An acknowledged message counts as lost even if later work has made up for it.
   const truths = runs.map((run) => truthOf(plan, run.ledger));
-  const losses = truths.flatMap((each) => [...each.losses, ...each.vanished.map(({ value }) => String(value))]);
+  const losses = truths.flatMap((each) => [
+    ...each.losses,
+    ...each.abandoned,
+    ...each.vanished.map(({ value }) => String(value)),
+  ]);
   const fails = countsAsFailure(drilled);
   const errors = {
     [`harm was permitted: ${harms.join('; ')}`]: !fails && harms.length > 0,
