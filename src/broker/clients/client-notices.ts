@@ -1,9 +1,11 @@
 /** Connection events that a broker sends to the host immediately, since they must outlive the broker. Types only. */
 import type { Membership } from './activity.js';
 
-/** What a client can use. Requests that only describe or administer a resource do not count as using it. */
-/** `membership` also names a group, but only one in which the client has acted as a member. */
-export type UseKind = 'topic' | 'group' | 'membership' | 'transactionalId';
+/**
+ * What a client can use. Requests that only describe or administer a resource do not count as using it. `output` also
+ * names a topic, but only one that the client writes. `membership` names a group in which it has acted as a member.
+ */
+export type UseKind = 'topic' | 'output' | 'group' | 'membership' | 'transactionalId';
 
 export type UseNotice = { readonly connection: string } & (
   | { readonly kind: 'connected'; readonly broker: number; readonly clientId: string }

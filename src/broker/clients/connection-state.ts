@@ -225,7 +225,13 @@ export class ConnectionState {
   #noteUses(api: string, { topicData, topics, groupId, transactionalId }: Naming): void {
     const { broker, notify } = this.#recorder;
     if (this.uses === null) {
-      this.uses = { topic: new Set(), group: new Set(), membership: new Set(), transactionalId: new Set() };
+      this.uses = {
+        topic: new Set(),
+        output: new Set(),
+        group: new Set(),
+        membership: new Set(),
+        transactionalId: new Set(),
+      };
       notify({
         kind: 'connected',
         connection: this.origin.id,
@@ -233,10 +239,17 @@ export class ConnectionState {
         clientId: this.clientId ?? '',
       });
     }
-    if (api === 'Produce' || api === 'Fetch' || api === 'ShareFetch')
-      for (const topic of topicData ?? topics ?? []) this.#use('topic', infoOf(broker, topic)?.info.name);
+    if (api === 'Produce' || api === 'Fetch' || api === 'ShareFetch') this.#useTopics(api, topicData ?? topics);
     if (MEMBER_APIS.has(api) || GROUP_APIS.has(api)) this.#use('group', groupId);
     this.#use('transactionalId', transactionalId);
+  }
+
+  #useTopics(api: string, topics: Naming['topics'] = []): void {
+    for (const topic of topics) {
+      const name = infoOf(this.#recorder.broker, topic)?.info.name;
+      this.#use('topic', name);
+      if (api === 'Produce') this.#use('output', name);
+    }
   }
 
   #use(what: UseKind, name: string | null | undefined): void {

@@ -29,7 +29,7 @@ interface Dormant {
   hasOutlived: 'nothing' | 'clear' | 'reset';
 }
 
-const KINDS: readonly UseKind[] = ['topic', 'group', 'membership', 'transactionalId'];
+const KINDS: readonly UseKind[] = ['topic', 'output', 'group', 'membership', 'transactionalId'];
 const MAX_DORMANT_CLIENTS = 1_000;
 const MAX_DISCONNECTED_MEMBERS = 1_000;
 
@@ -45,6 +45,8 @@ export class ClientUses {
   readonly #transactionalIds = new Map<string, true>();
   /** By member id. */
   readonly #disconnected = new Map<string, Membership>();
+  /** By broker id, in Unix ms. */
+  readonly #brokerStops = new Map<number, number>();
 
   /**
    * The members whose client has closed its connection without leaving the group. It forgets those that `activity`
@@ -81,8 +83,14 @@ export class ClientUses {
     }
   }
 
-  loseBroker(id: number): void {
+  loseBroker(id: number, unixMs: number): void {
+    this.#brokerStops.set(id, unixMs);
     for (const [key, connection] of this.#open) if (connection.broker === id) this.#close(key, connection, 'broker');
+  }
+
+  /** When this broker last stopped, in Unix ms. Undefined if it has not stopped since the last reset. */
+  lastStopOf(brokerId: number): number | undefined {
+    return this.#brokerStops.get(brokerId);
   }
 
   get hasClients(): boolean {
@@ -158,6 +166,7 @@ export class ClientUses {
    */
   noteReset(): void {
     this.#transactionalIds.clear();
+    this.#brokerStops.clear();
     for (const [clientId, dormant] of this.#dormant) {
       if (dormant.hasOutlived === 'reset') this.#dormant.delete(clientId);
       dormant.hasOutlived = 'reset';
@@ -180,7 +189,7 @@ export class ClientUses {
 }
 
 function noUses(): Uses {
-  return { topic: new Set(), group: new Set(), membership: new Set(), transactionalId: new Set() };
+  return { topic: new Set(), output: new Set(), group: new Set(), membership: new Set(), transactionalId: new Set() };
 }
 
 function addUses(into: Uses, added: Uses): void {

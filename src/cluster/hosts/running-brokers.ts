@@ -14,6 +14,7 @@ import type { MetadataStore } from '../../store/metadata-store.js';
 import { readFlag, readOptions, type Wait } from '../../store/options.js';
 import { integer, MAX_DELAY_MS, textOption } from '../../store/start-options.js';
 import { callerDeadline, retryAfterStall, endsBy } from '../../store/waiting.js';
+import { REAL_CLOCK } from '../../time/clock.js';
 import type { TopicDefaults } from '../helpers/effective-settings.js';
 import { BrokerHost, type BrokerHostOptions } from './broker-host.js';
 import { BrokerLinks } from './broker-links.js';
@@ -242,7 +243,7 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
       others: () => this.hosts.values(),
       disturbances: this.disturbances,
       cleared: () => this.cleared.offsets,
-      lost: () => this.uses.loseBroker(id),
+      lost: () => this.uses.loseBroker(id, REAL_CLOCK.unixMs()),
       onNotice: (notice, reply) => this.onNotice(notice, reply),
       connectRegistry: this.#options.connectRegistry,
       faultsTo: (other) => this.#links.faultsBetween(id, other),

@@ -155,6 +155,7 @@ function findBusy(cluster: WatchedCluster, snapshot: ClusterSnapshot, activeSinc
   const waiting = [
     ...findOpenTransactions(cluster, snapshot),
     ...findUnwritten(cluster, consumers.facts),
+    ...findReconnecting(cluster, snapshot),
     ...findLookingUp(cluster, snapshot),
     ...findUnread({ consumers, ranges, known, activeSince }),
   ];
@@ -204,6 +205,21 @@ function findUnwritten(cluster: WatchedCluster, { activity, unixMs }: ConsumerFa
     const mayRepeat = outcome !== 'done' && unixMs - at < BACK_OFF_MS && at > (doneAt.get(clientId) ?? 0);
     return mayRepeat ? `client ${clientId} may retry a write that was refused with ${outcome}` : [];
   });
+}
+
+/**
+ * Finds the brokers for which a service may still hold messages. No broker sees a write that could not connect, and
+ * the producer pauses before its next attempt. Without a group there is no service, and a test awaits its own writes.
+ */
+function findReconnecting(cluster: WatchedCluster, { known, consumers: { facts } }: ClusterSnapshot): string[] {
+  const uses = cluster.brokers.clientUses();
+  const interrupted = known.brokers.filter(({ id, registeredAt }) => {
+    const stoppedAt = uses.lastStopOf(id);
+    return stoppedAt !== undefined && facts.unixMs - Math.max(stoppedAt, registeredAt) < BACK_OFF_MS;
+  });
+  if (interrupted.length === 0 || facts.groups.length === 0) return [];
+  if (![...uses.all().output].some((topic) => isClearable(cluster, topic))) return [];
+  return interrupted.map(({ id }) => `a producer may retry a write, since broker ${id} has just stopped or restarted`);
 }
 
 /**

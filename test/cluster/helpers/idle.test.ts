@@ -2,6 +2,7 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { BACK_OFF_MS } from '../../../src/broker/clients/activity.js';
 import { messageOf } from '../../../src/errors/errors.js';
 import type { Cluster } from '../../../src/index.js';
 import { codeOf, withCluster, withSharedCluster } from '../../support/clusters.js';
@@ -12,6 +13,7 @@ import { PartitionClient } from '../../support/partition-client.js';
 const test = suite('cluster: idle');
 
 const OPTIONS = { nodes: 1, brokers: 1, proposalTimeoutMs: 120_000 };
+const COORDINATOR = { key: 'billing', keyType: 0, coordinatorKeys: [] };
 
 function withClient(name: string, body: (cluster: Cluster, client: PartitionClient) => Promise<void>): void {
   test(name, () =>
@@ -154,6 +156,25 @@ withClient(
     assert.equal(await cluster.countMessages(['orders']), [0]);
   },
 );
+
+test('after a broker has died or restarted, a service has time to retry the writes that it holds', () =>
+  withCluster('a dead leader', { ...OPTIONS, brokers: 2 }, async (cluster) => {
+    const { nodeId: living } = await kafka.ask(cluster.bootstrapServers[0], kafka.findCoordinator, COORDINATOR, 3);
+    const dying = cluster.broker(3 - living);
+    await cluster.store().createTopic('orders', { partitions: 1, replicationFactor: 1, assignment: [[living]] });
+    await cluster.store().createTopic('bills', { partitions: 1, replicationFactor: 1, assignment: [[dying.id]] });
+    const consumer = await PartitionClient.open(cluster, 'orders', living);
+    await consumer.join('billing', 'one');
+    const producer = await PartitionClient.open(cluster, 'bills', dying.id);
+    assert.is(await producer.produce(kafka.batchOf(['a'])), 0);
+    for (const change of ['kill', 'restart'] as const) {
+      const beganAt = Date.now();
+      await dying[change]();
+      await cluster.waitForIdle({ quietMs: 0 });
+      assert.ok(Date.now() - beganAt >= BACK_OFF_MS, `the wait ended ${Date.now() - beganAt} ms after the ${change}`);
+    }
+    consumer.connection.close();
+  }));
 
 withClient('a reset can wait until a consumer at the end of its topic gets the next message', async (cluster) => {
   const client = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING });

@@ -31,7 +31,7 @@ test('the use of an idle connection lasts as long as its client has another', ()
 
 test('a use at a dead broker passes to the next connection that has it', () => {
   const uses = connected('service', 'test');
-  uses.loseBroker('test'.length);
+  uses.loseBroker('test'.length, 0);
   assert.equal([...uses.all().topic], ['service', 'test']);
   uses.update({ kind: 'connected', connection: 'again', broker: 1, clientId: 'shared' });
   uses.update({ kind: 'used', connection: 'again', what: 'topic', name: 'test' });
@@ -42,7 +42,7 @@ test('a use at a dead broker passes to the next connection that has it', () => {
 test('the transactional id of a producer that was cut off outlasts any number of tests, but not its own close', () => {
   const uses = connected('test');
   uses.update({ kind: 'used', connection: 'test', what: 'transactionalId', name: 'payer' });
-  uses.loseBroker('test'.length);
+  uses.loseBroker('test'.length, 0);
   for (let tests = 0; tests < 3; tests += 1) uses.forgetAbsent();
   assert.equal([...uses.all().transactionalId], ['payer']);
   uses.update({ kind: 'connected', connection: 'again', broker: 1, clientId: 'shared' });
@@ -54,7 +54,7 @@ test('the transactional id of a producer that was cut off outlasts any number of
 test('a namesake keeps the group of a client that was cut off for one test, and its topic until a reset', () => {
   const uses = connected('namesake', 'test');
   uses.update({ kind: 'used', connection: 'test', what: 'group', name: 'readers' });
-  uses.loseBroker('test'.length);
+  uses.loseBroker('test'.length, 0);
   const afterClear = () => {
     uses.forgetAbsent();
     return [...uses.all().topic, ...uses.all().group];

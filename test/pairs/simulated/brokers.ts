@@ -145,7 +145,7 @@ class SimulatedBroker implements BrokerAccess {
     this.#disk.endProcess();
     this.hasJoined = this.#isPaused = false;
     this.#set.disturbances.loseBroker(this.id);
-    this.#set.clientUses().loseBroker(this.id);
+    this.#set.clientUses().loseBroker(this.id, this.#world.time.unixMs());
     await this.#world.store.updateBroker(this.id, { status: 'unreachable' });
   }
 
