@@ -23,7 +23,11 @@ async function serve([groupId, input, output, clientId, startsAt]) {
       print(`copied ${value}`);
       // It retries by itself. An evicted member fails here, and then gets the message again.
       const offsets = [{ topic, partition, offset: String(Number(offset) + 1) }];
-      await consumer.commitOffsets(offsets).catch((error) => print(`noticed ${error}`));
+      await consumer.commitOffsets(offsets).catch((error) => {
+        print(`noticed ${error}`);
+        // The coordinator may return without a rebalance, and then nothing else would commit this message.
+        if (error.name === 'KafkaJSNumberOfRetriesExceeded') consumer.seek({ topic, partition, offset });
+      });
     },
   });
 }
