@@ -29,7 +29,11 @@ interface Life {
 
 const AS_LAUNCHERS = { nodes: 1, brokers: { count: 3, strict: true, eager: true } };
 const PARTITIONS = 3;
-const DEADLINE_MS = 840_000;
+/**
+ * A wait can take a group that commits on a timer for one that commits as it works: see `isolation.md`. Each test then
+ * lasts until the next commit, which is 5 seconds away.
+ */
+const DEADLINE_MS = { start: 300_000, perTest: 6_000 };
 
 async function createTopics(cluster: Cluster, { outsideBaseline }: Service): Promise<void> {
   const create = (name: string): Promise<unknown> =>
@@ -105,5 +109,5 @@ export async function liveThrough(words: Words, service: Service, plan: Plan): P
       running.kill();
     }
   };
-  return withCluster('a living service', AS_LAUNCHERS, live, DEADLINE_MS);
+  return withCluster('a living service', AS_LAUNCHERS, live, DEADLINE_MS.start + plan.tests * DEADLINE_MS.perTest);
 }
