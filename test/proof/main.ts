@@ -36,7 +36,7 @@ const GATES: readonly GatePlan[] = [
   { name: 'requests', minutes: 1.5 },
   { name: 'soak', minutes: 7 },
   { name: 'defects', minutes: 15 },
-  { name: 'lives', minutes: 5 },
+  { name: 'lives', minutes: 3 },
   { name: 'storage', minutes: 4.5 },
   { name: 'threads', minutes: 10 },
   { name: 'swarm', minutes: 30 },
@@ -49,7 +49,7 @@ const GATES: readonly GatePlan[] = [
   { name: 'packages', minutes: 20 },
   { name: 'previous-release', minutes: 10 },
   { name: 'marked', minutes: 19 },
-  { name: 'clients', minutes: 14 },
+  { name: 'clients', minutes: 22 },
   { name: 'windows', minutes: 10 },
 ].sort((one, other) => one.minutes - other.minutes);
 
