@@ -232,7 +232,7 @@ class Scenario {
 function listUncommitted({ handover, second }: Plan): string[] {
   return [handover, ...second].flatMap((step) => {
     if (step.kind === 'transact') return step.end === 'commit' ? [] : step.values;
-    return step.kind === 'abandon' || (step.kind === 'send' && step.by === 'transactional') ? step.values : [];
+    return step.kind === 'abandon' ? step.values : [];
   });
 }
 

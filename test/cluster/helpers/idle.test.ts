@@ -2,7 +2,6 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { BACK_OFF_MS } from '../../../src/broker/clients/activity.js';
 import { messageOf } from '../../../src/errors/errors.js';
 import type { Cluster } from '../../../src/index.js';
 import { codeOf, withCluster, withSharedCluster } from '../../support/clusters.js';
@@ -171,7 +170,7 @@ test('after a broker has died or restarted, a service has time to retry the writ
       const beganAt = Date.now();
       await dying[change]();
       await cluster.waitForIdle({ quietMs: 0 });
-      assert.ok(Date.now() - beganAt >= BACK_OFF_MS, `the wait ended ${Date.now() - beganAt} ms after the ${change}`);
+      assert.ok(Date.now() - beganAt >= 1_500, `the wait ended ${Date.now() - beganAt} ms after the ${change}`);
     }
     consumer.connection.close();
   }));

@@ -58,8 +58,8 @@ export function truthOf(plan: Plan, ledger: Ledger) {
     missing,
     lost,
     /**
-     * The test has stopped the service between its commit and its write. No restart would bring these results, so a drill
-     * may call them lost. It need not, since it cannot always see that the service has stopped trying.
+     * The test has stopped the service between its commit and its write. No restart would bring these results, so a
+     * drill may call them lost. It need not, since it cannot always see that the service has stopped trying.
      */
     abandoned: missing.filter((duty) => isOwed(duty) && ledger.isCommitted(GROUP, orderOf(duty))),
     vanished,
