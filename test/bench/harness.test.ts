@@ -62,10 +62,12 @@ test('every load of "bench ops" succeeds, and the table fits 100 columns', async
 test('a profile names the actors', async () => {
   const load: Load = {
     name: 'writes',
+    // An actor is recognised by its samples. In a fixed time, a busy machine may take none in its code.
+    maxOperations: 20_000,
     setup: ({ store }) => store.registerBroker({ id: 1, addr: 'broker-1:9092' }),
     operation: ({ store }, sequence) => store.updateBroker(1, { rack: `r${sequence}` }),
   };
-  const { profile = [] } = await benchmark(load, { ...BRIEF, clients: [64], runMs: 500, profile: true });
+  const { profile = [] } = await benchmark(load, { ...BRIEF, clients: [64], runMs: 60_000, profile: true });
   const actors = profile.map(({ actor }) => actor);
   for (const actor of ['host', 'raft-node', 'metadata-store']) assert.ok(actors.includes(actor), actors.join());
   assert.match(JSON.stringify(profile), /\.ts:\d+/);
