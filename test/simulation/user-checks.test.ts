@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { simulate } from '../../src/simulation/testing.js';
+import { simulate, type Draw } from '../../src/simulation/testing.js';
 import { createMistaken, type Mistake } from '../support/mistaken-machine.js';
 import { warningsOf } from '../support/warnings.js';
 
@@ -36,6 +36,24 @@ test('state that only a query reads must be in the snapshot, even on one node', 
     assert.is(failure?.check, 'equal query results');
     assert.match(failure?.message ?? '', /'total' => 0 .* but gave .*'total' => [1-9]/);
   }
+});
+
+test('a restore that changes the order of keys is named as the cause, and the remedy works', () => {
+  const failureOf = (show: (keys: number[]) => unknown) => {
+    const stateMachine = () => {
+      let keys = new Set<number>();
+      return {
+        apply: ([key = 0]: Uint8Array) => keys.add(key).size,
+        query: () => show([...keys]),
+        snapshot: () => Uint8Array.from(keys).sort(),
+        restore: (bytes: Uint8Array) => void (keys = new Set(bytes)),
+      };
+    };
+    return failureWith({ stateMachine, operations: (random: Draw) => Uint8Array.of(random.integer(0, 50)) });
+  };
+  for (const show of [Array.from, String, (keys: number[]) => Buffer.from(keys.join())])
+    assert.match(failureOf(show)?.message ?? '', /same contents in another order.*Sort them in query\(\)/);
+  assert.not(failureOf((keys) => keys.sort((a, b) => a - b)));
 });
 
 test('a query may read the clock, draw random numbers and overwrite its request', () => {

@@ -1,5 +1,6 @@
 /** Runs the queries of a user's state machine, and compares their results between the machines of one simulation. */
 import { inspect, isDeepStrictEqual } from 'node:util';
+import { isUint8Array } from 'node:util/types';
 import type { HostedStateMachine } from '../../consensus/state-machine/state-machine.js';
 import { messageOf } from '../../errors/errors.js';
 import { createRandom, drawFraction, type Random } from '../../random/random.js';
@@ -15,6 +16,12 @@ interface Sample {
 
 const QUERIES_PER_INDEX = 8;
 const SHOWN_LENGTH = 300;
+const ORDER_ADVICE =
+  'The results have the same contents in another order. If snapshot() sorts the keys of a Map, a Set or an object, ' +
+  'a restore changes their order. Sort them in query() too, or let snapshot() keep their order.';
+const GENERAL_ADVICE =
+  'Check that snapshot() and restore() cover the whole state, including the order of keys if query() depends on it, ' +
+  'that query() changes nothing, and that apply() reads no clock or random numbers.';
 
 export class QueryComparison {
   /** By log index: the queries of the first machine that was compared there. */
@@ -43,10 +50,18 @@ export class QueryComparison {
       'equal query results',
       `at log index ${index}, the query ${show(new TextDecoder().decode(requests[position]))} gives ` +
         `${show(outcomes[position])}, but gave ${show(known.outcomes[position])} on another node or before a restore. ` +
-        'Check that snapshot() and restore() cover the whole state, that query() changes nothing, ' +
-        'and that apply() reads no clock or random numbers.',
+        (sortedWords(outcomes[position]) === sortedWords(known.outcomes[position]) ? ORDER_ADVICE : GENERAL_ADVICE),
     );
   }
+}
+
+/** The words and numbers of a result, without their order. It only selects the advice for a failure. */
+function sortedWords(outcome: QueryOutcome | undefined): string {
+  const value = outcome !== undefined && 'value' in outcome ? outcome.value : outcome;
+  const text = isUint8Array(value)
+    ? new TextDecoder().decode(value)
+    : inspect(value, { depth: null, maxArrayLength: null, maxStringLength: null });
+  return (text.match(/[\p{L}\p{N}-]+/gu) ?? [text]).sort().join();
 }
 
 /**
