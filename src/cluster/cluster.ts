@@ -11,6 +11,7 @@ import type { Rebalance } from '../broker/findings/given-reasons.js';
 import type { ConsumerGroup, GroupOptions } from '../store/consumer-groups.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import type { CallOptions, ReadOptions, Wait } from '../store/options.js';
+import type { NodeOption } from '../store/proposer.js';
 import type { DisturbedRegistry, RegistryFault } from './faults/registry-disturbances.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from './faults/disturbed-requests.js';
 import type { ClusterEvent } from './events.js';
@@ -129,10 +130,10 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
    * the node leads, while linearizable reads also work on followers.
    */
   store(options?: { node?: number }): MetadataStore;
-  /** Proposes an entry to a custom state machine. Follows the leader and retries. */
-  propose(entry: Uint8Array, options?: CallOptions): Promise<{ index: number; result: unknown }>;
+  /** Proposes an entry to a custom state machine. Follows the leader and retries, unless `node` is set. */
+  propose(entry: Uint8Array, options?: CallOptions & NodeOption): Promise<{ index: number; result: unknown }>;
   /** `StateMachine.query`, linearizable by default. */
-  query(request: Uint8Array, options?: ReadOptions): Promise<unknown>;
+  query(request: Uint8Array, options?: ReadOptions & NodeOption): Promise<unknown>;
   waitForLeader(options?: Wait): Promise<NodeHandle>;
   /**
    * Waits until the status is healthy, and every node has applied the writes that were acknowledged before the call.

@@ -11,7 +11,7 @@ import { warn } from '../errors/warn.js';
 import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../store/consumer-groups.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import { readFlag, readOptions, readSignal, type CallOptions, type ReadOptions, type Wait } from '../store/options.js';
-import { createProposer, type Proposer } from '../store/proposer.js';
+import { createProposer, type NodeOption, type Proposer } from '../store/proposer.js';
 import { createMetadataStore } from '../store/routed-store.js';
 import { integer, MAX_DELAY_MS } from '../store/start-options.js';
 import { callerDeadline, checkDeadline, deadlineIn, endsBy, type Deadline } from '../store/waiting.js';
@@ -84,7 +84,7 @@ export class RunningCluster implements Cluster {
     this.#host = host;
     ownRegistries.set(this, host.registry);
     memberRestorers.set(this, (ids) => this.#restoreMembers(ids));
-    this.#proposer = createProposer(host.router);
+    this.#proposer = createProposer(host.router, (id) => this.node(id));
     this.#reached = {
       ...connectOwnCluster(host, () => (this.#helperStore ??= this.store()).groups),
       note: this.#calls.note,
@@ -293,11 +293,11 @@ export class RunningCluster implements Cluster {
     return createMetadataStore(this.#host.router, { node });
   }
 
-  propose(entry: Uint8Array, options?: CallOptions): Promise<{ index: number; result: unknown }> {
+  propose(entry: Uint8Array, options?: CallOptions & NodeOption): Promise<{ index: number; result: unknown }> {
     return this.#proposer.propose(entry, options);
   }
 
-  query(request: Uint8Array, options?: ReadOptions): Promise<unknown> {
+  query(request: Uint8Array, options?: ReadOptions & NodeOption): Promise<unknown> {
     return this.#proposer.query(request, options);
   }
 

@@ -13,23 +13,47 @@ import { readCallArguments, unreadable, type CallOptions, type ReadOptions } fro
 import type { Router } from './router.js';
 import type { Writer } from './write.js';
 
+export interface NodeOption {
+  /**
+   * Only this node is asked. A write rejects with `NotLeader` unless the node leads, while a linearizable read also
+   * works on a follower. By default, calls follow the leader.
+   */
+  node?: number;
+}
+
 export interface Proposer {
   /** Resolves after commit and apply with the result of `StateMachine.apply`. */
-  propose(entry: Uint8Array, options?: CallOptions): Promise<{ index: number; result: unknown }>;
+  propose(entry: Uint8Array, options?: CallOptions & NodeOption): Promise<{ index: number; result: unknown }>;
   /** Resolves with the result of `StateMachine.query`. */
-  query(request: Uint8Array, options?: ReadOptions): Promise<unknown>;
+  query(request: Uint8Array, options?: ReadOptions & NodeOption): Promise<unknown>;
 }
 
 const withIndex: ResultForm = (index, result) => ({ index, result });
 const resultAlone: ResultForm = (_index, result) => result;
 
-export function createProposer(router: Router): Proposer {
-  const writer: Writer = { nodeId: null, session: null };
+/** `checkNode` throws for an unknown node. Without it, calls do not have the option `node`. */
+export function createProposer(router: Router, checkNode?: (id: number) => unknown): Proposer {
+  const writers = new Map<number | null, Writer>();
   const { proposalTimeoutMs } = router.options;
+  const ownOptions = checkNode === undefined ? [] : ['node'];
+
+  function nodeOf({ node }: NodeOption = {}): number | null {
+    if (node === undefined) return null;
+    checkNode?.(node);
+    return node;
+  }
+
+  function writerOf(nodeId: number | null): Writer {
+    const writer = writers.get(nodeId) ?? { nodeId, session: null };
+    writers.set(nodeId, writer);
+    return writer;
+  }
+
   return {
     propose(entry, options) {
       try {
-        const call = readCallArguments(options, proposalTimeoutMs);
+        const call = readCallArguments(options, proposalTimeoutMs, ownOptions);
+        const writer = writerOf(nodeOf(options));
         const bytes = checkBytes(entry); // copied once, into its envelope
         const command = { bytes, fingerprint: crc32(bytes) };
         return router.propose(writer, command, call, withIndex) as Promise<{ index: number; result: unknown }>;
@@ -40,10 +64,10 @@ export function createProposer(router: Router): Proposer {
     },
     query(request, options) {
       try {
-        const call = readCallArguments(options, proposalTimeoutMs);
+        const call = readCallArguments(options, proposalTimeoutMs, ownOptions);
         // Copied, since the caller may change its bytes as soon as the call returns, and posting a view would copy its
         // whole buffer.
-        return router.read(null, new Uint8Array(checkBytes(request)), call, resultAlone);
+        return router.read(nodeOf(options), new Uint8Array(checkBytes(request)), call, resultAlone);
       } catch (thrown) {
         if (thrown instanceof AssertionError) throw thrown;
         return Promise.reject(unreadable(thrown));

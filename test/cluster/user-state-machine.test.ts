@@ -27,6 +27,22 @@ test('entries are applied once and in order, queries see them, and a new leader 
     assert.equal(await cluster.query(new Uint8Array(), { consistency: 'local' }), 10);
   }));
 
+test('a call with the option node asks only that node, also in a minority', () =>
+  withCluster('one node', { stateMachine: counter }, async (cluster) => {
+    const none = new Uint8Array();
+    const { leader, followers } = await leaderAndFollowers(cluster);
+    const [node = 0, other = 0] = followers;
+    assert.is((await cluster.propose(number(1), { node: leader })).result, 1);
+    assert.is(await codeOf(cluster.propose(number(1), { node })), 'NotLeader');
+    assert.is(await cluster.query(none, { node }), 1);
+    await cluster.partition([[node], [leader, other]]);
+    await cluster.propose(number(2));
+    assert.is(await cluster.query(none, { node, consistency: 'local' }), 1);
+    assert.is(await codeOf(cluster.query(none, { node, timeoutMs: 100 })), 'Timeout');
+    assert.is(await codeOf(cluster.query(none, { node: 9 })), 'NodeNotFound');
+    assert.is(await codeOf(cluster.propose(none, { node: 9 })), 'NodeNotFound');
+  }));
+
 test('a follower that is far behind receives a snapshot', () =>
   withCluster('snapshot', { stateMachine: counter, snapshotEntries: 20, trailingEntries: 5 }, async (cluster) => {
     const { followers } = await leaderAndFollowers(cluster);

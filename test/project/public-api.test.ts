@@ -174,6 +174,7 @@ const types = [
   'NewTopic',
   'NodeHandle',
   'NodeMetrics',
+  'NodeOption',
   'NodeStatus',
   'OffsetReset',
   'Operation',
