@@ -3,6 +3,9 @@
 /** The small folders that every other one may import. */
 const leaves = '^src/(errors|text|input|time|random|collections|versions|platform)/';
 
+/** The one file that names types of later parts: the config and the control interface of each actor. */
+const actorTable = '^src/runtime/actor-table\\.ts$';
+
 /**
  * The parts of `src`, from the bottom up. `may` lists what a part imports, and `types` what it takes only types from.
  * A part can name only those above it in this table, so there is no cycle.
@@ -137,7 +140,7 @@ function only({ name, from, may, comment }) {
   return {
     name,
     comment,
-    from: { path: from },
+    from: { path: from, pathNot: actorTable },
     to: { path: '^(src|actors|test|bench)/', pathNot: [from, leaves, ...may] },
   };
 }
@@ -154,6 +157,7 @@ const folders = [
     from: { path: '^src/', pathNot: [leaves, ...Object.keys(parts).map(pathOf)] },
     to: {},
   },
+  { name: 'actor-table-takes-only-types', from: { path: actorTable }, to: { dependencyTypesNot: ['type-only'] } },
   ...inOrder('broker', brokerParts),
   ...inOrder('drill', drillParts),
   ...inOrder('service', serviceParts),

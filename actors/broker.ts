@@ -10,13 +10,12 @@ import type { MessagePort } from 'node:worker_threads';
 import { must } from '../src/errors/assert.js';
 import type { Broker } from '../src/broker/broker.js';
 import { ControlledBroker } from '../src/broker/control/controlled-broker.js';
-import {
-  result,
-  type BrokerConfig,
-  type BrokerControl,
-  type BrokerCounts,
-  type Listener,
-  type NodePorts,
+import type {
+  BrokerControl,
+  BrokerCounts,
+  BrokerQueries,
+  Listener,
+  NodePorts,
 } from '../src/broker/control/host-messages.js';
 import type { FaultReply } from '../src/broker/faults/fault-messages.js';
 import { ExceptionGuard } from '../src/broker/connection/exception-guard.js';
@@ -58,8 +57,8 @@ interface PeerPort {
 
 export { countOpenFiles } from '../src/consensus/storage/node-disk.js';
 
-export default function broker(task: ActorTask): Promise<ActorOutcome> {
-  return serveActor<BrokerConfig>(task, async (context) => {
+export default function broker(task: ActorTask<'broker'>): Promise<ActorOutcome> {
+  return serveActor(task, async (context) => {
     const actor = new BrokerActor(context);
     await actor.listen();
     return actor;
@@ -67,7 +66,7 @@ export default function broker(task: ActorTask): Promise<ActorOutcome> {
 }
 
 class BrokerActor implements BrokerControl {
-  readonly #context: ActorContext<BrokerConfig>;
+  readonly #context: ActorContext<'broker'>;
   readonly #store: BrokerStore;
   readonly #guard = new ExceptionGuard((error) => this.#report(error));
   /** Null: there is no data folder. */
@@ -89,7 +88,7 @@ class BrokerActor implements BrokerControl {
   #isFlushing = false;
   #nextFlushAt = 0;
 
-  constructor(context: ActorContext<BrokerConfig>) {
+  constructor(context: ActorContext<'broker'>) {
     this.#context = context;
     const { options, memory, lock, proposalTimeoutMs, seed } = context.config;
     this.#keepLock = lock === null ? null : lockKeeper(lock);
@@ -208,8 +207,8 @@ class BrokerActor implements BrokerControl {
     });
   }
 
-  ask(...[request, parameters]: Parameters<BrokerControl['ask']>): unknown {
-    return result(this.#controlled, request, parameters);
+  get queries(): BrokerQueries {
+    return this.#controlled;
   }
 
   attachRegistry(port: MessagePort): void {
@@ -259,7 +258,11 @@ class BrokerActor implements BrokerControl {
     if (!this.#isServing || (error instanceof ClusterError && error.code === 'DataDirInUse')) {
       this.#disconnect();
       this.#context.fail(error);
-    } else this.#context.log('error', 'unexpected exception', { error: error instanceof Error ? error.stack : error });
+    } else
+      this.#context.log('error', 'unexpected exception', {
+        error: error instanceof Error ? error.stack : error,
+        err: error,
+      });
   }
 
   // ------------------------------------------------------------ other threads

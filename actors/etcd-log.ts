@@ -5,7 +5,7 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { AnsweredReads, HostToEngine, StoreToEngine } from '../src/consensus/engine.js';
-import type { EtcdResponses, EtcdLogConfigMessage, EtcdLogControl, EtcdLogReport } from '../src/etcd/etcd-messages.js';
+import type { EtcdResponses, EtcdLogControl, EtcdLogReport } from '../src/etcd/etcd-messages.js';
 import { unreachable } from '../src/errors/assert.js';
 import { EtcdClient } from '../src/etcd/etcd-client.js';
 import { EtcdLog } from '../src/etcd/log/etcd-log.js';
@@ -17,15 +17,15 @@ import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 
-export default function etcdLog(task: ActorTask): Promise<ActorOutcome> {
-  return serveActor<EtcdLogConfigMessage>(
+export default function etcdLog(task: ActorTask<'etcd-log'>): Promise<ActorOutcome> {
+  return serveActor(
     task,
     (context) => new EtcdLogShell(context, new EtcdClient(context.config.access, context.config.tls)),
   );
 }
 
 class EtcdLogShell implements EtcdLogControl {
-  readonly #context: ActorContext<EtcdLogConfigMessage>;
+  readonly #context: ActorContext<'etcd-log'>;
   readonly #client: EtcdClient;
   readonly #log: EtcdLog;
   readonly #host: MessagePort;
@@ -42,7 +42,7 @@ class EtcdLogShell implements EtcdLogControl {
   #compaction: KvFailure | null = null;
   #stopped = false;
 
-  constructor(context: ActorContext<EtcdLogConfigMessage>, client: EtcdClient) {
+  constructor(context: ActorContext<'etcd-log'>, client: EtcdClient) {
     this.#context = context;
     this.#client = client;
     this.#log = new EtcdLog(context.config.log, { random: Math.random });

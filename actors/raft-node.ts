@@ -38,7 +38,6 @@ import type {
   LogExcerpt,
   NodeToHost,
   NodeToStore,
-  RaftNodeConfig,
   RaftNodeControl,
 } from '../src/ports/messages.js';
 import { RaftNodeMeters, type RaftNodeMetrics } from '../src/metrics/raft-node-meters.js';
@@ -49,8 +48,8 @@ import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 
 export { countOpenFiles } from '../src/consensus/storage/node-disk.js';
 
-export default function raftNode(task: ActorTask): Promise<ActorOutcome> {
-  return serveActor<RaftNodeConfig>(task, (context) => new RaftNode(context));
+export default function raftNode(task: ActorTask<'raft-node'>): Promise<ActorOutcome> {
+  return serveActor(task, (context) => new RaftNode(context));
 }
 
 /**
@@ -75,7 +74,7 @@ interface AttachedBroker {
 }
 
 class RaftNode implements RaftNodeControl {
-  readonly #context: ActorContext<RaftNodeConfig>;
+  readonly #context: ActorContext<'raft-node'>;
   readonly #host: MessagePort;
   readonly #store: MessagePort;
   readonly #raft;
@@ -112,7 +111,7 @@ class RaftNode implements RaftNodeControl {
   #deferredIndex = 0;
   #stopped = false;
 
-  constructor(context: ActorContext<RaftNodeConfig>) {
+  constructor(context: ActorContext<'raft-node'>) {
     const { config } = context;
     this.#context = context;
     this.#host = context.port('host');

@@ -19,8 +19,8 @@ import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 /** Longer than clients keep an idle connection, so that none sends a request into one that is closing. */
 const KEEP_ALIVE_MS = 600_000;
 
-export default function schemaRegistry(task: ActorTask): Promise<ActorOutcome> {
-  return serveActor<RegistryConfig>(task, (context) => new RegistryActor(context));
+export default function schemaRegistry(task: ActorTask<'schema-registry'>): Promise<ActorOutcome> {
+  return serveActor(task, (context) => new RegistryActor(context));
 }
 
 class RegistryActor implements RegistryControl {
@@ -33,7 +33,7 @@ class RegistryActor implements RegistryControl {
   #faults: readonly RegistryDisturbance[] = [];
   #delays = createDelays();
 
-  constructor(context: ActorContext<RegistryConfig>) {
+  constructor(context: ActorContext<'schema-registry'>) {
     const { config, log } = context;
     this.#config = config;
     const findings = context.port('findings');
@@ -52,7 +52,8 @@ class RegistryActor implements RegistryControl {
       ...config,
       respond: (request) => this.#registry.respond(request),
       admit: (method, path) => this.#admit({ at: Date.now(), method, path }),
-      report: (error) => log('error', 'unexpected exception', { error: error instanceof Error ? error.stack : error }),
+      report: (error) =>
+        log('error', 'unexpected exception', { error: error instanceof Error ? error.stack : error, err: error }),
     };
     this.#server = createServer({ keepAliveTimeout: KEEP_ALIVE_MS }, (...pair) => void serveRequest(options, ...pair));
     this.#server.on('error', ({ message }) => {

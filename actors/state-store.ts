@@ -54,7 +54,7 @@ interface Client {
 }
 
 export class StateStore implements StateStoreControl {
-  readonly #context: ActorContext<StateStoreConfig>;
+  readonly #context: ActorContext<'metadata-store'>;
   readonly #host: Client;
   /** Keyed by the incarnation of the broker's thread. */
   readonly #brokers = new Map<number, Client>();
@@ -87,7 +87,7 @@ export class StateStore implements StateStoreControl {
   /** The size of applied entries that were not requested again yet. */
   #consumedBytes = 0;
 
-  constructor(context: ActorContext<StateStoreConfig>, { machine, controller, pendingRules, publish }: Hosted) {
+  constructor(context: ActorContext<'metadata-store'>, { machine, controller, pendingRules, publish }: Hosted) {
     this.#context = context;
     this.#node = context.port('node');
     this.#machine = machine;

@@ -5,14 +5,7 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import { flatten, unflatten, type FlatFrame } from '../src/consensus/transport/flat-frames.js';
-import {
-  createLink,
-  directionsOf,
-  nextWakeUp,
-  report,
-  takePosts,
-  type LinkConfig,
-} from '../src/consensus/transport/link-state.js';
+import { createLink, directionsOf, nextWakeUp, report, takePosts } from '../src/consensus/transport/link-state.js';
 import { attach, cut, detached, heal, receive, setFaults, wake } from '../src/consensus/transport/link.js';
 import type { Hello, LinkFaultSettings, LinkReport, NodeToLink } from '../src/consensus/transport/messages.js';
 import { bytesIn } from '../src/consensus/transport/packing.js';
@@ -21,8 +14,8 @@ import { ThreadMeter } from '../src/metrics/thread-meter.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 
-export default function transportLink(task: ActorTask): Promise<ActorOutcome> {
-  return serveActor<LinkConfig>(task, (context) => new TransportLink(context));
+export default function transportLink(task: ActorTask<'transport-link'>): Promise<ActorOutcome> {
+  return serveActor(task, (context) => new TransportLink(context));
 }
 
 class TransportLink implements TransportLinkControl {
@@ -35,7 +28,7 @@ class TransportLink implements TransportLinkControl {
   #wakeUp: number | null = null;
   #loggedError: string | null = null;
 
-  constructor({ config, log }: ActorContext<LinkConfig>) {
+  constructor({ config, log }: ActorContext<'transport-link'>) {
     this.#link = createLink(config);
     this.#log = log;
   }

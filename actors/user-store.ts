@@ -5,7 +5,6 @@
 import { loadUserMachine } from '../src/consensus/state-machine/load-user-machine.js';
 import { MachineRecord, withRecord } from '../src/consensus/state-machine/machine-record.js';
 import { must } from '../src/errors/assert.js';
-import type { StateStoreConfig } from '../src/ports/messages.js';
 import { serveActor } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 import { StateStore } from './state-store.js';
@@ -13,8 +12,8 @@ import { StateStore } from './state-store.js';
 /** How often an idle thread shows the host that it is not blocked. */
 const PROGRESS_INTERVAL_MS = 1_000;
 
-export default function userStore(task: ActorTask): Promise<ActorOutcome> {
-  return serveActor<StateStoreConfig>(task, async (context) => {
+export default function userStore(task: ActorTask<'metadata-store'>): Promise<ActorOutcome> {
+  return serveActor(task, async (context) => {
     const machine = await loadUserMachine(must(context.config.stateMachine, "the user's module"));
     const record = new MachineRecord(context.config.record);
     setInterval(() => record.noteProgress(), PROGRESS_INTERVAL_MS).unref();

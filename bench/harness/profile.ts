@@ -1,7 +1,4 @@
-/**
- * Profiles all threads of this process through Node's inspector, and sums their samples by actor and function. A thread
- * is recognised by the bundle that it runs, so the actors need no code for this.
- */
+/** Profiles all threads of this process through Node's inspector, and sums their samples by actor and function. */
 import { existsSync, readFileSync } from 'node:fs';
 import type { Profiler as Protocol } from 'node:inspector';
 import { Session } from 'node:inspector/promises';
@@ -21,14 +18,17 @@ export interface ActorProfile {
   readonly functions: readonly { readonly name: string; readonly selfMs: number }[];
 }
 
-const ACTOR_BUNDLE = /[\\/]threads[\\/](raft-node|\w+-store|transport-link|broker|schema-registry)\.cjs$/;
 const KEPT_FUNCTIONS = 50;
 const SHOWN_FUNCTIONS = 6;
 const MAX_NAME_LENGTH = 60;
 /** A thread that has not responded by then is left out of the profile. */
 const RESPONSE_TIMEOUT_MS = 10_000;
 
-type Send = (method: string) => Promise<unknown>;
+interface Thread {
+  readonly actor: string;
+  /** Sends a command of the inspector's protocol. The response of a thread that has ended is undefined. */
+  readonly send: (method: string) => Promise<unknown>;
+}
 
 export class Profiler {
   /** By actor, and then by function. */
@@ -38,14 +38,17 @@ export class Profiler {
     const session = new Session();
     session.connect();
     try {
-      const threads = [(method: string) => session.post(method), ...(await attachWorkers(session))];
-      const sendToAll = (method: string): Promise<unknown[]> => Promise.all(threads.map((send) => send(method)));
+      const host: Thread = { actor: 'host', send: (method) => session.post(method) };
+      const threads = [host, ...(await attachWorkers(session))];
+      const sendToAll = (method: string): Promise<unknown[]> => Promise.all(threads.map(({ send }) => send(method)));
       await sendToAll('Profiler.enable');
       await sendToAll('Profiler.start');
       const result = await work();
       const stopped = (await sendToAll('Profiler.stop')) as (Protocol.StopReturnType | undefined)[];
-      for (const [thread, response] of stopped.entries())
-        if (response !== undefined) this.#add(thread === 0 ? 'host' : actorOf(response.profile), response.profile);
+      for (const [index, { actor }] of threads.entries()) {
+        const profile = stopped[index]?.profile;
+        if (profile !== undefined) this.#add(actor, profile);
+      }
       return result;
     } finally {
       session.disconnect();
@@ -75,14 +78,11 @@ export class Profiler {
   }
 }
 
-/**
- * Resolves with a function for each worker thread, which sends it a command of the inspector's protocol. The response
- * of a thread that has ended is undefined.
- */
-async function attachWorkers(session: Session): Promise<Send[]> {
-  const workers = new Set<string>();
+async function attachWorkers(session: Session): Promise<Thread[]> {
+  /** The title of each worker thread, by session id. */
+  const workers = new Map<string, string>();
   const pending = new Map<string, (result?: unknown) => void>();
-  session.on('NodeWorker.attachedToWorker', ({ params }) => workers.add(params.sessionId));
+  session.on('NodeWorker.attachedToWorker', ({ params }) => workers.set(params.sessionId, params.workerInfo.title));
   session.on('NodeWorker.detachedFromWorker', ({ params }) => {
     workers.delete(params.sessionId);
     pending.get(params.sessionId)?.();
@@ -92,7 +92,7 @@ async function attachWorkers(session: Session): Promise<Send[]> {
     if (id !== undefined) pending.get(params.sessionId)?.(result);
   });
   await session.post('NodeWorker.enable', { waitForDebuggerOnStart: false });
-  return Array.from(workers, (sessionId) => async (method) => {
+  const send = async (sessionId: string, method: string): Promise<unknown> => {
     if (!workers.has(sessionId)) return undefined;
     const response = new Promise((resolve) => {
       pending.set(sessionId, resolve);
@@ -102,12 +102,13 @@ async function attachWorkers(session: Session): Promise<Send[]> {
     const result = await response;
     if (result === undefined) workers.delete(sessionId);
     return result;
-  });
+  };
+  return Array.from(workers, ([id, title]) => ({ actor: actorOf(title), send: (method) => send(id, method) }));
 }
 
-function actorOf({ nodes }: Protocol.Profile): string {
-  const bundle = nodes.map(({ callFrame }) => ACTOR_BUNDLE.exec(callFrame.url)?.[1]).find(Boolean) ?? 'other';
-  return bundle === 'user-store' ? 'metadata-store' : bundle;
+/** Node's title is the thread's name, such as `raft-node (node 1)`, in some versions after `[worker 3]`. */
+function actorOf(title: string): string {
+  return /^(?:\[worker \d+\] )?([a-z]+(?:-[a-z]+)*)(?: \(|$)/.exec(title)?.[1] ?? 'other';
 }
 
 function nameOf({ functionName, url, lineNumber, columnNumber }: Protocol.ProfileNode['callFrame']): string {

@@ -12,7 +12,7 @@ import fs from 'node:fs';
 import { constants } from 'node:os';
 import { dirname, isAbsolute, join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { bundleLibrary, bundleThreads, withSlashes } from './bundles.js';
+import { bundleLibrary, bundleThreads, listActors, withSlashes } from './bundles.js';
 import { copyLicences } from './licences.js';
 
 /** The sources that all parts share. A change to one of them rebuilds every part. */
@@ -68,7 +68,7 @@ const tests = {
 };
 const threads = {
   name: 'threads',
-  sources: () => recordedSources(threads),
+  sources: () => [...listActors(), ...recordedSources(threads)],
   written: () => filesBelow('dist/threads'),
   make: ({ addSource }) => bundleThreads(addSource),
 };

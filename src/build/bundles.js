@@ -11,7 +11,6 @@ const THREADS = [
   'dist/src/runtime/without-break.js',
   'dist/src/cli/launch/request-thread.js',
 ];
-const ACTORS = ['raft-node', 'metadata-store', 'user-store', 'transport-link', 'etcd-log', 'broker', 'schema-registry'];
 /** The packages that become part of the bundles, each with its entry file. */
 const INCLUDED = {
   comlink: 'comlink/dist/esm/comlink.mjs',
@@ -72,11 +71,20 @@ const OUTPUT = {
 /** Converts a path to forward slashes, the form in which the build compares and records paths, even on Windows. */
 export const withSlashes = (path) => path.replaceAll(sep, '/');
 
+/** An actor is a module in `actors/` with a default export. */
+export function listActors() {
+  const isActor = (name) => name.endsWith('.ts') && /^export default /m.test(fs.readFileSync(`actors/${name}`, 'utf8'));
+  return fs
+    .readdirSync('actors')
+    .filter(isActor)
+    .map((name) => `dist/actors/${basename(name, '.ts')}.js`);
+}
+
 /** Writes one file for each kind of thread, with only the code that it uses. */
 export async function bundleThreads(addSource) {
   const folder = 'dist/threads';
   fs.rmSync(folder, { recursive: true, force: true });
-  const entries = [...THREADS, ...ACTORS.map((actor) => `dist/actors/${actor}.js`)];
+  const entries = [...THREADS, ...listActors()];
   await Promise.all(entries.map((entry) => bundle(entry, { dir: folder, codeSplitting: false }, addSource)));
 }
 

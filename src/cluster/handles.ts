@@ -54,7 +54,7 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
     async takeSnapshot(given) {
       const deadline = wait(given, `a snapshot of node ${node.id}`);
       if (node.paused) throw new ClusterError('Timeout', `Node ${node.id} is paused.`);
-      const taken = node.running().store.call('takeSnapshot', [], remainingMs(deadline)).catch(withCode);
+      const taken = node.running().store.within(remainingMs(deadline)).takeSnapshot().catch(withCode);
       return { index: await endsBy(taken, deadline) };
     },
     async entries(given) {
@@ -63,10 +63,10 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
       const limit = integer(wantedLimit, 'limit', DEFAULT_ENTRIES, [1, MAX_ENTRIES]);
       if (node.paused) throw new ClusterError('Timeout', `Node ${node.id} is paused.`);
       const { raft } = node.running();
-      const { lastLogIndex } = await endsBy(raft.call('status', [], remainingMs(deadline)), deadline);
+      const { lastLogIndex } = await endsBy(raft.within(remainingMs(deadline)).status(), deadline);
       const defaultFrom = Math.max(1, lastLogIndex - limit + 1);
       const from = integer(wantedFrom, 'from', defaultFrom, [1, Number.MAX_SAFE_INTEGER]);
-      const response = raft.call('entries', [from, from + limit - 1], remainingMs(deadline));
+      const response = raft.within(remainingMs(deadline)).entries(from, from + limit - 1);
       const { commitIndex, entries } = await endsBy(response, deadline);
       return entries.map(({ index, term, payload }) => describeEntry({ index, term }, payload, commitIndex));
     },
@@ -74,7 +74,7 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
       const deadline = wait(given, `a dump of node ${node.id}`, ['state']);
       const withState = readFlag(given, 'state', true);
       if (node.paused) throw new ClusterError('Timeout', `Node ${node.id} is paused.`);
-      const response = node.running().store.call('dump', [withState], remainingMs(deadline)).catch(withCode);
+      const response = node.running().store.within(remainingMs(deadline)).dump(withState).catch(withCode);
       const { appliedIndex, stateHash, state } = await endsBy(response, deadline);
       return { appliedIndex, stateHash, state };
     },
@@ -120,12 +120,12 @@ async function handOver(host: ClusterHost, node: NodeHost): Promise<void> {
   const instance = node.running();
   const timeoutMs = host.options.electionTimeoutMs * 2;
   try {
-    const status = await instance.raft.call('status', [], timeoutMs);
+    const status = await instance.raft.within(timeoutMs).status();
     const voters = status.configuration.voters;
     const [target] = status.followers
       .filter(({ member, connected }) => connected && voters.some((voter) => voter.incarnation === member.incarnation))
       .sort((one, other) => other.matchIndex - one.matchIndex);
-    if (target !== undefined) await instance.raft.call('transferLeadership', [target.member.id], timeoutMs);
+    if (target !== undefined) await instance.raft.within(timeoutMs).transferLeadership(target.member.id);
   } catch (error) {
     // The node stops in any case. The others elect a leader once its threads have ended.
     if (!(error instanceof ClusterError)) throw error;

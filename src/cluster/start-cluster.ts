@@ -93,14 +93,14 @@ async function begin(host: ClusterHost, deadline: StartDeadline): Promise<void> 
  */
 async function replayed(host: ClusterHost, leader: NodeHost, deadline: StartDeadline): Promise<void> {
   const { raft, store } = leader.running();
-  const { commitIndex } = await raft.call('status', [], MAX_DELAY_MS);
+  const { commitIndex } = await raft.within(MAX_DELAY_MS).status();
   let applied = -1;
   await host.changes.until(async () => {
     checkEnoughRun(host);
-    const appliedIndex = await store.call('appliedIndex', [], MAX_DELAY_MS);
+    const appliedIndex = await store.within(MAX_DELAY_MS).appliedIndex();
     if (appliedIndex > applied) deadline.advance();
     applied = appliedIndex;
-    return (appliedIndex >= commitIndex && (await store.call('areRulesInForce', [], MAX_DELAY_MS))) || null;
+    return (appliedIndex >= commitIndex && (await store.within(MAX_DELAY_MS).areRulesInForce())) || null;
   }, deadline);
 }
 
@@ -157,7 +157,7 @@ async function campaignOnce(host: ClusterHost, candidates: readonly NodeHost[], 
     if (host.router.leader() !== null) return 'nobody';
     return candidates.find((node) => host.membership.reachesMajority(node)) ?? null;
   }, deadline);
-  if (candidate !== 'nobody') await candidate.running().raft.call('campaign', [], MAX_DELAY_MS);
+  if (candidate !== 'nobody') await candidate.running().raft.within(MAX_DELAY_MS).campaign();
 }
 
 /**

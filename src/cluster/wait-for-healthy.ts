@@ -4,7 +4,6 @@ import { ClusterError, invalid } from '../errors/errors.js';
 import { readFlag, type Wait } from '../store/options.js';
 import { timeoutMessage, callerDeadline, remainingMs, type Deadline } from '../store/waiting.js';
 import type { ClusterHost } from './hosts/cluster-host.js';
-import { STATUS_TIMEOUT_MS } from './metrics/gather.js';
 import { describeDivergence } from './replicas/result-comparison.js';
 import type { ClusterStatus } from './status.js';
 
@@ -63,7 +62,7 @@ function checkNotDiverged(host: ClusterHost): void {
 async function readCommitIndex(host: ClusterHost): Promise<number | null> {
   const status = await host
     .leader()
-    ?.call('status', [], STATUS_TIMEOUT_MS)
+    ?.status()
     .catch(() => null);
   return status?.role === 'leader' && status.committedInTerm ? status.commitIndex : null;
 }

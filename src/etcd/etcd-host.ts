@@ -12,14 +12,13 @@ import type { StateStoreControl } from '../ports/messages.js';
 import type { MetadataStoreMetrics } from '../metrics/metadata-store-meters.js';
 import { refuseMalformed } from '../metadata/apply.js';
 import { createRandom } from '../random/random.js';
-import { createActorSystem, nextInstance, linkLifetimes, type Actor } from '../runtime/actor-system.js';
+import { createActorSystem, linkLifetimes, type Actor } from '../runtime/actor-system.js';
 import { endError } from '../runtime/end-error.js';
 import type { HostLogger } from '../runtime/logger.js';
 import type { ActorEnd } from '../runtime/task.js';
 import { NEWEST_RULES } from '../versions/rules.js';
 import { sealRules } from '../consensus/state-machine/envelope.js';
 import type { ResolvedConnectOptions } from './connect-options.js';
-import type { EtcdLogControl } from './etcd-messages.js';
 import type { EtcdReport } from './etcd-status.js';
 import { noMembers } from './log/layout.js';
 import type { GrpcTls } from './grpc-connection.js';
@@ -36,8 +35,8 @@ export class EtcdHost {
   readonly ended: Promise<void>;
   readonly #options: ResolvedConnectOptions;
   readonly #system;
-  readonly #log: Actor<EtcdLogControl>;
-  readonly #store: Actor<StateStoreControl>;
+  readonly #log: Actor<'etcd-log'>;
+  readonly #store: Actor<'metadata-store'>;
   readonly #changes = new Changes();
   #end: ActorEnd | null = null;
   #closing: Promise<void> | null = null;
@@ -53,10 +52,10 @@ export class EtcdHost {
     const hostStore = new MessageChannel();
     const logStore = new MessageChannel();
     const writer = randomUUID();
-    this.#store = this.#system.spawn<StateStoreControl>({
-      kind: 'metadata-store',
-      instanceId: nextInstance(),
+    this.#store = this.#system.spawn('metadata-store', {
+      name: 'the store',
       labels: { writer },
+      callTimeoutMs: CALL_TIMEOUT_MS,
       config: {
         stateMachine: null,
         files: null,
@@ -67,10 +66,10 @@ export class EtcdHost {
       },
       ports: { host: hostStore.port2, node: logStore.port2 },
     });
-    this.#log = this.#system.spawn<EtcdLogControl>({
-      kind: 'etcd-log',
-      instanceId: nextInstance(),
+    this.#log = this.#system.spawn('etcd-log', {
+      name: 'the store',
       labels: { writer },
+      callTimeoutMs: CALL_TIMEOUT_MS,
       config: {
         access,
         tls,
@@ -96,8 +95,8 @@ export class EtcdHost {
       // Waiting is pointless, since the given options are wrong.
       if (problem?.code === 'InvalidArgument') throw toClusterError(problem);
       if (this.router.leader() === null) return null;
-      const { head } = await this.#log.call('status', [], MAX_DELAY_MS);
-      const appliedIndex = await this.#store.call('appliedIndex', [], MAX_DELAY_MS);
+      const { head } = await this.#log.within(MAX_DELAY_MS).status();
+      const appliedIndex = await this.#store.within(MAX_DELAY_MS).appliedIndex();
       if (appliedIndex > applied) deadline.advance();
       applied = appliedIndex;
       return appliedIndex >= head.index || null;
@@ -121,20 +120,20 @@ export class EtcdHost {
     this.checkRuns();
     const { endpoints, prefix } = this.#options.access;
     const [log, appliedIndex, responses] = await Promise.all([
-      this.#log.call('status', [], CALL_TIMEOUT_MS),
-      this.#store.call('appliedIndex', [], CALL_TIMEOUT_MS),
-      this.#log.call('askEtcd', [], CALL_TIMEOUT_MS),
+      this.#log.status(),
+      this.#store.appliedIndex(),
+      this.#log.askEtcd(),
     ]);
     return { endpoints, prefix, ...log, appliedIndex, answers: responses };
   }
 
   /** Resolves with null if the store's thread does not respond. */
   storeMetrics(): Promise<MetadataStoreMetrics | null> {
-    return this.#store.call('metrics', [], CALL_TIMEOUT_MS).catch(() => null);
+    return this.#store.metrics().catch(() => null);
   }
 
   dump(withState: boolean): Promise<ReturnType<StateStoreControl['dump']>> {
-    return this.#store.call('dump', [withState], CALL_TIMEOUT_MS);
+    return this.#store.dump(withState);
   }
 
   close(): Promise<void> {
@@ -145,7 +144,10 @@ export class EtcdHost {
   async #close(): Promise<void> {
     this.router.stop();
     // The other processes will notice without this, only later.
-    await this.#log.call('resign', [], RESIGN_TIMEOUT_MS).catch(() => undefined);
+    await this.#log
+      .within(RESIGN_TIMEOUT_MS)
+      .resign()
+      .catch(() => undefined);
     await Promise.all([this.#log.stop(RESIGN_TIMEOUT_MS), this.#store.stop(RESIGN_TIMEOUT_MS)]);
     await this.#system.close();
   }

@@ -3,53 +3,52 @@
  * with its result, with the end of the actor, or at its deadline. Apart from `serve.ts`, only this file uses comlink.
  */
 import { MessageChannel, type MessagePort, type Transferable } from 'node:worker_threads';
-import { transfer, wrap, type Remote } from 'comlink';
-import { ClusterError } from '../errors/errors.js';
+import { transfer, wrap, type Remote as ComlinkProxy } from 'comlink';
+import { ClusterError, toClusterError } from '../errors/errors.js';
+import { capitalized } from '../text/words.js';
 import { clearTimeout, setImmediate, setTimeout } from '../time/real-time.js';
+import type { ActorKind, Actors } from './actor-table.js';
 import { endpointOf } from './control-endpoint.js';
 import { endError } from './end-error.js';
-import { forwardRecords, type HostLogger } from './logger.js';
-import type { ActorControl, ActorEnd, ActorKind, ActorTask } from './task.js';
+import { forwardRecords, isTracing, type HostLogger } from './logger.js';
+import { createRemote, type Remote } from './remote.js';
+import type { ActorControl, ActorEnd, ActorPorts, ActorTask } from './task.js';
 import { runInThread, type ActorRun } from './thread-host.js';
 
 /** A thread that takes longer to stop its actor is not worth keeping. */
 const RELEASE_TIMEOUT_MS = 3_000;
 
-export interface ActorOptions {
-  readonly kind: ActorKind;
-  /** From `nextInstance`. Passed in, since an actor's own configuration may contain it. */
-  readonly instanceId: number;
-  /** Extra log fields: the node, link or broker that this actor belongs to. */
-  readonly labels: Readonly<Record<string, unknown>>;
-  readonly config: unknown;
-  readonly ports: Readonly<Record<string, MessagePort>>;
+export interface ActorOptions<Kind extends ActorKind> {
+  /** What the actor belongs to, such as `node 1`, for errors and for the name of its thread. */
+  readonly name: string;
+  /** From `nextInstance`, for an actor whose own configuration contains it. */
+  readonly instanceId?: number;
+  /** Extra log fields. */
+  readonly labels?: Readonly<Record<string, unknown>>;
+  readonly config: Actors[Kind]['config'];
+  readonly ports: ActorPorts<Kind>;
+  /** The timeout of calls that are made without `within`. */
+  readonly callTimeoutMs: number;
   /** For a store with a user's state machine. Its thread gets the user's preloads, and is never reused. */
   readonly runsUserModule?: boolean;
 }
 
-type Methods<Control> = {
-  [Name in keyof Control]: Control[Name] extends (...parameters: infer _) => unknown ? Name : never;
-}[keyof Control];
-type Parameters_<Method> = Method extends (...parameters: infer P) => unknown ? P : never;
-type Result<Method> = Method extends (...parameters: never) => infer R ? Awaited<R> : never;
+/**
+ * The control methods of an actor. Each call rejects with `Stopped` if the actor ends first, and with `Timeout` at its
+ * deadline. Ports among the arguments are moved to the actor.
+ */
+type Calls<Kind extends ActorKind> = Remote<Omit<Actors[Kind]['control'], 'stop'>>;
 
-/** One incarnation of an actor. */
-export interface Actor<Control> {
+/** One incarnation of an actor. `within` gives its methods with another timeout. */
+export type Actor<Kind extends ActorKind> = ActorLifecycle & Calls<Kind> & { within(timeoutMs: number): Calls<Kind> };
+
+export interface ActorLifecycle {
   readonly instanceId: number;
   /**
    * Settles once the thread has released everything. Only then may another incarnation own the same files. Never
    * rejects.
    */
   readonly ended: Promise<ActorEnd>;
-  /**
-   * Rejects with `Stopped` if the actor ends first, and with `Timeout` at the deadline. Ports among the arguments are
-   * moved to the actor.
-   */
-  call<Name extends Methods<Control> & string>(
-    method: Name,
-    parameters: Parameters_<Control[Name]>,
-    timeoutMs: number,
-  ): Promise<Result<Control[Name]>>;
   stop(timeoutMs: number): Promise<void>;
   /** Ends an actor that is no longer needed: stops it if its thread can be reused, and otherwise kills it. */
   release(): Promise<void>;
@@ -65,7 +64,7 @@ export interface ActorSystem {
   readonly reusesThreads: boolean;
   /** Called for each thread once it runs, which can take seconds for many threads on a busy machine. */
   onThreadOnline: () => void;
-  spawn<Control>(options: ActorOptions): Actor<Control>;
+  spawn<Kind extends ActorKind>(kind: Kind, options: NoInfer<ActorOptions<Kind>>): Actor<Kind>;
   /**
    * Registers the host's end of a channel to an actor. Call it after adding the listener, which makes the port keep the
    * process alive.
@@ -73,26 +72,26 @@ export interface ActorSystem {
   hold(port: MessagePort): void;
   /** From now on, actors do not keep the process alive. */
   unref(): void;
-  /** The error of the first actor that crashed, with the first of its labels. */
+  /** The error of the first actor that crashed. */
   crash(): ClusterError | null;
   /** Releases every actor. */
   close(): Promise<void>;
 }
 
 export function createActorSystem(logger: HostLogger | null, reusesThreads = false): ActorSystem {
-  const live = new Set<Actor<unknown>>();
+  const live = new Set<ActorLifecycle>();
   const held = new Set<MessagePort>();
   let isUnref = false;
   let crash: ClusterError | null = null;
   const system: ActorSystem = {
     reusesThreads,
     onThreadOnline: () => undefined,
-    spawn: <Control>(options: ActorOptions) => {
-      const actor = spawnActor<Control>(options, logger, system);
+    spawn: (kind, options) => {
+      const actor = spawnActor(kind, options, logger, system);
       live.add(actor);
       void actor.ended.then((end) => {
         live.delete(actor);
-        if (end.kind === 'crashed') crash ??= endError(Object.entries(options.labels)[0]?.join(' ') ?? '', end);
+        if (end.kind === 'crashed') crash ??= endError(options.name, end);
       });
       return actor;
     },
@@ -122,14 +121,19 @@ export function nextInstance(): number {
 }
 
 /** Ends all of these actors as soon as one has ended, since they are useless without each other. */
-export async function linkLifetimes(actors: readonly Pick<Actor<unknown>, 'ended' | 'release'>[]): Promise<ActorEnd> {
+export async function linkLifetimes(actors: readonly ActorLifecycle[]): Promise<ActorEnd> {
   const first = await Promise.race(actors.map(({ ended }) => ended));
   await Promise.all(actors.map((actor) => actor.release()));
   return first;
 }
 
-function spawnActor<Control>(options: ActorOptions, parent: HostLogger | null, system: ActorSystem): Actor<Control> {
-  const { kind, instanceId, labels, config, ports, runsUserModule = false } = options;
+function spawnActor<Kind extends ActorKind>(
+  kind: Kind,
+  options: ActorOptions<Kind>,
+  parent: HostLogger | null,
+  system: ActorSystem,
+): Actor<Kind> {
+  const { name, instanceId = nextInstance(), labels, config, ports, runsUserModule = false } = options;
   const logger = parent?.child({ actor: kind, ...labels, instanceId }) ?? null;
   const control = new MessageChannel();
   const log = logger === null ? null : new MessageChannel();
@@ -137,55 +141,65 @@ function spawnActor<Control>(options: ActorOptions, parent: HostLogger | null, s
     forwardRecords(logger, log.port1);
     system.hold(log.port1);
   }
-  const task: ActorTask = {
+  const task: ActorTask<Kind> = {
     kind,
     instanceId,
     config,
     controlPort: control.port2,
     ports,
+    isTracing: isTracing(logger),
     ...(log === null ? {} : { logPort: log.port2 }),
   };
-  const sent = [control.port2, ...Object.values(ports), ...(log === null ? [] : [log.port2])];
+  const sent = [control.port2, ...Object.values<MessagePort>(ports), ...(log === null ? [] : [log.port2])];
   const thread = runInThread(task, {
+    name,
     ports: sent,
     reusesThreads: system.reusesThreads,
     runsUserModule,
     onOnline: () => system.onThreadOnline(),
   });
   const ended = thread.ended.then((end) => {
-    if (end.kind === 'failed') logger?.error({ error: end.error }, 'actor failed');
-    else if (end.kind === 'crashed') logger?.error({ error: end.message }, 'actor crashed');
-    else logger?.debug(`actor ${end.kind}`);
+    if (end.kind === 'failed') logger?.error({ error: end.error, err: toClusterError(end.error) }, 'actor failed');
+    else if (end.kind === 'crashed') logger?.error({ error: end.message, err: end.cause }, 'actor crashed');
+    else logger?.debug({}, `actor ${end.kind}`);
     control.port1.close();
     return end;
   });
   const remote = wrap<ActorControl>(endpointOf(control.port1));
   system.hold(control.port1);
-  return createActor<Control>(instanceId, remote, ended, thread);
+  const unlessGone = unlessEnded(name, ended);
+  const methods: unknown = remote.control;
+  const within = (timeoutMs: number): Calls<Kind> =>
+    createRemote((path, parameters) =>
+      unlessGone(() => callMethod(methods, path, parameters), path.at(-1) ?? '', timeoutMs),
+    );
+  const lifecycle = createLifecycle(remote, { ...thread, ended }, unlessGone);
+  // Every other name is a control method.
+  return Object.setPrototypeOf({ instanceId, within, ...lifecycle }, within(options.callTimeoutMs)) as Actor<Kind>;
 }
 
-function createActor<Control>(
-  instanceId: number,
-  remote: Remote<ActorControl>,
-  ended: Promise<ActorEnd>,
+/** `methods`: comlink's proxy for the actor's control interface. */
+function callMethod(methods: unknown, path: readonly string[], parameters: readonly unknown[]): Promise<unknown> {
+  const method = path.reduce((parent, name) => (parent as Record<string, unknown>)[name], methods);
+  const sent = parameters.map((value) => (isPort(value) ? transfer(value, [value]) : value));
+  return (method as (...sent: unknown[]) => Promise<unknown>)(...sent);
+}
+
+function createLifecycle(
+  remote: ComlinkProxy<ActorControl>,
   thread: ActorRun,
-): Actor<Control> {
+  unlessGone: UnlessEnded,
+): Omit<ActorLifecycle, 'instanceId'> {
+  const { ended } = thread;
   let gate: Int32Array | null = null;
-  const unlessGone = unlessEnded(ended);
   const resume = (): void => {
     if (gate === null) return;
     Atomics.store(gate, 0, 1);
     Atomics.notify(gate, 0);
     gate = null;
   };
-  const call = (method: string, parameters: readonly unknown[], timeoutMs: number): Promise<unknown> => {
-    const sent = transfer([...parameters], parameters.filter(isPort));
-    return unlessGone(() => remote.call(method, sent), method, timeoutMs);
-  };
   return {
-    instanceId,
     ended,
-    call: call as Actor<Control>['call'],
     async stop(timeoutMs) {
       resume();
       // The actor may end before its response arrives, which counts as success. If it does not end in time, it is
@@ -228,7 +242,7 @@ function isPort(value: unknown): value is MessagePort & Transferable {
  */
 type UnlessEnded = <T>(start: () => Promise<T>, what: string, timeoutMs: number) => Promise<T>;
 
-function unlessEnded(ended: Promise<ActorEnd>): UnlessEnded {
+function unlessEnded(name: string, ended: Promise<ActorEnd>): UnlessEnded {
   const waiting = new Set<(end: ActorEnd) => void>();
   let known: ActorEnd | null = null;
   void ended.then((end) => {
@@ -243,12 +257,14 @@ function unlessEnded(ended: Promise<ActorEnd>): UnlessEnded {
       };
       const notify = (end: ActorEnd): void => {
         settled();
-        reject(new ClusterError('Stopped', `The actor ended (${end.kind}) before it responded to "${what}".`));
+        reject(
+          new ClusterError('Stopped', `${capitalized(name)} ended (${end.kind}) before it responded to "${what}".`),
+        );
       };
       const expire = (): void => {
         settled();
         reject(
-          new ClusterError('Timeout', `Timed out after ${timeoutMs} ms waiting for an actor to respond to "${what}".`),
+          new ClusterError('Timeout', `Timed out after ${timeoutMs} ms waiting for ${name} to respond to "${what}".`),
         );
       };
       // A response that arrived while this thread was blocked must win, so the ports are polled first.

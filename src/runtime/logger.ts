@@ -4,7 +4,7 @@
  * when something is to be logged, since the import takes 80 ms.
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { Logger, LevelWithSilent } from 'pino';
+import type { Logger, LoggerOptions, LevelWithSilent } from 'pino';
 import { escapeJson } from '../text/printable.js';
 
 export type HostLogger = Logger;
@@ -32,10 +32,20 @@ export async function openHostLogger(option: HostLogger | LogLevel | LogSink): P
   const level = typeof option === 'object' ? option.level : option;
   if (level === 'silent') return null;
   const { pino } = await import('pino');
-  // JSON escapes only some terminal control characters, and log lines contain strings that clients chose.
-  const hooks = { streamWrite: (line: string) => `${escapeJson(line.trimEnd())}\n` };
+  const hooks: NonNullable<LoggerOptions['hooks']> = {
+    // JSON escapes only some terminal control characters, and log lines contain strings that clients chose.
+    streamWrite: (line) => `${escapeJson(line.trimEnd())}\n`,
+    // Programs read `message`, while pino's tools read `msg`.
+    logMethod([details, message], write) {
+      write.call(this, { ...(details as object), msg: message }, message);
+    },
+  };
   const settings = { level, messageKey: 'message', hooks };
   return typeof option === 'object' ? pino(settings, option) : pino(settings);
+}
+
+export function isTracing(logger: HostLogger | null): boolean {
+  return logger?.level === 'trace';
 }
 
 /** Writes the records that an actor posts, with the actor's log fields. */
@@ -43,7 +53,7 @@ export function forwardRecords(logger: HostLogger, port: MessagePort): void {
   port.on('message', (record: LogRecord) => logger[record.level](record.details, record.message));
 }
 
-/** An actor's logger. It is used for state changes and faults, never for single operations. */
+/** An actor's logger. Only the level `trace` has lines about single operations. Pass an error as `err`. */
 export type ActorLog = (
   level: LogRecord['level'],
   message: string,

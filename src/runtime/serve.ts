@@ -4,31 +4,35 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import { expose } from 'comlink';
-import { must } from '../errors/assert.js';
 import { ClusterError, toErrorValue } from '../errors/errors.js';
 import { setImmediate } from '../time/real-time.js';
+import type { ActorKind, Actors } from './actor-table.js';
 import { endpointOf } from './control-endpoint.js';
 import { createActorLog, type ActorLog } from './logger.js';
 import type { ActorControl, ActorOutcome, ActorTask } from './task.js';
 
-export interface ActorContext<Config> {
+export interface ActorContext<Kind extends ActorKind> {
   readonly instanceId: number;
-  readonly config: Config;
+  readonly config: Actors[Kind]['config'];
   readonly log: ActorLog;
+  /** Whether the log level is `trace`. Check this before preparing a line about a single operation. */
+  readonly isTracing: boolean;
   /** A port of the task, by name. It is closed when the actor ends. */
-  port(name: string): MessagePort;
+  port(name: Actors[Kind]['ports']): MessagePort;
   /** Ends the actor with this error at once, without calling its `stop`. The caller must do nothing more. */
   fail(error: unknown): void;
 }
 
-/** The control methods of one actor. `stop` closes its own ports, timers and files. */
-interface Control {
+interface Stoppable {
+  /** Closes the ports, timers and files that the actor has opened. */
   stop(): void;
 }
 
-export async function serveActor<Config>(
-  task: ActorTask,
-  start: (context: ActorContext<Config>) => Control | Promise<Control>,
+type Control<Kind extends ActorKind> = Actors[Kind]['control'] & Stoppable;
+
+export async function serveActor<Kind extends ActorKind>(
+  task: ActorTask<Kind>,
+  start: (context: ActorContext<Kind>) => Control<Kind> | Promise<Control<Kind>>,
 ): Promise<ActorOutcome> {
   try {
     return await new Promise<ActorOutcome>((resolve, reject) => {
@@ -36,40 +40,34 @@ export async function serveActor<Config>(
         if (error instanceof ClusterError) resolve(toErrorValue(error));
         else reject(error instanceof Error ? error : new Error(String(error)));
       };
-      const context: ActorContext<Config> = {
+      const context: ActorContext<Kind> = {
         instanceId: task.instanceId,
-        config: task.config as Config,
+        config: task.config,
         log: createActorLog(task.logPort),
-        port: (name) => must(task.ports[name], `port ${name}`),
+        isTracing: task.isTracing,
+        port: (name) => task.ports[name],
         fail,
       };
-      const serve = (control: Control): void => {
+      const serve = (control: Stoppable): void => {
         serveControl(task, control, () => resolve(null));
       };
       Promise.resolve(context).then(start).then(serve, fail);
     });
   } finally {
     // This also runs after a failed start, since the host takes a closed control port as the end of the actor.
-    for (const port of Object.values(task.ports)) port.close();
+    for (const port of Object.values<MessagePort>(task.ports)) port.close();
     task.logPort?.close();
     task.controlPort.close();
   }
 }
 
-function serveControl({ controlPort, ports }: ActorTask, control: Control, stopped: () => void): void {
-  let isStopped = false;
+function serveControl({ controlPort, ports }: ActorTask, control: Stoppable, stopped: () => void): void {
   const served: ActorControl = {
-    call: (method, parameters) => {
-      // The actor's files are closed. The host rejects the call once the thread has ended.
-      if (isStopped) return new Promise(() => undefined);
-      const methods = control as unknown as Record<string, (...parameters: readonly unknown[]) => unknown>;
-      return must(methods[method], method).apply(control, [...parameters]);
-    },
+    control,
     stop: () => {
-      if (isStopped) return;
-      isStopped = true;
+      // A stopped actor must receive no further call or message. The host rejects calls once the actor has ended.
+      controlPort.removeAllListeners('message');
       control.stop();
-      // A stopped actor must receive no further message.
       for (const port of Object.values(ports)) port.close();
       // Lets the response to this call leave before its port closes.
       setImmediate(stopped);

@@ -3,19 +3,20 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { ErrorValue } from '../errors/errors.js';
+import type { ActorKind, Actors } from './actor-table.js';
 
-/** The files in `actors/`, by name. */
-export type ActorKind = 'raft-node' | 'metadata-store' | 'transport-link' | 'etcd-log' | 'broker' | 'schema-registry';
+export type ActorPorts<Kind extends ActorKind> = Readonly<Record<Actors[Kind]['ports'], MessagePort>>;
 
-export interface ActorTask {
-  readonly kind: ActorKind;
+export interface ActorTask<Kind extends ActorKind = ActorKind> {
+  readonly kind: Kind;
   /** Identifies this run of the actor. Unique within the host process, and growing. */
   readonly instanceId: number;
-  readonly config: unknown;
+  readonly config: Actors[Kind]['config'];
   readonly controlPort: MessagePort;
-  readonly ports: Readonly<Record<string, MessagePort>>;
+  readonly ports: ActorPorts<Kind>;
   /** Absent: nothing is logged. */
   readonly logPort?: MessagePort;
+  readonly isTracing: boolean;
 }
 
 /** Adds where the thread finds the actor's code. */
@@ -51,8 +52,8 @@ export type ActorEnd =
 
 /** The control plane that `serve.ts` exposes for every actor. */
 export interface ActorControl {
-  /** Calls one of the actor's own methods. */
-  call(method: string, parameters: readonly unknown[]): unknown;
+  /** The actor's own methods. */
+  readonly control: object;
   /** Stops the actor cleanly. Its ports close. */
   stop(): void;
   /** Blocks the thread until `gate[0]` is no longer 0, like a long garbage collection. Reports on `port` first. */

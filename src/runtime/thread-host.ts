@@ -7,12 +7,16 @@ import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import type { MessagePort, Worker } from 'node:worker_threads';
 import { Piscina } from 'piscina';
+import type { ActorKind } from './actor-table.js';
 import { findCodeCacheFolder } from './code-cache-folder.js';
 import { IdleThreads } from './idle-threads.js';
-import type { ActorEnd, ActorKind, ActorTask, ThreadEnd, ThreadOutcome, ThreadTask } from './task.js';
+import type { ActorEnd, ActorTask, ThreadEnd, ThreadOutcome, ThreadTask } from './task.js';
 import { threadOptions } from './thread-flags.js';
+import { withThreadName } from './thread-name.js';
 
 interface RunOptions {
+  /** What the actor belongs to, such as `node 1`. */
+  readonly name: string;
   /** All ports of the task, which move to the thread. */
   readonly ports: readonly MessagePort[];
   readonly reusesThreads: boolean;
@@ -44,6 +48,12 @@ const YOUNG_GENERATION_MB = 12;
 const OLD_GENERATION_MB = 2_000;
 const HEAP_LIMITS = { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB, maxOldGenerationSizeMb: OLD_GENERATION_MB };
 
+/** The variables that Node and piscina read in each thread. The actors themselves read none. */
+const THREAD_VARIABLES = [
+  /^NODE_(OPTIONS|PATH|DEBUG|V8_COVERAGE|PRESERVE_SYMLINKS|PENDING_DEPRECATION|(NO|REDIRECT)_WARNINGS)$/i,
+  /^(NODE_(TLS_REJECT_UNAUTHORIZED|USE_\w+)|(HTTPS?|NO)_PROXY|PISCINA_\w+)$/i,
+];
+
 const folder = fileURLToPath(new URL('../../threads/', import.meta.url));
 const codeCacheFolder = findCodeCacheFolder();
 
@@ -53,9 +63,10 @@ const idleThreads = new IdleThreads<Thread>();
 export function runInThread(task: ActorTask, options: RunOptions): ActorRun {
   const { ports, runsUserModule } = options;
   let isReusable = options.reusesThreads && !runsUserModule;
-  // A thread has a copy of the environment from its start, and Node reads some variables only then.
-  const key = isReusable ? `${task.kind} ${JSON.stringify(process.env)}` : '';
-  const thread = idleThreads.take(key) ?? new Thread(task.kind, runsUserModule);
+  const key = isReusable ? `${task.kind} ${describeEnvironment()}` : '';
+  // A thread cannot be renamed, and a reused one may belong to another node or broker.
+  const name = isReusable ? task.kind : `${task.kind} (${options.name})`;
+  const thread = idleThreads.take(key) ?? new Thread(task.kind, name, runsUserModule);
   let state: 'running' | 'killed' | 'idle' = 'running';
   const bundle = `${folder}${runsUserModule ? 'user-store' : task.kind}.cjs`;
   const threadTask = { ...task, bundle, codeCacheFolder, isReusable };
@@ -82,17 +93,28 @@ export function runInThread(task: ActorTask, options: RunOptions): ActorRun {
   };
 }
 
+/** The part of the environment that affects a thread, which has a copy from its start. */
+function describeEnvironment(): string {
+  const { env } = process;
+  // A preloaded module may read any variable.
+  if (env['CONCLAVE_THREAD_PRELOADS'] === 'on') return JSON.stringify(env);
+  const names = Object.keys(env).filter((name) => THREAD_VARIABLES.some((pattern) => pattern.test(name)));
+  return JSON.stringify(env, names.sort());
+}
+
 class Thread {
   /** The last actor has stopped, and has released everything. */
   isClean = false;
   /** Until then the actor cannot be stopped, since it never starts if one of its ports closes. */
   hasTakenTask = false;
+  readonly #name: string;
   readonly #pool: Piscina;
   #worker: Worker | undefined;
   #ending: Promise<void> | undefined;
   #reportEnd: (end: ActorEnd) => void = () => undefined;
 
-  constructor(kind: ActorKind, runsUserModule: boolean) {
+  constructor(kind: ActorKind, name: string, runsUserModule: boolean) {
+    this.#name = name;
     this.#pool = new Piscina({
       atomics: 'disabled',
       minThreads: 0,
@@ -121,7 +143,8 @@ class Thread {
     const ended = new Promise<ActorEnd>((resolve) => (this.#reportEnd = resolve));
     let started: Promise<unknown>;
     try {
-      started = this.#pool.run(task, { filename: `${folder}thread.cjs`, transferList: [...ports] });
+      const runOptions = { filename: `${folder}thread.cjs`, transferList: [...ports] };
+      started = withThreadName(this.#name, () => this.#pool.run(task, runOptions));
     } catch (error) {
       // The system has refused the thread. `destroy()` would reject the queued task where nothing can handle it.
       this.#ending = Promise.resolve();

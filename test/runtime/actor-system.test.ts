@@ -2,19 +2,12 @@
  * Actors as threads: calls that always end, typed events when an actor ends, pauses, and threads that are used again.
  */
 import { once } from 'node:events';
+import { Session } from 'node:inspector/promises';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ClusterError } from '../../src/errors/errors.js';
-import type { StateStoreControl } from '../../src/ports/messages.js';
-import {
-  createActorSystem,
-  nextInstance,
-  linkLifetimes,
-  type Actor,
-  type ActorSystem,
-} from '../../src/runtime/actor-system.js';
-import type { ActorKind } from '../../src/runtime/task.js';
+import { createActorSystem, linkLifetimes, type Actor, type ActorSystem } from '../../src/runtime/actor-system.js';
 import { eventually, withDeadline } from '../support/deadline.js';
 import { countOpenHandles, countWorkerThreads } from '../support/threads.js';
 
@@ -23,14 +16,13 @@ const TIMEOUT_MS = 60_000;
 function spawnStore(
   system: ActorSystem,
   stateMachine: string | null = null,
-  kind: ActorKind = 'metadata-store',
+  kind = 'metadata-store' as const,
   host: MessagePort = new MessageChannel().port2,
-): Actor<StateStoreControl> {
+): Actor<'metadata-store'> {
   const node = new MessageChannel();
-  return system.spawn<StateStoreControl>({
-    kind,
-    instanceId: nextInstance(),
-    labels: { node: 1 },
+  return system.spawn(kind, {
+    name: 'node 1',
+    callTimeoutMs: TIMEOUT_MS,
     config: {
       stateMachine,
       files: null,
@@ -59,7 +51,7 @@ test('reports when a thread runs, answers a call, and ends every thread on close
   let online = 0;
   system.onThreadOnline = () => (online += 1);
   const actor = spawnStore(system);
-  const answer = await actor.call('dump', [false], TIMEOUT_MS);
+  const answer = await actor.dump(false);
   assert.is(online, 1);
   assert.is(answer.appliedIndex, 0);
   await system.close();
@@ -70,10 +62,11 @@ test('reports when a thread runs, answers a call, and ends every thread on close
 test('a call to a killed actor rejects with Stopped, even one in flight', async () => {
   const system = createActorSystem(null);
   const actor = spawnStore(system);
-  const inFlight = rejection(actor.call('dump', [false], TIMEOUT_MS));
+  const inFlight = rejection(actor.dump(false));
   await actor.kill();
   assert.is((await inFlight).code, 'Stopped');
-  assert.is((await rejection(actor.call('dump', [false], TIMEOUT_MS))).code, 'Stopped');
+  assert.is((await inFlight).message, 'Node 1 ended (killed) before it responded to "dump".');
+  assert.is((await rejection(actor.dump(false))).code, 'Stopped');
   assert.is((await actor.ended).kind, 'killed');
   await system.close();
 });
@@ -82,11 +75,24 @@ test('a call to a paused actor rejects with Timeout, and is answered after resum
   const system = createActorSystem(null);
   const actor = spawnStore(system);
   await actor.pause(TIMEOUT_MS);
-  assert.is((await rejection(actor.call('dump', [false], 50))).code, 'Timeout');
-  const late = actor.call('dump', [false], TIMEOUT_MS);
+  assert.is((await rejection(actor.within(50).dump(false))).code, 'Timeout');
+  const late = actor.dump(false);
   actor.resume();
   assert.is((await late).appliedIndex, 0);
   await system.close();
+});
+
+test('a debugger sees the name of each thread', async () => {
+  const system = createActorSystem(null);
+  await spawnStore(system).appliedIndex();
+  const session = new Session();
+  const titles: string[] = [];
+  session.connect();
+  session.on('NodeWorker.attachedToWorker', ({ params }) => titles.push(params.workerInfo.title));
+  await session.post('NodeWorker.enable', { waitForDebuggerOnStart: false });
+  session.disconnect();
+  await system.close();
+  assert.match(titles.join(), 'metadata-store (node 1)');
 });
 
 test('a paused actor can be killed', async () => {
@@ -109,7 +115,7 @@ test('an actor that throws while it starts ends as crashed, with the reason', as
 
 test('an actor whose file cannot be loaded ends as crashed, and does not delay the close', async () => {
   const system = createActorSystem(null);
-  const actor = spawnStore(system, null, 'no-such-actor' as ActorKind);
+  const actor = spawnStore(system, null, 'no-such-actor' as never);
   assert.is((await withDeadline('end', TIMEOUT_MS, actor.ended)).kind, 'crashed');
   await withDeadline('close', TIMEOUT_MS, system.close());
 });
@@ -136,7 +142,7 @@ test('a stopped actor leaves nothing open', async () => {
   // Threads of earlier tests may still be closing their handles, so there can be fewer at the end.
   const handles = countOpenHandles() ?? 0;
   const actor = spawnStore(system);
-  await actor.call('dump', [false], TIMEOUT_MS);
+  await actor.dump(false);
   await actor.stop(TIMEOUT_MS);
   assert.is((await actor.ended).kind, 'stopped');
   assert.is(countWorkerThreads(), 0);

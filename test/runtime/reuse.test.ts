@@ -20,8 +20,8 @@ const ONE_NODE = { nodes: 1 };
 const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
 const nothing = () => Promise.resolve();
 
-// With another environment, a test gets no thread of an earlier one.
-test.before.each(({ __test__ }) => void (process.env['CURRENT_TEST'] = __test__));
+// With another value of a variable that Node reads, a test gets no thread of an earlier one.
+test.before.each(({ __test__ }) => void (process.env['NO_PROXY'] = __test__));
 
 const startedFor = (options: ClusterOptions, body: (cluster: Cluster) => Promise<unknown> = nothing) =>
   countStartedThreads(() => withCluster('reuse', { proposalTimeoutMs: 60_000, ...options }, body));
@@ -82,12 +82,18 @@ test('a thread that still has a timer is not reused', async () => {
   assert.ok((await startedFor(options)) > 0);
 });
 
-test('no thread is reused without the option, or in another environment', async () => {
+test('no thread is reused without the option, or after a variable that Node reads has changed', async () => {
   await startedFor(ONE_NODE);
   assert.is(await countStartedThreads(async () => (await startCluster(ONE_NODE)).stop()), 2);
-  process.env['CURRENT_TEST'] = 'changed';
+  process.env['NO_PROXY'] = 'changed';
   assert.is(await startedFor(ONE_NODE), 2);
   assert.is(await codeOf(startCluster({ reuseThreads: 'yes' as never })), 'InvalidArgument');
+});
+
+test('a variable that no thread reads does not prevent reuse', async () => {
+  await startedFor(ONE_NODE);
+  Object.assign(process.env, { KAFKA_BROKERS: '127.0.0.1:1', NODE_ID: '7' });
+  assert.is(await startedFor(ONE_NODE), 0);
 });
 
 test('the host keeps no memory for stopped clusters', async () => {

@@ -149,17 +149,6 @@ export interface BrokerQueries {
   takeRecord(isLast: boolean): readonly ClientRequest[];
 }
 
-export type QueryName = keyof BrokerQueries;
-export type QueryResult<Asked extends QueryName> = Awaited<ReturnType<BrokerQueries[Asked]>>;
-
-export function result<Asked extends QueryName>(
-  broker: BrokerQueries,
-  query: Asked,
-  parameters: Parameters<BrokerQueries[Asked]>,
-): QueryResult<Asked> | Promise<QueryResult<Asked>> {
-  return (broker[query] as (...given: unknown[]) => QueryResult<Asked>)(...parameters);
-}
-
 /** The calls that the host can make to a broker thread. */
 export interface BrokerControl {
   /** `endpoints`: the broker's listeners, with their bound ports. */
@@ -174,6 +163,6 @@ export interface BrokerControl {
   metrics(): BrokerCounts;
   /** Serves the schema registry's requests on this port, like `exchange`. */
   attachRegistry(port: MessagePort): void;
-  ask(query: QueryName, parameters: Parameters<BrokerQueries[QueryName]>): unknown;
+  readonly queries: BrokerQueries;
   stop(): void;
 }

@@ -6,12 +6,7 @@ import type { ClearedOffsets } from '../../broker/shortcuts/cleared-offsets.js';
 import { listClients, type ClientInfo } from '../../broker/clients/client-info.js';
 import { Findings, type Finding } from '../../broker/findings/findings.js';
 import { GivenReasons } from '../../broker/findings/given-reasons.js';
-import type {
-  BrokerNotice,
-  BrokerQueries,
-  ChangedTopicDefaults,
-  QueryName,
-} from '../../broker/control/host-messages.js';
+import type { BrokerNotice, ChangedTopicDefaults } from '../../broker/control/host-messages.js';
 import type { Activity } from '../../broker/clients/activity.js';
 import type { LogEnd } from '../../broker/apis/list-offsets.js';
 import type { NamedPartition, PartitionKey } from '../../broker/log/partition-state.js';
@@ -23,6 +18,7 @@ import type { MetadataStore } from '../../store/metadata-store.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
 import { endsBy, type Deadline } from '../../store/waiting.js';
 import { Advisor } from '../report/advisor.js';
+import { askIfServing, type BrokerCall } from './broker-calls.js';
 import type { BrokerHost } from './broker-host.js';
 import { ClientUses } from './client-uses.js';
 import { ClientDisturbances } from '../faults/client-disturbances.js';
@@ -37,8 +33,7 @@ export type BrokerAccess = Pick<
   BrokerHost,
   | 'id'
   | 'isServing'
-  | 'ask'
-  | 'demand'
+  | 'queries'
   | 'exchange'
   | 'disturb'
   | 'takeRecord'
@@ -111,7 +106,7 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
 
   /** The activity on open connections, and optionally on closed ones. Unresponsive brokers are left out. */
   async activity(withClosed = false): Promise<Activity> {
-    return this.#merged((await Promise.all(this.each((host) => host.ask('activity', [withClosed], [])))).flat());
+    return this.#merged(await this.collect((broker) => broker.activity(withClosed)));
   }
 
   #merged(all: readonly Activity[]): Activity {
@@ -127,7 +122,7 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
   /** The state of the brokers once they have applied the metadata up to this index. */
   async takeSnapshot(index: number): Promise<BrokerSnapshots> {
     const responses = await Promise.all(
-      this.each(async (host) => [host.id, await host.ask('takeSnapshot', [index], null)] as const),
+      this.each(async (host) => [host.id, await askIfServing(host, (broker) => broker.takeSnapshot(index))] as const),
     );
     const silent = new Set(responses.flatMap(([id, takeSnapshot]) => (takeSnapshot === null ? id : [])));
     const all = responses.flatMap(([, takeSnapshot]) => takeSnapshot ?? []);
@@ -164,9 +159,9 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
     const ask = (id: number): Promise<void> => {
       const notifyActivity =
         this.#activityTracker.get(id) ??
-        this.hostOf(id)
-          .ask('waitForActivity', [unixMs], undefined)
-          .finally(() => this.#activityTracker.delete(id));
+        askIfServing(this.hostOf(id), (broker) => broker.waitForActivity(unixMs)).then(
+          () => void this.#activityTracker.delete(id),
+        );
       this.#activityTracker.set(id, notifyActivity);
       return notifyActivity;
     };
@@ -179,35 +174,40 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
   }
 
   async clients(): Promise<ClientInfo[]> {
-    return listClients((await Promise.all(this.each((host) => host.ask('clients', [], [])))).flat());
+    return listClients((await this.collect((broker) => broker.clients())).flat());
   }
 
   /** Resolves once all serving brokers have applied the metadata up to this index. */
   async waitForIndex(index: number): Promise<void> {
-    await this.#demandOfServing('waitForIndex', [index]);
+    await this.#demandOfServing((broker) => broker.waitForIndex(index));
   }
 
   /** Resolves once all serving brokers have cleaned their logs, using the metadata at this index. */
   async cleanUp(index: number, topic: string | null, deadline: Deadline): Promise<void> {
-    await endsBy(this.#demandOfServing('cleanUp', [index, topic], MAX_DELAY_MS), deadline);
+    await endsBy(
+      this.#demandOfServing((broker) => broker.cleanUp(index, topic), MAX_DELAY_MS),
+      deadline,
+    );
   }
 
   /** Calls all serving brokers. One that ends or pauses during the call catches up when it comes back. */
-  async #demandOfServing<Asked extends QueryName>(
-    query: Asked,
-    parameters: Parameters<BrokerQueries[Asked]>,
-    timeoutMs?: number,
-  ): Promise<void> {
-    const demand = (host: Host): Promise<unknown> =>
-      host.demand(query, parameters, timeoutMs).catch((error: unknown) => {
+  async #demandOfServing(call: BrokerCall<void>, timeoutMs?: number): Promise<void> {
+    const demand = (host: Host): Promise<void> =>
+      call(host.queries(timeoutMs)).catch((error: unknown) => {
         if (host.isServing) throw error;
       });
     await Promise.all(this.servingIds.map((id) => demand(this.hostOf(id))));
   }
 
+  /** The responses of all brokers that serve clients and respond in time. */
+  protected async collect<Response>(call: BrokerCall<Response>): Promise<NonNullable<Awaited<Response>>[]> {
+    const responses = await Promise.all(this.each((host) => askIfServing(host, call)));
+    return responses.filter((response) => response !== null && response !== undefined);
+  }
+
   /** The end of each partition's committed messages. Null if no broker in this process leads the partition. */
   async endOffsets(partitions: readonly LogEnd[]): Promise<(number | null)[]> {
-    const all = await Promise.all(this.each((host) => host.ask('endOffsets', [partitions], [])));
+    const all = await this.collect((broker) => broker.endOffsets(partitions));
     return partitions.map((_, index) => {
       // A broker that has not learned of the next leader yet may still report an older end.
       const known = all.map((ends) => ends[index] ?? -1);
@@ -232,7 +232,7 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
 
   /** What each log holds from that offset on. Null if the partition has no leader that responds. */
   async logTails(positions: readonly LogPosition[]): Promise<(LogTail | null)[]> {
-    const all = await Promise.all(this.each((host) => host.ask('logTails', [positions], [])));
+    const all = await this.collect((broker) => broker.logTails(positions));
     // A broker that has not learned of the next leader yet may still report a shorter log.
     const longestFirst = ['messages', 'aborted', 'nothing'] as const;
     return positions.map((_, index) => longestFirst.find((tail) => all.some((tails) => tails[index] === tail)) ?? null);
@@ -241,14 +241,14 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
   /** The highest log end offset among each partition's replicas. */
   async logEnds(): Promise<LogEnds> {
     const highest = new Map<string, number>();
-    for (const ends of await Promise.all(this.each((host) => host.ask('logEnds', [], []))))
+    for (const ends of await this.collect((broker) => broker.logEnds()))
       for (const [key, end] of ends) highest.set(key, Math.max(end, highest.get(key) ?? 0));
     return highest;
   }
 
   /** The messages written after `ends`, taken from each partition's longest replica. */
   async writtenSince(ends: LogEnds): Promise<Written[]> {
-    const all = (await Promise.all(this.each((host) => host.ask('writtenSince', [ends], [])))).flat();
+    const all = (await this.collect((broker) => broker.writtenSince(ends))).flat();
     const totalOf = ({ messages, aborted, undecided }: Written): number => messages + aborted + undecided;
     all.sort((one, other) => totalOf(one) - totalOf(other) || other.undecided - one.undecided);
     return [...new Map(all.map((each) => [partitionId(each.topic, each.partition), each])).values()];
@@ -274,7 +274,7 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
     }
     await Promise.all(this.each((host) => prepareReset(host, true)));
     const { index } = await this.#resetMetadata(baseline);
-    await Promise.all(this.each((host) => host.demand('completeReset', [index])));
+    await Promise.all(this.each((host) => host.queries().completeReset(index)));
     this.clientUses().noteReset();
     this.#forgetTest();
   }
@@ -404,6 +404,6 @@ export abstract class BrokerSet<Host extends BrokerAccess = BrokerAccess> {
 }
 
 async function prepareReset(host: BrokerAccess, deletesTopics: boolean): Promise<void> {
-  const isDrained = await host.demand('prepareReset', [deletesTopics]);
+  const isDrained = await host.queries().prepareReset(deletesTopics);
   if (!isDrained) throw new ClusterError('Timeout', `Broker ${host.id} cannot reach the metadata store.`);
 }

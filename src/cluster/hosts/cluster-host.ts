@@ -7,7 +7,6 @@ import { MetadataCalls } from '../../store/metadata-calls.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
 import { Router } from '../../store/router.js';
 import { ClusterError, toClusterError } from '../../errors/errors.js';
-import type { RaftNodeControl } from '../../ports/messages.js';
 import { defaultRaftLimits, type RaftLimits } from '../../consensus/raft/limits.js';
 import type { Configuration, Member } from '../../consensus/raft/messages.js';
 import { refuseMalformed } from '../../metadata/apply.js';
@@ -164,7 +163,7 @@ export class ClusterHost {
     await Promise.all([this.links.discard(id), node?.kill('stopped')]);
     for (const { instance } of this.nodes.values()) {
       // If the other node ends in the meantime, its link needs no detaching.
-      instance?.raft.call('detachLink', [id], STATUS_TIMEOUT_MS).catch(() => undefined);
+      instance?.raft.detachLink(id).catch(() => undefined);
     }
     // The folder of a stopped cluster may already belong to another process. The next start removes what is left.
     if (!this.stopped) this.#storage.removeNode(id);
@@ -179,6 +178,7 @@ export class ClusterHost {
       system: this.system,
       options: this.options,
       limits: this.#limits,
+      callTimeoutMs: STATUS_TIMEOUT_MS,
       offsetVersions: this.#offsetVersions.memory,
       onStart: (instance, nodePort, storePort) => {
         this.router.attachNode(id, instance.hello.instanceId, nodePort, storePort);
@@ -253,7 +253,7 @@ export class ClusterHost {
 
   // ------------------------------------------------------------ the host's knowledge
 
-  leader(): Actor<RaftNodeControl> | null {
+  leader(): Actor<'raft-node'> | null {
     const leader = this.router.leader();
     return leader === null ? null : (this.nodes.get(leader.id)?.instance?.raft ?? null);
   }
@@ -347,7 +347,7 @@ export class ClusterHost {
   }
 
   #sendQuiescence({ raft }: NodeInstance): void {
-    void raft.call('allowQuiescence', [this.#mayQuiesce], STATUS_TIMEOUT_MS).catch(() => undefined);
+    void raft.allowQuiescence(this.#mayQuiesce).catch(() => undefined);
   }
 
   // ------------------------------------------------------------ background

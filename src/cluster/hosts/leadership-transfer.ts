@@ -26,7 +26,10 @@ export async function transferLeadership(
     const leader = host.leader();
     if (leader === null) return;
     const timeoutMs = Math.min(STATUS_TIMEOUT_MS, remainingMs(deadline));
-    const status = await leader.call('status', [], timeoutMs).catch(() => null);
+    const status = await leader
+      .within(timeoutMs)
+      .status()
+      .catch(() => null);
     if (status?.role !== 'leader') return;
     if (!status.configuration.voters.some(({ id }) => id === to)) throw invalid(`Node ${to} is not a voter.`);
     const responds = status.followers.some(({ member, connected }) => member.id === to && connected);
@@ -37,7 +40,10 @@ export async function transferLeadership(
     causes = [`node ${to} did not catch up and win an election in time`];
     const startedAt = performance.now();
     // The old leader may end or step down before it responds. The next poll shows who leads.
-    const refused = await leader.call('transferLeadership', [to], remainingMs(deadline)).catch(() => null);
+    const refused = await leader
+      .within(remainingMs(deadline))
+      .transferLeadership(to)
+      .catch(() => null);
     const now = performance.now();
     if (refused === 'timeout') nextAttemptAt = now + Math.min(PAUSE_FACTOR * (now - startedAt), MAX_PAUSE_MS);
     if (refused === 'changeInProgress') causes = ['another leadership transfer is in progress'];

@@ -3,9 +3,8 @@
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import type { Hello, LinkFaultSettings, LinkReport } from '../../consensus/transport/messages.js';
-import type { TransportLinkControl } from '../../ports/messages.js';
 import { clearTimeout, setTimeout } from '../../time/real-time.js';
-import { nextInstance, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
+import type { Actor, ActorSystem } from '../../runtime/actor-system.js';
 import type { LinkMetrics } from '../metrics/metrics.js';
 import type { LinkStatus } from '../status.js';
 
@@ -25,7 +24,7 @@ export interface LinkHostOptions {
 export class LinkHost {
   readonly ends: readonly [number, number];
   readonly #options: LinkHostOptions;
-  #actor: Actor<TransportLinkControl>;
+  #actor: Actor<'transport-link'>;
   readonly #cuts = new Set<number>();
   readonly #faults = new Map<number, LinkFaultSettings>();
   #restartMs = FIRST_RESTART_MS;
@@ -47,28 +46,28 @@ export class LinkHost {
   /** Returns a port for a node's raft-node, which must identify itself as `expected`. */
   attach(expected: Hello): MessagePort {
     const { port1, port2 } = new MessageChannel();
-    this.#actor.call('attach', [expected, port1], this.#options.callTimeoutMs).catch(() => port2.close());
+    this.#actor.attach(expected, port1).catch(() => port2.close());
     return port2;
   }
 
   async cut(from: number | null): Promise<void> {
     for (const end of this.#directions(from)) this.#cuts.add(end);
-    await this.#call('cut', [from]);
+    await this.#actor.cut(from);
   }
 
   async heal(): Promise<void> {
     this.#cuts.clear();
     this.#faults.clear();
-    await this.#call('heal', []);
+    await this.#actor.heal();
   }
 
   async setFaults(faults: LinkFaultSettings, from: number | null): Promise<void> {
     for (const end of this.#directions(from)) this.#faults.set(end, faults);
-    await this.#call('setFaults', [faults, from]);
+    await this.#actor.setFaults(faults, from);
   }
 
   async status(): Promise<LinkStatus> {
-    const report = await this.#actor.call('status', [], this.#options.callTimeoutMs).catch(() => ({
+    const report = await this.#actor.status().catch(() => ({
       ...this.#lastReport,
       state: 'connecting' as const,
     }));
@@ -78,7 +77,7 @@ export class LinkHost {
 
   /** Null if the link's thread does not respond. */
   async metrics(): Promise<LinkMetrics | null> {
-    const reported = await this.#actor.call('metrics', [], this.#options.callTimeoutMs).catch(() => null);
+    const reported = await this.#actor.metrics().catch(() => null);
     if (reported === null) return null;
     const { report, directions, thread } = reported;
     const { state, reconnects } = report;
@@ -95,21 +94,14 @@ export class LinkHost {
     return from === null ? this.ends : [from];
   }
 
-  #call<Name extends 'cut' | 'heal' | 'setFaults'>(
-    method: Name,
-    parameters: Parameters<TransportLinkControl[Name]>,
-  ): Promise<void> {
-    return this.#actor.call(method, parameters as never, this.#options.callTimeoutMs);
-  }
-
-  #spawn(): Actor<TransportLinkControl> {
-    const { ends, system, seed } = this.#options;
-    const actor = system.spawn<TransportLinkControl>({
-      kind: 'transport-link',
-      instanceId: nextInstance(),
-      labels: { link: `${ends[0]}-${ends[1]}` },
+  #spawn(): Actor<'transport-link'> {
+    const { ends, system, seed, callTimeoutMs } = this.#options;
+    const actor = system.spawn('transport-link', {
+      name: `link ${ends.join('-')}`,
+      labels: { link: ends.join('-') },
       config: { ends, seed },
       ports: {},
+      callTimeoutMs,
     });
     void actor.ended.then((end) => {
       if (this.#stopped || end.kind !== 'crashed') return;
@@ -122,8 +114,8 @@ export class LinkHost {
   #restart(): void {
     this.#actor = this.#spawn();
     // If this call is refused, the new thread has ended too, and another one is started.
-    for (const end of this.#cuts) void this.#call('cut', [end]).catch(() => undefined);
-    for (const [end, faults] of this.#faults) void this.#call('setFaults', [faults, end]).catch(() => undefined);
+    for (const end of this.#cuts) void this.#actor.cut(end).catch(() => undefined);
+    for (const [end, faults] of this.#faults) void this.#actor.setFaults(faults, end).catch(() => undefined);
     this.#options.onRestart();
   }
 }

@@ -79,10 +79,13 @@ export class LinkTable {
   #attach(link: LinkHost, id: number, instance: NodeInstance): void {
     const peer = link.ends[0] === id ? link.ends[1] : link.ends[0];
     const port = link.attach(instance.hello);
-    instance.raft.call('attachLink', [peer, port], this.#options.attachTimeoutMs).catch(() => {
-      // The node ended first. Its next incarnation is attached again.
-      port.close();
-    });
+    instance.raft
+      .within(this.#options.attachTimeoutMs)
+      .attachLink(peer, port)
+      .catch(() => {
+        // The node ended first. Its next incarnation is attached again.
+        port.close();
+      });
   }
 }
 

@@ -9,7 +9,6 @@ import { defaultRaftLimits } from '../../consensus/raft/limits.js';
 import type { Member, MembershipChange, RefusalReason } from '../../consensus/raft/messages.js';
 import type { RaftStatus } from '../../consensus/raft/status.js';
 import { ClusterError, invalid } from '../../errors/errors.js';
-import type { RaftNodeControl } from '../../ports/messages.js';
 import { asSentence } from '../../text/words.js';
 import type { Actor } from '../../runtime/actor-system.js';
 import {
@@ -25,7 +24,7 @@ import {
 export interface MembershipHost {
   readonly changes: Changes;
   /** The leader's raft-node. Null while there is no leader. */
-  leader(): Actor<RaftNodeControl> | null;
+  leader(): Actor<'raft-node'> | null;
   /** What is wrong with the nodes and links now. */
   problems(): Promise<string[]>;
 }
@@ -113,11 +112,11 @@ async function takeStep(
   const leader = host.leader();
   if (leader === null) return 'notLeader';
   try {
-    const status = await leader.call('status', [], remainingMs(deadline));
+    const status = await leader.within(remainingMs(deadline)).status();
     if (status.role !== 'leader' || !status.committedInTerm) return 'notLeader';
     const step = nextStep(status);
     if (step === 'notCaughtUp' || step === 'done') return step;
-    return await leader.call('changeMembership', [step], remainingMs(deadline));
+    return await leader.within(remainingMs(deadline)).changeMembership(step);
   } catch (error) {
     // The leader ended or is blocked. The next leader's configuration shows whether the step was taken.
     if (error instanceof ClusterError) return 'noResponse';

@@ -14,7 +14,7 @@ import { toStateMachineError, type StateMachineError } from '../../consensus/sta
 import type { NodeFiles } from '../../consensus/storage/storage.js';
 import { PROTOCOL_VERSION, type Hello } from '../../consensus/transport/messages.js';
 import { ClusterError, toClusterError, type ErrorCode } from '../../errors/errors.js';
-import type { HostToNode, RaftNodeControl, StateStoreControl } from '../../ports/messages.js';
+import type { HostToNode } from '../../ports/messages.js';
 import { nextInstance, linkLifetimes, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
 import { endError } from '../../runtime/end-error.js';
 import type { ActorEnd } from '../../runtime/task.js';
@@ -26,8 +26,8 @@ import { randomUuid } from '../../random/random-uuid.js';
 /** One incarnation of the node's threads. */
 export interface NodeInstance {
   readonly hello: Hello;
-  readonly raft: Actor<RaftNodeControl>;
-  readonly store: Actor<StateStoreControl>;
+  readonly raft: Actor<'raft-node'>;
+  readonly store: Actor<'metadata-store'>;
   /** Only a user's state machine has a record. */
   readonly record: MachineRecord | undefined;
   /** The host's data port to the raft-node. */
@@ -42,6 +42,7 @@ export interface NodeHostOptions {
   readonly system: ActorSystem;
   readonly options: ResolvedOptions;
   readonly limits: RaftLimits;
+  readonly callTimeoutMs: number;
   /** The memory of the cluster's `OffsetVersions`. */
   readonly offsetVersions: SharedArrayBuffer;
   /** Called when a new incarnation starts, with its data ports. Its links must then be attached. */
@@ -142,7 +143,7 @@ export class NodeHost {
    */
   start(bootstrap: Configuration, files: NodeFiles): NodeInstance {
     assert(this.#instance === null, `node ${this.id} already runs`);
-    const { clusterId, system, options, limits } = this.#options;
+    const { clusterId, system, options, limits, callTimeoutMs } = this.#options;
     const hello: Hello = {
       clusterId,
       protocolVersion: PROTOCOL_VERSION,
@@ -153,10 +154,9 @@ export class NodeHost {
     const hostStore = new MessageChannel();
     const nodeStore = new MessageChannel();
     const record = options.stateMachine === null ? undefined : new MachineRecord();
-    const store = system.spawn<StateStoreControl>({
-      kind: 'metadata-store',
-      instanceId: nextInstance(),
-      labels: { node: this.id },
+    const identity = { name: `node ${this.id}`, labels: { node: this.id } };
+    const store = system.spawn('metadata-store', {
+      ...identity,
       config: {
         stateMachine: options.stateMachine,
         ...(record !== undefined && { record: record.memory }),
@@ -168,12 +168,12 @@ export class NodeHost {
         offsetVersions: this.#options.offsetVersions,
       },
       ports: { host: hostStore.port2, node: nodeStore.port2 },
+      callTimeoutMs,
       runsUserModule: options.stateMachine !== null,
     });
-    const raft = system.spawn<RaftNodeControl>({
-      kind: 'raft-node',
+    const raft = system.spawn('raft-node', {
       instanceId: hello.instanceId,
-      labels: { node: this.id },
+      ...identity,
       config: {
         hello,
         files,
@@ -184,6 +184,7 @@ export class NodeHost {
         seed: (options.seed + hello.instanceId) >>> 0,
       },
       ports: { host: hostNode.port2, store: nodeStore.port1 },
+      callTimeoutMs,
     });
     const instance: NodeInstance = {
       hello,
@@ -213,8 +214,8 @@ export class NodeHost {
   async serving(timeoutMs: number): Promise<RaftStatus> {
     const instance = this.running();
     const responses = Promise.all([
-      instance.raft.call('status', [], timeoutMs),
-      instance.store.call('appliedIndex', [], timeoutMs),
+      instance.raft.within(timeoutMs).status(),
+      instance.store.within(timeoutMs).appliedIndex(),
     ]);
     try {
       const [status] = await responses;
@@ -298,8 +299,14 @@ export class NodeHost {
 
   async #refresh(instance: NodeInstance, timeoutMs: number): Promise<void> {
     const [raft, appliedIndex] = await Promise.all([
-      instance.raft.call('status', [], timeoutMs).catch(() => null),
-      instance.store.call('appliedIndex', [], timeoutMs).catch(() => null),
+      instance.raft
+        .within(timeoutMs)
+        .status()
+        .catch(() => null),
+      instance.store
+        .within(timeoutMs)
+        .appliedIndex()
+        .catch(() => null),
     ]);
     if (raft === null || this.#instance !== instance) return;
     // A user's machine may be too busy to respond. Its record still shows how far it is.
@@ -310,7 +317,7 @@ export class NodeHost {
 
   /** Passes the commit index on without the usual delays: a leader to its followers, a follower to its store. */
   flushCommits(): void {
-    this.#instance?.raft.call('flushCommits', [], this.#options.options.proposalTimeoutMs).catch(() => undefined);
+    this.#instance?.raft.flushCommits().catch(() => undefined);
   }
 
   /** The counters of the current incarnation. Threads that do not respond are left out. */
@@ -319,8 +326,14 @@ export class NodeHost {
     const known = { node: this.id, up: instance !== null, paused: this.#paused };
     if (instance === null || this.#paused) return { ...known, raft: null, store: null };
     const [raft, store] = await Promise.all([
-      instance.raft.call('metrics', [], timeoutMs).catch(() => null),
-      instance.store.call('metrics', [], timeoutMs).catch(() => null),
+      instance.raft
+        .within(timeoutMs)
+        .metrics()
+        .catch(() => null),
+      instance.store
+        .within(timeoutMs)
+        .metrics()
+        .catch(() => null),
     ]);
     return { ...known, raft, store };
   }

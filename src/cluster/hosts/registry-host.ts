@@ -5,9 +5,9 @@ import { ClusterError, invalid } from '../../errors/errors.js';
 import type { RegistryFinding } from '../../registry/call.js';
 import type { AskRegistry } from '../../registry/codec.js';
 import type { LoadObserver } from '../../registry/files/folder.js';
-import type { RegistryConfig, RegistryControl, RegistryNotice, SendToRegistry } from '../../registry/host-messages.js';
+import type { RegistryConfig, RegistryNotice, SendToRegistry } from '../../registry/host-messages.js';
 import type { Change } from '../../registry/records.js';
-import { nextInstance, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
+import type { Actor, ActorSystem } from '../../runtime/actor-system.js';
 import { endError } from '../../runtime/end-error.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
 import { retryAfterStall } from '../../store/waiting.js';
@@ -41,7 +41,7 @@ export class RegistryHost {
   readonly #options: ResolvedOptions;
   readonly #brokers: Brokers;
   #findings: MessagePort | null = null;
-  #actor: Actor<RegistryControl> | null = null;
+  #actor: Actor<'schema-registry'> | null = null;
   /** The registry's listening address, reused when it restarts after a crash. */
   #address: Required<SchemaRegistryOptions> | null = null;
   /** The records of the schemas from the option `schemas`. */
@@ -75,8 +75,13 @@ export class RegistryHost {
     const { port1, port2: findings } = new MessageChannel();
     this.#findings = port1.on('message', (notice: RegistryNotice) => this.#onNotice(notice));
     this.#system.hold(port1);
-    const options = { instanceId: nextInstance(), labels: { schema: 'registry' }, config, ports: { findings } };
-    const actor = this.#system.spawn<RegistryControl>({ kind: 'schema-registry', ...options });
+    const actor = this.#system.spawn('schema-registry', {
+      name: NAME,
+      labels: { schema: 'registry' },
+      config,
+      ports: { findings },
+      callTimeoutMs: MAX_DELAY_MS,
+    });
     this.#actor = actor;
     this.problems = [];
     void actor.ended.then((end) => {
@@ -92,7 +97,7 @@ export class RegistryHost {
   }
 
   async #listen(
-    actor: Actor<RegistryControl>,
+    actor: Actor<'schema-registry'>,
     config: RegistryConfig,
     folder: string | undefined,
     onProgress: () => void,
@@ -101,7 +106,7 @@ export class RegistryHost {
     const observer = { onProgress, onWarning: this.#options.brokers.onWarning };
     const loaded = folder === undefined ? this.#loaded : await load(actor, folder, observer);
     const { host, isLocal, validateNewSchemas } = config;
-    const port = await actor.call('listen', [], MAX_DELAY_MS);
+    const port = await actor.listen();
     if (typeof port === 'string') throw cannotListen(NAME, config, port);
     const risk = 'anyone who can reach it may read, change and delete its schemas';
     if (!isLocal) this.#options.brokers.onWarning(`${NAME} listens on ${addressText({ host, port })}: ${risk}`);
@@ -144,7 +149,7 @@ export class RegistryHost {
     const { RegistryDisturbances } = await import('../faults/registry-disturbances.js');
     const faults = (this.#faults ??= new RegistryDisturbances());
     const begun = faults.begin(fault, until);
-    await actor.call('disturb', [faults.inForce], MAX_DELAY_MS);
+    await actor.disturb(faults.inForce);
     return begun;
   }
 
@@ -155,7 +160,7 @@ export class RegistryHost {
   async endFaults(): Promise<void> {
     if (this.#faults === null) return;
     this.#faults.end();
-    await this.#actor?.call('dropDelayed', [], MAX_DELAY_MS).catch(() => undefined);
+    await this.#actor?.dropDelayed().catch(() => undefined);
   }
 
   /** Whether a request has changed the registry since its last reset, or its thread has ended. */
@@ -168,7 +173,7 @@ export class RegistryHost {
   connect(broker: number): MessagePort | undefined {
     if (this.#actor === null) return undefined;
     const { port1, port2 } = new MessageChannel();
-    this.#actor.call('attachBroker', [broker, port1], MAX_DELAY_MS).catch(() => port1.close());
+    this.#actor.attachBroker(broker, port1).catch(() => port1.close());
     return port2;
   }
 
@@ -179,7 +184,7 @@ export class RegistryHost {
   async resetWith(deleteTopics: () => Promise<void>, given: readonly Change[]): Promise<void> {
     // A baseline that has schemas already includes those from the `schemas` folder, which is loaded first.
     const baseline = given.length > 0 ? given : this.#loaded;
-    const announce = (): void => void this.#actor?.call('expectReset', [baseline], MAX_DELAY_MS).catch(() => undefined);
+    const announce = (): void => void this.#actor?.expectReset(baseline).catch(() => undefined);
     announce();
     this.drainNotices();
     this.#hasChanged = false;
@@ -203,21 +208,20 @@ export class RegistryHost {
   async describe(): Promise<readonly Change[]> {
     if (this.#address === null) return [];
     if (this.#actor === null) throw invalid(this.problems[0] ?? 'The schema registry has stopped.');
-    return this.#actor.call('describe', [], MAX_DELAY_MS);
+    return this.#actor.describe();
   }
 
   readonly send: SendToRegistry = async (...request) => {
     if (this.#actor === null) throw new ClusterError('Stopped', this.problems[0] ?? 'The schema registry has stopped.');
-    return this.#actor.call('send', request, MAX_DELAY_MS);
+    return this.#actor.send(...request);
   };
 
   /** Calls the registry without sockets, so that a test's mock of `fetch` does not interfere. */
   reach(): AskRegistry {
-    const actor = this.#running();
-    return (path) => actor.call('get', [path], MAX_DELAY_MS);
+    return this.#running().get;
   }
 
-  #running(): Actor<RegistryControl> {
+  #running(): Actor<'schema-registry'> {
     if (this.#actor !== null) return this.#actor;
     throw invalid(
       this.problems[0] ??
@@ -227,16 +231,16 @@ export class RegistryHost {
 }
 
 /** Registers the files, and returns the records of their versions. A data folder may hold other schemas too. */
-async function load(actor: Actor<RegistryControl>, folder: string, observer: LoadObserver): Promise<Change[]> {
+async function load(actor: Actor<'schema-registry'>, folder: string, observer: LoadObserver): Promise<Change[]> {
   const { loadFolder } = await import('../../registry/files/folder.js');
-  const versions = await loadFolder(folder, (...request) => actor.call('send', request, MAX_DELAY_MS), observer);
+  const versions = await loadFolder(folder, actor.send, observer);
   const keys = new Set(versions.map(({ subject, version }) => `${version} ${subject}`));
-  const all = await actor.call('describe', [], MAX_DELAY_MS);
+  const all = await actor.describe();
   return all.filter((change) => change.keytype === 'SCHEMA' && keys.has(`${change.version} ${change.subject}`));
 }
 
-async function open(actor: Actor<RegistryControl>, timeoutMs = OPEN_TIMEOUT_MS): Promise<void> {
-  const problem = await actor.call('open', [timeoutMs], MAX_DELAY_MS).catch(async () => {
+async function open(actor: Actor<'schema-registry'>, timeoutMs = OPEN_TIMEOUT_MS): Promise<void> {
+  const problem = await actor.open(timeoutMs).catch(async () => {
     await actor.kill();
     throw endError(NAME, await actor.ended);
   });

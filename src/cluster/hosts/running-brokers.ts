@@ -106,7 +106,7 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
       isEnabled: authorization !== null,
       superUsers: [...(authorization?.superUsers ?? [])],
       allowsEveryoneIfNoAclFound: authorization?.isOpen ?? true,
-      acls: authorization === null ? [] : await this.#anyServing().demand('acls', []),
+      acls: authorization === null ? [] : await this.#anyServing().queries().acls(),
     };
   }
 
@@ -165,13 +165,13 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
 
   /** Makes the partition's leader record when its replicas receive new messages. */
   async recordCopies(topicPartition: NamedPartition): Promise<void> {
-    await Promise.all(this.each((host) => host.ask('recordCopies', [topicPartition], null)));
+    await this.collect((broker) => broker.recordCopies(topicPartition));
   }
 
   /** Null if the leader has changed in the meantime. */
   async describeCopies(topicPartition: NamedPartition, offset: number): Promise<CopiedMessage | null> {
-    const reported = await Promise.all(this.each((host) => host.ask('describeCopies', [topicPartition, offset], null)));
-    return reported.find((copies) => copies !== null) ?? null;
+    const reported = await this.collect((broker) => broker.describeCopies(topicPartition, offset));
+    return reported[0] ?? null;
   }
 
   link(a: number, b: number): BrokerLinkHandle {
@@ -212,7 +212,7 @@ export class RunningBrokers extends BrokerSet<BrokerHost> {
 
   /** Asks for a broker's settings. Any serving broker can report those of the others. */
   async #settingsOf(host: BrokerHost): Promise<BrokerSetting[]> {
-    const settings = await (host.isServing ? host : this.#anyServing()).demand('settings', [host.id]);
+    const settings = await (host.isServing ? host : this.#anyServing()).queries().settings(host.id);
     if (settings === null) throw new ClusterError('BrokerNotFound', `Broker ${host.id} is not registered.`);
     return settings;
   }

@@ -3,7 +3,7 @@ import { NOTHING_CLEARED, type ClearedOffsets } from '../../broker/shortcuts/cle
 import { ClusterError } from '../../errors/errors.js';
 import type { BrokerHost } from './broker-host.js';
 
-type Holder = Pick<BrokerHost, 'id' | 'demand' | 'shareCleared'>;
+type Holder = Pick<BrokerHost, 'id' | 'queries' | 'shareCleared'>;
 
 export class SharedClearedOffsets {
   readonly #listBrokers: () => readonly Holder[];
@@ -20,7 +20,7 @@ export class SharedClearedOffsets {
   async deleteBefore(offsets: ClearedOffsets): Promise<void> {
     this.#offsets = offsets;
     const clear = async (host: Holder): Promise<void> => {
-      if (await host.demand('clear', [offsets])) return;
+      if (await host.queries().clear(offsets)) return;
       throw new ClusterError('StorageFailed', `Broker ${host.id} cannot delete its messages. See status().`);
     };
     await Promise.all(this.#listBrokers().map(clear));

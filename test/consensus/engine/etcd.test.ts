@@ -2,8 +2,8 @@
 import { randomUUID } from 'node:crypto';
 import { MessageChannel } from 'node:worker_threads';
 import { must } from '../../../src/errors/assert.js';
-import type { EtcdLogControl, EtcdLogConfigMessage } from '../../../src/etcd/etcd-messages.js';
-import { createActorSystem, nextInstance, type Actor } from '../../../src/runtime/actor-system.js';
+import type { EtcdLogControl } from '../../../src/etcd/etcd-messages.js';
+import { createActorSystem, type Actor } from '../../../src/runtime/actor-system.js';
 import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../../support/etcd/etcd-cluster.js';
 import { engineContract } from './contract.js';
 import { type Ground, type RunningEngine, TRAILING_ENTRIES } from './ground.js';
@@ -16,7 +16,7 @@ class EtcdGround implements Ground {
   readonly #cluster: EtcdCluster;
   readonly #prefix = `/contract/${randomUUID()}/`;
   readonly #system = createActorSystem(null);
-  #first: Actor<EtcdLogControl> | null = null;
+  #first: Actor<'etcd-log'> | null = null;
 
   constructor(cluster: EtcdCluster) {
     this.#cluster = cluster;
@@ -32,11 +32,10 @@ class EtcdGround implements Ground {
     const log = { writer: randomUUID(), controllerTimeoutMs: CONTROLLER_TIMEOUT_MS, trailingEntries: TRAILING_ENTRIES };
     const nobody = { username: null, password: null, caFile: null, certFile: null, keyFile: null };
     const access = { endpoints: this.#cluster.endpoints, prefix: this.#prefix, ...nobody };
-    const actor = this.#system.spawn<EtcdLogControl>({
-      kind: 'etcd-log',
-      instanceId: nextInstance(),
-      labels: {},
-      config: { access, tls: null, log } satisfies EtcdLogConfigMessage,
+    const actor = this.#system.spawn('etcd-log', {
+      name: 'the log',
+      callTimeoutMs: TIMEOUT_MS,
+      config: { access, tls: null, log },
       ports: { host: host.port2, store: store.port2 },
     });
     this.#first ??= actor;
@@ -62,7 +61,7 @@ class EtcdGround implements Ground {
   }
 
   #status(): Promise<ReturnType<EtcdLogControl['status']>> {
-    return must(this.#first, 'an engine').call('status', [], TIMEOUT_MS);
+    return must(this.#first, 'an engine').status();
   }
 }
 

@@ -1,9 +1,9 @@
 /** What a test of the contract needs from an engine: ways to start it, join it and isolate it. Types only. */
 import type { MessagePort } from 'node:worker_threads';
-import type { Actor } from '../../../src/runtime/actor-system.js';
+import type { ActorLifecycle } from '../../../src/runtime/actor-system.js';
 
 export interface RunningEngine {
-  readonly actor: Pick<Actor<unknown>, 'stop' | 'ended'>;
+  readonly actor: ActorLifecycle;
   /** The neighbours' ends of its ports. */
   readonly host: MessagePort;
   readonly store: MessagePort;

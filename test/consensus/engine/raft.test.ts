@@ -7,7 +7,7 @@ import type { Configuration } from '../../../src/consensus/raft/messages.js';
 import type { RaftStatus } from '../../../src/consensus/raft/status.js';
 import { createFilesInMemory } from '../../../src/consensus/storage/node-memory.js';
 import { PROTOCOL_VERSION, type Hello } from '../../../src/consensus/transport/messages.js';
-import type { RaftNodeControl, TransportLinkControl } from '../../../src/ports/messages.js';
+import type { RaftNodeControl } from '../../../src/ports/messages.js';
 import { createActorSystem, nextInstance, type Actor } from '../../../src/runtime/actor-system.js';
 import { eventually } from '../../support/deadline.js';
 import { engineContract } from './contract.js';
@@ -19,7 +19,7 @@ const HEARTBEAT_INTERVAL_MS = 30;
 
 interface Node extends RunningEngine {
   readonly hello: Hello;
-  readonly actor: Actor<RaftNodeControl>;
+  readonly actor: Actor<'raft-node'>;
 }
 
 /** The cluster has one voter. A second node stays a learner until the test isolates the first one. */
@@ -30,7 +30,7 @@ class RaftGround implements Ground {
 
   async first(): Promise<RunningEngine> {
     const node = this.#start(1, (hello) => ({ voters: [hello.member], learners: [] }));
-    await node.actor.call('campaign', [], TIMEOUT_MS);
+    await node.actor.campaign();
     return node;
   }
 
@@ -67,7 +67,7 @@ class RaftGround implements Ground {
   }
 
   #status(): Promise<RaftStatus> {
-    return this.#node(0).actor.call('status', [], TIMEOUT_MS);
+    return this.#node(0).actor.status();
   }
 
   #start(id: number, bootstrap: (hello: Hello) => Configuration): Node {
@@ -75,10 +75,10 @@ class RaftGround implements Ground {
     const hello = { clusterId: this.#clusterId, protocolVersion: PROTOCOL_VERSION, member, instanceId: nextInstance() };
     const host = new MessageChannel();
     const store = new MessageChannel();
-    const actor = this.#system.spawn<RaftNodeControl>({
-      kind: 'raft-node',
+    const actor = this.#system.spawn('raft-node', {
       instanceId: hello.instanceId,
-      labels: { node: id },
+      name: `node ${id}`,
+      callTimeoutMs: TIMEOUT_MS,
       config: {
         hello,
         files: createFilesInMemory({ clusterId: this.#clusterId, member }),
@@ -96,28 +96,24 @@ class RaftGround implements Ground {
   }
 
   async #link(...ends: readonly [Node, Node]): Promise<void> {
-    const link = this.#system.spawn<TransportLinkControl>({
-      kind: 'transport-link',
-      instanceId: nextInstance(),
-      labels: {},
-      config: { ends: ends.map(({ hello }) => hello.member.id), seed: 1 },
+    const link = this.#system.spawn('transport-link', {
+      name: 'link',
+      callTimeoutMs: TIMEOUT_MS,
+      config: { ends: [ends[0].hello.member.id, ends[1].hello.member.id], seed: 1 },
       ports: {},
     });
     for (const [place, { actor, hello }] of ends.entries()) {
       const { port1, port2 } = new MessageChannel();
-      await link.call('attach', [hello, port1], TIMEOUT_MS);
+      await link.attach(hello, port1);
       const peer = must(ends[1 - place], 'two ends').hello.member.id;
-      await actor.call('attachLink', [peer, port2], TIMEOUT_MS);
+      await actor.attachLink(peer, port2);
     }
   }
 
   /** Repeats a change that is refused at first, because there is no leader yet, or the learner has not caught up. */
   async #change(change: Parameters<RaftNodeControl['changeMembership']>[0]): Promise<void> {
     const { actor } = this.#node(0);
-    await eventually(
-      async () => (await actor.call('changeMembership', [change], TIMEOUT_MS)) === null,
-      `${change.kind} is done`,
-    );
+    await eventually(async () => (await actor.changeMembership(change)) === null, `${change.kind} is done`);
   }
 }
 

@@ -1,16 +1,12 @@
 /** The host's set of brokers, with simulated lives in the place of threads. */
-import {
-  result,
-  type QueryResult,
-  type BrokerNotice,
-  type BrokerQueries,
-  type QueryName,
-} from '../../../src/broker/control/host-messages.js';
+import type { BrokerNotice, BrokerQueries } from '../../../src/broker/control/host-messages.js';
 import type { Disturbance, FaultReply } from '../../../src/broker/faults/fault-messages.js';
 import { wipeLogs } from '../../../src/broker/log/checkpoints.js';
 import type { PeerMessage } from '../../../src/broker/replication/peer-messages.js';
 import { HEARTBEATS_PER_SESSION } from '../../../src/broker/shell.js';
 import { BrokerSet, type BrokerAccess } from '../../../src/cluster/hosts/broker-set.js';
+import { askIfServing } from '../../../src/cluster/hosts/broker-calls.js';
+import { createRemote } from '../../../src/runtime/remote.js';
 import { ClusterError, type MetadataStore } from '../../../src/index.js';
 import { NO_RESOURCES } from '../../../src/metadata/model.js';
 import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
@@ -173,50 +169,52 @@ class SimulatedBroker implements BrokerAccess {
     return true;
   }
 
-  demand<Asked extends QueryName>(question: Asked, parameters: Parameters<BrokerQueries[Asked]>) {
+  queries() {
+    return createRemote<BrokerQueries>(([method], parameters) => this.#call(method as keyof BrokerQueries, parameters));
+  }
+
+  #call(method: keyof BrokerQueries, parameters: unknown[]) {
     const { instance } = this;
-    return new Promise<QueryResult<Asked>>((resolve, reject) => {
+    return new Promise((resolve, reject) => {
       const stopped = () => reject(new ClusterError('Stopped', `broker ${this.id} is stopped`));
       if (instance === null) {
         stopped();
         return;
       }
       instance.endings.add(stopped);
-      const reply = (value: QueryResult<Asked>) => {
+      const reply = (value: unknown) => {
         instance.endings.delete(stopped);
         this.#answers(() => resolve(value));
       };
       this.#calls(() =>
         instance.input(
-          () => void Promise.resolve(result(instance.controlled, question, parameters)).then(reply, reject),
+          () =>
+            void Promise.resolve(Reflect.apply(instance.controlled[method], instance.controlled, parameters)).then(
+              reply,
+              reject,
+            ),
         ),
       );
     });
   }
 
-  async ask<Asked extends QueryName, Fallback>(
-    question: Asked,
-    parameters: Parameters<BrokerQueries[Asked]>,
-    fallback: Fallback,
-  ): Promise<QueryResult<Asked> | Fallback> {
-    return this.isServing ? this.demand(question, parameters).catch(() => fallback) : fallback;
-  }
-
   async exchange(request: Uint8Array) {
     if (!this.isServing) throw new ClusterError('Stopped', `broker ${this.id} does not serve clients now`);
-    return this.demand('exchange', [request]);
+    return this.queries().exchange(request);
   }
 
   async disturb(disturbances: readonly Disturbance[], isRecording: boolean) {
-    if (this.instance !== null) await this.demand('disturb', [disturbances, isRecording]);
+    if (this.instance !== null) await this.queries().disturb(disturbances, isRecording);
   }
 
-  takeRecord(isLast: boolean) {
-    return this.ask('takeRecord', [isLast], []);
+  async takeRecord(isLast: boolean) {
+    return (await askIfServing(this, (broker) => broker.takeRecord(isLast))) ?? [];
   }
 
   shareCleared() {
-    this.demand('applyCleared', [this.#set.cleared.offsets]).catch(() => undefined);
+    this.queries()
+      .applyCleared(this.#set.cleared.offsets)
+      .catch(() => undefined);
   }
 
   drainNotices() {

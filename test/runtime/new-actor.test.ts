@@ -1,0 +1,70 @@
+/**
+ * Follows "Add an actor" of `actors/README.md` in a copy of the source, and makes typical mistakes in that example.
+ * @long It runs the compiler and the bundler.
+ */
+import { spawnSync } from 'node:child_process';
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { withDataDir } from '../support/data-dirs.js';
+
+const test = suite('a new actor');
+const root = fileURLToPath(new URL('../../../', import.meta.url));
+const read = (path: string) => fs.readFileSync(join(root, path), 'utf8');
+
+const [row = '', actor = '', use = ''] = Array.from(
+  read('actors/README.md').matchAll(/```ts\n(.*?)```/gs),
+  ([, code]) => code,
+);
+const host = `import { createActorSystem } from '../src/runtime/actor-system.js';
+const system = createActorSystem(null);
+const callTimeoutMs = 60_000;
+${use}`;
+
+const ACTOR = "import('../src/runtime/actor-system.js').Actor";
+const MISTAKES: readonly (readonly [source: string, error: RegExp])[] = [
+  [host.replace('start:', 'strat:'), /'strat' does not exist/],
+  [host.replace('{ totals }', '{ total: totals }'), /'total' does not exist/],
+  [host.replace('add(2)', "add('2')"), /'string' is not assignable/],
+  [
+    `export const asNode = (broker: ${ACTOR}<'broker'>): ${ACTOR}<'raft-node'> => broker;`,
+    /"broker".* is not assignable/,
+  ],
+  [actor.replace('config.start', 'config.strat'), /'strat' does not exist/],
+  [actor.replace("'totals'", "'total'"), /"total".* is not assignable/],
+  [actor.replace('add: (amount)', 'plus: (amount: number)'), /plus.* is not assignable/],
+];
+
+test('the example runs, and the compiler refuses each mistake', () =>
+  withDataDir(async (cwd) => {
+    const node = (...words: string[]) => spawnSync(process.execPath, words, { cwd, encoding: 'utf8' });
+    for (const path of ['src', 'package.json', 'tsconfig.json'])
+      fs.cpSync(join(root, path), join(cwd, path), { recursive: true });
+    fs.symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'), 'junction');
+    for (const folder of ['actors', 'test']) fs.mkdirSync(join(cwd, folder));
+    const include = ['actors', 'test', 'src/runtime', 'src/cli/launch/request-thread.ts'];
+    const files = {
+      'example.json': JSON.stringify({ extends: './tsconfig.json', include }),
+      'src/runtime/actor-table.ts': read('src/runtime/actor-table.ts').replace('interface Actors {', `$&${row}`),
+      'actors/counter.ts': actor,
+      'test/host.ts': host,
+      ...Object.fromEntries(MISTAKES.map(([source], index) => [`test/mistake-${index}.ts`, source])),
+    };
+    for (const [path, source] of Object.entries(files)) fs.writeFileSync(join(cwd, path), source);
+
+    const errors = node('node_modules/typescript-native/bin/tsc', '-p', 'example.json').stdout.match(/^\S.*/gm) ?? [];
+    assert.equal(
+      errors.filter((line) => !line.includes('mistake-')),
+      [],
+    );
+    for (const [index, [, expected]] of MISTAKES.entries())
+      assert.match(errors.filter((line) => line.includes(`mistake-${index}`)).join(), expected);
+
+    node('-e', "import('./src/build/bundles.js').then(({ bundleThreads }) => bundleThreads(() => {}))");
+    const { stdout, stderr } = node('dist/test/host.js');
+    assert.is(stdout, '3\nstopped at 3\n', stderr);
+  }));
+
+test.run();
