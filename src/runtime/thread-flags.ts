@@ -2,6 +2,8 @@
  * Node's flags for the cluster's threads. A thread inherits them, so it would run the user's preloaded modules again,
  * and with `--inspect-brk` or `--inspect-wait` it would wait for a debugger of its own.
  */
+import { Worker, type WorkerOptions } from 'node:worker_threads';
+import { messageOf } from '../errors/errors.js';
 
 export interface ThreadOptions {
   readonly execArgv?: string[];
@@ -18,19 +20,11 @@ interface Flag {
 const PRELOADS = /^(r|require|import)$/;
 /** Under Yarn's Plug'n'Play, no file of a package can be read without this module. */
 const YARN_PNP = /\.pnp\.c?js$/;
-/**
- * The flags that apply to each thread separately. A thread refuses those of V8 and of the whole process, which apply to
- * it anyway.
- */
-const THREAD_FLAGS = [
-  PRELOADS,
-  /^(C|conditions|loader|strip-types|require-module|preserve-symlinks|enable-source-maps|addons)$/,
-  /^experimental-(loader|(strip|transform)-types|(require|detect)-module|(vm|wasm)-modules|sqlite)$/,
-  /^((experimental-)?permission|allow-(fs-read|fs-write|worker|child-process|addons|wasi|net|inspector))$/,
-  /^((trace-|redirect-)?warnings|disable-warning|(trace-|throw-|pending-)?deprecation|unhandled-rejections)$/,
-  /^(tls-(min|max)-v.*|tls-keylog|dns-result-order|network-family-autoselection.*|max-http-header-size|use-env-proxy)$/,
-  /^((cpu|heap)-prof(-dir|-interval)?|diagnostic-dir)$/,
-];
+/** Not `--inspect-port` and the like, which `node --test` of Node 24 always passes to its processes. */
+const STARTS_INSPECTOR = /^inspect(-brk|-wait)?$/;
+/** The flags that select the main program, or name files with further flags. */
+const MAIN_THREAD_ONLY = /^(e|eval|p|pe|print|input-type|test|watch.*|env-file.*|experimental-(default-)?config-file)$/;
+const UNKNOWN_FLAG = '--unknown-to-node';
 
 /**
  * The options for a thread, or none if it can inherit all flags. A user's module may need a preloaded loader, so its
@@ -40,17 +34,45 @@ export function threadOptions(
   { execArgv, env }: Pick<NodeJS.Process, 'execArgv' | 'env'>,
   { runsUserModule, withoutBreak }: { readonly runsUserModule: boolean; readonly withoutBreak: string },
 ): ThreadOptions {
-  const flags = groupFlags([...splitNodeOptions(env['NODE_OPTIONS'] ?? ''), ...execArgv]);
+  const fromVariable = groupFlags(splitNodeOptions(env['NODE_OPTIONS'] ?? ''));
+  const fromCommand = groupFlags(execArgv);
   const keepsPreloads = runsUserModule || env['CONCLAVE_THREAD_PRELOADS'] === 'on';
   const isSkipped = ({ name, words }: Flag): boolean =>
     !keepsPreloads && PRELOADS.test(name) && !words.some((word) => YARN_PNP.test(word));
-  const isDebugged = flags.some(({ name }) => /^inspect\b/.test(name));
-  if (!isDebugged && !flags.some(isSkipped)) return {};
-  const kept = flags.filter((flag) => !isSkipped(flag) && THREAD_FLAGS.some((pattern) => pattern.test(flag.name)));
+  // An editor sets `--inspect-publish-uid` in the variable, and starts the inspector from a preloaded module.
+  const isDebugged =
+    fromVariable.some(({ name }) => /^inspect\b/.test(name)) ||
+    fromCommand.some(({ name }) => STARTS_INSPECTOR.test(name));
+  if (!isDebugged && ![...fromVariable, ...fromCommand].some(isSkipped)) return {};
+  const isWanted = (flag: Flag): boolean =>
+    !isSkipped(flag) && !STARTS_INSPECTOR.test(flag.name) && !MAIN_THREAD_ONLY.test(flag.name);
+  const command = keepAccepted(fromCommand.filter(isWanted), (words) => ({ execArgv: words, env: {} }));
+  const variable = keepAccepted(fromVariable.filter(isWanted), (words) => ({ env: asNodeOptions(words) }));
   return {
-    execArgv: [...kept.flatMap(({ words }) => words), ...(isDebugged ? ['--require', withoutBreak] : [])],
-    env: { ...env, NODE_OPTIONS: '' },
+    execArgv: isDebugged ? [...command, '--require', withoutBreak] : command,
+    env: { ...env, ...asNodeOptions(variable) },
   };
+}
+
+/**
+ * Returns the words of the flags that a thread accepts. It refuses those of the whole process, which apply to it
+ * anyway. Node publishes no list, so this asks the constructor, with an unknown flag that prevents the thread's start.
+ */
+function keepAccepted(flags: readonly Flag[], toOptions: (words: string[]) => WorkerOptions): string[] {
+  const errorFor = (words: readonly string[]): string => {
+    try {
+      void new Worker('', { eval: true, ...toOptions([...words, UNKNOWN_FLAG]) }).terminate();
+      return '';
+    } catch (error) {
+      return messageOf(error);
+    }
+  };
+  return flags.flatMap(({ words }) => (errorFor(words) === errorFor([]) ? words : []));
+}
+
+function asNodeOptions(words: readonly string[]): { NODE_OPTIONS: string } {
+  const quote = (word: string): string => (/[ "]/.test(word) ? `"${word.replace(/["\\]/g, '\\$&')}"` : word);
+  return { NODE_OPTIONS: words.map(quote).join(' ') };
 }
 
 /** As in Node, spaces separate words except within double quotes, where a backslash escapes the next character. */

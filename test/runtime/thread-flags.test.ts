@@ -12,6 +12,9 @@ import { runProgram } from '../support/installed-package.js';
 
 const test = suite('flags of threads');
 
+const PERMISSION = process.allowedNodeEnvironmentFlags.has('--permission')
+  ? '--permission'
+  : '--experimental-permission';
 const optionsFor = (execArgv: string[], env: NodeJS.ProcessEnv = {}, runsUserModule = false) =>
   threadOptions({ execArgv, env }, { runsUserModule, withoutBreak: 'unbroken' });
 
@@ -21,30 +24,41 @@ test('a thread inherits all flags unless one must go', () => {
 });
 
 test("preloads go, but Yarn's, source maps and permissions stay", () => {
-  const NODE_OPTIONS = String.raw`--require "C:\\my app\\.pnp.cjs"  --import="./a -r b.js" --max-old-space-size=99`;
-  const kept = ['--enable_source_maps', '--no-warnings', '--permission', '--allow-fs-read', '/app'];
+  const NODE_OPTIONS = String.raw`--require "C:\\my app\\.pnp.cjs"  --import="./a -r b.js" --use-openssl-ca`;
+  const kept = ['--enable_source_maps', '--no-warnings', PERMISSION, '--allow-fs-read', '/app'];
   assert.equal(optionsFor(['-r', 'agent', '--title', 'x', ...kept], { NODE_OPTIONS, NODE_V8_COVERAGE: 'kept' }), {
-    execArgv: ['--require', String.raw`C:\my app\.pnp.cjs`, ...kept],
-    env: { NODE_OPTIONS: '', NODE_V8_COVERAGE: 'kept' },
+    execArgv: kept,
+    env: { NODE_OPTIONS: String.raw`--require "C:\\my app\\.pnp.cjs"`, NODE_V8_COVERAGE: 'kept' },
   });
 });
 
 test("under a debugger, the thread of a user's module keeps the flags that load code", () => {
   const flags = ['--inspect-wait=0', '--expose-gc', '--import', 'tsx'];
-  const { execArgv } = optionsFor(flags, { NODE_OPTIONS: '--inspect-brk=9230 -r "a b.js"' }, true);
-  assert.equal(execArgv, ['-r', 'a b.js', '--import', 'tsx', '--require', 'unbroken']);
+  const { execArgv, env } = optionsFor(flags, { NODE_OPTIONS: '--inspect-brk=9230 -r "a b.js"', OTHER: 'kept' }, true);
+  assert.equal(execArgv, ['--import', 'tsx', '--require', 'unbroken']);
+  assert.equal(env, { NODE_OPTIONS: '-r "a b.js"', OTHER: 'kept' });
+});
+
+test("under an editor's debugger, a thread keeps every flag that Node accepts for it", () => {
+  const NODE_OPTIONS = '--experimental-import-meta-resolve --inspect-publish-uid=http';
+  assert.equal(optionsFor(['--frozen-intrinsics', '--input-type=module', '-e', '1'], { NODE_OPTIONS }), {
+    execArgv: ['--frozen-intrinsics', '--require', 'unbroken'],
+    env: { NODE_OPTIONS },
+  });
+});
+
+test("the defaults that Node 24's test runner passes on are no debugger", () => {
+  assert.equal(optionsFor(['--inspect-publish-uid=stderr,http', '--inspect-port=127.0.0.1:9229']), {});
 });
 
 const LIBRARY = new URL('../../library/index.js', import.meta.url).href;
 const MACHINE = `stateMachine: new URL('${new URL('../support/counter-machine.js', import.meta.url).href}')`;
-const PERMISSION = process.allowedNodeEnvironmentFlags.has('--permission')
-  ? '--permission'
-  : '--experimental-permission';
 const PERMITTED = [PERMISSION, '--allow-worker', '--allow-fs-read=*', '--allow-fs-write=*'];
 
 const CASES: [name: string, runs: number, variables: string[], flags: string[], options?: string][] = [
   ['--import', 1, [], ['--import', './preload.cjs', '--expose-gc', '--title=test']],
   ['NODE_OPTIONS', 1, ['NODE_OPTIONS=-r "./preload.cjs" --use-openssl-ca --max-old-space-size=999'], []],
+  ['the test runner', 1, [], ['--import', './preload.cjs', '--test']],
   ['the permission model', 1, [], [...PERMITTED, '-r', './preload.cjs']],
   ["a user's state machine", 2, ['NODE_OPTIONS=--import=./preload.cjs'], [], MACHINE],
   ['CONCLAVE_THREAD_PRELOADS=on', 3, ['CONCLAVE_THREAD_PRELOADS=on'], ['-r', './preload.cjs']],
