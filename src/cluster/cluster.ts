@@ -138,6 +138,7 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
   /**
    * Waits until the status is healthy, and every node has applied the writes that were acknowledged before the call.
    * With `brokers: true`, it also waits until every broker serves and every partition has all replicas in sync.
+   * Without `timeoutMs`, nodes that only have to catch up get a minute.
    */
   waitForHealthy(options?: Wait & { brokers?: boolean }): Promise<ClusterStatus>;
   status(): Promise<ClusterStatus>;

@@ -2,10 +2,15 @@
 import { findBrokerProblems } from './broker-health.js';
 import { ClusterError, invalid } from '../errors/errors.js';
 import { readFlag, type Wait } from '../store/options.js';
-import { timeoutMessage, callerDeadline, remainingMs, type Deadline } from '../store/waiting.js';
+import { timeoutMessage, callerDeadline, deadlineIn, remainingMs, type Deadline } from '../store/waiting.js';
 import type { ClusterHost } from './hosts/cluster-host.js';
 import { describeDivergence } from './replicas/result-comparison.js';
-import type { ClusterStatus } from './status.js';
+import { mayBeTransient, type ClusterReason, type ClusterStatus } from './status.js';
+
+/** The default timeout once all nodes run and are connected, and only have to catch up. */
+const CATCH_UP_TIMEOUT_MS = 60_000;
+/** The problems that come and go while nodes catch up over slow or lossy links. */
+const WHILE_CATCHING_UP: readonly ClusterReason[] = ['laggingNodes', 'unreachableNodes', 'noLeader'];
 
 type Until = (poll: () => Promise<ClusterStatus | null>, deadline: Deadline) => Promise<ClusterStatus>;
 
@@ -21,6 +26,10 @@ export async function waitForHealthy(
   if (withBrokers && host.options.stateMachine !== null) {
     throw invalid('The brokers option does not apply: this cluster runs a custom state machine and has no brokers.');
   }
+  const extended = deadlineIn(CATCH_UP_TIMEOUT_MS, deadline.signal, deadline.what);
+  const mayExtend = options?.timeoutMs === undefined && extended.at > deadline.at;
+  const current = { ...deadline };
+  let wasConnected = false;
   let lacking: string[] = [];
   // Read only once, so that the wait ends under continuous writes.
   let targetIndex: number | null = null;
@@ -33,19 +42,29 @@ export async function waitForHealthy(
       .filter(({ appliedIndex }) => appliedIndex < index)
       .map(({ id, appliedIndex }) => `node ${id} has applied ${appliedIndex} of ${index} committed entries`);
   };
+  const keepWaiting = (isCatchingUp: boolean): null => {
+    Object.assign(current, mayExtend && wasConnected && isCatchingUp ? extended : deadline);
+    return null;
+  };
   const poll = async (): Promise<ClusterStatus | null> => {
-    const ofNodes = await host.status(false, remainingMs(deadline));
+    const ofNodes = await host.status(false, remainingMs(current));
     checkNotDiverged(host);
     lacking = ofNodes.healthy ? await findUnapplied(ofNodes) : ofNodes.problems;
-    if (lacking.length > 0) return null;
+    wasConnected ||= ofNodes.healthy || mayBeTransient(ofNodes);
+    if (lacking.length > 0) return keepWaiting(canCatchUp(host, ofNodes));
     const status = await host.status();
     lacking = status.healthy && withBrokers ? findBrokerProblems(status).map(({ detail }) => detail) : status.problems;
-    return lacking.length === 0 ? status : null;
+    return lacking.length === 0 ? status : keepWaiting(!status.healthy && canCatchUp(host, status));
   };
-  return until(poll, deadline).catch((error: unknown) => {
+  return until(poll, current).catch((error: unknown) => {
     if (!(error instanceof ClusterError) || error.code !== 'Timeout') throw error;
-    throw new ClusterError('Timeout', timeoutMessage(deadline, lacking));
+    throw new ClusterError('Timeout', timeoutMessage(current, lacking));
   });
+}
+
+function canCatchUp(host: ClusterHost, { reasons }: ClusterStatus): boolean {
+  if (host.links.all().some(({ dropsAll }) => dropsAll)) return false;
+  return reasons.every(({ reason }) => WHILE_CATCHING_UP.includes(reason));
 }
 
 /** A divergence is permanent, so waiting cannot help. */
@@ -53,7 +72,7 @@ function checkNotDiverged(host: ClusterHost): void {
   const divergence = host.replicas?.compare() ?? null;
   if (divergence === null) return;
   throw invalid(
-    `The cluster cannot become healthy, since its ${describeDivergence(divergence)}. Fix the state machine, and start a new cluster.`,
+    `The cluster cannot become healthy, since its ${describeDivergence(divergence)}. Fix the state machine, and start a new cluster. If the results differ on purpose, set compareResults: false.`,
     { permanent: true, index: divergence.index },
   );
 }

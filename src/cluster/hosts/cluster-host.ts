@@ -96,7 +96,7 @@ export class ClusterHost {
       found: (finding) => this.events.emit('finding', { ...finding }),
     });
     this.events.onEvent = eventLog(logger, () => this.router.leader()?.term);
-    this.replicas = options.stateMachine === null ? null : new ReplicaMonitor();
+    this.replicas = options.stateMachine === null ? null : new ReplicaMonitor(options.compareResults);
     const { router, nodes, links, brokers, registry, replicas } = this;
     const defaultMinIsr = (): number => Number(brokers.topicDefaults.settings['min.insync.replicas'] ?? 1);
     this.sources = { router, nodes, links, brokers, registry, replicas, metadata, defaultMinIsr };

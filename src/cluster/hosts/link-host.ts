@@ -43,6 +43,11 @@ export class LinkHost {
     return this.#cuts.size > 0 || [...this.#faults.values()].some((faults) => Object.keys(faults).length > 0);
   }
 
+  /** Whether a fault drops every message in one direction. */
+  get dropsAll(): boolean {
+    return [...this.#faults.values()].some(({ dropRate }) => dropRate === 1);
+  }
+
   /** Returns a port for a node's raft-node, which must identify itself as `expected`. */
   attach(expected: Hello): MessagePort {
     const { port1, port2 } = new MessageChannel();

@@ -56,6 +56,11 @@ export interface ClusterOptions {
    */
   stateMachine?: URL;
   /**
+   * Whether the cluster compares the results of your state machine's `apply` between its nodes. Set it to false if they
+   * differ on purpose, for example by a diagnostic time. Default: true.
+   */
+  compareResults?: boolean;
+  /**
    * `stop()` keeps the threads for three seconds, and later starts with this option take them, which is much faster.
    * Idle threads do not keep the process alive. Default: false.
    */
@@ -88,6 +93,7 @@ export interface ResolvedOptions {
   readonly snapshotEntries: number;
   readonly trailingEntries: number;
   readonly stateMachine: string | null;
+  readonly compareResults: boolean;
   readonly brokers: ResolvedBrokerOptions;
   /** Null if not set. */
   readonly schemaRegistry: Required<SchemaRegistryOptions> | null;
@@ -118,6 +124,7 @@ const NAMES = Object.keys({
   snapshotEntries: true,
   trailingEntries: true,
   stateMachine: true,
+  compareResults: true,
   reuseThreads: true,
   seed: true,
   logger: true,
@@ -157,9 +164,10 @@ export function resolveOptions(given: unknown): ResolvedOptions {
     snapshotEntries: integer(options.snapshotEntries, 'snapshotEntries', 10_000, [1, MAX_ENTRIES]),
     trailingEntries: integer(options.trailingEntries, 'trailingEntries', 5_000, [0, MAX_ENTRIES]),
     stateMachine: machineUrl(options.stateMachine, brokers),
+    compareResults: booleanOption(options.compareResults, 'compareResults', true),
     brokers,
     schemaRegistry: schemaRegistry === false ? null : registryOptions(schemaRegistry, brokers.initial.length),
-    reuseThreads: reuseOption(options.reuseThreads),
+    reuseThreads: booleanOption(options.reuseThreads, 'reuseThreads', false),
     seed: integer(options.seed, 'seed', Math.floor(Math.random() * MAX_SEED), [0, MAX_SEED]),
     logger: loggerOption(options.logger),
     signal: signalOption(options.signal) ?? null,
@@ -175,8 +183,9 @@ function readOptions(given: object): Record<keyof ClusterOptions, unknown> {
   }
 }
 
-function reuseOption(value: unknown = false): boolean {
-  if (typeof value !== 'boolean') throw invalid('reuseThreads must be true or false.');
+function booleanOption(value: unknown, name: string, defaultValue: boolean): boolean {
+  if (value === undefined) return defaultValue;
+  if (typeof value !== 'boolean') throw invalid(`${name} must be true or false.`);
   return value;
 }
 

@@ -23,7 +23,12 @@ interface Replica {
 export class ReplicaMonitor {
   readonly #replicas = new Map<MonitoredNode, Replica>();
   readonly #comparison = new ResultComparison();
+  readonly #comparesResults: boolean;
   #timer: NodeJS.Timeout | undefined;
+
+  constructor(comparesResults: boolean) {
+    this.#comparesResults = comparesResults;
+  }
 
   /** The highest log index that `compare` has seen. */
   get lastIndex(): number {
@@ -44,6 +49,7 @@ export class ReplicaMonitor {
 
   /** Compares the new results, and returns the first difference so far. Warns of it once. */
   compare(): Divergence | null {
+    if (!this.#comparesResults) return null;
     const before = this.#comparison.divergence;
     this.#readResults();
     if (this.#comparison.divergence?.index !== before?.index) {
@@ -100,6 +106,7 @@ export class ReplicaMonitor {
 function warnOf(divergence: Divergence): void {
   warn(
     `The state machine's ${describeDivergence(divergence)}. Make apply() deterministic (no clocks, timers or random ` +
-      'numbers), and check that snapshot() and restore() cover the whole state.',
+      'numbers), and check that snapshot() and restore() cover the whole state. If the results differ on ' +
+      'purpose, set compareResults: false.',
   );
 }

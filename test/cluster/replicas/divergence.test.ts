@@ -61,4 +61,14 @@ for (const snapshotEntries of [1, 1_000])
       assert.equal((await cluster.status()).problems, []);
     }));
 
+test('with compareResults: false, results may differ', async () => {
+  const warnings = await divergenceWarnings(() =>
+    withCluster('not compared', { stateMachine, compareResults: false }, async (cluster) => {
+      await cluster.propose(entryOf('threadId'));
+      assert.equal((await cluster.waitForHealthy()).problems, []);
+    }),
+  );
+  assert.equal(warnings, []);
+});
+
 test.run();

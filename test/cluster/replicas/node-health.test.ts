@@ -83,4 +83,15 @@ test('a transfer to a node that is cut off blocks no write, and succeeds once th
     assert.is(await transfer, 'it succeeded');
   }));
 
+test('by default, waitForHealthy() outlasts proposalTimeoutMs for a slow link, but not for a dead one', () =>
+  withCluster('slow link', { ...OPTIONS, proposalTimeoutMs: 1_000, electionTimeoutMs: 20_000 }, async (cluster) => {
+    const { leader, one } = await healthyRoles(cluster);
+    await cluster.link(leader, one).setFaults({ delayMs: 1_500 }, { from: leader });
+    const { index } = await cluster.propose(entryOf('count'), { timeoutMs: 60_000 });
+    assert.ok((await cluster.waitForHealthy()).nodes.every(({ appliedIndex }) => appliedIndex >= index));
+    await cluster.link(leader, one).setFaults({ dropRate: 1 });
+    await cluster.propose(entryOf('count'), { timeoutMs: 60_000 });
+    assert.match(await failureOf(cluster.waitForHealthy()), 'after 1000 ms');
+  }));
+
 test.run();
