@@ -24,12 +24,13 @@ const parts = {
   metrics: { types: ['consensus/raft'] },
   metadata: { may: ['consensus/state-machine'], types: ['kafka/protocol'] },
   ports: { types: ['consensus', 'metadata', 'metrics'] },
+  node: { may: ['consensus'], types: ['metadata', 'metrics', 'ports'] },
   store: {
     may: ['consensus/raft', 'consensus/engine', 'consensus/state-machine', 'metadata', 'ports', 'metrics', 'runtime'],
   },
   broker: { may: ['kafka/protocol', 'metadata', 'consensus/storage'], types: ['store', 'metrics'] },
   offline: { may: ['consensus', 'metadata'] },
-  simulation: { may: ['consensus', 'metadata', 'kafka/protocol', 'broker'], types: ['store', 'ports'] },
+  simulation: { may: ['consensus', 'node', 'metadata', 'kafka/protocol', 'broker'], types: ['store', 'ports'] },
   cluster: {
     may: [
       'consensus',
@@ -194,6 +195,7 @@ const folders = [
       'consensus',
       'metadata',
       'ports',
+      'node',
       'runtime',
       'metrics',
       'etcd',
@@ -306,7 +308,7 @@ const packages = [
     comment:
       'Pure folders import no built-in of Node but the digest, types and type checks; the linter forbids their globals.',
     from: {
-      path: '^src/(consensus/(raft|transport|state-machine)|metadata|simulation|etcd/log)/',
+      path: '^src/(consensus/(raft|transport|state-machine)|node|metadata|simulation|etcd/log)/',
       pathNot: '^src/(simulation/(command/|workloads/user-)|consensus/state-machine/(digest|result-hash)\\.ts$)',
     },
     to: { dependencyTypes: ['core'], dependencyTypesNot: ['type-only'], pathNot: '^util/types$' },

@@ -28,6 +28,7 @@ const typeRules = errors(`
 
 const pureFolders = [
   'consensus/{raft,transport,state-machine}',
+  'node',
   'metadata',
   'simulation',
   'etcd/log',
@@ -209,6 +210,7 @@ export default defineConfig({
       files: [
         'src/{consensus/state-machine,etcd/log,kafka/protocol,broker}/**/*.ts',
         'src/metadata/{groups/bytes-as-text,topic-id}.ts',
+        'src/node/node-store.ts',
       ],
       rules: { 'no-restricted-globals': ['error', ...restrictedGlobals] },
     },

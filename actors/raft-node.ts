@@ -1,46 +1,23 @@
-/**
- * The thread of one Raft node: receives messages on its ports, steps the pure core (`src/consensus/raft`) once a turn,
- * and performs the turn's effects in the order that `performTurn` yields. It makes no protocol decisions.
- */
+/** The thread of one Raft node: connects the pure `RaftNode` (`src/node`) to its ports, one timer and the disk. */
 import type { MessagePort } from 'node:worker_threads';
 import { must, unreachable } from '../src/errors/assert.js';
-import type { ReadBatch, StoreToEngine } from '../src/consensus/engine.js';
+import type { StoreToEngine } from '../src/consensus/engine.js';
 import { copyEntries } from '../src/consensus/raft/copy-entries.js';
-import { payloadAt, type EntryRun, type PackedPayloads } from '../src/consensus/raft/entries.js';
-import { firstLogIndex, lastLogIndex } from '../src/consensus/raft/log.js';
-import type {
-  Input,
-  MembershipChange,
-  RaftMessage,
-  ReadResponse,
-  RefusalReason,
-  TimerCommand,
-  TimerName,
-} from '../src/consensus/raft/messages.js';
-import { Quiescence } from '../src/consensus/raft/quiescence.js';
-import { createRaft } from '../src/consensus/raft/state.js';
+import type { Input, MembershipChange, RefusalReason } from '../src/consensus/raft/messages.js';
 import { raftStatus, type RaftStatus } from '../src/consensus/raft/status.js';
-import { performTurn, type TurnEffect } from '../src/consensus/raft/turn.js';
-import { openEnvelope } from '../src/consensus/state-machine/envelope.js';
 import { diskOf } from '../src/consensus/storage/node-memory.js';
 import { openStorage } from '../src/consensus/storage/open-storage.js';
 import type { LogStorage } from '../src/consensus/storage/storage.js';
 import { createEndpoint, type Endpoint } from '../src/consensus/transport/endpoint.js';
 import { flatten, unflatten, type FlatFrame } from '../src/consensus/transport/flat-frames.js';
-import { LinkLimits } from '../src/consensus/transport/limits.js';
 import type { LinkToNode, NodeToLink } from '../src/consensus/transport/messages.js';
 import { groupByPeer } from '../src/consensus/transport/packing.js';
-import { SpareFollowers } from '../src/consensus/transport/spare-followers.js';
 import { ClusterError } from '../src/errors/errors.js';
-import type {
-  ClientToNode,
-  HostToNode,
-  LogExcerpt,
-  NodeToHost,
-  NodeToStore,
-  RaftNodeControl,
-} from '../src/ports/messages.js';
+import type { ClientToNode, HostToNode, LogExcerpt, NodeToStore, RaftNodeControl } from '../src/ports/messages.js';
 import { RaftNodeMeters, type RaftNodeMetrics } from '../src/metrics/raft-node-meters.js';
+import type { ClientId, NodeEffect, NodeTimer } from '../src/node/effects.js';
+import { DEFAULT_POLICIES } from '../src/node/policies.js';
+import { RaftNode } from '../src/node/raft-node.js';
 import { createRandom } from '../src/random/random.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
@@ -49,14 +26,8 @@ import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 export { countOpenFiles } from '../src/consensus/storage/node-disk.js';
 
 export default function raftNode(task: ActorTask<'raft-node'>): Promise<ActorOutcome> {
-  return serveActor(task, (context) => new RaftNode(context));
+  return serveActor(task, (context) => new RaftNodeActor(context));
 }
-
-/**
- * How long a node may collect what nobody waits for: a follower the committed entries for its store, and a leader
- * deferrable proposals. So a single client wakes fewer threads, and causes fewer syncs.
- */
-const COLLECT_MS = 10;
 
 /** Size limit of a log excerpt. A single entry may exceed it. */
 const MAX_EXCERPT_BYTES = 4 * 1024 * 1024;
@@ -66,49 +37,21 @@ interface PeerLink {
   readonly endpoint: Endpoint;
 }
 
-interface AttachedBroker {
-  readonly instanceId: number;
-  readonly port: MessagePort;
-  /** The session of the broker's latest write. */
-  session: string;
-}
-
-class RaftNode implements RaftNodeControl {
+class RaftNodeActor implements RaftNodeControl {
   readonly #context: ActorContext<'raft-node'>;
   readonly #host: MessagePort;
   readonly #store: MessagePort;
-  readonly #raft;
+  readonly #node: RaftNode;
   readonly #storage: LogStorage;
   readonly #meters = new RaftNodeMeters();
-  /** The stored log begins at this index, or slightly before it. */
-  #firstLogIndex: number;
-  readonly #quiescence: Quiescence;
-  readonly #deadlines = createDeadlines<TimerName>(() => this.#scheduleTurn());
+  readonly #deadlines = createDeadlines<NodeTimer>(() => this.#scheduleTurn());
   readonly #links = new Map<number, PeerLink>();
-  readonly #spare = new SpareFollowers();
-  #spareTimer: NodeJS.Timeout | undefined;
   /** Keyed by the incarnation of the broker's thread. */
-  readonly #brokers = new Map<number, AttachedBroker>();
-  /** The latest leadership report, kept for brokers that attach later. */
-  #leadership: NodeToHost | null = null;
-  /**
-   * The requests that the core is working on, by the id that the core knows. It sees a whole batch of reads as one
-   * read.
-   */
-  readonly #reads = new Map<number, { readonly batch: ReadBatch; readonly broker: AttachedBroker | null }>();
+  readonly #brokers = new Map<number, MessagePort>();
+  /** The control calls that wait for the node's response, by request id. */
   readonly #requests = new Map<number, (refused: RefusalReason | null) => void>();
   #lastId = 0;
-  /** The last term in which this incarnation was the leader. Its store posts the results of that term's entries. */
-  #leaderTerm = 0;
-  /** Committed entries, batched for the store, for which no response is needed. */
-  #collected: EntryRun[] = [];
-  #collectTimer: NodeJS.Timeout | undefined;
-  #inputs: Input[] = [];
   #turnScheduled = false;
-  /** Starts a turn for deferred proposals, unless another input does so first. */
-  #deferTimer: NodeJS.Timeout | undefined;
-  /** The log up to this index contains all deferred proposals. Infinity until their turn has ended. */
-  #deferredIndex = 0;
   #stopped = false;
 
   constructor(context: ActorContext<'raft-node'>) {
@@ -121,9 +64,16 @@ class RaftNode implements RaftNodeControl {
     const { stored, storage } = openStorage({ log, snapshots: diskOf(files, 'snapshots') }, files, bootstrap);
     this.#storage = storage;
     this.#meters.recovered(stored.snapshot.index);
-    this.#raft = createRaft({ self: config.hello.member, stored, limits: config.limits });
-    this.#firstLogIndex = firstLogIndex(this.#raft.log);
-    this.#quiescence = new Quiescence(config, createRandom(config.seed));
+    this.#node = new RaftNode({
+      self: config.hello.member,
+      stored,
+      limits: config.limits,
+      durations: config,
+      policies: DEFAULT_POLICIES,
+      random: createRandom(config.seed),
+      isTracing: context.isTracing,
+      meters: this.#meters,
+    });
     this.#host.on('message', (message: HostToNode) => this.#receiveFromHost(message));
     this.#store.on('message', (message: StoreToEngine) => this.#enqueue(message));
     this.#scheduleTurn();
@@ -132,7 +82,7 @@ class RaftNode implements RaftNodeControl {
   // ------------------------------------------------------------ control plane
 
   status(): RaftStatus {
-    return raftStatus(this.#raft);
+    return raftStatus(this.#node.state);
   }
 
   metrics(): RaftNodeMetrics {
@@ -140,7 +90,7 @@ class RaftNode implements RaftNodeControl {
   }
 
   entries(from: number, to: number): LogExcerpt {
-    const { log, commitIndex } = this.#raft;
+    const { log, commitIndex } = this.#node.state;
     return { commitIndex, entries: copyEntries(log, from, to, MAX_EXCERPT_BYTES) };
   }
 
@@ -149,15 +99,13 @@ class RaftNode implements RaftNodeControl {
   }
 
   flushCommits(): void {
-    if (this.#raft.role === 'leader') this.#deadlines.start('heartbeat', 0);
-    this.#sendHeld();
-    this.#postCollected();
+    this.#node.flushCommits();
+    this.#performEffects();
   }
 
   allowQuiescence(isAllowed: boolean): void {
-    this.#spare.isAllowed = isAllowed;
-    this.#sendHeld();
-    for (const command of this.#quiescence.allowQuiescence(isAllowed)) this.#performTimer(command);
+    this.#node.allowQuiescence(isAllowed);
+    this.#performEffects();
   }
 
   changeMembership(change: MembershipChange): Promise<RefusalReason | null> {
@@ -172,13 +120,10 @@ class RaftNode implements RaftNodeControl {
     this.detachLink(peer);
     const flatPort = { postMessage: (message: NodeToLink) => port.postMessage(flatten(message)) };
     const endpoint = createEndpoint(this.#context.config.hello, flatPort, {
-      peerUp: (member) => {
-        this.#postHost({ kind: 'peer', peer: member, connected: true });
-        this.#enqueue({ kind: 'peerUp', member });
-      },
+      peerUp: (member) => this.#enqueue({ kind: 'peerUp', member }),
       peerLost: (member) => {
-        this.#postHost({ kind: 'peer', peer: member, connected: false });
-        this.#sendHeld();
+        this.#node.peerLost(member);
+        this.#performEffects();
       },
       peerDown: (member) => this.#enqueue({ kind: 'peerDown', member }),
       message: (message) => this.#enqueue({ kind: 'message', message }),
@@ -193,14 +138,13 @@ class RaftNode implements RaftNodeControl {
   }
 
   stop(): void {
+    this.#node.stop();
+    this.#performEffects();
     this.#stopped = true;
-    this.#sendHeld();
     this.#deadlines.close();
-    clearTimeout(this.#deferTimer);
-    clearTimeout(this.#collectTimer);
     this.#storage.close();
     for (const link of this.#links.values()) link.port.close();
-    for (const { port } of this.#brokers.values()) port.close();
+    for (const port of this.#brokers.values()) port.close();
   }
 
   // ------------------------------------------------------------ inputs
@@ -208,41 +152,24 @@ class RaftNode implements RaftNodeControl {
   #receiveFromHost(message: HostToNode): void {
     if (message.kind === 'attachBroker') this.#attachBroker(message.broker, message.nodePort, message.storePort);
     else if (message.kind === 'detachBroker') {
-      this.#brokers.get(message.broker)?.port.close();
+      this.#brokers.get(message.broker)?.close();
       this.#brokers.delete(message.broker);
-      this.#postStore(message);
+      this.#node.detachBroker(message.broker);
+      this.#performEffects();
     } else this.#receiveFromClient(message, null);
   }
 
-  #attachBroker(instanceId: number, port: MessagePort, storePort: MessagePort): void {
-    const broker: AttachedBroker = { instanceId, port, session: '' };
-    this.#brokers.set(instanceId, broker);
-    this.#store.postMessage({ kind: 'attachBroker', broker: instanceId, port: storePort } satisfies NodeToStore, [
-      storePort,
-    ]);
+  #attachBroker(broker: number, port: MessagePort, storePort: MessagePort): void {
+    this.#brokers.set(broker, port);
+    this.#store.postMessage({ kind: 'attachBroker', broker, port: storePort } satisfies NodeToStore, [storePort]);
     port.on('message', (message: ClientToNode) => this.#receiveFromClient(message, broker));
-    if (this.#leadership !== null) this.#postClient(broker, this.#leadership);
+    this.#node.attachBroker(broker);
+    this.#performEffects();
   }
 
-  /** `broker` null: the client is the host. */
-  #receiveFromClient(message: ClientToNode, broker: AttachedBroker | null): void {
-    if (message.kind === 'propose') {
-      if (broker !== null) this.#reportSessions(broker, message.payloads);
-      if (message.isDeferrable === true) this.#defer(message);
-      else this.#enqueue(message);
-    } else if (message.kind === 'read') {
-      this.#lastId += 1;
-      this.#reads.set(this.#lastId, { batch: message.batch, broker });
-      this.#enqueue({ kind: 'read', id: this.#lastId });
-    } else this.#postClient(broker, { kind: 'status', status: this.status() });
-  }
-
-  #reportSessions(broker: AttachedBroker, payloads: PackedPayloads): void {
-    for (let position = 0; position < payloads.count; position += 1) {
-      const { session } = must(openEnvelope(payloadAt(payloads, position)), 'an envelope');
-      if (session !== broker.session) this.#postStore({ kind: 'brokerSession', broker: broker.instanceId, session });
-      broker.session = session;
-    }
+  #receiveFromClient(message: ClientToNode, client: ClientId): void {
+    this.#node.receiveFromClient(message, client);
+    this.#performEffects();
   }
 
   #request(input: (id: number) => Input): Promise<RefusalReason | null> {
@@ -253,14 +180,8 @@ class RaftNode implements RaftNodeControl {
   }
 
   #enqueue(input: Input): void {
-    this.#inputs.push(input);
-    this.#scheduleTurn();
-  }
-
-  #defer(input: Input): void {
-    this.#inputs.push(input);
-    this.#deferredIndex = Number.POSITIVE_INFINITY;
-    this.#deferTimer ??= setTimeout(() => this.#scheduleTurn(), COLLECT_MS);
+    this.#node.receive(input);
+    this.#performEffects();
   }
 
   /**
@@ -276,18 +197,13 @@ class RaftNode implements RaftNodeControl {
   #turn(): void {
     this.#turnScheduled = false;
     if (this.#stopped) return;
-    const inputs = this.#inputs;
-    this.#inputs = [];
-    clearTimeout(this.#deferTimer);
-    this.#deferTimer = undefined;
-    this.#meters.turn(inputs.length);
     try {
-      this.#perform(inputs);
-      this.#deferredIndex = this.#lastDeferredIndex();
+      if (this.#node.needsTurn) this.#node.beginTurn();
+      this.#performEffects();
       for (let timer = this.#deadlines.takeDue(); timer !== null; timer = this.#deadlines.takeDue()) {
-        this.#perform([{ kind: 'timer', timer }]);
+        this.#node.timerFired(timer);
+        this.#performEffects();
       }
-      this.#compactStorage();
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error;
       // Storage that has failed once cannot be trusted, so the node ends and sends nothing from this turn.
@@ -296,37 +212,33 @@ class RaftNode implements RaftNodeControl {
     }
   }
 
-  #compactStorage(): void {
-    const first = firstLogIndex(this.#raft.log);
-    if (first === this.#firstLogIndex) return;
-    this.#firstLogIndex = first;
-    this.#storage.compact(first);
-  }
-
   // ------------------------------------------------------------ effects
 
-  #perform(inputs: readonly Input[]): void {
-    for (const command of this.#quiescence.onInputs(inputs)) this.#performTimer(command);
-    for (const effect of performTurn(this.#raft, inputs)) this.#performEffect(effect);
+  #performEffects(): void {
+    if (this.#stopped) return;
+    const node = this.#node;
+    for (let effect = node.nextEffect(performance.now()); effect; effect = node.nextEffect(performance.now())) {
+      this.#perform(effect);
+    }
+    if (node.needsTurn) this.#scheduleTurn();
   }
 
-  #performEffect(effect: TurnEffect): void {
+  #perform(effect: NodeEffect): void {
     switch (effect.kind) {
       case 'send':
-        this.#sendOrHold(effect.messages);
+        for (const [peer, messages] of groupByPeer(effect.messages)) this.#links.get(peer)?.endpoint.send(messages);
         return;
       case 'persist':
-        this.#meters.persisting(effect.persist);
         this.#storage.persist(effect.persist);
         return;
-      case 'apply':
-        for (const { runs, answer } of splitByOrigin(effect.runs, this.#leaderTerm)) {
-          if (answer) this.#postStore({ kind: 'committed', runs, answer });
-          else this.#collect(runs);
-        }
+      case 'compact':
+        this.#storage.compact(effect.firstIndex);
         return;
-      case 'reads':
-        this.#answerReads(effect.reads);
+      case 'toStore':
+        this.#store.postMessage(effect.message);
+        return;
+      case 'toClient':
+        (effect.client === null ? this.#host : this.#brokers.get(effect.client))?.postMessage(effect.message);
         return;
       case 'answers':
         for (const { id, refused } of effect.answers) {
@@ -334,111 +246,15 @@ class RaftNode implements RaftNodeControl {
           this.#requests.delete(id);
         }
         return;
-      case 'timers':
-        for (const command of effect.timers) this.#performTimer(command);
+      case 'timer':
+        if (effect.delayMs === null) this.#deadlines.stop(effect.timer);
+        else this.#deadlines.start(effect.timer, effect.delayMs);
         return;
-      case 'snapshotReads':
-        for (const read of effect.snapshotReads) this.#postStore({ kind: 'snapshotRead', read });
-        return;
-      case 'snapshotWrites':
-        for (const write of effect.snapshotWrites) this.#postStore({ kind: 'snapshotWrite', write });
-        return;
-      case 'leadership':
-        this.#announce(effect);
-        return;
-      case 'configuration':
-        this.#postHost(effect);
+      case 'log':
+        this.#context.log(...effect.line);
         return;
       default:
         unreachable(effect);
     }
   }
-
-  #sendOrHold(messages: readonly RaftMessage[]): void {
-    const { role, peers } = this.#raft;
-    this.#send(this.#spare.pass(messages, role === 'leader' ? peers : [], performance.now()));
-    if (this.#spare.isHolding) this.#spareTimer ??= setTimeout(this.#sendHeld, LinkLimits.spareDelayMs);
-  }
-
-  readonly #sendHeld = (): void => {
-    clearTimeout(this.#spareTimer);
-    this.#spareTimer = undefined;
-    this.#send(this.#spare.release());
-  };
-
-  #send(all: readonly RaftMessage[]): void {
-    for (const [peer, messages] of groupByPeer(all)) this.#links.get(peer)?.endpoint.send(messages);
-  }
-
-  #announce(report: Extract<TurnEffect, { kind: 'leadership' }>): void {
-    const { leadership } = report;
-    if (leadership.role === 'leader') this.#leaderTerm = leadership.term;
-    this.#meters.learned(leadership);
-    this.#context.log('info', 'leadership', { ...leadership });
-    this.#leadership = report;
-    for (const broker of this.#brokers.values()) this.#postClient(broker, report);
-    this.#postHost(report);
-    this.#postStore(report);
-  }
-
-  #performTimer(command: TimerCommand): void {
-    const delayMs = this.#quiescence.delayMs(command);
-    if (delayMs === null) this.#deadlines.stop(command.timer);
-    else this.#deadlines.start(command.timer, delayMs);
-  }
-
-  #lastDeferredIndex(): number {
-    return Math.min(this.#deferredIndex, lastLogIndex(this.#raft.log));
-  }
-
-  /** A read at this node also waits for the proposals that it has deferred. */
-  #answerReads(results: readonly ReadResponse[]): void {
-    for (const { id, index: confirmed } of results) {
-      const index = confirmed === null ? null : Math.max(confirmed, this.#lastDeferredIndex());
-      const { batch, broker } = must(this.#reads.get(id), `read ${id}`);
-      this.#reads.delete(id);
-      if (index === null) this.#postClient(broker, { kind: 'readsRefused', batches: [batch.id] });
-      else if (broker === null) this.#postStore({ kind: 'reads', index, batch });
-      else this.#postStore({ kind: 'brokerReads', broker: broker.instanceId, index, batch });
-    }
-  }
-
-  #postClient(broker: AttachedBroker | null, message: NodeToHost): void {
-    (broker?.port ?? this.#host).postMessage(message);
-  }
-
-  #postHost(message: NodeToHost): void {
-    this.#host.postMessage(message);
-  }
-
-  #collect(runs: readonly EntryRun[]): void {
-    this.#collectTimer ??= setTimeout(() => {
-      this.#collectTimer = undefined;
-      this.#postCollected();
-    }, COLLECT_MS);
-    this.#collected.push(...runs);
-  }
-
-  #postCollected(): void {
-    const runs = this.#collected;
-    this.#collected = [];
-    if (runs.length > 0 && !this.#stopped) this.#store.postMessage({ kind: 'committed', runs, answer: false });
-  }
-
-  #postStore(message: NodeToStore): void {
-    this.#postCollected();
-    this.#store.postMessage(message);
-  }
-}
-
-/** Returns the runs in order, split where entries of an earlier term end. */
-function splitByOrigin(runs: readonly EntryRun[], leaderTerm: number): { runs: EntryRun[]; answer: boolean }[] {
-  const groups: { runs: EntryRun[]; answer: boolean }[] = [];
-  for (const run of runs) {
-    const isOwnTerm = run.term === leaderTerm;
-    const last = groups.at(-1);
-    if (last?.answer === isOwnTerm) last.runs.push(run);
-    else groups.push({ runs: [run], answer: isOwnTerm });
-  }
-  return groups;
 }

@@ -70,8 +70,11 @@ export type NodeToHost =
 
 /** A broker's port reaches the store through the node, so that it arrives before the broker's reads and writes. */
 export type NodeToStore =
+  | StoreInput
+  | { readonly kind: 'attachBroker'; readonly broker: number; readonly port: MessagePort };
+
+export type StoreInput =
   | EngineToStore
-  | { readonly kind: 'attachBroker'; readonly broker: number; readonly port: MessagePort }
   | { readonly kind: 'detachBroker'; readonly broker: number }
   /** The results of this session's writes go to that broker. */
   | { readonly kind: 'brokerSession'; readonly broker: number; readonly session: string }

@@ -176,7 +176,7 @@ export function answerVote(state: RaftState, request: VoteRequest, granted: bool
 }
 
 /** The later last term wins, then the longer log (paper 5.4.1). */
-function isUpToDate(state: RaftState, request: VoteRequest): boolean {
+export function isUpToDate(state: RaftState, request: VoteRequest): boolean {
   const term = lastLogTerm(state.log);
   if (request.lastLogTerm !== term) return request.lastLogTerm > term;
   return request.lastLogIndex >= lastLogIndex(state.log);

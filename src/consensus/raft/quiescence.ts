@@ -9,8 +9,7 @@ import type { Input, Member, RaftMessage, TimerCommand, TimerName } from './mess
 import { timerDelayMs, type TimerDurations } from './timers.js';
 
 const QUIESCED: TimerDurations = { electionTimeoutMs: 2_400, heartbeatIntervalMs: 800 };
-const FOLLOWER_QUIESCES_AFTER = 10;
-const LEADER_QUIESCES_AFTER = 2 * FOLLOWER_QUIESCES_AFTER;
+export const FOLLOWER_QUIESCES_AFTER = 10;
 
 /** Messages that do not end quiescence. Reads are among them, since their rounds need no timer. */
 const QUIET: ReadonlySet<RaftMessage['kind']> = new Set(['heartbeatResponse', 'readIndexRequest', 'readIndexResponse']);
@@ -21,6 +20,7 @@ export class Quiescence {
   readonly #defaults: TimerDurations;
   readonly #isQuiesced: TimerDurations;
   readonly #random: Random;
+  readonly #followerQuiescesAfter: number;
   #isAllowed = true;
   #quietBeats = 0;
   /** Null: this node leads, or knows no leader yet. */
@@ -28,13 +28,14 @@ export class Quiescence {
   /** The running timers that were started while quiesced. */
   readonly #slow = new Map<TimerName, StartTimer>();
 
-  constructor(defaults: TimerDurations, random: Random) {
+  constructor(defaults: TimerDurations, random: Random, followerQuiescesAfter = FOLLOWER_QUIESCES_AFTER) {
     this.#defaults = defaults;
     this.#isQuiesced = {
       electionTimeoutMs: Math.max(defaults.electionTimeoutMs, QUIESCED.electionTimeoutMs),
       heartbeatIntervalMs: Math.max(defaults.heartbeatIntervalMs, QUIESCED.heartbeatIntervalMs),
     };
     this.#random = random;
+    this.#followerQuiescesAfter = followerQuiescesAfter;
   }
 
   /** Returns the timers to restart if the inputs end quiescence. Call it before the core processes the inputs. */
@@ -61,7 +62,7 @@ export class Quiescence {
   delayMs(command: TimerCommand): number | null {
     this.#slow.delete(command.timer);
     if (command.action === 'stop') return null;
-    const quiescesAfter = this.#leader === null ? LEADER_QUIESCES_AFTER : FOLLOWER_QUIESCES_AFTER;
+    const quiescesAfter = (this.#leader === null ? 2 : 1) * this.#followerQuiescesAfter;
     const quiesces = this.#isAllowed && this.#quietBeats >= quiescesAfter;
     if (quiesces) this.#slow.set(command.timer, command);
     return timerDelayMs(command, quiesces ? this.#isQuiesced : this.#defaults, this.#random);

@@ -46,8 +46,13 @@ export type TurnEffect =
   | { readonly kind: 'leadership'; readonly leadership: Leadership }
   | { readonly kind: 'configuration'; readonly configuration: Configuration };
 
-export function* performTurn(state: RaftState, inputs: readonly Input[]): Generator<TurnEffect, void, void> {
-  for (const input of inputs) step(state, input);
+/** `stepInput` lets the caller observe the state around each `step`. */
+export function* performTurn(
+  state: RaftState,
+  inputs: readonly Input[],
+  stepInput: typeof step = step,
+): Generator<TurnEffect, void, void> {
+  for (const input of inputs) stepInput(state, input);
   for (let ready = takeReady(state); ready !== null; ready = takeReady(state)) {
     if (ready.sendNow.length > 0) yield { kind: 'send', messages: ready.sendNow };
     if (ready.persist !== null) {

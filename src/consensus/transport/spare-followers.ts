@@ -14,10 +14,15 @@ type Follower = Pick<Progress, 'member' | 'voter' | 'connected' | 'state' | 'mat
 export class SpareFollowers {
   /** False while a fault is injected, since a drill must see the timing that it has asked for. */
   isAllowed = true;
+  readonly #busyAfterTurns: number;
   #held: RaftMessage[] = [];
   #heldBytes = 0;
   #busyTurns = 0;
   #lastAt = Number.NEGATIVE_INFINITY;
+
+  constructor(busyAfterTurns: number = LinkLimits.busyAfterTurns) {
+    this.#busyAfterTurns = busyAfterTurns;
+  }
 
   get isHolding(): boolean {
     return this.#held.length > 0;
@@ -27,7 +32,7 @@ export class SpareFollowers {
   pass(messages: readonly RaftMessage[], followers: readonly Follower[], now: number): readonly RaftMessage[] {
     this.#busyTurns = now - this.#lastAt < LinkLimits.spareDelayMs ? this.#busyTurns + 1 : 0;
     this.#lastAt = now;
-    const spare = this.isAllowed && this.#busyTurns >= LinkLimits.busyAfterTurns ? spareAmong(followers) : [];
+    const spare = this.isAllowed && this.#busyTurns >= this.#busyAfterTurns ? spareAmong(followers) : [];
     const isSpare = ({ to }: RaftMessage): boolean => spare.includes(to.id);
     const mayWait = ({ kind }: RaftMessage): boolean => kind === 'appendEntries' || kind === 'heartbeat';
     const staysHeld =

@@ -1,0 +1,301 @@
+/**
+ * A node's store without its thread: applies what the engine commits, responds to the writes and reads of the host and
+ * the brokers, runs the controller, and takes and restores snapshots. Its effects are calls of a `StoreShell`, so that
+ * a result leaves before the work that follows it, such as a snapshot.
+ */
+import type { AnsweredReads, EngineToStore, ReadBatch } from '../consensus/engine.js';
+import type { HostToStore, StoreInput, StoreToHost } from '../ports/messages.js';
+import { unreachable } from '../errors/assert.js';
+import type { Publisher } from '../metadata/watching/publisher.js';
+import type { MetadataStoreMeters } from '../metrics/metadata-store-meters.js';
+import { payloadBytes } from '../consensus/raft/entries.js';
+import type { SnapshotWrite } from '../consensus/raft/messages.js';
+import { toResultRuns, type ResultRun } from '../consensus/state-machine/result-runs.js';
+import { ControllerHolder } from '../consensus/state-machine/controller-holder.js';
+import type { ReplicatedState } from '../consensus/state-machine/exactly-once.js';
+import type { HostedController, Moment } from '../consensus/state-machine/hosted-controller.js';
+import { ReadQueue, type ReadQueueOptions } from '../consensus/state-machine/read-queue.js';
+import type { HostedStateMachine } from '../consensus/state-machine/state-machine.js';
+import type { SnapshotStore } from '../consensus/storage/snapshot-store.js';
+import type { ClientId } from './effects.js';
+import { SnapshotKeeping } from './snapshot-keeping.js';
+import type { StoreShell, StoreTimer } from './store-shell.js';
+import { WriteTracer } from './write-tracer.js';
+
+export const PULL_WINDOW_BYTES = 4 * 1024 * 1024;
+/**
+ * More entries are requested once this share of the window has been applied, since a request for every batch would cost
+ * the node a turn.
+ */
+const PULL_AGAIN_SHARE = 1 / 4;
+
+/** Sends a message to the host or to one broker. */
+export type Post = (message: StoreToHost) => void;
+
+/** A state machine, and the parts that only the metadata has. */
+export interface Hosted {
+  readonly machine: HostedStateMachine;
+  readonly controller: HostedController | null;
+  /** The rules version that this store must activate, or null if there is none. */
+  readonly pendingRules: () => number | null;
+  readonly publish: (appliedIndex: number, post: Post) => Publisher | null;
+}
+
+export interface NodeStoreOptions extends Hosted {
+  /** Wraps `machine`, and has restored the newest snapshot of `snapshotStore`. */
+  readonly state: ReplicatedState;
+  readonly snapshotStore: SnapshotStore;
+  /** A snapshot is due after this many applied entries. */
+  readonly snapshotEntries: number;
+  /** The maximum size of committed entries in flight to this store. */
+  readonly pullWindowBytes: number;
+  readonly postHost: Post;
+  readonly isTracing: boolean;
+  readonly meters?: MetadataStoreMeters;
+}
+
+/** The host or a broker. */
+interface Client {
+  readonly post: Post;
+  readonly reads: ReadQueue;
+}
+
+export class NodeStore {
+  readonly snapshots: SnapshotKeeping;
+  readonly #shell: StoreShell;
+  readonly #host: Client;
+  /** Keyed by the incarnation of the broker's thread. */
+  readonly #brokers = new Map<number, Client>();
+  /** The sessions of brokers. All others belong to the host. */
+  readonly #sessions = new Map<string, Client>();
+  readonly #machine: HostedStateMachine;
+  readonly #state: ReplicatedState;
+  readonly #snapshotStore: SnapshotStore;
+  readonly #meters: MetadataStoreMeters | undefined;
+  readonly #tracer: WriteTracer | null;
+  readonly #pullAgainBytes: number;
+  /** Null for a custom state machine, which has no controller. */
+  readonly #controllerHolder: ControllerHolder | null;
+  /** Null for a custom state machine, which cannot be watched. */
+  readonly #publisher: Publisher | null;
+  /** Chunks of the snapshot being received. */
+  #received: Uint8Array[] = [];
+  readonly #readQueues = new Set<ReadQueue>();
+  /** Serves the reads that other processes forward to the controller on this node. */
+  readonly #forwarded: ReadQueue;
+  /** The size of applied entries that were not requested again yet. */
+  #consumedBytes = 0;
+
+  constructor(shell: StoreShell, options: NodeStoreOptions) {
+    const { state, controller, meters } = options;
+    this.#shell = shell;
+    this.#machine = options.machine;
+    this.#controllerHolder = controller === null ? null : new ControllerHolder(controller, options.pendingRules);
+    this.#state = state;
+    this.#snapshotStore = options.snapshotStore;
+    this.#meters = meters;
+    this.#tracer = options.isTracing ? new WriteTracer(shell.log) : null;
+    this.#pullAgainBytes = options.pullWindowBytes * PULL_AGAIN_SHARE;
+    this.snapshots = new SnapshotKeeping({
+      shell,
+      store: options.snapshotStore,
+      snapshotEntries: options.snapshotEntries,
+      appliedIndex: () => state.appliedIndex,
+      capture: () => state.capture(),
+      kept: (index, tookMs) => {
+        meters?.saved(tookMs);
+        shell.log('debug', 'snapshot kept', { index, tookMs });
+        shell.postNode({ kind: 'snapshotDurable', index });
+      },
+    });
+    this.#host = this.#openClient(options.postHost);
+    this.#publisher = options.publish(state.appliedIndex, options.postHost);
+    this.#forwarded = this.#openReadQueue((message) => shell.postNode(message));
+    shell.postNode({ kind: 'pull', bytes: options.pullWindowBytes, appliedIndex: state.appliedIndex });
+  }
+
+  areRulesInForce(): boolean {
+    return this.#controllerHolder?.areRulesInForce() !== false;
+  }
+
+  stop(): void {
+    for (const readQueue of this.#readQueues) readQueue.stop();
+    this.snapshots.stop();
+  }
+
+  timerFired(timer: StoreTimer): void {
+    if (timer === 'controller') this.#control();
+    else this.snapshots.timerFired(timer);
+  }
+
+  receiveFromNode(message: StoreInput): void {
+    switch (message.kind) {
+      case 'committed':
+        this.#apply(message);
+        return;
+      case 'reads':
+        this.#read(this.#host.reads, message);
+        return;
+      case 'forwardedReads':
+        this.#read(this.#forwarded, message);
+        return;
+      case 'brokerReads':
+        this.#read(this.#brokers.get(message.broker)?.reads, message);
+        return;
+      case 'brokerSession': {
+        const broker = this.#brokers.get(message.broker);
+        if (broker !== undefined) this.#sessions.set(message.session, broker);
+        return;
+      }
+      case 'detachBroker':
+        this.#detachBroker(message.broker);
+        return;
+      case 'leadership':
+        if (this.#controllerHolder?.update(message.leadership, this.#moment()) === true) this.#retryParked();
+        this.#control();
+        return;
+      case 'snapshotRead':
+        this.#shell.postNode({ kind: 'snapshotChunk', to: message.read.to, ...this.#snapshotStore.read(message.read) });
+        return;
+      case 'snapshotWrite':
+        this.#receiveChunk(message.write);
+        return;
+      default:
+        unreachable(message);
+    }
+  }
+
+  #apply({ runs, answer }: Extract<EngineToStore, { kind: 'committed' }>): void {
+    const results = this.#state.applyRuns(runs);
+    this.#tracer?.entries('entry applied', runs);
+    // Publish before responding, so that views have reached a response's index by the time it arrives.
+    this.#publisher?.applied(this.#state.appliedIndex);
+    if (answer && results.length > 0) {
+      this.#tracer?.resultsSent(results);
+      this.#postResults(toResultRuns(results));
+    }
+    const bytes = runs.reduce((sum, run) => sum + payloadBytes(run), 0);
+    this.#consumedBytes += bytes;
+    if (this.#consumedBytes >= this.#pullAgainBytes) {
+      this.#shell.postNode({ kind: 'pull', bytes: this.#consumedBytes, appliedIndex: this.#state.appliedIndex });
+      this.#consumedBytes = 0;
+    }
+    this.snapshots.applied(bytes);
+    for (const readQueue of this.#readQueues) readQueue.applied();
+    this.#control();
+  }
+
+  // ------------------------------------------------------------ clients
+
+  attachBroker(broker: number, post: Post): void {
+    this.#brokers.set(broker, this.#openClient(post));
+  }
+
+  /** Ignores a broker that was detached, whose closed port may still deliver what it had queued. */
+  receiveFromClient(message: HostToStore, from: ClientId): void {
+    const client = from === null ? this.#host : this.#brokers.get(from);
+    if (client === undefined) return;
+    if (message.kind === 'query') client.reads.answerLocal(message.batch);
+    else if (message.kind === 'forget') client.reads.forget(message.reads);
+    else if (message.kind === 'more') client.reads.continue(message.read);
+    else this.#publisher?.receive(message, client.post);
+  }
+
+  #openClient(post: Post): Client {
+    const reads = this.#openReadQueue(post, {
+      answer: (request) => this.#machine.queryInPieces?.(request) ?? null,
+      post,
+    });
+    return { post, reads };
+  }
+
+  #detachBroker(instanceId: number): void {
+    const broker = this.#brokers.get(instanceId);
+    if (broker === undefined) return;
+    this.#brokers.delete(instanceId);
+    this.#readQueues.delete(broker.reads);
+    this.#publisher?.unsubscribeAll(broker.post);
+    for (const [session, client] of this.#sessions) if (client === broker) this.#sessions.delete(session);
+  }
+
+  /** The read queue is undefined if the broker has ended. Its last heartbeat must then not unfence it. */
+  #read(
+    readQueue: ReadQueue | undefined,
+    { index, batch }: { readonly index: number; readonly batch: ReadBatch },
+  ): void {
+    if (readQueue === undefined) return;
+    this.#controllerHolder?.onRequests(batch.requests, this.#moment());
+    readQueue.wait(index, batch);
+    this.#control();
+  }
+
+  #postResults(all: readonly ResultRun[]): void {
+    const byClient = new Map<Client, ResultRun[]>();
+    for (const run of all) {
+      const client = this.#sessions.get(run.session) ?? this.#host;
+      const runs = byClient.get(client);
+      if (runs === undefined) byClient.set(client, [run]);
+      else runs.push(run);
+    }
+    for (const [{ post }, runs] of byClient) post({ kind: 'answers', runs });
+  }
+
+  // ------------------------------------------------------------ the controller
+
+  #control(): void {
+    if (this.#controllerHolder === null) return;
+    const moment = this.#moment();
+    const proposal = this.#controllerHolder.takeProposal(moment, this.#state.appliedTerm);
+    if (proposal !== null) this.#shell.postNode(proposal);
+    const wakeUpAt = this.#controllerHolder.nextWakeUp(moment);
+    if (wakeUpAt === Number.POSITIVE_INFINITY) this.#shell.stopTimer('controller');
+    else this.#shell.startTimer('controller', wakeUpAt - moment.now);
+  }
+
+  #moment(): Moment {
+    return { now: this.#shell.now(), unixMs: this.#shell.unixMs(), appliedIndex: this.#state.appliedIndex };
+  }
+
+  // ------------------------------------------------------------ snapshots
+
+  /** Changes nothing before the last chunk, so that an interrupted transfer leaves the old state. */
+  #receiveChunk({ snapshot, offset, bytes, done }: SnapshotWrite): void {
+    if (offset === 0) this.#received = [];
+    this.#received.push(bytes);
+    if (!done) return;
+    const chunks = this.#received;
+    this.#received = [];
+    // An older snapshot than the applied state contains nothing new.
+    const isNew = snapshot.index > this.#state.appliedIndex;
+    const ok = !isNew || this.#state.restore(Buffer.concat(chunks), snapshot, endNode);
+    if (isNew && ok) {
+      this.#meters?.received();
+      this.#shell.log('info', 'snapshot received', { index: snapshot.index, term: snapshot.term });
+      this.#publisher?.restored(snapshot.index);
+      this.snapshots.keepReceived({ description: snapshot, received: true, serialize: () => chunks });
+    }
+    this.#shell.postNode({ kind: 'snapshotRestored', index: snapshot.index, ok });
+    this.#retryParked();
+  }
+
+  #retryParked(): void {
+    for (const readQueue of this.#readQueues) readQueue.retryParked();
+  }
+
+  #openReadQueue(post: (message: AnsweredReads) => void, inPieces?: ReadQueueOptions['inPieces']): ReadQueue {
+    const readQueue = new ReadQueue({
+      ...(inPieces === undefined ? {} : { inPieces }),
+      machine: this.#machine,
+      answerControl: (request) => this.#controllerHolder?.answer(request, this.#moment()),
+      appliedIndex: () => this.#state.appliedIndex,
+      post,
+    });
+    this.#readQueues.add(readQueue);
+    return readQueue;
+  }
+}
+
+/** The leader would send the same snapshot again and again, and the user's `restore` would never take it. */
+function endNode(error: Error): never {
+  throw error;
+}

@@ -1,0 +1,19 @@
+/** What a `NodeStore` needs from its driver, which is the actor or the simulator. Types only. */
+import type { AnsweredReads, StoreToEngine } from '../consensus/engine.js';
+import type { Log } from './effects.js';
+
+export type StoreTimer = 'controller' | 'snapshotSlice' | 'snapshotCooldown';
+
+export interface StoreShell {
+  /** The thread's monotonic clock, in milliseconds. */
+  now(): number;
+  unixMs(): number;
+  /** Restarts a running timer. The driver delivers the messages that have arrived before it fires a timer. */
+  startTimer(timer: StoreTimer, delayMs: number): void;
+  stopTimer(timer: StoreTimer): void;
+  /** Runs `work` as soon as the messages that have arrived are delivered, which is sooner than any timer can fire. */
+  afterMessages(work: () => void): void;
+  /** `AnsweredReads`: the results of reads that the engine has forwarded from another process. */
+  postNode(message: StoreToEngine | AnsweredReads): void;
+  readonly log: Log;
+}
